@@ -262,6 +262,39 @@ describe('a client that lacks one right is refused, and one that has all is serv
       ],
     },
     {
+      name: 'ShareGroupHeartbeat',
+      request: { groupId: 'g', subscribedTopicNames: ['t'] },
+      needs: [
+        ['READ GROUP g', G],
+        ['DESCRIBE TOPIC t', T],
+      ],
+    },
+    { name: 'ShareGroupDescribe', request: { groupIds: ['g'] }, needs: [['DESCRIBE GROUP g', G]] },
+    {
+      name: 'DescribeShareGroupOffsets',
+      request: { groups: [{ groupId: 'g', topics: null }] },
+      needs: [['DESCRIBE GROUP g', G]],
+    },
+    {
+      name: 'AlterShareGroupOffsets',
+      request: {
+        groupId: 'g',
+        topics: [{ topicName: 't', partitions: [{ partitionIndex: 0, startOffset: 0n }] }],
+      },
+      needs: [
+        ['READ GROUP g', G],
+        ['READ TOPIC t', T],
+      ],
+    },
+    {
+      name: 'DeleteShareGroupOffsets',
+      request: { groupId: 'g', topics: [{ topicName: 't' }] },
+      needs: [
+        ['DELETE GROUP g', G],
+        ['READ TOPIC t', T],
+      ],
+    },
+    {
       name: 'OffsetCommit',
       request: { groupId: 'g', ...committed },
       options: { version: 9 },
@@ -597,29 +630,31 @@ test('a client that may create a topic but not see its configurations gets none'
   expect(topics('CREATE TOPIC new', 'DESCRIBE_CONFIGS TOPIC new')).toEqual([created])
 })
 
-test('a consumer group with a topic that the client may not describe is shown as refused', () => {
-  const assignment = { topicPartitions: [{ topicId, topicName: 't', partitions: [0] }] }
-  const member = {
-    memberId: 'm',
-    memberEpoch: 1,
-    clientId: '',
-    clientHost: '',
-    subscribedTopicNames: [],
-    assignment,
-    targetAssignment: { topicPartitions: [] },
-  }
-  const group = {
-    groupId: 'g',
-    errorCode: 0,
-    groupState: 'Stable',
-    groupEpoch: 1,
-    assignmentEpoch: 1,
-    assignorName: 'uniform',
-    members: [member],
-  }
-  const groups = (...needs: Need[]) =>
-    ask(api('ConsumerGroupDescribe'), { groupIds: ['g'] }, needs, { response: { groups: [group] } })
-      .answer.groups
-  expect(groups('DESCRIBE GROUP g')).toMatchObject([{ errorCode: 29, members: [] }])
-  expect(groups('DESCRIBE GROUP g', 'DESCRIBE TOPIC t')).toEqual([group])
-})
+test.each(['ConsumerGroupDescribe', 'ShareGroupDescribe'])(
+  '%s refuses a group with a topic that the client may not describe',
+  (name) => {
+    const assignment = { topicPartitions: [{ topicId, topicName: 't', partitions: [0] }] }
+    const member = {
+      memberId: 'm',
+      memberEpoch: 1,
+      clientId: '',
+      clientHost: '',
+      subscribedTopicNames: [],
+      assignment,
+      ...(name === 'ConsumerGroupDescribe' && { targetAssignment: { topicPartitions: [] } }),
+    }
+    const group = {
+      groupId: 'g',
+      errorCode: 0,
+      groupState: 'Stable',
+      groupEpoch: 1,
+      assignmentEpoch: 1,
+      assignorName: 'uniform',
+      members: [member],
+    }
+    const groups = (...needs: Need[]) =>
+      ask(api(name), { groupIds: ['g'] }, needs, { response: { groups: [group] } }).answer.groups
+    expect(groups('DESCRIBE GROUP g')).toMatchObject([{ errorCode: 29, members: [] }])
+    expect(groups('DESCRIBE GROUP g', 'DESCRIBE TOPIC t')).toEqual([group])
+  },
+)

@@ -38,7 +38,6 @@ class Scene {
       })
       return answer.promise
     },
-    close: () => {},
   } as unknown as NodeConnections
   readonly persister = new NetworkPersister({
     brokerId: 1,

@@ -252,7 +252,6 @@ describe('a running broker', () => {
 
   test.each([
     ['topic', 'orders', { preallocate: 'true' }, 'preallocate (files are not preallocated)'],
-    ['group', 'g', { 'share.session.timeout.ms': '5' }, 'share groups are not served'],
     ['broker', '', { 'num.io.threads': '9' }, 'num.io.threads (the broker has no thread pools)'],
     [
       'broker',

@@ -1,11 +1,13 @@
 /** Who may see and join groups, and commit their offsets. */
 import { clusterResource } from '../../protocol/acls.ts'
-import { consumerGroupDescribe } from '../../protocol/apis/consumer-group-describe.ts'
-import { consumerGroupHeartbeat } from '../../protocol/apis/consumer-group-heartbeat.ts'
+import type { consumerGroupDescribe } from '../../protocol/apis/consumer-group-describe.ts'
+import type { consumerGroupHeartbeat } from '../../protocol/apis/consumer-group-heartbeat.ts'
 import type { describeGroups } from '../../protocol/apis/describe-groups.ts'
 import { findCoordinator } from '../../protocol/apis/find-coordinator.ts'
 import type { listGroups } from '../../protocol/apis/list-groups.ts'
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
+import type { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
+import type { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
 import { code, type ErrorName } from '../../protocol/errors.ts'
 import type { SentResponseOf } from '../../protocol/schema.ts'
 import { notRequested } from '../handlers/authorized-operations.ts'
@@ -55,16 +57,19 @@ export function mayFindCoordinator(
   return forEach(findCoordinator, lists, { errorOf, refused })(asked)
 }
 
+type Heartbeat = typeof consumerGroupHeartbeat | typeof shareGroupHeartbeat
+
 /** READ on the group, and DESCRIBE on all topics of the subscription. */
-export const mayJoinConsumerGroup: Rule<typeof consumerGroupHeartbeat> = inOrder(
-  needs('READ', 'GROUP', ({ groupId }) => groupId, atTop(consumerGroupHeartbeat)),
-  ({ request, access }) => {
-    const names = request.subscribedTopicNames ?? []
-    const isAllowed = names.every((name) => access.allows('DESCRIBE', 'TOPIC', name))
-    const errorCode = code('TOPIC_AUTHORIZATION_FAILED')
-    return isAllowed ? null : { refused: atTop(consumerGroupHeartbeat)(request, errorCode) }
-  },
-)
+export const mayJoinGroup = (api: Heartbeat): Rule<Heartbeat> =>
+  inOrder<Heartbeat>(
+    needs('READ', 'GROUP', ({ groupId }) => groupId, atTop(api)),
+    ({ request, access }) => {
+      const names = request.subscribedTopicNames ?? []
+      const isAllowed = names.every((name) => access.allows('DESCRIBE', 'TOPIC', name))
+      const errorCode = code('TOPIC_AUTHORIZATION_FAILED')
+      return isAllowed ? null : { refused: atTop(api)(request, errorCode) }
+    },
+  )
 
 /** READ on the group and on each topic. An unknown topic id is no secret. */
 export const mayCommitOffsets: Rule<typeof offsetCommit> = inOrder(
@@ -136,37 +141,41 @@ const emptyGroup = {
 }
 
 /** DESCRIBE on each group and on all topics that are assigned to its members. */
-export const mayDescribeConsumerGroups: Rule<typeof consumerGroupDescribe> = filtered(
-  (response, asked) => ({
-    ...response,
-    groups: response.groups.map((group) =>
-      isVisible(group, asked)
-        ? withOperations(group, asked)
-        : {
-            ...emptyGroup,
-            groupId: group.groupId,
-            errorCode: code('TOPIC_AUTHORIZATION_FAILED'),
-            errorMessage:
-              'The group has described topic(s) that the client is not authorized to describe.',
-          },
+export const mayDescribeGroups = (
+  api: typeof consumerGroupDescribe | typeof shareGroupDescribe,
+): Rule<typeof consumerGroupDescribe> =>
+  filtered<typeof consumerGroupDescribe>(
+    (response, asked) => ({
+      ...response,
+      groups: response.groups.map((group) =>
+        isVisible(group, asked)
+          ? withOperations(group, asked)
+          : {
+              ...emptyGroup,
+              groupId: group.groupId,
+              errorCode: code('TOPIC_AUTHORIZATION_FAILED'),
+              errorMessage:
+                'The group has described topic(s) that the client is not authorized to describe.',
+            },
+      ),
+    }),
+    forEach(
+      // The response for share groups has a subset of the fields.
+      api as typeof consumerGroupDescribe,
+      { list: 'groupIds', results: 'groups' },
+      {
+        errorOf: unlessAllowed('DESCRIBE', 'GROUP', (groupId) => groupId),
+        refused: (groupId, error) => ({ ...emptyGroup, groupId, errorCode: code(error) }),
+      },
     ),
-  }),
-  forEach(
-    consumerGroupDescribe,
-    { list: 'groupIds', results: 'groups' },
-    {
-      errorOf: unlessAllowed('DESCRIBE', 'GROUP', (groupId) => groupId),
-      refused: (groupId, error) => ({ ...emptyGroup, groupId, errorCode: code(error) }),
-    },
-  ),
-)
+  )
 
 const isVisible = (
   { members }: ConsumerGroup,
   { access }: Pick<Asked<unknown>, 'access'>,
 ): boolean =>
   members.every(({ assignment, targetAssignment }) =>
-    [...assignment.topicPartitions, ...targetAssignment.topicPartitions].every(({ topicName }) =>
-      access.allows('DESCRIBE', 'TOPIC', topicName),
+    [...assignment.topicPartitions, ...(targetAssignment?.topicPartitions ?? [])].every(
+      ({ topicName }) => access.allows('DESCRIBE', 'TOPIC', topicName),
     ),
   )

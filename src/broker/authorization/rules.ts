@@ -13,6 +13,7 @@ import { alterFaults } from '../../protocol/apis/alter-faults.ts'
 import { alterPartition } from '../../protocol/apis/alter-partition.ts'
 import { alterPartitionReassignments } from '../../protocol/apis/alter-partition-reassignments.ts'
 import { alterReplicaLogDirs } from '../../protocol/apis/alter-replica-log-dirs.ts'
+import { alterShareGroupOffsets } from '../../protocol/apis/alter-share-group-offsets.ts'
 import { alterUserScramCredentials } from '../../protocol/apis/alter-user-scram-credentials.ts'
 import { apiVersions } from '../../protocol/apis/api-versions.ts'
 import { assignReplicasToDirs } from '../../protocol/apis/assign-replicas-to-dirs.ts'
@@ -30,6 +31,7 @@ import { createTopics } from '../../protocol/apis/create-topics.ts'
 import { deleteAcls } from '../../protocol/apis/delete-acls.ts'
 import { deleteGroups } from '../../protocol/apis/delete-groups.ts'
 import { deleteRecords } from '../../protocol/apis/delete-records.ts'
+import { deleteShareGroupOffsets } from '../../protocol/apis/delete-share-group-offsets.ts'
 import { deleteShareGroupState } from '../../protocol/apis/delete-share-group-state.ts'
 import { deleteTopics } from '../../protocol/apis/delete-topics.ts'
 import { describeAcls } from '../../protocol/apis/describe-acls.ts'
@@ -42,6 +44,7 @@ import { describeHistory } from '../../protocol/apis/describe-history.ts'
 import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
 import { describeProducers } from '../../protocol/apis/describe-producers.ts'
 import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
+import { describeShareGroupOffsets } from '../../protocol/apis/describe-share-group-offsets.ts'
 import { describeTopicPartitions } from '../../protocol/apis/describe-topic-partitions.ts'
 import { describeTransactions } from '../../protocol/apis/describe-transactions.ts'
 import { describeUserScramCredentials } from '../../protocol/apis/describe-user-scram-credentials.ts'
@@ -79,6 +82,8 @@ import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
 import { saslAuthenticate } from '../../protocol/apis/sasl-authenticate.ts'
 import { saslHandshake } from '../../protocol/apis/sasl-handshake.ts'
 import { saveCheckpoint } from '../../protocol/apis/save-checkpoint.ts'
+import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
+import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
 import { syncGroup } from '../../protocol/apis/sync-group.ts'
 import { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
 import { unregisterBroker } from '../../protocol/apis/unregister-broker.ts'
@@ -95,9 +100,9 @@ import type { AnyApi } from '../../protocol/schema.ts'
 import { alterableResource, describableResource, refusedResource } from './config-rules.ts'
 import {
   mayCommitOffsets,
-  mayDescribeConsumerGroups,
+  mayDescribeGroups,
   mayFindCoordinator,
-  mayJoinConsumerGroup,
+  mayJoinGroup,
   visibleGroups,
   withGroupOperations,
 } from './group-rules.ts'
@@ -114,6 +119,11 @@ import {
   type Rule,
   unlessAllowed,
 } from './rule.ts'
+import {
+  mayAlterShareOffsets,
+  mayDeleteShareOffsets,
+  mayDescribeShareOffsets,
+} from './share-group-rules.ts'
 import {
   clusterOperationsOf,
   isClusterAllowed,
@@ -341,7 +351,7 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   }),
   entry(heartbeat, readsGroup(heartbeat)),
   entry(leaveGroup, readsGroup(leaveGroup)),
-  entry(consumerGroupHeartbeat, mayJoinConsumerGroup),
+  entry(consumerGroupHeartbeat, mayJoinGroup(consumerGroupHeartbeat)),
   entry(offsetCommit, mayCommitOffsets),
   entry(offsetFetch, inHandler),
   entry(
@@ -376,7 +386,7 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
       ),
     ),
   ),
-  entry(consumerGroupDescribe, mayDescribeConsumerGroups),
+  entry(consumerGroupDescribe, mayDescribeGroups(consumerGroupDescribe)),
   entry(
     deleteGroups,
     forEach(
@@ -388,6 +398,13 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
       },
     ),
   ),
+
+  // Share groups
+  entry(shareGroupHeartbeat, mayJoinGroup(shareGroupHeartbeat)),
+  entry(shareGroupDescribe, mayDescribeGroups(shareGroupDescribe) as AnyRule),
+  entry(describeShareGroupOffsets, mayDescribeShareOffsets),
+  entry(alterShareGroupOffsets, mayAlterShareOffsets),
+  entry(deleteShareGroupOffsets, mayDeleteShareOffsets),
 
   // Transactions
   entry(initProducerId, mayInitProducerId),

@@ -29,7 +29,6 @@ interface Reason {
   readonly names: readonly string[]
 }
 
-const noShareGroups = 'share groups are not served'
 const noStreamsGroups = 'streams groups are not served'
 const noTieredStorage = 'there is no tiered storage'
 
@@ -87,7 +86,11 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
         'share.coordinator.threads',
       ],
     },
-    { why: noShareGroups, names: ['group.share.*', 'share.fetch.*'] },
+    {
+      why: 'share groups always use the assignor simple and the topic __share_group_state',
+      names: ['group.share.assignors', 'group.share.persister.class.name'],
+    },
+    { why: 'ShareFetch is not served', names: ['group.share.max.share.sessions'] },
     { why: noStreamsGroups, names: ['group.streams.*'] },
     {
       why: noTieredStorage,
@@ -129,6 +132,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
         'delete.records.purgatory.purge.interval.requests',
         'fetch.purgatory.purge.interval.requests',
         'producer.purgatory.purge.interval.requests',
+        'share.fetch.purgatory.purge.interval.requests',
       ],
     },
     {
@@ -218,10 +222,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
   ],
-  group: [
-    { why: noShareGroups, names: ['share.*'] },
-    { why: noStreamsGroups, names: ['streams.*'] },
-  ],
+  group: [{ why: noStreamsGroups, names: ['streams.*'] }],
 }
 
 const tables: { readonly [K in ConfigKind]: Configs } = {

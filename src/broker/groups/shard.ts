@@ -151,7 +151,7 @@ export class Shard {
 
   topicsDeleted(topics: ReadonlySet<string> | null): void {
     for (const [groupId, group] of [...this.#groups]) {
-      const isConcerned = topics === null || hasOffsetsOf(group, topics)
+      const isConcerned = topics === null || group.share !== null || hasOffsetsOf(group, topics)
       if (isConcerned) this.#handle(groupId, { kind: 'topics-deleted', topics })
     }
   }

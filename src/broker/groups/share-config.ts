@@ -7,38 +7,48 @@ import type { Settings } from '../configs/settings.ts'
 export type ShareGroupConfig = ReturnType<typeof shareGroupConfig>
 
 export function shareGroupConfig(settings: Settings, groupId: string) {
-  const limited = (
-    name:
-      | 'session.timeout.ms'
-      | 'heartbeat.interval.ms'
-      | 'assignment.interval.ms'
-      | 'record.lock.duration.ms'
-      | 'delivery.count.limit'
-      | 'partition.max.record.locks',
-  ): number =>
-    within(
-      settings.group(groupId).get(`share.${name}`),
-      settings.get(`group.share.min.${name}`),
-      settings.get(`group.share.max.${name}`),
-    )
   return {
     get sessionTimeoutMs() {
-      return limited('session.timeout.ms')
+      return within(
+        settings.group(groupId).get('share.session.timeout.ms'),
+        settings.get('group.share.min.session.timeout.ms'),
+        settings.get('group.share.max.session.timeout.ms'),
+      )
     },
     get heartbeatIntervalMs() {
-      return limited('heartbeat.interval.ms')
+      return within(
+        settings.group(groupId).get('share.heartbeat.interval.ms'),
+        settings.get('group.share.min.heartbeat.interval.ms'),
+        settings.get('group.share.max.heartbeat.interval.ms'),
+      )
     },
     get assignmentIntervalMs() {
-      return limited('assignment.interval.ms')
+      return within(
+        settings.group(groupId).get('share.assignment.interval.ms'),
+        settings.get('group.share.min.assignment.interval.ms'),
+        settings.get('group.share.max.assignment.interval.ms'),
+      )
     },
     get recordLockDurationMs() {
-      return limited('record.lock.duration.ms')
+      return within(
+        settings.group(groupId).get('share.record.lock.duration.ms'),
+        settings.get('group.share.min.record.lock.duration.ms'),
+        settings.get('group.share.max.record.lock.duration.ms'),
+      )
     },
     get deliveryCountLimit() {
-      return limited('delivery.count.limit')
+      return within(
+        settings.group(groupId).get('share.delivery.count.limit'),
+        settings.get('group.share.min.delivery.count.limit'),
+        settings.get('group.share.max.delivery.count.limit'),
+      )
     },
     get partitionMaxRecordLocks() {
-      return limited('partition.max.record.locks')
+      return within(
+        settings.group(groupId).get('share.partition.max.record.locks'),
+        settings.get('group.share.min.partition.max.record.locks'),
+        settings.get('group.share.max.partition.max.record.locks'),
+      )
     },
     /** `latest`, `earliest` or `by_duration:` with a duration in ISO 8601. */
     get autoOffsetReset() {

@@ -2,10 +2,12 @@ import { deleteGroups } from '../../protocol/apis/delete-groups.ts'
 import { code } from '../../protocol/errors.ts'
 import { handler } from './handler.ts'
 
-export default handler(deleteGroups, async ({ groups }, { groupsNames }) => {
+export default handler(deleteGroups, async (broker, { groupsNames }) => {
   const results = [...new Set(groupsNames)].map(async (groupId) => {
-    const { error } = await groups.request(groupId, { kind: 'delete-group' })
-    return { groupId, errorCode: code(error) }
+    const { error, deleting } = await broker.groups.request(groupId, { kind: 'delete-group' })
+    if (deleting === undefined) return { groupId, errorCode: code(error) }
+    const { deleteWithState } = await import('../share-groups/state-calls.ts')
+    return { groupId, errorCode: code(await deleteWithState(broker, groupId, deleting)) }
   })
   return { results: await Promise.all(results) }
 })

@@ -47,6 +47,7 @@ import produce from './produce.ts'
 import { quorumHandlers } from './quorum.ts'
 import { saslHandlers } from './sasl.ts'
 import saveCheckpoint from './save-checkpoint.ts'
+import { shareGroupHandlers } from './share-groups.ts'
 import { shareStateHandlers } from './share-state.ts'
 import syncGroup from './sync-group.ts'
 import txnOffsetCommit from './txn-offset-commit.ts'
@@ -94,6 +95,7 @@ export const handlers: readonly Handler[] = [
   listGroups,
   describeGroups,
   deleteGroups,
+  ...shareGroupHandlers,
   ...shareStateHandlers,
   alterFaults,
   describeHistory,

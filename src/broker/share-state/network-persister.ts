@@ -102,7 +102,6 @@ export class NetworkPersister implements SharePersister {
 
   close(): void {
     this.#isClosed = true
-    this.#options.connections.close()
   }
 
   /** A request that is retried must not arrive after a later one for the same share partition. */

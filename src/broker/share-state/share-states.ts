@@ -7,7 +7,11 @@ import type { Net } from '../../host/net.ts'
 import type { Random } from '../../host/random.ts'
 import type { ShareStateKey } from '../../shares/state/records.ts'
 import type { ShareStateEvent } from '../../shares/state/step.ts'
-import { type BrokerConnectionsOptions, brokerConnections } from '../network/node-connections.ts'
+import {
+  type BrokerConnectionsOptions,
+  brokerConnections,
+  type NodeConnections,
+} from '../network/node-connections.ts'
 import type { NetworkPersister } from './network-persister.ts'
 import type { SharePersister } from './persister.ts'
 import type { PartitionResult } from './result.ts'
@@ -24,6 +28,8 @@ export interface ShareStatesOptions extends ShareCoordinatorOptions {
 }
 
 export class ShareStates {
+  /** To other brokers. They open with the first request. */
+  readonly connections: NodeConnections
   readonly #options: ShareStatesOptions
   #coordinator: Promise<ShareCoordinator> | null = null
   #persister: Promise<NetworkPersister> | null = null
@@ -38,6 +44,13 @@ export class ShareStates {
 
   constructor(options: ShareStatesOptions) {
     this.#options = options
+    const { settings, net, clock } = options
+    this.connections = brokerConnections({
+      ...options,
+      host: { net, clock },
+      purpose: 'share-state',
+      requestTimeoutMs: settings.get('request.timeout.ms'),
+    })
   }
 
   /** A request to the coordinator on this broker. */
@@ -61,6 +74,7 @@ export class ShareStates {
   async close(): Promise<void> {
     const persister = await this.#persister
     persister?.close()
+    this.connections.close()
     const coordinator = await this.#coordinator
     await coordinator?.close()
   }
@@ -74,14 +88,8 @@ export class ShareStates {
 
   #openPersister(): Promise<NetworkPersister> {
     this.#persister ??= import('./network-persister.ts').then(({ NetworkPersister }) => {
-      const { settings, net, clock } = this.#options
-      const requestTimeoutMs = settings.get('request.timeout.ms')
-      const connections = brokerConnections({
-        ...this.#options,
-        host: { net, clock },
-        purpose: 'share-state',
-        requestTimeoutMs,
-      })
+      const { connections } = this
+      const requestTimeoutMs = this.#options.settings.get('request.timeout.ms')
       const askLocal = (key: ShareStateKey, event: ShareStateEvent) => this.request(key, event)
       return new NetworkPersister({ ...this.#options, connections, requestTimeoutMs, askLocal })
     })
