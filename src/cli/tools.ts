@@ -6,6 +6,7 @@ export const tools = {
   topics: () => import('./tools/topics/main.ts'),
   'console-producer': () => import('./tools/console-producer/main.ts'),
   'console-consumer': () => import('./tools/console-consumer/main.ts'),
+  'console-share-consumer': () => import('./tools/console-share-consumer/main.ts'),
   'avro-console-producer': () => import('./tools/avro-console-producer/main.ts'),
   'avro-console-consumer': () => import('./tools/avro-console-consumer/main.ts'),
   'protobuf-console-producer': () => import('./tools/protobuf-console-producer/main.ts'),

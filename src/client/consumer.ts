@@ -24,9 +24,11 @@ import {
 import { Signal } from './consumer/signal.ts'
 import {
   areTopicsMissing,
+  namingGroup,
   type RebalanceListener,
   type Subscription,
   subscribedTopics,
+  topicError,
 } from './consumer/subscription.ts'
 import type { ClientOptions } from './settings.ts'
 import type { TopicPartition } from './topic-partition.ts'
@@ -283,17 +285,8 @@ export class Consumer {
 
   /** Returns whether the next poll will throw, because a topic is invalid or not authorized. */
   #handleMetadata(): boolean {
-    const { cache } = this.cluster
-    for (const name of this.#topicsByName()) {
-      const error = cache.topics.get(name)?.error
-      if (error === 'INVALID_TOPIC_EXCEPTION') {
-        this.#fail(new KafkaError(error, `Invalid topics: [${name}]`))
-      } else if (error === 'TOPIC_AUTHORIZATION_FAILED') {
-        // The cause tells that the metadata has the error, which Kafka's consumer logs.
-        const cause = new KafkaError(error)
-        this.#fail(new KafkaError(error, `Not authorized to access topics: [${name}]`, { cause }))
-      }
-    }
+    const error = topicError(this.#topicsByName(), this.cluster.cache)
+    if (error !== null) this.#fail(error)
     this.#membership?.topicsChanged()
     return this.#error !== null
   }
@@ -320,7 +313,7 @@ export class Consumer {
 
   #fail(error: unknown): void {
     if (!(error instanceof KafkaError)) throw error
-    this.#error ??= this.#withGroup(error)
+    this.#error ??= namingGroup(error, this.settings.groupId)
     this.#signal.raise()
   }
 
@@ -338,14 +331,8 @@ export class Consumer {
 
   #namingGroup<T>(work: Promise<T> | undefined): Promise<T | undefined> {
     return Promise.resolve(work).catch((error) => {
-      throw error instanceof KafkaError ? this.#withGroup(error) : error
+      throw error instanceof KafkaError ? namingGroup(error, this.settings.groupId) : error
     })
-  }
-
-  /** As in Kafka's consumer, a refusal names the group. */
-  #withGroup(error: KafkaError): KafkaError {
-    if (error.error !== 'GROUP_AUTHORIZATION_FAILED') return error
-    return new KafkaError(error.error, `Not authorized to access group: ${this.settings.groupId}`)
   }
 
   #throwError(): void {

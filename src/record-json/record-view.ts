@@ -8,6 +8,8 @@ export type RecordView = {
   /** The leader epoch of the batch. −1 in formats without one. */
   readonly leaderEpoch: number
   readonly cursor: CurrentRecord
+  /** Set if a share group has delivered the record. */
+  readonly deliveryCount?: number
   /** Set if the value was decoded. */
   readonly schema?: SchemaName | undefined
   /** Set if the key was decoded. */

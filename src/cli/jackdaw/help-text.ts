@@ -34,6 +34,7 @@ export const toolGroups: { readonly [heading: string]: { readonly [tool: string]
     topics: 'create, list, describe, extend and delete topics',
     'console-producer': 'write lines of standard input to a topic',
     'console-consumer': 'print the records of a topic',
+    'console-share-consumer': 'print records as one of several workers of a share group',
     'get-offsets': 'print the first or last offsets of partitions',
     'delete-records': 'delete the oldest records of partitions',
     transactions: 'list transactions, and abort one that hangs',

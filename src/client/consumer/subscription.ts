@@ -1,3 +1,4 @@
+import { KafkaError } from '../../protocol/errors.ts'
 import type { MetadataCache } from '../metadata-cache.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { ConsumerSettings } from './settings.ts'
@@ -33,4 +34,26 @@ export function subscribedTopics(
 export function areTopicsMissing(subscription: Subscription | null, cache: MetadataCache): boolean {
   if (subscription === null || !('topics' in subscription)) return false
   return subscription.topics.some((name) => (cache.topics.get(name)?.partitions.length ?? 0) === 0)
+}
+
+/** The error for the first of these topics that is invalid or not authorized. */
+export function topicError(names: readonly string[], cache: MetadataCache): KafkaError | null {
+  for (const name of names) {
+    const error = cache.topics.get(name)?.error
+    if (error === 'INVALID_TOPIC_EXCEPTION') {
+      return new KafkaError(error, `Invalid topics: [${name}]`)
+    }
+    if (error === 'TOPIC_AUTHORIZATION_FAILED') {
+      // The cause tells that the metadata has the error, which Kafka's consumer logs.
+      const cause = new KafkaError(error)
+      return new KafkaError(error, `Not authorized to access topics: [${name}]`, { cause })
+    }
+  }
+  return null
+}
+
+/** As in Kafka's consumer, a refusal names the group. */
+export function namingGroup(error: KafkaError, groupId: string | null): KafkaError {
+  if (error.error !== 'GROUP_AUTHORIZATION_FAILED') return error
+  return new KafkaError(error.error, `Not authorized to access group: ${groupId}`)
 }

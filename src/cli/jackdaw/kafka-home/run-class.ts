@@ -16,6 +16,7 @@ export const toolOfClass: { readonly [name: string]: string } = {
   ConfigCommand: 'configs',
   ConsoleConsumer: 'console-consumer',
   ConsoleProducer: 'console-producer',
+  ConsoleShareConsumer: 'console-share-consumer',
   ConsumerGroupCommand: 'consumer-groups',
   ConsumerPerformance: 'consumer-perf-test',
   DelegationTokenCommand: 'delegation-tokens',

@@ -7,20 +7,14 @@ import { systemRandom } from '../../../host/random.ts'
 import { clientEvents, consumerFailure } from '../../connect/client-events.ts'
 import { type OpenConsumer, openConsumer, subscribe } from '../../connect/consumer.ts'
 import { ensureTopic, refuseMissing } from '../../connect/missing-topics.ts'
-import { recordsOptions } from '../../connect/records-options.ts'
 import { findServer, type Server } from '../../connect/server.ts'
-import { illegalArgument, isException, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { illegalArgument, isException } from '../../errors/exceptions.ts'
 import { uncaught, withHelp } from '../../errors/reports.ts'
-import { isClosedPipe, refused, ToolError } from '../../errors/tool-error.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
 import type { Options } from '../../options/options.ts'
 import { parse } from '../../options/parse.ts'
 import { printsVersion } from '../../options/version.ts'
-import { logEvent } from '../../output/log.ts'
-import { Progress } from '../../output/progress.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import {
-  commandName,
   exitCodeOf,
   failureCode,
   isForPerson,
@@ -36,7 +30,19 @@ import { tellOtherMembers } from './other-members.ts'
 import { boundaryOf } from './select/conditions.ts'
 import { findRanges, type Range } from './select/range.ts'
 import { consumerSettings, type Settings } from './settings.ts'
+import {
+  isTimeout,
+  limit,
+  makeFormatter,
+  patienceMs,
+  printShutdown,
+  progressOf,
+  reportsOf,
+  schemasFor,
+} from './shared.ts'
 import { tellWait } from './waiting.ts'
+
+const { failure, log } = reportsOf('org.apache.kafka.tools.consumer.ConsoleConsumer')
 
 export const consoleConsumer = consumerWith(consoleConsumerDeclaration)
 
@@ -45,11 +51,6 @@ export function consumerWith(declaration: ToolDeclaration): Tool {
   const run = (machine: Machine) => runWith(declaration, machine)
   return { declaration, run, failure, endsWithReader: true }
 }
-
-const logger = 'org.apache.kafka.tools.consumer.ConsoleConsumer'
-
-/** How long a person at a terminal waits for the last commit. Kafka's consumer waits up to 30 s. */
-const patienceMs = 5000
 
 const protocolHint =
   'The consumer rebalance protocol (KIP-848) is production-ready! Set group.protocol=consumer to try it out. See https://kafka.apache.org/documentation/#consumer_rebalance_protocol\n'
@@ -86,49 +87,12 @@ async function prepare(tool: string, options: Options, machine: Machine): Promis
       const boundary = boundaryOf(options, name, now)
       if (boundary !== undefined) tellMoment(machine, name, options.text(name)!, boundary)
     }
-    if (isForPerson(machine)) {
-      for (const note of settings.formatter.notes) machine.stderr.write(`${note}\n`)
-    }
-    const formatter = await settings.formatter.make(machine, (message, error) => {
-      log(machine, message, error, 'org.apache.kafka.tools.consumer.DefaultMessageFormatter')
-    })
-    const schemas = await schemasFor(tool, { options, settings, machine })
+    const formatter = await makeFormatter(settings.formatter, machine)
+    const schemas = await schemasFor(tool, { options, choice: settings.formatter, machine })
     return { settings, server, formatter, schemas }
   } catch (error) {
     throw isException(error) ? uncaught(error) : error
   }
-}
-
-/**
- * `pretty` prints decoded records. The forms for programs keep the bytes, so that a producer can
- * write them again, unless --registry asks for the decoded records.
- */
-async function schemasFor(
-  tool: string,
-  { options, settings, machine }: { options: Options; settings: Settings; machine: Machine },
-): Promise<RecordSchemas | null> {
-  const form = options.text('output') ?? 'plain'
-  const registry = options.text('registry')
-  const { schemaProperties: properties } = settings.formatter
-  if (form === 'plain' && properties === undefined) {
-    if (registry === undefined) return null
-    throw refused('--registry also needs --output pretty, jsonl or objects')
-  }
-  const arePrinted = properties === undefined && (form === 'pretty' || registry !== undefined)
-  if (!arePrinted && !options.has('where') && !options.has('grep')) return null
-  const { decoderOf } = await import('../../connect/record-schemas.ts')
-  const name = commandName(tool, machine)
-  const from = { ...recordsOptions(options), ...(properties && { properties }) }
-  const decoder = await decoderOf(from, machine, (reason) =>
-    machine.stderr.write(`${name}: ${terminalText(reason)}\n`),
-  )
-  return { decoder, arePrinted }
-}
-
-function failure(error: unknown, { clock }: Machine): ToolError {
-  const what = 'Unknown error when running consumer: '
-  const stderr = logEvent(clock, 'ERROR', what, { logger, error })
-  return new ToolError(sentenceOf(error), { output: { stderr }, cause: error })
 }
 
 type Consume = Prepared & { tool: string; options: Options; machine: Machine }
@@ -216,17 +180,6 @@ async function consume({
   return signal === null ? code : exitCodeOf[signal satisfies Signal]
 }
 
-/**
- * Progress is only shown if the records go to a file. A program behind a pipe may write to the
- * terminal itself.
- */
-function progressOf(machine: Machine, messagesMax: unknown): Progress | null {
-  const { stdout, stderr } = machine
-  if (!stderr.isTerminal || stdout.isFile !== true) return null
-  const isCounted = typeof messagesMax === 'number' && messagesMax > 0
-  return new Progress(machine, isCounted ? { records: messagesMax } : null)
-}
-
 /** Subscribes to one topic or to a pattern, or assigns the partition that the user named. */
 function chooseRecords(
   consumer: Consumer,
@@ -258,19 +211,6 @@ function pointAt(consumer: Consumer, ranges: readonly Range[]): void {
   for (const range of ranges) consumer.seek(range, range.start)
 }
 
-/**
- * The value of --max-messages, or the error in it. Kafka's tool reports that error only after it
- * has created the consumer.
- */
-function limit(options: Options): number | ToolError {
-  try {
-    return options.integer('max-messages') ?? -1
-  } catch (error) {
-    if (isException(error)) return error
-    throw error
-  }
-}
-
 function tellEnding(ending: Ending, opened: OpenConsumer, machine: Machine): void {
   if (ending.kind === 'closed') {
     machine.stderr.write('Unable to write to standard out, closing consumer.\n')
@@ -279,24 +219,4 @@ function tellEnding(ending: Ending, opened: OpenConsumer, machine: Machine): voi
   const { error } = ending
   if (!isForPerson(machine)) machine.stderr.write(clientEvents(error, opened, machine.clock))
   log(machine, 'Error processing message, terminating consumer process: ', consumerFailure(error))
-}
-
-function log(machine: Machine, message: string, error: unknown, name = logger): void {
-  const { stderr, clock } = machine
-  if (isForPerson(machine)) {
-    stderr.write(`${sentenceOf(error)}\n`)
-    return
-  }
-  stderr.write(logEvent(clock, 'ERROR', message, { logger: name, error }))
-}
-
-/** Whether this is the exception of --timeout-ms. Only that one has no text in Kafka's tool. */
-const isTimeout = (error: unknown): boolean => textOf(error) === null
-
-function printShutdown({ stdout }: Machine): void {
-  try {
-    stdout.write('shutdown_complete\n')
-  } catch (error) {
-    if (!isClosedPipe(error)) throw error
-  }
 }

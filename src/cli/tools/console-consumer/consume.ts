@@ -182,7 +182,7 @@ export class Consumption {
   }
 }
 
-function timedOut(): ToolError {
+export function timedOut(): ToolError {
   return javaError('org.apache.kafka.common.errors.TimeoutException', null, {
     sentence: 'No record came in time.',
   })

@@ -37,23 +37,14 @@ export function consumerSettings(
   { out, random, now, needsServer }: Say & { needsServer: boolean },
 ): Settings {
   ensureSensible(options, { needsServer })
-  refuseBoth(options, 'consumer-property', 'command-property')
-  refuseBoth(options, 'consumer.config', 'command-config')
-  const properties = collectProperties(options, out)
+  const properties = collectProperties(options, 'consumer.config', out)
   const partition = options.integer('partition')
-  const named = [options.text('group'), ...properties.groups].filter((each) => each !== undefined)
-  const groups = javaHashMapOrder([...new Set(named)])
-  if (groups.length > 1) {
-    throw usageError(
-      "The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. " +
-        `Detected group ids: ${groups.map((group) => `'${group}'`).join(', ')}`,
-    )
-  }
-  if (groups.length > 0 && partition !== undefined) {
+  const group = onlyGroup(properties.groups, 'consumer.config')
+  if (group !== undefined && partition !== undefined) {
     throw usageError('Options group and partition cannot be specified together.')
   }
   return {
-    properties: withDefaults(options, properties.merged, groups[0], random),
+    properties: withDefaults(options, properties.merged, group, random),
     partition,
     offset: startOffset(options),
     timeoutMs: options.long('timeout-ms') ?? -1n,
@@ -78,10 +69,13 @@ function ensureSensible(options: Options, { needsServer }: { needsServer: boolea
   if (needsServer) requireOptions(options, 'bootstrap-server')
 }
 
-function collectProperties(options: Options, out: Say['out']) {
+/** `oldConfig` is the old name of --command-config. */
+export function collectProperties(options: Options, oldConfig: string, out: Say['out']) {
+  refuseBoth(options, 'consumer-property', 'command-property')
+  refuseBoth(options, oldConfig, 'command-config')
   reportDeprecated(options, 'consumer-property', 'command-property', out)
-  reportDeprecated(options, 'consumer.config', 'command-config', out)
-  const file = options.text('command-config') ?? options.text('consumer.config')
+  reportDeprecated(options, oldConfig, 'command-config', out)
+  const file = options.text('command-config') ?? options.text(oldConfig)
   const fromFile = file === undefined ? new Map<string, string>() : readProperties(file)
   const given = parsePairs([
     ...options.all('command-property'),
@@ -89,8 +83,21 @@ function collectProperties(options: Options, out: Say['out']) {
   ])
   return {
     merged: new Map([...fromFile, ...given]),
-    groups: [fromFile.get('group.id'), given.get('group.id')],
+    groups: [options.text('group'), fromFile.get('group.id'), given.get('group.id')],
   }
+}
+
+/** Throws if the command line and the properties name different groups. */
+export function onlyGroup(
+  named: readonly (string | undefined)[],
+  oldConfig: string,
+): string | undefined {
+  const groups = javaHashMapOrder([...new Set(named.filter((each) => each !== undefined))])
+  if (groups.length <= 1) return groups[0]
+  throw usageError(
+    `The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--${oldConfig}') do not match. ` +
+      `Detected group ids: ${groups.map((group) => `'${group}'`).join(', ')}`,
+  )
 }
 
 const randomGroups = 100_000

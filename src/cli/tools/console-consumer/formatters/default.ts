@@ -89,9 +89,8 @@ export class DefaultFormatter implements Formatter {
       ['timestamp', writeTimestamp],
       ['partition', ({ partition }, out) => out.text(`Partition:${partition}`)],
       ['offset', writeOffset],
-      // Kafka's tool always prints these values, because it does not copy the two fields into the
-      // record that it formats.
-      ['delivery', (_record, out) => out.text('Delivery:NOT_PRESENT')],
+      ['delivery', (record, out) => out.text(`Delivery:${record.deliveryCount ?? 'NOT_PRESENT'}`)],
+      // Kafka's tools do not copy the epoch into the record that they format.
       ['epoch', (_record, out) => out.text('Epoch:NOT_PRESENT')],
       ['headers', this.#headers],
       ['key', key],

@@ -1,0 +1,101 @@
+/** What the console consumer and the console share consumer have in common. */
+import { recordsOptions } from '../../connect/records-options.ts'
+import { isException, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { isClosedPipe, refused, ToolError } from '../../errors/tool-error.ts'
+import type { Options } from '../../options/options.ts'
+import { logEvent } from '../../output/log.ts'
+import { Progress } from '../../output/progress.ts'
+import { terminalText } from '../../output/terminal-text.ts'
+import { commandName, isForPerson, type Machine } from '../../run/machine.ts'
+import type { RecordSchemas } from './consume.ts'
+import { defaultFormatter } from './declaration.ts'
+import type { FormatterChoice } from './formatters/choice.ts'
+import type { Formatter } from './formatters/formatter.ts'
+
+/** How long a person at a terminal waits for the last commit. Kafka's consumer waits up to 30 s. */
+export const patienceMs = 5000
+
+/** The errors of a tool. Scripts get them as events of this logger. */
+export function reportsOf(logger: string) {
+  return {
+    failure(error: unknown, { clock }: Machine): ToolError {
+      const what = 'Unknown error when running consumer: '
+      const stderr = logEvent(clock, 'ERROR', what, { logger, error })
+      return new ToolError(sentenceOf(error), { output: { stderr }, cause: error })
+    },
+    log(machine: Machine, message: string, error: unknown): void {
+      const { stderr, clock } = machine
+      if (isForPerson(machine)) stderr.write(`${sentenceOf(error)}\n`)
+      else stderr.write(logEvent(clock, 'ERROR', message, { logger, error }))
+    },
+  }
+}
+
+export function makeFormatter(choice: FormatterChoice, machine: Machine): Promise<Formatter> {
+  if (isForPerson(machine)) {
+    for (const note of choice.notes) machine.stderr.write(`${note}\n`)
+  }
+  const { log } = reportsOf(defaultFormatter)
+  return choice.make(machine, (message, error) => log(machine, message, error))
+}
+
+/**
+ * `pretty` prints decoded records. The forms for programs keep the bytes, so that a producer can
+ * write them again, unless --registry asks for the decoded records.
+ */
+export async function schemasFor(
+  tool: string,
+  { options, choice, machine }: { options: Options; choice: FormatterChoice; machine: Machine },
+): Promise<RecordSchemas | null> {
+  const form = options.text('output') ?? 'plain'
+  const registry = options.text('registry')
+  const { schemaProperties: properties } = choice
+  if (form === 'plain' && properties === undefined) {
+    if (registry === undefined) return null
+    throw refused('--registry also needs --output pretty, jsonl or objects')
+  }
+  const arePrinted = properties === undefined && (form === 'pretty' || registry !== undefined)
+  if (!arePrinted && !options.has('where') && !options.has('grep')) return null
+  const { decoderOf } = await import('../../connect/record-schemas.ts')
+  const name = commandName(tool, machine)
+  const from = { ...recordsOptions(options), ...(properties && { properties }) }
+  const decoder = await decoderOf(from, machine, (reason) =>
+    machine.stderr.write(`${name}: ${terminalText(reason)}\n`),
+  )
+  return { decoder, arePrinted }
+}
+
+/**
+ * Progress is only shown if the records go to a file. A program behind a pipe may write to the
+ * terminal itself.
+ */
+export function progressOf(machine: Machine, messagesMax: unknown): Progress | null {
+  const { stdout, stderr } = machine
+  if (!stderr.isTerminal || stdout.isFile !== true) return null
+  const isCounted = typeof messagesMax === 'number' && messagesMax > 0
+  return new Progress(machine, isCounted ? { records: messagesMax } : null)
+}
+
+/**
+ * The value of --max-messages, or the error in it. Kafka's tool reports that error only after it
+ * has created the consumer.
+ */
+export function limit(options: Options): number | ToolError {
+  try {
+    return options.integer('max-messages') ?? -1
+  } catch (error) {
+    if (isException(error)) return error
+    throw error
+  }
+}
+
+/** Whether this is the exception of --timeout-ms. Only that one has no text in Kafka's tool. */
+export const isTimeout = (error: unknown): boolean => textOf(error) === null
+
+export function printShutdown({ stdout }: Machine): void {
+  try {
+    stdout.write('shutdown_complete\n')
+  } catch (error) {
+    if (!isClosedPipe(error)) throw error
+  }
+}

@@ -1,0 +1,135 @@
+import type { Acknowledged } from '../../../client/share/share-session.ts'
+import type { ShareConsumer } from '../../../client/share-consumer.ts'
+import { ensureTopic } from '../../connect/missing-topics.ts'
+import { findServer } from '../../connect/server.ts'
+import { openShareConsumer } from '../../connect/share-consumer.ts'
+import { isException } from '../../errors/exceptions.ts'
+import { uncaught, withHelp } from '../../errors/reports.ts'
+import { usageError } from '../../errors/tool-error.ts'
+import { requireOptions } from '../../options/checks.ts'
+import type { Options } from '../../options/options.ts'
+import { parse } from '../../options/parse.ts'
+import { printsVersion } from '../../options/version.ts'
+import { exitCodeOf, failureCode, isForPerson, type Machine } from '../../run/machine.ts'
+import type { Tool } from '../../run/tool.ts'
+import type { Ending } from '../console-consumer/consume.ts'
+import { formatterChoice } from '../console-consumer/formatters/choice.ts'
+import { collectProperties, onlyGroup } from '../console-consumer/settings.ts'
+import {
+  isTimeout,
+  limit,
+  makeFormatter,
+  patienceMs,
+  printShutdown,
+  progressOf,
+  reportsOf,
+  schemasFor,
+} from '../console-consumer/shared.ts'
+import { ShareConsumption } from './consume.ts'
+import { consoleShareConsumerDeclaration as declaration, defaultGroup } from './declaration.ts'
+import { tellWait } from './waiting.ts'
+
+const { name: tool } = declaration
+const { failure, log } = reportsOf('org.apache.kafka.tools.consumer.ConsoleShareConsumer')
+
+export const consoleShareConsumer: Tool = { declaration, run, failure, endsWithReader: true }
+
+async function run(machine: Machine): Promise<number> {
+  const options = parse(machine.argv, declaration.options, withHelp)
+  if (printsVersion(options, declaration, machine)) return 0
+  // Kafka's tool does not catch errors before the consumer exists, so Java prints the exception.
+  const { server, properties, ...printing } = await prepare(options, machine).catch((error) => {
+    throw isException(error) ? uncaught(error) : error
+  })
+  const timeoutMs = options.integer('timeout-ms') ?? -1
+  const topic = options.text('topic')!
+  const consumer = await openShareConsumer({ tool, server, options, machine }, properties, topic)
+  const create = consumer.settings.allowAutoCreateTopics
+  await ensureTopic(topic, { tool, cluster: consumer.cluster, machine }, { create })
+  if (isForPerson(machine)) consumer.onAcknowledged = (results) => tellFailures(results, machine)
+  const messagesMax = limit(options)
+  const progress = progressOf(machine, messagesMax)
+  const onRejected = (error: unknown) =>
+    log(machine, 'Error processing message, rejecting this message: ', error)
+  const consumption = new ShareConsumption({
+    ...printing,
+    consumer,
+    messagesMax: typeof messagesMax === 'number' ? messagesMax : 0,
+    timeoutMs,
+    acknowledgeType: options.has('reject')
+      ? 'reject'
+      : options.has('release')
+        ? 'release'
+        : 'accept',
+    onRejected: options.has('reject-message-on-error') ? onRejected : null,
+    progress,
+    machine,
+  })
+  const isWatched = machine.stderr.isTerminal && machine.stdout.isTerminal
+  const hasRecords = () => consumption.count > 0
+  const cancelNote = isWatched ? tellWait({ consumer, topic, hasRecords }, machine) : () => {}
+  let signalCode: number | null = null
+  machine.onSignal((signal) => {
+    signalCode = exitCodeOf[signal]
+    consumption.stop()
+  })
+  let code: number
+  try {
+    if (typeof messagesMax !== 'number') throw messagesMax
+    const ending = await consumption.run()
+    progress?.clear()
+    code = tellEnding(ending, machine)
+  } finally {
+    progress?.clear()
+    cancelNote()
+    await close(consumer, machine)
+    machine.stderr.write(`Processed a total of ${consumption.count} messages\n`)
+    if (options.has('enable-systest-events')) printShutdown(machine)
+  }
+  return signalCode ?? code
+}
+
+/** Checks the command line in the order of Kafka's tool. */
+async function prepare(options: Options, machine: Machine) {
+  const server = await findServer(options, machine)
+  if (!options.has('topic')) throw usageError('--topic is a required argument')
+  if (server.kind === 'none') requireOptions(options, 'bootstrap-server')
+  if (options.has('reject') && options.has('release')) {
+    throw usageError('At most one of --reject and --release may be specified.')
+  }
+  const out = (text: string) => machine.stdout.write(text)
+  const { merged, groups } = collectProperties(options, 'consumer-config', out)
+  const properties = new Map([
+    ['client.id', tool],
+    ...merged,
+    ['group.id', onlyGroup(groups, 'consumer-config') ?? defaultGroup],
+    ['share.acknowledgement.mode', 'explicit'],
+  ])
+  const choice = formatterChoice(options, out)
+  const formatter = await makeFormatter(choice, machine)
+  const schemas = await schemasFor(tool, { options, choice, machine })
+  return { server, properties, formatter, schemas }
+}
+
+/** Returns the exit code. */
+function tellEnding(ending: Ending, machine: Machine): number {
+  if (ending.kind === 'closed') {
+    machine.stderr.write('Unable to write to standard out, closing consumer.\n')
+  }
+  if (ending.kind !== 'failed') return 0
+  log(machine, 'Error processing message, terminating consumer process: ', ending.error)
+  return isTimeout(ending.error) ? 0 : failureCode(machine)
+}
+
+function tellFailures(results: readonly Acknowledged[], { stderr }: Machine): void {
+  for (const { topic, partition, error } of results) {
+    if (error === null) continue
+    const what = `records of ${topic}-${partition} may come again, because they were not acknowledged`
+    stderr.write(`${tool}: ${what}: ${error.message}\n`)
+  }
+}
+
+async function close(consumer: ShareConsumer, { stderr }: Machine): Promise<void> {
+  await consumer.close(stderr.isTerminal ? { timeoutMs: patienceMs } : {})
+  consumer.cluster.close()
+}

@@ -1,0 +1,58 @@
+import { listOffsets } from '../../../client/admin/offsets.ts'
+import { shareGroupOffsets } from '../../../client/admin/share-groups.ts'
+import { orThrow } from '../../../client/result.ts'
+import type { ShareConsumer } from '../../../client/share-consumer.ts'
+import type { Cancel } from '../../../host/clock.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { plainWord } from '../../output/shell-word.ts'
+import { terminalText } from '../../output/terminal-text.ts'
+import type { Machine } from '../../run/machine.ts'
+
+/** Long enough for a new group to get its partitions and their first records. */
+const noticeMs = 3000
+
+export interface Waiting {
+  readonly consumer: ShareConsumer
+  readonly topic: string
+  readonly hasRecords: () => boolean
+}
+
+/** Tells a person why nothing is printed: a new share group begins after the existing records. */
+export function tellWait(waiting: Waiting, { clock, stderr, commands }: Machine): Cancel {
+  const { consumer, topic, hasRecords } = waiting
+  const look = async () => {
+    if (hasRecords() || consumer.assignment().length === 0) return
+    const skipped = await skippedRecords(waiting).catch((error) => {
+      // The consumer itself reports what it cannot reach.
+      if (error instanceof KafkaError) return null
+      throw error
+    })
+    if (skipped === null || hasRecords()) return
+    if (skipped === 0n) return stderr.write('waiting for records; Ctrl-C ends\n')
+    const them = skipped === 1n ? 'the one that is there' : `the ${skipped} that are there`
+    const names = terminalText(
+      `--group ${plainWord(consumer.settings.groupId)} --topic ${plainWord(topic)}`,
+    )
+    stderr.write(
+      `waiting for new records; for ${them}, end with Ctrl-C and run:\n` +
+        `  ${commands.of('share-groups')} --reset-offsets ${names} --to-earliest --execute\n`,
+    )
+  }
+  return clock.schedule(noticeMs, () => void look())
+}
+
+/** The number of records in a topic of which the group has not acknowledged any. */
+async function skippedRecords({ consumer, topic }: Waiting): Promise<bigint> {
+  const { cluster, settings } = consumer
+  const ofGroups = await shareGroupOffsets(cluster, [settings.groupId])
+  const offsets = orThrow(ofGroups.get(settings.groupId)!).filter((each) => each.topic === topic)
+  if (offsets.some(({ startOffset }) => startOffset !== null)) return 0n
+  const sumOf = async (spec: 'earliest' | 'latest') => {
+    const found = await listOffsets(
+      cluster,
+      offsets.map(({ partition }) => ({ topic, partition, spec })),
+    )
+    return [...found.values()].reduce((sum, each) => sum + orThrow(each).offset, 0n)
+  }
+  return (await sumOf('latest')) - (await sumOf('earliest'))
+}
