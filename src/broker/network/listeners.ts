@@ -11,6 +11,7 @@ import type { Random } from '../../host/random.ts'
 import type { Endpoint } from '../../metadata/image.ts'
 import type { BrokerConfigs, Properties } from '../../protocol/configs/effective.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { securityProtocols } from '../../protocol/security-protocols.ts'
 import type { Broker } from '../broker.ts'
 import { own } from '../configs/jackdaw-configs.ts'
 import { controllerListener, controllerSocket, remoteVoters } from '../configs/quorum-configs.ts'
@@ -29,7 +30,7 @@ import {
   unixListener,
 } from './listener-addresses.ts'
 import { portTakenText } from './port-taken.ts'
-import { protocolOf, type SecurityProtocol, securityProtocols } from './security-protocols.ts'
+import { protocolOf, type SecurityProtocol } from './security-protocols.ts'
 import { Server } from './server.ts'
 
 export interface ListenersOptions {

@@ -1,14 +1,8 @@
 /** Which security protocol each listener has: `listener.security.protocol.map`. */
 import { KafkaError } from '../../protocol/errors.ts'
+import { securityProtocols } from '../../protocol/security-protocols.ts'
 import { type ListenerAddress, unixListener } from './listener-addresses.ts'
 
-/** With the numbers in registrations. */
-export const securityProtocols = {
-  PLAINTEXT: 0,
-  SSL: 1,
-  SASL_PLAINTEXT: 2,
-  SASL_SSL: 3,
-} as const
 export type SecurityProtocol = keyof typeof securityProtocols
 
 const isProtocol = (text: string): text is SecurityProtocol =>

@@ -1,11 +1,12 @@
 /** Reads the newest snapshot and the metadata log after it when a node starts. */
+
+import { ImageLoader } from '../../metadata/image-loader.ts'
 import { baseOffsetOf, batches, sizeOf } from '../../protocol/batch/layout.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { type LogView, lastEpoch, type OffsetAndEpoch } from '../../raft/log-view.ts'
 import type { VoterControlRecord } from '../../raft/messages.ts'
 import { voterSetsOf } from '../../raft/voter-history.ts'
 import type { VoterSet } from '../../raft/voters.ts'
-import { ImageLoader } from './image-loader.ts'
 import { summarize } from './metadata-batches.ts'
 import { type MetadataLog, readIntact } from './metadata-log.ts'
 import type { QuorumFiles } from './quorum-files.ts'

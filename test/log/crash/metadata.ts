@@ -5,7 +5,6 @@
 
 import { staticVoters } from '../../../src/broker/quorum/bootstrap-quorum.ts'
 import { CommittedMetadata } from '../../../src/broker/quorum/committed-metadata.ts'
-import { ImageLoader } from '../../../src/broker/quorum/image-loader.ts'
 import { metadataBatch } from '../../../src/broker/quorum/metadata-batches.ts'
 import { diskFiles } from '../../../src/broker/quorum/quorum-files.ts'
 import { recover } from '../../../src/broker/quorum/recovery.ts'
@@ -13,6 +12,7 @@ import { snapshotBytes, snapshotName } from '../../../src/broker/quorum/snapshot
 import type { LogManager } from '../../../src/log/log-manager.ts'
 import type { PartitionLog } from '../../../src/log/partition-log.ts'
 import type { MetadataImage } from '../../../src/metadata/image.ts'
+import { ImageLoader } from '../../../src/metadata/image-loader.ts'
 import { type MetadataRecord, record } from '../../../src/metadata/records.ts'
 import { snapshotRecords } from '../../../src/metadata/snapshot.ts'
 import { BrokerConfigs } from '../../../src/protocol/configs/effective.ts'

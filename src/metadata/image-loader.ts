@@ -2,11 +2,11 @@
  * Applies committed batches to a metadata image. Records of an open metadata transaction are
  * applied at its end (KIP-868).
  */
-import { assert } from '../../base/assert.ts'
-import { applyRecord } from '../../metadata/apply.ts'
-import { emptyDelta, type MetadataDelta } from '../../metadata/delta.ts'
-import { emptyImage, type MetadataImage } from '../../metadata/image.ts'
-import type { MetadataRecord } from '../../metadata/records.ts'
+import { assert } from '../base/assert.ts'
+import { applyRecord } from './apply.ts'
+import { emptyDelta, type MetadataDelta } from './delta.ts'
+import { emptyImage, type MetadataImage } from './image.ts'
+import type { MetadataRecord } from './records.ts'
 
 export interface CommittedBatch {
   readonly baseOffset: bigint
