@@ -33,6 +33,7 @@ const allowed: { readonly [folder: string]: readonly string[] } = {
   page: ['view'],
   cli: [
     ...lower,
+    'metadata',
     'log',
     'security',
     'wire',

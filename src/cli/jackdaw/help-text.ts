@@ -64,6 +64,8 @@ export const toolGroups: { readonly [heading: string]: { readonly [tool: string]
     'leader-election': 'elect leaders of partitions',
     'reassign-partitions': 'move partitions to other brokers',
     'metadata-quorum': 'show and change the voters of the metadata quorum',
+    'metadata-shell': 'look at a metadata log as folders and files',
+    'replica-verification': 'check that all replicas have the same records',
     features: 'show and change the feature levels of the cluster',
   },
   'Measurements:': {

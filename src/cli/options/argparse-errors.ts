@@ -38,6 +38,7 @@ export function usageOf(tool: ToolDeclaration, command: CommandDeclaration | nul
     ...(command === null ? [] : [command.name]),
     '[-h]',
     ...options.map(usageWord),
+    ...(tool.operands === undefined ? [] : [`[${tool.operands} ...]`]),
     ...(command === null && tool.commands !== undefined
       ? [`{${tool.commands.map(({ name }) => name).join(',')}}`, '...']
       : []),

@@ -55,6 +55,12 @@ function parseAll(argv: readonly string[], tool: ToolDeclaration): Parsed {
     if (index < argv.length) throw inner.fail(unrecognized(argv, index))
     if (!asksForText(order)) ensureComplete(order, inner)
   }
+  const operands: string[] = []
+  while (tool.operands !== undefined && index < argv.length) {
+    const isAfterDashes = argv.slice(0, index).includes('--')
+    operands.push(argv[index++]!)
+    if (!isAfterDashes) index = readOptions(argv, index, outer, order)
+  }
   if (index < argv.length) throw outer.fail(unrecognized(argv, index))
   if (!asksForText(order)) ensureComplete(order, outer)
   const given = new Map<string, string[]>()
@@ -63,7 +69,10 @@ function parseAll(argv: readonly string[], tool: ToolDeclaration): Parsed {
     given.set(name, value === undefined ? values : [...values, value])
   }
   const declared = [...tool.options, ...(command?.options ?? [])]
-  return { command: command?.name ?? null, options: new Options(given, declared, { order }) }
+  return {
+    command: command?.name ?? null,
+    options: new Options(given, declared, { order, operands }),
+  }
 }
 
 function scopeOf(tool: ToolDeclaration, command: CommandDeclaration | null): Scope {

@@ -53,6 +53,8 @@ export type ToolDeclaration = {
   /** Printed instead of the summary if the user asks for help. */
   readonly helpSummary?: string
   readonly options: Declarations
+  /** The name of the words that belong to no option, if a tool without commands takes them. */
+  readonly operands?: string
   /** Only for tools with commands, which are parsed as by argparse4j. */
   readonly commands?: readonly CommandDeclaration[]
   readonly alternatives?: readonly Alternatives[]

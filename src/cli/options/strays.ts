@@ -24,7 +24,7 @@ export function refuseStrays({ argv, verb }: Machine, tool: ToolDeclaration): vo
   if (former !== null) {
     throw new ToolError(`Kafka 4 has no ${former.name}`, { hint: former.hint })
   }
-  if (commands.length > 0 || readsWords.includes(name)) return
+  if (commands.length > 0 || tool.operands !== undefined || readsWords.includes(name)) return
   // The deprecated form of e2e-latency has arguments instead of options.
   if (name === 'e2e-latency' && !argv.some((word) => word.startsWith('--'))) return
 

@@ -136,7 +136,10 @@ test.each([
   await expect(refusalOf(line)).resolves.toMatchObject({ message, hint })
 })
 
-test.each(toolNames)('%s refuses a word without an option', async (name) => {
+// The words of metadata-shell are its command.
+const withoutWords = toolNames.filter((name) => name !== 'metadata-shell')
+
+test.each(withoutWords)('%s refuses a word without an option', async (name) => {
   const declaration = await loadDeclaration(name)
   const command = declaration.commands?.[0]?.name
   const option = declaration.options.find(({ argument }) => argument?.type === 'String')

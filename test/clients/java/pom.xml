@@ -23,6 +23,11 @@
       <artifactId>kafka-tools</artifactId>
       <version>${kafka.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-shell</artifactId>
+      <version>${kafka.version}</version>
+    </dependency>
     <!-- Kafka's own distribution logs through slf4j 1.7 into log4j 2. -->
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>

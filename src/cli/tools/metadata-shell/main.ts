@@ -1,0 +1,4 @@
+import { runTool } from '../../run/run-tool.ts'
+import { metadataShell } from './metadata-shell.ts'
+
+void runTool(metadataShell)

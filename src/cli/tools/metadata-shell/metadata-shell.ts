@@ -1,0 +1,89 @@
+import { dirname, join, resolve } from 'node:path'
+import { DirectoryLocked, lockDirectory } from '../../../host/directory-lock.ts'
+import { systemDisk } from '../../../host/disk.ts'
+import { fileExists } from '../../../host/files.ts'
+import { exceptionText, javaError, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { ToolError } from '../../errors/tool-error.ts'
+import { parseCommand } from '../../options/argparse.ts'
+import { helpText } from '../../options/help.ts'
+import type { Options } from '../../options/options.ts'
+import { logEvent } from '../../output/log.ts'
+import { terminalText } from '../../output/terminal-text.ts'
+import { failureCode, isForPerson, type Machine } from '../../run/machine.ts'
+import type { Tool } from '../../run/tool.ts'
+import { runCommand, type Shell } from './commands.ts'
+import { metadataShellDeclaration as declaration } from './declaration.ts'
+import { rootOf } from './nodes.ts'
+import { readMetadata } from './read-metadata.ts'
+
+export const metadataShell: Tool = { declaration, run, failure }
+
+const [{ required: _, ...optionalSnapshot }, ...otherOptions] = declaration.options
+const forPeople = { ...declaration, options: [optionalSnapshot, ...otherOptions] }
+
+async function run(machine: Machine): Promise<number> {
+  const { stdout, stderr, clock } = machine
+  const isPerson = isForPerson(machine)
+  const { options } = parseCommand(machine.argv, isPerson ? forPeople : declaration)
+  if (options.has('help')) {
+    stdout.write(`${declaration.summary}\n${helpText(declaration, machine.commands)}`)
+    return 0
+  }
+  const path = options.text('snapshot') ?? (await localMetadataLog(options, machine))
+  // Reading harms no running broker, so only scripts get Kafka's refusal.
+  if (!isPerson) ensureUnused(dirname(dirname(resolve(path))))
+  const loaded = readMetadata(path, (type, offset) => {
+    if (isPerson) return
+    const logger = 'org.apache.kafka.metadata.util.SnapshotFileReader'
+    const text = `Ignoring control record with type ${type} at offset ${offset}`
+    stderr.write(logEvent(clock, 'ERROR', text, { logger }))
+  })
+  const shell: Shell = {
+    root: rootOf(loaded),
+    directory: [],
+    history: null,
+    hasFailed: false,
+    print: (line) => stdout.write(`${stdout.isTerminal ? terminalText(line) : line}\n`),
+    columns: () => (stdout.isTerminal ? stdout.columns() : 0),
+  }
+  if (options.operands.length > 0) {
+    runCommand(shell, options.operands)
+    return shell.hasFailed ? failureCode(machine) : 0
+  }
+  const { runPrompt } = await import('./prompt.ts')
+  await runPrompt(shell, machine)
+  return 0
+}
+
+async function localMetadataLog(options: Options, { env }: Machine): Promise<string> {
+  const [{ dataPath, findHome }, { brokerIds }] = await Promise.all([
+    import('../../../cluster/home.ts'),
+    import('../../../cluster/brokers.ts'),
+  ])
+  const home = findHome(options.text('home'), env)
+  const found = brokerIds({ disk: systemDisk }, home)
+    .map((id) => join(dataPath(home, id), '__cluster_metadata-0'))
+    .find(fileExists)
+  if (found !== undefined) return found
+  throw new ToolError(`there is no local cluster in ${home.root}`, {
+    hint: 'Name a file or the folder of a metadata log with --snapshot',
+  })
+}
+
+function ensureUnused(directory: string): void {
+  if (!fileExists(join(directory, '.lock'))) return
+  try {
+    lockDirectory(directory).release()
+  } catch (error) {
+    if (!(error instanceof DirectoryLocked)) throw error
+    throw javaError(
+      'java.lang.RuntimeException',
+      `Unable to lock ${directory}. Please ensure that no broker or controller process is using this directory before proceeding.`,
+    )
+  }
+}
+
+function failure(cause: unknown): ToolError {
+  const stderr = `Unexpected error: ${textOf(cause) ?? ''}\n${exceptionText(cause)}`
+  return new ToolError(sentenceOf(cause), { output: { stderr }, cause })
+}

@@ -1,0 +1,26 @@
+import { createInterface } from 'node:readline'
+
+/**
+ * The lines of standard input, each after a prompt. A terminal also gets editing, earlier lines and
+ * completion. Ctrl-C and Ctrl-D end the lines.
+ */
+export async function* promptedLines(
+  prompt: string,
+  completer: (typed: string) => [string[], string],
+): AsyncGenerator<string> {
+  const { stdin: input, stdout: output } = process
+  const terminal = input.isTTY && output.isTTY
+  const lines = createInterface({ input, output, prompt, completer, terminal })
+  // The input may end while its lines are still being handled.
+  const show = () => (terminal ? lines.prompt() : output.write(prompt))
+  try {
+    show()
+    for await (const line of lines) {
+      yield line
+      show()
+    }
+    if (terminal) output.write('\n')
+  } finally {
+    lines.close()
+  }
+}
