@@ -21,6 +21,7 @@ import type { LeaderCatchUp } from './replication/leader-catch-up.ts'
 import type { Replicas } from './replication/replicas.ts'
 import type { Replication } from './replication/replication.ts'
 import type { ShareStates } from './share-state/share-states.ts'
+import type { ShareLeader } from './shares/share-leader.ts'
 import type { ProducerIds } from './transactions/producer-ids.ts'
 import type { TransactionCoordinator } from './transactions/transaction-coordinator.ts'
 
@@ -42,6 +43,8 @@ export interface Broker {
   readonly transactions: TransactionCoordinator
   readonly producerIds: ProducerIds
   readonly shareStates: ShareStates
+  /** Null until a member of a share group asks this broker for records. */
+  shareLeader: ShareLeader | null
   readonly fetchSessions: FetchSessions
   readonly faults: Faults
   readonly refusals: Refusals

@@ -61,6 +61,7 @@ import { Replicas } from './replication/replicas.ts'
 import { Replication } from './replication/replication.ts'
 import type { PeerSecurity } from './security/peer-security.ts'
 import { ShareStates } from './share-state/share-states.ts'
+import type { ShareLeader } from './shares/share-leader.ts'
 import { type BrokerProcess, openingPartitions } from './status-file.ts'
 import { ProducerIds, producerIdBlock } from './transactions/producer-ids.ts'
 import { TransactionCoordinator } from './transactions/transaction-coordinator.ts'
@@ -104,6 +105,7 @@ export class BrokerNode implements Broker {
   readonly transactions: TransactionCoordinator
   readonly producerIds: ProducerIds
   readonly shareStates: ShareStates
+  shareLeader: ShareLeader | null = null
   readonly fetchSessions: FetchSessions
   readonly faults = new Faults()
   readonly refusals = new Refusals()
@@ -432,6 +434,7 @@ export class BrokerNode implements Broker {
     await this.#listeners.close()
     this.replication.close()
     this.replicas.close()
+    this.shareLeader?.clear()
     await this.shareStates.close()
     await this.transactions.close()
     await this.groups.close()

@@ -10,6 +10,7 @@ import { initProducerId } from '../protocol/apis/init-producer-id.ts'
 import { joinGroup } from '../protocol/apis/join-group.ts'
 import { metadata } from '../protocol/apis/metadata.ts'
 import { produce } from '../protocol/apis/produce.ts'
+import { shareFetch } from '../protocol/apis/share-fetch.ts'
 import { errorName } from '../protocol/errors.ts'
 import { type Principal, principalText } from '../protocol/principal.ts'
 import type { AnyApi } from '../protocol/schema.ts'
@@ -71,7 +72,7 @@ const topicOf = ({ name, topic, topicId = '' }: TopicResponse, { broker }: Handl
   name || topic || broker.image.topicsById.get(topicId)?.name
 
 const watched: ReadonlySet<number> = new Set(
-  [produce, fetch, metadata, joinGroup, consumerGroupHeartbeat, initProducerId].map(
+  [produce, fetch, shareFetch, metadata, joinGroup, consumerGroupHeartbeat, initProducerId].map(
     ({ key }) => key,
   ),
 )

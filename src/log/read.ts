@@ -11,6 +11,8 @@ export interface ReadOptions {
   readonly upTo: bigint
   /** Returns the first batch even if it is larger than `bytesMax`. */
   readonly atLeastOneBatch: boolean
+  /** No batch is read after the one that contains this offset or follows it. */
+  readonly lastWanted?: bigint
   /** Provides a buffer of at least `size` bytes. By default a new one is allocated. */
   readonly room?: (size: number) => Buffer
 }
@@ -44,11 +46,13 @@ export function readBatches(
 function readFrom(
   segment: Segment,
   { position, size }: BatchPosition,
-  { bytesMax, upTo, atLeastOneBatch, room = Buffer.allocUnsafeSlow }: ReadOptions,
+  { bytesMax, upTo, atLeastOneBatch, lastWanted, room = Buffer.allocUnsafeSlow }: ReadOptions,
   logEndOffset: bigint,
 ): Slice {
   if (size > bytesMax && !atLeastOneBatch) return empty
-  const wanted = Math.min(Math.max(size, bytesMax), segment.size - position)
+  const lastBatch = lastWanted !== undefined && lastWanted < upTo ? segment.find(lastWanted) : null
+  const endMax = lastBatch === null ? segment.size : lastBatch.position + lastBatch.size
+  const wanted = Math.min(Math.max(size, bytesMax), endMax - position)
   const bytes = room(wanted)
   const read = segment.log.read(bytes, position)
   const last =

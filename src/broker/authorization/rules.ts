@@ -82,6 +82,8 @@ import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
 import { saslAuthenticate } from '../../protocol/apis/sasl-authenticate.ts'
 import { saslHandshake } from '../../protocol/apis/sasl-handshake.ts'
 import { saveCheckpoint } from '../../protocol/apis/save-checkpoint.ts'
+import { shareAcknowledge } from '../../protocol/apis/share-acknowledge.ts'
+import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
 import { syncGroup } from '../../protocol/apis/sync-group.ts'
@@ -183,6 +185,10 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   // The rule is for the metadata log. For topics, the session has more partitions than the request.
   entry(fetch, (asked) =>
     asked.isFromQuorum ? needsCluster<typeof fetch>('CLUSTER_ACTION', atTop(fetch))(asked) : null,
+  ),
+  // The handlers check the topics. A request without a group is invalid.
+  ...[shareFetch, shareAcknowledge].map((api) =>
+    entry(api, (asked) => (asked.request.groupId ? readsGroup(api)(asked) : null)),
   ),
   entry(
     listOffsets,

@@ -90,7 +90,6 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       why: 'share groups always use the assignor simple and the topic __share_group_state',
       names: ['group.share.assignors', 'group.share.persister.class.name'],
     },
-    { why: 'ShareFetch is not served', names: ['group.share.max.share.sessions'] },
     { why: noStreamsGroups, names: ['group.streams.*'] },
     {
       why: noTieredStorage,

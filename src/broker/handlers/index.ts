@@ -47,6 +47,7 @@ import produce from './produce.ts'
 import { quorumHandlers } from './quorum.ts'
 import { saslHandlers } from './sasl.ts'
 import saveCheckpoint from './save-checkpoint.ts'
+import { shareFetchHandlers } from './share-fetch.ts'
 import { shareGroupHandlers } from './share-groups.ts'
 import { shareStateHandlers } from './share-state.ts'
 import syncGroup from './sync-group.ts'
@@ -97,6 +98,7 @@ export const handlers: readonly Handler[] = [
   deleteGroups,
   ...shareGroupHandlers,
   ...shareStateHandlers,
+  ...shareFetchHandlers,
   alterFaults,
   describeHistory,
   saveCheckpoint,

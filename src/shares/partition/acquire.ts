@@ -78,6 +78,26 @@ export function nextAcquirable(
   return count === 0 ? null : { offset: offsetAt(partition, first), count }
 }
 
+/** The last offset of the first `recordsMax` records that a member can get. There must be one. */
+export function lastAcquirable(
+  partition: SharePartition,
+  limits: Pick<ShareLimits, 'recordLocksMax'>,
+  recordsMax: number,
+): bigint {
+  const { ranges, end } = partition
+  let wanted = recordsMax
+  let last = end
+  let index = rangeAt(partition, partition.availableFrom)
+  for (; index < ranges.length && wanted > 0; index++) {
+    const range = ranges[index]!
+    if (!isAvailable(range)) continue
+    last = Math.min(range.last, range.first + wanted - 1)
+    wanted -= last - range.first + 1
+  }
+  const newCount = Math.min(wanted, roomFor(partition, limits))
+  return offsetAt(partition, newCount > 0 ? end + newCount - 1 : last)
+}
+
 /** How many new records may be in flight. */
 const roomFor = (
   { start, end }: SharePartition,
@@ -224,6 +244,7 @@ class Portions {
     range.state = recordStates.acquired
     range.deliveryCount++
     range.memberId = this.#request.memberId
+    range.acquiredAt = this.#now
     range.lockedUntil = this.#now + this.#limits.lockDurationMs
     const { first, last, deliveryCount } = range
     const end = last + 1

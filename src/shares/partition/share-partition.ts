@@ -29,6 +29,8 @@ export interface RecordRange {
   deliveryCount: number
   /** The member that has acquired the records, or was the last one. Empty: none is known. */
   memberId: string
+  /** When that member has acquired them. A renewal does not change it. */
+  acquiredAt: number
   /** When the lock of acquired records ends. */
   lockedUntil: number
   /** The state after a successful `write`. Null: `state` is not about to change. */
@@ -101,6 +103,7 @@ export function newRange(
     state,
     deliveryCount,
     memberId: '',
+    acquiredAt: 0,
     lockedUntil: 0,
     next: null,
     write: 0,

@@ -1,0 +1,109 @@
+/** What this broker has of one share group: the sessions of its members, and its partitions. */
+
+import type { Clock } from '../../host/clock.ts'
+import type { MetadataImage } from '../../metadata/image.ts'
+import type { ExhaustedRecords } from '../../shares/partition/share-partition.ts'
+import type { Settings } from '../configs/settings.ts'
+import { shareGroupConfig } from '../groups/share-config.ts'
+import type { Logger } from '../logger.ts'
+import type { HostedReplica } from '../replication/hosted-replica.ts'
+import type { SharePersister } from '../share-state/persister.ts'
+import { LedPartition, notLeader, type ShareConfig } from './led-partition.ts'
+import { partitionKey, type ShareSession } from './session.ts'
+
+/** The parts of the broker that share groups need on a leader. */
+export interface LeadingBroker {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly settings: Settings
+  readonly image: MetadataImage
+  readonly shareStates: { readonly persister: SharePersister }
+}
+
+export class LedGroup {
+  readonly id: string
+  /** By member id. */
+  readonly sessions = new Map<string, ShareSession>()
+  /** By `partitionKey`. */
+  readonly partitions = new Map<string, LedPartition>()
+  readonly #broker: LeadingBroker
+  readonly #onEmpty: () => void
+  #config: { readonly metadataOffset: bigint; readonly values: ShareConfig } | null = null
+
+  constructor(id: string, broker: LeadingBroker, onEmpty: () => void) {
+    this.id = id
+    this.#broker = broker
+    this.#onEmpty = onEmpty
+  }
+
+  readonly config = (): ShareConfig => {
+    const metadataOffset = this.#broker.image.offset
+    if (this.#config?.metadataOffset === metadataOffset) return this.#config.values
+    const config = shareGroupConfig(this.#broker.settings, this.id)
+    const values = {
+      deliveryCountMax: config.deliveryCountLimit,
+      recordLocksMax: config.partitionMaxRecordLocks,
+      lockDurationMs: config.recordLockDurationMs,
+      autoOffsetReset: config.autoOffsetReset,
+      isReadCommitted: config.isReadCommitted,
+      mayRenewLocks: config.mayRenewLocks,
+    }
+    this.#config = { metadataOffset, values }
+    return values
+  }
+
+  /** The share partition of a replica that leads. A new one begins to read its share state. */
+  open(topicId: string, hosted: HostedReplica): LedPartition {
+    const { partition } = hosted.log
+    const id = partitionKey(topicId, partition)
+    const known = this.partitions.get(id)
+    if (known !== undefined) return known
+    const { clock, shareStates } = this.#broker
+    const led: LedPartition = new LedPartition({
+      key: { groupId: this.id, topicId, partition },
+      hosted,
+      clock,
+      persister: shareStates.persister,
+      config: this.config,
+      onGivenUp: (records) => this.#givenUp(led, records),
+      onSettled: () => {
+        if (led.failure === null) return this.#closeIfUnused(led)
+        this.partitions.delete(id)
+        this.#endIfEmpty()
+      },
+    })
+    this.partitions.set(id, led)
+    return led
+  }
+
+  /** Ends the member's session and releases its records. Resolves when that is written. */
+  async removeMember(memberId: string): Promise<void> {
+    this.sessions.delete(memberId)
+    const partitions = [...this.partitions.values()]
+    const released = partitions.map((each) => each.release(memberId))
+    for (const each of partitions) this.#closeIfUnused(each)
+    this.#endIfEmpty()
+    await Promise.all(released)
+  }
+
+  /** Drops the locks and all else that is only in memory. Fetches read the share state again. */
+  closePartitions(): void {
+    for (const each of [...this.partitions.values()]) each.close(notLeader)
+  }
+
+  /** Every record that reaches the limit of deliveries passes through here. */
+  #givenUp({ hosted }: LedPartition, records: ExhaustedRecords): void {
+    const { topic, partition } = hosted.log
+    const fields = { group: this.id, topic, partition, ...records }
+    this.#broker.logger.debug(fields, 'records have reached the limit of deliveries')
+  }
+
+  /** Without members, an administrator may change the share state. */
+  #closeIfUnused(partition: LedPartition): void {
+    if (this.sessions.size === 0 && !partition.isBusy) partition.close(notLeader)
+  }
+
+  #endIfEmpty(): void {
+    if (this.sessions.size === 0 && this.partitions.size === 0) this.#onEmpty()
+  }
+}
