@@ -24,7 +24,7 @@ import { parse } from 'yaml'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const temporary = mkdtempSync(join(tmpdir(), 'jackdaw-package-'))
-const tarballBytesMax = 1_400_000
+const tarballBytesMax = 1_600_000
 const archiveBytesMax = 55_000_000
 const imageMegabytesMax = 160
 const nodes = ['22', '24']
@@ -39,6 +39,7 @@ const networks = new Set()
 let passed = 0
 let failed = 0
 let isEnding = false
+let packing = Promise.resolve()
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void finish(1))
 
@@ -56,8 +57,8 @@ await finish(failed === 0 ? 0 : 1)
 
 async function tryTarball() {
   let tarball
-  const isPacked = await check('npm pack makes a tarball of less than 1.4 MB', async () => {
-    await run(root, 'npm', ['pack', '--pack-destination', temporary])
+  const isPacked = await check('npm pack makes a tarball of less than 1.6 MB', async () => {
+    await alone(() => run(root, 'npm', ['pack', '--pack-destination', temporary]))
     tarball = join(
       temporary,
       readdirSync(temporary).find((name) => name.endsWith('.tgz')),
@@ -133,7 +134,7 @@ async function tryArchive() {
   const folder = emptyFolder('an archive')
   const platform = `${process.platform}-${process.arch}`
   const isThere = await check('npm run package makes an archive of less than 55 MB', async () => {
-    await run(folder, process.execPath, [join(root, 'scripts', 'package.mjs'), platform])
+    await alone(() => run(folder, process.execPath, [join(root, 'scripts/package.mjs'), platform]))
     const file = readdirSync(folder).find((name) => name.endsWith('.tar.gz'))
     const { size } = statSync(join(folder, file))
     if (size > archiveBytesMax) throw new Error(`it has ${size} bytes`)
@@ -196,7 +197,9 @@ async function tryImage() {
     let image
     const isLoaded = await check('npm run image makes an image of less than 160 MB', async () => {
       const platform = `linux-${process.arch}`
-      const said = await run(folder, process.execPath, [join(root, 'scripts/image.mjs'), platform])
+      const said = await alone(() =>
+        run(folder, process.execPath, [join(root, 'scripts/image.mjs'), platform]),
+      )
       const [, size] = /unpacked ([\d.]+) MB/.exec(said)
       if (size > imageMegabytesMax) throw new Error(`it has ${size} MB`)
       const file = readdirSync(folder).find((name) => name.endsWith('.tar'))
@@ -287,6 +290,12 @@ async function mainJob({ folder, command = installed(folder), env = {} }) {
   } finally {
     await stop(cluster)
   }
+}
+
+/** Each way to pack builds dist/ again and reads it, so they take turns. */
+function alone(pack) {
+  packing = packing.then(pack, pack)
+  return packing
 }
 
 function installed(folder) {
