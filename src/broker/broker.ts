@@ -14,6 +14,7 @@ import type { FetchSessions } from './fetching/fetch-sessions.ts'
 import type { GroupCoordinator } from './groups/group-coordinator.ts'
 import type { Logger } from './logger.ts'
 import type { AliveBroker, Endpoint } from './metadata/endpoints.ts'
+import type { NewTopic } from './metadata/internal-topics.ts'
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
 import type { Refusals } from './refusals.ts'
@@ -68,4 +69,9 @@ export interface Broker {
   listenersFault(dynamic: Properties): Promise<string | null>
   /** Creates ordinary topics for `auto.create.topics.enable`. */
   autoCreateTopics(names: readonly string[], client: Requester): Promise<void>
+  /**
+   * Creates a topic for the client in the background. After a failure it returns the reason for
+   * `backOffMs`, and does not try again in that time.
+   */
+  startTopicCreation(topic: NewTopic, client: Requester, backOffMs: number): string | null
 }

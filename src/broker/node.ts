@@ -43,6 +43,7 @@ import {
   endpointOf,
   fencedBrokers,
 } from './metadata/endpoints.ts'
+import type { NewTopic } from './metadata/internal-topics.ts'
 import { offsetsTopic, shareStateTopic, transactionsTopic } from './metadata/internal-topics.ts'
 import { TopicCreation } from './metadata/topic-creation.ts'
 import { hostAndPort, parseListeners, unixListener } from './network/listener-addresses.ts'
@@ -477,6 +478,10 @@ export class BrokerNode implements Broker {
 
   autoCreateTopics(names: readonly string[], client: Requester): Promise<void> {
     return this.#topics.autoCreate(names, client)
+  }
+
+  startTopicCreation(topic: NewTopic, client: Requester, backOffMs: number): string | null {
+    return this.#topics.start(topic, client, backOffMs)
   }
 
   listenersFault(dynamic: Properties): Promise<string | null> {

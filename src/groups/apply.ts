@@ -12,11 +12,15 @@ import {
   type ConsumerRecord,
   type GroupRecord,
   isShareRecord,
+  isStreamsRecord,
   type RecordOf,
   type ShareRecord,
+  type StreamsRecord,
 } from './records.ts'
 import { applyShare } from './share/apply.ts'
 import { newShareGroup } from './share/state.ts'
+import { applyStreams } from './streams/apply.ts'
+import { newStreamsGroup } from './streams/state.ts'
 
 export function apply(group: Group, record: GroupRecord): void {
   switch (record.kind) {
@@ -31,9 +35,11 @@ export function apply(group: Group, record: GroupRecord): void {
         return
       }
       group.consumer = null
+      group.streams = null
       group.classic ??= newClassicGroup(group.id)
       return applyClassicGroup(group.classic, record.value)
     default:
+      if (isStreamsRecord(record)) return applyToStreams(group, record)
       return isShareRecord(record) ? applyToShare(group, record) : applyToConsumer(group, record)
   }
 }
@@ -67,10 +73,22 @@ function applyToConsumer(group: Group, record: ConsumerRecord): void {
     group.consumer ??= newConsumerGroup(group.id)
     // The consumer group replaces a simple group and keeps its offsets.
     group.classic = null
+    group.streams = null
   }
   if (group.consumer === null) return
   applyConsumer(group.consumer, record)
   if (record.kind === 'groupEpoch' && record.value === null) group.consumer = null
+}
+
+function applyToStreams(group: Group, record: StreamsRecord): void {
+  if (record.value !== null) {
+    group.streams ??= newStreamsGroup(group.id)
+    // The streams group replaces a simple group and keeps its offsets.
+    group.classic = null
+  }
+  if (group.streams === null) return
+  applyStreams(group.streams, record)
+  if (record.kind === 'streamsGroupEpoch' && record.value === null) group.streams = null
 }
 
 function applyToShare(group: Group, record: ShareRecord): void {

@@ -7,6 +7,7 @@ import { type Group, isVacant } from './group.ts'
 import { deleteAllOffsets } from './offsets/delete.ts'
 import { deleteOffsetsOfDeletedTopics } from './offsets/deleted-topics.ts'
 import { expireOffsets } from './offsets/expire.ts'
+import { deleteStreamsGroup } from './streams/delete.ts'
 
 export function deleteGroup(step: Step, requestId: RequestId<'delete-group'>): void {
   const error = deleteError(step.group)
@@ -25,7 +26,8 @@ function deleteError(group: Group): ErrorName | null {
  * A pending member, which was only given a member id, does not count. As in Kafka, it gets
  * UNKNOWN_MEMBER_ID when it joins with that id after the group was deleted.
  */
-function hasMembers({ classic, consumer }: Group): boolean {
+function hasMembers({ classic, consumer, streams }: Group): boolean {
+  if (streams !== null) return streams.members.size > 0
   return consumer !== null
     ? consumer.members.size > 0
     : classic !== null && classic.state !== 'Empty'
@@ -47,7 +49,8 @@ export function deleteIfUnused(step: Step): void {
  * records of an earlier group with the same id.
  */
 function deleteGroupRecords(step: Step): void {
-  const { consumer } = step.group
+  const { consumer, streams } = step.group
+  if (streams !== null) return deleteStreamsGroup(step)
   if (consumer !== null) return deleteConsumerGroup(step, consumer)
   persist(step, 'classicGroup', { group: step.group.id }, null)
 }

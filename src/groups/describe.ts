@@ -6,6 +6,7 @@ import { reply, type Step } from './effects.ts'
 import type { DescribeClassicOutcome, RequestId } from './events.ts'
 import type { Group } from './group.ts'
 import { shareStateOf } from './share/state.ts'
+import { stateOf as streamsStateOf } from './streams/state.ts'
 
 export interface GroupSummary {
   readonly groupId: string
@@ -16,7 +17,7 @@ export interface GroupSummary {
 
 /** Null for a group that does not exist. */
 export function summaryOf(group: Group): GroupSummary | null {
-  const { consumer, share } = group
+  const { consumer, share, streams } = group
   if (consumer !== null) {
     return {
       groupId: group.id,
@@ -27,6 +28,10 @@ export function summaryOf(group: Group): GroupSummary | null {
   }
   if (share !== null) {
     return { groupId: group.id, protocolType: 'share', state: shareStateOf(share), type: 'share' }
+  }
+  if (streams !== null) {
+    const state = streamsStateOf(streams)
+    return { groupId: group.id, protocolType: 'streams', state, type: 'streams' }
   }
   if (group.classic === null) return null
   return {

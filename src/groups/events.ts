@@ -6,6 +6,7 @@ import type { ErrorName } from '../protocol/errors.ts'
 import type { PartitionSet } from './consumer/assign/assignor.ts'
 import type { TopicPartitions } from './consumer/partitions.ts'
 import type { ShareOutcomes, ShareRequestEvent } from './share/events.ts'
+import type { StreamsOutcomes, StreamsRequestEvent } from './streams/events.ts'
 import type { TopicViewer } from './world.ts'
 
 /** Identifies a request that waits for its outcome. `K` is the kind of the request. */
@@ -160,6 +161,7 @@ export type RequestEvent =
   /** The second request names the topics whose share state is deleted. */
   | { readonly kind: 'delete-group'; readonly deletedTopicIds?: readonly string[] }
   | ShareRequestEvent
+  | StreamsRequestEvent
 
 /** A request with the id that its reply needs. */
 export type GroupRequest<K extends keyof Outcomes> = Extract<RequestEvent, { readonly kind: K }> & {
@@ -297,7 +299,7 @@ export interface ErrorOutcome {
  * The outcome of each kind of request. The top-level `error` is about the whole request; errors of
  * single members, topics or partitions are in their entries.
  */
-export interface Outcomes extends ShareOutcomes {
+export interface Outcomes extends ShareOutcomes, StreamsOutcomes {
   join: JoinOutcome
   sync: SyncOutcome
   heartbeat: ErrorOutcome

@@ -7,6 +7,7 @@ import type { ConsumerGroup } from './consumer/state.ts'
 import type { Offsets } from './offsets/offsets.ts'
 import { PendingOffsets } from './offsets/pending.ts'
 import type { ShareGroup } from './share/state.ts'
+import type { StreamsGroup } from './streams/state.ts'
 
 export interface Group {
   readonly id: string
@@ -17,6 +18,7 @@ export interface Group {
   classic: ClassicGroup | null
   consumer: ConsumerGroup | null
   share: ShareGroup | null
+  streams: StreamsGroup | null
 }
 
 export function newGroup(id: string): Group {
@@ -27,10 +29,11 @@ export function newGroup(id: string): Group {
     classic: null,
     consumer: null,
     share: null,
+    streams: null,
   }
 }
 
 /** To clients, a vacant group does not exist. */
-export function isVacant(group: Group): boolean {
-  return group.classic === null && group.consumer === null && group.share === null
+export function isVacant({ classic, consumer, share, streams }: Group): boolean {
+  return classic === null && consumer === null && share === null && streams === null
 }

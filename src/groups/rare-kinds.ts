@@ -6,7 +6,7 @@ import type { Step } from './effects.ts'
 import type { GroupEvent, RequestEvent } from './events.ts'
 import type { Group } from './group.ts'
 
-export type RareKind = 'share'
+export type RareKind = 'share' | 'streams'
 
 /** The events that groups of other kinds have, too. */
 export type UsualEvent = Exclude<GroupEvent, { readonly kind: `${RareKind}-${string}` }>
@@ -17,10 +17,11 @@ export type RareHandler = (step: Step, event: GroupEvent) => void
 /** The code that is loaded. */
 export const rareHandlers = new Map<RareKind, RareHandler>()
 
-export const kindOfGroup = ({ share }: Group): RareKind | null => (share === null ? null : 'share')
+export const kindOfGroup = ({ share, streams }: Group): RareKind | null =>
+  share !== null ? 'share' : streams !== null ? 'streams' : null
 
 export const kindOfRequest = ({ kind }: RequestEvent | GroupEvent): RareKind | null =>
-  kind.startsWith('share-') ? 'share' : null
+  kind.startsWith('share-') ? 'share' : kind.startsWith('streams-') ? 'streams' : null
 
 /** Null: neither the group nor the event is of a rare kind. */
 export function rareHandler(group: Group, event: GroupEvent): RareHandler | null {

@@ -10,6 +10,7 @@ import {
 import { groupMetadata, legacyOffsetCommit, offsetCommit } from '../protocol/records/group.ts'
 import { groupRecords } from '../protocol/records/registry.ts'
 import * as shareGroup from '../protocol/records/share-group.ts'
+import * as streamsGroup from '../protocol/records/streams-group.ts'
 import type { RecordSchema, SentOf, ValueOf } from '../protocol/schema.ts'
 
 type Kind = { key: RecordSchema; value: RecordSchema; version: number }
@@ -34,11 +35,21 @@ const shareKinds = {
   shareState: { ...shareGroup.shareGroupStatePartitionMetadata, version: 0 },
 } as const satisfies Record<string, Kind>
 
+const streamsKinds = {
+  streamsGroupEpoch: { ...streamsGroup.streamsGroupMetadata, version: 0 },
+  streamsMember: { ...streamsGroup.streamsGroupMemberMetadata, version: 0 },
+  streamsTargetEpoch: { ...streamsGroup.streamsGroupTargetAssignmentMetadata, version: 0 },
+  streamsTarget: { ...streamsGroup.streamsGroupTargetAssignmentMember, version: 0 },
+  streamsCurrent: { ...streamsGroup.streamsGroupCurrentMemberAssignment, version: 0 },
+  streamsTopology: { ...streamsGroup.streamsGroupTopology, version: 0 },
+} as const satisfies Record<string, Kind>
+
 const kinds = {
   offset: { ...offsetCommit, version: 4 },
   classicGroup: { ...groupMetadata, version: 3 },
   ...consumerKinds,
   ...shareKinds,
+  ...streamsKinds,
 } as const satisfies Record<string, Kind>
 
 type Kinds = typeof kinds
@@ -56,6 +67,10 @@ type AnyRecordOf<K extends RecordKind> = { [Each in K]: RecordOf<Each> }[K]
 export type GroupRecord = AnyRecordOf<RecordKind>
 export type ConsumerRecord = AnyRecordOf<keyof typeof consumerKinds>
 export type ShareRecord = AnyRecordOf<keyof typeof shareKinds>
+export type StreamsRecord = AnyRecordOf<keyof typeof streamsKinds>
+
+export const isStreamsRecord = (record: GroupRecord): record is StreamsRecord =>
+  record.kind in streamsKinds
 
 export const isShareRecord = (record: GroupRecord): record is ShareRecord =>
   record.kind in shareKinds
@@ -76,7 +91,7 @@ export function encodeRecord(record: GroupRecord): { key: Uint8Array; value: Uin
   }
 }
 
-/** Null for a record of a streams group, or of a newer Kafka. */
+/** Null for a record of a newer Kafka. */
 export function decodeRecord(key: Uint8Array, value: Uint8Array | null): GroupRecord | null {
   const decoded = decodeKey(groupRecords, key)
   const kind = decoded && kindByType.get(decoded.schema.type)

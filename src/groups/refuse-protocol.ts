@@ -27,6 +27,9 @@ function outcomeOf(groupId: string, event: RequestEvent): Outcomes[keyof Outcome
     case 'share-alter-offsets':
     case 'share-delete-offsets':
       return notOfProtocol(groupId, event, 'share')
+    case 'streams-heartbeat':
+    case 'streams-describe':
+      return notOfProtocol(groupId, event, 'streams')
     case 'describe-consumer':
     case 'consumer-heartbeat':
       return notOfProtocol(groupId, event, 'consumer')

@@ -50,6 +50,10 @@ export function refuse(event: RequestEvent, error: ErrorName): Outcomes[keyof Ou
     case 'share-initialized':
     case 'share-state-deleted':
       return { error, message: null }
+    case 'streams-heartbeat':
+      return { error, message: null, accepted: null }
+    case 'streams-describe':
+      return { error, message: null, described: null }
     case 'heartbeat':
       // As in Kafka, a heartbeat succeeds while the group is loading. Some clients stop at an
       // error.

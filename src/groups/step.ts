@@ -41,7 +41,7 @@ function handle(step: Step, event: GroupEvent): void {
   return handleRare === null ? handleUsual(step, event as UsualEvent) : handleRare(step, event)
 }
 
-function handleUsual(step: Step, event: UsualEvent): void {
+export function handleUsual(step: Step, event: UsualEvent): void {
   switch (event.kind) {
     case 'consumer-heartbeat':
       return consumerHeartbeat(step, event as GroupRequest<'consumer-heartbeat'>)
@@ -107,7 +107,7 @@ function onDisconnected(step: Step, memberId: string): void {
   }
 }
 
-function splitOnce(text: string): [string, string?] {
+export function splitOnce(text: string): [string, string?] {
   const at = text.indexOf(' ')
   return at < 0 ? [text] : [text.slice(0, at), text.slice(at + 1)]
 }

@@ -29,15 +29,22 @@ export interface CoordinatorConfig {
   readonly consumerProtocolDisabled: boolean
   readonly groupShareMaxSize: number
   readonly groupShareInitializeRetryIntervalMs: number
+  readonly groupStreamsMaxSize: number
   /** Group configurations override the broker's, within the broker's limits. */
   consumer(groupId: string): ConsumerConfig
   share(groupId: string): ConsumerConfig
+  streams(groupId: string): StreamsConfig
 }
 
 export interface ConsumerConfig {
   readonly sessionTimeoutMs: number
   readonly heartbeatIntervalMs: number
   readonly assignmentIntervalMs: number
+}
+
+export interface StreamsConfig extends ConsumerConfig {
+  readonly standbyReplicas: number
+  readonly initialRebalanceDelayMs: number
 }
 
 export interface Topic {

@@ -35,6 +35,7 @@ import { requestHeader, responseHeader } from '../../src/protocol/headers.ts'
 import { Reader } from '../../src/protocol/reader.ts'
 import type { AnyApi, Shape, Type } from '../../src/protocol/schema.ts'
 import { Writer } from '../../src/protocol/writer.ts'
+import { topology } from '../groups/streams/topologies.ts'
 
 const zeroUuid = 'AAAAAAAAAAAAAAAAAAAAAA'
 const topicId = 'topictopictopictopicAA'
@@ -260,6 +261,20 @@ describe('a client that lacks one right is refused, and one that has all is serv
         ['READ GROUP g', G],
         ['DESCRIBE TOPIC t', T],
       ],
+    },
+    {
+      name: 'StreamsGroupHeartbeat',
+      request: { groupId: 'g', topology: topology({ 0: { reads: ['t'], changelogs: ['log'] } }) },
+      needs: [
+        ['READ GROUP g', G],
+        ['DESCRIBE TOPIC t', T],
+        ['DESCRIBE TOPIC log', T],
+      ],
+    },
+    {
+      name: 'StreamsGroupDescribe',
+      request: { groupIds: ['g'] },
+      needs: [['DESCRIBE GROUP g', G]],
     },
     {
       name: 'ShareGroupHeartbeat',
@@ -628,6 +643,24 @@ test('a client that may create a topic but not see its configurations gets none'
     { name: 'new', topicId, errorCode: 0, errorMessage: null, topicConfigErrorCode: 29 },
   ])
   expect(topics('CREATE TOPIC new', 'DESCRIBE_CONFIGS TOPIC new')).toEqual([created])
+})
+
+test('StreamsGroupDescribe refuses a group with a topic that the client may not describe', () => {
+  const group = {
+    groupId: 'g',
+    errorCode: 0,
+    groupState: 'Empty',
+    groupEpoch: 1,
+    assignmentEpoch: 1,
+    topology: topology({ 0: { reads: ['t'] } }),
+    members: [],
+  }
+  const response = { groups: [group] }
+  const groups = (...needs: Need[]) =>
+    ask(api('StreamsGroupDescribe'), { groupIds: ['g'] }, needs, { response }).answer.groups
+  const [refused] = groups('DESCRIBE GROUP g')
+  expect([refused.errorCode, refused.topology]).toEqual([29, undefined])
+  expect(groups('DESCRIBE GROUP g', 'DESCRIBE TOPIC t')).toEqual([group])
 })
 
 test.each(['ConsumerGroupDescribe', 'ShareGroupDescribe'])(

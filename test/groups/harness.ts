@@ -17,6 +17,8 @@ const memberDefaults = {
   assignmentIntervalMs: 0,
 }
 
+export const streamsDefaults = { ...memberDefaults, standbyReplicas: 0, initialRebalanceDelayMs: 0 }
+
 export const defaults: CoordinatorConfig = {
   groupMinSessionTimeoutMs: 6000,
   groupMaxSessionTimeoutMs: 1_800_000,
@@ -33,6 +35,8 @@ export const defaults: CoordinatorConfig = {
   groupShareInitializeRetryIntervalMs: 30_000,
   consumer: () => memberDefaults,
   share: () => memberDefaults,
+  groupStreamsMaxSize: 2_147_483_647,
+  streams: () => streamsDefaults,
 }
 
 export class PendingRequest<E extends RequestEvent> {

@@ -114,7 +114,7 @@ type DescribedGroup = {
   readonly authorizedOperations?: number | undefined
 }
 
-const withOperations = <G extends DescribedGroup>(
+export const withOperations = <G extends DescribedGroup>(
   group: G,
   { access }: Pick<Asked<unknown>, 'access'>,
 ): G =>

@@ -86,6 +86,8 @@ import { shareAcknowledge } from '../../protocol/apis/share-acknowledge.ts'
 import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
+import { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
+import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
 import { syncGroup } from '../../protocol/apis/sync-group.ts'
 import { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
 import { unregisterBroker } from '../../protocol/apis/unregister-broker.ts'
@@ -126,6 +128,7 @@ import {
   mayDeleteShareOffsets,
   mayDescribeShareOffsets,
 } from './share-group-rules.ts'
+import { mayDescribeStreamsGroups, mayJoinStreamsGroup } from './streams-rules.ts'
 import {
   clusterOperationsOf,
   isClusterAllowed,
@@ -357,6 +360,8 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   }),
   entry(heartbeat, readsGroup(heartbeat)),
   entry(leaveGroup, readsGroup(leaveGroup)),
+  entry(streamsGroupHeartbeat, mayJoinStreamsGroup),
+  entry(streamsGroupDescribe, mayDescribeStreamsGroups),
   entry(consumerGroupHeartbeat, mayJoinGroup(consumerGroupHeartbeat)),
   entry(offsetCommit, mayCommitOffsets),
   entry(offsetFetch, inHandler),

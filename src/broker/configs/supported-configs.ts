@@ -29,7 +29,6 @@ interface Reason {
   readonly names: readonly string[]
 }
 
-const noStreamsGroups = 'streams groups are not served'
 const noTieredStorage = 'there is no tiered storage'
 
 /**
@@ -90,7 +89,6 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       why: 'share groups always use the assignor simple and the topic __share_group_state',
       names: ['group.share.assignors', 'group.share.persister.class.name'],
     },
-    { why: noStreamsGroups, names: ['group.streams.*'] },
     {
       why: noTieredStorage,
       names: ['follower.fetch.last.tiered.offset.enable', 'remote.*'],
@@ -221,7 +219,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
   ],
-  group: [{ why: noStreamsGroups, names: ['streams.*'] }],
+  group: [],
 }
 
 const tables: { readonly [K in ConfigKind]: Configs } = {

@@ -3,7 +3,7 @@
  */
 
 import { assignors } from '../../groups/consumer/target.ts'
-import type { ConsumerConfig, CoordinatorConfig } from '../../groups/world.ts'
+import type { ConsumerConfig, CoordinatorConfig, StreamsConfig } from '../../groups/world.ts'
 import { compressionOf } from '../../protocol/batch/compression/codecs.ts'
 import { BrokerConfigs, type Properties } from '../../protocol/configs/effective.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -56,6 +56,10 @@ export function coordinatorConfig(settings: Settings): CoordinatorConfig {
     get groupShareInitializeRetryIntervalMs() {
       return settings.get('group.share.initialize.retry.interval.ms')
     },
+    get groupStreamsMaxSize() {
+      return settings.get('group.streams.max.size')
+    },
+    streams: (groupId) => streamsConfig(settings, groupId),
     consumer: (groupId) => consumerConfig(settings, groupId),
     share: (groupId) => shareGroupConfig(settings, groupId),
   }
@@ -108,5 +112,31 @@ function consumerConfig(settings: Settings, groupId: string): ConsumerConfig {
         settings.get('group.consumer.max.assignment.interval.ms'),
       )
     },
+  }
+}
+
+function streamsConfig(settings: Settings, groupId: string): StreamsConfig {
+  const group = settings.group(groupId)
+  return {
+    sessionTimeoutMs: within(
+      group.get('streams.session.timeout.ms'),
+      settings.get('group.streams.min.session.timeout.ms'),
+      settings.get('group.streams.max.session.timeout.ms'),
+    ),
+    heartbeatIntervalMs: within(
+      group.get('streams.heartbeat.interval.ms'),
+      settings.get('group.streams.min.heartbeat.interval.ms'),
+      settings.get('group.streams.max.heartbeat.interval.ms'),
+    ),
+    assignmentIntervalMs: within(
+      group.get('streams.assignment.interval.ms'),
+      settings.get('group.streams.min.assignment.interval.ms'),
+      settings.get('group.streams.max.assignment.interval.ms'),
+    ),
+    standbyReplicas: Math.min(
+      group.get('streams.num.standby.replicas'),
+      settings.get('group.streams.max.standby.replicas'),
+    ),
+    initialRebalanceDelayMs: group.get('streams.initial.rebalance.delay.ms'),
   }
 }

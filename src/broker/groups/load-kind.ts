@@ -3,6 +3,7 @@ import { type RareHandler, type RareKind, rareHandlers } from '../../groups/rare
 
 const modules: Readonly<Record<RareKind, () => Promise<RareHandler>>> = {
   share: async () => (await import('../../groups/share/handle.ts')).handleShare,
+  streams: async () => (await import('../../groups/streams/handle.ts')).handleStreams,
 }
 
 export async function loadKind(kind: RareKind): Promise<void> {

@@ -50,6 +50,7 @@ import saveCheckpoint from './save-checkpoint.ts'
 import { shareFetchHandlers } from './share-fetch.ts'
 import { shareGroupHandlers } from './share-groups.ts'
 import { shareStateHandlers } from './share-state.ts'
+import { streamsGroupHandlers } from './streams-groups.ts'
 import syncGroup from './sync-group.ts'
 import txnOffsetCommit from './txn-offset-commit.ts'
 import writeTxnMarkers from './write-txn-markers.ts'
@@ -86,6 +87,7 @@ export const handlers: readonly Handler[] = [
   findCoordinator,
   consumerGroupHeartbeat,
   consumerGroupDescribe,
+  ...streamsGroupHandlers,
   joinGroup,
   syncGroup,
   heartbeat,

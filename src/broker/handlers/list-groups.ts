@@ -4,7 +4,8 @@ import { handler } from './handler.ts'
 
 export default handler(listGroups, async ({ groups }, { statesFilter, typesFilter }) => {
   const { error, groups: all } = await groups.list()
-  const states = lowerCase(statesFilter).map((each) => each.trim())
+  // Kafka's name for NotReady in this filter is not_ready.
+  const states = lowerCase(statesFilter).map((each) => each.trim().replace('not_ready', 'notready'))
   const types = lowerCase(typesFilter)
   const wanted = all.filter(
     ({ state, type }) =>

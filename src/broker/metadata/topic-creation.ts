@@ -1,4 +1,7 @@
-/** Creates topics when they are first needed: those of the coordinators, and auto-created ones. */
+/**
+ * Creates topics when they are first needed: those of the coordinators, the internal topics of
+ * streams groups, and auto-created ones.
+ */
 import type { Clock } from '../../host/clock.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { createTopics } from '../../protocol/apis/create-topics.ts'
@@ -17,11 +20,14 @@ export interface TopicCreationOptions {
 
 const timeoutMs = 30_000
 const metadataWaitMs = 1000
+const failuresMax = 10_000
 
 export class TopicCreation {
   readonly #options: TopicCreationOptions
   /** Many clients may need the same topic at once. They share one request to the controller. */
   readonly #pending = new Map<string, Promise<void>>()
+  /** By topic, oldest first. `until` is on the monotonic clock. */
+  readonly #failures = new Map<string, { readonly reason: string; readonly until: number }>()
 
   constructor(options: TopicCreationOptions) {
     this.#options = options
@@ -45,6 +51,20 @@ export class TopicCreation {
       configs: [],
     }
     await Promise.allSettled(names.map((name) => this.#ensure({ name, ...counts }, client)))
+  }
+
+  /** Does not wait for the topic. Returns the reason of a failure in the last `backOffMs`. */
+  start(topic: NewTopic, client: Requester, backOffMs: number): string | null {
+    const { clock } = this.#options
+    const failures = this.#failures
+    const last = failures.get(topic.name)
+    if (last !== undefined && clock.monotonic() < last.until) return last.reason
+    failures.delete(topic.name)
+    this.#ensure(topic, client).catch((error: Error) => {
+      failures.set(topic.name, { reason: error.message, until: clock.monotonic() + backOffMs })
+      if (failures.size > failuresMax) failures.delete(failures.keys().next().value!)
+    })
+    return null
   }
 
   #ensure(topic: NewTopic, client: Requester | null): Promise<void> {

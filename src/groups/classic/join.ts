@@ -6,6 +6,7 @@ import { addToHistory, arm, reply, type Step } from '../effects.ts'
 import type { GroupRequest } from '../events.ts'
 import { memberIdentity } from '../history-events.ts'
 import { refusedJoin } from '../refuse.ts'
+import { deleteStreamsGroup } from '../streams/delete.ts'
 import { newMemberJoinTimeoutMs } from '../world.ts'
 import { joinExisting } from './join-existing.ts'
 import { persistGroup } from './persist.ts'
@@ -60,8 +61,9 @@ export function join(step: Step, event: GroupRequest<'join'>): void {
 function groupToJoin(step: Step, memberId: string): ClassicGroup | null {
   const { group } = step
   if (group.classic === null && memberId === '') {
-    // An empty consumer group is replaced by a classic group.
+    // An empty consumer or streams group is replaced by a classic group.
     if (group.consumer !== null) deleteConsumerGroup(step, group.consumer)
+    if (group.streams !== null) deleteStreamsGroup(step)
     const created = newClassicGroup(group.id)
     created.stateSince = step.world.now
     persistGroup(step, created, new Map())

@@ -6,7 +6,7 @@ import type { Topics } from '../world.ts'
 import type { ConsumerGroup, Member } from './state.ts'
 
 // Older clients do not know STALE_MEMBER_EPOCH.
-const memberEpochVersion = 9
+export const memberEpochVersion = 9
 
 export function consumerCommitError(
   group: ConsumerGroup,

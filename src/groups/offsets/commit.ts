@@ -21,15 +21,24 @@ export function commit(step: Step, event: GroupRequest<'commit'>): void {
   }
   const { classic } = step.group
   if (classic !== null && event.generation >= 0) keepSession(step, classic, event.memberId)
+  acceptCommit(step, event)
+}
+
+/** The sender may commit. Single partitions can still be refused. */
+export function acceptCommit(step: Step, event: GroupRequest<'commit'>): void {
   const topics = event.topics.map((topic) => commitTopic(step, event, topic))
   reply(step, event.requestId, { error: 'NONE', topics })
 }
 
+/** Before KIP-447, TxnOffsetCommit did not name the member. */
+export const isAnonymousInTransaction = (event: CommitEvent): boolean =>
+  event.producer !== undefined &&
+  event.generation < 0 &&
+  event.memberId === '' &&
+  event.instanceId === null
+
 function commitError({ group, world }: Step, event: GroupRequest<'commit'>): ErrorName | null {
-  const { memberId, instanceId, generation } = event
-  // Before KIP-447, TxnOffsetCommit did not name the member.
-  const isAnonymous = generation < 0 && memberId === '' && instanceId === null
-  if (event.producer !== undefined && isAnonymous) return null
+  if (isAnonymousInTransaction(event)) return null
   if (group.consumer !== null) {
     const error = consumerCommitError(group.consumer, event, world.topics)
     // TxnOffsetCommit does not have STALE_MEMBER_EPOCH.
@@ -37,7 +46,7 @@ function commitError({ group, world }: Step, event: GroupRequest<'commit'>): Err
     return isStale ? 'ILLEGAL_GENERATION' : error
   }
   if (group.classic !== null) return classicCommitError(group.classic, event)
-  if (generation < 0) return null
+  if (event.generation < 0) return null
   // GROUP_ID_NOT_FOUND exists since the consumer protocol, in version 9.
   return event.apiVersion >= 9 && event.producer === undefined
     ? 'GROUP_ID_NOT_FOUND'

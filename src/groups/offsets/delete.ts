@@ -5,6 +5,7 @@ import { isSubscribed as readsTopic } from '../consumer/subscriptions.ts'
 import { reply, type Step } from '../effects.ts'
 import type { GroupRequest } from '../events.ts'
 import { type Group, isVacant } from '../group.ts'
+import { subtopologyReading } from '../streams/topology.ts'
 import { deleteOffset, partitionsOf } from './deleted-topics.ts'
 
 export function deleteOffsets(step: Step, event: GroupRequest<'delete-offsets'>): void {
@@ -21,7 +22,7 @@ export function deleteOffsets(step: Step, event: GroupRequest<'delete-offsets'>)
 }
 
 /**
- * A consumer group with members may lose offsets of topics that it is not subscribed to. The
+ * A consumer or streams group with members may lose offsets of topics that it does not read. The
  * subscriptions of other groups are unknown, so they must be empty.
  */
 function deleteError(group: Group): ErrorName | null {
@@ -44,7 +45,10 @@ function deleteOne(step: Step, topic: string, partition: number): ErrorName {
 }
 
 export function isSubscribedTo(group: Group, topic: string): boolean {
-  const { classic, consumer } = group
+  const { classic, consumer, streams } = group
+  if (streams?.topology && streams.members.size > 0) {
+    return subtopologyReading(streams.topology, topic) !== undefined
+  }
   if (consumer !== null) return readsTopic(consumer, topic)
   return classic !== null && isSubscribed(classic, topic)
 }

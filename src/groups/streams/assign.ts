@@ -147,8 +147,10 @@ function ownersOf(workers: readonly Worker[], role: 'active' | 'standby'): Owner
   return owners
 }
 
-const withoutTask = (workers: readonly Worker[], task: Task): Worker[] =>
-  workers.filter(({ host }) => !host.tasks.has(keyOf(task)))
+function withoutTask(workers: readonly Worker[], task: Task): Worker[] {
+  const key = keyOf(task)
+  return workers.filter(({ host }) => !host.tasks.has(key))
+}
 
 /** First the process with the fewest tasks for each of its members, then its idlest member. */
 function leastLoaded(workers: readonly Worker[]): Worker | undefined {

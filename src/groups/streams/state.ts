@@ -69,11 +69,13 @@ export interface StreamsGroup {
   readonly targets: Map<string, Tasks>
 
   // The fields below are not in the log.
+  /** Task → the members that have it in any role, or must still give it up. */
+  readonly holders: Map<string, Set<string>>
   /** Computed again by the first heartbeat after a load. */
   configured: ConfiguredTopology | null
   /** The `version` of the topics when `configured` was last checked. */
   seenTopicsVersion: number
-  /** Whether the first assignment still waits for more members. */
+  /** Whether a group that was empty still waits for more members. */
   awaitsMembers: boolean
   /** The member that asked the whole application to end. */
   shutdownBy: string | null
@@ -98,6 +100,7 @@ export function newStreamsGroup(id: string): StreamsGroup {
     topology: null,
     members: new Map(),
     targets: new Map(),
+    holders: new Map(),
     configured: null,
     seenTopicsVersion: -1,
     awaitsMembers: false,
@@ -137,6 +140,29 @@ export function stateOf(group: StreamsGroup): GroupState {
   return 'Stable'
 }
 
+const taskKey = (subtopologyId: string, partition: number): string =>
+  `${partition} ${subtopologyId}`
+
+function* taskKeysOf(member: Member | null | undefined): Iterable<string> {
+  for (const tasks of member ? [member.assigned, member.revoking] : []) {
+    for (const [subtopologyId, epochs] of roles.flatMap((role) => [...tasks[role]])) {
+      for (const partition of epochs.keys()) yield taskKey(subtopologyId, partition)
+    }
+  }
+}
+
+/** Adds, changes or, with null, removes a member. */
+export function replaceMember(group: StreamsGroup, id: string, member: Member | null): void {
+  const { members, holders } = group
+  for (const key of taskKeysOf(members.get(id))) {
+    holders.get(key)?.delete(id)
+    if (holders.get(key)?.size === 0) holders.delete(key)
+  }
+  for (const key of taskKeysOf(member)) holders.set(key, (holders.get(key) ?? new Set()).add(id))
+  if (member === null) members.delete(id)
+  else members.set(id, member)
+}
+
 /**
  * Whether another member has a task that `member` is to get in this role. A task is active at one
  * member of the group, and a process has at most one copy of it in any role.
@@ -148,8 +174,9 @@ export function isHeldByOther(
   subtopologyId: string,
   partition: number,
 ): boolean {
-  for (const other of group.members.values()) {
-    if (other.id === member.id) continue
+  for (const id of group.holders.get(taskKey(subtopologyId, partition)) ?? []) {
+    if (id === member.id) continue
+    const other = group.members.get(id)!
     const isSameProcess = other.processId === member.processId
     if (!isSameProcess && role !== 'active') continue
     const excluding = isSameProcess ? roles : activeAlone

@@ -9,7 +9,7 @@ export type Topology = ValueOf<typeof streamsGroupTopology.value>
 export type Subtopology = Topology['subtopologies'][number]
 export type TopicInfo = Subtopology['repartitionSourceTopics'][number]
 
-const namesOf = (topics: readonly TopicInfo[]): string[] => topics.map(({ name }) => name)
+const namesOf = (topics: readonly { name: string }[]): string[] => topics.map(({ name }) => name)
 
 /** The topics that the tasks of a subtopology read. */
 export const inputsOf = (subtopology: Subtopology): string[] => [
@@ -21,6 +21,24 @@ export const inputsOf = (subtopology: Subtopology): string[] => [
 export function requiredTopics({ subtopologies }: Topology): Set<string> {
   return new Set(
     subtopologies.flatMap((each) => [...inputsOf(each), ...namesOf(each.stateChangelogTopics)]),
+  )
+}
+
+type TopicLists = {
+  readonly [K in 'sourceTopics' | 'repartitionSinkTopics']: readonly string[]
+} & {
+  readonly [K in 'repartitionSourceTopics' | 'stateChangelogTopics']: readonly { name: string }[]
+}
+
+/** All topics that a topology names, as a member has sent it or as it is described. */
+export function namedTopics(topology: { subtopologies: readonly TopicLists[] }): Set<string> {
+  return new Set(
+    topology.subtopologies.flatMap((each) => [
+      ...each.sourceTopics,
+      ...each.repartitionSinkTopics,
+      ...namesOf(each.repartitionSourceTopics),
+      ...namesOf(each.stateChangelogTopics),
+    ]),
   )
 }
 

@@ -7,6 +7,7 @@ import {
   type MemberState,
   newMember,
   newStreamsGroup,
+  replaceMember,
 } from '../../../src/groups/streams/state.ts'
 import {
   forEachRole,
@@ -176,9 +177,9 @@ test.each<Case>([
     ['process', sibling],
     ['elsewhere', stranger],
   ] as const
-  group.members.set('own', own)
+  replaceMember(group, 'own', own)
   for (const [process, each] of others) {
-    if (each !== undefined) group.members.set(process, memberFrom(process, process, each))
+    if (each !== undefined) replaceMember(group, process, memberFrom(process, process, each))
   }
   const after = reconcile(own, {
     target: tasks(target),

@@ -1,0 +1,13 @@
+/** The APIs of streams groups (KIP-1071). Their code is loaded with the first request. */
+import { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
+import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
+import { handler } from './handler.ts'
+
+const load = () => import('./streams-requests.ts')
+
+export const streamsGroupHandlers = [
+  handler(streamsGroupHeartbeat, async (...given) => (await load()).heartbeat(...given)),
+  handler(streamsGroupDescribe, async (broker, request) =>
+    (await load()).describe(broker, request),
+  ),
+]

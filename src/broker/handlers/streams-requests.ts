@@ -1,0 +1,159 @@
+/** StreamsGroupHeartbeat and StreamsGroupDescribe (KIP-1071). */
+import type {
+  DescribeStreamsOutcome,
+  StreamsHeartbeatEvent,
+  StreamsHeartbeatOutcome,
+} from '../../groups/streams/events.ts'
+import { statusCodes } from '../../groups/streams/status.ts'
+import { clusterResource } from '../../protocol/acls.ts'
+import type { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
+import type { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
+import { code } from '../../protocol/errors.ts'
+import type { RequestOf, SentResponseOf } from '../../protocol/schema.ts'
+import type { Broker } from '../broker.ts'
+import { groupOperations, notRequested } from './authorized-operations.ts'
+import { clientOf } from './group-client.ts'
+import type { Call } from './handler.ts'
+
+type HeartbeatRequest = RequestOf<typeof streamsGroupHeartbeat>
+type Accepted = NonNullable<StreamsHeartbeatOutcome['accepted']>
+
+const isEnabled = ({ image, settings }: Broker): boolean =>
+  (image.features.get('streams.version') ?? 0) > 0 &&
+  settings.get('group.coordinator.rebalance.protocols').includes('streams')
+
+const disabled = {
+  error: 'UNSUPPORTED_VERSION',
+  message: null,
+  accepted: null,
+  described: null,
+} as const
+
+export async function heartbeat(
+  broker: Broker,
+  request: HeartbeatRequest,
+  call: Call,
+): Promise<SentResponseOf<typeof streamsGroupHeartbeat>> {
+  const { groupId, memberId } = request
+  const { error, message, accepted } = isEnabled(broker)
+    ? await broker.groups.request(groupId, eventOf(request, call))
+    : disabled
+  const response = {
+    errorCode: code(error),
+    errorMessage: message,
+    memberId: '',
+    memberEpoch: 0,
+    heartbeatIntervalMs: 0,
+    acceptableRecoveryLag: 0,
+    taskOffsetIntervalMs: 0,
+    status: [],
+    endpointInformationEpoch: 0,
+  }
+  if (accepted === null) return response
+  broker.groups.heard(groupId, memberId, call)
+  const trouble = createMissingTopics(broker, accepted, call)
+  return {
+    ...response,
+    ...accepted.tasks,
+    memberId,
+    memberEpoch: accepted.memberEpoch,
+    heartbeatIntervalMs: accepted.heartbeatIntervalMs,
+    status: accepted.statuses.map(({ code: statusCode, detail }) => ({
+      statusCode,
+      statusDetail:
+        trouble !== null && statusCode === statusCodes.missingInternalTopics
+          ? `${detail}; ${trouble}`
+          : detail,
+    })),
+    endpointInformationEpoch: accepted.endpointEpoch,
+    partitionsByUserEndpoint: accepted.endpoints,
+  }
+}
+
+const eventOf = (request: HeartbeatRequest, call: Call): StreamsHeartbeatEvent => ({
+  kind: 'streams-heartbeat',
+  client: clientOf(call),
+  memberId: request.memberId,
+  memberEpoch: request.memberEpoch,
+  endpointEpoch: request.endpointInformationEpoch,
+  rebalanceTimeoutMs: request.rebalanceTimeoutMs,
+  instanceId: request.instanceId,
+  rackId: request.rackId,
+  topology: request.topology,
+  reported: {
+    active: request.activeTasks,
+    standby: request.standbyTasks,
+    warmup: request.warmupTasks,
+  },
+  processId: request.processId,
+  endpoint: request.userEndpoint,
+  tags: request.clientTags,
+  taskOffsets: request.taskOffsets,
+  taskEndOffsets: request.taskEndOffsets,
+  shutdownApplication: request.shutdownApplication,
+})
+
+/**
+ * Starts to create the internal topics as the member's user. The response does not wait for them.
+ * Returns why they are not created, or null.
+ */
+function createMissingTopics(broker: Broker, accepted: Accepted, call: Call): string | null {
+  const { missingTopics, heartbeatIntervalMs } = accepted
+  if (missingTopics.length === 0) return null
+  const { access } = call
+  if (access && !access.allows('CREATE', 'CLUSTER', clusterResource, { quiet: true })) {
+    const names = missingTopics.map(({ name }) => name)
+    const refused = names.filter((name) => !access.allows('CREATE', 'TOPIC', name))
+    if (refused.length > 0)
+      return `Unauthorized to CREATE on topics ${firstOf(refused, refusedNamedMax)}.`
+  }
+  const failures = missingTopics.flatMap(
+    ({ name, partitions, replicationFactor, topicConfigs }) => {
+      const topic = {
+        name,
+        numPartitions: partitions,
+        replicationFactor: replicationFactor === 0 ? brokerDefault : replicationFactor,
+        configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
+      }
+      const failure = broker.startTopicCreation(topic, call, 2 * heartbeatIntervalMs)
+      return failure === null ? [] : `${name} (${failure.slice(0, failureLengthMax)})`
+    },
+  )
+  return failures.length === 0 ? null : `Creation failed: ${firstOf(failures, failuresNamedMax)}.`
+}
+
+const brokerDefault = -1
+// A status may have 32,767 bytes.
+const refusedNamedMax = 100
+const failuresNamedMax = 3
+const failureLengthMax = 2000
+
+function firstOf(texts: readonly string[], countMax: number): string {
+  const more = texts.length - countMax
+  return texts.slice(0, countMax).join(', ') + (more > 0 ? ` and ${more} more` : '')
+}
+
+export async function describe(
+  broker: Broker,
+  { groupIds, includeAuthorizedOperations }: RequestOf<typeof streamsGroupDescribe>,
+): Promise<SentResponseOf<typeof streamsGroupDescribe>> {
+  const groups = groupIds.map(async (groupId) => {
+    const { error, message, described }: DescribeStreamsOutcome = isEnabled(broker)
+      ? await broker.groups.request(groupId, { kind: 'streams-describe' })
+      : disabled
+    const constant = { taskOffsets: [], taskEndOffsets: [], isClassic: false }
+    return {
+      groupId,
+      errorCode: code(error),
+      errorMessage: message,
+      groupState: described?.state ?? '',
+      groupEpoch: described?.epoch ?? 0,
+      assignmentEpoch: described?.targetEpoch ?? 0,
+      topology: described?.topology ?? null,
+      members: described?.members.map((member) => ({ ...member, ...constant })) ?? [],
+      authorizedOperations:
+        described !== null && includeAuthorizedOperations ? groupOperations : notRequested,
+    }
+  })
+  return { groups: await Promise.all(groups) }
+}

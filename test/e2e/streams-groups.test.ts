@@ -1,0 +1,147 @@
+/** Streams groups (KIP-1071) on a running broker: internal topics, configurations and rollbacks. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { describeConfigs, incrementalAlterConfigs } from '../../src/client/admin/configs.ts'
+import { alterGroupOffsets, groupOffsets } from '../../src/client/admin/group-offsets.ts'
+import { parseBootstrap } from '../../src/client/bootstrap.ts'
+import { Cluster } from '../../src/client/cluster.ts'
+import { orThrow } from '../../src/client/result.ts'
+import type { Topology } from '../../src/groups/streams/topology.ts'
+import { startKafka } from '../../src/library/kafka.ts'
+import type { Kafka } from '../../src/library/types.ts'
+import { findCoordinator } from '../../src/protocol/apis/find-coordinator.ts'
+import { listGroups } from '../../src/protocol/apis/list-groups.ts'
+import { streamsGroupDescribe } from '../../src/protocol/apis/streams-group-describe.ts'
+import { streamsGroupHeartbeat } from '../../src/protocol/apis/streams-group-heartbeat.ts'
+import { errorName } from '../../src/protocol/errors.ts'
+import type { Connection } from '../../src/wire/connection.ts'
+import { topology } from '../groups/streams/topologies.ts'
+import { connect } from '../support/one-broker.ts'
+import { retryUntil, retryUntilSuccess } from '../support/retry-until.ts'
+
+let kafka: Kafka
+let admin: Cluster
+let connection: Connection
+beforeAll(async () => {
+  const config = {
+    'group.streams.initial.rebalance.delay.ms': 0,
+    'group.streams.assignment.interval.ms': 0,
+  }
+  kafka = await startKafka({ config })
+  admin = new Cluster({ bootstrap: parseBootstrap(kafka.bootstrapServers) })
+  connection = await connect(kafka.brokers[0]!)
+  await kafka.createTopics({ lines: { partitions: 2 } })
+  await connection.call(findCoordinator, { coordinatorKeys: ['g'], keyType: 0 })
+})
+afterAll(async () => {
+  connection?.close()
+  admin?.close()
+  await kafka?.stop()
+})
+
+/** Joins again, so the response has all tasks. Epoch -1 leaves. */
+const heartbeat = (groupId: string, sent: Topology | null, memberEpoch = 0) =>
+  retryUntilSuccess(
+    () =>
+      connection.call(streamsGroupHeartbeat, {
+        groupId,
+        memberId: 'm',
+        memberEpoch,
+        endpointInformationEpoch: 0,
+        rebalanceTimeoutMs: 30_000,
+        topology: sent,
+        activeTasks: [],
+        standbyTasks: [],
+        warmupTasks: [],
+        processId: 'p',
+        userEndpoint: { host: 'h', port: 80 },
+        shutdownApplication: false,
+      }),
+    ({ errorCode }) => [errorCode],
+  )
+
+const untilReady = (groupId: string, sent: Topology) =>
+  retryUntil(
+    () => heartbeat(groupId, sent),
+    ({ status }) => status!.length === 0,
+  )
+
+function counting(changelog: string, more: object = {}): Topology {
+  const made = topology({ 0: { reads: ['lines'], changelogs: [changelog] } })
+  Object.assign(made.subtopologies[0]!.stateChangelogTopics[0]!, more)
+  return made
+}
+
+async function described(groupId: string) {
+  const request = { groupIds: [groupId], includeAuthorizedOperations: false }
+  return (await connection.call(streamsGroupDescribe, request)).groups[0]!
+}
+
+test('the broker creates an internal topic with its configurations, and then gives tasks', async () => {
+  const sent = counting('g-log', { topicConfigs: [{ key: 'cleanup.policy', value: 'compact' }] })
+  expect((await heartbeat('g', sent)).status).toEqual([
+    { statusCode: 3, statusDetail: 'Internal topics are missing: g-log' },
+  ])
+  expect(await untilReady('g', sent)).toMatchObject({
+    activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }],
+    partitionsByUserEndpoint: [{ activePartitions: [{ topic: 'lines', partitions: [0, 1] }] }],
+  })
+  const resource = { type: 'topic', name: 'g-log' } as const
+  const configs = await describeConfigs(admin, [resource], { names: ['cleanup.policy'] })
+  expect(orThrow([...configs.values()][0]!)[0]!.value).toBe('compact')
+  expect(await described('g')).toMatchObject({
+    groupState: 'Stable',
+    topology: { subtopologies: [{ stateChangelogTopics: [{ name: 'g-log', partitions: 2 }] }] },
+    members: [{ memberId: 'm', processId: 'p', clientId: 'test', clientHost: '/127.0.0.1' }],
+  })
+})
+
+test('members are told why a topic cannot be created, and the group is listed as not ready', async () => {
+  const sent = counting('wide-log', { replicationFactor: 3 })
+  const { status } = await retryUntil(
+    () => heartbeat('wide', sent),
+    ({ status }) => status![0]!.statusDetail.includes(';'),
+  )
+  expect(status![0]!.statusDetail).toMatch(
+    /^Internal topics are missing: wide-log; Creation failed: wide-log \(.*replication factor.*\)\.$/,
+  )
+  for (const state of ['not_ready', 'NotReady']) {
+    const filters = { statesFilter: [state], typesFilter: ['Streams'] }
+    expect((await connection.call(listGroups, filters)).groups).toEqual([
+      { groupId: 'wide', protocolType: 'streams', groupState: 'NotReady', groupType: 'streams' },
+    ])
+  }
+})
+
+test('a group has its own heartbeat interval', async () => {
+  const change = { operation: 'set', name: 'streams.heartbeat.interval.ms', value: '7000' } as const
+  await incrementalAlterConfigs(admin, new Map([[{ type: 'group', name: 'slow' }, [change]]]))
+  const sent = topology({ 0: { reads: ['lines'] } })
+  await retryUntil(
+    () => heartbeat('slow', sent),
+    ({ heartbeatIntervalMs }) => heartbeatIntervalMs === 7000,
+  )
+  expect((await heartbeat('usual', sent)).heartbeatIntervalMs).toBe(5000)
+})
+
+test('a rollback restores offsets, deletes later groups, and running ones get topics again', async () => {
+  const commit = (offset: bigint) =>
+    alterGroupOffsets(admin, 'early', [{ topic: 'lines', partition: 0, offset }])
+  await untilReady('early', counting('early-log'))
+  await heartbeat('early', null, -1)
+  await commit(1n)
+  await kafka.checkpoint()
+  await commit(2n)
+  await untilReady('late', counting('late-log'))
+  await heartbeat('late', null, -1)
+  await untilReady('running', counting('running-log'))
+  await kafka.rollback()
+
+  const offsets = await groupOffsets(admin, new Map([['early', null]]))
+  expect(orThrow(offsets.get('early')!).map(({ result }) => orThrow(result).offset)).toEqual([1n])
+  expect((await described('early')).groupState).toBe('Empty')
+  expect(errorName((await described('late')).errorCode)).toBe('GROUP_ID_NOT_FOUND')
+  expect((await heartbeat('running', counting('running-log'))).status).toMatchObject([
+    { statusDetail: 'Internal topics are missing: running-log' },
+  ])
+  expect((await untilReady('running', counting('running-log'))).activeTasks).toHaveLength(1)
+})
