@@ -28,26 +28,13 @@ test.each<[string, () => string]>([
   expect(readFileSync(file, 'utf8')).toBe(page())
 })
 
-test('docs/differences.md names the APIs that Kafka advertises and Jackdaw does not', () => {
+test('the broker serves all APIs that Kafka advertises, so docs/differences.md names none', () => {
   const recorded = join(kafkaFolder, 'transcripts', 'kafka-broker-api-versions', 'lines.txt')
   const kafkas = [...readFileSync(recorded, 'latin1').matchAll(/^> \t\w+\((\d+)\): \d/gm)]
   const ours = servedOn('broker', { isSocket: false })
-  const missing = kafkas.map(([, key]) => Number(key)).filter((key) => !ours.has(key))
-  const page = readFileSync(join(root, 'docs', 'differences.md'), 'utf8')
-  const row = page
-    .split('\n')
-    .find((line) => line.startsWith('| `kafka-broker-api-versions/lines`'))!
-  const told = [...row.matchAll(/\((\d+[^)]*)\)/g)].flatMap(([, keys]) => numbersIn(keys!))
-  expect(told.sort((a, b) => a - b)).toEqual(missing)
+  expect(kafkas.length).toBeGreaterThan(70)
+  expect(kafkas.map(([, key]) => Number(key)).filter((key) => !ours.has(key))).toEqual([])
 })
-
-/** `76–79, 83` is 76, 77, 78, 79, 83. */
-function numbersIn(text: string): number[] {
-  return text.split(', ').flatMap((part) => {
-    const [first, last = first] = part.split('–').map(Number)
-    return Array.from({ length: last! - first! + 1 }, (_, i) => first! + i)
-  })
-}
 
 test('the README has the figures of docs/performance.md', () => {
   const figures = readFileSync(join(root, 'README.md'), 'utf8').split('## Figures')[1]!

@@ -1,4 +1,7 @@
-/** The recorded sessions for which docs/differences.md names a difference of Jackdaw's broker. */
+/**
+ * The recorded sessions for which docs/differences.md names a difference of Jackdaw's broker, in a
+ * row of the form: | `tool/slug` | Jackdaw's broker | why |
+ */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { projectRoot } from './project.ts'
