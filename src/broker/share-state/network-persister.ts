@@ -13,6 +13,7 @@ import { readShareGroupStateSummary } from '../../protocol/apis/read-share-group
 import { writeShareGroupState } from '../../protocol/apis/write-share-group-state.ts'
 import { type ErrorName, errorName, KafkaError } from '../../protocol/errors.ts'
 import type { ShareStateKey } from '../../shares/state/records.ts'
+import { unchanged } from '../../shares/state/state.ts'
 import { refuse, type ShareStateEvent } from '../../shares/state/step.ts'
 import type { Logger } from '../logger.ts'
 import { shareStateTopic } from '../metadata/internal-topics.ts'
@@ -186,7 +187,12 @@ export class NetworkPersister implements SharePersister {
       groupId: key.groupId,
       topics: [...topics].map(([topicId, list]) => ({
         topicId,
-        partitions: list.map((each) => ({ partition: each.key.partition, ...each.event })),
+        // The request for a summary has a leader epoch, which no coordinator looks at.
+        partitions: list.map((each) => ({
+          partition: each.key.partition,
+          leaderEpoch: unchanged,
+          ...each.event,
+        })),
       })),
     }
     try {
