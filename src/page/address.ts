@@ -1,23 +1,13 @@
 /** The address of the page holds the view and its query, so that it can be reloaded and shared. */
 import { computed, signal } from '@preact/signals'
+import { parsePath, pathText } from './paths.ts'
 
 const url = signal(new URL(location.href))
 
-/** The parts between the slashes, decoded. */
-export const path = computed(() =>
-  url.value.pathname
-    .split('/')
-    .filter((part) => part !== '')
-    .map(decoded),
-)
+/** The cluster of this page. Another one loads the page again, so nothing of this one stays. */
+export const { clusterId } = parsePath(location.pathname)
 
-function decoded(part: string): string {
-  try {
-    return decodeURIComponent(part)
-  } catch {
-    return part
-  }
-}
+export const path = computed(() => parsePath(url.value.pathname).parts)
 
 export const query = computed(() => url.value.searchParams)
 
@@ -29,7 +19,7 @@ export function addressOf(parts: readonly string[], query: Query = {}): string {
   const parameters = new URLSearchParams(
     Object.entries(query).flatMap(([name, value]) => listOf(value).map((each) => [name, each])),
   )
-  const text = `/${parts.map(encodeURIComponent).join('/')}`
+  const text = pathText({ clusterId, parts })
   return parameters.size === 0 ? text : `${text}?${parameters}`
 }
 
@@ -39,6 +29,7 @@ const listOf = (value: Query[string]): readonly string[] =>
 export function go(address: string, { replace = false }: { replace?: boolean } = {}): void {
   const next = new URL(address, location.href)
   if (next.href === location.href) return
+  if (parsePath(next.pathname).clusterId !== clusterId) return location.assign(next)
   if (replace) history.replaceState(null, '', next)
   else history.pushState(null, '', next)
   url.value = next

@@ -22,6 +22,13 @@ import type {
 /** `locked`: the cluster is not the local one, and nobody has allowed changes yet. */
 export type Access = 'full' | 'locked' | 'read-only'
 
+/** The call `clusters` answers with these. */
+export interface ClusterChoice {
+  /** A name of `jackdaw clusters`, or the home of a local cluster. Empty for the first cluster. */
+  readonly id: string
+  readonly name: string
+}
+
 export interface Changed<Item> {
   /** New and changed items. */
   readonly set: readonly Item[]
@@ -72,6 +79,18 @@ export interface CreateTopicInput {
   readonly name: string
   readonly partitions: number
   readonly replicationFactor: number
+}
+
+export interface AddUserInput {
+  readonly user: string
+  /** Empty for a random one. */
+  readonly password: string
+}
+
+export interface AddedUser {
+  readonly madePassword: string | null
+  /** Whether the local cluster has no listener at which users log in. */
+  readonly lacksListener: boolean
 }
 
 export interface SettingView {

@@ -3,8 +3,12 @@ import { useSignal } from '@preact/signals'
 import { type ComponentChildren, render } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { countText, timeText } from '../view/format.ts'
-import { addressOf, followLinks, go, path } from './address.ts'
+import { addressOf, clusterId, followLinks, go, path } from './address.ts'
+import { useAnswer } from './answer.ts'
+import type { ClusterChoice } from './calls.ts'
 import { sentence } from './format.ts'
+import { later } from './parts/later.tsx'
+import { pathText } from './paths.ts'
 import { plain } from './plain.ts'
 import { call, messageOf } from './server.ts'
 import { access, cluster, followCluster, groups, mayChange, topics, trouble } from './state.ts'
@@ -13,14 +17,17 @@ import { startTheme, switchTheme, theme } from './theme.ts'
 import { ClusterPage } from './views/cluster.tsx'
 import { GroupPage } from './views/group.tsx'
 import { GroupsPage } from './views/groups.tsx'
-import { LaterSchemas } from './views/later-schemas.tsx'
 import { TopicPage } from './views/topic.tsx'
 import { TopicsPage } from './views/topics.tsx'
+
+const Schemas = later(async () => (await import('./views/schemas.tsx')).Schemas)
+const AccessPage = later(async () => (await import('./views/access.tsx')).AccessPage)
+const WhyPage = later(async () => (await import('./views/why.tsx')).WhyPage)
 
 function App() {
   const [kind, name] = path.value
   useEffect(() => {
-    document.title = [name ?? kind ?? 'cluster', 'Jackdaw'].join(' · ')
+    document.title = [name ?? kind ?? 'cluster', clusterId || 'Jackdaw'].join(' · ')
   }, [kind, name])
   return (
     <>
@@ -40,14 +47,16 @@ function View({ kind, name }: { kind: string | undefined; name: string | undefin
   if (kind === undefined) return <ClusterPage />
   if (kind === 'topics') return name === undefined ? <TopicsPage /> : <TopicPage key={name} />
   if (kind === 'groups') return name === undefined ? <GroupsPage /> : <GroupPage key={name} />
-  if (kind === 'schemas') return <LaterSchemas key={name} />
+  if (kind === 'schemas') return <Schemas key={name} />
+  if (kind === 'access') return <AccessPage />
+  if (kind === 'why') return <WhyPage key={name} />
   return (
     <div class="empty">
       <p>
         <strong>There is no such view.</strong>
       </p>
       <p>
-        <a href="/">Go to the cluster</a>
+        <a href={addressOf([])}>Go to the cluster</a>
       </p>
     </div>
   )
@@ -117,13 +126,14 @@ function StartCluster() {
 }
 
 function Navigation({ open }: { open: string }) {
+  const isSignedIn = trouble.value === null ? cluster.value !== null : !trouble.value.isSignedOut
   const partitions = topics.value.filter(({ isInternal }) => !isInternal)
   return (
     <nav class="main" aria-label="Views">
-      <a class="brand" href="/">
+      <a class="brand" href={addressOf([])}>
         Jackdaw
-        {cluster.value !== null && <bdi>{cluster.value.name}</bdi>}
       </a>
+      {isSignedIn && <ChooseCluster open={open} />}
       <Link path="" open={open}>
         Cluster
       </Link>
@@ -136,6 +146,12 @@ function Navigation({ open }: { open: string }) {
       <Link path="schemas" open={open}>
         Schemas
       </Link>
+      <Link path="access" open={open}>
+        Users and ACLs
+      </Link>
+      <Link path="why" open={open}>
+        Why?
+      </Link>
       <div class="foot">
         <Lock />
         <button type="button" onClick={switchTheme}>
@@ -143,6 +159,36 @@ function Navigation({ open }: { open: string }) {
         </button>
       </div>
     </nav>
+  )
+}
+
+/** The name of the cluster. If there are others, it is a list that opens the same view of them. */
+function ChooseCluster({ open }: { open: string }) {
+  const { value: choices = [], askAgain } = useAnswer<readonly ClusterChoice[]>('clusters')
+  const isListed = choices.some(({ id }) => id === clusterId)
+  const all = isListed
+    ? choices
+    : [...choices, { id: clusterId, name: cluster.value?.name ?? clusterId }]
+  if (all.length === 1) return <bdi class="cluster">{plain(all[0]!.name)}</bdi>
+  return (
+    <select
+      class="cluster"
+      aria-label="Shown cluster"
+      value={clusterId}
+      onFocus={askAgain}
+      onChange={({ currentTarget }) => {
+        const chosen = currentTarget.value
+        // The Back button may bring this page back.
+        currentTarget.value = clusterId
+        go(pathText({ clusterId: chosen, parts: open === '' ? [] : [open] }))
+      }}
+    >
+      {all.map(({ id, name }) => (
+        <option key={id} value={id}>
+          {plain(name)}
+        </option>
+      ))}
+    </select>
   )
 }
 

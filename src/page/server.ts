@@ -1,5 +1,6 @@
 /** Calls of the server that has sent this page. */
 import { fromWire, toWire } from '../view/wire.ts'
+import { clusterId } from './address.ts'
 
 /** The server did not answer, or refused the call. */
 export class CallError extends Error {
@@ -10,6 +11,8 @@ export class CallError extends Error {
     this.status = status
   }
 }
+
+const callsPath = clusterId === '' ? '/call/' : `/call/${encodeURIComponent(clusterId)}/`
 
 type Line<Value> = { readonly value: Value } | { readonly error: string }
 
@@ -27,7 +30,7 @@ export async function stream<Value>(
     parse?: (text: string) => unknown
   },
 ): Promise<void> {
-  const response = await fetch(`/call/${name}`, {
+  const response = await fetch(`${callsPath}${name}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: toWire(input),

@@ -1,5 +1,6 @@
 /** What a user sees and changes on the page of `jackdaw ui`, with a cluster of one broker. */
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
@@ -45,6 +46,12 @@ describe.skipIf(!hasBrowser)(
       visitor = await visit(browser, url)
       page = visitor.page
       page.setDefaultTimeout(waitMs)
+      // The next address would end the page before it has left the key of its browser.
+      const browsers = join(session.env.XDG_STATE_HOME!, 'jackdaw', 'browsers.json')
+      await retryUntil(
+        async () => existsSync(browsers),
+        (exists) => exists,
+      )
     })
     afterAll(async () => {
       await browser?.close()

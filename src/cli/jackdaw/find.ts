@@ -11,6 +11,7 @@ import { notSearched } from '../../view/messages/not-searched.ts'
 import { recordOf } from '../../view/messages/scan.ts'
 import { searchMatches } from '../../view/messages/search.ts'
 import type { MessageFilter, MessageQuery, SearchResult } from '../../view/messages/types.ts'
+import type { RecordPlace } from '../../view/why/passages.ts'
 import { decoderOf } from '../connect/record-schemas.ts'
 import { refused } from '../errors/tool-error.ts'
 import { Options } from '../options/options.ts'
@@ -58,19 +59,21 @@ export async function find(
       machine.stderr.write(`jackdaw: ${terminalText(reason)}\n`)
     })
     const arePrintedDecoded = output === 'pretty' || options.registry !== undefined
+    let first: RecordPlace | undefined
     const result = await searchMatches(cluster, query, {
       signal: stop.signal,
       decoder,
       async onMatches(matches) {
         for (const match of matches) {
           const record = recordOf(topic, match)
+          first ??= { topic, partition: match.partition, offset: match.offset }
           formatter.write(arePrintedDecoded ? await decoder.decode(record) : record, out)
         }
         status.clear()
         machine.stdout.write(out.take())
       },
       onProgress: ({ tested, reached }) =>
-        status.show(`${grouped(tested)} records searched${reachedText(reached, options)}`),
+        status.show(`${recordsText(tested)} searched${reachedText(reached, options)}`),
     }).catch(async (error) => {
       throw await errorForPerson(error, cluster, topic)
     })
@@ -78,8 +81,35 @@ export async function find(
     if (machine.stderr.isTerminal) machine.stderr.write(`${summary(result, options)}\n`)
     for (const reason of notSearched(result.progress)) machine.stderr.write(`jackdaw: ${reason}\n`)
     if (signal !== null) return exitCodeOf[signal as Signal]
+    if (first !== undefined && machine.stdout.isTerminal && machine.stderr.isTerminal) {
+      const lines = await readersOf(cluster, first, result.progress.found)
+      machine.stderr.write(lines.map((line) => `${terminalText(line)}\n`).join(''))
+    }
     return result.progress.found > 0 ? 0 : 1
   })
+}
+
+/** The search has ended, so the command waits only briefly for the groups. */
+const groupsTimeoutMs = 1000
+const groupsShownMax = 10
+
+/** Which groups have read past the first record that was found. */
+async function readersOf(cluster: Cluster, place: RecordPlace, found: number): Promise<string[]> {
+  const { passagesOf } = await import('../../view/why/passages.ts')
+  const { passageLines } = await import('../../view/why/passage-text.ts')
+  const passages = await passagesOf(cluster, place, { timeoutMs: groupsTimeoutMs }).catch(
+    (error) => {
+      if (error instanceof KafkaError) return []
+      throw error
+    },
+  )
+  if (passages.length === 0) return []
+  const isAll = found === 1 && passages.length <= groupsShownMax
+  const more = isAll ? '' : ` ("jackdaw why ${place.topic} PARTITION:OFFSET" tells all of a record)`
+  return [
+    `where ${place.partition}:${place.offset} went${more}:`,
+    ...passageLines(passages.slice(0, groupsShownMax), place.offset).map((line) => `  ${line}`),
+  ]
 }
 
 /** A filter that cannot be read is a wrong command line, and so is a misspelt topic. */
@@ -114,6 +144,8 @@ function queryOf(
   }
 }
 
+const recordsText = (count: number) => `${grouped(count)} ${count === 1 ? 'record' : 'records'}`
+
 function reachedText(reached: number | null, { oldest = false }: FindOptions): string {
   if (reached === null || reached < 0) return ''
   return `, ${oldest ? 'up' : 'back'} to ${momentText(Math.floor(reached / 1000) * 1000)}`
@@ -121,7 +153,7 @@ function reachedText(reached: number | null, { oldest = false }: FindOptions): s
 
 function summary({ why, progress, partitionOfKey }: SearchResult, options: FindOptions): string {
   const { tested, found, reached } = progress
-  const records = `${grouped(tested)} ${tested === 1 ? 'record' : 'records'}`
+  const records = recordsText(tested)
   const searched =
     why === 'end' && notSearched(progress).length === 0
       ? `all ${records} searched`

@@ -1,8 +1,7 @@
 /** `jackdaw user`: creates and removes users that can log in to the local cluster. */
 import {
-  alterUserScramCredentials,
   describeUserScramCredentials,
-  scramMechanismNames,
+  removeCredentials,
   setPassword,
 } from '../../client/admin/scram.ts'
 import { Cluster } from '../../client/cluster.ts'
@@ -82,15 +81,8 @@ export async function listUsers(context: Context): Promise<void> {
 
 /** Removes a user. Open connections of this user stay open. */
 export async function removeUser(context: Context, name: string): Promise<void> {
-  await withLocalCluster(context, async (cluster) => {
-    const [found] = await describeUserScramCredentials(cluster, [name])
-    if (found === undefined) throw new ClusterError(`there is no user ${name}`)
-    for (const mechanism of scramMechanismNames) {
-      if (!orThrow(found.result).some((each) => each.mechanism === mechanism)) continue
-      const deletions = [mechanism]
-      await alterUserScramCredentials(cluster, { user: name, deletions, upsertions: [] })
-    }
-  })
+  const existed = await withLocalCluster(context, (cluster) => removeCredentials(cluster, name))
+  if (!existed) throw new ClusterError(`there is no user ${name}`)
   keepPassword(context.host, context.home, { user: name, password: null })
   context.machine.stdout.write(`${name} cannot log in any more\n`)
 }

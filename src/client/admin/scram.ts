@@ -6,7 +6,7 @@ import { alterUserScramCredentials as alterApi } from '../../protocol/apis/alter
 import { describeUserScramCredentials as describeApi } from '../../protocol/apis/describe-user-scram-credentials.ts'
 import { code } from '../../protocol/errors.ts'
 import { Cluster } from '../cluster.ts'
-import { ensureNone, type Result, resultOf } from '../result.ts'
+import { ensureNone, orThrow, type Result, resultOf } from '../result.ts'
 import type { ClientOptions } from '../settings.ts'
 import type { TimeoutOption } from './topics.ts'
 
@@ -102,7 +102,18 @@ export async function setPassword(
   await Promise.all(sockets.map((path) => untilUserIsKnown({ bootstrap: [{ path }], host }, user)))
 }
 
-/** The same, over the unix sockets of a local cluster. */
+/** Removes a user. Returns false if there is none with this name. */
+export async function removeCredentials(cluster: Cluster, user: string): Promise<boolean> {
+  const [found] = await describeUserScramCredentials(cluster, [user])
+  if (found === undefined) return false
+  for (const mechanism of scramMechanismNames) {
+    if (!orThrow(found.result).some((each) => each.mechanism === mechanism)) continue
+    await alterUserScramCredentials(cluster, { user, deletions: [mechanism], upsertions: [] })
+  }
+  return true
+}
+
+/** `setPassword` over the unix sockets of a local cluster. */
 export async function setPasswordOver(
   sockets: readonly string[],
   user: string,

@@ -1,6 +1,6 @@
 /** Small parts that many views have. */
 import type { ComponentChildren } from 'preact'
-import { addressOf, path, query } from '../address.ts'
+import { addressOf, clusterId, path, query } from '../address.ts'
 import { plain } from '../plain.ts'
 import { cluster } from '../state.ts'
 
@@ -51,7 +51,7 @@ export function Empty({ title, children }: { title: string; children?: Component
 
 /** A command for the terminal. It works with the local cluster, so it is left out for others. */
 export function Example({ lead, children }: { lead: string; children: string }) {
-  if (cluster.value?.isLocal !== true) return null
+  if (cluster.value?.isLocal !== true || clusterId !== '') return null
   return (
     <>
       <p>{lead}</p>

@@ -36,7 +36,7 @@ export function GroupPage() {
       <>
         <Header title={plain(id)} parent={parent} />
         <Empty title="There is no group with this name.">
-          <a href="/groups">Show all groups</a>
+          <a href={addressOf(['groups'])}>Show all groups</a>
         </Empty>
       </>
     )
@@ -48,6 +48,7 @@ export function GroupPage() {
   return (
     <div class="scrolls">
       <Header title={plain(id)} parent={parent}>
+        <a href={addressOf(['why', id])}>Why does nothing arrive?</a>
         {mayChange.value && (
           <>
             <button

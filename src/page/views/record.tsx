@@ -3,9 +3,12 @@ import { useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { bytesText } from '../../view/format.ts'
 import type { HeaderView, PartView } from '../../view/messages/types.ts'
+import { noPassage, passageText } from '../../view/why/passage-text.ts'
+import type { Passage } from '../../view/why/passages.ts'
 import { addressOf } from '../address.ts'
-import type { FullRecord, SchemaName } from '../calls.ts'
-import { dateTime, plural } from '../format.ts'
+import { useAnswer } from '../answer.ts'
+import type { FullRecord, RecordPlace, SchemaName } from '../calls.ts'
+import { clockTime, dateTime, day, plural } from '../format.ts'
 import { bytesOf, hexDump } from '../hex.ts'
 import { Facts } from '../parts/parts.tsx'
 import { plain, plainLines } from '../plain.ts'
@@ -66,7 +69,7 @@ export function RecordPanel({
         </button>
       </header>
       {error !== null && <p class="error">{error}</p>}
-      {record !== null && <Parts record={record} />}
+      {record !== null && <Parts topic={topic} record={record} />}
       {record !== null && isProducing.value && (
         <Produce
           topic={topic}
@@ -81,8 +84,10 @@ export function RecordPanel({
 }
 
 function Parts({
+  topic,
   record: { partition, offset, timestamp, key, value, headers, layouts, schemas, problem },
 }: {
+  topic: string
   record: FullRecord
 }) {
   return (
@@ -101,7 +106,37 @@ function Parts({
         <h3>{headers.length === 0 ? 'No headers' : plural(headers.length, 'header')}</h3>
         {headers.length > 0 && <Headers headers={headers} />}
       </section>
+      <Passages place={{ topic, partition, offset }} />
     </div>
+  )
+}
+
+/** Where the record went: the groups that have read past it, and those that have not. */
+function Passages({ place }: { place: RecordPlace }) {
+  const { value, error, at, isAsking, askAgain } = useAnswer<readonly Passage[]>('passages', place)
+  const timeText = (time: number) => `${day(time)} ${clockTime(time)}`
+  return (
+    <section aria-label="Read by">
+      <h3>
+        Read by
+        <span class="quiet">{isAsking ? 'asking …' : `as of ${clockTime(at)}`}</span>
+        <span class="segments small">
+          <button type="button" disabled={isAsking} onClick={askAgain}>
+            Ask again
+          </button>
+        </span>
+      </h3>
+      {error !== null && <p class="error">{error}</p>}
+      {value?.length === 0 && <p class="quiet">{noPassage}</p>}
+      {value?.map((each) => (
+        <p key={each.group}>
+          <a href={addressOf(['groups', each.group])}>
+            <bdi>{plain(each.group)}</bdi>
+          </a>{' '}
+          {plain(passageText(each, place.offset, timeText))}
+        </p>
+      ))}
+    </section>
   )
 }
 

@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import type { MorePartitions, RecordsPreview, RecordsRequest } from '../../view/removal.ts'
 import type { GroupView, TopicView } from '../../view/types.ts'
-import { go } from '../address.ts'
+import { addressOf, go } from '../address.ts'
 import { plural } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
@@ -85,7 +85,7 @@ export function DeleteFromTopic({
           return onDeleted()
         }
         await call('removeTopic', { topic: name })
-        go('/topics')
+        go(addressOf(['topics']))
       }}
     >
       <Field label="Delete">
@@ -124,7 +124,7 @@ export function DeleteGroup({
       onClose={onClose}
       onAction={async () => {
         await call('removeGroup', { group: id })
-        go('/groups')
+        go(addressOf(['groups']))
       }}
     >
       {members > 0 ? (

@@ -239,7 +239,7 @@ function Subject({ subject }: { subject: string }) {
       {error === null && subjects?.length === 0 && tab !== 'new' && (
         <Empty title="There is no schema with this name.">
           <a href={addressOf(['schemas', subject, 'new'])}>Write its first version</a>
-          <a href="/schemas">Show all schemas</a>
+          <a href={addressOf(['schemas'])}>Show all schemas</a>
         </Empty>
       )}
     </>

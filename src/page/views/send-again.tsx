@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks'
 import { countText } from '../../view/format.ts'
 import type { Positions, ResendRequest, ResendResult } from '../../view/messages/types.ts'
+import { addressOf } from '../address.ts'
 import { plural } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
@@ -76,8 +77,7 @@ function Outcome({
     <div role="status">
       {sent.map(({ topic, count }) => (
         <p key={topic}>
-          {plural(count, 'record')} written to{' '}
-          <a href={`/topics/${encodeURIComponent(topic)}`}>{topic}</a>.
+          {plural(count, 'record')} written to <a href={addressOf(['topics', topic])}>{topic}</a>.
         </p>
       ))}
       {faults.map((fault) => (

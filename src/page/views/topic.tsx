@@ -5,17 +5,19 @@ import { bytesText, rateText } from '../../view/format.ts'
 import type { TopicView } from '../../view/types.ts'
 import { addressOf, go, path } from '../address.ts'
 import { plural } from '../format.ts'
+import { later } from '../parts/later.tsx'
 import { Empty, Header, Tabs } from '../parts/parts.tsx'
 import { Plot } from '../parts/plot.tsx'
 import { SortedTable } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
 import { cluster, focus, groups, mayChange, topicDetail, topics } from '../state.ts'
 import { GroupTable, NoGroup } from './groups.tsx'
-import { LaterSchemas } from './later-schemas.tsx'
 import { Messages } from './messages.tsx'
 import { Produce } from './produce.tsx'
 import { AddPartitions, DeleteFromTopic } from './removal.tsx'
 import { Settings } from './settings.tsx'
+
+const TopicSchemas = later(async () => (await import('./schemas.tsx')).TopicSchemas)
 
 const tabs = [
   ['messages', 'Messages'],
@@ -41,7 +43,7 @@ export function TopicPage() {
       <>
         <Header title={plain(name)} parent={parent} />
         <Empty title="There is no topic with this name.">
-          <a href="/topics">Show all topics</a>
+          <a href={addressOf(['topics'])}>Show all topics</a>
         </Empty>
       </>
     )
@@ -55,6 +57,7 @@ export function TopicPage() {
           <span title="The disk space of all replicas">{bytesText(bytes)} on disk</span> ·{' '}
           {rateText(recordsPerSecond)}
         </span>
+        <a href={addressOf(['why', name])}>Why does nothing arrive?</a>
         {mayChange.value && !topic.isInternal && (
           <button
             type="button"
@@ -90,7 +93,7 @@ export function TopicPage() {
           empty={<NoGroup title="No group reads this topic." topic={name} />}
         />
       )}
-      {tab === 'schemas' && <LaterSchemas topic={name} />}
+      {tab === 'schemas' && <TopicSchemas topic={name} />}
       {isDeleting.value && (
         <DeleteFromTopic
           topic={topic}

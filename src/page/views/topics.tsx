@@ -82,7 +82,7 @@ export function NoTopic() {
   return (
     <Empty title="There is no topic yet.">
       <p>
-        <a href="/topics">Create one here.</a>
+        <a href={addressOf(['topics'])}>Create one here.</a>
       </p>
       <Example lead="Or write a first record from a terminal:">
         echo hello | jackdaw produce orders --input plain

@@ -41,3 +41,12 @@ export const alterTopic = (name: string, config: string): string[] => [
   ...['configs', '--alter', '--entity-type', 'topics', '--entity-name', name],
   ...['--add-config', config],
 ]
+
+/** What `jackdaw why` and the consoles show. The commands are ready to paste. */
+export interface Answer {
+  readonly causes: readonly (Omit<Cause, 'command'> & { readonly command: string })[]
+  /** A sentence for the case that there is no cause. */
+  readonly news: string
+  /** What no broker can see, and the commands that check it. */
+  readonly possible: readonly { readonly text: string; readonly command: string }[]
+}

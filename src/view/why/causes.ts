@@ -1,6 +1,6 @@
 /** Concludes from the facts why no records arrive. The most likely cause comes first. */
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
-import { countText, exactText, plural, rateText, timeText } from '../format.ts'
+import { countText, plural, rateText, timeText } from '../format.ts'
 import { lastDeparture, returningClient } from '../groups/churn.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
 import { churnText, type LagReason, lagReasons, namesOf } from '../why-lag.ts'
@@ -125,7 +125,7 @@ function topicCauses(topic: TopicFacts, { brokers, now }: Facts): Cause[] {
       kind: 'open-transaction',
       text: `A transaction of ${who} is open: consumers with read_committed get nothing from ${namesOf(long)} after it.`,
       evidence: [
-        `${exactText((end ?? firstOffset) - firstOffset)} records wait in ${name} ${partition} from offset ${firstOffset} on. The producer wrote there ${timeText(roundedMs(now - writtenAt))} ago.`,
+        `${waitText((end ?? firstOffset) - firstOffset)} in ${name} ${partition} from offset ${firstOffset} on. The producer wrote there ${timeText(roundedMs(now - writtenAt))} ago.`,
       ],
       command:
         transactionalId === null
@@ -221,8 +221,8 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       text: `Group ${group.id} does not get past offset ${offset} of ${first.topic} ${first.partition}: its handler fails on this record again and again, or hangs.`,
       evidence: [
         returning === null
-          ? `${member} holds the partition and has committed nothing new${sinceText}. ${countText(first.lag)} records wait.`
-          : `${returning} leaves the group, comes back and has committed nothing new${sinceText}. ${countText(first.lag)} records wait.`,
+          ? `${member} holds the partition and has committed nothing new${sinceText}. ${waitText(first.lag)}.`
+          : `${returning} leaves the group, comes back and has committed nothing new${sinceText}. ${waitText(first.lag)}.`,
         'The command prints the record. The log of the consumer has the reason.',
       ],
       command: [
@@ -273,7 +273,7 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       evidence: [
         ...(view.lag === null || view.lag === 0n
           ? []
-          : [`${countText(view.lag)} records of ${group.topics.join(', ')} wait.`]),
+          : [`${waitText(view.lag, ` of ${group.topics.join(', ')}`)}.`]),
         ...(last === undefined
           ? []
           : [`The last member, ${last.name}, left ${timeText(roundedMs(now - last.at))} ago.`]),
@@ -339,6 +339,9 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
   }
   return causes
 }
+
+const waitText = (count: bigint | null, of = ''): string =>
+  count === 1n ? `1 record${of} waits` : `${countText(count)} records${of} wait`
 
 const isDistributing = ({ state }: GroupView) =>
   ['PreparingRebalance', 'CompletingRebalance', 'Assigning'].includes(state)

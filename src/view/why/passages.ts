@@ -26,7 +26,7 @@ const sampleMs = 5000
 export async function passagesOf(
   cluster: Cluster,
   place: RecordPlace,
-  { timeoutMs }: { readonly timeoutMs: number },
+  { timeoutMs = 5000 }: { readonly timeoutMs?: number } = {},
 ): Promise<Passage[]> {
   const { groups } = await listGroups(cluster, { timeoutMs })
   const wanted = new Map(groups.map(({ groupId }) => [groupId, [place]]))

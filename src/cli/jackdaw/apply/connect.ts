@@ -19,11 +19,25 @@ export interface ConnectOptions {
  * Runs `work` with the cluster that the options name. Without such an option, uses the local
  * cluster and starts it if necessary.
  */
-export async function withNamedCluster<T>(
+export function withNamedCluster<T>(
   machine: Machine,
-  { home, cluster: name, bootstrapServer, commandConfig }: ConnectOptions,
+  options: ConnectOptions,
   work: (cluster: Cluster) => Promise<T>,
 ): Promise<T> {
+  return withPlainErrors(async () => {
+    const cluster = await openNamedCluster(machine, options)
+    try {
+      return await work(cluster)
+    } finally {
+      cluster.close()
+    }
+  })
+}
+
+export async function openNamedCluster(
+  machine: Machine,
+  { home, cluster: name, bootstrapServer, commandConfig }: ConnectOptions,
+): Promise<Cluster> {
   const given = Object.entries({
     home,
     cluster: name,
@@ -33,14 +47,7 @@ export async function withNamedCluster<T>(
   const options = new Options(new Map(given), [...ownOptions, ...commandConfigOption('file')])
   const isLocal = name === undefined && bootstrapServer === undefined
   const server: Server = isLocal ? { kind: 'local' } : await findServer(options, machine)
-  return withPlainErrors(async () => {
-    const cluster = await openAdmin(options, { tool: 'jackdaw', server, machine })
-    try {
-      return await work(cluster)
-    } finally {
-      cluster.close()
-    }
-  })
+  return openAdmin(options, { tool: 'jackdaw', server, machine })
 }
 
 /**

@@ -52,13 +52,11 @@ async function whyLines(
   bootstrap: readonly Address[],
   options: ConnectOptions,
 ): Promise<string[]> {
-  const { causeLines } = await import('../why/why.ts')
-  const { causesOf } = await import('../../../view/why/causes.ts')
-  const { readFacts } = await import('../../../view/why/read-facts.ts')
+  const { causeLines, explain } = await import('../why/why.ts')
   const cluster = new Cluster({ bootstrap, requestTimeoutMs: whyTimeoutMs })
   try {
-    const causes = causesOf(await readFacts(cluster, null, { patienceMs: 0 }))
-    return causes.flatMap((cause) => causeLines(cause, { mark: '!! ', machine, options }))
+    const { causes } = await explain(cluster, null, { ...options, patienceMs: 0 })
+    return causes.flatMap((cause) => causeLines(cause, { mark: '!! ', machine }))
   } catch (error) {
     // For example, the client may not list the topics.
     if (error instanceof KafkaError) return []

@@ -8,6 +8,7 @@ import type { RecordDecoder } from '../../../record-json/record-view.ts'
 import type { Tone } from '../../../view/columns.ts'
 import { plural, timeText } from '../../../view/format.ts'
 import type { ClusterView, LocalBrokers } from '../../../view/types.ts'
+import type { ConnectOptions } from '../apply/connect.ts'
 import { BrokersView } from './brokers-view.ts'
 import { cutEnd, folded, widthOf } from './characters.ts'
 import { errorText, Form } from './form.ts'
@@ -18,10 +19,12 @@ import type { InputEvent } from './keys.ts'
 import { LineInput } from './line-input.ts'
 import { TopicsView } from './topics-view.ts'
 import type { Console, FormOptions, KeyHelp, View, Watched } from './view.ts'
+import { WhyView } from './why-view.ts'
 
 export interface ConsoleOptions {
   readonly watch: Watched
   readonly cluster: Cluster
+  readonly where?: ConnectOptions
   readonly decoder: RecordDecoder
   readonly local: LocalBrokers | null
   readonly clock: Clock
@@ -50,6 +53,7 @@ const messageMs = 8000
 
 export class TopConsole implements Console {
   readonly watch: Watched
+  readonly where: ConnectOptions
   readonly cluster: Cluster
   readonly decoder: RecordDecoder
   readonly local: LocalBrokers | null
@@ -68,7 +72,9 @@ export class TopConsole implements Console {
   #cancelMessage = () => {}
   #targets: Target[] = []
 
-  constructor({ watch, cluster, decoder, local, clock, isUnicode, redraw, quit }: ConsoleOptions) {
+  constructor(options: ConsoleOptions) {
+    const { watch, cluster, where = {}, decoder, local, clock, isUnicode, redraw, quit } = options
+    this.where = where
     this.watch = watch
     this.cluster = cluster
     this.decoder = decoder
@@ -147,9 +153,15 @@ export class TopConsole implements Console {
     else if (key === '/' && this.#view.search !== undefined) this.#beginSearch(this.#view.search)
     else if (key === ':') this.#beginCommand()
     else if (key === '?') this.open(new HelpView(this.#view, this))
+    else if (key === 'y') this.#explain()
     else if (key === 'tab' || key === 'back-tab') this.#nextTab(key === 'tab' ? 1 : -1)
     else if (key === 'escape' || key === 'left' || key === 'h' || key === 'backspace') this.#back()
     else if (key === 'q') this.#leave()
+  }
+
+  #explain(): void {
+    const { group, topic } = this.#view.focus()
+    this.open(new WhyView(this, this.#view.subject ?? group ?? topic ?? null))
   }
 
   #nextTab(by: number): void {

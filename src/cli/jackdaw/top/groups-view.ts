@@ -67,6 +67,10 @@ export class GroupsView extends ListView<GroupView> {
     })
   }
 
+  get subject() {
+    return this.list.selected?.id ?? this.#topic ?? undefined
+  }
+
   focus() {
     return { groups: this.list.visible.map(({ id }) => id) }
   }

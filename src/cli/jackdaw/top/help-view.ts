@@ -12,6 +12,7 @@ const everywhere: readonly (readonly [keys: string, help: string])[] = [
   ['Ctrl-F Ctrl-B', 'a page down and up; also Space, PgDn, PgUp'],
   ['s S', 'sort by the next column; reverse the order'],
   ['/', 'search'],
+  ['y', 'why nothing arrives in this topic or group, or in the cluster'],
   ['Tab', 'the next view of the same thing'],
   ['1 2 3', 'topics, groups, brokers; also :topics and so on'],
   ['q, Ctrl-C', 'back or quit; quit at once'],

@@ -3,8 +3,11 @@ import { bytesText } from '../../../view/format.ts'
 import { decodedView } from '../../../view/messages/message-view.ts'
 import { readDecoded } from '../../../view/messages/records-at.ts'
 import type { MessageView, PartView } from '../../../view/messages/types.ts'
+import { passageLines } from '../../../view/why/passage-text.ts'
+import { passagesOf } from '../../../view/why/passages.ts'
 import { produceForm } from './actions.ts'
 import { folded } from './characters.ts'
+import { errorText } from './form.ts'
 import type { Area, Grid, Style } from './grid.ts'
 import { type Line, Pages } from './pages.ts'
 import { partLine, partLines } from './part-text.ts'
@@ -22,12 +25,14 @@ export class RecordView implements View {
   readonly keys: readonly KeyHelp[] = [
     { keys: 'n', short: 'next', help: 'the next record' },
     { keys: 'N', short: 'previous', help: 'the record before' },
+    { keys: 'r', short: 'read by', help: 'which groups have read past this record, and when' },
     { keys: 'w', short: 'write again', help: 'write a record like this one' },
   ]
   readonly #console: Console
   readonly #step: Of['step']
   #message: MessageView
   #problem: string | null = null
+  #passages: readonly string[] = []
   #pages = new Pages()
   #drawn: { message: MessageView | null; width: number; lines: readonly Line[] } = nothingDrawn
 
@@ -64,11 +69,26 @@ export class RecordView implements View {
     this.#console.redraw()
   }
 
+  async #showPassages(): Promise<void> {
+    const { topic, partition, offset } = this.#message
+    const lines = await passagesOf(this.#console.cluster, { topic, partition, offset }).then(
+      (passages) => passageLines(passages, offset),
+      (error) => [errorText(error)],
+    )
+    if (this.#message.offset !== offset || this.#message.partition !== partition) return
+    this.#passages = lines
+    this.#drawn = nothingDrawn
+    this.#console.redraw()
+  }
+
   press(key: string): boolean {
     if (key === 'n' || key === 'N') {
       this.#message = this.#step(key === 'n' ? 1 : -1)
       this.#pages = new Pages()
+      this.#passages = []
       void this.#readWhole()
+    } else if (key === 'r') {
+      void this.#showPassages()
     } else if (key === 'w') {
       const { topic } = this.#message
       this.#console.showForm(produceForm(this.#console, { topic, like: this.#message }))
@@ -88,10 +108,14 @@ export class RecordView implements View {
       this.#drawn = {
         message: this.#message,
         width,
-        lines: linesOf(this.#message, this.#problem, width),
+        lines: linesOf(this.#message, { problem: this.#problem, passages: this.#passages }, width),
       }
     }
     this.#pages.draw(grid, area, this.#drawn.lines)
+  }
+
+  get subject() {
+    return this.#message.topic
   }
 
   focus() {
@@ -104,7 +128,11 @@ const nothingDrawn = { message: null, width: 0, lines: [] }
 const dim: Style = { tone: 'dim' }
 const nameWidth = 11
 
-function linesOf(message: MessageView, problem: string | null, width: number): Line[] {
+function linesOf(
+  message: MessageView,
+  { problem, passages }: { problem: string | null; passages: readonly string[] },
+  width: number,
+): Line[] {
   const { topic, partition, offset, timestamp, isAppendTime, key, value, headers } = message
   /**
    * Long keys and headers continue on the next lines. An example is the stack trace in a dead
@@ -131,6 +159,7 @@ function linesOf(message: MessageView, problem: string | null, width: number): L
       value === null ? 'null: a tombstone, which deletes the key' : kindText(value),
     ]),
     ...(problem === null ? [] : fact('Schema', [problem])),
+    ...fact('Read by', passages),
     [],
     ...(value === null ? [] : partLines(value, width))
       .flatMap((line) => folded(line, width))

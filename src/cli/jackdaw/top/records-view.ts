@@ -421,6 +421,10 @@ export class RecordsView implements View {
     return `${text}: ${found} found${back}. g finds the oldest, Esc shows all`
   }
 
+  get subject() {
+    return this.#of.topic
+  }
+
   focus() {
     return { topics: [this.#of.topic] }
   }

@@ -42,7 +42,7 @@ export async function top(
       if (isScreen) {
         stderr.isOpen = false
         const decoder = await decoderOf(options, withoutStart(machine), () => {})
-        return await showConsole({ machine, cluster, decoder, watch, local })
+        return await showConsole({ machine, cluster, where: options, decoder, watch, local })
       }
       stdout.write(plainTables(await waitForRates(watch)))
       return watch.isReady ? 0 : 1
@@ -73,6 +73,7 @@ function waitForRates(watch: Watch): Promise<ClusterView> {
 type Shown = {
   readonly machine: Machine
   readonly cluster: Cluster
+  readonly where: ConnectOptions
   readonly decoder: RecordDecoder
   readonly watch: Watch
   readonly local: LocalBrokers | null
@@ -83,7 +84,7 @@ const escapeMs = 50
 /** Changes within this time are drawn together. */
 const frameMs = 30
 
-function showConsole({ machine, cluster, decoder, watch, local }: Shown): Promise<number> {
+function showConsole({ machine, cluster, where, decoder, watch, local }: Shown): Promise<number> {
   const { clock, env } = machine
   return new Promise((resolve, reject) => {
     const painter = new Painter({
@@ -149,7 +150,7 @@ function showConsole({ machine, cluster, decoder, watch, local }: Shown): Promis
       cancelEscape = clock.schedule(escapeMs, () => guard(rest), { keepAlive: true })
     }
     const console = new TopConsole({
-      ...{ watch, cluster, decoder, local, clock, redraw },
+      ...{ watch, cluster, where, decoder, local, clock, redraw },
       isUnicode: isUnicode(env),
       quit: () => end(() => resolve(0)),
     })

@@ -11,6 +11,7 @@ export class TopicsView extends ListView<TopicView> {
   readonly title = 'Topics'
   readonly keys: readonly KeyHelp[] = [
     { keys: 'Enter', short: 'records', help: 'show the newest records, and new ones as they come' },
+    { keys: 'y', short: 'why', help: 'why nothing arrives in the selected topic' },
     { keys: '/', short: 'filter', help: 'only topics whose name contains a text' },
     { keys: 's', short: 'sort', help: 'sort by the next column' },
     {
@@ -66,6 +67,10 @@ export class TopicsView extends ListView<TopicView> {
       await removeTopic(this.console.cluster, name)
       return `Topic ${name} was deleted.`
     })
+  }
+
+  get subject() {
+    return this.list.selected?.name
   }
 
   focus() {

@@ -5,6 +5,7 @@ import type { RecordDecoder } from '../../../record-json/record-view.ts'
 import type { Column, Tone } from '../../../view/columns.ts'
 import type { Focus, LocalBrokers } from '../../../view/types.ts'
 import type { Watch } from '../../../view/watch.ts'
+import type { ConnectOptions } from '../apply/connect.ts'
 import type { Area, Grid } from './grid.ts'
 
 export interface KeyHelp {
@@ -42,6 +43,8 @@ export interface View {
     apply(text: string): void
   }
   focus(): Focus
+  /** The topic or group that `y` explains, if `focus` does not name it. */
+  readonly subject?: string | undefined
   close?(): void
 }
 
@@ -52,6 +55,8 @@ export interface Console {
   readonly watch: Watched
   /** For requests that `watch` does not send. */
   readonly cluster: Cluster
+  /** The options that name the cluster, for suggested commands. */
+  readonly where: ConnectOptions
   /** Finds the schemas of records. */
   readonly decoder: RecordDecoder
   readonly local: LocalBrokers | null

@@ -3,22 +3,16 @@ import { join } from 'node:path'
 import { stateFolder } from '../../../cluster/home.ts'
 import { openBrowser } from '../../../host/browser.ts'
 import { systemRandom } from '../../../host/random.ts'
-import { Watch } from '../../../view/watch.ts'
 import type { RecordsOptions } from '../../connect/find-registry.ts'
-import { decoderOf } from '../../connect/record-schemas.ts'
+import { refused } from '../../errors/tool-error.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'
-import { type ConnectOptions, withNamedCluster } from '../apply/connect.ts'
+import type { ConnectOptions } from '../apply/connect.ts'
 import type { Context } from '../context.ts'
 import { listenOn, portOf } from '../listen-on.ts'
-import { localBrokers } from '../local-brokers.ts'
-import { withoutStart } from '../without-start.ts'
-import { clusterCalls } from './cluster-calls.ts'
-import { consoleCalls, Permission } from './console.ts'
-import { groupCalls } from './group-calls.ts'
+import { Clusters } from './clusters.ts'
 import { browsersFile, KnownBrowsers } from './known-browsers.ts'
-import { messageCalls } from './message-calls.ts'
+import { allClusters, isLocal, openCluster, openOther } from './open-cluster.ts'
 import { readPageFiles } from './page-files.ts'
-import { schemaCalls } from './schema-calls.ts'
 import { startWebServer } from './web-server.ts'
 
 export interface UiOptions extends ConnectOptions, RecordsOptions {
@@ -38,18 +32,19 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
   const port = options.port === undefined ? null : portOf(options.port)
   const ended = new Promise<Signal>((resolve) => machine.onSignal(resolve))
   const isReadOnly = options.readOnly ?? false
-  const isLocal = options.cluster === undefined && options.bootstrapServer === undefined
-  return withNamedCluster(machine, options, async (cluster) => {
-    const local = isLocal ? localBrokers(context) : null
-    const name = options.cluster ?? options.bootstrapServer ?? 'local cluster'
-    const watch = new Watch(cluster, { name, local })
-    const permission = new Permission({ isReadOnly, isLocal })
-    const table = {
-      ...clusterCalls({ cluster, watch, local, permission }),
-      ...messageCalls(cluster, await decoderOf(options, withoutStart(machine), () => {})),
-      ...groupCalls(cluster),
-      ...schemaCalls(options, withoutStart(machine)),
-    }
+  const first = await openCluster(context, options)
+  // Whoever shares the page of one cluster does not give away the logins of the others.
+  const showsAll = isLocal(options) && options.host === undefined
+  const calls = new Clusters({
+    first: first.calls,
+    clock: machine.clock,
+    choices: () => (showsAll ? allClusters(context) : []),
+    async open(id) {
+      if (showsAll) return openOther(context, id, options)
+      throw refused('with --cluster, --bootstrap-server or --host, the page shows only one cluster')
+    },
+  })
+  try {
     const address = options.host ?? '127.0.0.1'
     const token = machine.env.JACKDAW_UI_TOKEN || undefined
     const randomText = () => Buffer.from(systemRandom.bytes(24)).toString('base64url')
@@ -64,7 +59,7 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
           ? new KnownBrowsers({ file, isReadOnly, now: () => machine.clock.now(), randomText })
           : null,
       files: readPageFiles(),
-      calls: consoleCalls(table, permission),
+      calls,
     }
     const ports = port === null ? [...usualPorts, 0] : [port]
     const server = await listenOn({ address, ports }, (port) =>
@@ -78,7 +73,9 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
     }
     const signal = await ended
     server.close()
-    watch.close()
     return exitCodeOf[signal]
-  })
+  } finally {
+    calls.close()
+    first.close()
+  }
 }

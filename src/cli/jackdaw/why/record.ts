@@ -3,7 +3,8 @@ import { listOffsets } from '../../../client/admin/offsets.ts'
 import { recordTimes } from '../../../client/admin/record-times.ts'
 import { noSuchTopic } from '../../../client/admin/topics.ts'
 import { orThrow } from '../../../client/result.ts'
-import { type Passage, passagesOf } from '../../../view/why/passages.ts'
+import { isoText, passageLines } from '../../../view/why/passage-text.ts'
+import { passagesOf } from '../../../view/why/passages.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { jsonLine } from '../../output/json.ts'
 import { terminalText } from '../../output/terminal-text.ts'
@@ -37,40 +38,20 @@ export async function whyRecord(
       )
     }
     const time = (await recordTimes(cluster, [at], { timeoutMs })).get(at)
-    const writtenAt = time?.ok && time.value !== null ? timeText(Number(time.value)) : null
-    const passages = await passagesOf(cluster, at, { timeoutMs })
+    const writtenAt = time?.ok && time.value !== null ? isoText(Number(time.value)) : null
+    const passages = await passagesOf(cluster, at)
     if (json) {
       const groups = passages.map((each) => ({
         ...each,
-        at: each.at === null ? null : timeText(each.at),
+        at: each.at === null ? null : isoText(each.at),
       }))
       machine.stdout.write(jsonLine({ version: 1, ...at, writtenAt, groups }))
     } else {
       const written =
         writtenAt === null ? 'was deleted or is unreadable' : `was written at ${writtenAt}`
-      const lines = [
-        `${topic} ${place} ${written}.`,
-        ...passages.map((each) => passageText(each, at.offset)),
-        ...(passages.length === 0 ? ['No group has committed an offset in this partition.'] : []),
-      ]
+      const lines = [`${topic} ${place} ${written}.`, ...passageLines(passages, at.offset)]
       machine.stdout.write(lines.map((line) => `${terminalText(line)}\n`).join(''))
     }
     return passages.length > 0 && passages.every(({ hasPassed }) => hasPassed) ? 0 : 1
   })
-}
-
-const timeText = (at: number): string => new Date(at).toISOString()
-
-function passageText(
-  { group, committed, hasPassed, at, members }: Passage,
-  offset: bigint,
-): string {
-  if (!hasPassed) {
-    const before = offset - committed
-    const place = before === 0n ? 'it is the next one' : `${before} others come first`
-    return `${group} has not read it yet: ${place}.`
-  }
-  if (at === null) return `${group} has read past it. The history does not say when.`
-  const who = members.length === 0 ? '' : `: ${members.join(' or ')}`
-  return `${group} has committed past it at ${timeText(at)}${who}`
 }

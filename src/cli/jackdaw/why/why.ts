@@ -1,6 +1,7 @@
 /** `jackdaw why`: explains why no records arrive. */
+import { Cluster } from '../../../client/cluster.ts'
 import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
-import type { Cause } from '../../../view/why/cause.ts'
+import type { Answer } from '../../../view/why/cause.ts'
 import { causesOf, goodNews } from '../../../view/why/causes.ts'
 import { readFacts } from '../../../view/why/read-facts.ts'
 import { jsonLine } from '../../output/json.ts'
@@ -15,8 +16,6 @@ import { withoutStart } from '../without-start.ts'
 /** Long enough to see two commits of a consumer, if the brokers have no history. */
 const patienceMs = 12_000
 
-type Possibility = { readonly text: string; readonly command: string }
-
 /** Exits with 0 if nothing is wrong, and with 1 if there is a cause. */
 export async function why(
   context: Context,
@@ -24,27 +23,15 @@ export async function why(
   { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
 ): Promise<number> {
   const { machine } = context
-  const commandOf = ({ command }: Cause) => commandText(command, options)
-  const { causes, news, topic } = await examine(context, asked ?? null, options)
-  const possible = asked === undefined ? [] : possibilities(topic, options)
+  const { causes, news, possible } = await examine(context, asked ?? null, options)
   if (json) {
-    machine.stdout.write(
-      jsonLine({
-        version: 1,
-        asked: asked ?? null,
-        causes: causes.map(({ kind, ...each }) => ({
-          cause: kind,
-          ...each,
-          command: commandOf({ kind, ...each }),
-        })),
-        possible,
-      }),
-    )
+    const named = causes.map(({ kind, ...each }) => ({ cause: kind, ...each }))
+    machine.stdout.write(jsonLine({ version: 1, asked: asked ?? null, causes: named, possible }))
     return causes.length === 0 ? 0 : 1
   }
   const colour = colours(machine)
   const lines = causes.flatMap((cause, i) =>
-    causeLines(cause, { mark: causes.length > 1 ? `${i + 1}. ` : '', machine, options }),
+    causeLines(cause, { mark: causes.length > 1 ? `${i + 1}. ` : '', machine }),
   )
   if (causes.length === 0) lines.push(colour.green(terminalText(news)))
   if (possible.length > 0) {
@@ -59,50 +46,76 @@ export async function why(
 }
 
 export function causeLines(
-  { text, evidence, command }: Cause,
-  {
-    mark,
-    machine,
-    options,
-  }: { readonly mark: string; readonly machine: Machine; readonly options: ConnectOptions },
+  { text, evidence, command }: Answer['causes'][number],
+  { mark, machine }: { readonly mark: string; readonly machine: Machine },
 ): string[] {
   const colour = colours(machine)
   return [
     `${mark}${colour.bold(terminalText(text))}`,
     ...evidence.map((each) => `   ${terminalText(each)}`),
-    `   ${colour.cyan(commandText(command, options))}`,
+    `   ${colour.cyan(command)}`,
   ]
+}
+
+/** The one answer of `why`, `doctor`, `top` and `ui`. `options` only shape its commands. */
+export async function explain(
+  cluster: Cluster,
+  asked: string | null,
+  options: ConnectOptions & { readonly patienceMs?: number },
+): Promise<Answer> {
+  const facts = await readFacts(cluster, asked, { patienceMs: options.patienceMs ?? patienceMs })
+  const topic = facts.topics.find(({ isInternal }) => !isInternal)?.name ?? null
+  return {
+    causes: causesOf(facts).map((each) => ({
+      ...each,
+      command: commandText(each.command, options),
+    })),
+    news: goodNews(facts),
+    possible: asked === null ? [] : possibilities(topic, options),
+  }
+}
+
+/** Uses connections of its own, because a fetch of the console that waits would delay it. */
+export async function explainInConsole(
+  { settings }: Cluster,
+  asked: string | null,
+  options: ConnectOptions,
+): Promise<Answer> {
+  const cluster = new Cluster({ ...settings, warn: () => {} })
+  try {
+    return await explain(cluster, asked, options)
+  } finally {
+    cluster.close()
+  }
 }
 
 async function examine(
   { machine, host, home }: Context,
   asked: string | null,
   options: ConnectOptions,
-): Promise<{ causes: readonly Cause[]; news: string; topic: string | null }> {
+): Promise<Answer> {
   try {
-    return await withNamedCluster(withoutStart(machine), options, async (cluster) => {
-      const facts = await readFacts(cluster, asked, { patienceMs })
-      const topic = facts.topics.find(({ isInternal }) => !isInternal)?.name ?? null
-      return { causes: causesOf(facts), news: goodNews(facts), topic }
-    })
+    return await withNamedCluster(withoutStart(machine), options, (cluster) =>
+      explain(cluster, asked, options),
+    )
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     const { bootstrapServer, cluster: name } = options
     const paused = statusOf(host, home).filter(({ state }) => state === 'paused')
     const mend = paused.length > 0 ? ['resume', ...paused.map(({ id }) => `${id}`)] : ['start']
     const check = bootstrapServer === undefined ? mend : ['doctor', bootstrapServer]
-    const command = name === undefined ? check : ['clusters']
+    const command = commandText(name === undefined ? check : ['clusters'], options)
     const about = { topic: null, group: null, evidence: [], command }
     return {
       causes: [{ kind: 'unreachable', text: error.message, ...about }],
       news: '',
-      topic: null,
+      possible: asked === null ? [] : possibilities(null, options),
     }
   }
 }
 
 /** What no broker can see, and the commands that check it. */
-function possibilities(topic: string | null, options: ConnectOptions): Possibility[] {
+function possibilities(topic: string | null, options: ConnectOptions): Answer['possible'] {
   return [
     {
       text: 'a producer or a consumer with the address of another cluster',

@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest'
+import { accessCalls } from '../../../../src/cli/jackdaw/ui/access-calls.ts'
 import { clusterCalls } from '../../../../src/cli/jackdaw/ui/cluster-calls.ts'
 import { consoleCalls, Permission } from '../../../../src/cli/jackdaw/ui/console.ts'
 import { groupCalls } from '../../../../src/cli/jackdaw/ui/group-calls.ts'
 import { messageCalls } from '../../../../src/cli/jackdaw/ui/message-calls.ts'
 import { Updates } from '../../../../src/cli/jackdaw/ui/updates.ts'
+import { whyCalls } from '../../../../src/cli/jackdaw/ui/why-calls.ts'
 import type { Focus } from '../../../../src/view/types.ts'
 import { sampleViews } from '../../../support/sample-views.ts'
 
@@ -38,11 +40,13 @@ test('a read-only console only runs calls that change nothing', () => {
     ...clusterCalls(nothing),
     ...groupCalls(nothing),
     ...messageCalls(nothing, nothing),
+    ...accessCalls(nothing, null),
+    ...whyCalls(nothing, nothing),
   }
   const allowed = Object.keys(table).filter((name) => table[name]!.isChange !== true)
   expect(allowed.sort()).toEqual([
-    ...['fields', 'focus', 'messages', 'previewRecords', 'previewReset', 'record', 'recordLines'],
-    ...['settings', 'timeline', 'watch'],
+    ...['fields', 'focus', 'messages', 'passages', 'previewRecords', 'previewReset', 'record'],
+    ...['recordLines', 'rules', 'settings', 'timeline', 'users', 'watch', 'why'],
   ])
 })
 

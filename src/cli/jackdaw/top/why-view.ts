@@ -1,0 +1,80 @@
+/** The answer of `jackdaw why` for a topic, a group or the whole cluster. */
+import { timeText } from '../../../view/format.ts'
+import type { Answer } from '../../../view/why/cause.ts'
+import { folded } from './characters.ts'
+import { errorText } from './form.ts'
+import type { Area, Grid, Style } from './grid.ts'
+import { type Line, Pages } from './pages.ts'
+import type { Console, KeyHelp, View } from './view.ts'
+
+export class WhyView implements View {
+  readonly title = 'Why does nothing arrive?'
+  readonly keys: readonly KeyHelp[] = [{ keys: 'y', short: 'ask again', help: 'ask again' }]
+  readonly #console: Console
+  readonly #asked: string | null
+  readonly #pages = new Pages()
+  /** Null while the cluster is asked. A text says why there is no answer. */
+  #answer: Answer | string | null = null
+  #at = 0
+
+  constructor(console: Console, asked: string | null) {
+    this.#console = console
+    this.#asked = asked
+    void this.#ask()
+  }
+
+  async #ask(): Promise<void> {
+    const { cluster, where, clock, redraw } = this.#console
+    this.#answer = null
+    try {
+      const { explainInConsole } = await import('../why/why.ts')
+      this.#answer = await explainInConsole(cluster, this.#asked, where)
+    } catch (error) {
+      this.#answer = errorText(error)
+    }
+    this.#at = clock.now()
+    redraw()
+  }
+
+  draw(grid: Grid, area: Area): void {
+    const answer = this.#answer
+    const text = (given: string, style: Style = {}, indent = ''): Line[] =>
+      folded(given, area.width - indent.length).map((line) => [{ text: indent + line, style }])
+    const about = this.#asked ?? 'the whole cluster'
+    if (answer === null || typeof answer === 'string') {
+      const tone = answer === null ? 'dim' : 'bad'
+      return this.#pages.draw(grid, area, text(answer ?? `Looking at ${about} …`, { tone }))
+    }
+    const age = timeText(Math.max(1000, this.#console.clock.now() - this.#at))
+    const command = (given: string) => text(given, { tone: 'good' }, '   ')
+    this.#pages.draw(grid, area, [
+      ...text(`${about}, ${age} ago`, { tone: 'dim' }),
+      ...(answer.causes.length === 0 ? [...text(answer.news, { tone: 'good' }), []] : []),
+      ...answer.causes.flatMap((cause) => [
+        ...text(cause.text, { isBold: true }),
+        ...cause.evidence.flatMap((each) => text(each, {}, '   ')),
+        ...command(cause.command),
+        [],
+      ]),
+      ...(answer.possible.length === 0 ? [] : text('What no broker can see:')),
+      ...answer.possible.flatMap((each) => [
+        ...text(each.text, {}, '   '),
+        ...command(`  ${each.command}`),
+      ]),
+    ])
+  }
+
+  press(key: string): boolean {
+    if (key !== 'y') return this.#pages.press(key)
+    if (this.#answer !== null) void this.#ask()
+    return true
+  }
+
+  scroll(lines: number): void {
+    this.#pages.scroll(lines)
+  }
+
+  focus() {
+    return {}
+  }
+}

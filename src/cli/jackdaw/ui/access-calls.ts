@@ -1,0 +1,45 @@
+/** Calls for the users of a cluster and for its ACLs. */
+import { removeCredentials, setPassword } from '../../../client/admin/scram.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { answeringBrokers } from '../../../cluster/brokers.ts'
+import { keepPassword, newPassword } from '../../../cluster/passwords.ts'
+import { securedAddresses } from '../../../cluster/secure.ts'
+import type { AddedUser, AddUserInput } from '../../../page/calls.ts'
+import { addRules, readRules, readUsers, removeRule } from '../../../view/access/access.ts'
+import type { Rule } from '../../../view/access/rules.ts'
+import { refused } from '../../errors/tool-error.ts'
+import type { Context } from '../context.ts'
+import type { CallTable } from './console.ts'
+
+/** A local cluster keeps the passwords for `jackdaw client-config`, as with `jackdaw user`. */
+export function accessCalls(
+  cluster: Cluster,
+  local: Pick<Context, 'host' | 'home'> | null,
+): CallTable {
+  return {
+    users: { run: () => readUsers(cluster) },
+    addUser: {
+      isChange: true,
+      async run({ user, password: given }: AddUserInput): Promise<AddedUser> {
+        const password = given === '' ? newPassword(cluster.settings.host.random) : given
+        const brokers = local === null ? [] : answeringBrokers(local.host, local.home)
+        await setPassword(cluster, { user, password, sockets: brokers.map(({ socket }) => socket) })
+        if (local !== null) keepPassword(local.host, local.home, { user, password })
+        return {
+          madePassword: given === '' ? password : null,
+          lacksListener: local !== null && securedAddresses(local.host, local.home).length === 0,
+        }
+      },
+    },
+    removeUser: {
+      isChange: true,
+      async run({ user }: { user: string }) {
+        if (!(await removeCredentials(cluster, user))) throw refused(`there is no user ${user}`)
+        if (local !== null) keepPassword(local.host, local.home, { user, password: null })
+      },
+    },
+    rules: { run: () => readRules(cluster) },
+    addRules: { isChange: true, run: (rules: readonly Rule[]) => addRules(cluster, rules) },
+    removeRule: { isChange: true, run: (rule: Rule) => removeRule(cluster, rule) },
+  }
+}

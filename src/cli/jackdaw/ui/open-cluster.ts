@@ -1,0 +1,88 @@
+/** Finds the clusters that the page can show, and answers its calls for one of them. */
+import { answeringBrokers } from '../../../cluster/brokers.ts'
+import { findHome } from '../../../cluster/home.ts'
+import { knownRoots } from '../../../cluster/ports.ts'
+import type { ClusterChoice } from '../../../page/calls.ts'
+import { Watch } from '../../../view/watch.ts'
+import type { RecordsOptions } from '../../connect/find-registry.ts'
+import { decoderOf } from '../../connect/record-schemas.ts'
+import { readClusters } from '../../connect/settings/named-clusters.ts'
+import { refused } from '../../errors/tool-error.ts'
+import { silent } from '../../run/machine.ts'
+import { type ConnectOptions, openNamedCluster, withPlainErrors } from '../apply/connect.ts'
+import { type Context, context as contextOf } from '../context.ts'
+import { localBrokers } from '../local-brokers.ts'
+import { withoutStart } from '../without-start.ts'
+import { accessCalls } from './access-calls.ts'
+import { clusterCalls } from './cluster-calls.ts'
+import type { OpenCluster } from './clusters.ts'
+import { consoleCalls, Permission } from './console.ts'
+import { groupCalls } from './group-calls.ts'
+import { messageCalls } from './message-calls.ts'
+import { schemaCalls } from './schema-calls.ts'
+import { whyCalls } from './why-calls.ts'
+
+type Options = ConnectOptions & RecordsOptions & { readonly readOnly?: boolean }
+
+const localName = 'local cluster'
+
+export const isLocal = ({ cluster, bootstrapServer }: ConnectOptions): boolean =>
+  cluster === undefined && bootstrapServer === undefined
+
+export async function openCluster(
+  context: Context,
+  options: Options,
+  name = options.cluster ?? options.bootstrapServer ?? localName,
+): Promise<OpenCluster> {
+  const machine = withoutStart(context.machine)
+  return withPlainErrors(async () => {
+    const cluster = await openNamedCluster(context.machine, options)
+    const decoder = await decoderOf(options, machine, () => {}).catch((error) => {
+      cluster.close()
+      throw error
+    })
+    const local = isLocal(options) ? localBrokers(context) : null
+    const watch = new Watch(cluster, { name, local })
+    const isReadOnly = options.readOnly ?? false
+    const permission = new Permission({ isReadOnly, isLocal: local !== null })
+    const table = {
+      ...clusterCalls({ cluster, watch, local, permission }),
+      ...messageCalls(cluster, decoder),
+      ...groupCalls(cluster),
+      ...schemaCalls(options, machine),
+      ...accessCalls(cluster, local === null ? null : context),
+      ...whyCalls(cluster, options),
+    }
+    return {
+      calls: consoleCalls(table, permission),
+      close() {
+        watch.close()
+        cluster.close()
+      },
+    }
+  })
+}
+
+/** The local cluster, the other local ones that run, and those with names. */
+export function allClusters({ machine, host, home }: Context): ClusterChoice[] {
+  const isRunning = (root: string) =>
+    answeringBrokers(host, { ...home, root, run: findHome(root, {}).run }).length > 0
+  const roots = knownRoots(host, home).filter((root) => root !== home.root && isRunning(root))
+  const ids = [...readClusters(silent(machine)).keys(), ...roots]
+  return [{ id: '', name: localName }, ...ids.map((id) => ({ id, name: id }))]
+}
+
+/**
+ * Opens a cluster by its name, or a local one by its home. It starts no broker, and its warnings
+ * stay out of the terminal: the page shows the same problems.
+ */
+export async function openOther(
+  { machine: given, host, home }: Context,
+  id: string,
+  { readOnly = false }: Options,
+): Promise<OpenCluster> {
+  const machine = silent(withoutStart(given))
+  if (!id.startsWith('/')) return openCluster({ machine, host, home }, { cluster: id, readOnly })
+  if (!knownRoots(host, home).includes(id)) throw refused(`there is no local cluster in ${id}`)
+  return openCluster(contextOf(machine, { home: id }), { home: id, readOnly }, id)
+}

@@ -1,0 +1,290 @@
+/** Dialogs that add and remove users and ACLs. Each says what it will do. */
+import { useId, useState } from 'preact/hooks'
+import {
+  operationsOf,
+  type Rule,
+  type RuleRequest,
+  resourceTypes,
+  rulesFor,
+  ruleText,
+  wordsOf,
+} from '../../view/access/rules.ts'
+import type { AddedUser, AddUserInput } from '../calls.ts'
+import { plural, sentence } from '../format.ts'
+import { Dialog } from '../parts/dialog.tsx'
+import { Example, Field } from '../parts/parts.tsx'
+import { plain } from '../plain.ts'
+import { call } from '../server.ts'
+import { cluster, groups, topics } from '../state.ts'
+
+interface Adding {
+  /** The names of the users that exist. */
+  readonly users: readonly string[]
+  readonly onClose: () => void
+}
+
+export function AddUser({ users, onClose }: Adding) {
+  const [name, setName] = useState('')
+  const [password, setPassword] = useState('')
+  const [added, setAdded] = useState<AddedUser | null>(null)
+  const user = name.trim()
+  const exists = users.includes(user)
+  return (
+    <Dialog
+      title="Add a user"
+      action={exists ? 'Change the password' : 'Add the user'}
+      isDangerous={exists}
+      canAct={user !== ''}
+      isDone={added !== null}
+      onClose={onClose}
+      onAction={async () => {
+        const input: AddUserInput = { user, password }
+        const done = await call<AddedUser>('addUser', input)
+        setAdded(done)
+        return done.madePassword === null && !done.lacksListener
+      }}
+    >
+      {added !== null ? (
+        <UserAdded user={user} added={added} />
+      ) : (
+        <>
+          <TextField label="Name" value={name} onInput={setName} />
+          <Field label="Password" hint="Without one, the user gets a random password.">
+            <input
+              type="password"
+              autocomplete="new-password"
+              value={password}
+              onInput={(event) => setPassword(event.currentTarget.value)}
+            />
+          </Field>
+          <p role="status" class={exists ? 'warning' : ''}>
+            {exists
+              ? `${plain(user)} exists. Programs with the old password cannot log in any more.`
+              : 'The user can then log in with SCRAM-SHA-256 and SCRAM-SHA-512.'}
+          </p>
+        </>
+      )}
+    </Dialog>
+  )
+}
+
+const UserAdded = ({ user, added }: { user: string; added: AddedUser }) => (
+  <>
+    {added.madePassword !== null && (
+      <>
+        <p>{plain(user)} has this password. The page does not show it again.</p>
+        <code class="command">{added.madePassword}</code>
+      </>
+    )}
+    {added.lacksListener && (
+      <>
+        <p>{plain(user)} can log in once the cluster was started with --secure.</p>
+        <Example lead="This does it:">{'jackdaw stop && jackdaw start --secure'}</Example>
+      </>
+    )}
+  </>
+)
+
+export function RemoveUser({
+  user,
+  rules,
+  onClose,
+}: {
+  user: string
+  rules: readonly Rule[]
+  onClose: () => void
+}) {
+  const own = rules.filter(({ principal }) => principal === `User:${user}`).length
+  return (
+    <Dialog
+      title={`Remove the user ${plain(user)}`}
+      action="Remove the user"
+      isDangerous
+      onClose={onClose}
+      onAction={() => call('removeUser', { user })}
+    >
+      <p>
+        {plain(user)} cannot log in any more. Open connections stay open.
+        {own > 0 && ` A new user with this name gets the ${plural(own, 'ACL')} of this one.`}
+      </p>
+      <OwnLogin />
+    </Dialog>
+  )
+}
+
+export const RemoveRule = ({ rule, onClose }: { rule: Rule; onClose: () => void }) => (
+  <Dialog
+    title="Remove an ACL"
+    action="Remove the ACL"
+    isDangerous
+    onClose={onClose}
+    onAction={() => call('removeRule', rule)}
+  >
+    <p>This ends at once, also for clients that are connected:</p>
+    <Rules rules={[rule]} />
+    <OwnLogin />
+  </Dialog>
+)
+
+/** A local cluster is reached through its unix socket, where everything is allowed. */
+const OwnLogin = () =>
+  cluster.value!.isLocal ? null : (
+    <p class="quiet">If this console logs in as that user, it is affected, too.</p>
+  )
+
+const Rules = ({ rules }: { rules: readonly Rule[] }) => (
+  <ul class="reasons" aria-label="ACLs in words">
+    {rules.map(ruleText).map((text) => (
+      <li key={text}>{plain(text)}</li>
+    ))}
+  </ul>
+)
+
+const purposes = {
+  produce: 'may produce',
+  consume: 'may consume',
+  allow: 'may …',
+  deny: 'may not …',
+} as const
+
+const prefixHint = 'shop.* means all names that begin with "shop.", and * all names.'
+
+export function AddRules({ users, onClose }: Adding) {
+  const [request, setRequest] = useState<RuleRequest>({
+    ...{ principal: '', host: '', purpose: 'produce', name: '', group: '' },
+    ...{ type: 'TOPIC', operation: 'READ' },
+  })
+  const change = (changes: Partial<RuleRequest>) =>
+    setRequest((before) => ({ ...before, ...changes }))
+  const isSingle = request.purpose === 'allow' || request.purpose === 'deny'
+  const type = isSingle ? request.type : 'TOPIC'
+  const rules = rulesFor(request)
+  const groupIds = groups.value.map(({ id }) => id)
+  const topicNames = topics.value.flatMap(({ name, isInternal }) => (isInternal ? [] : [name]))
+  return (
+    <Dialog
+      title="Add ACLs"
+      action={rules.length === 0 ? 'Add ACLs' : `Add ${plural(rules.length, 'ACL')}`}
+      canAct={rules.length > 0}
+      onClose={onClose}
+      onAction={() => call('addRules', rules)}
+    >
+      <div class="fields">
+        <TextField
+          label="User"
+          value={request.principal}
+          known={users}
+          onInput={(principal) => change({ principal })}
+        />
+        <Choice
+          label="Permission"
+          value={request.purpose}
+          choices={Object.keys(purposes) as RuleRequest['purpose'][]}
+          titleOf={(each) => purposes[each]}
+          onChange={(purpose) => change({ purpose })}
+        />
+      </div>
+      {isSingle && (
+        <div class="fields">
+          <Choice
+            label="Resource"
+            value={type}
+            choices={resourceTypes}
+            titleOf={wordsOf}
+            onChange={(type) => change({ type, operation: operationsOf(type)[0]! })}
+          />
+          <Choice
+            label="Operation"
+            value={request.operation}
+            choices={operationsOf(type)}
+            titleOf={wordsOf}
+            onChange={(operation) => change({ operation })}
+          />
+        </div>
+      )}
+      {type !== 'CLUSTER' && (
+        <TextField
+          label={type === 'USER' ? 'Other user' : sentence(wordsOf(type))}
+          hint={prefixHint}
+          value={request.name}
+          known={type === 'TOPIC' ? topicNames : type === 'GROUP' ? groupIds : []}
+          onInput={(name) => change({ name })}
+        />
+      )}
+      {request.purpose === 'consume' && (
+        <TextField
+          label="Group"
+          value={request.group}
+          known={groupIds}
+          onInput={(group) => change({ group })}
+        />
+      )}
+      <TextField
+        label="Only from this IP address"
+        value={request.host}
+        onInput={(host) => change({ host })}
+      />
+      {rules.length > 0 && <Rules rules={rules} />}
+      {request.purpose === 'deny' && <OwnLogin />}
+    </Dialog>
+  )
+}
+
+/** More suggestions make a field slow. */
+const knownMax = 500
+
+function TextField({
+  value,
+  known = [],
+  onInput,
+  ...field
+}: {
+  label: string
+  hint?: string
+  value: string
+  /** What the browser suggests. */
+  known?: readonly string[]
+  onInput: (text: string) => void
+}) {
+  const id = useId()
+  return (
+    <Field {...field}>
+      <input
+        value={value}
+        list={id}
+        spellcheck={false}
+        autocomplete="off"
+        onInput={(event) => onInput(event.currentTarget.value)}
+      />
+      <datalist id={id}>
+        {known.slice(0, knownMax).map((each) => (
+          <option key={each} value={each} />
+        ))}
+      </datalist>
+    </Field>
+  )
+}
+
+const Choice = <Value extends string>({
+  label,
+  value,
+  choices,
+  titleOf,
+  onChange,
+}: {
+  label: string
+  value: Value
+  choices: readonly Value[]
+  titleOf: (choice: Value) => string
+  onChange: (choice: Value) => void
+}) => (
+  <Field label={label}>
+    <select value={value} onChange={(event) => onChange(event.currentTarget.value as Value)}>
+      {choices.map((each) => (
+        <option key={each} value={each}>
+          {titleOf(each)}
+        </option>
+      ))}
+    </select>
+  </Field>
+)

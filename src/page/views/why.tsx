@@ -1,0 +1,66 @@
+/** The answer of `jackdaw why` for a topic, a group or the whole cluster. */
+import { useEffect } from 'preact/hooks'
+import type { Answer } from '../../view/why/cause.ts'
+import { addressOf, path } from '../address.ts'
+import { useAnswer } from '../answer.ts'
+import { clockTime, sentence } from '../format.ts'
+import { Header } from '../parts/parts.tsx'
+import { plain } from '../plain.ts'
+import { focus } from '../state.ts'
+
+export function WhyPage() {
+  const [, asked = null] = path.value
+  useEffect(() => {
+    focus.value = {}
+  }, [])
+  const { value: answer, error, at, isAsking, askAgain } = useAnswer<Answer>('why', { asked })
+  return (
+    <div class="scrolls why">
+      <Header title={`Why does nothing arrive${asked === null ? '' : ` in ${plain(asked)}`}?`}>
+        <span class="quiet" role="status">
+          {isAsking ? 'Looking …' : `As of ${clockTime(at)}`}
+        </span>
+        <button type="button" disabled={isAsking} onClick={askAgain}>
+          Ask again
+        </button>
+      </Header>
+      {error !== null && <p class="error">{error}</p>}
+      {answer === undefined && isAsking && (
+        <p class="quiet">A group whose speed is not known yet is measured for some seconds.</p>
+      )}
+      {answer !== undefined && <Causes answer={answer} />}
+      {answer !== undefined && asked === null && (
+        <p class="quiet">The view of a topic or a group has a link that asks more closely.</p>
+      )}
+    </div>
+  )
+}
+
+function Causes({ answer: { causes, news, possible } }: { answer: Answer }) {
+  return (
+    <>
+      {causes.length === 0 && <p class="reasons">{plain(news)}</p>}
+      {causes.map(({ text, evidence, command, topic, group }) => (
+        <section key={text} class="problems" aria-label="Cause">
+          <strong>{plain(text)}</strong>
+          {evidence.map((line) => (
+            <p key={line}>{plain(line)}</p>
+          ))}
+          <code class="command">{command}</code>
+          {group !== null ? (
+            <a href={addressOf(['groups', group])}>Show the group</a>
+          ) : (
+            topic !== null && <a href={addressOf(['topics', topic])}>Show the topic</a>
+          )}
+        </section>
+      ))}
+      {possible.length > 0 && <h2>What no broker can see</h2>}
+      {possible.map(({ text, command }) => (
+        <section key={text} class="possible">
+          <p>{sentence(text)}.</p>
+          <code class="command">{command}</code>
+        </section>
+      ))}
+    </>
+  )
+}

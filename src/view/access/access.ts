@@ -1,0 +1,57 @@
+/** Reads the users of a cluster, and reads and changes its ACLs. */
+import { createAcls, deleteAcls, describeAcls } from '../../client/admin/acls.ts'
+import { describeUserScramCredentials } from '../../client/admin/scram.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { orThrow } from '../../client/result.ts'
+import {
+  aclOperations,
+  aclPermissions,
+  aclResourceTypes,
+  patternTypes,
+} from '../../protocol/acls.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { aclOf, type Rule, ruleOf } from './rules.ts'
+
+export interface UserView {
+  readonly name: string
+  readonly mechanisms: readonly string[]
+}
+
+/** The users whose passwords the cluster keeps. Others log in with certificates or tokens. */
+export async function readUsers(cluster: Cluster): Promise<UserView[]> {
+  const found = await describeUserScramCredentials(cluster, [])
+  return found.map(({ user, result }) => ({
+    name: user,
+    mechanisms: orThrow(result)
+      .map(({ mechanism }) => mechanism)
+      .sort(),
+  }))
+}
+
+const everyAcl = {
+  resourceType: aclResourceTypes.ANY,
+  resourceName: null,
+  patternType: patternTypes.ANY,
+  principal: null,
+  host: null,
+  operation: aclOperations.ANY,
+  permissionType: aclPermissions.ANY,
+}
+
+/** Null if the cluster has no authorizer. */
+export async function readRules(cluster: Cluster): Promise<Rule[] | null> {
+  try {
+    return (await describeAcls(cluster, everyAcl)).map(ruleOf)
+  } catch (error) {
+    if (error instanceof KafkaError && error.error === 'SECURITY_DISABLED') return null
+    throw error
+  }
+}
+
+export const addRules = (cluster: Cluster, rules: readonly Rule[]): Promise<void> =>
+  createAcls(cluster, rules.map(aclOf))
+
+/** As a filter, an ACL matches only itself. */
+export async function removeRule(cluster: Cluster, rule: Rule): Promise<void> {
+  await deleteAcls(cluster, [aclOf(rule)])
+}

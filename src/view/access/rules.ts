@@ -1,0 +1,128 @@
+/** ACLs in words, and those that a producer or a consumer needs. */
+import {
+  type Acl,
+  type AclOperation,
+  type AclResourceType,
+  aclNameOf,
+  aclOperations,
+  aclPermissions,
+  aclResourceTypes,
+  clusterResource,
+  everyUser,
+  patternTypes,
+  supportedOperations,
+  wildcard,
+} from '../../protocol/acls.ts'
+
+export type Operation = AclOperation | 'ALL'
+
+/** An ACL with names in the place of its numbers. */
+export interface Rule {
+  readonly principal: string
+  readonly host: string
+  readonly isAllowed: boolean
+  readonly operation: Operation
+  readonly type: AclResourceType
+  readonly name: string
+  readonly isPrefix: boolean
+}
+
+export const ruleOf = (acl: Acl): Rule => ({
+  principal: acl.principal,
+  host: acl.host,
+  isAllowed: acl.permissionType === aclPermissions.ALLOW,
+  operation: aclNameOf(aclOperations, acl.operation) as Operation,
+  type: aclNameOf(aclResourceTypes, acl.resourceType) as AclResourceType,
+  name: acl.resourceName,
+  isPrefix: acl.patternType === patternTypes.PREFIXED,
+})
+
+export const aclOf = (rule: Rule): Acl => ({
+  principal: rule.principal,
+  host: rule.host,
+  permissionType: rule.isAllowed ? aclPermissions.ALLOW : aclPermissions.DENY,
+  operation: aclOperations[rule.operation],
+  resourceType: aclResourceTypes[rule.type],
+  resourceName: rule.name,
+  patternType: rule.isPrefix ? patternTypes.PREFIXED : patternTypes.LITERAL,
+})
+
+export const resourceTypes = Object.keys(supportedOperations) as AclResourceType[]
+
+export const operationsOf = (type: AclResourceType): Operation[] => [
+  ...supportedOperations[type],
+  'ALL',
+]
+
+/** A name of Kafka, such as `TRANSACTIONAL_ID`, as words. */
+export const wordsOf = (name: string): string => name.toLowerCase().replaceAll('_', ' ')
+
+const verbs: { readonly [operation in Operation]?: string } = {
+  ALL: 'do anything with',
+  WRITE: 'write to',
+  CLUSTER_ACTION: 'act as a broker of',
+  DESCRIBE_CONFIGS: 'see the configuration of',
+  ALTER_CONFIGS: 'change the configuration of',
+  IDEMPOTENT_WRITE: 'write idempotently to',
+  CREATE_TOKENS: 'create tokens for',
+  DESCRIBE_TOKENS: 'see the tokens of',
+  TWO_PHASE_COMMIT: 'commit in two phases with',
+}
+
+export function resourceText({ type, name, isPrefix }: Rule): string {
+  if (type === 'CLUSTER') return 'the cluster'
+  if (isPrefix) return `every ${wordsOf(type)} that begins with "${name}"`
+  return name === wildcard ? `every ${wordsOf(type)}` : `${wordsOf(type)} ${name}`
+}
+
+export function ruleText(rule: Rule): string {
+  const { principal, host, isAllowed, operation } = rule
+  const who = principal === everyUser ? 'Users' : principal
+  const from = host === wildcard ? '' : ` from ${host}`
+  const verb = verbs[operation] ?? wordsOf(operation)
+  return `${who}${from} ${isAllowed ? 'may' : 'may not'} ${verb} ${resourceText(rule)}.`
+}
+
+/** The texts of a form. A name that ends with `*` is a prefix. */
+export interface RuleRequest {
+  readonly principal: string
+  readonly host: string
+  readonly purpose: 'produce' | 'consume' | 'allow' | 'deny'
+  /** The topic of a producer or consumer, or else the resource of the type. */
+  readonly name: string
+  /** Only for a consumer. */
+  readonly group: string
+  /** Only for `allow` and `deny`. */
+  readonly type: AclResourceType
+  readonly operation: Operation
+}
+
+/**
+ * Empty while a text is missing. A producer and a consumer get the same ACLs as with `--producer`
+ * and `--consumer` of `acls`.
+ */
+export function rulesFor(request: RuleRequest): Rule[] {
+  const { purpose, name, group, type, operation } = request
+  const user = request.principal.trim()
+  const principal = user.includes(':') ? user : `User:${user}`
+  const on = (type: AclResourceType, given: string, ...operations: Operation[]): Rule[] => {
+    const text = type === 'CLUSTER' ? clusterResource : given.trim()
+    const isPrefix = text !== wildcard && text.endsWith(wildcard)
+    return operations.map((operation) => ({
+      principal,
+      host: request.host.trim() || wildcard,
+      isAllowed: purpose !== 'deny',
+      operation,
+      type,
+      name: isPrefix ? text.slice(0, -1) : text,
+      isPrefix,
+    }))
+  }
+  const rules =
+    purpose === 'produce'
+      ? on('TOPIC', name, 'WRITE', 'DESCRIBE', 'CREATE')
+      : purpose === 'consume'
+        ? [...on('TOPIC', name, 'READ', 'DESCRIBE'), ...on('GROUP', group, 'READ')]
+        : on(type, name, operation)
+  return user === '' || rules.some((each) => each.name === '') ? [] : rules
+}

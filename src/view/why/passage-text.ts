@@ -1,0 +1,28 @@
+import { exactText } from '../format.ts'
+import type { Passage } from './passages.ts'
+
+export const noPassage = 'No group has committed an offset in this partition.'
+
+/** What a group has done with the record at this offset. The sentence follows the group's name. */
+export function passageText(
+  { committed, hasPassed, at, members }: Passage,
+  offset: bigint,
+  timeText: (at: number) => string,
+): string {
+  if (!hasPassed) {
+    const before = offset - committed
+    const others = before === 1n ? '1 other comes' : `${exactText(before)} others come`
+    return `has not read it yet: ${before === 0n ? 'it is the next one' : `${others} first`}.`
+  }
+  if (at === null) return 'has read past it. The history does not say when.'
+  const who = members.length === 0 ? '' : `: ${members.join(' or ')}`
+  return `has committed past it at ${timeText(at)}${who}`
+}
+
+/** A line for each group, with times in UTC. */
+export const passageLines = (passages: readonly Passage[], offset: bigint): string[] =>
+  passages.length === 0
+    ? [noPassage]
+    : passages.map((each) => `${each.group} ${passageText(each, offset, isoText)}`)
+
+export const isoText = (at: number): string => new Date(at).toISOString()

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest'
+import {
+  aclOf,
+  type RuleRequest,
+  ruleOf,
+  rulesFor,
+  ruleText,
+} from '../../../src/view/access/rules.ts'
+
+const form: RuleRequest = {
+  ...{ principal: 'alice', host: '', purpose: 'allow', name: 'orders', group: '' },
+  ...{ type: 'TOPIC', operation: 'READ' },
+}
+
+test.each<[string, Partial<RuleRequest>, string[]]>([
+  ['one operation', {}, ['User:alice may read topic orders.']],
+  [
+    'a producer',
+    { purpose: 'produce', type: 'GROUP' },
+    ['write to', 'describe', 'create'].map((verb) => `User:alice may ${verb} topic orders.`),
+  ],
+  [
+    'a consumer',
+    { purpose: 'consume', group: 'billing' },
+    [
+      'User:alice may read topic orders.',
+      'User:alice may describe topic orders.',
+      'User:alice may read group billing.',
+    ],
+  ],
+  [
+    'a prefix that is denied from one address',
+    { purpose: 'deny', name: 'shop.*', host: ' 127.0.0.1 ', operation: 'ALL' },
+    ['User:alice from 127.0.0.1 may not do anything with every topic that begins with "shop.".'],
+  ],
+  ['all users and all names', { principal: '*', name: '*' }, ['Users may read every topic.']],
+  [
+    'the cluster, which needs no name, and a principal with its type',
+    { principal: 'Group:ops', type: 'CLUSTER', name: '', operation: 'ALTER_CONFIGS' },
+    ['Group:ops may change the configuration of the cluster.'],
+  ],
+  ['no user', { principal: ' ' }, []],
+  ['no topic', { name: '' }, []],
+  ['a consumer without a group', { purpose: 'consume' }, []],
+])('the form for ACLs says what it adds: %s', (_, given, texts) => {
+  expect(rulesFor({ ...form, ...given }).map(ruleText)).toEqual(texts)
+})
+
+test("a rule has the numbers of Kafka's protocol, and comes back from them", () => {
+  const [rule] = rulesFor({ ...form, purpose: 'deny', type: 'GROUP', name: 'b*' })
+  expect(aclOf(rule!)).toEqual({
+    ...{ principal: 'User:alice', host: '*', permissionType: 2, operation: 3 },
+    ...{ resourceType: 3, resourceName: 'b', patternType: 4 },
+  })
+  expect(ruleOf(aclOf(rule!))).toEqual(rule)
+})
