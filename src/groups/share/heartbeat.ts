@@ -10,9 +10,11 @@ import { refusedShareHeartbeat } from '../refuse.ts'
 import { fenceShareMember, shareIdentity } from './fence.ts'
 import { persistShareMember } from './persist.ts'
 import { initializeSubscribed } from './share-state.ts'
-import { newShareMember, type ShareMember } from './state.ts'
+import { newShareMember, type ShareGroup, type ShareMember } from './state.ts'
 import { assignIfDue, reconcileShareMember, updateShareEpoch } from './target.ts'
 import { heartbeatFault } from './validate.ts'
+
+const heartbeatIntervalMsMin = 100
 
 /** All checks come before the first change of the group. */
 export function shareHeartbeat(step: Step, event: GroupRequest<'share-heartbeat'>): void {
@@ -47,8 +49,8 @@ export function shareHeartbeat(step: Step, event: GroupRequest<'share-heartbeat'
   updateShareEpoch(step, group, { subscriptionChanged })
   assignIfDue(step, group)
   const member = reconcileShareMember(step, group, { memberId, subscriptionChanged })
-  const { sessionTimeoutMs, heartbeatIntervalMs } = step.world.config.share(id)
-  arm(step, sessionTimer(memberId), sessionTimeoutMs)
+  arm(step, sessionTimer(memberId), step.world.config.share(id).sessionTimeoutMs)
+  const initialize = initializeSubscribed(step, group, member.topicNames)
   const isFull = event.memberEpoch === joinEpoch || event.topicNames !== null
   const needsAssignment = isFull || !samePartitions(before.assigned, member.assigned)
   reply(step, event.requestId, {
@@ -56,10 +58,26 @@ export function shareHeartbeat(step: Step, event: GroupRequest<'share-heartbeat'
     message: null,
     memberId,
     memberEpoch: member.epoch,
-    heartbeatIntervalMs,
+    heartbeatIntervalMs: nextHeartbeatMs(step, group, member),
     assignment: needsAssignment ? listOf(member.assigned) : null,
-    initialize: initializeSubscribed(step, group),
+    initialize,
   })
+}
+
+/**
+ * A member without partitions comes back as soon as it can get some. While share state is being
+ * initialized, it waits as long again as the group has waited so far.
+ */
+function nextHeartbeatMs({ world }: Step, group: ShareGroup, member: ShareMember): number {
+  const { heartbeatIntervalMs, assignmentIntervalMs } = world.config.share(group.id)
+  const { now } = world
+  group.initializingSince = group.initializing.size === 0 ? null : (group.initializingSince ?? now)
+  if (member.assigned.size > 0) return heartbeatIntervalMs
+  const waitMs = Math.min(
+    group.initializingSince === null ? Infinity : now - group.initializingSince,
+    group.epoch === group.targetEpoch ? Infinity : group.targetSince + assignmentIntervalMs - now,
+  )
+  return Math.min(Math.max(Math.ceil(waitMs), heartbeatIntervalMsMin), heartbeatIntervalMs)
 }
 
 const sameClient = (a: ShareMember, b: ShareMember): boolean =>

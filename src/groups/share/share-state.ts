@@ -8,13 +8,17 @@ import type { GroupRequest } from '../events.ts'
 import type { Initialization, SharePartition } from './events.ts'
 import { persistShareState } from './persist.ts'
 import type { SharedTopic, SharedTopics, ShareGroup } from './state.ts'
-import { raiseShareEpoch, subscribedNames } from './target.ts'
+import { raiseShareEpoch } from './target.ts'
 
-/** Begins to initialize the subscribed partitions without state. Null: there are none. */
-export function initializeSubscribed(step: Step, group: ShareGroup): Initialization | null {
+/** Begins to initialize the partitions of a member's topics that have no state. Null: there are none. */
+export function initializeSubscribed(
+  step: Step,
+  group: ShareGroup,
+  topicNames: readonly string[],
+): Initialization | null {
   const { topics, config, now } = step.world
   const missing = new Map<string, SharedTopic>()
-  for (const name of subscribedNames(group)) {
+  for (const name of topicNames) {
     const topic = topics.byName(name)
     if (topic === undefined) continue
     const call = group.calls.get(topic.id)

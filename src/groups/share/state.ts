@@ -48,6 +48,8 @@ export interface ShareGroup {
   // The rest is not in the log.
   /** Topic id → the last call that initializes share state of the topic. */
   readonly calls: Map<string, { readonly stateEpoch: number; readonly since: number }>
+  /** Since when heartbeats have found share state that is being initialized. */
+  initializingSince: number | null
   /** The `version` of the topics when `metadataHash` was last computed. */
   seenTopicsVersion: number
   /** The `initialized` that the target assignment has been compared with. */
@@ -67,6 +69,7 @@ export function newShareGroup(id: string): ShareGroup {
     initialized: new Map(),
     deleting: new Map(),
     calls: new Map(),
+    initializingSince: null,
     seenTopicsVersion: -1,
     seenInitialized: null,
   }

@@ -20,7 +20,7 @@ function started() {
 test('the first member gets its partitions when their share state is initialized', () => {
   const harness = new GroupHarness()
   const joined = joinShare(harness, 'a')
-  expect(joined).toMatchObject({ error: 'NONE', memberEpoch: 1, heartbeatIntervalMs: 5000 })
+  expect(joined).toMatchObject({ error: 'NONE', memberEpoch: 1 })
   expect(held(joined)).toEqual({})
   const partitions = [0, 1, 2].map((partition) => ({ topicId: topicId('t'), partition }))
   expect(joined.initialize).toEqual({
@@ -31,7 +31,7 @@ test('the first member gets its partitions when their share state is initialized
   expect(waiting).toMatchObject({ memberEpoch: 1, assignment: null, initialize: null })
   answerInitialization(harness, joined.initialize!)
   const next = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 1 })
-  expect(next).toMatchObject({ memberEpoch: 2, initialize: null })
+  expect(next).toMatchObject({ memberEpoch: 2, initialize: null, heartbeatIntervalMs: 5000 })
   expect(held(next)).toEqual({ t: [0, 1, 2] })
   const later = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 2 })
   expect(later).toMatchObject({ memberEpoch: 2, assignment: null })
@@ -40,6 +40,33 @@ test('the first member gets its partitions when their share state is initialized
     ...['shareState', 'shareState'],
     ...['shareGroupEpoch', 'shareTarget', 'shareTargetEpoch', 'shareCurrent'],
   ])
+})
+
+test('a member without partitions asks again soon, and less often while share state fails', () => {
+  const harness = new GroupHarness()
+  const intervals: number[] = []
+  for (let outcome = joinShare(harness, 'a'); intervals.length < 9; ) {
+    intervals.push(outcome.heartbeatIntervalMs)
+    answerInitialization(harness, outcome.initialize!, () => true)
+    harness.advance(outcome.heartbeatIntervalMs)
+    outcome = shareHeartbeat(harness, { memberId: 'a', memberEpoch: outcome.memberEpoch })
+  }
+  expect(intervals).toEqual([100, 100, 200, 400, 800, 1600, 3200, 5000, 5000])
+})
+
+test('a member that waits for the next assignment asks again when it is due', () => {
+  const { harness } = started()
+  const share = () => ({ ...defaults.share('g'), assignmentIntervalMs: 1000 })
+  harness.config = { ...defaults, share }
+  harness.advance(300)
+  const { heartbeatIntervalMs, memberEpoch } = joinShare(harness, 'b')
+  expect(heartbeatIntervalMs).toBe(700)
+  harness.advance(700)
+  expect(held(shareHeartbeat(harness, { memberId: 'b', memberEpoch }))!.t).toBeDefined()
+})
+
+test('a member of a topic that does not exist keeps the usual interval', () => {
+  expect(joinShare(new GroupHarness(), 'a', 'none').heartbeatIntervalMs).toBe(5000)
 })
 
 test('a later member gets partitions at once, and the first one keeps some', () => {
