@@ -26,6 +26,7 @@ function outcomeOf(groupId: string, event: RequestEvent): Outcomes[keyof Outcome
     case 'share-offsets':
     case 'share-alter-offsets':
     case 'share-delete-offsets':
+    case 'share-restore':
       return notOfProtocol(groupId, event, 'share')
     case 'streams-heartbeat':
     case 'streams-describe':

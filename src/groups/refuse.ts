@@ -47,6 +47,8 @@ export function refuse(event: RequestEvent, error: ErrorName): Outcomes[keyof Ou
       return { error, message: null, topics: [], initialize: null }
     case 'share-delete-offsets':
       return { error, message: null, topics: [], deleting: [] }
+    case 'share-restore':
+      return { error, message: null, deleting: [], initialize: null, subscribed: [] }
     case 'share-initialized':
     case 'share-state-deleted':
       return { error, message: null }

@@ -8,6 +8,7 @@ const taken = (takenAt: bigint) => ({
   takenAt,
   metadata: { topics: [], configs: [], quotas: [] },
   groups: [],
+  shareGroups: [],
   logs: [log],
 })
 const records = (text: string) => () => [Buffer.from(text)]

@@ -11,7 +11,7 @@
 import type { Disk } from '../../host/disk.ts'
 import type { SavedLog } from '../../log/saved-log.ts'
 import { savedMetadata } from '../../protocol/apis/prepare-rollback.ts'
-import { savedGroups } from '../../protocol/apis/save-checkpoint.ts'
+import { savedGroups, savedShareGroups } from '../../protocol/apis/save-checkpoint.ts'
 import { decodeFrom, encodeInto } from '../../protocol/codec.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { Reader } from '../../protocol/reader.ts'
@@ -36,6 +36,7 @@ const checkpoint = message({
       /** That of the last record. */
       leaderEpoch: int32,
     }),
+    shareGroups: savedShareGroups,
   },
 })
 

@@ -68,9 +68,9 @@ export class Checkpoints {
       logEndOffset: endOffset,
       leaderEpoch: log.epochs.epochAt(endOffset - 1n),
     }))
-    const { takenAt, groups } = request
+    const { takenAt, groups, shareGroups } = request
     const metadata = savedMetadata(image())
-    folder.save({ takenAt, metadata, groups, logs }, ({ topic, partition }) => {
+    folder.save({ takenAt, metadata, groups, shareGroups, logs }, ({ topic, partition }) => {
       const { hosted, endOffset } = found.get(`${topic}-${partition}`)!
       return savedBatches(hosted.log, endOffset)
     })

@@ -39,12 +39,29 @@ interface Begun {
 
 export class Rollback {
   readonly oldPositions: OldPositions
+  /** Fetches of share groups that wait for the end of the rollback. */
+  readonly waiting = new Set<() => void>()
   readonly #options: RollbackOptions
   #begun: Begun | null = null
+  #client: AbortSignal | null = null
 
   constructor(options: RollbackOptions) {
     this.#options = options
     this.oldPositions = new OldPositions(options.clock)
+  }
+
+  /** The logs and the state of share groups go back at different times, and on different brokers. */
+  get isHoldingShares(): boolean {
+    return this.#client?.aborted === false
+  }
+
+  /** Share groups get no records until the client of the rollback has disconnected. */
+  holdShares(disconnected: AbortSignal): void {
+    if (this.#client === disconnected) return
+    this.#client = disconnected
+    disconnected.addEventListener('abort', () => {
+      for (const wake of this.waiting) wake()
+    })
   }
 
   /**

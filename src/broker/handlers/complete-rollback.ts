@@ -1,5 +1,7 @@
 import { completeRollback } from '../../protocol/apis/complete-rollback.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import type { RequestOf } from '../../protocol/schema.ts'
+import type { Broker } from '../broker.ts'
 import { handler } from './handler.ts'
 import { outcomeOf } from './outcome-of.ts'
 
@@ -12,6 +14,25 @@ export default handler(completeRollback, async (broker, request) => {
     if (!hasMetadata()) throw new KafkaError('REQUEST_TIMED_OUT', 'this broker lags behind')
     rollback.complete()
     await groups.restoreOffsets(request.groups, timeoutMs)
+    await restoreShareGroups(broker, request)
   })
   return { throttleTimeMs: 0, ...outcome }
 })
+
+async function restoreShareGroups(
+  broker: Broker,
+  { groups, shareGroups: saved, timeoutMs }: RequestOf<typeof completeRollback>,
+): Promise<void> {
+  const listed = await broker.groups.list()
+  if (listed.error !== 'NONE') {
+    throw new KafkaError(listed.error, 'a coordinator has moved: roll back again')
+  }
+  const present = listed.groups.flatMap(({ groupId, type }) => (type === 'share' ? groupId : []))
+  if (saved.length + present.length === 0) return
+  const checkpoint = await import('../share-groups/checkpoint.ts')
+  await checkpoint.restoreShareGroups(broker, { saved, present }, timeoutMs)
+  // A share group that had taken the id of another group is gone now.
+  if (groups.some(({ groupId }) => present.includes(groupId))) {
+    await broker.groups.restoreOffsets(groups, timeoutMs)
+  }
+}

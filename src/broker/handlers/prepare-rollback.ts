@@ -11,15 +11,22 @@ export default handler(prepareRollback, async (broker, request, { disconnected }
   const outcome = await outcomeOf(async () => {
     abortedTransactions = await transactions.abortAll(request.timeoutMs)
     prepared = rollback.prepare(request, () => !disconnected.aborted)
+    rollback.holdShares(disconnected)
+    for (const group of [...(broker.shareLeader?.groups.values() ?? [])]) group.closePartitions()
   })
   const { checkpoint, changed } = prepared ?? nothing
-  const { takenAt, metadata, groups } = checkpoint
-  const found = { takenAt, metadata, groups, changed: byTopic(changed) }
+  const { takenAt, metadata, groups, shareGroups } = checkpoint
+  const found = { takenAt, metadata, groups, shareGroups, changed: byTopic(changed) }
   return { throttleTimeMs: 0, ...outcome, abortedTransactions, ...found }
 })
 
 const nothing = {
-  checkpoint: { takenAt: -1n, metadata: { topics: [], configs: [], quotas: [] }, groups: [] },
+  checkpoint: {
+    takenAt: -1n,
+    metadata: { topics: [], configs: [], quotas: [] },
+    groups: [],
+    shareGroups: [],
+  },
   changed: [],
 }
 

@@ -55,7 +55,7 @@ export function acquireRecords(
 /** Resolves when `attempt` returns true, which it must when it is called for the last time. */
 export function waitFor(
   { clock, maxWaitMs, disconnected }: Wait,
-  partitions: readonly LedPartition[],
+  partitions: readonly Pick<LedPartition, 'waiting'>[],
   attempt: (isLast: boolean) => boolean,
 ): Promise<void> {
   return new Promise((resolve, reject) => {

@@ -206,6 +206,12 @@ async function fetchAll(
   const { broker, call, session } = context
   const { maxRecords, maxBytes, minBytes, batchSize, shareSessionEpoch } = request
   if (maxRecords <= 0 || maxBytes <= 0) return []
+  const { clock, settings, quotas, rollback } = broker
+  const { buffers, disconnected } = call
+  if (rollback.isHoldingShares) {
+    await waitFor({ clock, maxWaitMs, disconnected }, [rollback], () => true)
+    return []
+  }
   const targets = [...session.partitions.values()]
   // Each partition is the first one in turn, because the first may fill the response.
   const first = shareSessionEpoch % targets.length
@@ -213,8 +219,6 @@ async function fetchAll(
     const target = targets[(first + index) % targets.length]!
     return { target, source: sourceOf(context, target), delivery: noDelivery }
   })
-  const { clock, settings, quotas } = broker
-  const { buffers, disconnected } = call
   const quotaBytes = quotas.isActive ? quotas.largestAmount('consumer_byte_rate', call) : maxBytes
   const wanted = {
     session,

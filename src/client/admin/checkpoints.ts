@@ -21,6 +21,7 @@ import { listOffsets } from './offsets.ts'
 import { listTopics } from './topics.ts'
 
 type SavedGroups = RequestOf<typeof saveCheckpoint>['groups']
+type SavedShareGroups = RequestOf<typeof saveCheckpoint>['shareGroups']
 type SavedTopics = RequestOf<typeof saveCheckpoint>['topics']
 type Prepared = ResponseOf<typeof prepareRollback>
 type Changed = Prepared['changed']
@@ -50,10 +51,10 @@ export async function takeCheckpoint(
   })
   const { clock } = cluster.settings.host
   try {
-    const [topics, groups] = await Promise.all([endOffsets(cluster), committedOffsets(cluster)])
+    const [topics, groups] = await Promise.all([endOffsets(cluster), groupsOf(cluster)])
     const takenAt = BigInt(clock.now())
-    const save = { takenAt, timeoutMs, topics, groups, isSavedByAll: false }
-    const use = { ...save, topics: [], groups: [], isSavedByAll: true }
+    const save = { takenAt, timeoutMs, topics, ...groups, isSavedByAll: false }
+    const use = { ...save, topics: [], groups: [], shareGroups: [], isSavedByAll: true }
     await withConnections(brokers, settings, async (connections) => {
       for (const request of [save, use]) {
         const saved = connections.map(({ connection }) => connection.call(saveCheckpoint, request))
@@ -82,10 +83,35 @@ async function endOffsets(cluster: Cluster): Promise<SavedTopics> {
   }))
 }
 
-async function committedOffsets(cluster: Cluster): Promise<SavedGroups> {
-  const { groups, errors } = await listGroups(cluster)
+async function groupsOf(cluster: Cluster) {
+  const { groups: listed, errors } = await listGroups(cluster)
   if (errors.length > 0) throw errors[0]
-  const ids = groups.map(({ groupId }) => groupId)
+  const idsOf = (isShare: boolean) =>
+    listed.flatMap(({ groupId, type }) => ((type === 'share') === isShare ? groupId : []))
+  const [groups, shareGroups] = await Promise.all([
+    committedOffsets(cluster, idsOf(false)),
+    sharePartitions(cluster, idsOf(true)),
+  ])
+  return { groups, shareGroups }
+}
+
+async function sharePartitions(cluster: Cluster, ids: string[]): Promise<SavedShareGroups> {
+  if (ids.length === 0) return []
+  const { shareGroupOffsets } = await import('./share-groups.ts')
+  return [...(await shareGroupOffsets(cluster, ids))].flatMap(([groupId, offsets]) => {
+    // `share.version` is 0. A rollback then leaves share groups alone.
+    if (!offsets.ok && offsets.error.error === 'UNSUPPORTED_VERSION') return []
+    const partitions = orThrow(offsets).map(({ topic, partition }) => ({
+      topic,
+      partition,
+      startOffset: -1n,
+      batches: [],
+    }))
+    return { groupId, partitions }
+  })
+}
+
+async function committedOffsets(cluster: Cluster, ids: string[]): Promise<SavedGroups> {
   const found = await groupOffsets(cluster, new Map(ids.map((id) => [id, null])))
   return [...found].map(([groupId, offsets]) => ({
     groupId,
@@ -106,12 +132,12 @@ export async function rollBack(
     const { random } = connections[0]!.cluster.settings.host
     const rollbackId = uuidFrom(random)
     const { latest, changed, brokerIds } = await prepare(connections, rollbackId)
-    const { metadata, groups } = latest
+    const { metadata, groups, shareGroups } = latest
     const { connection } = connections[0]!
     const request = { rollbackId, metadata, changed, brokerIds }
     const { errorCode, errorMessage, endOffset } = await connection.call(rollBackMetadata, request)
     ensureNone(errorCode, errorMessage)
-    const completion = { metadataOffset: endOffset, groups, timeoutMs }
+    const completion = { metadataOffset: endOffset, groups, shareGroups, timeoutMs }
     const completed = connections.map((each) => each.connection.call(completeRollback, completion))
     for (const each of await Promise.all(completed)) ensureNone(each.errorCode, each.errorMessage)
   })

@@ -40,6 +40,11 @@ export type ShareRequestEvent =
   | { readonly kind: 'share-delete-offsets'; readonly topicNames: readonly string[] }
   /** The share coordinators have deleted the state of these topics. */
   | { readonly kind: 'share-state-deleted'; readonly topicIds: readonly string[] }
+  /** A rollback. These partitions had share state at the checkpoint. */
+  | {
+      readonly kind: 'share-restore'
+      readonly topics: readonly { readonly name: string; readonly partitions: readonly number[] }[]
+    }
 
 export interface ShareOutcomes {
   'share-heartbeat': ShareHeartbeatOutcome
@@ -58,6 +63,13 @@ export interface ShareOutcomes {
     readonly deleting: readonly TopicPartitions[]
   }
   'share-state-deleted': FaultOutcome
+  'share-restore': FaultOutcome & {
+    /** Must be deleted before the initialization. */
+    readonly deleting: readonly TopicPartitions[]
+    readonly initialize: Initialization | null
+    /** The names of the members' topics. */
+    readonly subscribed: readonly string[]
+  }
 }
 
 interface FaultOutcome {

@@ -14,6 +14,7 @@ import {
   shareOffsets,
   shareStateDeleted,
 } from './offsets.ts'
+import { restoreShareGroup } from './restore.ts'
 import { dropDeletedTopics, initialized } from './share-state.ts'
 import type { ShareGroup } from './state.ts'
 
@@ -38,6 +39,7 @@ export function handleShare(step: Step, event: GroupEvent): void {
       return dropDeletedTopics(step, share)
     case 'clean-up':
     case 'transaction-ended':
+    // The broker sends `share-restore` for a rollback, because it must call share coordinators.
     case 'rolled-back':
       return
   }
@@ -61,6 +63,8 @@ function handleRequest(step: Step, event: RequestEvent & { readonly requestId: R
       return deleteShareOffsets(step, event as GroupRequest<'share-delete-offsets'>)
     case 'share-state-deleted':
       return shareStateDeleted(step, event as GroupRequest<'share-state-deleted'>)
+    case 'share-restore':
+      return restoreShareGroup(step, event as GroupRequest<'share-restore'>)
     case 'delete-group':
       return deleteShareGroup(step, event as GroupRequest<'delete-group'>)
     default:

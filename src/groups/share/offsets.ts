@@ -94,7 +94,7 @@ export function deleteShareOffsets(step: Step, event: GroupRequest<'share-delete
 }
 
 /** Deletes the share state of the topics, in as far as it exists. */
-function deleteState(
+export function deleteState(
   step: Step,
   group: ShareGroup,
   names: ReadonlyMap<string, string>,

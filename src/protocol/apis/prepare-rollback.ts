@@ -12,7 +12,7 @@ import {
   structs,
   uuid,
 } from '../schema.ts'
-import { savedGroups } from './save-checkpoint.ts'
+import { savedGroups, savedShareGroups } from './save-checkpoint.ts'
 
 /** The metadata of a checkpoint. */
 export const savedMetadata = struct({
@@ -34,7 +34,8 @@ export const savedMetadata = struct({
  * Jackdaw's own API, with a key that no release of Kafka uses. It is the first step of a rollback.
  * The broker aborts the open transactions that it coordinates, and says which of its replicas have
  * changed since the checkpoint. It replaces their logs when they get their next leader epoch,
- * unless the client closes the connection before.
+ * unless the client closes the connection before. Share groups get no records from the broker until
+ * the connection is closed.
  */
 export const prepareRollback = api({
   key: 30_003,
@@ -59,5 +60,6 @@ export const prepareRollback = api({
     metadata: savedMetadata,
     groups: savedGroups,
     changed: structs({ name: string, partitions: array(int32) }),
+    shareGroups: savedShareGroups,
   },
 })

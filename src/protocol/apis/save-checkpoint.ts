@@ -1,4 +1,15 @@
-import { api, boolean, int16, int32, int64, nullableString, string, structs } from '../schema.ts'
+import {
+  api,
+  boolean,
+  int8,
+  int16,
+  int32,
+  int64,
+  nullableString,
+  string,
+  structs,
+  tagged,
+} from '../schema.ts'
 
 /** The groups of a checkpoint with their committed offsets. */
 export const savedGroups = structs({
@@ -11,6 +22,26 @@ export const savedGroups = structs({
     metadata: string,
   }),
 })
+
+/** The share groups of a checkpoint. Checkpoints of earlier releases do not have the field. */
+export const savedShareGroups = tagged(
+  0,
+  0,
+  structs({
+    groupId: string,
+    partitions: structs({
+      topic: string,
+      partition: int32,
+      startOffset: int64,
+      batches: structs({
+        firstOffset: int64,
+        lastOffset: int64,
+        deliveryState: int8,
+        deliveryCount: int16,
+      }),
+    }),
+  }),
+)
 
 /**
  * Jackdaw's own API, with a key that no release of Kafka uses. A broker saves its replicas of these
@@ -35,6 +66,8 @@ export const saveCheckpoint = api({
     groups: savedGroups,
     /** With it, only `takenAt` counts. */
     isSavedByAll: boolean,
+    /** The client names their partitions, and the broker reads the share state. */
+    shareGroups: savedShareGroups,
   },
   response: { throttleTimeMs: int32, errorCode: int16, errorMessage: nullableString },
 })
