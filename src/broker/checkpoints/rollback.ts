@@ -50,7 +50,7 @@ export class Rollback {
     this.oldPositions = new OldPositions(options.clock)
   }
 
-  /** The logs and the state of share groups go back at different times, and on different brokers. */
+  /** Logs and share state go back at different times, and on different brokers. */
   get isHoldingShares(): boolean {
     return this.#client?.aborted === false
   }

@@ -10,7 +10,7 @@ import { persistShareState } from './persist.ts'
 import type { SharedTopic, SharedTopics, ShareGroup } from './state.ts'
 import { raiseShareEpoch } from './target.ts'
 
-/** Begins to initialize the partitions of a member's topics that have no state. Null: there are none. */
+/** Begins to initialize a member's partitions that have no state. Null: there are none. */
 export function initializeSubscribed(
   step: Step,
   group: ShareGroup,
