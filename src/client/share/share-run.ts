@@ -3,7 +3,7 @@
  * has whole batches, so `next()` leaves out the records that were not acquired. Acquired offsets
  * without a record, such as those of transaction markers, are acknowledged as gaps.
  */
-import assert from 'node:assert'
+import { assert } from '../../base/assert.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { RecordRun } from '../consumer/record-run.ts'
 import type { TopicPartition } from '../topic-partition.ts'
