@@ -39,13 +39,16 @@ const mainClasses: Record<string, string> = {
   'kafka-producer-perf-test': 'org.apache.kafka.tools.ProducerPerformance',
   'kafka-reassign-partitions': 'org.apache.kafka.tools.reassign.ReassignPartitionsCommand',
   'kafka-replica-verification': 'org.apache.kafka.tools.ReplicaVerificationTool',
+  'kafka-share-consumer-perf-test': 'org.apache.kafka.tools.ShareConsumerPerformance',
   'kafka-share-groups': 'org.apache.kafka.tools.consumer.group.ShareGroupCommand',
   'kafka-storage': 'kafka.tools.StorageTool',
+  'kafka-streams-application-reset': 'org.apache.kafka.tools.StreamsResetter',
   'kafka-streams-groups': 'org.apache.kafka.tools.streams.StreamsGroupCommand',
   'kafka-topics': 'org.apache.kafka.tools.TopicCommand',
   'kafka-transactions': 'org.apache.kafka.tools.TransactionsCommand',
   'kafka-verifiable-consumer': 'org.apache.kafka.tools.VerifiableConsumer',
   'kafka-verifiable-producer': 'org.apache.kafka.tools.VerifiableProducer',
+  'kafka-verifiable-share-consumer': 'org.apache.kafka.tools.VerifiableShareConsumer',
 }
 
 /** The names of the available tools. */
@@ -146,7 +149,11 @@ function flagsFor(classpath: string, java?: readonly string[]): string[] {
 }
 
 /** These print their last lines when Java ends. */
-const endsWithJava = new Set(['kafka-verifiable-producer', 'kafka-verifiable-consumer'])
+const endsWithJava = new Set([
+  'kafka-verifiable-producer',
+  'kafka-verifiable-consumer',
+  'kafka-verifiable-share-consumer',
+])
 
 /**
  * Runs one of Apache's tools in a Java process that has run others before, and waits for its end.

@@ -31,7 +31,7 @@ export async function findServer(options: Options, machine: Machine): Promise<Se
   const name = options.text('cluster')
   if (name !== undefined) return findNamedServer(name, options, machine)
   const text = options.text('bootstrap-server')
-  if (text !== undefined) return { kind: 'given', text }
+  if (text !== undefined && options.has('bootstrap-server')) return { kind: 'given', text }
   const controllers = options.text('bootstrap-controller')
   if (controllers !== undefined) return { kind: 'given', text: controllers, viaControllers: true }
   if (mayStart(options, machine)) return { kind: 'local' }
@@ -40,6 +40,8 @@ export async function findServer(options: Options, machine: Machine): Promise<Se
     return { kind: 'local' }
   } catch (error) {
     if ((error as Error).name !== 'ClusterError') throw error
+    // One of Kafka's tools has a default address.
+    if (text !== undefined) return { kind: 'given', text }
     return { kind: 'none', why: (error as Error).message }
   }
 }

@@ -3,6 +3,8 @@ import type { ShareOptions, ShareSettings } from '../../client/share/settings.ts
 import { ShareConsumer } from '../../client/share-consumer.ts'
 import { configError, illegalArgument } from '../errors/exceptions.ts'
 import type { Options } from '../options/options.ts'
+import { plainWord } from '../output/shell-word.ts'
+import { terminalText } from '../output/terminal-text.ts'
 import { contactSettings } from '../output/warnings.ts'
 import type { Machine } from '../run/machine.ts'
 import {
@@ -10,7 +12,13 @@ import {
   consumerConfigsOf,
   throwConsumerConstruction,
 } from './consumer-options.ts'
-import { ensureAddressText, findAddresses, type Server, withSettingsOf } from './server.ts'
+import {
+  clusterOptionsOf,
+  ensureAddressText,
+  findAddresses,
+  type Server,
+  withSettingsOf,
+} from './server.ts'
 import { clusterOptions } from './settings/cluster-options.ts'
 import { warnOfIgnoredConfigs } from './settings/ignored-configs.ts'
 
@@ -58,6 +66,17 @@ export async function openShareConsumer(
   const consumer = new ShareConsumer(new Cluster(connecting), wanted)
   consumer.subscribe([topic])
   return consumer
+}
+
+/** The command that lets a share group begin at the oldest records of a topic. */
+export function rewindCommand(
+  { group, topic }: { group: string; topic: string },
+  options: Options,
+  { commands }: Machine,
+): string {
+  const names = `--group ${plainWord(group)} --topic ${plainWord(topic)}`
+  const tool = `${commands.of('share-groups')} ${clusterOptionsOf(options)}`
+  return terminalText(`${tool}--reset-offsets ${names} --to-earliest --execute`)
 }
 
 function ensureForShareGroup(properties: ReadonlyMap<string, string>): void {

@@ -50,6 +50,8 @@ export const toolGroups: { readonly [heading: string]: { readonly [tool: string]
   'Consumer groups:': {
     'consumer-groups': 'show the lag of groups, reset or delete their offsets',
     'share-groups': 'show, reset or delete what share groups have done of a topic',
+    'streams-groups': 'show, reset or delete groups of Kafka Streams',
+    'streams-application-reset': 'let a Kafka Streams application begin anew',
     groups: 'list groups of all types',
   },
   'Brokers and settings:': {
@@ -71,8 +73,10 @@ export const toolGroups: { readonly [heading: string]: { readonly [tool: string]
   'Measurements:': {
     'producer-perf-test': 'measure how fast records are written',
     'consumer-perf-test': 'measure how fast records are read',
+    'share-consumer-perf-test': 'measure how fast a share group reads records',
     'e2e-latency': 'measure the time from a producer to a consumer',
     'verifiable-producer': 'write numbers, and report each acknowledgement as JSON',
     'verifiable-consumer': 'read, and report each batch and commit as JSON',
+    'verifiable-share-consumer': 'read in a share group, and report as JSON',
   },
 }

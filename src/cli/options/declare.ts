@@ -72,3 +72,9 @@ export type CommandDeclaration = {
 export type Alternatives = { readonly names: readonly string[]; readonly required: boolean }
 
 export type Example = { readonly does: string; readonly command: string }
+
+/** Picks options of another tool by their names, in the order of the names. */
+export const optionsOf =
+  ({ options }: ToolDeclaration) =>
+  (...names: readonly string[]): Declarations =>
+    names.map((name) => options.find((option) => option.name === name)!)

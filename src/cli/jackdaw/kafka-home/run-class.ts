@@ -32,12 +32,16 @@ export const toolOfClass: { readonly [name: string]: string } = {
   MetadataShell: 'metadata-shell',
   ProducerPerformance: 'producer-perf-test',
   ReassignPartitionsCommand: 'reassign-partitions',
+  ShareConsumerPerformance: 'share-consumer-perf-test',
   ReplicaVerificationTool: 'replica-verification',
   ShareGroupCommand: 'share-groups',
+  StreamsGroupCommand: 'streams-groups',
+  StreamsResetter: 'streams-application-reset',
   TopicCommand: 'topics',
   TransactionsCommand: 'transactions',
   VerifiableConsumer: 'verifiable-consumer',
   VerifiableProducer: 'verifiable-producer',
+  VerifiableShareConsumer: 'verifiable-share-consumer',
 }
 
 /** The class that `kafka-server-stop` runs. Kafka has no class for this. */

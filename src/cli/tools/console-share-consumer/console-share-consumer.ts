@@ -67,7 +67,9 @@ async function run(machine: Machine): Promise<number> {
   })
   const isWatched = machine.stderr.isTerminal && machine.stdout.isTerminal
   const hasRecords = () => consumption.count > 0
-  const cancelNote = isWatched ? tellWait({ consumer, topic, hasRecords }, machine) : () => {}
+  const cancelNote = isWatched
+    ? tellWait({ consumer, topic, options, hasRecords }, machine)
+    : () => {}
   let signalCode: number | null = null
   machine.onSignal((signal) => {
     signalCode = exitCodeOf[signal]

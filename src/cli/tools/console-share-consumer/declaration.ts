@@ -4,13 +4,12 @@ import {
   helpAndVersion,
   ownOptions,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import { optionsOf, type ToolDeclaration } from '../../options/declare.ts'
 import { consoleConsumerDeclaration } from '../console-consumer/declaration.ts'
 
 export const defaultGroup = 'console-share-consumer'
 
-const asInConsoleConsumer = (...names: readonly string[]) =>
-  consoleConsumerDeclaration.options.filter(({ name }) => names.includes(name))
+const asInConsoleConsumer = optionsOf(consoleConsumerDeclaration)
 
 export const consoleShareConsumerDeclaration = {
   name: 'console-share-consumer',

@@ -4,8 +4,8 @@ import { orThrow } from '../../../client/result.ts'
 import type { ShareConsumer } from '../../../client/share-consumer.ts'
 import type { Cancel } from '../../../host/clock.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { plainWord } from '../../output/shell-word.ts'
-import { terminalText } from '../../output/terminal-text.ts'
+import { rewindCommand } from '../../connect/share-consumer.ts'
+import type { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
 
 /** Long enough for a new group to get its partitions and their first records. */
@@ -14,12 +14,14 @@ const noticeMs = 3000
 export interface Waiting {
   readonly consumer: ShareConsumer
   readonly topic: string
+  readonly options: Options
   readonly hasRecords: () => boolean
 }
 
 /** Tells a person why nothing is printed: a new share group begins after the existing records. */
-export function tellWait(waiting: Waiting, { clock, stderr, commands }: Machine): Cancel {
-  const { consumer, topic, hasRecords } = waiting
+export function tellWait(waiting: Waiting, machine: Machine): Cancel {
+  const { consumer, topic, options, hasRecords } = waiting
+  const { clock, stderr } = machine
   const look = async () => {
     if (hasRecords() || consumer.assignment().length === 0) return
     const skipped = await skippedRecords(waiting).catch((error) => {
@@ -30,13 +32,8 @@ export function tellWait(waiting: Waiting, { clock, stderr, commands }: Machine)
     if (skipped === null || hasRecords()) return
     if (skipped === 0n) return stderr.write('waiting for records; Ctrl-C ends\n')
     const them = skipped === 1n ? 'the one that is there' : `the ${skipped} that are there`
-    const names = terminalText(
-      `--group ${plainWord(consumer.settings.groupId)} --topic ${plainWord(topic)}`,
-    )
-    stderr.write(
-      `waiting for new records; for ${them}, end with Ctrl-C and run:\n` +
-        `  ${commands.of('share-groups')} --reset-offsets ${names} --to-earliest --execute\n`,
-    )
+    const command = rewindCommand({ group: consumer.settings.groupId, topic }, options, machine)
+    stderr.write(`waiting for new records; for ${them}, end with Ctrl-C and run:\n  ${command}\n`)
   }
   return clock.schedule(noticeMs, () => void look())
 }

@@ -81,7 +81,7 @@ export function ensureSensible(
   )
 }
 
-function requireGroups(options: Options, action: Action): void {
+export function requireGroups(options: Options, action: Action): void {
   if (options.has('group') || options.has('all-groups')) return
   throw usageError(
     `Option [${action}] takes one of these options: [all-groups], [group]`,
@@ -89,7 +89,7 @@ function requireGroups(options: Options, action: Action): void {
   )
 }
 
-function ensureDescribable(options: Options): void {
+export function ensureDescribable(options: Options): void {
   requireGroups(options, 'describe')
   const views = ['members', 'offsets', 'state'].filter((view) => options.has(view))
   if (views.length > 1) {
@@ -105,16 +105,30 @@ function ensureDescribable(options: Options): void {
 }
 
 function ensureResettable(options: Options, warn: (text: string) => void): void {
+  if (options.has('dry-run') || options.has('execute')) requireMode(options)
+  else warn(modeWarning)
+  requireGroups(options, 'reset-offsets')
+  ensureOneScenario(options)
+}
+
+/** Throws unless there is exactly one of `--dry-run` and `--execute`. */
+export function requireMode(options: Options): void {
   if (options.has('dry-run') && options.has('execute')) {
     throw usageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]')
   }
-  if (!options.has('dry-run') && !options.has('execute')) warn(modeWarning)
-  requireGroups(options, 'reset-offsets')
-  for (const scenario of scenarios) {
+  if (options.has('dry-run') || options.has('execute')) return
+  throw usageError(
+    'Option [reset-offsets] takes the option: [execute] or [dry-run]',
+    'add --dry-run to see the new offsets, or --execute to set them',
+  )
+}
+
+export function ensureOneScenario(options: Options, names: readonly string[] = scenarios): void {
+  for (const name of names) {
     refuseTogether(
       options,
-      scenario,
-      scenarios.filter((other) => other !== scenario),
+      name,
+      names.filter((other) => other !== name),
     )
   }
 }

@@ -25,9 +25,12 @@ type OffsetDeletions = {
 }
 
 /** `--delete-offsets`: deletes the committed offsets of whole topics or of single partitions. */
-export async function deleteOffsets({ options, admin, machine }: Run): Promise<number> {
+export async function deleteOffsets(
+  { options, admin, machine }: Run,
+  topics = options.all('topic'),
+): Promise<number> {
   const group = options.text('group')!
-  const outcome = await deleteAll(admin, { group, topics: options.all('topic') })
+  const outcome = await deleteAll(admin, { group, topics })
   const form = chosenForm(options, machine)
   const describe = form === 'table' ? sentenceOf : javaText
   machine.stdout.write(

@@ -45,7 +45,8 @@ export function plainDeletions(kind: string, deletions: readonly Deletion[]): st
   const faults = failed.map(
     ({ group, fault }) => `* Group '${group}' could not be deleted due to: ${fault}\n`,
   )
+  const end = kind === 'streams' ? '.' : ''
   const rest =
-    done.length === 0 ? '' : `\nThese ${kind} groups were deleted successfully: ${names}\n`
+    done.length === 0 ? '' : `\nThese ${kind} groups were deleted successfully: ${names}${end}\n`
   return `\nError: Deletion of some ${kind} groups failed:\n${faults.join('')}${rest}`
 }

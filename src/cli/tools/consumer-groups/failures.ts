@@ -16,9 +16,9 @@ import { adminEvent } from '../../output/log.ts'
 import { terminalText } from '../../output/terminal-text.ts'
 import { failureCode, type Machine } from '../../run/machine.ts'
 
-type Kind = 'consumer' | 'share'
+type Kind = 'consumer' | 'share' | 'streams'
 
-// Kafka's tool reports a failed request on stdout and exits with 0. Scripts rely on both.
+// Kafka's tools report a failed request on stdout. Only that for streams groups then exits with 1.
 export function failureOf(kind: Kind, cause: unknown, machine: Machine): ToolError {
   // Kafka's tool wraps the exception of an unreadable --command-config file in a RuntimeException.
   const isOfFile = /^java\.(nio\.file|io)\./.test(exceptionOf(cause))
@@ -28,12 +28,14 @@ export function failureOf(kind: Kind, cause: unknown, machine: Machine): ToolErr
     stdout: `\nError: Executing ${kind} group command failed due to ${textOf(error)}\n`,
     stderr: logged(kind, error, machine) + exceptionText(error),
   }
-  return new ToolError(sentenceOf(error), { output, code: failureCode(machine), cause: error })
+  const code = kind === 'streams' ? 1 : failureCode(machine)
+  return new ToolError(sentenceOf(error), { output, code, cause: error })
 }
 
 const describing = {
   consumer: { request: 'ConsumerGroupDescribe', of: 'DescribeConsumerGroupsHandler', end: '.' },
   share: { request: 'DescribeShareGroups', of: 'DescribeShareGroupsHandler', end: '' },
+  streams: { request: 'DescribeStreamsGroups', of: 'DescribeStreamsGroupsHandler', end: '' },
 } as const satisfies Record<Kind, unknown>
 
 // Kafka's admin client logs this event before it throws.

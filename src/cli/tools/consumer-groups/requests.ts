@@ -7,7 +7,7 @@ import {
   listGroups,
 } from '../../../client/admin/list-groups.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { orThrow } from '../../../client/result.ts'
+import { orThrow, type Result } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { errorTexts } from '../../../protocol/error-texts.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
@@ -114,7 +114,14 @@ export async function describeInOrder(
   })
 }
 
-export function viewOf(description: GroupDescription): GroupView {
+type Described = Omit<GroupDescription, 'type' | 'protocolType'>
+
+/** Describes groups of one type. */
+export type Describe = (
+  ...call: Parameters<typeof describeGroups>
+) => Promise<Map<string, Result<Described>>>
+
+export function viewOf(description: Described): GroupView {
   return {
     group: description.groupId,
     state: description.state,

@@ -23,7 +23,14 @@ import { show } from '../../output/show.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 import type { Tool } from '../../run/tool.ts'
 import { consumerPerfTestDeclaration as declaration } from './declaration.ts'
-import { detailHeader, figures, type Measured, summaryHeader } from './rows.ts'
+import {
+  detailHeader,
+  figures,
+  type Measured,
+  summaryHeader,
+  talkOf,
+  timeoutWarning,
+} from './rows.ts'
 
 export const consumerPerfTest: Tool = { declaration, run, failure: (error) => traced(error) }
 
@@ -96,11 +103,6 @@ const pollMs = 100
 
 type Times = { startedAt: number; endedAt: number; elapsedMs: number }
 
-/** Messages beside the summary go to stderr if a program reads the JSON on stdout. */
-function talkOf(form: Form, { stdout, stderr }: Machine): (text: string) => void {
-  return (text) => (form === 'json' ? stderr : stdout).write(text)
-}
-
 type Parts = { options: Options; form: Form; machine: Machine; configs: ConsumerConfigs }
 
 class PerfTest {
@@ -158,9 +160,7 @@ class PerfTest {
     }
     const elapsedMs = clock.monotonic() - beganAt
     if (this.#records < this.#max && stopped.signal === null) {
-      this.#talk(
-        `WARNING: Exiting before consuming the expected number of records: timeout (${timeoutMs()} ms) exceeded. You can use the --timeout option to increase the timeout.\n`,
-      )
+      this.#talk(timeoutWarning(timeoutMs()))
     }
     await this.#summary({ startedAt, endedAt: clock.now(), elapsedMs })
     if (options.has('print-metrics')) this.#metrics()

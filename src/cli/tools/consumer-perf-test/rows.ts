@@ -1,3 +1,6 @@
+import type { Form } from '../../output/form.ts'
+import type { Machine } from '../../run/machine.ts'
+
 /** The result of a period. */
 export type Measured = {
   readonly bytes: number
@@ -29,10 +32,18 @@ export function figures(total: Measured, part: Measured = total): string {
   ].join(', ')
 }
 
-const megabytes = (bytes: number) => bytes / (1024 * 1024)
-const rate = (amount: number, ms: number) => (amount * 1000) / ms
+export const megabytes = (bytes: number): number => bytes / (1024 * 1024)
+export const rate = (amount: number, ms: number): number => (amount * 1000) / ms
 
-function four(value: number): string {
+export function four(value: number): string {
   if (Number.isNaN(value)) return 'NaN'
   return Number.isFinite(value) ? value.toFixed(4) : 'Infinity'
 }
+
+/** Messages beside the summary go to stderr if a program reads the JSON on stdout. */
+export function talkOf(form: Form, { stdout, stderr }: Machine): (text: string) => void {
+  return (text) => (form === 'json' ? stderr : stdout).write(text)
+}
+
+export const timeoutWarning = (timeoutMs: number): string =>
+  `WARNING: Exiting before consuming the expected number of records: timeout (${timeoutMs} ms) exceeded. You can use the --timeout option to increase the timeout.\n`

@@ -1,6 +1,7 @@
 import { usageError } from '../../errors/tool-error.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import { ensureDescribable, ensureOneScenario, requireMode } from '../consumer-groups/checks.ts'
 
 const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const
 export type Action = (typeof actions)[number]
@@ -28,23 +29,6 @@ export function ensureSensible(
   )
 }
 
-function ensureDescribable(options: Options): void {
-  if (!options.has('group') && !options.has('all-groups')) {
-    throw usageError(
-      'Option [describe] takes one of these options: [all-groups], [group]',
-      'add --group NAME or --all-groups',
-    )
-  }
-  if (['members', 'offsets', 'state'].filter((view) => options.has(view)).length > 1) {
-    throw usageError(
-      'Option [describe] takes at most one of these options: [members], [offsets], [state]',
-    )
-  }
-  if (options.has('state') && options.text('state') !== undefined) {
-    throw usageError('Option [describe] does not take a value for [state]')
-  }
-}
-
 function ensureDeletable(options: Options): void {
   const [isNamed, isOfAll] = [options.has('group'), options.has('all-groups')]
   if (!isNamed && !isOfAll) {
@@ -65,15 +49,7 @@ function ensureDeletable(options: Options): void {
 }
 
 function ensureResettable(options: Options): void {
-  if (options.has('dry-run') && options.has('execute')) {
-    throw usageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]')
-  }
-  if (!options.has('dry-run') && !options.has('execute')) {
-    throw usageError(
-      'Option [reset-offsets] takes the option: [execute] or [dry-run]',
-      'add --dry-run to see the new offsets, or --execute to set them',
-    )
-  }
+  requireMode(options)
   if (!options.has('group')) {
     throw usageError('Option [reset-offsets] takes the option: [group]', 'add --group NAME')
   }
@@ -89,11 +65,5 @@ function ensureResettable(options: Options): void {
       'add --to-earliest, --to-latest or --to-datetime TIME',
     )
   }
-  for (const scenario of scenarios) {
-    refuseTogether(
-      options,
-      scenario,
-      scenarios.filter((other) => other !== scenario),
-    )
-  }
+  ensureOneScenario(options, scenarios)
 }

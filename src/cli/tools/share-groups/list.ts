@@ -11,15 +11,24 @@ import {
   type Run,
 } from '../consumer-groups/requests.ts'
 
-const states = ['Dead', 'Empty', 'Stable'] as const
+/** The tools for share groups and for streams groups list them in the same way. */
+export type GroupType = 'share' | 'streams'
+
+const statesOf = {
+  share: ['Dead', 'Empty', 'Stable'],
+  streams: ['Assigning', 'Dead', 'Empty', 'NotReady', 'Reconciling', 'Stable'],
+} as const
 
 /** `--list`. */
-export async function list({ options, admin, machine }: Run): Promise<undefined> {
+export async function list(
+  { options, admin, machine }: Run,
+  type: GroupType = 'share',
+): Promise<undefined> {
   const text = options.text('state')
   const fault = `Invalid state list '${text}'. Valid states are: `
-  const wanted = text === undefined ? [] : parseNames(text, states, fault)
+  const wanted = text === undefined ? [] : parseNames(text, statesOf[type], fault)
   const hasStates = options.has('state')
-  const groups = await listShareGroups(admin, hasStates ? wanted : null)
+  const groups = await listGroupsOf(admin, type, hasStates ? wanted : null)
   await show(
     {
       json: () => groups,
@@ -37,11 +46,14 @@ export async function list({ options, admin, machine }: Run): Promise<undefined>
 }
 
 /** Null for the groups in all states. */
-export async function listShareGroups(
+export async function listGroupsOf(
   admin: Admin,
+  type: GroupType,
   states: readonly string[] | null = null,
 ): Promise<ListedGroup[]> {
-  const filter = { types: ['share'], states: states ?? [] }
+  // Brokers know this state by another name in filters.
+  const more = states?.includes('NotReady') ? ['not_ready'] : []
+  const filter = { types: [type], states: [...(states ?? []), ...more] }
   return (await listInOrder(admin, filter, { isFiltered: states !== null })).map(listed)
 }
 
@@ -58,7 +70,10 @@ function plainStates(groups: readonly ListedGroup[]): string {
 }
 
 /** The ids in `--group`, or the ids of all groups. */
-export async function selectGroups({ options, admin }: Run): Promise<readonly string[]> {
+export async function selectGroups(
+  { options, admin }: Run,
+  type: GroupType = 'share',
+): Promise<readonly string[]> {
   if (!options.has('all-groups')) return options.all('group')
-  return (await listShareGroups(admin)).map(({ group }) => group)
+  return (await listGroupsOf(admin, type)).map(({ group }) => group)
 }

@@ -17,6 +17,7 @@ import { logEvent } from '../../output/log.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 import type { Tool } from '../../run/tool.ts'
 import { verifiableConsumerDeclaration as declaration } from './declaration.ts'
+import { printEvent, recordData } from './events.ts'
 
 export const verifiableConsumer: Tool = {
   declaration,
@@ -184,7 +185,7 @@ class Run {
       const offset = run.position - 1n
       if (count++ === 0) minOffset = offset
       maxOffset = offset
-      if (this.#options.has('verbose')) this.#tellRecord(run, offset)
+      if (this.#options.has('verbose')) this.#printEvent(recordData(run))
     }
     if (polled === 0) return
     const part = {
@@ -214,27 +215,13 @@ class Run {
     }
   }
 
-  #tellRecord({ topic, partition, cursor }: RecordRun, offset: bigint): void {
-    const text = (start: number, end: number) =>
-      start < 0 ? null : Buffer.from(cursor.bytes.subarray(start, end)).toString()
-    this.#printEvent({
-      name: 'record_data',
-      key: text(cursor.keyStart, cursor.keyEnd),
-      value: text(cursor.valueStart, cursor.valueEnd),
-      topic,
-      partition,
-      offset: Number(offset),
-    })
-  }
-
   #tellPartitions(name: string, partitions: readonly TopicPartition[]): void {
     const named = partitions.map(({ topic, partition }) => ({ topic, partition }))
     this.#printEvent({ name, partitions: named })
   }
 
   #printEvent(event: object): void {
-    const { stdout, clock } = this.#machine
-    stdout.write(`${JSON.stringify({ timestamp: clock.now(), ...event })}\n`)
+    printEvent(event, this.#machine)
   }
 }
 

@@ -7,7 +7,7 @@ import { pause } from '../../../../host/clock.ts'
 import { executionError, runtimeError } from '../../../errors/exceptions.ts'
 import type { Machine } from '../../../run/machine.ts'
 import type { GroupView } from '../describe/view.ts'
-import { type Admin, viewOf } from '../requests.ts'
+import { type Admin, type Describe, viewOf } from '../requests.ts'
 
 const lookEveryMs = 500
 
@@ -15,7 +15,7 @@ type Waiting = {
   readonly wait: boolean
   readonly machine: Machine
   /** Reads the groups. By default consumer groups. */
-  readonly describe?: typeof describeGroups
+  readonly describe?: Describe
 }
 
 /**
@@ -40,7 +40,7 @@ export async function findLiveGroups(
 async function look(
   { cluster, timeoutMs }: Admin,
   groups: readonly string[],
-  describe: typeof describeGroups,
+  describe: Describe,
 ): Promise<Map<string, GroupView>> {
   const live = new Map<string, GroupView>()
   for (const [group, result] of await describe(cluster, groups, { timeoutMs })) {

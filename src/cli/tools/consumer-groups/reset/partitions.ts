@@ -11,19 +11,26 @@ import { parseTopicArguments } from './topic-arguments.ts'
 
 /** The partitions in `--topic`. `all` finds those of `--all-topics`. */
 export async function choosePartitions(
-  { admin, options, machine }: Run,
+  run: Run,
   all: () => Promise<TopicPartition[]>,
 ): Promise<TopicPartition[]> {
+  const { options } = run
   if (options.has('all-topics')) return all()
-  if (options.has('topic')) {
-    const { partitions, topics } = parseTopicArguments(options.all('topic'))
-    if (isForPerson(machine)) {
-      for (const topic of topics) await refuseMissing(topic, admin.cluster)
-    }
-    return [...partitions, ...(await listPartitions(admin, topics))]
-  }
+  if (options.has('topic')) return namedPartitions(run, options.all('topic'))
   if (options.has('from-file')) return []
   throw usageError('One of the reset scopes should be defined: --all-topics, --topic.')
+}
+
+/** Each text names a whole topic or some of its partitions. */
+export async function namedPartitions(
+  { admin, machine }: Run,
+  texts: readonly string[],
+): Promise<TopicPartition[]> {
+  const { partitions, topics } = parseTopicArguments(texts)
+  if (isForPerson(machine)) {
+    for (const topic of topics) await refuseMissing(topic, admin.cluster)
+  }
+  return [...partitions, ...(await listPartitions(admin, topics))]
 }
 
 async function listPartitions(

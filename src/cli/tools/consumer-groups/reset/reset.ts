@@ -1,4 +1,5 @@
 import { alterGroupOffsets } from '../../../../client/admin/group-offsets.ts'
+import type { TopicPartition } from '../../../../client/topic-partition.ts'
 import { javaHashMapOrder } from '../../../../protocol/java-hash-map.ts'
 import { parseNamedFile, unreadableFile } from '../../../connect/settings/file.ts'
 import {
@@ -10,11 +11,13 @@ import {
 } from '../../../errors/exceptions.ts'
 import { ToolError, usageError } from '../../../errors/tool-error.ts'
 import { javaSplit } from '../../../java/text.ts'
+import type { Options } from '../../../options/options.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { logEvent } from '../../../output/log.ts'
 import { failureCode, type Machine } from '../../../run/machine.ts'
 import { scenarios } from '../checks.ts'
+import type { GroupView } from '../describe/view.ts'
 import {
   type Admin,
   ensureTopics,
@@ -42,7 +45,7 @@ import {
   type Target,
 } from './scenarios.ts'
 import { sceneOf } from './scene.ts'
-import { resetTime } from './time.ts'
+import { resetTimeOnce } from './time.ts'
 
 type Reset = Run & { readonly groupIds: readonly string[] }
 
@@ -60,37 +63,34 @@ export async function resetOffsets(run: Run): Promise<number> {
   const isJson = chosenForm(options, machine) === 'json'
   const plan = await reset({ ...run, groupIds })
   if (isJson) machine.stdout.write(jsonLine(plan.offsets))
-  else if (options.has('export')) {
-    const isShort = options.all('group').length === 1
-    const rows = plan.offsets.map((each) => (isShort ? { ...each, group: null } : each))
-    machine.stdout.write(`${csvText(rows)}\n`)
-  } else machine.stdout.write(plan.groups === 0 ? '\n' : plainPlan(plan.offsets))
+  else if (options.has('export')) machine.stdout.write(exportText(plan.offsets, options))
+  else machine.stdout.write(plan.groups === 0 ? '\n' : plainPlan(plan.offsets))
   return plan.isRefused ? failureCode(machine) : 0
 }
 
 async function reset({ admin, groupIds, options, machine }: Reset): Promise<Plan> {
   const groups = javaHashMapOrder([...new Set(groupIds)])
   const live = await findLiveGroups(admin, groups, { wait: options.has('wait'), machine })
-  let resetTo: number | undefined
-  // Read the clock once, so that all groups are reset to the same time.
-  const time = () => {
-    resetTo ??= resetTime(options, machine)
-    return resetTo
-  }
+  const time = resetTimeOnce(options, machine)
   const all: { group: string; targets: Target[] }[] = []
   for (const group of groups) {
     const view = live.get(group)
     if (view !== undefined) {
-      machine.stdout.write(
-        `\nError: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${view.state}.\n`,
-      )
-      if (machine.stderr.isTerminal) machine.stderr.write(whoIsThere(view))
+      refuseLive(view, machine)
       continue
     }
-    all.push({
-      group,
-      targets: await chooseTargets(group, { admin, groupIds, options, machine, time }),
+    const partitions = await choosePartitions({ admin, options, machine }, async () => [
+      ...(await readCommittedOffsets(admin, group)).values(),
+    ])
+    await ensurePartitions(admin, partitions)
+    const targets = await planTargets(group, partitions, {
+      admin,
+      groupIds,
+      options,
+      machine,
+      time,
     })
+    all.push({ group, targets })
   }
   // Commit only after all groups have a valid plan. Otherwise an error would leave some groups
   // changed.
@@ -105,23 +105,39 @@ async function reset({ admin, groupIds, options, machine }: Reset): Promise<Plan
   return { groups: groups.length, offsets, isRefused }
 }
 
-async function commit(admin: Admin, group: string, targets: readonly Target[]): Promise<void> {
+/** The CSV of `--export`. */
+export function exportText(offsets: readonly PlannedOffset[], options: Options): string {
+  const isShort = options.all('group').length === 1
+  return `${csvText(offsets.map((each) => (isShort ? { ...each, group: null } : each)))}\n`
+}
+
+/** Says that a group with members is not reset. */
+export function refuseLive(view: GroupView, { stdout, stderr }: Machine): void {
+  stdout.write(
+    `\nError: Assignments can only be reset if the group '${view.group}' is inactive, but the current state is ${view.state}.\n`,
+  )
+  if (stderr.isTerminal) stderr.write(whoIsThere(view))
+}
+
+export async function commit(
+  admin: Admin,
+  group: string,
+  targets: readonly Target[],
+): Promise<void> {
   const { cluster, timeoutMs } = admin
   const result = await alterGroupOffsets(cluster, group, targets, { timeoutMs })
   if (!result.ok) throw executionError(result.error)
   for (const each of result.value.values()) if (!each.ok) throw executionError(each.error)
 }
 
-async function chooseTargets(
+/** The new offsets of these partitions, or of those in `--from-file`. */
+export async function planTargets(
   group: string,
+  partitions: readonly TopicPartition[],
   { admin, options, machine, groupIds, time }: Reset & Pick<Scene, 'time'>,
 ): Promise<Target[]> {
   const committed = () => readCommittedOffsets(admin, group)
   const scene = sceneOf({ admin, machine, time, committed })
-  const partitions = await choosePartitions({ admin, options, machine }, async () => [
-    ...(await readCommittedOffsets(admin, group)).values(),
-  ])
-  await ensurePartitions(admin, partitions)
   if (options.has('from-file')) {
     const isOnly = groupIds.length === 1 && options.all('group').length === 1
     const isForKafka = options.has('bootstrap-server') && !machine.stderr.isTerminal

@@ -27,3 +27,12 @@ export function resetTime(options: Options, machine: Machine): number {
   tellMoment(machine, option, text, time)
   return time
 }
+
+/** Reads the clock once, so that all groups are reset to the same time. */
+export function resetTimeOnce(options: Options, machine: Machine): () => number {
+  let time: number | undefined
+  return () => {
+    time ??= resetTime(options, machine)
+    return time
+  }
+}

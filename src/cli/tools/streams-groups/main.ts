@@ -1,0 +1,4 @@
+import { runTool } from '../../run/run-tool.ts'
+import { streamsGroups } from './streams-groups.ts'
+
+void runTool(streamsGroups)

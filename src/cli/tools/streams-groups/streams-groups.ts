@@ -1,0 +1,52 @@
+import { exceptionOf } from '../../errors/exceptions.ts'
+import { terse, withHelp } from '../../errors/reports.ts'
+import { adminTool } from '../../run/admin-tool.ts'
+import { isForPerson } from '../../run/machine.ts'
+import { deleteOffsets as deleteOffsetsIn } from '../consumer-groups/delete-offsets.ts'
+import { failureOf, suggestGroup } from '../consumer-groups/failures.ts'
+import { adminOf, type Run } from '../consumer-groups/requests.ts'
+import { readScenarioValues } from '../consumer-groups/reset/scenarios.ts'
+import { list } from '../share-groups/list.ts'
+import { type Action, ensureSensible } from './checks.ts'
+import { streamsGroupsDeclaration } from './declaration.ts'
+import { deleteGroups } from './delete.ts'
+import { describe } from './describe.ts'
+import { readInputOffsets } from './requests.ts'
+import { resetOffsets } from './reset.ts'
+
+export const streamsGroups = adminTool<Action>(streamsGroupsDeclaration, {
+  check: ensureSensible,
+  async act({ options, cluster, machine, wanted }) {
+    readScenarioValues(options)
+    const admin = adminOf(cluster, Number(options.long('timeout')))
+    try {
+      return await actions[wanted]({ options, admin, machine })
+    } catch (error) {
+      if (!isForPerson(machine)) throw error
+      return suggestGroup(error, options.all('group'), cluster, { types: ['streams'] })
+    }
+  },
+  failure: (error, machine) =>
+    exceptionOf(error).startsWith('joptsimple.')
+      ? withHelp(error)
+      : failureOf('streams', error, machine),
+  parserFailure: terse,
+})
+
+const actions: { readonly [A in Action]: (run: Run) => Promise<number | undefined> } = {
+  list: (run) => list(run, 'streams'),
+  describe,
+  delete: deleteGroups,
+  'reset-offsets': resetOffsets,
+  'delete-offsets': deleteOffsets,
+}
+
+async function deleteOffsets(run: Run): Promise<number> {
+  const { options, admin } = run
+  if (!options.has('all-input-topics')) return deleteOffsetsIn(run, options.all('input-topic'))
+  const offsets = await readInputOffsets(admin, options.text('group')!)
+  return deleteOffsetsIn(
+    run,
+    offsets.map(({ topic, partition }) => `${topic}:${partition}`),
+  )
+}

@@ -1,0 +1,196 @@
+import { incrementalAlterConfigs } from '../../../client/admin/configs.ts'
+import { orThrow } from '../../../client/result.ts'
+import type { ShareRun } from '../../../client/share/share-run.ts'
+import type { Acknowledged } from '../../../client/share/share-session.ts'
+import type { ShareConsumer } from '../../../client/share-consumer.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { ensureTopic } from '../../connect/missing-topics.ts'
+import { findServer } from '../../connect/server.ts'
+import { readArgumentFile } from '../../connect/settings/argument-file.ts'
+import { openShareConsumer } from '../../connect/share-consumer.ts'
+import { illegalArgument, isException, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { uncaught } from '../../errors/reports.ts'
+import { isClosedPipe } from '../../errors/tool-error.ts'
+import { parseCommand, serverMissing } from '../../options/argparse.ts'
+import { helpText } from '../../options/help.ts'
+import type { Options } from '../../options/options.ts'
+import { logEvent } from '../../output/log.ts'
+import { exitCodeOf, failureCode, isForPerson, type Machine } from '../../run/machine.ts'
+import type { Tool } from '../../run/tool.ts'
+import { printEvent, recordData } from '../verifiable-consumer/events.ts'
+import { verifiableShareConsumerDeclaration as declaration } from './declaration.ts'
+
+export const verifiableShareConsumer: Tool = {
+  declaration,
+  run,
+  failure: uncaught,
+  endsWithReader: true,
+}
+
+const logger = 'org.apache.kafka.tools.VerifiableShareConsumer'
+
+const modes = ['auto', 'sync', 'async'] as const
+type Mode = (typeof modes)[number]
+
+// A signal interrupts the poll, so it can be long.
+const pollMs = 60_000
+
+async function run(machine: Machine): Promise<number> {
+  const { argv, stdout } = machine
+  const { options } = argv.length === 0 ? { options: null } : parseCommand(argv, declaration)
+  if (options === null || options.has('help')) {
+    stdout.write(`${declaration.summary}\n${helpText(declaration, machine.commands)}`)
+    // Like Kafka's tool, exits with 1 after --help.
+    return options === null ? 0 : 1
+  }
+  const server = await findServer(options, machine)
+  if (server.kind === 'none') throw serverMissing(declaration, null)
+  const mode = modeOf(options.text('acknowledgement-mode') ?? 'auto')
+  const file = options.text('command-config')
+  const properties = new Map(file === undefined ? [] : readArgumentFile(file, declaration))
+  const group = options.text('group-id')!
+  properties.set('group.id', group)
+  if (!properties.has('client.id')) properties.set('client.id', `consumer-${group}-1`)
+  const at = { tool: declaration.name, server, options, machine }
+  const consumer = await openShareConsumer(at, properties, options.text('topic')!)
+  return new Run(consumer, { options, machine, mode }).play()
+}
+
+function modeOf(text: string): Mode {
+  const mode = modes.find((each) => each === text.toLowerCase())
+  if (mode !== undefined) return mode
+  throw illegalArgument(
+    `No enum constant ${logger}.AcknowledgementMode.${text.toUpperCase()}`,
+    `--acknowledgement-mode takes auto, sync or async, not "${text}"`,
+  )
+}
+
+type Parts = { options: Options; machine: Machine; mode: Mode }
+
+/** Reads and acknowledges records, and prints each event as JSON. */
+class Run {
+  readonly #consumer: ShareConsumer
+  readonly #parts: Parts
+  #acknowledged = 0
+  /** Set when the tool is to end. */
+  #code: number | null = null
+
+  constructor(consumer: ShareConsumer, parts: Parts) {
+    this.#consumer = consumer
+    this.#parts = parts
+  }
+
+  async play(): Promise<number> {
+    const consumer = this.#consumer
+    const { machine } = this.#parts
+    machine.onSignal((signal) => this.#end(exitCodeOf[signal]))
+    machine.stdout.onReaderGone(() => this.#end(0))
+    consumer.onAcknowledged = (results) => {
+      for (const result of results) this.#tellAcknowledged(result)
+    }
+    this.#print({ name: 'startup_complete' })
+    try {
+      await this.#setResetStrategy()
+      await this.#consume()
+    } catch (error) {
+      if (!(error instanceof KafkaError || isException(error))) throw error
+      this.#logEnd(error)
+    }
+    await consumer.close()
+    consumer.cluster.close()
+    this.#print({ name: 'shutdown_complete' })
+    return this.#code ?? 0
+  }
+
+  #end(code: number): void {
+    this.#code ??= code
+    this.#consumer.wakeup()
+  }
+
+  async #setResetStrategy(): Promise<void> {
+    const value = this.#parts.options.text('offset-reset-strategy')?.toLowerCase() ?? ''
+    if (value === '') return
+    if (value !== 'earliest' && value !== 'latest') {
+      throw illegalArgument(
+        `Unknown auto offset reset strategy: ${value}`,
+        `--offset-reset-strategy takes earliest or latest, not "${value}"`,
+      )
+    }
+    const { cluster, settings } = this.#consumer
+    const group = { type: 'group', name: settings.groupId } as const
+    const change = { operation: 'set', name: 'share.auto.offset.reset', value } as const
+    orThrow((await incrementalAlterConfigs(cluster, new Map([[group, [change]]]))).get(group)!)
+    this.#print({ name: 'offset_reset_strategy_set', offsetResetStrategy: value })
+  }
+
+  async #consume(): Promise<void> {
+    const consumer = this.#consumer
+    const { options, machine, mode } = this.#parts
+    const user = { tool: declaration.name, cluster: consumer.cluster, machine }
+    const create = consumer.settings.allowAutoCreateTopics
+    await ensureTopic(options.text('topic')!, user, { create })
+    if (options.integer('max-messages') === 0) return
+    while (this.#code === null) {
+      const runs = await consumer.poll(pollMs)
+      if (this.#code !== null) return
+      const partitions = runs.map((run) => this.#take(run)).filter(({ count }) => count > 0)
+      if (partitions.length === 0) continue
+      const count = partitions.reduce((sum, each) => sum + each.count, 0)
+      this.#print({ name: 'records_consumed', count, partitions })
+      // Records that nobody has read about are released.
+      if (this.#code !== null) return
+      for (const run of runs) run.acknowledgeAll('accept')
+      if (mode === 'sync') await consumer.commit()
+      else if (mode === 'async') void consumer.commit()
+    }
+  }
+
+  #take(run: ShareRun) {
+    const offsets: number[] = []
+    while (run.next()) {
+      offsets.push(Number(run.offset()))
+      if (this.#parts.options.has('verbose')) this.#print(recordData(run))
+    }
+    return { topic: run.topic, partition: run.partition, count: offsets.length, offsets }
+  }
+
+  #tellAcknowledged({ topic, partition, batches, error }: Acknowledged): void {
+    const offsets = batches.flatMap(({ firstOffset, lastOffset }) =>
+      Array.from(
+        { length: Number(lastOffset - firstOffset) + 1 },
+        (_, i) => Number(firstOffset) + i,
+      ),
+    )
+    const count = offsets.length
+    this.#print({
+      name: 'offsets_acknowledged',
+      count,
+      partitions: [{ topic, partition, count, offsets }],
+      success: error === null,
+      ...(error !== null && { error: textOf(error) }),
+    })
+    if (error === null) this.#acknowledged += count
+    const max = this.#parts.options.integer('max-messages') ?? -1
+    if (max >= 0 && this.#acknowledged >= max) this.#end(0)
+  }
+
+  #logEnd(error: unknown): void {
+    const { machine } = this.#parts
+    const text = 'Error during processing, terminating share consumer process: '
+    machine.stderr.write(
+      isForPerson(machine)
+        ? `${declaration.name}: ${sentenceOf(error)}\n`
+        : logEvent(machine.clock, 'ERROR', text, { logger, error }),
+    )
+    this.#code ??= failureCode(machine)
+  }
+
+  #print(event: object): void {
+    try {
+      printEvent(event, this.#parts.machine)
+    } catch (error) {
+      if (!isClosedPipe(error)) throw error
+      this.#end(0)
+    }
+  }
+}
