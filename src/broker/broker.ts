@@ -18,6 +18,7 @@ import type { NewTopic } from './metadata/internal-topics.ts'
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
 import type { Refusals } from './refusals.ts'
+import type { HandOver } from './replication/hand-over.ts'
 import type { LeaderCatchUp } from './replication/leader-catch-up.ts'
 import type { Replicas } from './replication/replicas.ts'
 import type { Replication } from './replication/replication.ts'
@@ -40,6 +41,7 @@ export interface Broker {
   readonly logs: LogManager
   readonly replicas: Replicas
   readonly leaderCatchUp: LeaderCatchUp
+  readonly handOver: Pick<HandOver, 'successorReady'>
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator
   readonly producerIds: ProducerIds

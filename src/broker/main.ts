@@ -71,7 +71,9 @@ async function serve(
     : {}
   const isPaused = statusFile === null ? undefined : pausedPeers(statusFile)
   const node = await BrokerNode.open({ host: { ...host, isPaused }, logger, properties })
-  const writeStatus = (state: BrokerProcess['state']) => {
+  let state: BrokerProcess['state'] = 'starting'
+  const writeStatus = (next: BrokerProcess['state']) => {
+    state = next
     if (statusFile === null) return
     const identity = systemProcesses.identity(process.pid)
     const ofProcess = { pid: process.pid, identity, state, startedAt, file: statusFile }
@@ -90,6 +92,13 @@ async function serve(
     const first = await Promise.race([node.start().then(() => null), ended])
     if (first === null) {
       registry = await holdRegistryPort(properties, logger)
+      let reloading = Promise.resolve()
+      process.on('SIGHUP', () => {
+        reloading = reloading.then(async () => {
+          if (state === 'running') await node.reloadRemoteAccess()
+          if (state === 'running') writeStatus(state)
+        })
+      })
       writeStatus('running')
       onRunning?.({ ...node.status(), scramUsers: scramCredentials(node.image) })
     }

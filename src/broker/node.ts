@@ -11,7 +11,7 @@ import type { Disk } from '../host/disk.ts'
 import type { Net } from '../host/net.ts'
 import type { Random } from '../host/random.ts'
 import { LogManager } from '../log/log-manager.ts'
-import { emptyImage, type MetadataImage } from '../metadata/image.ts'
+import { type BrokerImage, emptyImage, type MetadataImage } from '../metadata/image.ts'
 import { compressionOf } from '../protocol/batch/compression/codecs.ts'
 import { BrokerConfigs, type Properties } from '../protocol/configs/effective.ts'
 import { resourceTypes } from '../protocol/configs/resource-types.ts'
@@ -27,6 +27,7 @@ import { checkProperties } from './configs/check-properties.ts'
 import { ConfigWarnings } from './configs/config-warnings.ts'
 import { own, withDefaults } from './configs/jackdaw-configs.ts'
 import { controllerListener, quorumConfig } from './configs/quorum-configs.ts'
+import { readRemoteAccess } from './configs/remote-access.ts'
 import { Settings } from './configs/settings.ts'
 import { coordinatorJournal } from './coordinators/journal.ts'
 import { Faults } from './faults/faults.ts'
@@ -40,16 +41,17 @@ import {
   type AliveBroker,
   aliveBrokers,
   type Endpoint,
-  endpointOf,
   fencedBrokers,
+  type ListenerChoice,
+  endpointOf as registeredEndpoint,
 } from './metadata/endpoints.ts'
 import type { NewTopic } from './metadata/internal-topics.ts'
 import { offsetsTopic, shareStateTopic, transactionsTopic } from './metadata/internal-topics.ts'
 import { TopicCreation } from './metadata/topic-creation.ts'
 import { hostAndPort, parseListeners, unixListener } from './network/listener-addresses.ts'
-import { interBrokerListener, Listeners } from './network/listeners.ts'
+import { interBrokerListener, interBrokerPort, Listeners } from './network/listeners.ts'
 import { brokerConnections, type NodeConnectionsOptions } from './network/node-connections.ts'
-import { protocolOf } from './network/security-protocols.ts'
+import { protocolOf, type SecurityProtocol } from './network/security-protocols.ts'
 import type { Registration } from './quorum/broker-lifecycle.ts'
 import { MetadataQuorum } from './quorum/metadata-quorum.ts'
 import type { Authorize } from './quorum/options.ts'
@@ -57,6 +59,7 @@ import { QuorumPeers } from './quorum/peers.ts'
 import { diskFiles } from './quorum/quorum-files.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
 import { Refusals } from './refusals.ts'
+import { HandOver } from './replication/hand-over.ts'
 import { LeaderCatchUp } from './replication/leader-catch-up.ts'
 import { Replicas } from './replication/replicas.ts'
 import { Replication } from './replication/replication.ts'
@@ -102,6 +105,7 @@ export class BrokerNode implements Broker {
   readonly logs: LogManager
   readonly replicas: Replicas
   readonly leaderCatchUp: LeaderCatchUp
+  readonly handOver: HandOver
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator
   readonly producerIds: ProducerIds
@@ -126,6 +130,8 @@ export class BrokerNode implements Broker {
   readonly #peers: QuorumPeers
   readonly #failure: Deferred<Error> = deferred()
   #quorum: MetadataQuorum | null = null
+  #reloads = 0
+  #reloadFault: string | null = null
 
   /**
    * Locks and opens the log directories. Throws a KafkaError if the configuration is invalid or
@@ -138,6 +144,8 @@ export class BrokerNode implements Broker {
     const metadata = { image: emptyImage() }
     const brokerId = nodeId(properties)
     const settings = new Settings({ brokerId, fixed: properties, image: () => metadata.image })
+    const remote = readRemoteAccess(host.disk, properties)
+    if (remote !== null) settings.remote = remote
     const logs = await LogManager.open({
       ...host,
       logger,
@@ -164,6 +172,7 @@ export class BrokerNode implements Broker {
     this.logs = logs
     const authorizing = authorizerSettings(properties)
     this.authorizer = authorizing === null ? null : new ClusterAuthorizer(authorizing, logger)
+    this.authorizer?.trustNodes(settings.remote?.principal ?? null)
     this.configWarnings = new ConfigWarnings({ logger, brokerId })
     this.#options = options
     this.#metadata = metadata
@@ -198,34 +207,33 @@ export class BrokerNode implements Broker {
       properties,
       addressOf: (id) => this.#quorum?.addresses.of(id) ?? null,
       onGone: (id) => this.#quorum?.peerGone(id),
-      security:
-        own(properties, 'jackdaw.controller.socket') === null
-          ? securityFor({ host }, settings, {
-              listener: settings.get('controller.listener.names')?.[0] ?? controllerListener,
-              mechanism: () => settings.get('sasl.mechanism.controller.protocol'),
-            })
-          : undefined,
+      security: securityFor({ host }, settings, {
+        listener: () => settings.get('controller.listener.names')?.[0] ?? controllerListener,
+        mechanism: () => settings.get('sasl.mechanism.controller.protocol'),
+      }),
     })
     const listener = interBrokerListener(properties, settings)
-    const endpointOf = (id: number) => this.endpointOf(id, listener)
+    const overTcp = () =>
+      listener === unixListener ? interBrokerPort(properties, settings) : listener
+    const choice = listener === unixListener ? socketOr(overTcp) : listener
+    const endpointOf = (id: number) => registeredEndpoint(this.image, id, choice)
     const security = securityFor({ host }, settings, {
-      listener,
+      listener: overTcp,
       mechanism: () => settings.get('sasl.mechanism.inter.broker.protocol'),
     })
+    const toBrokers = (purpose: string) =>
+      brokerConnections({
+        ...{ host, brokerId, purpose, endpointOf, security },
+        requestTimeoutMs: settings.get('replica.socket.timeout.ms'),
+      })
+    this.handOver = new HandOver({ brokerId, clock, image, connections: toBrokers('hand-over') })
     this.replication = new Replication({
       brokerId,
       clock,
       logger,
       settings,
       image,
-      connections: brokerConnections({
-        host,
-        brokerId,
-        purpose: 'fetcher',
-        requestTimeoutMs: settings.get('replica.socket.timeout.ms'),
-        endpointOf,
-        security,
-      }),
+      connections: toBrokers('fetcher'),
       quorum,
       logs,
       hosted: () => this.replicas.all(),
@@ -304,6 +312,8 @@ export class BrokerNode implements Broker {
     // In a container, the others may have addresses that only its host can reach.
     const forBrokers = interBrokerListener(this.#options.properties, this.settings)
     const usual = tcp.find(({ name }) => name === forBrokers) ?? tcp[0]
+    const controller = this.#listeners.endpoints('controller').find(({ host }) => host[0] !== '/')
+    const authorizing = this.authorizer?.settings
     return {
       id: this.id,
       roles: this.settings.get('process.roles'),
@@ -311,6 +321,11 @@ export class BrokerNode implements Broker {
       socket: endpoints.find(({ name }) => name === unixListener)?.host ?? '',
       address: usual === undefined ? '' : hostAndPort(usual),
       addresses: Object.fromEntries(tcp.map((each) => [each.name, hostAndPort(each)])),
+      ...(controller && { controllerAddress: hostAndPort(controller) }),
+      remote: { reloads: this.#reloads, fault: this.#reloadFault ?? this.#listeners.remoteFault() },
+      ...(authorizing && {
+        authorizer: { ...authorizing, superUsers: [...authorizing.superUsers] },
+      }),
       dataDirectory: this.logs.directoryPlaces()[0]?.path ?? '',
     }
   }
@@ -407,11 +422,13 @@ export class BrokerNode implements Broker {
     const logDirs = onlineDirs()
     const { previousBrokerEpoch } = logs
     return {
-      // A getter, because `listeners` may change while the broker runs.
+      // Getters, because the listeners may change while the broker runs.
       get endpoints() {
         return listeners.endpoints()
       },
-      controllerEndpoints: listeners.endpoints('controller'),
+      get controllerEndpoints() {
+        return listeners.endpoints('controller')
+      },
       rack: settings.get('broker.rack'),
       incarnationId: uuidFrom(this.random),
       logDirs,
@@ -434,6 +451,7 @@ export class BrokerNode implements Broker {
     await this.#quorum?.leave()
     await this.#listeners.close()
     this.replication.close()
+    this.handOver.close()
     this.replicas.close()
     this.shareLeader?.clear()
     await this.shareStates.close()
@@ -454,8 +472,34 @@ export class BrokerNode implements Broker {
     }
   }
 
+  /**
+   * Reads `jackdaw.remote.file` again, opens and closes listeners as it says, and registers them.
+   * `status` tells the outcome.
+   */
+  async reloadRemoteAccess(): Promise<void> {
+    const { host, properties } = this.#options
+    const { settings, logger } = this
+    try {
+      const remote = readRemoteAccess(host.disk, properties)
+      // A terminal that closes sends the same signal.
+      if (remote !== null || settings.remote !== null || this.#reloadFault !== null) {
+        settings.remote = remote
+        await this.#listeners.reconfigure()
+        this.authorizer?.trustNodes(remote?.principal ?? null)
+        await this.quorum.updateController()
+        await this.quorum.updateRegistration()
+        logger.info({ listeners: remote?.listeners ?? [] }, 'listeners for other machines')
+      }
+      this.#reloadFault = null
+    } catch (error) {
+      logger.error({ error }, 'cannot change the listeners for other machines')
+      this.#reloadFault = (error as Error).message
+    }
+    this.#reloads++
+  }
+
   endpointOf(brokerId: number, listener: string): Endpoint | null {
-    return endpointOf(this.image, brokerId, this.#listenerFor(listener))
+    return registeredEndpoint(this.image, brokerId, this.#listenerFor(listener))
   }
 
   aliveBrokers(listener: string): AliveBroker[] {
@@ -467,9 +511,16 @@ export class BrokerNode implements Broker {
   }
 
   /** A client of the unix socket cannot use the sockets of brokers in other containers. */
-  #listenerFor(listener: string): string {
+  #listenerFor(listener: string): ListenerChoice {
     if (listener !== unixListener) return listener
-    return interBrokerListener(this.#options.properties, this.settings)
+    const { properties } = this.#options
+    const { settings } = this
+    const forBrokers = interBrokerListener(properties, settings)
+    if (forBrokers !== unixListener) return forBrokers
+    // It has no certificate for a listener that only lets nodes in.
+    return socketOr(() =>
+      settings.remote?.protocol === 'SSL' ? 'PLAINTEXT' : interBrokerPort(properties, settings),
+    )
   }
 
   ensureInternalTopic(name: string): Promise<void> {
@@ -501,6 +552,7 @@ export class BrokerNode implements Broker {
   }
 
   #leadershipChanged(topic: string, partition: number, leaderEpoch: number | null): void {
+    this.handOver.leadershipChanged({ topic, partition }, leaderEpoch !== null)
     const coordinator = this.#coordinatorOn(topic)
     if (leaderEpoch === null) coordinator?.unload(partition)
     else coordinator?.load(partition, leaderEpoch)
@@ -520,20 +572,32 @@ export class BrokerNode implements Broker {
   }
 }
 
-/** How to connect to this listener of other nodes. Undefined: it is PLAINTEXT. */
+/** Chooses the unix socket of a broker, or this listener if the broker has none. */
+const socketOr =
+  (listener: () => string) =>
+  ({ endpoints }: BrokerImage): string =>
+    endpoints.some(({ name }) => name === unixListener) ? unixListener : listener()
+
+/** How to connect to this listener of other nodes. In a local cluster it may change at any time. */
 function securityFor(
   { host }: Pick<NodeOptions, 'host'>,
   settings: Settings,
-  { listener, mechanism }: { listener: string; mechanism: () => string },
+  { listener, mechanism }: { listener: () => string; mechanism: () => string },
 ): NodeConnectionsOptions['security'] {
   const listeners = parseListeners('listeners', settings.get('listeners'))
-  const protocol = protocolOf(listener, listeners, settings.get('listener.security.protocol.map'))
-  if (protocol === 'PLAINTEXT') return undefined
-  let security: PeerSecurity | null = null
-  return async () => {
+  const protocolMap = settings.get('listener.security.protocol.map')
+  const known = new Map<string, PeerSecurity>()
+  const secured = async (listener: string, protocol: SecurityProtocol) => {
     const { PeerSecurity } = await import('./security/peer-security.ts')
-    security ??= new PeerSecurity({ host, settings, listener, protocol, mechanism })
-    return security.forConnection()
+    const key = `${listener} ${protocol}`
+    if (!known.has(key)) {
+      known.set(key, new PeerSecurity({ host, settings, listener, protocol, mechanism }))
+    }
+    return known.get(key)!.forConnection()
+  }
+  return () => {
+    const protocol = settings.remote?.protocol ?? protocolOf(listener(), listeners, protocolMap)
+    return protocol === 'PLAINTEXT' ? undefined : secured(listener(), protocol)
   }
 }
 

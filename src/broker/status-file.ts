@@ -13,6 +13,15 @@ export interface BrokerProcess {
   readonly address: string
   /** host:port of each TCP listener, by its name. Absent in files of earlier releases. */
   readonly addresses?: { readonly [listener: string]: string }
+  /** host:port of the controller's TCP listener. Absent if there is none. */
+  readonly controllerAddress?: string
+  /**
+   * How often the broker has read `jackdaw.remote.file` again, and why it could not obey it. Absent
+   * in files of earlier releases.
+   */
+  readonly remote?: { readonly reloads: number; readonly fault: string | null }
+  /** Absent if the broker has no authorizer. */
+  readonly authorizer?: { readonly superUsers: string[]; readonly allowsWithoutAcl: boolean }
   readonly dataDirectory: string
   readonly startedAt: number
   /** The path of this file. Absent in files of earlier releases. */

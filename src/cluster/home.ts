@@ -10,6 +10,7 @@
  *   <root>/security/               certificates and passwords, which only the owner can read
  *   <root>/checkpoints/1/          what `jackdaw rollback` brings back
  *   <root>/applied.json            which topics `jackdaw apply` made
+ *   <root>/graduation/             how far `jackdaw graduate` is, and the listeners that it opened
  *   <run>/1.json, 1.quorum         its status while it runs, and the socket for its peers
  *   <run>/1.supervisor             the process that restarts it after a crash, if any
  *   <run>/registry                 the process that holds the port of the schema registry
@@ -97,6 +98,8 @@ export const registryIdsPath = (home: Home): string => join(home.run, 'registry-
 export const ownerOnly = 0o600
 export const propertiesPath = (home: Pick<Home, 'root'>, id: number): string =>
   join(home.root, `broker-${id}.properties`)
+/** {id} stands for the id of a broker. */
+export const propertiesPattern = (home: Home): string => join(home.root, 'broker-{id}.properties')
 export const dataPath = (home: Pick<Home, 'root'>, id: number): string =>
   join(home.root, 'data', String(id))
 export const logPath = (home: Home, id: number): string =>
@@ -113,6 +116,12 @@ export const checkpointPath = (home: Home, id: number): string =>
   join(home.root, 'checkpoints', String(id))
 
 export const madeTopicsPath = (home: Pick<Home, 'root'>): string => join(home.root, 'applied.json')
+
+export const graduationPath = (home: Pick<Home, 'root'>, name = ''): string =>
+  join(home.root, 'graduation', name)
+/** The listeners of a broker for nodes outside of the home. */
+export const remoteAccessPath = (home: Home, id: number): string =>
+  graduationPath(home, `listeners-${id}.properties`)
 
 const fits = (folder: string): boolean =>
   Buffer.byteLength(folder + longestSocketName) <= socketPathBytesMax

@@ -26,10 +26,24 @@ export class ClusterAuthorizer {
   readonly #authorizer: Authorizer
   readonly #logger: Logger
   readonly #clients = new Map<string, Access>()
+  /** As the properties file has them. */
+  readonly settings: AuthorizerSettings
+  readonly #superUsers: Set<string>
 
   constructor(settings: AuthorizerSettings, logger: Logger) {
-    this.#authorizer = new Authorizer(settings)
+    this.settings = settings
+    this.#superUsers = new Set(settings.superUsers)
+    this.#authorizer = new Authorizer({ ...settings, superUsers: this.#superUsers })
     this.#logger = logger
+  }
+
+  /** Makes the nodes outside of a local cluster super users. Null: there are none any more. */
+  trustNodes(principal: string | null): void {
+    this.#superUsers.clear()
+    for (const each of this.settings.superUsers) this.#superUsers.add(each)
+    if (principal !== null) this.#superUsers.add(principal)
+    this.#authorizer.version++
+    this.#clients.clear()
   }
 
   /** From now on the committed ACLs count. */

@@ -21,6 +21,10 @@ export const ownConfigs = table({
   'jackdaw.peers': list([], readOnly),
   /** Path of the controller's unix socket. {id} in it stands for the id of a node. */
   'jackdaw.controller.socket': string(null, readOnly),
+  /** Path of a file that exists for each node of the local cluster. {id} stands for its id. */
+  'jackdaw.peer.file': string(null, readOnly),
+  /** Path of a file with listeners for nodes outside of the local cluster. It need not exist. */
+  'jackdaw.remote.file': string(null, readOnly),
   /** Use the next free port if the one in `listeners` is taken. */
   'jackdaw.port.fallback': boolean(false, readOnly),
   /** The cluster id for a new log directory. The default is a random one. */

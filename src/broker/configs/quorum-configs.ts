@@ -2,6 +2,7 @@
  * The configurations of the metadata quorum: its voters and their addresses. The nodes of a local
  * cluster use unix sockets, other ones TCP.
  */
+import type { Disk } from '../../host/disk.ts'
 import type { Address } from '../../host/net.ts'
 import type { Properties } from '../../protocol/configs/effective.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -70,15 +71,21 @@ export function quorumConfig(
 const idOf = (index: number): number => -2 - index
 const indexOf = (id: number): number => -2 - id
 
-/** `known`: the address that the quorum knows for the node. */
+/**
+ * The unix socket of a node of this local cluster. For any other node, the address that the quorum
+ * knows for it (`known`).
+ */
 export function voterAddress(
   properties: Properties,
   settings: Settings,
-  { id, known }: { id: number; known: { host: string; port: number } | null },
+  { id, known, disk }: { id: number; known: NodeAddress | null; disk: Pick<Disk, 'stat'> },
 ): Address | null {
   if (id < 0) return bootstrapServers(settings)[indexOf(id)] ?? null
   const path = controllerSocket(properties, id)
-  return path === null ? (known ?? remoteVoters(settings).get(id) ?? null) : { path }
+  // `jackdaw.peers` lacks the brokers that were added after the start of this one.
+  const file = own(properties, 'jackdaw.peer.file')?.replace(placeholder, String(id))
+  if (path !== null && (file === undefined || disk.stat(file) !== null)) return { path }
+  return known ?? remoteVoters(settings).get(id) ?? null
 }
 
 /** `controller.quorum.bootstrap.servers`: host:port, separated by commas. */

@@ -7,6 +7,7 @@ import { configsOf, elrEnabled, type MetadataImage } from '../../metadata/image.
 import { BrokerConfigs, type Effective, type Properties } from '../../protocol/configs/effective.ts'
 import type { groupConfigs } from '../../protocol/configs/group.ts'
 import type { topicConfigs } from '../../protocol/configs/topic.ts'
+import type { RemoteAccess } from './remote-access.ts'
 
 type TopicSettings = Effective<typeof topicConfigs>
 
@@ -15,6 +16,7 @@ export class Settings {
   readonly #fixed: Properties
   readonly #image: () => MetadataImage
   #broker: BrokerConfigs
+  #remote: RemoteAccess | null = null
   readonly #topics = new Map<string, TopicSettings>()
   /** For all topics without configurations of their own. */
   #unchangedTopic: TopicSettings
@@ -32,13 +34,24 @@ export class Settings {
     return this.#broker
   }
 
+  /** Null: this broker has no listeners for nodes outside of its local cluster. */
+  get remote(): RemoteAccess | null {
+    return this.#remote
+  }
+
+  set remote(remote: RemoteAccess | null) {
+    this.#remote = remote
+    this.refresh()
+  }
+
   get: BrokerConfigs['get'] = (name) => this.#broker.get(name)
 
   /** Called when dynamic configurations of brokers have changed. */
   refresh(): void {
     const image = this.#image()
+    const added = this.#remote?.configs
     this.#broker = new BrokerConfigs({
-      fixed: this.#fixed,
+      fixed: added === undefined ? this.#fixed : new Map([...this.#fixed, ...added]),
       clusterDefault: configsOf(image, 'broker', ''),
       broker: configsOf(image, 'broker', String(this.#brokerId)),
     })

@@ -155,7 +155,7 @@ function appendNow(
 ): PartitionResponse | Promise<PartitionResponse> {
   const index = at.partition
   const outcome = broker.replicas.append(at, records, { acks, origin: 'client', apiVersion })
-  if (!outcome.ok) return refused(index, outcome)
+  if (!outcome.ok) return afterHandOver(broker, at, refused(index, outcome))
   const { appended } = outcome
   const response = {
     index,
@@ -166,8 +166,19 @@ function appendNow(
   }
   const acknowledged = broker.replicas.acknowledged(outcome, { acks, timeoutMs })
   if (acknowledged === 'NONE') return response
-  const withError = (error: ErrorName | 'NONE') => ({ ...response, errorCode: code(error) })
+  const withError = (error: ErrorName | 'NONE') =>
+    afterHandOver(broker, at, { ...response, errorCode: code(error) })
   return acknowledged instanceof Promise ? acknowledged.then(withError) : withError(acknowledged)
+}
+
+/** A producer must not reach the new leader before that one is ready. */
+function afterHandOver(
+  broker: Broker,
+  at: TopicPartition,
+  response: PartitionResponse,
+): PartitionResponse | Promise<PartitionResponse> {
+  const ready = response.errorCode === notLeader ? broker.handOver.successorReady(at) : null
+  return ready === null ? response : ready.then(() => response)
 }
 
 const diskFull = 'The disk of the broker is full.'

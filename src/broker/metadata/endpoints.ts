@@ -15,25 +15,28 @@ export interface AliveBroker extends Endpoint {
   readonly rack: string | null
 }
 
+/** The name of a listener, or a function that picks one of a broker's listeners. */
+export type ListenerChoice = string | ((broker: BrokerImage) => string)
+
 /** Null if the broker is fenced or has no such listener. */
 export function endpointOf(
   image: MetadataImage,
   brokerId: number,
-  listener: string,
+  listener: ListenerChoice,
 ): Endpoint | null {
   const broker = image.brokers.get(brokerId)
   return broker === undefined || broker.fenced ? null : endpointFor(broker, listener)
 }
 
-export const aliveBrokers = (image: MetadataImage, listener: string): AliveBroker[] =>
+export const aliveBrokers = (image: MetadataImage, listener: ListenerChoice): AliveBroker[] =>
   brokersWhere(image, listener, (broker) => !broker.fenced)
 
-export const fencedBrokers = (image: MetadataImage, listener: string): AliveBroker[] =>
+export const fencedBrokers = (image: MetadataImage, listener: ListenerChoice): AliveBroker[] =>
   brokersWhere(image, listener, (broker) => broker.fenced)
 
 function brokersWhere(
   image: MetadataImage,
-  listener: string,
+  listener: ListenerChoice,
   isWanted: (broker: BrokerImage) => boolean,
 ): AliveBroker[] {
   const found: AliveBroker[] = []
@@ -44,7 +47,8 @@ function brokersWhere(
   return found.sort((a, b) => a.id - b.id)
 }
 
-function endpointFor(broker: BrokerImage, listener: string): Endpoint | null {
-  const endpoint = broker.endpoints.find(({ name }) => name === listener)
+function endpointFor(broker: BrokerImage, listener: ListenerChoice): Endpoint | null {
+  const chosen = typeof listener === 'string' ? listener : listener(broker)
+  const endpoint = broker.endpoints.find(({ name }) => name === chosen)
   return endpoint === undefined ? null : { host: endpoint.host, port: endpoint.port }
 }

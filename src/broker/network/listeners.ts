@@ -61,6 +61,8 @@ interface Listener {
   readonly kind: Kind
   /** The entry in `listeners`; null for a unix socket. */
   readonly configured: ListenerAddress | null
+  /** Whether it is open for the nodes outside of a local cluster. */
+  readonly isRemote: boolean
   readonly protocol: SecurityProtocol
   readonly security: ListenerSecurity | null
   /** Its configurations that count only when it is opened. */
@@ -92,6 +94,8 @@ export class Listeners {
   #listeners: readonly Listener[] = []
   /** Why listeners did not open at the start, by their names. */
   readonly #postponed = new Map<string, KafkaError>()
+  /** Why listeners did not open later, by their names. */
+  readonly #faults = new Map<string, string>()
   /** Resolves when the last change of `listeners` is complete. */
   #changing: Promise<void> = Promise.resolve()
   /** Whether clients may connect to ports. */
@@ -135,6 +139,8 @@ export class Listeners {
         if (security !== undefined) ports.push([each, security] as const)
       }
       for (const [each, security] of ports) await this.#bindPort(each, security)
+      // The machine may have another address by now. The local cluster must start all the same.
+      for (const each of this.#remote()) await this.#openOrRestore(each, [])
     } catch (error) {
       await this.close()
       throw error
@@ -177,6 +183,15 @@ export class Listeners {
     return changed
   }
 
+  /** Why a listener for the nodes outside of the local cluster is closed. Null: all are open. */
+  remoteFault(): string | null {
+    for (const { name } of this.#options.broker.settings.remote?.listeners ?? []) {
+      if (this.#listeners.some((each) => each.isRemote && each.name === name)) continue
+      return this.#faults.get(name) ?? `it has a listener ${name} already`
+    }
+    return null
+  }
+
   /** Called when configurations or the quotas of addresses have changed. */
   async limitsChanged(): Promise<void> {
     await this.#limits.update()
@@ -215,11 +230,12 @@ export class Listeners {
     const before = JSON.stringify(this.endpoints())
     for (const { security } of this.#listeners) await security?.renewCertificates()
     try {
-      const wanted = this.#configured().filter((each) => this.#kindOf(each) === 'broker')
+      const forClients = this.#configured().filter((each) => this.#kindOf(each) === 'broker')
+      const wanted = [...forClients, ...this.#remote()]
       const wantedTexts = new Set(wanted.map(listenerText))
       // The quorum goes on using the address that the controller had at the start.
       const stays = (listener: Listener) =>
-        listener.kind === 'controller' ||
+        (listener.kind === 'controller' && !listener.isRemote) ||
         listener.configured === null ||
         (wantedTexts.has(listenerText(listener.configured)) && this.#isAsConfigured(listener))
       const removed = this.#listeners.filter((each) => !stays(each))
@@ -258,6 +274,7 @@ export class Listeners {
       await this.#bindPort(wanted, await this.#securityOf(wanted))
     } catch (error) {
       this.#options.broker.logger.error({ error, listener: wanted.name }, cannotChange)
+      this.#faults.set(wanted.name, (error as Error).message)
       const former = removed.find(({ name }) => name === wanted.name)?.configured
       if (former) await this.#bindPort(former, await this.#securityOf(former))
     }
@@ -267,8 +284,19 @@ export class Listeners {
     return parseListeners('listeners', this.#options.broker.settings.get('listeners'))
   }
 
+  /** The listeners for the nodes outside of the local cluster. */
+  #remote(): ListenerAddress[] {
+    const listeners = this.#options.broker.settings.remote?.listeners ?? []
+    return listeners.filter(({ name }) => !this.#configured().some((each) => each.name === name))
+  }
+
+  #isRemote(name: string): boolean {
+    return this.#remote().some((each) => each.name === name)
+  }
+
   #protocolOf({ name }: ListenerAddress): SecurityProtocol {
     const { settings } = this.#options.broker
+    if (this.#isRemote(name)) return settings.remote!.protocol
     return protocolOf(name, this.#configured(), settings.get('listener.security.protocol.map'))
   }
 
@@ -296,13 +324,22 @@ export class Listeners {
     const asVoter = kind === 'controller' ? remoteVoters(settings).get(id) : undefined
     const [name] = settings.get('controller.listener.names')
     if (asVoter !== undefined && name !== undefined) given.push({ name, ...asVoter })
-    return this.#listeners
-      .filter((each) => each.kind === kind)
+    const ofKind = this.#listeners.filter((each) => each.kind === kind)
+    // The controller's socket has the name of its port, and a name may be registered only once.
+    const isHidden = ({ name, configured }: Listener) =>
+      configured === null && ofKind.some((each) => each.name === name && each.configured !== null)
+    // A socket has no port. But a controller of Apache Kafka resigns if a broker registers port 0.
+    const hasOthers = this.#listeners.some(
+      ({ kind, configured }) => kind === 'controller' && configured !== null,
+    )
+    const socketPort = hasOthers || settings.remote ? 1 : 0
+    return ofKind
+      .filter((each) => !isHidden(each))
       .map(({ name, configured, protocol, servers: [server] }) => {
         const { address } = server!
         const endpoint =
           'path' in address
-            ? { host: address.path, port: 0 }
+            ? { host: address.path, port: socketPort }
             : advertisedAddress({ name, host: configured!.host, port: address.port }, given)
         return { name, ...endpoint, securityProtocol: securityProtocols[protocol] }
       })
@@ -337,7 +374,7 @@ export class Listeners {
       const name = kind === 'broker' ? unixListener : controllerListener
       const server = await this.#serve({ kind, name, security: null }, { path })
       const plain = { protocol: 'PLAINTEXT', security: null, fixed: '' } as const
-      const listener = { name, kind, configured: null, ...plain }
+      const listener = { name, kind, configured: null, isRemote: false, ...plain }
       this.#listeners = [...this.#listeners, { ...listener, servers: [server] }]
     } catch (cause) {
       const text = `jackdaw.socket: cannot listen on ${path}: ${(cause as Error).message}`
@@ -349,7 +386,7 @@ export class Listeners {
     const { name, host, port } = configured
     const kind = this.#kindOf(configured)
     const protocol = this.#protocolOf(configured)
-    const what = { kind, name, security }
+    const what = { kind, name, security, isRemote: this.#isRemote(name) }
     const { broker } = this.#options.broker.settings
     const fixed = fixedConfigsOf(name, broker, { isSecured: protocol !== 'PLAINTEXT' })
     const [first = host, ...more] = addressesOf(host)
@@ -439,7 +476,7 @@ export class Listeners {
 
   #isInterBroker(name: string): boolean {
     const { properties, broker } = this.#options
-    return name === interBrokerListener(properties, broker.settings)
+    return name === interBrokerListener(properties, broker.settings) || this.#isRemote(name)
   }
 
   /** With only one listener, protecting brokers would exempt all clients from the limit. */
@@ -450,14 +487,19 @@ export class Listeners {
   }
 }
 
-/**
- * The listener that the other brokers connect to: the unix socket in a local cluster, then
- * `inter.broker.listener.name`, then the listener with the name of
- * `security.inter.broker.protocol`, then the first of `listeners`.
- */
+/** The listener that the other brokers connect to. In a local cluster it is the unix socket. */
 export function interBrokerListener(properties: Properties, settings: Settings): string {
   const isLocalCluster = own(properties, 'jackdaw.controller.socket') !== null
   if (isLocalCluster && own(properties, 'jackdaw.socket') !== null) return unixListener
+  return interBrokerPort(properties, settings)
+}
+
+/**
+ * The listener for connections between brokers over TCP: `inter.broker.listener.name`, then the
+ * listener with the name of `security.inter.broker.protocol`, then the first of `listeners`.
+ */
+export function interBrokerPort(properties: Properties, settings: Settings): string {
+  if (settings.remote) return settings.remote.interBrokerListener
   const named = settings.get('inter.broker.listener.name')
   const hasProtocol = properties.has('security.inter.broker.protocol')
   if (named !== null && hasProtocol) {

@@ -17,8 +17,8 @@ export type ConnectionSecurity = Pick<ConnectionOptions, 'net' | 'authenticate'>
 
 export interface NodeConnectionsOptions {
   readonly net: Net
-  /** Absent: the listeners of the nodes are PLAINTEXT. */
-  readonly security?: (() => Promise<ConnectionSecurity>) | undefined
+  /** For connections over TCP. Absent or undefined: the listeners of the nodes are PLAINTEXT. */
+  readonly security?: (() => Promise<ConnectionSecurity> | undefined) | undefined
   readonly clock: Clock
   readonly clientId: string
   readonly connectTimeoutMs: number
@@ -95,7 +95,7 @@ export class NodeConnections {
       throw new KafkaError('BROKER_NOT_AVAILABLE', `node ${nodeId} has no known address`)
     }
     const { net, security } = this.#options
-    const secured = await security?.()
+    const secured = await ('path' in address ? undefined : security?.())
     return Connection.open({
       ...{ clock, clientId, address, connectTimeoutMs, requestTimeoutMs },
       ...secured,

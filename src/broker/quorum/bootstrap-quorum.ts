@@ -9,7 +9,7 @@ import { staticVoterIds } from './quorum-state.ts'
 import { snapshotsIn } from './snapshots.ts'
 
 export interface Bootstrap {
-  /** This node as a Voters record would name it. */
+  /** This node as a Voters record would name it. Its endpoints follow the open listeners. */
   readonly own: Voter
   /** The first active controller writes these records. */
   readonly records: readonly MetadataRecord[]
@@ -20,10 +20,14 @@ export interface Bootstrap {
 /** Formats the log directory if it is new. */
 export function bootstrapQuorum(options: QuorumOptions): Bootstrap {
   const { log, files, rootFiles, clock, nodeId, directoryId = zeroUuid, registration } = options
-  const endpoints = registration.controllerEndpoints.map(({ name, host, port }) =>
-    voterEndpoint(nodeId, { name, host, port }),
-  )
-  const own = { id: nodeId, directoryId, endpoints, kraftVersion: kraftVersions }
+  const own = {
+    id: nodeId,
+    directoryId,
+    get endpoints() {
+      return registration.controllerEndpoints.map((each) => voterEndpoint(nodeId, each))
+    },
+    kraftVersion: kraftVersions,
+  }
   const { records, fresh } = bootstrapRecords(rootFiles, clock.now())
   const isEmpty = fresh && log.logEndOffset === 0n && snapshotsIn(files).length === 0
   if (isEmpty && options.fresh === 'standalone') formatVoters(files, [own], clock.now())

@@ -261,6 +261,18 @@ export class MetadataQuorum {
     return this.#lifecycle.register()
   }
 
+  /** Gives the quorum the current endpoints of this node's controller. */
+  async updateController(): Promise<void> {
+    if (this.#options.isController !== true) return
+    const updater = this.#ownVoterUpdater
+    updater.endpointsChanged()
+    await this.#changes.until(() => !updater.isOutdated, forwardTimeoutMs)
+    if (updater.isOutdated) {
+      throw new KafkaError('REQUEST_TIMED_OUT', 'the metadata quorum has no leader that answers')
+    }
+    await this.#controllerRegistration.register()
+  }
+
   /**
    * Handles the request on this node and resolves when the changes are committed. Rejects with
    * NOT_CONTROLLER if this node is not the active controller. `client` is null for a request of the

@@ -86,7 +86,19 @@ export class OwnVoterUpdater {
     this.#cancel()
   }
 
+  /** Whether this node is a voter whose entry has other endpoints than the node. */
+  get isOutdated(): boolean {
+    const { node, own } = this.#options
+    const change = neededChange(node, { own, joins: false, replaces: false, isReported: true })
+    return change?.kind === 'update'
+  }
+
+  endpointsChanged(): void {
+    this.#schedule(0)
+  }
+
   #schedule(delayMs = this.#options.intervalMs()): void {
+    this.#cancel()
     if (this.#closed) return
     this.#cancel = this.#options.clock.schedule(delayMs, () => void this.#check())
   }

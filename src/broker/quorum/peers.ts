@@ -1,5 +1,6 @@
 /** The connections to the other nodes of the quorum. */
 import type { Clock } from '../../host/clock.ts'
+import type { Disk } from '../../host/disk.ts'
 import type { Net } from '../../host/net.ts'
 import { apiVersions } from '../../protocol/apis/api-versions.ts'
 import { beginQuorumEpoch } from '../../protocol/apis/begin-quorum-epoch.ts'
@@ -40,7 +41,7 @@ export const noPeers: Peers = {
 }
 
 export interface QuorumPeersOptions {
-  readonly host: { readonly net: Net; readonly clock: Clock }
+  readonly host: { readonly net: Net; readonly clock: Clock; readonly disk: Pick<Disk, 'stat'> }
   readonly brokerId: number
   readonly settings: Settings
   readonly properties: Properties
@@ -72,7 +73,8 @@ export class QuorumPeers implements Peers {
       clientId: `node-${brokerId}`,
       connectTimeoutMs,
       requestTimeoutMs: settings.get('controller.quorum.request.timeout.ms'),
-      addressOf: (id: number) => voterAddress(properties, settings, { id, known: addressOf(id) }),
+      addressOf: (id: number) =>
+        voterAddress(properties, settings, { id, known: addressOf(id), disk: host.disk }),
     }
     this.#raft = new NodeConnections({ ...common, onGone })
     this.#registration = new NodeConnections(common)

@@ -123,7 +123,7 @@ export class VoterRequests {
   /** A voter of an older release reports nothing, but may have registered as a controller. */
   #known({ leading, epoch }: RaftNode, { id }: Voter) {
     const { own, image } = this.#options
-    if (id === own.id) return own
+    if (id === own.id) return { ...own }
     const reported = this.#reported.get(id)
     // The voter may have another directory since an earlier epoch.
     if (reported?.epoch === epoch) return reported.voter

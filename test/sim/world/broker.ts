@@ -1,6 +1,8 @@
 /** A broker of the simulated world: the real broker on a simulated machine, disk and network. */
+import { uuidFrom } from '../../../src/base/uuid.ts'
 import { silentLogger } from '../../../src/broker/logger.ts'
 import { BrokerNode } from '../../../src/broker/node.ts'
+import { formatDirectory, isFormatted } from '../../../src/broker/quorum/format.ts'
 import { SimDisk } from '../disk.ts'
 import { SeededRandom } from '../random.ts'
 import { ensure } from './history.ts'
@@ -21,6 +23,12 @@ export interface BrokerOptions {
   readonly isPaused?: ((nodeId: number) => boolean) | undefined
   /** The longest time that a read from the disk takes, and that a timer is late. */
   readonly slowMsMax: number
+  /**
+   * Whether the broker behaves like Apache Kafka's where that differs: it knows no `jackdaw.`
+   * settings, waits for the session of a dead node to end, and neither catches up with the metadata
+   * before it refuses records nor waits for its successor.
+   */
+  readonly isLikeApache?: boolean
   /** Properties that replace the usual ones. */
   readonly properties: Readonly<Record<string, string>>
 }
@@ -30,6 +38,7 @@ export const clientPort = 9092
 export const bootstrapOf = (ids: readonly number[]) =>
   ids.map((id) => ({ host: hostOf(id), port: clientPort }))
 export const quorumPort = 9093
+export const clusterId = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
 export class SimBroker {
   readonly id: number
@@ -85,11 +94,25 @@ export class SimBroker {
     const fail = (error: unknown) => {
       if (!life.dead) this.failure = error
     }
-    BrokerNode.open({ host, logger: silentLogger, properties: this.#properties() }).then((node) => {
+    const { id, directories, isLikeApache = false } = this.#options
+    const properties = this.#properties()
+    if (isLikeApache) {
+      for (const name of properties.keys()) if (name.startsWith('jackdaw.')) properties.delete(name)
+      for (const directory of directories.filter((each) => !isFormatted(this.disk, each))) {
+        const node = { id, directory, directoryId: uuidFrom(host.random) }
+        formatDirectory(host, node, { clusterId, voters: [] })
+      }
+    }
+    BrokerNode.open({ host, logger: silentLogger, properties }).then((node) => {
       if (life.dead) return
       this.node = node
       node.failed.then(fail)
       node.start().then(() => {
+        if (isLikeApache) {
+          node.quorum.peerGone = () => {}
+          node.leaderCatchUp.append = (_, append) => append()
+          node.handOver.successorReady = () => null
+        }
         this.isReady = !life.dead
         if (this.isReady) this.#trace('is ready')
       }, fail)
@@ -185,7 +208,7 @@ export class SimBroker {
         'process.roles': isVoter ? 'broker,controller' : 'broker',
         'node.id': String(id),
         'log.dirs': directories.join(','),
-        'jackdaw.cluster.id': 'AAAAAAAAAAAAAAAAAAAAAQ',
+        'jackdaw.cluster.id': clusterId,
         'controller.quorum.voters': voters.map((v) => `${v}@${hostOf(v)}:${quorumPort}`).join(','),
         'controller.listener.names': 'CONTROLLER',
         'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT',

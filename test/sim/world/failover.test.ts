@@ -7,6 +7,7 @@ import { findCoordinator } from '../../../src/protocol/apis/find-coordinator.ts'
 import { metadata } from '../../../src/protocol/apis/metadata.ts'
 import { produce } from '../../../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
 import { coordinatorPartition } from '../../../src/protocol/names.ts'
 import type { AnyApi, ResponseOf, SentRequestOf } from '../../../src/protocol/schema.ts'
 import { Connection } from '../../../src/wire/connection.ts'
@@ -143,6 +144,49 @@ test.each(seeds)(
     const partitions = answered.map(({ responses }) => responses[0]!.partitionResponses[0]!)
     expect(partitions.map(({ errorCode }) => errorCode)).toEqual([0, 0, 0])
     expect(partitions.map(({ baseOffset }) => baseOffset)).toEqual([0n, 1n, 2n])
+    await settled(world, 'the election is answered', election)
+  },
+)
+
+test.each(seeds.slice(0, 3))(
+  'a former leader refuses records only when its successor of Apache Kafka takes them (seed %i)',
+  async (seed) => {
+    const world = await threeBrokers({ seed, likeApache: [2, 3] })
+    await withTopic(world)
+    const { brokers, client } = world
+    const controller = brokers.find(({ node }) => node!.quorum.isActive)!
+    const former = brokers[0]!
+    const next = brokers.find((each) => each !== former && each !== controller)!
+    const partition = { topic, partition: 0 }
+    const prefer = (first: SimBroker) => {
+      const replicas = [first, ...brokers.filter((each) => each !== first)].map(({ id }) => id)
+      const moved = alterPartitionReassignments(client.admin, [{ ...partition, replicas }])
+      return settled(world, 'it is preferred', moved)
+    }
+    const leads = ({ node }: SimBroker) => node!.replicas.get(topic, 0)!.leading
+    await prefer(former)
+    await settled(world, 'it is elected', electLeaders(client.admin, 'PREFERRED', [partition]))
+    await world.until(soonMs, 'broker 1 leads', () => leads(former))
+    await prefer(next)
+    const connection = await connect(world, former)
+
+    // The successor gets the metadata late, but the former leader still reaches it.
+    const { replicas } = next.node!
+    const { topicChanged } = replicas
+    replicas.topicChanged = (name, partitions) =>
+      void next.machine.after(600, () => topicChanged.call(replicas, name, partitions))
+    const election = electLeaders(client.admin, 'PREFERRED', [partition])
+    await world.until(soonMs, 'broker 1 leads no more', () => !leads(former))
+    expect(leads(next)).toBe(false)
+    const lostAt = world.time.now
+    const { responses } = await settled(
+      world,
+      'the record is answered',
+      connection.call(produce, recordOf('1'), { version: 12 }),
+    )
+    expect(errorName(responses[0]!.partitionResponses[0]!.errorCode)).toBe('NOT_LEADER_OR_FOLLOWER')
+    expect(leads(next)).toBe(true)
+    expect(world.time.now - lostAt).toBeLessThan(1000)
     await settled(world, 'the election is answered', election)
   },
 )

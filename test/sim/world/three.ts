@@ -19,6 +19,7 @@ export async function threeBrokers(options: {
   seed: number
   directories?: number
   seesPauses?: boolean
+  likeApache?: readonly number[]
   properties?: Readonly<Record<string, string>>
 }): Promise<ClusterWorld> {
   const world = withTraceOnFailure(

@@ -30,6 +30,8 @@ export interface WorldOptions {
   readonly seesPauses?: boolean
   /** The longest time that a read from a broker's disk takes, and that its timers are late. */
   readonly slowMsMax?: number
+  /** The brokers that behave like those of Apache Kafka. */
+  readonly likeApache?: readonly number[]
   readonly producer?: ProducerOptions
   /** Properties of each broker that replace the usual ones. */
   readonly properties?: Readonly<Record<string, string>>
@@ -92,6 +94,7 @@ export class ClusterWorld {
       directories: this.directories,
       isPaused: this.#options.seesPauses === true ? isPaused : undefined,
       slowMsMax: this.#options.slowMsMax ?? 0,
+      isLikeApache: this.#options.likeApache?.includes(this.#brokerCount) === true,
       properties: this.#options.properties ?? {},
     })
     this.brokers.push(broker)
