@@ -1,6 +1,7 @@
 /** Finds the local cluster for a tool without `--bootstrap-server`, and starts it if none runs. */
 import type { Address } from '../host/net.ts'
 import { answeringBrokers, brokerIds, ClusterError, type ClusterHost, statusOf } from './brokers.ts'
+import { assertNotGone } from './graduation.ts'
 import { type Environment, findHome } from './home.ts'
 import { portNote } from './ports.ts'
 import { startBrokers } from './start.ts'
@@ -28,6 +29,7 @@ export async function findOrStartLocal(options: LocalOptions): Promise<Address[]
   const home = findHome(options.home, env)
   const answering = answeringBrokers(host, home)
   if (answering.length > 0) return answering.map(({ socket }) => ({ path: socket }))
+  assertNotGone(host, home)
   const brokers = statusOf(host, home)
   const paused = brokers.filter(({ state }) => state === 'paused').map(({ id }) => id)
   if (paused.length > 0) throw allPaused(paused)

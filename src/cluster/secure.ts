@@ -162,6 +162,49 @@ export function keepPrivate(home: Pick<Home, 'root'>): void {
   makePrivateFolder(join(home.root, 'data'))
 }
 
+/**
+ * The settings with which a node outside of the home serves the clients of the secured listener.
+ * Null if the home has none, or if its certificates are not from the home's authority.
+ */
+export function securedConfigs(
+  host: SecureHost,
+  home: Home,
+  { id, hosts }: { id: number; hosts: readonly string[] },
+): Map<string, string> | null {
+  const identity = securedIdentity(host, home)
+  if (identity === null || !isOurs(host, home, new X509Certificate(identity))) return null
+  const { certificate, key } = issueCertificate({
+    ...{ name: `broker ${id}`, hosts, days: brokerDays },
+    issuer: authorityOf(host, home),
+    ...moment(host),
+  })
+  const login = 'org.apache.kafka.common.security.scram.ScramLoginModule required;'
+  return new Map([
+    ['sasl.enabled.mechanisms', 'SCRAM-SHA-256,SCRAM-SHA-512'],
+    ['scram-sha-256.sasl.jaas.config', login],
+    ['scram-sha-512.sasl.jaas.config', login],
+    ['ssl.keystore.type', 'PEM'],
+    ['ssl.keystore.key', key],
+    ['ssl.keystore.certificate.chain', certificate],
+  ])
+}
+
+/**
+ * The certificate by which the nodes of one cluster know each other. Its authority has signed
+ * nothing else, and that key is not kept.
+ */
+export function nodeCertificate(host: SecureHost, name: string): Issued & { authority: string } {
+  const common = () => ({ days: authorityDays, ...moment(host) })
+  const issuer = issueCertificate({
+    name: `${name} authority`,
+    hosts: [],
+    issuer: null,
+    ...common(),
+  })
+  const issued = issueCertificate({ name, hosts: ['localhost'], issuer, ...common() })
+  return { ...issued, authority: issuer.certificate }
+}
+
 function writeCertificate(host: SecureHost, home: Home, id: number): void {
   keepPrivate(home)
   const { certificate, key } = issueCertificate({

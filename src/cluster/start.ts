@@ -22,6 +22,7 @@ import {
   pollMs,
   runningProcess,
 } from './brokers.ts'
+import { assertNotGone, assertNotMoving } from './graduation.ts'
 import { hidePasswords } from './hide-passwords.ts'
 import {
   checkpointPath,
@@ -31,8 +32,10 @@ import {
   logPath,
   ownerOnly,
   propertiesPath,
+  propertiesPattern,
   quorumSocketPattern,
   registryPath,
+  remoteAccessPath,
   securityPath,
   socketPath,
   statusFilePath,
@@ -96,6 +99,7 @@ export function startBrokers(
   const { all, ids, overrides = [], restart = false, attached, port, onStarting } = start
   const { onWarning = () => {} } = start
   const started = withHome(host, home, async () => {
+    assertNotGone(host, home)
     if (port !== undefined) assertNoneRuns(host, home)
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
     const waiting: WaitingProcesses = new Map()
@@ -174,6 +178,7 @@ export function withBrokers(
   home: Home,
   work: (brokers: readonly BrokerProcess[]) => Promise<void>,
 ): Promise<void> {
+  assertNotMoving(host, home)
   // The home of a temporary cluster that has ended must not be created again.
   if (answeringBrokers(host, home).length === 0) return work([])
   return withHome(host, home, () => work(answeringBrokers(host, home)))
@@ -320,6 +325,8 @@ export function brokerArguments(
     // A broker finds the quorum through these nodes, whichever of them vote.
     `jackdaw.peers=${brokerIds({ disk }, home).join(',')}`,
     `jackdaw.controller.socket=${quorumSocketPattern(home)}`,
+    `jackdaw.peer.file=${propertiesPattern(home)}`,
+    `jackdaw.remote.file=${remoteAccessPath(home, id)}`,
   ]
   const own = [
     ...(isSpread ? [] : quorum),

@@ -16,6 +16,7 @@ import {
   statusOf,
   stopBrokers,
 } from '../../cluster/brokers.ts'
+import { assertNotMoving } from '../../cluster/graduation.ts'
 import {
   checkpointPath,
   dataPath,
@@ -40,6 +41,7 @@ import { settleVoters } from './voters.ts'
  */
 export async function addBroker(context: Context): Promise<void> {
   const { machine, host, home } = context
+  assertNotMoving(host, home)
   const known = brokerIds(host, home)
   const first = known[0]
   if (first === undefined)
@@ -88,6 +90,7 @@ export async function addBroker(context: Context): Promise<void> {
 /** Moves the replicas of a broker to the other brokers, and removes it permanently. */
 export async function removeBroker(context: Context, named: string): Promise<void> {
   const { machine, host, home } = context
+  assertNotMoving(host, home)
   const [id] = brokersNamed(brokerIds(host, home), [named]) as [number]
   const bootstrap = running(context).filter(({ path }) => path !== processSocket(context, id))
   if (bootstrap.length === 0) throw new ClusterError('no other broker runs')

@@ -1,5 +1,6 @@
 import { decodeProperties, parseProperties } from '../../base/properties.ts'
 import { brokerIds } from '../../cluster/brokers.ts'
+import { assertNotGone } from '../../cluster/graduation.ts'
 import { kafkaPort } from '../../cluster/home.ts'
 import { runBroker } from '../../cluster/run-broker.ts'
 import { brokerArguments, prepare, withHome } from '../../cluster/start.ts'
@@ -42,6 +43,7 @@ export async function broker(context: Context, options: BrokerOptions): Promise<
   }
   const onChanged = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
   const { id, usable } = await withHome(host, home, async () => {
+    assertNotGone(host, home)
     const known = brokerIds(host, home)
     const named = configValueIn(configs, 'node.id') ?? configValueIn(configs, 'broker.id')
     const all = known.length > 0 || named === undefined ? known : [Number(named)]

@@ -187,6 +187,28 @@ function declare(machine: Machine, exit: (code: number) => void): Command {
   ).action(async (id, options) =>
     (await import('./add-remove-broker.ts')).removeBroker(at(options), id),
   )
+  verb('graduate', 'move the running cluster to other nodes, such as those of Apache Kafka')
+    .option('--to <files...>', 'the properties file of each new node')
+    .option('--from', 'bring back a cluster that has moved away from here')
+    .option('--back', 'turn back a move that is not complete')
+    .option('--host <address>', 'the address at which other machines reach this one')
+    .option('--port <number>', 'the first of the ports that are opened for the new nodes')
+    .option('--secure', 'TLS between the nodes, which a secured cluster gets anyway')
+    .option('--throttle <size>', 'how much each broker may copy in a second, such as 50MB')
+    .option('--replication-factor <count>', 'give each partition at least so many replicas')
+    .option('--yes', 'take the last step without asking')
+    .addHelpText(
+      'after',
+      `
+Clients go on meanwhile. Ctrl-C is safe at any time, and "jackdaw graduate" continues.
+Exit code 2: everything is ready, and the last step waits for --yes.
+
+  jackdaw graduate --to node2.properties
+  jackdaw graduate --to node4.properties node5.properties node6.properties --host 10.0.0.5`,
+    )
+    .action(async (options) =>
+      exit(await (await import('./graduate/graduate.ts')).graduate(at(options), options)),
+    )
   verb('restart', 'stop the running brokers, and start them again').action(async (options) =>
     (await import('./stop.ts')).restart(at(options)),
   )

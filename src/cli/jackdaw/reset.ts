@@ -28,7 +28,7 @@ export async function reset(
     const ids = brokerIds(host, home)
     await stopBrokers(host, home, ids)
     // Deletes only files that Jackdaw has created, because the user may have added others.
-    for (const name of ['data', 'logs', 'history', 'checkpoints', 'security']) {
+    for (const name of ['data', 'logs', 'history', 'checkpoints', 'security', 'graduation']) {
       host.disk.removeTree(`${home.root}/${name}`)
     }
     host.disk.remove(madeTopicsPath(home))

@@ -1,5 +1,6 @@
 import { addressIn } from '../../cluster/addresses.ts'
 import { type BrokerStatus, statusOf } from '../../cluster/brokers.ts'
+import { addressesOf, graduationNote, readGraduation } from '../../cluster/graduation.ts'
 import { dataPath, type Home, propertiesPath } from '../../cluster/home.ts'
 import { runningRegistry } from '../../cluster/registry.ts'
 import { pause } from '../../host/clock.ts'
@@ -48,24 +49,38 @@ async function look(
   const health = healthOf(brokers, await askCluster(brokers), fullDisks(host.disk, brokers))
   const views = brokers.map((broker) => view(host, home, broker))
   const registry = runningRegistry(host, home)
+  const graduation = readGraduation(host, home)
   if (json) {
     const clusterId =
       brokers.find(({ brokerProcess }) => brokerProcess !== null)?.brokerProcess?.clusterId ?? null
     const schemaRegistryUrl = registry?.url ?? null
     // The first address is that of a broker, as scripts of earlier releases expect.
-    const report = { home: home.root, clusterId, health, brokers: views, schemaRegistryUrl }
+    const movedTo = graduation?.phase === 'gone' && { movedTo: addressesOf(graduation) }
+    const report = {
+      home: home.root,
+      clusterId,
+      health,
+      brokers: views,
+      schemaRegistryUrl,
+      ...movedTo,
+    }
     machine.stdout.write(
       `${JSON.stringify(report, null, machine.stdout.isTerminal && !watch ? 2 : 0)}\n`,
     )
   } else if (views.length === 0) {
     machine.stdout.write(drawn(`no cluster in ${home.root}; "jackdaw start" makes one\n`))
+  } else if (graduation?.phase === 'gone') {
+    machine.stdout.write(drawn(`${graduationNote(graduation, home)}\n`))
   } else {
     const shown = fittingColumns(tableOf(views, health, home), {
       width: tableWidth(machine),
       expendable,
     })
     const schemas = registry === null ? '' : `schemas on ${registry.url}\n`
-    machine.stdout.write(drawn(`home ${home.root}\n${shown}${schemas}${sentence(health)}\n`))
+    const moving = graduation === null ? '' : `${graduationNote(graduation, home)}\n`
+    machine.stdout.write(
+      drawn(`home ${home.root}\n${shown}${schemas}${moving}${sentence(health)}\n`),
+    )
   }
   return views.length > 0 && health.verdict === 'healthy' ? 0 : 1
 }

@@ -43,10 +43,11 @@ export async function settleVoters(
   return { voters: now.voters.map(({ id }) => id).sort((a, b) => a - b), changed: steps.length > 0 }
 }
 
-const isStatic = ({ directoryId }: { directoryId: string }): boolean => /^A+$/.test(directoryId)
+export const isStatic = ({ directoryId }: { directoryId: string }): boolean =>
+  /^A+$/.test(directoryId)
 
 /** Moves the voters from the static configuration to the metadata log (KIP-853). */
-async function makeDynamic(cluster: Cluster): Promise<void> {
+export async function makeDynamic(cluster: Cluster): Promise<void> {
   const level = new Map([['kraft.version', 1]])
   for (const result of (await updateFeatures(cluster, level, { type: 'upgrade' })).values()) {
     orThrow(result)

@@ -1,0 +1,274 @@
+/** The beginning of a move: checks the cluster and the new nodes, and writes their files. */
+import { createHash } from 'node:crypto'
+import { resolve } from 'node:path'
+import { decodeProperties, formatProperties, parseProperties } from '../../../base/properties.ts'
+import { listPartitionReassignments } from '../../../client/admin/cluster.ts'
+import { describeConfigs } from '../../../client/admin/configs.ts'
+import type { TopicDescription } from '../../../client/admin/describe-topics.ts'
+import { describeQuorum } from '../../../client/admin/quorum.ts'
+import { Cluster } from '../../../client/cluster.ts'
+import { orThrow } from '../../../client/result.ts'
+import { type BrokerProcess, ClusterError } from '../../../cluster/brokers.ts'
+import type { Graduation, NodeListener, OtherNode } from '../../../cluster/graduation.ts'
+import { ownerOnly } from '../../../cluster/home.ts'
+import {
+  completedProperties,
+  controllerName,
+  type HomeFacts,
+  isLoopback,
+  listenerNamed,
+  type NewNode,
+  type NodeFile,
+  type NodePlan,
+  nodeName,
+  ofListener,
+  planNodes,
+} from '../../../cluster/node-files.ts'
+import { choosePort } from '../../../cluster/ports.ts'
+import { propertiesTextOf } from '../../../cluster/properties.ts'
+import { earlierRelease, keepCertificate, listenersOf } from '../../../cluster/remote-listeners.ts'
+import { lookUpAddresses, ownAddresses } from '../../../host/names.ts'
+import { plural } from '../../../view/format.ts'
+import { terminalText } from '../../output/terminal-text.ts'
+import type { Context } from '../context.ts'
+import { isStatic, makeDynamic } from '../voters.ts'
+import { describeAll } from './requests.ts'
+
+export interface Beginning {
+  readonly files: readonly string[]
+  readonly host: string | undefined
+  readonly port: number | undefined
+  readonly secure: boolean
+}
+
+/** The distance from a home's first port to those for other nodes. */
+const portOffset = 200
+const securedListener = 'SECURE'
+
+export const sampleFile = `A new node on this machine needs a file such as node2.properties:
+
+  node.id=2
+  listeners=PLAINTEXT://localhost:9392,CONTROLLER://localhost:9393
+  log.dirs=/var/lib/kafka
+
+On another machine it has that machine's address in place of localhost.`
+
+export function readNodeFile({ host }: Context, name: string): NodeFile & { digest: string } {
+  const stat = host.disk.stat(name)
+  if (stat === null || stat.isDirectory) {
+    throw new ClusterError(`there is no file ${name}. ${sampleFile}`)
+  }
+  const bytes = host.disk.readFile(name)
+  const digest = createHash('sha256').update(bytes).digest('hex')
+  return { name, digest, properties: parseProperties(decodeProperties(bytes, name)) }
+}
+
+/** Returns the note for the home. Throws if something is missing, and has changed nothing then. */
+export async function begin(
+  context: Context,
+  brokers: readonly BrokerProcess[],
+  beginning: Beginning,
+): Promise<Graduation> {
+  const { machine, host, home } = context
+  const earlier = brokers.find(({ remote }) => remote === undefined)
+  if (earlier !== undefined) throw earlierRelease(earlier.id)
+  const files = beginning.files.map((name) => readNodeFile(context, name))
+  const cluster = new Cluster({ bootstrap: brokers.map(({ socket }) => ({ path: socket })) })
+  try {
+    const { facts, hidden } = await factsOf(context, cluster, brokers)
+    const plan = planNodes(facts, files, { wantsTls: beginning.secure })
+    const topics = await describeAll(cluster)
+    const faults = [
+      ...plan.faults,
+      ...(await clusterFaults(cluster, facts, { topics, plan })),
+      ...(await hostFaults(beginning.host, plan.isRemote)),
+    ]
+    const secured = await securedConfigsOf(context, plan, faults)
+    if (faults.length > 0) {
+      const lines = faults.map((each) => `\n  ${terminalText(each)}`).join('')
+      throw new ClusterError(`the cluster cannot move yet:${lines}`)
+    }
+    const notes = [
+      ...plan.notes,
+      ...copyNotes(topics, plan),
+      ...hidden.map((name) => `the new nodes do not get ${name}, unless their files have it`),
+    ]
+    for (const note of notes) machine.stderr.write(`jackdaw: ${terminalText(note)}\n`)
+
+    // Voters that only the configuration names cannot change.
+    if ((await describeQuorum(cluster)).voters.some(isStatic)) await makeDynamic(cluster)
+    const opened = await chooseListeners(context, brokers, plan, beginning)
+    const homeControllers = [
+      ...facts.controllers,
+      ...Object.values(opened).flatMap((each) => listenerNamed(each, controllerName) ?? []),
+    ]
+    const certificate = plan.hasTls
+      ? (await import('../../../cluster/secure.ts')).nodeCertificate(host, nodeName)
+      : null
+    if (certificate !== null) keepCertificate(host, home, certificate)
+    const nodes = plan.nodes.map((node, index) => {
+      const completed = completedProperties(facts, plan, node, { homeControllers, certificate })
+      const other = otherNode(node, plan, files[index]!.digest)
+      const text = formatProperties([...completed, ...(secured.get(node.id) ?? [])])
+      host.disk.replaceFile(other.readyFile, Buffer.from(heading + text), ownerOnly)
+      return other
+    })
+    const { interBrokerListener, hasTls } = plan
+    return {
+      ...{ clusterId: facts.clusterId, nodes, opened, interBrokerListener, hasTls },
+      ...{ target: 'away', phase: 'moving', isTurnedBack: false },
+      ...{ throttle: null, replicationFactor: null, copies: {} },
+    }
+  } finally {
+    cluster.close()
+  }
+}
+
+const heading = `# Written by "jackdaw graduate": the settings of the local cluster, those of your file, and
+# what the move needs. The node keeps this file after the move.
+`
+
+function otherNode(node: NewNode, { interBrokerListener }: NodePlan, digest: string): OtherNode {
+  const { id, name, advertised } = node
+  const forBrokers = listenerNamed(advertised, interBrokerListener)
+  const others = advertised.filter((each) => each.name !== controllerName && each !== forBrokers)
+  const forClients =
+    listenerNamed(others, securedListener) ??
+    listenerNamed(advertised, 'PLAINTEXT') ??
+    others[0] ??
+    forBrokers
+  const file = resolve(name)
+  const readyFile = `${file.replace(/\.properties$/, '')}.ready.properties`
+  const controller = listenerNamed(advertised, controllerName)
+  return { id, file, readyFile, digest, forClients, forBrokers, controller }
+}
+
+/** `hidden`: the configurations whose values the broker does not tell, and its file lacks. */
+async function factsOf(
+  { host, home }: Context,
+  cluster: Cluster,
+  brokers: readonly BrokerProcess[],
+): Promise<{ facts: HomeFacts; hidden: string[] }> {
+  const first = brokers[0]!
+  const written = parseProperties(propertiesTextOf(host, home, first.id))
+  const [described] = await describeConfigs(cluster, [{ type: 'broker', name: String(first.id) }], {
+    wants: (_, source) => source === 'STATIC_BROKER_CONFIG',
+  })
+  const configs = new Map(written)
+  const hidden: string[] = []
+  for (const { name, value } of orThrow(described![1])) {
+    if (value !== null) configs.set(name, value)
+    else if (!written.has(name) && /secret/.test(name)) hidden.push(name)
+  }
+  if (first.authorizer !== undefined) {
+    configs.set('super.users', first.authorizer.superUsers.join(';'))
+    configs.set('allow.everyone.if.no.acl.found', String(first.authorizer.allowsWithoutAcl))
+  }
+  const all = brokers.flatMap(listenersOf)
+  const facts = {
+    clusterId: first.clusterId,
+    ids: brokers.map(({ id }) => id),
+    listeners: listenersOf(first).filter(({ name }) => name !== controllerName),
+    controllers: all.filter(({ name }) => name === controllerName),
+    ports: [...all.map(({ port }) => port), Number(written.get('jackdaw.registry.port') ?? 0)],
+    configs,
+  }
+  return { facts, hidden }
+}
+
+async function clusterFaults(
+  cluster: Cluster,
+  { ids }: HomeFacts,
+  { topics, plan }: { topics: readonly TopicDescription[]; plan: NodePlan },
+): Promise<string[]> {
+  const faults: string[] = []
+  const running = await listPartitionReassignments(cluster)
+  if (running.length > 0) {
+    faults.push(`wait for the end of the reassignment of ${plural(running.length, 'partition')}`)
+  }
+  const known = [...ids, ...plan.nodes.map(({ id }) => id)]
+  const replicas = topics.flatMap(({ partitions }) => partitions.flatMap((each) => each.replicas))
+  for (const id of new Set(replicas)) {
+    if (!known.includes(id)) faults.push(`broker ${id} has replicas; add its file to --to`)
+  }
+  return faults
+}
+
+/** The user must name the address: nothing is opened to other machines by a guess. */
+export async function hostFaults(given: string | undefined, isRemote: boolean): Promise<string[]> {
+  const own = ownAddresses()
+  const outer = own.filter((each) => !isLoopback(each) && !each.startsWith('fe80:'))
+  const choice = outer.length === 0 ? '' : `, such as ${outer.join(' or ')}`
+  if (isRemote && (given === undefined || isLoopback(given))) {
+    return [`--host needs the address at which the new nodes reach this machine${choice}`]
+  }
+  if (given === undefined || isLoopback(given)) return []
+  const [address = ''] = await lookUpAddresses(given)
+  return outer.includes(address) ? [] : [`--host needs an address of this machine${choice}`]
+}
+
+/** By node, the settings of the listener of `jackdaw start --secure`, unless its file has some. */
+async function securedConfigsOf({ host, home }: Context, plan: NodePlan, faults: string[]) {
+  const all = new Map<number, [string, string][]>()
+  for (const { id, name, advertised, properties } of plan.nodes) {
+    const listener = listenerNamed(advertised, securedListener)
+    const hasKeys = [...properties.keys()].some((each) => each.includes('ssl.keystore.'))
+    if (listener === null || hasKeys || faults.length > 0) continue
+    const { securedConfigs } = await import('../../../cluster/secure.ts')
+    const configs = securedConfigs(host, home, { id, hosts: [listener.host] })
+    if (configs === null) faults.push(`${name}: ${securedListener} needs a key store`)
+    else all.set(id, ofListener(securedListener, configs))
+  }
+  return all
+}
+
+function copyNotes(topics: readonly TopicDescription[], { nodes }: NodePlan): string[] {
+  const brokers = nodes.filter(({ isBroker }) => isBroker).length
+  const fewer = topics.filter(({ partitions }) =>
+    partitions.some(({ replicas }) => replicas.length > brokers),
+  )
+  if (fewer.length === 0) return []
+  const [count, left] = [plural(fewer.length, 'topic'), plural(brokers, 'replica')]
+  return [`the partitions of ${count} will have only ${left}, one on each new broker`]
+}
+
+/** By broker, the listeners that it lacks for the new nodes. */
+async function chooseListeners(
+  context: Context,
+  brokers: readonly BrokerProcess[],
+  { nodes, interBrokerListener }: NodePlan,
+  { host = '127.0.0.1', port }: Beginning,
+): Promise<Graduation['opened']> {
+  const wanted = brokers.map((broker) => {
+    const names = [
+      ...(broker.roles.includes('controller') ? [controllerName] : []),
+      interBrokerListener,
+    ]
+    const lacking = names.filter((name) => listenerNamed(listenersOf(broker), name) === null)
+    return [broker.id, lacking.map((name) => ({ name, host, port: 0 }))] as const
+  })
+  const taken = nodes.flatMap(({ advertised }) => advertised.filter(({ host }) => isLoopback(host)))
+  return withPorts(context, Object.fromEntries(wanted), { first: port, taken })
+}
+
+/** Gives the listeners free ports, from the first one on. */
+export async function withPorts(
+  { host, home }: Context,
+  opened: Graduation['opened'],
+  { first, taken }: { first: number | undefined; taken: readonly NodeListener[] },
+): Promise<Graduation['opened']> {
+  const chosen: { [id: number]: NodeListener[] } = {}
+  let next = first ?? (home.firstPort || 9092) + portOffset
+  for (const [id, listeners] of Object.entries(opened)) {
+    chosen[Number(id)] = []
+    for (const each of listeners) {
+      let port: number
+      do {
+        port = await choosePort(host, home, next)
+        next = port + 1
+      } while (taken.some((other) => other.port === port))
+      chosen[Number(id)]!.push({ ...each, port })
+    }
+  }
+  return chosen
+}

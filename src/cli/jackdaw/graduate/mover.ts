@@ -1,0 +1,370 @@
+/** Takes the steps of a move until it is complete, or until the user has to agree. */
+import { describeCluster, unregisterBroker } from '../../../client/admin/cluster.ts'
+import type { TopicDescription } from '../../../client/admin/describe-topics.ts'
+import { describeFeatures } from '../../../client/admin/features.ts'
+import { addRaftVoter, removeRaftVoter } from '../../../client/admin/quorum.ts'
+import { Cluster } from '../../../client/cluster.ts'
+import { systemHost } from '../../../client/settings.ts'
+import {
+  type BrokerProcess,
+  brokerIds,
+  ClusterError,
+  stopBrokers,
+} from '../../../cluster/brokers.ts'
+import {
+  addressesOf,
+  type Graduation,
+  type NodeListener,
+  removeGraduation,
+  writeGraduation,
+} from '../../../cluster/graduation.ts'
+import { controllerName, internalCopies, listenerNamed } from '../../../cluster/node-files.ts'
+import { plannedRegistryUrl } from '../../../cluster/registry.ts'
+import { closeListeners, keptCertificate, listenersOf } from '../../../cluster/remote-listeners.ts'
+import { startBrokers, withHome } from '../../../cluster/start.ts'
+import { votersWanted } from '../../../cluster/voters.ts'
+import { pause } from '../../../host/clock.ts'
+import { tlsNet } from '../../../host/tls.ts'
+import { type ErrorName, KafkaError } from '../../../protocol/errors.ts'
+import { metadataVersion } from '../../../protocol/features.ts'
+import { plural } from '../../../view/format.ts'
+import { confirm } from '../../output/confirm.ts'
+import { sizeText } from '../../output/progress.ts'
+import { hasTerminal } from '../../run/machine.ts'
+import type { Context } from '../context.ts'
+import { mayLoseCopy } from '../internal-topic-replicas.ts'
+import { named, type Report, startText } from './report.ts'
+import { awaitLeaders, handOver, lookAt, measure, reassign, throttle } from './requests.ts'
+import { type Goal, nextStep, type Seen, type Step } from './steps.ts'
+
+const lookAgainMs = 200
+const measureEveryMs = 1000
+/** A call that takes longer is reported, and repeated. */
+const callTimeoutMs = 15_000
+/** A step that was taken twice, or a node that has just changed. The next look shows which. */
+const passing: readonly ErrorName[] = ['DUPLICATE_VOTER', 'VOTER_NOT_FOUND', 'BROKER_NOT_AVAILABLE']
+
+export function startHome({ host, home }: Context): Promise<BrokerProcess[]> {
+  const all = brokerIds(host, home)
+  return startBrokers(host, home, { all, ids: all })
+}
+
+/** Connects as a node does, because only the listener between brokers reaches all of them. */
+export function connectAsNode(
+  { host, home }: Context,
+  { nodes, interBrokerListener, hasTls }: Graduation,
+  brokers: readonly BrokerProcess[],
+): Cluster {
+  const listeners = [
+    ...brokers.map((each) => listenerNamed(listenersOf(each), interBrokerListener)),
+    ...nodes.map(({ forBrokers }) => forBrokers),
+  ]
+  const bootstrap = listeners.flatMap((each) => (each ? { host: each.host, port: each.port } : []))
+  const kept = hasTls ? keptCertificate(host, home) : null
+  const net =
+    kept === null
+      ? systemHost.net
+      : tlsNet({
+          authorities: [kept.authority],
+          identity: { chain: kept.certificate, key: kept.key },
+          checksHost: false,
+        })
+  return new Cluster({
+    bootstrap,
+    host: { ...systemHost, net },
+    defaultApiTimeoutMs: callTimeoutMs,
+    requestTimeoutMs: callTimeoutMs,
+    retryBackoffMs: 20,
+  })
+}
+
+export class Mover {
+  readonly #context: Context
+  readonly #report: Report
+  readonly #cluster: Cluster
+  readonly #brokers: readonly number[]
+  readonly #controllers: ReadonlyMap<number, NodeListener>
+  #note: Graduation
+  /** The topics that this process has throttled. Null: no throttle is left from any process. */
+  #throttled: Set<string> | null = new Set()
+  #measuredAtMs = Number.NEGATIVE_INFINITY
+
+  /** `running`: the brokers of the home. */
+  constructor(
+    context: Context,
+    report: Report,
+    note: Graduation,
+    running: readonly BrokerProcess[],
+  ) {
+    this.#context = context
+    this.#report = report
+    this.#note = note
+    this.#cluster = connectAsNode(context, note, running)
+    const atHome = running.map((each) => ({
+      id: each.id,
+      forBrokers: listenerNamed(listenersOf(each), note.interBrokerListener),
+      controller: listenerNamed(listenersOf(each), controllerName),
+    }))
+    const staying = note.target === 'away' ? note.nodes : atHome
+    this.#brokers = staying.flatMap(({ id, forBrokers }) => (forBrokers === null ? [] : id))
+    this.#controllers = new Map(
+      staying.flatMap(({ id, controller }) => (controller === null ? [] : [[id, controller]])),
+    )
+  }
+
+  /** Resolves with false if the user has not agreed to the last step. */
+  async run({ yes }: { yes: boolean }): Promise<boolean> {
+    try {
+      for (;;) {
+        try {
+          const seen = await this.#look()
+          const step = nextStep(seen, this.#goal)
+          if (step.kind !== 'copy' && step.kind !== 'join') await this.#endThrottle(seen)
+          if (step.kind === 'ask') {
+            if (!(await this.#ask(yes))) return false
+          } else if (step.kind === 'leave') {
+            const isAway = this.#note.target === 'away'
+            if (await (isAway ? this.#leaveHome() : this.#comeHome(seen))) return true
+          } else await this.#take(step, seen)
+        } catch (error) {
+          if (!(error instanceof KafkaError)) throw error
+          if (error.fate === 'final' && !passing.includes(error.error)) throw error
+          this.#report.obstacle(`${obstacleOf(error)}; trying again`)
+          await this.#pause()
+        }
+      }
+    } finally {
+      this.#report.clear()
+      this.#cluster.close()
+    }
+  }
+
+  get #goal(): Goal {
+    const controllers = [...this.#controllers.keys()]
+    const { target, phase } = this.#note
+    const voterCount = target === 'away' ? controllers.length : votersWanted(controllers.length)
+    return { brokers: this.#brokers, controllers, voterCount, isAgreed: phase === 'agreed' }
+  }
+
+  get #destination(): string {
+    return named(this.#note.target === 'away' ? 'node' : 'broker', this.#brokers)
+  }
+
+  #look(): Promise<Seen> {
+    return lookAt(this.#cluster, this.#note.clusterId, (topics) => this.#copiesOf(topics))
+  }
+
+  /** Notes the replication factor of a topic before the move changes it. */
+  #copiesOf(topics: readonly TopicDescription[]): number[] {
+    const keyOf = ({ topicId, name }: TopicDescription) => topicId ?? name
+    const added = topics
+      .filter((topic) => !Object.hasOwn(this.#note.copies, keyOf(topic)))
+      .map((topic) => [keyOf(topic), topic.partitions[0]?.replicas.length ?? 1])
+    if (added.length > 0)
+      this.#write({ copies: { ...this.#note.copies, ...Object.fromEntries(added) } })
+    const { copies, replicationFactor, isTurnedBack } = this.#note
+    return topics.map((topic) => {
+      const least = Math.max(replicationFactor ?? 1, mayLoseCopy(topic.name) ? internalCopies : 1)
+      const wanted = Math.max(copies[keyOf(topic)]!, isTurnedBack ? 1 : least)
+      return Math.min(wanted, this.#brokers.length)
+    })
+  }
+
+  async #take(step: Step, seen: Seen): Promise<void> {
+    const cluster = this.#cluster
+    const report = this.#report
+    switch (step.kind) {
+      case 'join':
+        await this.#explainJoin(step.ids)
+        return this.#pause()
+      case 'offline': {
+        const { topic, partition, replicas } = step.partition
+        const down = replicas.filter((id) => !seen.brokers.includes(id))
+        const start = down.length === 0 ? '' : `: start ${named('node', down)} again`
+        report.obstacle(`${topic}-${partition} has no leader${start}`)
+        return this.#pause()
+      }
+      case 'copy':
+        report.say(`copying the partitions to ${this.#destination}`)
+        await this.#showCopied(seen, step.left)
+        await this.#beginThrottle(seen)
+        await reassign(cluster, step.moves)
+        return this.#pause()
+      case 'lead':
+        report.say(`handing the partitions over to ${this.#destination}`)
+        report.progress(`${plural(step.left, 'partition')} to go`)
+        return handOver(cluster, step.moves)
+      case 'add-voter': {
+        const { id, directoryId } = step.voter
+        report.say(`node ${id} becomes a voter of the metadata quorum`)
+        return addRaftVoter(cluster, { id, directoryId, endpoints: [this.#controllers.get(id)!] })
+      }
+      case 'drop':
+        report.say('removing the other replicas')
+        report.progress(`${plural(step.left, 'partition')} to go`)
+        await reassign(cluster, step.moves)
+        return awaitLeaders(cluster, step.moves)
+      case 'remove-voter':
+        report.say(`node ${step.voter.id} leaves the metadata quorum`)
+        return removeRaftVoter(cluster, step.voter)
+    }
+  }
+
+  async #explainJoin(ids: readonly number[]): Promise<void> {
+    if (this.#note.target === 'home') {
+      return this.#report.obstacle(`waiting for ${named('broker', ids)}: "jackdaw start"`)
+    }
+    if (this.#hasExplained) return this.#report.progress(`waiting for ${named('node', ids)}`)
+    const { features } = await describeFeatures(this.#cluster)
+    const level = features.find(({ name }) => name === 'metadata.version')?.level ?? 0
+    const release = metadataVersion(level)?.name.split('-')[0] ?? '4.0'
+    this.#report.say(startText(this.#note, { ids, release }))
+    this.#report.say(`waiting for ${named('node', ids)}; Ctrl-C is safe at any time`)
+    this.#hasExplained = true
+  }
+
+  #hasExplained = false
+
+  /** Throws if the disks have no room for what is left. */
+  async #showCopied(seen: Seen, left: number): Promise<void> {
+    const now = this.#context.host.clock.monotonic()
+    if (now - this.#measuredAtMs < measureEveryMs) return
+    const { copiedBytes, totalBytes, usableBytes } = await measure(
+      this.#cluster,
+      seen,
+      this.#brokers,
+    )
+    this.#measuredAtMs = now
+    if (totalBytes - copiedBytes > usableBytes) {
+      throw new ClusterError(
+        `${sizeText(totalBytes - copiedBytes)} are left to copy, but only ${sizeText(usableBytes)} are free on ${this.#destination}. Make room there; then "jackdaw graduate" goes on`,
+      )
+    }
+    const sizes = `${sizeText(copiedBytes)} of ${sizeText(totalBytes)}`
+    this.#report.progress(`${sizes}, ${plural(left, 'partition')} to go`)
+  }
+
+  async #beginThrottle({ partitions }: Seen): Promise<void> {
+    if (this.#note.throttle === null) return
+    this.#throttled ??= new Set()
+    const known = this.#throttled
+    const topics = new Set(partitions.map(({ topic }) => topic).filter((each) => !known.has(each)))
+    if (topics.size > 0) await throttle(this.#cluster, topics, this.#note.throttle)
+    for (const topic of topics) known.add(topic)
+  }
+
+  async #endThrottle({ partitions }: Seen): Promise<void> {
+    if (this.#note.throttle === null || this.#throttled === null) return
+    await throttle(this.#cluster, new Set(partitions.map(({ topic }) => topic)), null)
+    this.#throttled = null
+  }
+
+  async #ask(yes: boolean): Promise<boolean> {
+    const { machine, host, home } = this.#context
+    const old =
+      this.#note.target === 'away'
+        ? named('broker', brokerIds(host, home))
+        : named(
+            'node',
+            this.#note.nodes.map(({ id }) => id),
+          )
+    this.#report.say(
+      `all partitions are led by ${this.#destination}, and still have their replicas on ${old}`,
+    )
+    const question = `Take ${old} out of the cluster, and delete the records there?`
+    const canAsk = machine.stdin.isTerminal && hasTerminal(machine)
+    if (yes || (canAsk && (await confirm(machine, question)))) {
+      this.#write({ phase: 'agreed' })
+      return true
+    }
+    this.#report.say(
+      `Nothing is final yet. "jackdaw graduate --yes" takes ${old} out, "jackdaw graduate --back" turns back.`,
+    )
+    return false
+  }
+
+  /** Stops the brokers of the home. False if they have got a new partition at the last moment. */
+  async #leaveHome(): Promise<boolean> {
+    const { host, home } = this.#context
+    const ids = brokerIds(host, home)
+    const hasRegistry = plannedRegistryUrl(host, home) !== null
+    // With the lock, no tool starts the brokers again.
+    const hasLeft = await withHome(host, home, async () => {
+      await stopBrokers(host, home, ids)
+      if (nextStep(await this.#look(), this.#goal).kind !== 'leave') return false
+      await this.#unregister(ids)
+      await closeListeners(host, home)
+      this.#write({ phase: 'gone', copies: {}, throttle: null, replicationFactor: null })
+      return true
+    })
+    if (!hasLeft) {
+      await startHome(this.#context)
+      return false
+    }
+    const addresses = addressesOf(this.#note)
+    this.#report.say(`${named('broker', ids)} stopped`)
+    this.#report.say(`\nThis cluster now runs on ${addresses}.`)
+    this.#report.say(
+      'Running clients have followed it. Give them this address before their next start.',
+    )
+    if (hasRegistry) {
+      this.#report.say(
+        `The schema registry has stopped. To serve its schemas: jackdaw registry --bootstrap-server ${addresses}`,
+      )
+    }
+    return true
+  }
+
+  /** The other nodes need the controller for an orderly stop. False while they still run. */
+  async #comeHome({ brokers }: Seen): Promise<boolean> {
+    const { host, home } = this.#context
+    const running = brokers.filter((id) => !this.#brokers.includes(id))
+    if (running.length > 0) {
+      if (!this.#hasAskedToStop)
+        this.#report.say(
+          `Nothing is left on ${named('node', running)}. Stop ${running.length === 1 ? 'it' : 'them'} now.`,
+        )
+      this.#hasAskedToStop = true
+      this.#report.progress(`waiting for the end of ${named('node', running)}`)
+      await this.#pause()
+      return false
+    }
+    const { nodes } = await describeCluster(this.#cluster, { includeFenced: true })
+    const ids = new Set([...nodes, ...this.#note.nodes].map(({ id }) => id))
+    await this.#unregister([...ids].filter((id) => !this.#brokers.includes(id)))
+    await closeListeners(host, home)
+    removeGraduation(host, home)
+    const addresses = (await startHome(this.#context)).map(({ address }) => address).join(',')
+    this.#report.say(
+      `\nThis cluster now runs on ${addresses}. The ports for other nodes are closed.`,
+    )
+    return true
+  }
+
+  #hasAskedToStop = false
+
+  async #unregister(ids: readonly number[]): Promise<void> {
+    for (const id of ids) {
+      await unregisterBroker(this.#cluster, id).catch((error) => {
+        if (!(error instanceof KafkaError && error.error === 'BROKER_ID_NOT_REGISTERED'))
+          throw error
+      })
+    }
+  }
+
+  #write(changes: Partial<Graduation>): void {
+    this.#note = { ...this.#note, ...changes }
+    writeGraduation(this.#context.host, this.#context.home, this.#note)
+  }
+
+  #pause(): Promise<void> {
+    return pause(this.#context.host.clock, lookAgainMs)
+  }
+}
+
+/** The message of a timeout has only the name of the call and times. Its cause says more. */
+export function obstacleOf(error: KafkaError): string {
+  if (error.error !== 'REQUEST_TIMED_OUT') return error.message
+  const cause = error.cause instanceof KafkaError ? ` (${error.cause.message})` : ''
+  return `the cluster does not answer${cause}. Do all nodes run, and reach each other?`
+}

@@ -1,0 +1,90 @@
+/** What a person sees of a move. Its stages go to stdout, progress and obstacles to stderr. */
+import { relative } from 'node:path'
+import type { Graduation } from '../../../cluster/graduation.ts'
+import { isLoopback } from '../../../cluster/node-files.ts'
+import { addressText } from '../../../wire/address.ts'
+import { plainWord } from '../../output/shell-word.ts'
+import { terminalText } from '../../output/terminal-text.ts'
+import type { Machine } from '../../run/machine.ts'
+
+export class Report {
+  readonly #machine: Machine
+  readonly #said = new Set<string>()
+  #obstacle = ''
+  #hasProgress = false
+
+  constructor(machine: Machine) {
+    this.#machine = machine
+  }
+
+  /** Prints each text once, because a move may come back to a step. */
+  say(text: string): void {
+    if (this.#said.has(text)) return
+    this.#said.add(text)
+    this.clear()
+    this.#machine.stdout.write(`${text.split('\n').map(terminalText).join('\n')}\n`)
+  }
+
+  obstacle(text: string): void {
+    if (text === this.#obstacle) return
+    this.#obstacle = text
+    this.clear()
+    this.#machine.stderr.write(`jackdaw: ${terminalText(text)}\n`)
+  }
+
+  progress(text: string): void {
+    const { stderr } = this.#machine
+    if (!stderr.isTerminal) return
+    // A line that wraps could not be erased again.
+    stderr.write(`\r\x1b[K${text.slice(0, Math.max(stderr.columns() - 1, 0))}`)
+    this.#hasProgress = true
+  }
+
+  clear(): void {
+    if (this.#hasProgress) this.#machine.stderr.write('\r\x1b[K')
+    this.#hasProgress = false
+  }
+}
+
+/** `node 2`, `nodes 4, 5, 6` */
+export const named = (what: string, ids: readonly number[]): string =>
+  `${what}${ids.length === 1 ? '' : 's'} ${ids.join(', ')}`
+
+/** Which ports are open for the other nodes, and who can use them. */
+export function openedText({ opened, hasTls }: Graduation): string | null {
+  const lines = Object.entries(opened)
+    .filter(([, listeners]) => listeners.length > 0)
+    .map(([id, all]) => `broker ${id} also listens on ${all.map(addressText).join(' and ')}`)
+  if (lines.length === 0) return null
+  const isOuter = Object.values(opened).some((all) => all.some(({ host }) => !isLoopback(host)))
+  if (!isOuter && !hasTls) return `${lines.join('\n')}, for this machine only`
+  const open = isOuter ? 'Other machines can reach these ports until the move ends. ' : ''
+  const who = hasTls
+    ? 'They have TLS, and let in only nodes with the certificate in the files of the new nodes.'
+    : 'They have no TLS and no login: whoever reaches them can read and change everything.\nTo prevent that: "jackdaw graduate --back", then begin again with --secure.'
+  return `${lines.join('\n')}\n${open}${who}`
+}
+
+/** How to start these new nodes. `release`: the oldest Apache Kafka that can join. */
+export function startText(
+  { nodes, clusterId }: Graduation,
+  { ids, release }: { ids: readonly number[]; release: string },
+): string {
+  const texts = nodes
+    .filter(({ id }) => ids.includes(id))
+    .map(({ id, readyFile, controller, forBrokers }) => {
+      const { host } = (controller ?? forBrokers)!
+      const near = relative('.', readyFile)
+      const file = plainWord(/^(\.\.|-)/.test(near) ? readyFile : near)
+      const where = isLoopback(host)
+        ? `Start node ${id}`
+        : `Copy ${file} to ${host}. Start node ${id} there`
+      return `${where} with the scripts in bin/ of Apache Kafka ${release} or newer:
+  kafka-storage.sh format --cluster-id=${plainWord(clusterId)} --config ${file} --no-initial-controllers --ignore-formatted
+  kafka-server-start.sh ${file}
+or with Jackdaw:
+  jackdaw broker --config ${file}
+`
+    })
+  return `\n${texts.join('\n')}`
+}

@@ -1,0 +1,90 @@
+/** Makes the running brokers of a home open listeners for other nodes, and close them again. */
+import { formatProperties } from '../base/properties.ts'
+import { hostAndPort, listenerText, parseListeners } from '../broker/network/listener-addresses.ts'
+import { pause } from '../host/clock.ts'
+import {
+  answeringBrokers,
+  type BrokerProcess,
+  brokerIds,
+  ClusterError,
+  type ClusterHost,
+  pollMs,
+  runningProcess,
+} from './brokers.ts'
+import type { Graduation, NodeListener } from './graduation.ts'
+import { graduationPath, type Home, logPath, ownerOnly, remoteAccessPath } from './home.ts'
+import { controllerName, type NodeCertificate, nodePrincipal, tlsConfigs } from './node-files.ts'
+
+/** A broker gives up after half a minute for each of its registrations. */
+const reloadTimeoutMs = 120_000
+
+const certificatePath = (home: Home): string => graduationPath(home, 'certificate.json')
+
+export function keepCertificate({ disk }: ClusterHost, home: Home, kept: NodeCertificate): void {
+  disk.replaceFile(certificatePath(home), Buffer.from(JSON.stringify(kept)), ownerOnly)
+}
+
+export const keptCertificate = ({ disk }: ClusterHost, home: Home): NodeCertificate =>
+  JSON.parse(Buffer.from(disk.readFile(certificatePath(home))).toString())
+
+/** The TCP listeners of a running broker, that of its controller last. */
+export function listenersOf({ addresses = {}, controllerAddress }: BrokerProcess): NodeListener[] {
+  const all = { ...addresses, ...(controllerAddress && { [controllerName]: controllerAddress }) }
+  const texts = Object.entries(all).map(([name, address]) => `${name}://${address}`)
+  return parseListeners('listeners', texts)
+}
+
+/** Brokers that do not run open the listeners at their start. */
+export async function openListeners(
+  host: ClusterHost,
+  home: Home,
+  { opened, nodes, interBrokerListener, hasTls }: Graduation,
+): Promise<void> {
+  const controllers = nodes.flatMap(({ controller }) => controller ?? [])
+  const secured = hasTls && [
+    ['principal', nodePrincipal] as const,
+    ...tlsConfigs([controllerName, interBrokerListener], keptCertificate(host, home)),
+  ]
+  for (const id of brokerIds(host, home)) {
+    const text = formatProperties([
+      ['listeners', (opened[id] ?? []).map(listenerText).join(',')],
+      ['protocol', hasTls ? 'SSL' : 'PLAINTEXT'],
+      ['inter.broker.listener.name', interBrokerListener],
+      ['controller.quorum.bootstrap.servers', controllers.map(hostAndPort).join(',')],
+      ...(secured || []),
+    ])
+    host.disk.replaceFile(remoteAccessPath(home, id), Buffer.from(text), ownerOnly)
+  }
+  await reloadAll(host, home)
+}
+
+export async function closeListeners(host: ClusterHost, home: Home): Promise<void> {
+  for (const id of brokerIds(host, home)) host.disk.remove(remoteAccessPath(home, id))
+  await reloadAll(host, home)
+}
+
+/** One after the other, because the quorum changes the entry of one voter at a time. */
+async function reloadAll(host: ClusterHost, home: Home): Promise<void> {
+  for (const broker of answeringBrokers(host, home)) await reload(host, home, broker)
+}
+
+async function reload(host: ClusterHost, home: Home, before: BrokerProcess): Promise<void> {
+  const { id, pid } = before
+  if (before.remote === undefined) throw earlierRelease(id)
+  host.processes.signal(pid, 'SIGHUP')
+  const deadline = host.clock.monotonic() + reloadTimeoutMs
+  while (host.clock.monotonic() < deadline) {
+    const now = runningProcess(host, home, id)
+    if (now?.pid !== pid || now.state !== 'running') return
+    const { reloads, fault } = now.remote!
+    if (reloads > before.remote.reloads) {
+      if (fault === null) return
+      throw new ClusterError(`broker ${id} cannot change its listeners: ${fault}`)
+    }
+    await pause(host.clock, pollMs)
+  }
+  throw new ClusterError(`broker ${id} did not change its listeners; see ${logPath(home, id)}`)
+}
+
+export const earlierRelease = (id: number): ClusterError =>
+  new ClusterError(`broker ${id} was started by an earlier release; "jackdaw restart" first`)

@@ -1,0 +1,296 @@
+/**
+ * `jackdaw graduate` moves a cluster to other nodes and back, while clients go on.
+ * `JACKDAW_GRADUATION=all` adds three nodes of Apache Kafka, and kills of either side in each step.
+ */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { apache } from '../support/apache-tools.ts'
+import { flawless, type Kind, Load, Scene, smallTopics } from '../support/graduation.ts'
+import { end, type Running } from '../support/processes.ts'
+import { projectRoot } from '../support/project.ts'
+
+const had = apache()
+const missing = had.ok ? '' : ` (skipped: ${had.reason})`
+const isAll = process.env.JACKDAW_GRADUATION === 'all'
+const long = { timeout: 900_000 }
+
+function sceneWith(kind: Kind): Scene {
+  const scene = new Scene(kind)
+  onTestFinished(() => scene.end())
+  return scene
+}
+
+const at = (address: string) => `--bootstrap-server ${address}`
+
+async function loaded(scene: Scene, server: string, { copies = 1 } = {}): Promise<Load> {
+  await scene.sh(`topics --create --topic orders --partitions 6 --replication-factor ${copies}`)
+  const load = new Load(scene, server, 'orders')
+  await load.flows()
+  return load
+}
+
+/** The sets of brokers that have a partition, the brokers of the cluster, and its voters. */
+async function placement(scene: Scene, server: string) {
+  const topics = await scene.sh(`topics ${server} --describe`)
+  const quorum = await scene.sh(`metadata-quorum ${server} describe --status`)
+  const brokers = await scene.sh(
+    `jackdaw cluster list-endpoints ${server} --include-fenced-brokers`,
+  )
+  const sorted = (ids: readonly string[]) => [...ids].sort().join()
+  const lists = [...topics.matchAll(/\tReplicas: ([\d,]+)/g)].map(([, ids]) => ids!.split(','))
+  return {
+    replicas: [...new Set(lists.map(sorted))].sort(),
+    brokers: sorted(brokers.match(/^\d+/gm) ?? []),
+    voters: sorted(/CurrentVoters:.*/.exec(quorum)![0].match(/(?<="id": )\d+/g) ?? []),
+  }
+}
+
+const onlyOn = (ids: string) => ({ replicas: [ids], brokers: ids, voters: ids })
+
+/** The ports that `jackdaw graduate` has opened, by its output. */
+const openedPorts = (output: string): number[] =>
+  (
+    output
+      .match(/also listens on.*/g)
+      ?.join()
+      .match(/(?<=127\.0\.0\.1:)\d+/g) ?? []
+  ).map(Number)
+
+const answers = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = connect(port, '127.0.0.1')
+    socket.once('error', () => resolve(false))
+    socket.once('connect', () => {
+      socket.destroy()
+      resolve(true)
+    })
+  })
+
+async function thereAndBack(kind: Kind, brokers: 1 | 3): Promise<void> {
+  const scene = sceneWith(kind)
+  const home = at(await scene.startCluster(`--brokers ${brokers}`))
+  const ids = brokers === 1 ? [2] : [4, 5, 6]
+  const load = await loaded(scene, home, { copies: brokers })
+  await scene.sh(`topics --create --topic bills --replication-factor ${brokers}`)
+  await scene.sh('seq 1000 | console-producer --topic bills')
+  const read = (server: string, count: number) =>
+    scene.sh(
+      `console-consumer ${server} --topic bills --group billing --from-beginning --max-messages ${count} | sed -n '1p;$p'`,
+    )
+  expect(await read(home, 600)).toBe('1\n600\n')
+
+  const there = await scene.graduate(`${scene.describeNodes(ids)} --yes`)
+  const addresses = ids.map((id) => scene.addressOf(id)).join()
+  expect(there).toContain(`This cluster now runs on ${addresses}.`)
+  await load.flows()
+  expect(await placement(scene, at(addresses))).toEqual(onlyOn(ids.join()))
+  expect(await read(at(addresses), 300)).toBe('601\n900\n')
+  for (const command of ['topics --list', 'jackdaw start', 'jackdaw status', 'jackdaw graduate']) {
+    const { code, stdout, stderr } = await scene.session.sh(command)
+    expect(stdout + stderr).toContain(`now runs on ${addresses}: add --bootstrap-server`)
+    expect(code).toBe(1)
+  }
+
+  const back = await scene.graduate('--from --yes')
+  await load.flows()
+  expect(await placement(scene, home)).toEqual(onlyOn(brokers === 1 ? '1' : '1,2,3'))
+  expect(await read('', 100)).toBe('901\n1000\n')
+  expect(await Promise.all(openedPorts(back).map(answers))).toEqual(Array(brokers).fill(false))
+  expect(readdirSync(scene.session.home)).not.toContain('graduation')
+  expect(await load.judge(home)).toEqual(flawless)
+}
+
+async function secured(kind: Kind): Promise<void> {
+  const scene = sceneWith(kind)
+  const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+  await scene.startCluster('--secure', [...smallTopics, authorizer, 'super.users=User:alice'])
+  for (const user of ['alice', 'bob']) {
+    await scene.sh(`jackdaw user add ${user} && jackdaw client-config ${user} --for java > ${user}`)
+  }
+  const settings = readFileSync(join(scene.session.folder, 'alice'), 'utf8')
+  const as = (user: string, address: string) => `${at(address)} --command-config ${user}`
+  const home = as('alice', /bootstrap\.servers=(.+)/.exec(settings)![1]!)
+  const load = await loaded(scene, home)
+
+  const ready = await scene.graduate(scene.describeNodes([2], 'SECURE'))
+  expect(ready).toContain('They have TLS, and let in only nodes')
+  // Neither a client without TLS gets in, nor one that trusts the nodes but has no certificate.
+  const completed = readFileSync(join(scene.session.folder, 'node2.ready.properties'), 'utf8')
+  const ofNodes = completed.match(/(?<=listener\.name\.controller\.)ssl\.(?!client).*/g)!
+  const write = (name: string, lines: readonly string[]) =>
+    writeFileSync(join(scene.session.folder, name), ['security.protocol=SSL', ...lines].join('\n'))
+  write('node', ofNodes)
+  write(
+    'stranger',
+    ofNodes.filter((line) => !line.startsWith('ssl.keystore')),
+  )
+  const ports = [...openedPorts(ready), scene.portOf(2) + 1, scene.portOf(2) + 2]
+  expect(ports).toHaveLength(4)
+  for (const port of ports) {
+    const getsIn = async (options: string) =>
+      /^ok .* speaks Kafka's protocol/m.test(
+        (await scene.session.sh(`jackdaw doctor localhost:${port} ${options}`)).stdout,
+      )
+    const clients = ['', '--command-config stranger', '--command-config node']
+    expect(await Promise.all(clients.map(getsIn))).toEqual([false, false, true])
+  }
+
+  await scene.graduate('--yes')
+  await load.flows()
+  const listed = (user: string) => scene.sh(`topics ${as(user, scene.addressOf(2))} --list`)
+  expect(await listed('alice')).toContain('orders')
+  expect(await listed('bob')).not.toContain('orders')
+  await scene.graduate('--from --yes')
+  await load.flows()
+  expect(await load.judge(home)).toEqual(flawless)
+}
+
+const stages = [
+  'copying the partitions',
+  'handing the partitions over',
+  'becomes a voter',
+  'removing the other replicas',
+  'leaves the metadata quorum',
+]
+
+/** Kills the command, the old broker or the new node in each stage, and starts it again. */
+async function withKills(kind: Kind, victim: 'command' | 'broker' | 'node'): Promise<void> {
+  const scene = sceneWith(kind)
+  const load = await loaded(scene, at(await scene.startCluster('')))
+  const command = `jackdaw graduate ${scene.describeNodes([2])} --yes`
+  let running: Running = scene.start(command)
+  await scene.said(running, 'waiting for node 2')
+  await scene.startNode(2)
+  for (const [index] of stages.entries()) {
+    // A command that starts again does not repeat the stages that are complete.
+    await scene.said(running, new RegExp([...stages.slice(index), 'now runs on'].join('|')))
+    if (victim === 'command') {
+      await end(running, 'SIGKILL')
+      running = scene.start(command)
+    } else if (victim === 'node') {
+      await scene.endNode(2, 'SIGKILL')
+      await scene.startNode(2)
+    } else await scene.session.sh('jackdaw kill --hard 1; jackdaw start', 120_000)
+  }
+  await scene.said(running, `now runs on ${scene.addressOf(2)}`)
+  await load.flows()
+  expect(await placement(scene, at(scene.addressOf(2)))).toEqual(onlyOn('2'))
+  expect(await load.judge(at(scene.addressOf(2)))).toEqual(flawless)
+}
+
+describe('to nodes of Jackdaw', () => {
+  test('three brokers move away and back, and clients lose nothing', long, () =>
+    thereAndBack('jackdaw', 3),
+  )
+
+  test('a secured cluster moves without an open door', long, () => secured('jackdaw'))
+
+  test('a move goes on after a kill of the command in each step', long, () =>
+    withKills('jackdaw', 'command'),
+  )
+
+  test(
+    'a move is limited, interrupted and turned back, also without the new node',
+    long,
+    async () => {
+      const scene = sceneWith('jackdaw')
+      const home = at(await scene.startCluster(''))
+      const load = await loaded(scene, home)
+      await scene.sh(
+        'producer-perf-test --topic large --num-records 200 --record-size 100000 --throughput -1',
+      )
+      const slow = scene.start(`jackdaw graduate ${scene.describeNodes([2])} --throttle 1kB`)
+      await scene.said(slow, 'waiting for node 2')
+      await scene.startNode(2)
+      await scene.session.until('topics --describe --topic large', (text) => text.includes('1,2'))
+      const brokers = 'jackdaw configs --describe --entity-type brokers --entity-default'
+      expect(await scene.sh(brokers)).toContain('leader.replication.throttled.rate=1000 ')
+      expect((await scene.session.sh('jackdaw graduate')).stderr).toContain(
+        'another "jackdaw graduate"',
+      )
+      expect((await end(slow, 'SIGINT')).code).toBe(130)
+      expect(await scene.sh('topics --describe --topic large')).toContain('Isr: 1\t')
+      for (const command of ['add-broker', 'checkpoint']) {
+        expect((await scene.session.sh(`jackdaw ${command}`)).stderr).toContain(
+          'the cluster is moving',
+        )
+      }
+
+      // The broker opens the listeners again, and the tools reach the new node through its socket.
+      await scene.sh('jackdaw restart')
+      const ready = await scene.graduate('--throttle 1GB')
+      expect(await placement(scene, '')).toEqual({ replicas: ['1,2'], brokers: '1,2', voters: '1' })
+      expect(await scene.sh('topics --describe')).not.toMatch(/Leader: 1|throttled/)
+      expect(await scene.sh(brokers)).not.toContain('throttled')
+      await load.flows()
+
+      await scene.endNode(2, 'SIGKILL')
+      expect(await scene.graduate('--back')).toContain('The ports for other nodes are closed.')
+      expect(await placement(scene, '')).toEqual(onlyOn('1'))
+      expect(await Promise.all(openedPorts(ready).map(answers))).toEqual([false])
+      await load.flows()
+      expect(await load.judge(home)).toEqual(flawless)
+    },
+  )
+
+  test('the cluster of an earlier release moves', long, async () => {
+    const scene = sceneWith('jackdaw')
+    const archive = join(projectRoot, 'test', 'released', '9a11c6d', 'one-stopped.tgz')
+    await scene.sh(`mkdir home && tar xzf ${archive} -C home --strip-components 1`)
+    const path = join(scene.session.home, 'broker-1.properties')
+    const text = readFileSync(path, 'utf8').replaceAll('@HOME@', scene.session.home)
+    writeFileSync(path, text.replace(':9092', `:${scene.session.env.JACKDAW_FIRST_PORT}`))
+    const groups = (server: string) => scene.sh(`consumer-groups ${server} --describe --all-groups`)
+    await scene.sh('jackdaw start')
+    const before = await groups(at((await scene.session.status()).brokers[0]!.address!))
+    await scene.graduate(`${scene.describeNodes([2])} --yes`)
+    expect(await placement(scene, at(scene.addressOf(2)))).toEqual(onlyOn('2'))
+    expect(await groups(at(scene.addressOf(2)))).toBe(before)
+  })
+
+  test('a file with faults changes nothing', async () => {
+    const scene = sceneWith('jackdaw')
+    const address = await scene.startCluster('')
+    const lines = [
+      'node.id=1',
+      `listeners=PLAINTEXT://${address},CONTROLLER://localhost:1`,
+      'log.dirs=x',
+    ]
+    writeFileSync(join(scene.session.folder, 'n.properties'), lines.join('\n'))
+    expect(await scene.session.sh('jackdaw graduate --to n.properties')).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: `jackdaw: the cluster cannot move yet:
+  n.properties: node.id 1 belongs to the local cluster; take another one
+  n.properties: port ${address.split(':')[1]} belongs to the local cluster; take another one
+`,
+    })
+    expect((await scene.session.sh('jackdaw graduate --to none')).stderr).toContain('node.id=2')
+    expect(readdirSync(scene.session.home)).not.toContain('graduation')
+    expect(readdirSync(scene.session.folder)).not.toContain('n.ready.properties')
+  })
+
+  test.runIf(isAll).each(['broker', 'node'] as const)(
+    'a move goes on after a kill of the %s in each step',
+    long,
+    (victim) => withKills('jackdaw', victim),
+  )
+})
+
+describe.skipIf(!had.ok)(`to Apache Kafka${missing}`, () => {
+  test('one broker moves away and back, and clients lose nothing', long, () =>
+    thereAndBack('apache', 1),
+  )
+
+  test.runIf(isAll)('three brokers move away and back', long, () => thereAndBack('apache', 3))
+
+  test.runIf(isAll)('a secured cluster moves without an open door', long, () => secured('apache'))
+
+  test.runIf(isAll).each(['command', 'broker', 'node'] as const)(
+    'a move goes on after a kill of the %s in each step',
+    long,
+    (victim) => withKills('apache', victim),
+  )
+})
