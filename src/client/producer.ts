@@ -21,6 +21,7 @@ import {
 } from './producer/settings.ts'
 import { requestIdentity, Transaction } from './producer/transaction.ts'
 import type { ClientOptions } from './settings.ts'
+import type { TopicPartition } from './topic-partition.ts'
 import { within } from './within.ts'
 
 export class Producer {
@@ -95,13 +96,26 @@ export class Producer {
     return this.#sender.flush()
   }
 
+  /** Fences earlier producers with the transactional id now. Call it before `topic`. */
+  async initTransactions(): Promise<void> {
+    assert(this.#transaction !== null, 'only with a transactionalId')
+    this.#sender.useIdentity(await this.#transaction.begin())
+  }
+
+  /** With `addsPartitions`: call it after `initTransactions`, before records for the partition. */
+  async addToTransaction(at: TopicPartition): Promise<void> {
+    await this.#transaction?.add(at)
+  }
+
   /** Flushes, and ends the transaction of the records since the last call, if there are any. */
   async endTransaction({ committed }: { committed: boolean }): Promise<void> {
     assert(this.#transaction !== null, 'only with a transactionalId')
     await this.flush()
     if (this.#transactionEnd === this.recordCount) return
     this.#transactionEnd = this.recordCount
-    this.#sender.useIdentity(await this.#transaction.end(committed))
+    const identity = await this.#transaction.end(committed)
+    if (identity.isBeforeVersion2) return
+    this.#sender.useIdentity(identity)
     for (const { queues } of this.#topics.values()) {
       for (const queue of queues) queue.resetIdentity()
     }

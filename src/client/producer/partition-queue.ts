@@ -25,6 +25,8 @@ export type ProducerIdentity = {
   readonly epoch: number
   /** The batches belong to a transaction. Only its coordinator may raise the epoch. */
   readonly isTransactional?: boolean
+  /** Before `transaction.version` 2, the epoch and the sequences go on after a transaction. */
+  readonly isBeforeVersion2?: boolean
 }
 
 const epochMax = 0x7fff

@@ -10,6 +10,7 @@ import type { Cluster } from '../cluster.ts'
 import { partitionKey } from '../topic-partition.ts'
 import type { PartitionBatch } from './partition-queue.ts'
 import type { FailedRecord, ProducerSettings } from './settings.ts'
+import { beforeVersion2 } from './transaction.ts'
 
 type ProduceRequest = RequestOf<typeof produce>
 export type ProduceResponse = ResponseOf<typeof produce>
@@ -40,11 +41,10 @@ export function produceRequest(
     topic.partitionData.push({ index: queue.partition, records: bytes })
   }
   const topicData = [...topics.values()]
-  return {
-    request: { transactionalId, acks, timeoutMs: requestTimeoutMs, topicData },
-    // From version 13 on a request names topics by their ids alone (KIP-516).
-    highest: everyTopicHasId ? produce.stable : 12,
-  }
+  const request = { transactionalId, acks, timeoutMs: requestTimeoutMs, topicData }
+  if (batches[0]?.identity?.isBeforeVersion2) return { request, highest: beforeVersion2.produce }
+  // From version 13 on a request names topics by their ids alone (KIP-516).
+  return { request, highest: everyTopicHasId ? produce.stable : 12 }
 }
 
 /** The response for each partition, by `partitionKey`. */

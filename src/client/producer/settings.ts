@@ -33,6 +33,8 @@ export type ProducerSettings = {
   /** If set, all records belong to transactions, and `endTransaction` ends them (KIP-98). */
   transactionalId: string | null
   transactionTimeoutMs: number
+  /** The application calls `addToTransaction`, so every `transaction.version` works. */
+  addsPartitions: boolean
 }
 
 /** A record's number is its place among all records that were appended to this producer, from 0. */
@@ -98,6 +100,7 @@ export function producerSettings(
     onDelivered: () => {},
     transactionalId: null,
     transactionTimeoutMs: 60_000,
+    addsPartitions: false,
     ...options,
   }
   settings.batchSizeMax = Math.max(batchSize, Math.min(settings.batchSizeMax, sizeLimit(settings)))

@@ -1,8 +1,9 @@
 /**
- * Producer ids and transactions (KIP-98). Transactions need `transaction.version` 2 (KIP-890), with
- * which brokers add partitions to a transaction by themselves and every end raises the epoch.
- * Before that version a producer would have to add each partition.
+ * Producer ids and transactions (KIP-98). With `transaction.version` 2 (KIP-890), brokers add
+ * partitions to a transaction by themselves and every end raises the epoch. Before that version
+ * the application has to add each partition.
  */
+import { addPartitionsToTxn } from '../../protocol/apis/add-partitions-to-txn.ts'
 import { endTxn } from '../../protocol/apis/end-txn.ts'
 import { initProducerId } from '../../protocol/apis/init-producer-id.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -10,10 +11,13 @@ import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { coordinatorOf } from '../coordinators.ts'
 import { ensureNone } from '../result.ts'
+import { keyOf, type TopicPartition } from '../topic-partition.ts'
 import type { ProducerIdentity } from './partition-queue.ts'
 
 const featureName = 'transaction.version'
 const levelNeeded = 2
+/** The last versions before KIP-890. Later ones of AddPartitionsToTxn are for brokers. */
+export const beforeVersion2 = { produce: 11, endTxn: 4, addPartitionsToTxn: 3 } as const
 
 const noTransactionTimeoutMs = 2 ** 31 - 1
 
@@ -37,12 +41,16 @@ export type TransactionOptions = {
   readonly transactionalId: string
   readonly transactionTimeoutMs: number
   readonly maxBlockMs: number
+  readonly addsPartitions: boolean
 }
 
 export class Transaction {
   readonly #cluster: Cluster
   readonly #options: TransactionOptions
   #identity: ProducerIdentity | null = null
+  #isBeforeVersion2 = false
+  /** The partitions that were added to the open transaction. */
+  readonly #added = new Set<string>()
 
   constructor(cluster: Cluster, options: TransactionOptions) {
     this.#cluster = cluster
@@ -51,11 +59,32 @@ export class Transaction {
 
   /** Fences an earlier producer with the same transactional id and aborts its transaction. */
   begin(): Promise<ProducerIdentity> {
-    const { transactionalId, transactionTimeoutMs } = this.#options
+    const { transactionalId, transactionTimeoutMs, addsPartitions } = this.#options
     return this.#request('initProducerId', (coordinator) => {
-      ensureTransactionVersion(coordinator)
+      const level = transactionVersionOf(coordinator)
+      this.#isBeforeVersion2 = level < levelNeeded
+      if (this.#isBeforeVersion2 && !addsPartitions) throw versionError(level)
       return coordinator.call(initProducerId, { transactionalId, transactionTimeoutMs })
     })
+  }
+
+  /** Sends a request only before `transaction.version` 2, and once for each transaction. */
+  async add(at: TopicPartition): Promise<void> {
+    if (!this.#isBeforeVersion2 || this.#added.has(keyOf(at))) return
+    const { id: producerId, epoch: producerEpoch } = this.#identity!
+    const request = {
+      v3AndBelowTransactionalId: this.#options.transactionalId,
+      v3AndBelowProducerId: producerId,
+      v3AndBelowProducerEpoch: producerEpoch,
+      v3AndBelowTopics: [{ name: at.topic, partitions: [at.partition] }],
+    }
+    await this.#request('addPartitionsToTxn', async (coordinator) => {
+      const highest = beforeVersion2.addPartitionsToTxn
+      const response = await coordinator.call(addPartitionsToTxn, request, { highest })
+      const result = response.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]
+      return { errorCode: result?.partitionErrorCode ?? -1, producerId, producerEpoch }
+    })
+    this.#added.add(keyOf(at))
   }
 
   /** Commits or aborts, and returns the identity for the next transaction. */
@@ -63,7 +92,13 @@ export class Transaction {
     const { transactionalId } = this.#options
     const { id, epoch } = this.#identity ?? (await this.begin())
     const request = { transactionalId, producerId: id, producerEpoch: epoch, committed }
-    return this.#request('endTxn', (coordinator) => coordinator.call(endTxn, request))
+    this.#added.clear()
+    return this.#request('endTxn', async (coordinator) => {
+      if (!this.#isBeforeVersion2) return coordinator.call(endTxn, request)
+      const highest = beforeVersion2.endTxn
+      const { errorCode } = await coordinator.call(endTxn, request, { highest })
+      return { ...request, errorCode }
+    })
   }
 
   #request(
@@ -79,18 +114,24 @@ export class Transaction {
       async (coordinator) => {
         const { errorCode, producerId, producerEpoch } = await send(coordinator)
         ensureNone(errorCode)
-        this.#identity = { id: producerId, epoch: producerEpoch, isTransactional: true }
+        this.#identity = {
+          id: producerId,
+          epoch: producerEpoch,
+          isTransactional: true,
+          isBeforeVersion2: this.#isBeforeVersion2,
+        }
         return this.#identity
       },
     )
   }
 }
 
-function ensureTransactionVersion({ answer }: Connection): void {
-  const feature = answer?.finalizedFeatures.find(({ name }) => name === featureName)
-  const level = feature?.maxVersionLevel ?? 0
-  if (level >= levelNeeded) return
-  throw new KafkaError(
+function transactionVersionOf({ answer }: Connection): number {
+  return answer?.finalizedFeatures.find(({ name }) => name === featureName)?.maxVersionLevel ?? 0
+}
+
+function versionError(level: number): KafkaError {
+  return new KafkaError(
     'UNSUPPORTED_VERSION',
     `Transactions of these tools need ${featureName}=${levelNeeded}; the cluster has ${level}`,
   )
