@@ -71,7 +71,7 @@ test('schemas of a new topic keep their ids, and a second copy adds none', async
     'registered version 1 of geo.City\nregistered version 1 of orders-value\ncreated the local topic',
   )
   expect(await bytesOf(session, 'orders')).toBe(await bytesOf(staging, 'orders'))
-  const second = await session.sh(`jackdaw copy orders ${from}`)
+  const second = await session.sh(`jackdaw copy orders ${from} --again`)
   expect(second.stdout).not.toContain('registered')
   const value = { ...seven, x: 0 }
   expect(await valuesOf('orders')).toEqual([value, value])

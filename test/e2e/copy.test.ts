@@ -145,7 +145,9 @@ test('copy warns about records that retention would delete, and --keep keeps the
   expect(kept.stderr).toBe('')
 })
 
-test('a copy that is interrupted prints how far it got', { timeout }, async () => {
+test('a copy that is interrupted prints how far it got, and the next one goes on', {
+  timeout,
+}, async () => {
   const { sh } = session
   await sh(`topics ${from} --create --topic large --partitions 2`)
   await sh(
@@ -164,12 +166,16 @@ test('a copy that is interrupted prints how far it got', { timeout }, async () =
     0,
   )
   expect(copied + left).toBe(1_000_000)
+  const rest = await sh('jackdaw copy large --from-cluster staging', timeout)
+  expect(rest.stdout).toContain(`copied ${left.toLocaleString('en')} records, `)
   const { stdout: offsets } = await sh('get-offsets --topic large --output json')
   const written = JSON.parse(offsets).reduce(
     (sum: number, each: { offset: number }) => sum + each.offset,
     0,
   )
-  expect(written).toBe(copied)
+  // Every two seconds, each partition gets the marker of a transaction.
+  expect(written - 1_000_000).toBeGreaterThan(0)
+  expect(written - 1_000_000).toBeLessThan(130)
 })
 
 test.each([

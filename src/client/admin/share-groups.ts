@@ -60,11 +60,14 @@ export type ShareOffset = TopicPartition & {
   readonly lag: bigint | null
 }
 
-/** The start offsets of all partitions that each group has. Those with an error are left out. */
+/**
+ * The start offsets of all partitions that each group has. Those with an error are left out, or
+ * with `needsAll` their error is that of the group.
+ */
 export async function shareGroupOffsets(
   cluster: Cluster,
   groupIds: readonly string[],
-  { timeoutMs }: TimeoutOption = {},
+  { timeoutMs, needsAll = false }: TimeoutOption & { needsAll?: boolean } = {},
 ): Promise<Map<string, Result<ShareOffset[]>>> {
   const call = { callName: 'listShareGroupOffsets', api: 'DESCRIBE_SHARE_GROUP_OFFSETS', timeoutMs }
   return requestAtCoordinators(cluster, call, groupIds, async ({ connection, groupIds: some }) => {
@@ -72,16 +75,19 @@ export async function shareGroupOffsets(
       groups: some.map((groupId) => ({ groupId, topics: null })),
     })
     return new Map(
-      response.groups.map((group) => [
-        group.groupId,
-        resultOf(group.errorCode, group.errorMessage, () =>
+      response.groups.map((group) => {
+        const parts = needsAll ? group.topics.flatMap(({ partitions }) => partitions) : []
+        const { errorCode, errorMessage } =
+          [group, ...parts].find((each) => each.errorCode !== 0) ?? group
+        const result = resultOf(errorCode, errorMessage, () =>
           group.topics.flatMap(({ topicName, partitions }) =>
             partitions
               .filter(({ errorCode }) => errorCode === 0)
               .map((each) => shareOffset(topicName, each)),
           ),
-        ),
-      ]),
+        )
+        return [group.groupId, result]
+      }),
     )
   })
 }

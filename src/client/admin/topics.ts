@@ -62,6 +62,8 @@ export type CreatedTopic = {
   /** Null from a broker that does not send it. */
   partitions: number | null
   replicationFactor: number | null
+  /** With the defaults of the brokers. Empty if the broker does not send them. */
+  configs: ReadonlyMap<string, string | null>
 }
 
 export async function createTopics(
@@ -86,6 +88,7 @@ export async function createTopics(
           topicId: each.topicId === zeroUuid ? null : each.topicId,
           partitions: each.numPartitions < 0 ? null : each.numPartitions,
           replicationFactor: each.replicationFactor < 0 ? null : each.replicationFactor,
+          configs: new Map(each.configs?.map(({ name, value }) => [name, value])),
         })),
       ]),
     )

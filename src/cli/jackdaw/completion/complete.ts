@@ -109,7 +109,7 @@ function verbCandidates(
   if (verb === undefined) return []
   const option = words.at(-2)!
   if (fileOptions.includes(option)) return 'file'
-  if (option === '--cluster' || option === '--from-cluster') return clusterNames(machine)
+  if (['--cluster', '--from-cluster', '--to-cluster'].includes(option)) return clusterNames(machine)
   if (option === '--subject') return subjects(machine, words)
   if (verb.commands.length > 0) {
     if (words.length === 2) return [...namesOf(verb.commands), ...verb.options]

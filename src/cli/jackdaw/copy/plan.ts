@@ -1,11 +1,13 @@
 /** Plans `jackdaw copy`: the offsets to read from each partition, and their size. */
+import { groupBy } from '../../../base/group-by.ts'
 import { describeLogDirs } from '../../../client/admin/log-dirs.ts'
 import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../../client/admin/offsets.ts'
 import { recordTimes } from '../../../client/admin/record-times.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { orThrow } from '../../../client/result.ts'
-import type { TopicPartition } from '../../../client/topic-partition.ts'
+import { type TopicPartition, withoutRepeats } from '../../../client/topic-partition.ts'
 import { startOfLast } from '../../../view/messages/last-records.ts'
+import { offsetsIn, type Range, without } from './ranges.ts'
 
 /**
  * The part of a topic to copy. Times are in milliseconds since 1970. Absent fields set no limit.
@@ -17,14 +19,13 @@ export type Slice = {
   readonly last?: number | undefined
 }
 
-export type CopyRange = TopicPartition & {
-  readonly start: bigint
-  /** The offset after the last one. */
-  readonly end: bigint
-}
+export type CopyRange = TopicPartition & Range
+
+/** The offsets that a partition has, and those of the slice, which may be none. */
+export type Bounds = TopicPartition & { readonly log: Range; readonly slice: Range }
 
 export type Plan = {
-  /** Partitions without a record in the slice are left out. */
+  /** In the order of partitions and offsets. None is empty. */
   readonly ranges: readonly CopyRange[]
   /** The number of offsets in all ranges. After compaction or transactions, some have no record. */
   readonly offsets: bigint
@@ -37,17 +38,17 @@ export type Plan = {
 /** Records of transactions that have not ended are left out. */
 const isolationLevel: IsolationLevel = 'read_committed'
 
-export async function planOf(
+export async function boundsOf(
   cluster: Cluster,
   { topic, partitions }: { topic: string; partitions: readonly number[] },
   { from, to, last }: Slice,
-): Promise<Plan> {
+): Promise<Bounds[]> {
   const at = (spec: OffsetSpec) => readOffsets(cluster, { topic, partitions }, spec)
   const begins = await at('earliest')
   const ends = await at('latest')
   const starts = from === undefined ? begins : await at(BigInt(Math.floor(from)))
   const stops = to === undefined ? ends : await at(BigInt(Math.floor(to)))
-  const all = await Promise.all(
+  return Promise.all(
     partitions.map(async (partition) => {
       const [begin, end] = [begins.get(partition)!, ends.get(partition)!]
       // −1: no record is as late as that.
@@ -61,11 +62,28 @@ export async function planOf(
               { count: last, begin, end, isCommittedOnly: true },
             )
       const start = first > begin ? first : begin
-      return { topic, partition, start, end: found(stops.get(partition)!) }
+      const slice = { start, end: found(stops.get(partition)!) }
+      return { topic, partition, log: { start: begin, end }, slice }
     }),
   )
-  const ranges = all.filter(({ start, end }) => start < end)
-  const wholes = new Map(partitions.map((each) => [each, ends.get(each)! - begins.get(each)!]))
+}
+
+/** The ranges of the slices, without the offsets that the target has already. */
+export function rangesOf(
+  bounds: readonly Bounds[],
+  present: (partition: number) => readonly Range[],
+): CopyRange[] {
+  return bounds.flatMap(({ topic, partition, slice }) =>
+    without(slice, present(partition)).map((range) => ({ topic, partition, ...range })),
+  )
+}
+
+export async function planOf(
+  cluster: Cluster,
+  bounds: readonly Bounds[],
+  ranges: readonly CopyRange[],
+): Promise<Plan> {
+  const wholes = new Map(bounds.map(({ partition, log }) => [partition, log.end - log.start]))
   const [bytes, firstTime] = await Promise.all([
     estimateBytes(cluster, ranges, wholes).catch(() => null),
     findFirstTime(cluster, ranges),
@@ -73,17 +91,14 @@ export async function planOf(
   return { ranges, offsets: offsetsIn(ranges), bytes, firstTime }
 }
 
-function offsetsIn(ranges: readonly CopyRange[]): bigint {
-  return ranges.reduce((sum, { start, end }) => sum + end - start, 0n)
-}
-
-async function readOffsets(
+export async function readOffsets(
   cluster: Cluster,
   { topic, partitions }: { topic: string; partitions: readonly number[] },
   spec: OffsetSpec,
+  level: IsolationLevel = isolationLevel,
 ): Promise<Map<number, bigint>> {
   const asked = partitions.map((partition) => ({ topic, partition, spec }))
-  const found = await listOffsets(cluster, asked, { isolationLevel })
+  const found = await listOffsets(cluster, asked, { isolationLevel: level })
   return new Map([...found].map(([{ partition }, result]) => [partition, orThrow(result).offset]))
 }
 
@@ -93,14 +108,13 @@ async function estimateBytes(
   ranges: readonly CopyRange[],
   wholes: ReadonlyMap<number, bigint>,
 ): Promise<number> {
-  const leaders = new Map<number, CopyRange[]>()
-  for (const range of ranges) {
-    const leader = cluster.leaderOf(range.topic, range.partition)?.id ?? -1
-    leaders.set(leader, [...(leaders.get(leader) ?? []), range])
-  }
+  const leaders = groupBy(
+    ranges,
+    ({ topic, partition }) => cluster.leaderOf(topic, partition)?.id ?? -1,
+  )
   const sizes = await Promise.all(
     [...leaders].map(async ([leader, of]) => {
-      const dirs = await describeLogDirs(cluster, leader, { of })
+      const dirs = await describeLogDirs(cluster, leader, { of: withoutRepeats(of)[0]! })
       const replicas = dirs.flatMap((dir) => dir.replicas).filter(({ isFuture }) => !isFuture)
       return of.map(({ partition, start, end }) => {
         const replica = replicas.find((each) => each.partition === partition)
@@ -116,24 +130,28 @@ async function findFirstTime(
   cluster: Cluster,
   ranges: readonly CopyRange[],
 ): Promise<number | null> {
-  const places = ranges.map((range) => ({ ...range, offset: range.start }))
+  const places = ranges
+    .filter(({ partition }, index) => partition !== ranges[index - 1]?.partition)
+    .map((range) => ({ ...range, offset: range.start }))
   const times = [...(await recordTimes(cluster, places)).values()].flatMap((time) =>
     time.ok && time.value !== null && time.value >= 0n ? [Number(time.value)] : [],
   )
   return times.length === 0 ? null : Math.min(...times)
 }
 
-/** How many of the offsets belong to records that are older than this time. */
+/** How many of the offsets of one topic belong to records that are older than this time. */
 export async function countOffsetsBefore(
   cluster: Cluster,
   ranges: readonly CopyRange[],
   time: number,
 ): Promise<bigint> {
-  const asked = ranges.map((range) => ({ ...range, spec: BigInt(Math.floor(time)) }))
-  const found = await listOffsets(cluster, asked, { isolationLevel })
+  if (ranges.length === 0) return 0n
+  const partitions = [...new Set(ranges.map(({ partition }) => partition))]
+  const at = { topic: ranges[0]!.topic, partitions }
+  const found = await readOffsets(cluster, at, BigInt(Math.floor(time)))
   let count = 0n
-  for (const [{ start, end }, result] of found) {
-    const { offset } = orThrow(result)
+  for (const { partition, start, end } of ranges) {
+    const offset = found.get(partition)!
     const first = offset < 0n || offset > end ? end : offset
     if (first > start) count += first - start
   }

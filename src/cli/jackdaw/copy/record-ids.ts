@@ -25,11 +25,13 @@ export class RecordIds {
   unknown = 0
   /** Null if there is no registry for the records. */
   readonly #schemas: Schemas | null
+  readonly #topic: string
   /** By id or guid. Null: the other registry does not have the schema. */
   readonly #found = new Map<number | string, BroughtSchema | null>()
   #unknownIds = 0
 
-  constructor(schemas: Schemas | null) {
+  constructor(schemas: Schemas | null, topic: string) {
+    this.#topic = topic
     this.#schemas = schemas
   }
 
@@ -92,7 +94,9 @@ export class RecordIds {
   }
 
   async #bring(id: number | string, schemas: Schemas): Promise<void> {
-    const found = await (typeof id === 'number' ? schemas.bring(id) : schemas.bringGuid(id))
+    const found = await (typeof id === 'number'
+      ? schemas.bring(id, this.#topic)
+      : schemas.bringGuid(id, this.#topic))
     if (found === null) this.#unknownIds++
     this.#found.set(id, found)
   }

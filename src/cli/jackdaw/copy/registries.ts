@@ -1,65 +1,85 @@
 /** Finds the registries of both clusters for `jackdaw copy`. */
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
 import { registryServers } from '../../connect/find-registry.ts'
 import { type RegistryServer, SchemaRegistry } from '../../connect/schema-registry.ts'
-import type { NamedCluster } from '../../connect/settings/named-clusters.ts'
 import { refused } from '../../errors/tool-error.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { Context } from '../context.ts'
-import { withRegistryOf } from '../registry/of-cluster.ts'
+import { withOwnRegistry } from '../registry/of-cluster.ts'
 import { schemaTopicName } from '../registry/schema-topic.ts'
 import { serveRegistry } from '../registry/serve.ts'
-import { RecordIds } from './record-ids.ts'
+import { warn } from './report.ts'
 import { Schemas, type SchemasOptions } from './schemas.ts'
+import type { Side, Sides } from './sides.ts'
 
-export interface SourceOptions {
-  /** The address of the registry of the other cluster. */
+export interface RegistryOptions {
   readonly fromRegistry?: string
+  readonly toRegistry?: string
   readonly schemas?: boolean
 }
 
-type Given = Pick<SchemasOptions, 'topic' | 'name'> & {
-  readonly from: NamedCluster
-  readonly options: SourceOptions
+/** Brings the schemas of records. Null: no schemas are known. `unchanged`: ids do not matter. */
+export type RecordSchemas = Schemas | null | 'unchanged'
+
+export type SchemaPlan = {
+  /** The subjects that are brought before the records. Records may name more. */
+  readonly subjects: readonly string[]
+  /** The registry of the target, for people. */
+  readonly place: string
+  /** Brings the subjects. The registry of the target is there for as long as `work` takes. */
+  bring<T>(work: (schemas: RecordSchemas) => Promise<T>): Promise<T>
+}
+
+type Given = {
+  /** Null: all subjects. */
+  readonly one: SchemasOptions['renamed']
+  readonly options: RegistryOptions
   readonly context: Context
 }
 
-/**
- * Brings the schemas of the topic. `work` gets what brings those of the records. Null: the records
- * stay as they are.
- */
-export async function withSchemas<T>(
-  { source, target }: { readonly source: Cluster; readonly target: Cluster },
-  { topic, name, from, options, context }: Given,
-  work: (ids: RecordIds | null) => Promise<T>,
+const nothing = (schemas: RecordSchemas): SchemaPlan => ({
+  subjects: [],
+  place: '',
+  bring: (work) => work(schemas),
+})
+
+/** Changes nothing. The registry of the source is there for as long as `work` takes. */
+export async function withSchemaPlan<T>(
+  { source, target }: Sides,
+  { one, options, context }: Given,
+  work: (plan: SchemaPlan) => Promise<T>,
 ): Promise<T> {
   const { machine } = context
-  if (options.schemas === false) return work(null)
+  if (options.schemas === false) return work(nothing('unchanged'))
+  const from = await serversOf(source, options.fromRegistry, machine)
+  const to = await serversOf(target, options.toRegistry, machine)
+  // The ids of the records are already right if both clusters have the same registry.
+  if (from !== null && from[0]?.url === to?.[0]?.url) return work(nothing('unchanged'))
+  const onWarning = (text: string) => warn(machine, text)
   const report = (line: string) => machine.stdout.write(`${line}\n`)
-  const run = (registry: SchemaRegistry) =>
-    withRegistryOf(target, {}, context, async (own) => {
-      const schemas = new Schemas({ ...{ topic, name, report }, source: registry, target: own! })
-      await schemas.bringTopic()
-      return work(new RecordIds(schemas))
+  const run = async (registry: SchemaRegistry) => {
+    const all = await subjectsOf(registry)
+    if (to !== null) await subjectsOf(new SchemaRegistry(to))
+    const usual = ['key', 'value'].map((part) => `${one?.topic}-${part}`)
+    return work({
+      subjects: one === null ? all : all.filter((subject) => usual.includes(subject)),
+      place: to?.[0]?.url ?? `the topic ${schemaTopicName}`,
+      bring(copy) {
+        const bringTo = async (own: SchemaRegistry) => {
+          const schemas = new Schemas({ source: registry, target: own, renamed: one, report })
+          await (one === null ? schemas.bringSubjects(all) : schemas.bringTopic(one.topic))
+          return copy(schemas)
+        }
+        if (to !== null) return bringTo(new SchemaRegistry(to))
+        return withOwnRegistry(target.cluster, context, onWarning, bringTo)
+      },
     })
-  const named = await serversOf(from, options, machine)
-  if (named !== null) {
-    // The ids of the records are already right if both clusters have the same registry.
-    if (machine.env.SCHEMA_REGISTRY_URL && isSame(named, await registryServers({}, machine))) {
-      return work(null)
-    }
-    const registry = new SchemaRegistry(named)
-    await registry.listSubjects().catch((error) => {
-      throw refused(`${(error as Error).message}; --no-schemas copies the records alone`, error)
-    })
-    return run(registry)
   }
-  const found = (await describeTopics(source, [schemaTopicName])).get(schemaTopicName)!
-  if (!found.ok) return work(new RecordIds(null))
-  const warn = (text: string) => machine.stderr.write(`jackdaw copy: ${text}\n`)
-  const served = await serveRegistry(source, {
-    ...{ address: '127.0.0.1', ports: [0], readOnly: true, warn },
+  if (from !== null) return run(new SchemaRegistry(from))
+  const found = (await describeTopics(source.cluster, [schemaTopicName])).get(schemaTopicName)!
+  if (!found.ok) return work(nothing(null))
+  const served = await serveRegistry(source.cluster, {
+    ...{ address: '127.0.0.1', ports: [0], readOnly: true, warn: onWarning },
   })
   try {
     return await run(new SchemaRegistry([{ url: served.url }]))
@@ -68,14 +88,19 @@ export async function withSchemas<T>(
   }
 }
 
+const subjectsOf = (registry: SchemaRegistry): Promise<string[]> =>
+  registry.listSubjects().catch((error) => {
+    throw refused(`${(error as Error).message}; --no-schemas copies the records alone`, error)
+  })
+
+/** Null if no registry is named. SCHEMA_REGISTRY_URL names that of the local cluster. */
 async function serversOf(
-  { name, settings }: NamedCluster,
-  { fromRegistry }: SourceOptions,
+  { named }: Side,
+  registry: string | undefined,
   machine: Machine,
 ): Promise<RegistryServer[] | null> {
-  if (fromRegistry !== undefined) return registryServers({ registry: fromRegistry }, machine)
-  return settings.has('schema.registry.url') ? registryServers({ cluster: name }, machine) : null
+  if (registry !== undefined) return registryServers({ registry }, machine)
+  if (named === null) return machine.env.SCHEMA_REGISTRY_URL ? registryServers({}, machine) : null
+  const isNamed = named.settings.has('schema.registry.url')
+  return isNamed ? registryServers({ cluster: named.name }, machine) : null
 }
-
-const isSame = ([a]: readonly RegistryServer[], [b]: readonly RegistryServer[]): boolean =>
-  a?.url === b?.url

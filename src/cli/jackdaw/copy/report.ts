@@ -2,15 +2,28 @@
 import { logTime } from '../../output/log.ts'
 import { grouped, sizeText } from '../../output/progress.ts'
 import { terminalText } from '../../output/terminal-text.ts'
+import type { Machine } from '../../run/machine.ts'
 import type { Plan } from './plan.ts'
 import type { CopiedSettings } from './topic-settings.ts'
 
+export const counted = (count: number | bigint, noun: string): string =>
+  `${grouped(count)} ${noun}${Number(count) === 1 ? '' : 's'}`
+
+export function warn({ stderr }: Machine, text: string): void {
+  stderr.write(`jackdaw copy: ${text}\n`)
+}
+
 /** `up to 1,234 records in 2 of 3 partitions, about 3.4 MB, since 2026-11-25 09:00:00`. */
-export function planText({ ranges, offsets, bytes, firstTime }: Plan, partitions: number): string {
-  if (ranges.length === 0) return 'there are no records in this part of the topic'
-  const some = ranges.length === partitions ? '' : `${ranges.length} of `
+export function planText(
+  { ranges, offsets, bytes, firstTime }: Plan,
+  { partitions, isContinued }: { partitions: number; isContinued: boolean },
+): string {
+  const noun = isContinued ? 'new record' : 'record'
+  if (ranges.length === 0) return `there are no ${noun}s to copy`
+  const used = new Set(ranges.map(({ partition }) => partition)).size
+  const some = used === partitions ? '' : `${used} of `
   return [
-    `up to ${grouped(offsets)} ${offsets === 1n ? 'record' : 'records'} in ${some}${partitions} ${partitions === 1 ? 'partition' : 'partitions'}`,
+    `up to ${counted(offsets, noun)} in ${some}${counted(partitions, 'partition')}`,
     ...(bytes === null ? [] : [`about ${sizeText(bytes)}`]),
     ...(firstTime === null ? [] : [`since ${logTime(firstTime).slice(0, secondsEnd)}`]),
   ].join(', ')
@@ -18,8 +31,7 @@ export function planText({ ranges, offsets, bytes, firstTime }: Plan, partitions
 
 const secondsEnd = 'YYYY-MM-DD HH:MM:SS'.length
 
-export function settingsText({ configs, omitted }: CopiedSettings): string {
-  const given = Object.entries(configs).map(([name, value]) => `${name}=${terminalText(value)}`)
-  const left = omitted.map(({ name, why }) => `\nleft out ${name}, which ${why}`)
-  return `${given.length === 0 ? '' : ` with ${given.join(', ')}`}${left.join('')}`
-}
+export const configsText = ({ configs }: CopiedSettings): string =>
+  Object.entries(configs)
+    .map(([name, value]) => `${name}=${terminalText(value)}`)
+    .join(', ')

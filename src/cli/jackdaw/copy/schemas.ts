@@ -2,6 +2,7 @@
  * Brings schemas from one registry to another. A subject that is new there keeps its versions and
  * ids. If one of the ids belongs to another schema there, the schemas of the subject get new ids.
  */
+import type { CompatibilityLevel } from '../../../schemas/compatibility.ts'
 import { DataError, SchemaError } from '../../../schemas/format.ts'
 import { inParallel } from '../../connect/in-parallel.ts'
 import { parseContent } from '../../connect/parse-schema.ts'
@@ -17,10 +18,8 @@ import { isMissing, ranges, versionsOf } from '../schemas/versions.ts'
 export interface SchemasOptions {
   readonly source: SchemaRegistry
   readonly target: SchemaRegistry
-  /** The topic in the other cluster. */
-  readonly topic: string
-  /** The local topic. */
-  readonly name: string
+  /** The names of a topic in the source and in the target. Null: all topics keep their names. */
+  readonly renamed: { readonly topic: string; readonly name: string } | null
   /** Gets a line for each subject with new versions. */
   readonly report: (line: string) => void
 }
@@ -48,13 +47,25 @@ export class Schemas {
   }
 
   /** Brings the schemas that serializers usually use for the topic. */
-  async bringTopic(): Promise<void> {
-    for (const part of ['key', 'value']) await this.#bringSubject(`${this.#options.topic}-${part}`)
+  async bringTopic(topic: string): Promise<void> {
+    for (const part of ['key', 'value']) await this.#bringSubject(`${topic}-${part}`)
+  }
+
+  /** Brings the subjects. Those that are new in the target also get their compatibility level. */
+  async bringSubjects(subjects: readonly string[]): Promise<void> {
+    const { source, target } = this.#options
+    const existing = new Set(await target.listSubjects())
+    for (const subject of subjects.filter((each) => !existing.has(each))) {
+      const { compatibilityLevel: level } = await source.getSettings(subject)
+      if (level === (await target.getSettings(subject)).compatibilityLevel) continue
+      await target.setCompatibility(subject, level as CompatibilityLevel)
+    }
+    for (const subject of subjects) await this.#bringSubject(subject)
   }
 
   /** Null if the other registry does not have the schema, or no longer. */
-  async bring(id: number): Promise<BroughtSchema | null> {
-    const { source, topic } = this.#options
+  async bring(id: number, topic: string): Promise<BroughtSchema | null> {
+    const { source } = this.#options
     const usual = `${topic}-value`
     try {
       const given = await source.getSchema(id, usual)
@@ -76,11 +87,11 @@ export class Schemas {
     }
   }
 
-  async bringGuid(guid: string): Promise<BroughtSchema | null> {
+  async bringGuid(guid: string, topic: string): Promise<BroughtSchema | null> {
     try {
       const ids = await this.#options.source.listIds(guid)
       const found = ids.find(({ context }) => context === '.')
-      return found === undefined ? null : await this.bring(found.id)
+      return found === undefined ? null : await this.bring(found.id, topic)
     } catch (error) {
       if (codeOf(error) === idMissing) return null
       throw error
@@ -117,7 +128,9 @@ export class Schemas {
   }
 
   #nameHere(subject: string): string {
-    const { topic, name } = this.#options
+    const { renamed } = this.#options
+    if (renamed === null) return subject
+    const { topic, name } = renamed
     const part = ['-key', '-value'].find((each) => subject === topic + each)
     return part === undefined ? subject : name + part
   }

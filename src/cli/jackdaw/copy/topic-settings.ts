@@ -5,8 +5,8 @@ import { type Config, type ConfigValue, parseConfig } from '../../../protocol/co
 
 /** Configurations that are not copied, and the reason for each. */
 const unsuitable: { readonly [name: string]: string } = {
-  'leader.replication.throttled.replicas': 'names brokers of the other cluster',
-  'follower.replication.throttled.replicas': 'names brokers of the other cluster',
+  'leader.replication.throttled.replicas': 'names brokers of the source',
+  'follower.replication.throttled.replicas': 'names brokers of the source',
   'remote.storage.enable': 'needs remote storage',
   'remote.log.copy.disable': 'needs remote storage',
   'remote.log.delete.on.disable': 'needs remote storage',
@@ -14,6 +14,8 @@ const unsuitable: { readonly [name: string]: string } = {
   'local.retention.bytes': 'needs remote storage',
   'message.timestamp.before.max.ms': 'would refuse old records',
 }
+
+export const unknownText = 'is not known to the target'
 
 export type CopiedSettings = {
   readonly configs: Readonly<Record<string, string>>
@@ -23,7 +25,7 @@ export type CopiedSettings = {
 
 /**
  * Selects the configurations that differ from Kafka's defaults. Some may be set for all topics of
- * the other cluster. `replicas` is the number of brokers that can hold the copy.
+ * the source. `replicas` is the replication factor of the copy.
  */
 export function settingsForCopy(
   entries: readonly ConfigEntry[],
@@ -35,7 +37,7 @@ export function settingsForCopy(
     if (source === 'DEFAULT_CONFIG' || value === null || isDefault(name, value)) continue
     const why = Object.hasOwn(topicConfigs, name)
       ? whyUnsuitable(name, value, replicas)
-      : 'is not known here'
+      : unknownText
     if (why === null) configs[name] = value
     // Only report configurations that somebody has set on the topic. Another distribution of Kafka
     // may set others for all topics.
@@ -46,7 +48,7 @@ export function settingsForCopy(
 
 function whyUnsuitable(name: string, value: string, replicas: number): string | null {
   if (name === 'min.insync.replicas' && Number(value) > replicas) {
-    return `is ${value}, and there ${replicas === 1 ? 'is 1 broker' : `are ${replicas} brokers`} here`
+    return `is ${value}, and the copy has ${replicas === 1 ? '1 replica' : `${replicas} replicas`}`
   }
   if (name === 'message.timestamp.type' && value === 'LogAppendTime') {
     return "would replace the records' times"

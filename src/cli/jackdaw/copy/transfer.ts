@@ -1,124 +1,198 @@
-/** Copies the planned records and reports the progress. */
-import type { Cluster } from '../../../client/cluster.ts'
-import { Consumer } from '../../../client/consumer.ts'
-import type { DeliveryFailure } from '../../../client/producer/settings.ts'
-import { Producer } from '../../../client/producer.ts'
+/** Copies the planned records, topic by topic, and reports the progress. */
+import { zeroUuid } from '../../../base/uuid.ts'
+import type { TopicDescription } from '../../../client/admin/describe-topics.ts'
+import type { KafkaError } from '../../../protocol/errors.ts'
+import { ToolError } from '../../errors/tool-error.ts'
 import { columns } from '../../output/columns.ts'
 import { grouped, Progress, sizeText } from '../../output/progress.ts'
-import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
-import type { CopyRange, Plan } from './plan.ts'
+import { terminalText } from '../../output/terminal-text.ts'
+import type { Machine, Signal } from '../../run/machine.ts'
+import type { Link, Waiting } from './journal.ts'
+import { type CopyRange, rangesOf } from './plan.ts'
+import { offsetsIn, without } from './ranges.ts'
+import { consumerOf } from './read-range.ts'
 import { RecordCopier } from './record-copier.ts'
-import type { RecordIds } from './record-ids.ts'
+import { RecordIds } from './record-ids.ts'
+import type { RecordSchemas } from './registries.ts'
+import { counted, warn } from './report.ts'
+import type { Side, Sides } from './sides.ts'
+import { isFenced, StepWriter } from './step-writer.ts'
+import { type Journals, presentOffsets, type TopicPlan } from './topics.ts'
 
 /** The signal that ended the copy, if there was one. `wake` ends the wait for records. */
 export type Interruption = { signal: Signal | null; wake: () => void }
 
-/** Above the largest record that a cluster is likely to have. */
-const recordBytesMax = 32 * 1024 * 1024
-/** The maximum size of records that wait for the local broker. */
-const bufferBytes = 32 * 1024 * 1024
-const batchBytesMax = 512 * 1024
-const fetchBytesMax = 4 * 1024 * 1024
+/** A topic that exists in the target. */
+export type ReadyTopic = TopicPlan & { readonly copy: TopicDescription; readonly link: Link }
+
+export type TransferOptions = {
+  readonly sides: Sides
+  readonly journals: Journals
+  readonly schemas: RecordSchemas
+  readonly isTransactional: boolean
+  readonly again: boolean
+  /** The lines name their topic. */
+  readonly isOfMany: boolean
+  readonly interruption: Interruption
+  readonly machine: Machine
+}
 
 /**
- * Copies the records and returns the exit code. Records that were read are always written. If the
- * copy ends early, reports the remaining offsets.
+ * Returns false if the target has refused the records of a topic. The other topics are copied all
+ * the same. Any other failure is thrown.
  */
 export async function transfer(
-  { source, target }: { source: Cluster; target: Cluster },
-  {
-    plan: { ranges, offsets },
-    name,
-    machine,
-    interruption,
-    ids,
-  }: {
-    plan: Plan
-    name: string
-    machine: Machine
-    interruption: Interruption
-    ids: RecordIds | null
-  },
-): Promise<number> {
+  topics: readonly ReadyTopic[],
+  options: TransferOptions,
+): Promise<boolean> {
+  const { sides, journals, again, interruption, machine } = options
+  // All at first, so that a copy without --again can go on after an interruption.
+  if (again && (await journals.target.exists())) {
+    for (const topic of topics) if (topic.target.existing !== null) await forget(topic, options)
+  }
+  const left = topics.filter(({ records }) => records.ranges.length > 0)
+  if (left.length === 0) return true
+  // The ends of the ranges are known by now, so this has every record in them that is a copy.
+  await journals.source.catchUp(waitingFor(sides.source, options))
+  let isComplete = true
+  do {
+    const topic = left.shift()!
+    const writer = writerOf(topic, options)
+    try {
+      if (topic.target.offsets > 0n && (await writer.followsAbort())) {
+        warn(
+          machine,
+          `${topic.name} has aborted records of an earlier copy: only consumers with isolation.level=read_committed skip them`,
+        )
+      }
+      await writer.fence()
+      await journals.target.catchUp({
+        isStopped: () => interruption.signal !== null,
+        // A killed copy may have been in a later topic, which this one is going to fence anyway.
+        async onBlocked() {
+          waitingFor(sides.target, options).onBlocked()
+          for (const later of left) await writerOf(later, options).fence()
+        },
+      })
+      await copyTopic(topic, writer, options)
+    } catch (error) {
+      if (isFenced(error)) throw fencedError(topic, error)
+      if (error !== writer.failure || writer.failure?.fate !== 'final') throw error
+      warn(machine, refusalText(sides.target, topic.name, writer.failure))
+      isComplete = false
+    } finally {
+      await writer.close()
+    }
+  } while (left.length > 0 && interruption.signal === null)
+  return isComplete
+}
+
+async function forget(topic: ReadyTopic, options: TransferOptions): Promise<void> {
+  const writer = writerOf(topic, options)
+  try {
+    await writer.fence()
+    await writer.forget()
+  } finally {
+    await writer.close()
+  }
+}
+
+const writerOf = ({ name, link }: ReadyTopic, { sides, isTransactional }: TransferOptions) =>
+  new StepWriter(sides.target.cluster, { name, link, isTransactional })
+
+export function waitingFor(
+  { name }: Side,
+  { interruption, machine }: Pick<TransferOptions, 'interruption' | 'machine'>,
+): Waiting {
+  return {
+    isStopped: () => interruption.signal !== null,
+    onBlocked: () => warn(machine, `waiting for the open transaction of another copy into ${name}`),
+  }
+}
+
+/** If the copy ends early, reports the remaining offsets. */
+async function copyTopic(
+  { origin, copy, link, bounds }: ReadyTopic,
+  writer: StepWriter,
+  { sides, journals, schemas, again, isOfMany, interruption, machine }: TransferOptions,
+): Promise<void> {
   const { stdout, stderr, clock } = machine
-  const failure: { error: unknown } = { error: null }
-  const copied = { records: 0, bytes: 0 }
-  const consumer = consumerOf(source)
-  const producer = producerOf(target, {
-    partitions: ranges.length,
-    onFailure({ error, count }) {
-      failure.error ??= error
-      copied.records -= count
-    },
-  })
-  interruption.wake = () => consumer.wakeup()
-  const progress = stderr.isTerminal ? new Progress(machine, { records: Number(offsets) }) : null
   const startedAt = clock.monotonic()
+  // Another copy may have gone on since the plan.
+  const ranges = rangesOf(bounds, (each) =>
+    again ? journals.target.copied(link, each).read : presentOffsets(journals, link, each),
+  )
+  const ids = schemas === 'unchanged' ? null : new RecordIds(schemas, origin.name)
+  const consumer = consumerOf(sides.source.cluster)
+  interruption.wake = () => consumer.wakeup()
+  const total = { records: Number(offsetsIn(ranges)) }
+  const progress = stderr.isTerminal ? new Progress(machine, total) : null
+  let size = 0
   const copier = new RecordCopier({
-    ...{ consumer, producer, ranges, clock, ids },
-    topic: await producer.topic(name),
-    isStopped: () => interruption.signal !== null || failure.error !== null,
+    ...{ consumer, writer, ranges, clock, ids },
+    isStopped: () => interruption.signal !== null,
+    beforeCommit() {
+      ensureSame(sides.source, origin)
+      ensureSame(sides.target, copy)
+    },
     onCopied(records, bytes) {
-      copied.records += records
-      copied.bytes += bytes
+      size += bytes
       progress?.add(records, bytes)
     },
   })
-  await copier.run().catch((error) => {
-    failure.error ??= error
-  })
-  const { left } = copier
-  await producer.close()
-  await consumer.close()
-  progress?.clear()
-  const count = `copied ${grouped(copied.records)} ${copied.records === 1 ? 'record' : 'records'}`
-  if (failure.error === null && interruption.signal === null) {
+  try {
+    await copier.run()
+  } finally {
+    await consumer.close()
+    progress?.clear()
+    const count = `${isOfMany ? `${origin.name}: ` : ''}copied ${counted(writer.records, 'record')}`
+    const left = ranges.flatMap((range) =>
+      without(range, writer.committed.get(range.partition) ?? []).map((part) => ({
+        ...range,
+        ...part,
+      })),
+    )
     const seconds = ((clock.monotonic() - startedAt) / 1000).toFixed(1)
-    stdout.write(`${count}, ${sizeText(copied.bytes)}, in ${seconds} s\n`)
-    if (ids !== null) reportIds(ids, machine)
-    return 0
+    stdout.write(
+      left.length === 0
+        ? `${count}, ${sizeText(size)}, in ${seconds} s\n`
+        : `${count}, then stopped; these offsets are left\n${rangesText(left)}`,
+    )
   }
-  stdout.write(`${count}, then stopped; these offsets are left\n${rangesText(left)}`)
-  if (failure.error !== null) throw failure.error
-  return exitCodeOf[interruption.signal!]
+  if (ids !== null) reportIds(ids, sides.target, machine)
 }
 
-function reportIds({ changed, unknown, hasRegistry }: RecordIds, { stdout, stderr }: Machine) {
+/** Clients follow a name to a new topic, whose offsets the journal would give to the old one. */
+function ensureSame({ cluster, name: side }: Side, { name, topicId }: TopicDescription): void {
+  const current = cluster.cache.topics.get(name)?.topicId ?? zeroUuid
+  if (topicId === null || current === zeroUuid || current === topicId) return
+  throw new ToolError(`${name} was deleted and created again in ${side} during the copy`)
+}
+
+const fencedError = ({ name }: ReadyTopic, cause: unknown): ToolError =>
+  new ToolError(
+    `another copy has taken over ${name}, or this one stood still until its transaction timed out. No record was copied twice.`,
+    { cause },
+  )
+
+function refusalText(target: Side, name: string, { error, message }: KafkaError): string {
+  const hint =
+    error === 'MESSAGE_TOO_LARGE' ? ' (max.message.bytes of the topic sets the limit)' : ''
+  return `${target.name} refuses records of ${name}: ${terminalText(message)}${hint}`
+}
+
+function reportIds({ changed, unknown, hasRegistry }: RecordIds, target: Side, machine: Machine) {
   const parts = (count: number) =>
     count === 1 ? '1 key or value' : `${grouped(count)} keys and values`
-  if (changed > 0) stdout.write(`${parts(changed)} got the id that the schema has here\n`)
+  const where = target.named === null ? 'here' : `in ${target.name}`
+  if (changed > 0)
+    machine.stdout.write(`${parts(changed)} got the id that the schema has ${where}\n`)
   if (unknown === 0) return
+  const source = target.named === null ? 'the other cluster' : 'the source'
   const reason = hasRegistry
-    ? 'the registry of the other cluster has none that fits'
-    : 'no registry of the other cluster is known (--from-registry URL names one)'
-  stderr.write(
-    `jackdaw copy: ${parts(unknown)} may have a schema, but ${reason}. They are copied as they are.\n`,
-  )
-}
-
-function consumerOf(source: Cluster): Consumer {
-  return new Consumer(source, {
-    enableAutoCommit: false,
-    isolationLevel: 'read_committed',
-    // Retention may delete the first records during the copy.
-    autoOffsetReset: 'earliest',
-    allowAutoCreateTopics: false,
-    fetchMaxBytes: fetchBytesMax,
-  })
-}
-
-function producerOf(
-  target: Cluster,
-  { partitions, onFailure }: { partitions: number; onFailure: (failure: DeliveryFailure) => void },
-): Producer {
-  // Each partition has an open batch, so the limit is divided among them.
-  const share = Math.floor(bufferBytes / 2 / partitions)
-  return new Producer(target, {
-    bufferMemory: bufferBytes,
-    batchSizeMax: Math.min(share, batchBytesMax),
-    maxRequestSize: recordBytesMax,
-    onFailure,
-  })
+    ? `the registry of ${source} has none that fits`
+    : `no registry of ${source} is known (--from-registry URL names one)`
+  warn(machine, `${parts(unknown)} may have a schema, but ${reason}. They are copied as they are.`)
 }
 
 function rangesText(ranges: readonly CopyRange[]): string {

@@ -1,0 +1,153 @@
+/**
+ * Which offset of the source became which offset of the target. Transactions, compaction and
+ * retention leave gaps in the source, and markers and other producers leave gaps in the target. So
+ * the map consists of runs of records that follow each other on both sides.
+ */
+import { addRange, max, min, type Range } from './ranges.ts'
+
+/** Records at offsets that follow each other. */
+export type Stretch = { readonly offset: bigint; count: number }
+
+export type Run = { readonly source: bigint; readonly target: bigint; readonly count: number }
+
+/** What one transaction has copied of one partition. */
+export type Step = {
+  readonly partition: number
+  /** The offsets that were read, with those that have no record. */
+  readonly read: readonly Range[]
+  readonly runs: readonly Run[]
+  /** A transaction's marker follows the records in the target. */
+  readonly hasMarker: boolean
+}
+
+/** Both lists have the same records in the same order. */
+export function pairStretches(read: readonly Stretch[], written: readonly Stretch[]): Run[] {
+  const runs: Run[] = []
+  let index = 0
+  let used = 0
+  for (const stretch of read) {
+    for (let done = 0; done < stretch.count; ) {
+      const batch = written[index]!
+      const count = Math.min(stretch.count - done, batch.count - used)
+      const [source, target] = [stretch.offset + BigInt(done), batch.offset + BigInt(used)]
+      const last = runs.at(-1)
+      const length = BigInt(last?.count ?? 0)
+      if (
+        last !== undefined &&
+        last.source + length === source &&
+        last.target + length === target
+      ) {
+        runs[runs.length - 1] = { ...last, count: last.count + count }
+      } else runs.push({ source, target, count })
+      done += count
+      used += count
+      if (used < batch.count) continue
+      index++
+      used = 0
+    }
+  }
+  return runs
+}
+
+/** Each run is three numbers: its distances from the end of the run before, and its count. */
+export function encodeStep({ partition, read, runs, hasMarker }: Step): object {
+  let [source, target] = [0n, 0n]
+  const numbers = runs.flatMap((run) => {
+    const distances = [Number(run.source - source), Number(run.target - target)]
+    source = run.source + BigInt(run.count)
+    target = run.target + BigInt(run.count)
+    return [...distances, run.count]
+  })
+  const ranges = read.flatMap(({ start, end }) => [Number(start), Number(end)])
+  return { partition, read: ranges, runs: numbers, hasMarker }
+}
+
+/** Null for a value that `encodeStep` has not made. */
+export function decodeStep(value: { readonly [name: string]: unknown }): Step | null {
+  const { partition, read: ranges, runs: numbers, hasMarker } = value
+  if (typeof partition !== 'number' || typeof hasMarker !== 'boolean') return null
+  if (!areGroups(ranges, 2) || !areGroups(numbers, 3)) return null
+  const read: Range[] = []
+  for (let at = 0; at < ranges.length; at += 2) {
+    read.push({ start: BigInt(ranges[at]!), end: BigInt(ranges[at + 1]!) })
+  }
+  const runs: Run[] = []
+  let [source, target] = [0n, 0n]
+  for (let at = 0; at < numbers.length; at += 3) {
+    const count = numbers[at + 2]!
+    source += BigInt(numbers[at]!)
+    target += BigInt(numbers[at + 1]!)
+    runs.push({ source, target, count })
+    source += BigInt(count)
+    target += BigInt(count)
+  }
+  return { partition, read, runs, hasMarker }
+}
+
+const areGroups = (value: unknown, size: number): value is number[] =>
+  Array.isArray(value) && value.length % size === 0 && value.every(Number.isSafeInteger)
+
+/** The sum of the steps of a partition. It has no runs, so it does not grow with the records. */
+export class Copied {
+  /** Offsets of the source. */
+  readonly read: Range[] = []
+  /** Offsets of the target that have a copied record, or a marker between two of these. */
+  readonly written: Range[] = []
+  /** The offset after the last copied record, if a marker is still to follow. Else null. */
+  markerFrom: bigint | null = null
+
+  add({ read, runs, hasMarker }: Step): void {
+    for (const range of read) addRange(this.read, range)
+    if (runs.length === 0) return
+    // The marker lies before the next transaction, so a gap of one offset is the marker.
+    const { target: first } = runs[0]!
+    if (this.markerFrom === first - 1n) addRange(this.written, { start: first - 1n, end: first })
+    for (const { target, count } of runs) {
+      addRange(this.written, { start: target, end: target + BigInt(count) })
+    }
+    this.markerFrom = hasMarker ? this.written.at(-1)!.end : null
+  }
+}
+
+/** Finds the place in the target for one offset of the source, from runs in any order. */
+export class Translation {
+  readonly offset: bigint
+  /** The first offset in the target with a record from `offset` or later. */
+  firstUnread: bigint | null = null
+  /** The offset in the target after the last record from before `offset`. */
+  afterRead: bigint | null = null
+
+  constructor(offset: bigint) {
+    this.offset = offset
+  }
+
+  clone(): Translation {
+    return Object.assign(new Translation(this.offset), this)
+  }
+
+  /** The runs ascend on both sides, as those of one step do. */
+  add(runs: readonly Run[]): void {
+    // The first run that ends after the offset.
+    let [low, high] = [0, runs.length]
+    while (low < high) {
+      const middle = (low + high) >> 1
+      const { source, count } = runs[middle]!
+      if (source + BigInt(count) > this.offset) high = middle
+      else low = middle + 1
+    }
+    const [before, run] = [runs[low - 1], runs[low]]
+    if (before !== undefined) this.#noteRead(before.target + BigInt(before.count))
+    if (run === undefined) return
+    const first = run.target + max(0n, this.offset - run.source)
+    if (first > run.target) this.#noteRead(first)
+    this.firstUnread = min(this.firstUnread ?? first, first)
+  }
+
+  #noteRead(end: bigint): void {
+    this.afterRead = max(this.afterRead ?? end, end)
+  }
+}
+
+/** The runs of a copy in the other direction. */
+export const reversed = (runs: readonly Run[]): Run[] =>
+  runs.map(({ source, target, count }) => ({ source: target, target: source, count }))

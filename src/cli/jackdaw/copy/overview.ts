@@ -1,0 +1,122 @@
+/** What a copy will change in the target, and what it leaves out. */
+import { terminalText } from '../../output/terminal-text.ts'
+import type { Groups } from './groups.ts'
+import { journalTopic } from './journal.ts'
+import type { SchemaPlan } from './registries.ts'
+import { configsText, counted, planText } from './report.ts'
+import type { SettingsPlan } from './settings.ts'
+import type { Side, Sides } from './sides.ts'
+import { topicText } from './target-topic.ts'
+import type { TopicPlan } from './topics.ts'
+
+export type Overview = {
+  readonly topics: readonly TopicPlan[]
+  /** Topics of the source that look like internal ones. */
+  readonly skipped: readonly string[]
+  /** The target has no journal yet, and needs one. */
+  readonly createsJournal: boolean
+  readonly schemas: SchemaPlan
+  /** Null if the groups are not copied. */
+  readonly groups: Groups | null
+  readonly settings: SettingsPlan
+}
+
+export function overviewText(sides: Sides, overview: Overview): string {
+  const { source, target } = sides
+  const section = (title: string, lines: readonly string[]) =>
+    lines.length === 0
+      ? ''
+      : `${title}\n${lines.map((line) => `  ${terminalText(line)}\n`).join('')}`
+  return (
+    (section(`From ${source.name} to ${target.name}, this will:`, changeLines(sides, overview)) ||
+      `${target.name} has everything: there is nothing to copy\n`) +
+    section('It leaves out:', leftOutLines(sides, overview))
+  )
+}
+
+export const hasChanges = (sides: Sides, overview: Overview): boolean =>
+  changeLines(sides, overview).length > 0
+
+function changeLines(
+  sides: Sides,
+  { topics, createsJournal, schemas, groups, settings }: Overview,
+): string[] {
+  const { subjects, place } = schemas
+  return [
+    ...(subjects.length === 0
+      ? []
+      : [`register in ${place} what it lacks of ${subjects.join(', ')}`]),
+    ...topics.flatMap(topicLines),
+    ...(createsJournal
+      ? [`create the topic ${journalTopic}, which notes what has been copied`]
+      : []),
+    ...(groups === null ? [] : groupLines(sides, groups)),
+    ...settings.changes.flatMap(({ lines }) => lines),
+  ]
+}
+
+function topicLines({ origin, name, records, target, isContinued }: TopicPlan): string[] {
+  const { existing, partitions, replicationFactor, settings, setsRetention, offsets } = target
+  const lines: string[] = []
+  if (existing === null) {
+    const parts = [
+      counted(partitions, 'partition'),
+      counted(replicationFactor, 'replica'),
+      configsText(settings),
+    ]
+    lines.push(`create the topic ${name}: ${parts.filter((part) => part !== '').join(', ')}`)
+  } else if (existing.partitions.length < partitions) {
+    lines.push(`add ${counted(partitions - existing.partitions.length, 'partition')} to ${name}`)
+  }
+  if (setsRetention) lines.push(`set retention.ms=-1 for ${name}`)
+  if (records.ranges.length === 0) return lines
+  const text = planText(records, { partitions: origin.partitions.length, isContinued })
+  const after = offsets > 0n && !isContinued ? '; they follow after the records that it has' : ''
+  return [...lines, `copy into ${name} ${text}${after}`]
+}
+
+function groupLines({ source }: Sides, { groups, ofTarget }: Groups): string[] {
+  return groups
+    .filter(({ id }) => !ofTarget.get(id)?.isActive)
+    .map(({ id, isShare, isActive, offsets }) => {
+      const topics = [...new Set(offsets.map(({ topic }) => topic))].sort().join(', ')
+      const more = isActive
+        ? `; it still has members in ${source.name}, so copy again after they stop`
+        : ''
+      return `let ${isShare ? 'share group' : 'group'} ${id} go on where it is in ${topics}${more}`
+    })
+}
+
+function leftOutLines(
+  { target }: Sides,
+  { topics, skipped, groups, settings }: Overview,
+): string[] {
+  const active = [...(groups?.ofTarget.values() ?? [])].filter(({ isActive }) => isActive)
+  return [
+    ...topics.flatMap(({ name, target: { existing, settings: chosen } }) => [
+      ...chosen.omitted.map((each) => `${each.name} of ${name}, which ${each.why}`),
+      ...(existing === null || configsText(chosen) === ''
+        ? []
+        : [`${configsText(chosen)} of ${name}: a topic that exists keeps its configurations`]),
+    ]),
+    ...skipped.map(
+      (name) => `the topic ${name}, which looks internal; it can be copied by its name`,
+    ),
+    ...active.map(({ id }) => `the offsets of group ${id}, which has members in ${target.name}`),
+    ...(groups?.problems ?? []),
+    ...settings.leftOut,
+  ]
+}
+
+/** What has become of the topic, for a copy that has shown no overview. */
+export function preparedText(side: Side, { name, target, isContinued }: TopicPlan): string {
+  const { existing, settings } = target
+  if (existing !== null) {
+    return isContinued
+      ? ''
+      : `${topicText(side, name)} exists; the copied records follow after its own\n`
+  }
+  const configs = configsText(settings)
+  const omitted = settings.omitted.map((each) => `left out ${each.name}, which ${each.why}\n`)
+  return `created ${topicText(side, name)}${configs === '' ? '' : ` with ${configs}`}\n${omitted.join('')}`
+}

@@ -1,0 +1,95 @@
+/** The two clusters of a copy. The one that the options do not name is the local cluster. */
+import { describeCluster } from '../../../client/admin/cluster.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { openAdmin } from '../../connect/admin.ts'
+import { clusterNamed, type NamedCluster } from '../../connect/settings/named-clusters.ts'
+import { refused } from '../../errors/tool-error.ts'
+import { Options } from '../../options/options.ts'
+import { plainWord } from '../../output/shell-word.ts'
+import type { Machine } from '../../run/machine.ts'
+import { connect, tryCluster } from '../connect.ts'
+
+export type Side = {
+  readonly cluster: Cluster
+  /** For messages. */
+  readonly name: string
+  /** Null for the local cluster. */
+  readonly named: NamedCluster | null
+  readonly clusterId: string
+  readonly brokerCount: number
+  /** The option that leads a tool to this cluster, with a blank before it. */
+  readonly option: string
+}
+
+export type Sides = { readonly source: Side; readonly target: Side }
+
+export type SideOptions = {
+  readonly home?: string
+  readonly fromCluster?: string
+  readonly fromBootstrapServer?: string
+  readonly toCluster?: string
+  readonly toBootstrapServer?: string
+}
+
+/** How long another cluster may take for its first answer. */
+const answerLimitMs = 10_000
+
+/** Null stands for the local cluster. */
+export function clustersOf(
+  options: SideOptions,
+  machine: Machine,
+): { from: NamedCluster | null; to: NamedCluster | null } {
+  const named = (side: string, name: string | undefined, addresses: string | undefined) => {
+    if (name !== undefined && addresses !== undefined) {
+      throw refused(`give only one of --${side}-cluster and --${side}-bootstrap-server`)
+    }
+    if (name !== undefined) return clusterNamed(name, machine)
+    return addresses === undefined ? null : { name: addresses, addresses, settings: new Map() }
+  }
+  const from = named('from', options.fromCluster, options.fromBootstrapServer)
+  const to = named('to', options.toCluster, options.toBootstrapServer)
+  if (from !== null || to !== null) return { from, to }
+  throw refused(
+    'from which cluster? Give --from-cluster NAME ("jackdaw clusters" lists the names) or --from-bootstrap-server HOST:PORT. --to-cluster NAME copies from the local cluster.',
+  )
+}
+
+export async function withSide<T>(
+  named: NamedCluster | null,
+  { home, machine }: { home: string | undefined; machine: Machine },
+  work: (side: Side) => Promise<T>,
+): Promise<T> {
+  const cluster = await (named === null ? openLocal(home, machine) : openNamed(named, machine))
+  try {
+    const { clusterId, nodes } = await describeCluster(cluster)
+    const name = named?.name ?? 'the local cluster'
+    const option = optionOf(named, home)
+    return await work({
+      cluster,
+      name,
+      named,
+      clusterId: clusterId ?? name,
+      brokerCount: nodes.length,
+      option,
+    })
+  } finally {
+    cluster.close()
+  }
+}
+
+function optionOf(named: NamedCluster | null, home: string | undefined): string {
+  if (named === null) return home === undefined ? '' : ` --home ${plainWord(home)}`
+  const option = named.name === named.addresses ? 'bootstrap-server' : 'cluster'
+  return ` --${option} ${plainWord(named.name)}`
+}
+
+async function openNamed(named: NamedCluster, machine: Machine): Promise<Cluster> {
+  const answer = await tryCluster(named, { machine, limitMs: answerLimitMs })
+  if (!answer.ok) throw refused(`${named.name} does not answer: ${answer.error.message}`)
+  return connect(named, machine)
+}
+
+function openLocal(home: string | undefined, machine: Machine): Promise<Cluster> {
+  const given = new Map(home === undefined ? [] : [['home', [home]]])
+  return openAdmin(new Options(given, []), { tool: 'copy', server: { kind: 'local' }, machine })
+}
