@@ -51,10 +51,7 @@ export function assignTasks(given: TaskAssignment): Map<string, Tasks> {
   for (const owners of [formerActive, formerStandby]) {
     rest = rest.filter((task) => !staysWith(owners, task))
   }
-  for (const task of rest.sort(bySubtopology)) {
-    const worker = leastLoaded(workers)
-    if (worker !== undefined) assignActive(worker, task)
-  }
+  spread(rest.sort(bySubtopology), workers, assignActive)
 
   const assignStandby = (worker: Worker, task: Task) => {
     give(worker, 'standby', task)
@@ -70,11 +67,7 @@ export function assignTasks(given: TaskAssignment): Map<string, Tasks> {
       else assignStandby(worker, task)
     }
   }
-  for (const task of missingCopies.sort(bySubtopology).reverse()) {
-    // If every process has a copy already, there are fewer copies than wanted.
-    const worker = leastLoaded(withoutTask(workers, task))
-    if (worker !== undefined) assignStandby(worker, task)
-  }
+  spread(missingCopies.sort(bySubtopology).reverse(), workers, assignStandby)
   return new Map(
     workers.map(({ memberId, active, standby }) => [
       memberId,
@@ -103,6 +96,8 @@ interface Process {
 
 interface Worker {
   readonly memberId: string
+  /** Decides between members with the same load. */
+  readonly index: number
   readonly host: Process
   readonly previous: TaskMember['previous']
   readonly active: Map<string, Set<number>>
@@ -112,11 +107,11 @@ interface Worker {
 
 function workersOf(members: TaskAssignment['members']): Worker[] {
   const processes = new Map<string, Process>()
-  return [...members].map(([memberId, { processId, previous }]) => {
+  return [...members].map(([memberId, { processId, previous }], index) => {
     const host = processes.get(processId) ?? { tasks: new Set(), memberCount: 0 }
     processes.set(processId, host)
     host.memberCount++
-    return { memberId, host, previous, active: new Map(), standby: new Map(), taskCount: 0 }
+    return { memberId, index, host, previous, active: new Map(), standby: new Map(), taskCount: 0 }
   })
 }
 
@@ -147,10 +142,8 @@ function ownersOf(workers: readonly Worker[], role: 'active' | 'standby'): Owner
   return owners
 }
 
-function withoutTask(workers: readonly Worker[], task: Task): Worker[] {
-  const key = keyOf(task)
-  return workers.filter(({ host }) => !host.tasks.has(key))
-}
+const withoutTask = (workers: readonly Worker[], task: Task): Worker[] =>
+  workers.filter(({ host }) => !host.tasks.has(keyOf(task)))
 
 /** First the process with the fewest tasks for each of its members, then its idlest member. */
 function leastLoaded(workers: readonly Worker[]): Worker | undefined {
@@ -161,10 +154,48 @@ function leastLoaded(workers: readonly Worker[]): Worker | undefined {
   return best
 }
 
+/**
+ * Gives each task to the least loaded member whose process has no copy of it. If every process has
+ * one, the task is left out. The members are kept sorted, because a group may have thousands.
+ */
+function spread(
+  tasks: readonly Task[],
+  workers: readonly Worker[],
+  assign: (worker: Worker, task: Task) => void,
+): void {
+  const byHost = new Map<Process, Worker[]>()
+  for (const worker of [...workers].sort(compareLoad)) {
+    const threads = byHost.get(worker.host)
+    if (threads === undefined) byHost.set(worker.host, [worker])
+    else threads.push(worker)
+  }
+  const processes = [...byHost.values()]
+  for (const task of tasks) {
+    const key = keyOf(task)
+    const at = processes.findIndex(([first]) => !first!.host.tasks.has(key))
+    if (at < 0) continue
+    const threads = processes.splice(at, 1)[0]!
+    const worker = threads.shift()!
+    assign(worker, task)
+    insertSorted(threads, worker, compareLoad)
+    insertSorted(processes, threads, ([a], [b]) => compareLoad(a!, b!))
+  }
+}
+
+function insertSorted<T>(items: T[], item: T, compare: (a: T, b: T) => number): void {
+  let [low, high] = [0, items.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (compare(items[middle]!, item) < 0) low = middle + 1
+    else high = middle
+  }
+  items.splice(low, 0, item)
+}
+
 const loadOf = ({ tasks, memberCount }: Process): number => tasks.size / memberCount
 
 const compareLoad = (a: Worker, b: Worker): number =>
-  loadOf(a.host) - loadOf(b.host) || a.taskCount - b.taskCount
+  loadOf(a.host) - loadOf(b.host) || a.taskCount - b.taskCount || a.index - b.index
 
 /**
  * The number of tasks that a member may keep: an equal share, rounded up. When a member reaches it,
