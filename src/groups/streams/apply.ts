@@ -85,7 +85,7 @@ function progressOf(
   }
 }
 
-/** Only active tasks have assignment epochs in the log, and only since Kafka 4.2. */
+/** Only active tasks have assignment epochs in the log, and older records have none. */
 const ownedFrom = (tasks: Current['activeTasks'], memberEpoch: number): OwnedPartitions =>
   new Map(
     tasks.map(({ subtopologyId, partitions, assignmentEpochs }) => [

@@ -4,6 +4,6 @@ import { persist, type Step } from '../effects.ts'
 export function deleteStreamsGroup(step: Step): void {
   const key = { groupId: step.group.id }
   persist(step, 'streamsTargetEpoch', key, null)
-  persist(step, 'streamsTopology', key, null)
   persist(step, 'streamsGroupEpoch', key, null)
+  persist(step, 'streamsTopology', key, null)
 }

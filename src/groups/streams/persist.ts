@@ -64,7 +64,7 @@ const withEpochs = (tasks: OwnedPartitions) =>
   })
 
 const withoutEpochs = (tasks: OwnedPartitions) =>
-  taskIdsOf(tasks).map((ids) => ({ ...ids, assignmentEpochs: null }))
+  taskIdsOf(tasks).map((ids) => ({ ...ids, assignmentEpochs: [] }))
 
 /** The member's own record is deleted last, so that no prefix of the log has tasks without one. */
 export function deleteMember(step: Step, memberId: string): void {
