@@ -1,4 +1,6 @@
-/** Streams groups (KIP-1071) on a running broker: internal topics, configurations and rollbacks. */
+/** Streams groups (KIP-1071) on a running broker: internal topics, ACLs, rollbacks, restarts. */
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { describeConfigs, incrementalAlterConfigs } from '../../src/client/admin/configs.ts'
 import { alterGroupOffsets, groupOffsets } from '../../src/client/admin/group-offsets.ts'
@@ -13,9 +15,12 @@ import { listGroups } from '../../src/protocol/apis/list-groups.ts'
 import { streamsGroupDescribe } from '../../src/protocol/apis/streams-group-describe.ts'
 import { streamsGroupHeartbeat } from '../../src/protocol/apis/streams-group-heartbeat.ts'
 import { errorName } from '../../src/protocol/errors.ts'
+import { coordinatorPartition } from '../../src/protocol/names.ts'
 import type { Connection } from '../../src/wire/connection.ts'
 import { topology } from '../groups/streams/topologies.ts'
+import { jackdawCommand } from '../support/jackdaw-cluster.ts'
 import { connect } from '../support/one-broker.ts'
+import { runChecked } from '../support/processes.ts'
 import { retryUntil, retryUntilSuccess } from '../support/retry-until.ts'
 
 let kafka: Kafka
@@ -25,6 +30,8 @@ beforeAll(async () => {
   const config = {
     'group.streams.initial.rebalance.delay.ms': 0,
     'group.streams.assignment.interval.ms': 0,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
   }
   kafka = await startKafka({ config })
   admin = new Cluster({ bootstrap: parseBootstrap(kafka.bootstrapServers) })
@@ -69,6 +76,11 @@ function counting(changelog: string, more: object = {}): Topology {
   const made = topology({ 0: { reads: ['lines'], changelogs: [changelog] } })
   Object.assign(made.subtopologies[0]!.stateChangelogTopics[0]!, more)
   return made
+}
+
+async function tool(name: string, ...args: string[]): Promise<string> {
+  const { stdout } = await runChecked(jackdawCommand(name, args, { JACKDAW_HOME: kafka.home })!)
+  return stdout.toString()
 }
 
 async function described(groupId: string) {
@@ -144,4 +156,52 @@ test('a rollback restores offsets, deletes later groups, and running ones get to
     { statusDetail: 'Internal topics are missing: running-log' },
   ])
   expect((await untilReady('running', counting('running-log'))).activeTasks).toHaveLength(1)
+})
+
+test('the history and dump-log show a streams group, and it survives a killed broker', async () => {
+  const sent = topology({ 0: { reads: ['lines'] } })
+  const { memberEpoch } = await heartbeat('told', sent)
+  expect(await tool('consumer-groups', '--history', '--group', 'told')).toMatch(
+    /joined[\s\S]*sticky/,
+  )
+  const folder = `__consumer_offsets-${coordinatorPartition('told', 50)}`
+  const file = readdirSync(kafka.home, { recursive: true, encoding: 'utf8' }).find((path) =>
+    path.endsWith(join(folder, '00000000000000000000.log')),
+  )!
+  expect(await tool('dump-log', '--offsets-decoder', '--files', join(kafka.home, file))).toContain(
+    '{"type":"23","data":{"groupId":"told"}} payload: {"version":"0","data":{"epoch":0,"subtopologies"',
+  )
+
+  await kafka.kill(1)
+  await kafka.start(1)
+  connection.close()
+  connection = await connect(kafka.brokers[0]!)
+  expect(await heartbeat('told', null, memberEpoch)).toMatchObject({
+    memberEpoch,
+    activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }],
+  })
+})
+
+test('internal topics are created only when the member may create all of them', async () => {
+  const allow = (operation: string, ...resource: string[]) =>
+    tool('acls', '--add', '--allow-principal', 'User:*', '--operation', operation, ...resource)
+  // A resource with an ACL allows nothing else.
+  await allow('Describe', '--cluster', '--topic', 'locked')
+  const sent = topology({ 0: { reads: ['lines'], changelogs: ['locked', 'open'] } })
+  for (const _ of [1, 2]) {
+    expect((await heartbeat('acls', sent)).status![0]!.statusDetail).toBe(
+      'Internal topics are missing: locked, open; Unauthorized to CREATE on topics locked.',
+    )
+  }
+  await allow('Create', '--topic', 'locked')
+  expect((await untilReady('acls', sent)).activeTasks).toHaveLength(1)
+})
+
+test('a cluster with streams.version 0 refuses members', async () => {
+  await tool('features', 'disable', '--feature', 'streams.version')
+  await retryUntil(
+    () => described('g'),
+    ({ errorCode }) => errorName(errorCode) === 'UNSUPPORTED_VERSION',
+  )
+  await expect(heartbeat('g', counting('g-log'))).rejects.toThrow('UNSUPPORTED_VERSION')
 })
