@@ -35,6 +35,7 @@ import {
   reportedTasks,
   requestFault,
   sizeFault,
+  taskCountFault,
   tasksFault,
   updateFault,
 } from './validate.ts'
@@ -150,7 +151,7 @@ function currentSetUp({ group: { streams }, world }: Step, topology: Topology): 
   if (last && last.metadataHash === metadataHash) return last
   const configured = setUp(topology, topics)
   if ('invalid' in configured) return invalidTopology(configured.invalid)
-  return { configured, metadataHash }
+  return taskCountFault(configured) ?? { configured, metadataHash }
 }
 
 /** Writes the member and the topology, and raises the group epoch if a new assignment is needed. */

@@ -12,6 +12,8 @@ import { namedTopics, sameTopology, type Topology } from './topology.ts'
 const staticLeaveEpoch = -2
 /** The time to set up a topology grows with the square of this number. */
 const subtopologiesMax = 2000
+/** One member may get all tasks. Its record needs 8 bytes for each, and may have 1 MB. */
+const tasksMax = 100_000
 
 const invalid = (message: string): Fault => fault('INVALID_REQUEST', message)
 export const invalidTopology = (message: string): Fault =>
@@ -166,6 +168,12 @@ function epochFault(member: Member, event: StreamsHeartbeatEvent): Fault | null 
 export function updateFault(known: Topology | null, sent: Topology | null): Fault | null {
   if (known === null || sent === null || sent.epoch < known.epoch) return null
   return sameTopology(known, sent) ? null : invalid('Topology updates are not supported yet.')
+}
+
+export function taskCountFault({ tasks }: ConfiguredTopology): Fault | null {
+  const count = [...tasks.values()].reduce((sum, each) => sum + each, 0)
+  if (count <= tasksMax) return null
+  return invalidTopology(`The topology has ${count} tasks. The limit is ${tasksMax}.`)
 }
 
 /**

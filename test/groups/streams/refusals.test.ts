@@ -46,7 +46,10 @@ test.each<[string, Given]>([
   ],
   ['Topology can only be provided when (re-)joining.', { memberEpoch: 2 }],
   ['The member needs 12', { tags: many(40).map((key) => ({ key, value: 'x'.repeat(30_000) })) }],
-  ['The topology needs 1', withParts({ 0: { reads: many(200_000) } })],
+  [
+    'The topology needs 1',
+    withParts({ 0: { reads: many(5000).map((name) => name.padEnd(240, '-')) } }),
+  ],
 ])('INVALID_REQUEST: %s', (message, given) => {
   const harness = streamsHarness()
   expect(streamsHeartbeat(harness, { ...joining, ...given })).toEqual({
@@ -77,6 +80,10 @@ test.each<[string, Given]>([
   [
     'The topology has two subtopologies 0.',
     { topology: { epoch: 0, subtopologies: [part!, part!] } },
+  ],
+  [
+    'The topology has 100003 tasks. The limit is 100000.',
+    withParts({ 0: { reads: ['t'], writes: ['wide'] }, 1: { rereads: ['wide:100000'] } }),
   ],
   [
     'The topology has 2001 subtopologies. The limit is 2000.',
