@@ -1,7 +1,4 @@
-/**
- * Apache Kafka's cluster has share groups, which Jackdaw does not support. Our tools list them as
- * Kafka's tools do.
- */
+/** Our tools list the share groups of Apache Kafka's cluster as Kafka's tools do. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type ApacheCluster, startApacheKafka } from '../support/apache-cluster.ts'
 import { apache, runApacheTool } from '../support/apache-tools.ts'

@@ -1,4 +1,4 @@
-/** The records of a streams group have the bytes that Apache Kafka 4.3.1 wrote for the same requests. */
+/** A streams group writes the bytes that Apache Kafka 4.3.1 wrote for the same requests. */
 import { beforeAll, expect, test } from 'vitest'
 import { loadKind } from '../../../src/broker/groups/load-kind.ts'
 import { summaryOf } from '../../../src/groups/describe.ts'
