@@ -113,7 +113,6 @@ export class LedPartition {
   nextOffset(): bigint | null {
     const { state } = this
     if (state === null || this.failure !== null || this.#isStartVolatile) return null
-    startAt(state, this.hosted.log.logStartOffset)
     const next = nextAcquirable(state, this.#options.config())
     return next !== null && next.offset < this.#readableEnd ? next.offset : null
   }
@@ -244,9 +243,14 @@ export class LedPartition {
       return this.close(notLeader)
     }
     const { state } = this
+    if (state === null) return
+    const start = offsetAt(state, state.start)
     // As in Kafka, a group has no start offset before it gets records.
-    if (this.#isStartVolatile && !state!.isWriting && log.highWatermark > offsetAt(state!, 0)) {
-      state!.isChanged = true
+    const isStartDue = this.#isStartVolatile && !state.isWriting && log.highWatermark > start
+    // Deleted records must not count as lag.
+    if (isStartDue || log.logStartOffset > start) {
+      startAt(state, log.logStartOffset)
+      state.isChanged = true
       void this.#write()
     }
     this.#wake()
