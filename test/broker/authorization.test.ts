@@ -284,6 +284,8 @@ describe('a client that lacks one right is refused, and one that has all is serv
         ['DESCRIBE TOPIC t', T],
       ],
     },
+    { name: 'ShareFetch', request: { groupId: 'g' }, needs: [['READ GROUP g', G]] },
+    { name: 'ShareAcknowledge', request: { groupId: 'g' }, needs: [['READ GROUP g', G]] },
     { name: 'ShareGroupDescribe', request: { groupIds: ['g'] }, needs: [['DESCRIBE GROUP g', G]] },
     {
       name: 'DescribeShareGroupOffsets',

@@ -1,5 +1,6 @@
 /** ShareFetch and ShareAcknowledge at one real broker. Each test has its own topic and group. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { createAcls } from '../../src/client/admin/acls.ts'
 import { incrementalAlterConfigs } from '../../src/client/admin/configs.ts'
 import { describeTopics } from '../../src/client/admin/describe-topics.ts'
 import { parseBootstrap } from '../../src/client/bootstrap.ts'
@@ -8,10 +9,18 @@ import { coordinatorOf } from '../../src/client/coordinators.ts'
 import { orThrow } from '../../src/client/result.ts'
 import { startKafka } from '../../src/library/kafka.ts'
 import type { Kafka } from '../../src/library/types.ts'
+import {
+  aclOperations,
+  aclPermissions,
+  aclResourceTypes,
+  patternTypes,
+} from '../../src/protocol/acls.ts'
 import { alterClientQuotas } from '../../src/protocol/apis/alter-client-quotas.ts'
 import { deleteRecords } from '../../src/protocol/apis/delete-records.ts'
 import { deleteTopics } from '../../src/protocol/apis/delete-topics.ts'
 import { initializeShareGroupState } from '../../src/protocol/apis/initialize-share-group-state.ts'
+import { readShareGroupStateSummary } from '../../src/protocol/apis/read-share-group-state-summary.ts'
+import { updateFeatures } from '../../src/protocol/apis/update-features.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 import type { Connection } from '../../src/wire/connection.ts'
 import { connect } from '../support/one-broker.ts'
@@ -38,6 +47,8 @@ const connections: Connection[] = []
 beforeAll(async () => {
   kafka = await startKafka({
     config: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': true,
       'group.share.min.record.lock.duration.ms': 1000,
       'group.share.max.size': sessionsMax,
       'group.share.max.share.sessions': sessionsMax,
@@ -199,6 +210,12 @@ describe('acquiring', () => {
     expect(await acquired(anna, { maxRecords: 1 })).toEqual(['0-1 #1'])
     const topics = [{ name: queue.name, partitions: [{ partitionIndex: 0, offset: 5n }] }]
     await admin.call(deleteRecords, { topics, timeoutMs: 30_000 })
+    const partitions = [{ partition: 0, leaderEpoch: 0 }]
+    const request = { groupId: queue.name, topics: [{ topicId: queue.topicId, partitions }] }
+    await retryUntil(
+      () => admin.call(readShareGroupStateSummary, request),
+      ({ results }) => results[0]!.partitions[0]!.startOffset === 5n,
+    )
     expect(await acquired(anna)).toEqual(['5-5 #1'])
     expect(await anna.acknowledge([[0, 1, release]])).toBe('NONE')
     expect(await acquired(anna, now)).toEqual([])
@@ -364,6 +381,39 @@ describe('bad input', () => {
     crowd.connection.close()
     await retryUntil(() => open(anna, 'anna'), isOpen)
   })
+})
+
+test('a member that may not read a topic gets no records of it, and cannot acknowledge any', async () => {
+  const queue = await newQueue()
+  await queue.write([1, 1])
+  const anna = await queue.member('anna')
+  await anna.fetch({ maxRecords: 1 })
+  const denial = {
+    resourceType: aclResourceTypes.TOPIC,
+    resourceName: queue.name,
+    patternType: patternTypes.LITERAL,
+    principal: 'User:ANONYMOUS',
+    host: '*',
+    operation: aclOperations.READ,
+    permissionType: aclPermissions.DENY,
+  }
+  await createAcls(cluster, [denial])
+  const error = 'TOPIC_AUTHORIZATION_FAILED'
+  expect(await anna.acknowledge([[0, 0, accept]])).toBe(error)
+  expect(await anna.fetch()).toMatchObject({ error, acquired: [] })
+})
+
+test('without the feature share.version members are refused, and their sessions end', async () => {
+  const setLevel = (maxVersionLevel: number, upgradeType: number) => {
+    const featureUpdates = [{ feature: 'share.version', maxVersionLevel, upgradeType }]
+    return admin.call(updateFeatures, { featureUpdates, validateOnly: false })
+  }
+  const anna = await (await newQueue()).member('anna')
+  await anna.fetch(now)
+  await setLevel(0, 2)
+  expect((await anna.fetch(now)).error).toBe('UNSUPPORTED_VERSION')
+  await setLevel(1, 1)
+  expect((await anna.fetch(now)).error).toBe('SHARE_SESSION_NOT_FOUND')
 })
 
 test('a test can make the requests fail', async () => {
