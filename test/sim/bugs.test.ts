@@ -18,6 +18,7 @@ const quick = [
   'a controller describes configurations before it has all metadata',
   'a coordinator answers before it has read its log',
   'the parts of a split batch have the same sequence number',
+  'a share group is told of an acknowledgement before it is written',
 ]
 const hunted =
   process.env.JACKDAW_BUGS === 'all' ? bugs : bugs.filter(({ name }) => quick.includes(name))

@@ -18,6 +18,7 @@ What is simulated; without one of these, whole brokers:
   --raft           the raft core alone
   --groups         the core of one group
   --readers        brokers, and groups that read from them
+  --shares         brokers, and the workers of a share group
   --transactions   transactions
   --offsets        committed offsets whose topics are deleted and made again
   --outages        consumers that lose what they depend on
@@ -40,6 +41,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       raft: { type: 'boolean', default: false },
       groups: { type: 'boolean', default: false },
       readers: { type: 'boolean', default: false },
+      shares: { type: 'boolean', default: false },
       transactions: { type: 'boolean', default: false },
       offsets: { type: 'boolean', default: false },
       outages: { type: 'boolean', default: false },
@@ -60,6 +62,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     'raft',
     'groups',
     'readers',
+    'shares',
     'transactions',
     'offsets',
     'outages',

@@ -9,6 +9,7 @@ import { playOutagesSeed } from './world/outages-play.ts'
 import { playSeed } from './world/play.ts'
 import { playReadersSeed } from './world/readers-play.ts'
 import { playReplicasSeed } from './world/replicas-play.ts'
+import { playSharesSeed } from './world/shares-play.ts'
 import { playTransactionsSeed } from './world/transactions-play.ts'
 
 export type Sim =
@@ -16,6 +17,7 @@ export type Sim =
   | 'brokers'
   | 'groups'
   | 'readers'
+  | 'shares'
   | 'transactions'
   | 'offsets'
   | 'outages'
@@ -34,6 +36,8 @@ export const plays: Record<Sim, Play> = {
   groups: playGroupsSeed,
   /** Whole brokers with a consumer group. */
   readers: playReadersSeed,
+  /** Whole brokers with a share group. */
+  shares: playSharesSeed,
   /** Whole brokers with transactions. */
   transactions: playTransactionsSeed,
   /** Whole brokers with committed offsets whose topics are deleted and created again. */
