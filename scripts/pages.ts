@@ -5,7 +5,9 @@ import { handlers } from '../src/broker/handlers/index.ts'
 import { ignoredConfigs } from '../src/cli/connect/settings/ignored-configs.ts'
 import { alterFaults } from '../src/protocol/apis/alter-faults.ts'
 import { completeRollback } from '../src/protocol/apis/complete-rollback.ts'
+import { describeDeliveries } from '../src/protocol/apis/describe-deliveries.ts'
 import { describeHistory } from '../src/protocol/apis/describe-history.ts'
+import { forgetGivenUp } from '../src/protocol/apis/forget-given-up.ts'
 import { apis } from '../src/protocol/apis/index.ts'
 import { prepareRollback } from '../src/protocol/apis/prepare-rollback.ts'
 import { rollBackMetadata } from '../src/protocol/apis/roll-back-metadata.ts'
@@ -50,6 +52,7 @@ bytes with those that Kafka's own classes write (\`test/protocol\`).`,
 }
 
 const rollbacks = '[checkpoints and rollbacks](testing.md#a-clean-state-for-each-test)'
+const deliveries = '[the records of a share group](lag.md#the-records-of-a-share-group)'
 const ownApis: readonly (readonly [AnyApi, string])[] = [
   [
     describeHistory,
@@ -60,6 +63,8 @@ const ownApis: readonly (readonly [AnyApi, string])[] = [
   [prepareRollback, rollbacks],
   [rollBackMetadata, rollbacks],
   [completeRollback, rollbacks],
+  [describeDeliveries, deliveries],
+  [forgetGivenUp, deliveries],
 ]
 
 function range({ versions: [lowest, highest], stable }: AnyApi): string {

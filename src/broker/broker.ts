@@ -12,6 +12,7 @@ import type { Faults } from './faults/faults.ts'
 import type { FaultyNet } from './faults/faulty-net.ts'
 import type { FetchSessions } from './fetching/fetch-sessions.ts'
 import type { GroupCoordinator } from './groups/group-coordinator.ts'
+import type { LineFileOptions } from './groups/line-file.ts'
 import type { Logger } from './logger.ts'
 import type { AliveBroker, Endpoint } from './metadata/endpoints.ts'
 import type { NewTopic } from './metadata/internal-topics.ts'
@@ -46,8 +47,10 @@ export interface Broker {
   readonly transactions: TransactionCoordinator
   readonly producerIds: ProducerIds
   readonly shareStates: ShareStates
-  /** Null until a member of a share group asks this broker for records. */
+  /** Null until somebody asks this broker for the records of a share group. */
   shareLeader: ShareLeader | null
+  /** Where the records that share groups give up are noted. Null: only in memory. */
+  readonly givenUpFile: LineFileOptions | null
   readonly fetchSessions: FetchSessions
   readonly faults: Faults
   readonly refusals: Refusals

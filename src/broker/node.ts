@@ -111,6 +111,7 @@ export class BrokerNode implements Broker {
   readonly producerIds: ProducerIds
   readonly shareStates: ShareStates
   shareLeader: ShareLeader | null = null
+  readonly givenUpFile: Broker['givenUpFile']
   readonly fetchSessions: FetchSessions
   readonly faults = new Faults()
   readonly refusals = new Refusals()
@@ -242,6 +243,9 @@ export class BrokerNode implements Broker {
     const slots = settings.get('max.incremental.fetch.session.cache.slots')
     this.fetchSessions = new FetchSessions({ slots, random, clock })
     this.producerIds = new ProducerIds(() => producerIdBlock(this.quorum, this.id))
+    const historyPath = own(properties, 'jackdaw.history.file')
+    this.givenUpFile =
+      historyPath === null ? null : { path: `${historyPath}.given-up`, disk: host.disk, logger }
     this.groups = new GroupCoordinator({
       journal: coordinatorJournal(this, {
         topic: offsetsTopic,
@@ -254,8 +258,9 @@ export class BrokerNode implements Broker {
       settings,
       image,
       hosted: () => this.replicas.all(),
+      sharePositions: () => this.shareStates.positions(),
       endsSessions: own(properties, 'jackdaw.end.sessions'),
-      historyFile: historyFile(own(properties, 'jackdaw.history.file'), host.disk, logger),
+      historyFile: historyFile(historyPath, host.disk, logger),
     })
     this.transactions = new TransactionCoordinator({
       host,

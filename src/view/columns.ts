@@ -1,5 +1,12 @@
 /** The columns of the tables in the terminal and on the page. */
 import { bytesText, countText, exactText, rateText, timeText, unknown } from './format.ts'
+import {
+  type GivenUp,
+  type InFlight,
+  offsetsText,
+  reasonText,
+  workerText,
+} from './groups/deliveries.ts'
 import type {
   BrokerView,
   GroupPartitionView,
@@ -99,7 +106,7 @@ export const topicColumns: readonly Column<TopicView>[] = [
     rank: 2,
   }),
   number('GROUPS', ({ groups }) => groups.length, {
-    help: 'How many consumer groups have read from it.',
+    help: 'How many groups have read from it.',
     rank: 6,
   }),
 ]
@@ -163,6 +170,11 @@ export const groupColumns: readonly Column<GroupView>[] = [
     help: 'The topics that it reads.',
     tone: () => 'dim',
     rank: 6,
+  }),
+  text('TYPE', ({ type }) => type || null, {
+    help: 'classic, consumer: one member reads each partition. share: each record goes to one member. streams: Kafka Streams.',
+    tone: () => 'dim',
+    rank: 7,
   }),
 ]
 
@@ -318,6 +330,94 @@ export const groupPartitionColumns: readonly Column<GroupPartitionView>[] = [
     help: 'The offset that the next record will get.',
     text: ({ end }) => exactText(end),
     rank: 5,
+  }),
+]
+
+const ofGroups = (...titles: string[]) =>
+  groupPartitionColumns.filter(({ title }) => titles.includes(title))
+
+export const sharePartitionColumns: readonly Column<GroupPartitionView>[] = [
+  ...ofGroups('TOPIC', 'PARTITION', 'LAG', 'BEHIND', 'WRITTEN', 'READ'),
+  number('IN WORK', ({ shared }) => shared?.acquiredCount ?? null, {
+    help: 'The records that members have got and not acknowledged yet.',
+    rank: 1,
+  }),
+  number('GIVEN UP', ({ shared }) => shared?.givenUpCount ?? null, {
+    help: 'The records that a member has rejected, or that were delivered too often.',
+    tone: ({ shared }) => (shared?.givenUpCount ? 'bad' : 'dim'),
+    rank: 1,
+  }),
+  ...ofGroups('TREND'),
+  number('READERS', ({ shared }) => shared?.memberCount ?? null, {
+    help: 'How many members get records of the partition.',
+    rank: 4,
+  }),
+  ...ofGroups('END'),
+]
+
+const deliveredColumns: readonly Column<InFlight | GivenUp>[] = [
+  text('TOPIC', ({ topic }) => topic, { help: 'The topic.', rank: 0 }),
+  number('PARTITION', ({ partition }) => partition, {
+    help: 'The number of the partition.',
+    text: ({ partition }) => String(partition),
+    isId: true,
+    rank: 0,
+  }),
+  number('OFFSET', ({ offset }) => offset, {
+    help: 'The offset of the record, or the first and the last one of records in a row.',
+    text: offsetsText,
+    isId: true,
+    rank: 0,
+  }),
+  number('DELIVERIES', ({ deliveryCount }) => deliveryCount, {
+    help: 'How often a member has got the records.',
+    tone: ({ deliveryCount }) => (deliveryCount > 1 ? 'warning' : 'plain'),
+    rank: 1,
+  }),
+]
+
+/** In whole seconds after the first one, so that a table does not flicker. */
+const spanText = (ms: number | null) =>
+  timeText(ms === null || ms < 1000 ? ms : Math.round(ms / 1000) * 1000)
+
+export const inFlightColumns: readonly Column<InFlight>[] = [
+  ...deliveredColumns,
+  text<InFlight>(
+    'WORKER',
+    (row) => (row.heldMs === null ? 'waits for the next' : workerText(row)),
+    {
+      help: 'The member that has the records: its client.id and the beginning of its member id.',
+      tone: ({ heldMs }) => (heldMs === null ? 'dim' : 'plain'),
+      rank: 1,
+    },
+  ),
+  number<InFlight>('SINCE', ({ heldMs }) => heldMs, {
+    help: 'For how long the member has had the records.',
+    text: ({ heldMs }) => spanText(heldMs),
+    rank: 1,
+  }),
+  number<InFlight>('LOCK LEFT', ({ lockLeftMs }) => lockLeftMs, {
+    help: 'After this time without an acknowledgement, another member may get the records.',
+    text: ({ lockLeftMs }) => spanText(lockLeftMs),
+    rank: 3,
+  }),
+]
+
+export const givenUpColumns: readonly Column<GivenUp>[] = [
+  ...deliveredColumns,
+  text<GivenUp>('WHY', reasonText, {
+    help: 'A member has rejected the record, or it has reached share.delivery.count.limit.',
+    rank: 1,
+  }),
+  number<GivenUp>('AGO', ({ agoMs }) => agoMs, {
+    help: 'How long ago it was given up.',
+    text: ({ agoMs }) => spanText(agoMs),
+    isId: true,
+    rank: 1,
+  }),
+  text<GivenUp>('LAST WORKER', workerText, {
+    help: 'The member that had it last: its client.id and the beginning of its member id.',
+    rank: 3,
   }),
 ]
 

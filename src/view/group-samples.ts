@@ -1,10 +1,13 @@
-/** The measurements of one consumer group. */
+/** The measurements of one group. */
+import { groupBy } from '../base/group-by.ts'
 import type { GroupDescription } from '../client/admin/describe-groups.ts'
-import type { GroupListing } from '../client/admin/list-groups.ts'
+import { type GroupListing, isShareGroup } from '../client/admin/list-groups.ts'
 import { keyOf, type TopicPartition } from '../client/topic-partition.ts'
 import { churnOf, churnWindowMs, eventsBetween, type MemberEvent } from './groups/churn.ts'
+import type { Deliveries } from './groups/deliveries.ts'
+import { offsetOfPosition, type Position } from './groups/positions.ts'
 import type { PastPoint } from './lag/past-lag.ts'
-import { unreadOf } from './lag/sample.ts'
+import { oldestUnread, unreadOf } from './lag/sample.ts'
 import { LagTrend } from './lag-trend.ts'
 import { Flow, Level } from './series.ts'
 import { isSame } from './topic-samples.ts'
@@ -14,6 +17,7 @@ import type { GroupDetail, GroupPartitionView, GroupView } from './types.ts'
 export type LogOffsets = { readonly start: bigint | null; readonly end: bigint | null }
 
 type Partition = TopicPartition & {
+  position: Position | null
   committed: bigint | null
   end: bigint | null
   start: bigint | null
@@ -43,6 +47,8 @@ export class GroupSamples {
   readonly #lags = new Level()
   /** The age of the oldest unread record, by the key of its partition. */
   ages: ReadonlyMap<string, number> = new Map()
+  /** Null unless this is a share group. */
+  deliveries: Deliveries | null = null
   #topics: readonly string[] = []
   #view: GroupView | null = null
 
@@ -53,6 +59,10 @@ export class GroupSamples {
 
   get description(): GroupDescription | null {
     return this.#description
+  }
+
+  get isShareGroup(): boolean {
+    return isShareGroup(this.listing)
   }
 
   describe(at: number, description: GroupDescription): void {
@@ -72,7 +82,7 @@ export class GroupSamples {
    */
   measure(
     at: number,
-    committed: readonly (TopicPartition & { readonly offset: bigint })[],
+    committed: readonly Position[],
     logOf: (topic: string, partition: number) => LogOffsets,
   ): void {
     const offsets = new Map(committed.map((each) => [keyOf(each), each]))
@@ -82,11 +92,11 @@ export class GroupSamples {
     for (const key of this.#partitions.keys()) if (!all.has(key)) this.#partitions.delete(key)
     let written = 0
     for (const [key, { topic, partition }] of all) {
-      const offset = offsets.get(key)?.offset ?? null
+      const position = offsets.get(key) ?? null
       const log = logOf(topic, partition)
       let known = this.#partitions.get(key)
       if (known === undefined) {
-        const none = { committed: null, end: null, start: null, unread: null }
+        const none = { position: null, committed: null, end: null, start: null, unread: null }
         known = {
           topic,
           partition,
@@ -97,10 +107,13 @@ export class GroupSamples {
         }
         this.#partitions.set(key, known)
       }
+      const offset =
+        position === null || position.offset < 0n ? null : offsetNow(known, position, log.end)
       const writtenNow = growthOf(known.end, log.end)
       known.read.add(at, growthOf(known.committed, offset))
       known.written.add(at, writtenNow)
       written += writtenNow
+      known.position = position
       known.committed = offset
       known.start = log.start
       known.end = log.end
@@ -162,7 +175,11 @@ export class GroupSamples {
     return [...this.#partitions.values()]
       .filter(({ unread }) => unread !== null && unread > 0n)
       .sort(byUnread)
-      .map(({ topic, partition, end, unread }) => ({ topic, partition, offset: end! - unread! }))
+      .map(({ topic, partition, position, start, end, unread }) => ({
+        topic,
+        partition,
+        offset: oldestUnread(position?.oldest, start, end! - unread!),
+      }))
   }
 
   view(): GroupView {
@@ -170,7 +187,7 @@ export class GroupSamples {
     const lag = this.lag
     const next: GroupView = {
       id: groupId,
-      type: type ?? this.description?.type ?? '',
+      type: type?.toLowerCase() ?? this.description?.type ?? '',
       state: state ?? this.description?.state ?? '',
       members: this.description?.members.length ?? 0,
       topics: this.#topics,
@@ -185,14 +202,19 @@ export class GroupSamples {
 
   detail(): GroupDetail {
     const members = this.description?.members ?? []
-    const holders = new Map(
-      members.flatMap((member) => member.assignment.map((each) => [keyOf(each), member])),
+    const holders = groupBy(
+      members.flatMap((member) => member.assignment.map((each) => ({ key: keyOf(each), member }))),
+      ({ key }) => key,
     )
+    const { deliveries } = this
+    const delivered = new Map(deliveries?.partitions.map((each) => [keyOf(each), each]))
     return {
       id: this.listing.groupId,
       assignor: this.description?.assignor ?? '',
       coordinator: this.coordinator,
-      churn: churnOf(this.#events, this.#at),
+      // The members of a share group keep reading while others come and go.
+      churn: this.isShareGroup ? null : churnOf(this.#events, this.#at),
+      ...(deliveries !== null && { deliveries }),
       members: members.map(({ memberId, instanceId, clientId, host, assignment }) => ({
         id: memberId,
         instanceId,
@@ -204,7 +226,7 @@ export class GroupSamples {
         .sort(([, a], [, b]) => byUnread(a, b))
         .map(([key, { topic, partition, committed, start, end, unread, ...measured }]) => {
           const written = measured.written.perSecond
-          const holder = holders.get(key)
+          const holder = holders.get(key)?.[0]?.member
           return {
             topic,
             partition,
@@ -218,10 +240,27 @@ export class GroupSamples {
             ...measured.trend.pace(written),
             memberId: holder?.memberId ?? null,
             clientId: holder?.clientId ?? null,
+            ...(this.isShareGroup && {
+              shared: {
+                memberCount: holders.get(key)?.length ?? 0,
+                acquiredCount: delivered.get(key)?.acquiredCount ?? null,
+                givenUpCount: delivered.get(key)?.givenUpCount ?? null,
+              },
+            }),
           } satisfies GroupPartitionView
         }),
     }
   }
+}
+
+/**
+ * The end of the log is measured a little later than the lag of a share group. The records that are
+ * written in between must not look as if a group that stands still had read them.
+ */
+function offsetNow({ position: before, committed }: Partition, now: Position, end: bigint | null) {
+  const isStanding =
+    before?.offset === now.offset && before.lag != null && now.lag != null && now.lag >= before.lag
+  return isStanding ? committed : offsetOfPosition(now, end)
 }
 
 function byUnread(a: Partition, b: Partition): number {

@@ -23,10 +23,12 @@ export async function readPast(
   {
     partitions,
     groups,
+    shareGroups,
     now,
   }: {
     partitions: readonly { readonly topic: string; readonly partition: number }[]
     groups: readonly string[]
+    shareGroups: readonly string[]
     now: number
   },
 ): Promise<Past | null> {
@@ -35,7 +37,7 @@ export async function readPast(
     const span = { from, to: now, pointsMax: stepsMax + 1 }
     const [ends, ofGroups] = await Promise.all([
       endOffsetHistories(cluster, partitions, { since: from, timeoutMs }),
-      readPastOfGroups({ cluster, timeoutMs }, groups, span),
+      readPastOfGroups({ cluster, timeoutMs }, groups, { ...span, shareGroupIds: shareGroups }),
     ])
     const rates = [...byTopic(ends.values())].map(([topic, all]) => {
       const partitions = all.map(({ points }) => points)

@@ -5,6 +5,7 @@
  */
 
 import type { Churn } from './groups/churn.ts'
+import type { Deliveries } from './groups/deliveries.ts'
 
 export interface ClusterView {
   /** The time of the newest measurement in this view. */
@@ -137,6 +138,8 @@ export interface GroupDetail {
   readonly members: readonly MemberView[]
   /** Sorted by lag. The largest comes first. */
   readonly partitions: readonly GroupPartitionView[]
+  /** Only a share group has them. */
+  readonly deliveries?: Deliveries
 }
 
 export interface MemberView {
@@ -150,6 +153,7 @@ export interface MemberView {
 export interface GroupPartitionView {
   readonly topic: string
   readonly partition: number
+  /** For a share group, its position as `groups/positions.ts` defines it. */
   readonly committed: bigint | null
   readonly start: bigint | null
   readonly end: bigint | null
@@ -163,6 +167,13 @@ export interface GroupPartitionView {
   /** The member that holds the partition. */
   readonly memberId: string | null
   readonly clientId: string | null
+  /** Only in a share group, where several members may read a partition. */
+  readonly shared?: {
+    readonly memberCount: number
+    /** Null if the brokers do not tell. */
+    readonly acquiredCount: number | null
+    readonly givenUpCount: number | null
+  }
 }
 
 /** The topics and groups on the screen. `Watch` measures them often, and all others seldom. */

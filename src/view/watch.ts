@@ -3,9 +3,11 @@
  * offsets. In the other order, a lag could be too small. Each round measures everything on the
  * screen and a part of the rest, which limits the load on the brokers.
  */
-import { describeAtCoordinator } from '../client/admin/describe-groups.ts'
-import { sendListGroups } from '../client/admin/list-groups.ts'
+import { describeAnyAtCoordinator } from '../client/admin/any-groups.ts'
+import { type BrokerDeliveries, sendDescribeDeliveries } from '../client/admin/deliveries.ts'
+import { isShareGroup, sendListGroups } from '../client/admin/list-groups.ts'
 import { recordTimes } from '../client/admin/record-times.ts'
+import { type ShareOffset, shareOffsetsAtCoordinator } from '../client/admin/share-groups.ts'
 import { Cluster } from '../client/cluster.ts'
 import { fetchCommitted } from '../client/committed.ts'
 import type { TopicMetadata } from '../client/metadata-cache.ts'
@@ -21,6 +23,7 @@ import type { Connection } from '../wire/connection.ts'
 import { Brokers } from './brokers.ts'
 import { Events } from './events.ts'
 import { GroupSamples } from './group-samples.ts'
+import { type Position, shareProgressOf } from './groups/positions.ts'
 import { readPast } from './past.ts'
 import { isSilence, outageOf, problemsOf } from './problems.ts'
 import { stepMs } from './series.ts'
@@ -59,6 +62,8 @@ const requestTimeoutMs = 10_000
 const agesMs = 3000
 const agedPartitionsMax = 20
 const pastPartitionsMax = 500
+/** For the share group in focus: how many ranges of records each broker lists. */
+const deliveryRangesMax = 200
 
 export class Watch {
   readonly #cluster: Cluster
@@ -201,9 +206,11 @@ export class Watch {
     await this.#brokers.each(ids, (connection, id) => this.#listGroups(connection, id))
     const groups = this.#dueGroups()
     const committed: Committed = new Map()
+    const shared: Shared = new Map()
     await this.#brokers.each(ids, (connection, id) =>
-      this.#readGroups(connection, id, { groups, committed }),
+      this.#readGroups(connection, id, { groups, committed, shared }),
     )
+    await this.#readDeliveries(ids, { committed, shared })
     await this.#readEnds(ids)
     this.#measureGroups(committed)
     await this.#readSizes(ids)
@@ -221,6 +228,7 @@ export class Watch {
     const past = await readPast(this.#cluster, {
       partitions: partitions.slice(0, pastPartitionsMax),
       groups: [...this.#groups.keys()].slice(0, groupsPerRound),
+      shareGroups: [...this.#groups].flatMap(([id, each]) => (each.isShareGroup ? [id] : [])),
       now: this.#clock.now(),
     })
     if (past === null || this.#isClosed) return
@@ -288,8 +296,10 @@ export class Watch {
     const ids = new Set(listed.map(({ groupId }) => groupId))
     for (const listing of listed) {
       const known = this.#groups.get(listing.groupId)
-      if (known === undefined) this.#groups.set(listing.groupId, new GroupSamples(listing, id))
-      else {
+      // A deleted group may have left its name to a share group, or the other way round.
+      if (known === undefined || known.isShareGroup !== isShareGroup(listing)) {
+        this.#groups.set(listing.groupId, new GroupSamples(listing, id))
+      } else {
         known.listing = listing
         known.coordinator = id
       }
@@ -313,21 +323,29 @@ export class Watch {
   async #readGroups(
     connection: Connection,
     id: number,
-    { groups, committed }: { groups: ReadonlySet<string>; committed: Committed },
+    { groups, committed, shared }: Offsets & { groups: ReadonlySet<string> },
   ): Promise<void> {
     const own = [...groups].filter((groupId) => this.#groups.get(groupId)?.coordinator === id)
     if (own.length === 0) return
     const coordinator = this.#cluster.cache.brokers.get(id)!
-    const wanted = own.map((groupId) => ({ groupId, partitions: null }))
-    const [offsets, described] = await Promise.all([
-      fetchCommitted(connection, wanted, { requireStable: false }),
-      describeAtCoordinator({ connection, coordinator, groupIds: own }),
+    const groupIds = own.filter((groupId) => this.#groups.get(groupId)!.isShareGroup)
+    const wanted = own
+      .filter((groupId) => !groupIds.includes(groupId))
+      .map((groupId) => ({ groupId, partitions: null }))
+    const [offsets, shareOffsets, described] = await Promise.all([
+      wanted.length === 0 ? null : fetchCommitted(connection, wanted, { requireStable: false }),
+      groupIds.length === 0
+        ? null
+        : shareOffsetsAtCoordinator({ connection, groupIds }, { keepsFailed: true }),
+      describeAnyAtCoordinator({ connection, coordinator, groupIds: own }),
     ])
+    for (const [groupId, found] of shareOffsets ?? [])
+      if (found.ok) shared.set(groupId, found.value)
     for (const groupId of own) {
       const description = described.get(groupId)
       const samples = this.#groups.get(groupId)
       if (description?.ok) samples?.describe(this.#clock.now(), description.value)
-      const found = offsets.get(groupId)
+      const found = offsets?.get(groupId)
       if (!found?.ok) continue
       const known = found.value.flatMap(({ topic, partition, result }) =>
         result.ok && result.value.offset >= 0n
@@ -335,6 +353,30 @@ export class Watch {
           : [],
       )
       committed.set(groupId, known)
+    }
+  }
+
+  /** Adds the positions of the share groups to `committed`. */
+  async #readDeliveries(ids: readonly number[], { committed, shared }: Offsets): Promise<void> {
+    // A coordinator that is late may add more meanwhile.
+    const stored = [...shared]
+    if (stored.length === 0) return
+    const requests = stored.map(([groupId]) => ({
+      groupId,
+      rangesMax: groupId === this.#focus.group ? deliveryRangesMax : 0,
+    }))
+    const all = [...ids, ...this.#local.map(({ id }) => id)]
+    const answers = new Map<number, Map<string, BrokerDeliveries> | null>(
+      all.map((id) => [id, null]),
+    )
+    await this.#brokers.each(ids, async (connection, id) => {
+      answers.set(id, await sendDescribeDeliveries(connection, requests))
+    })
+    for (const [groupId, offsets] of stored) {
+      const { positions, deliveries } = shareProgressOf(groupId, offsets, answers)
+      committed.set(groupId, positions)
+      const samples = this.#groups.get(groupId)
+      if (samples !== undefined) samples.deliveries = deliveries
     }
   }
 
@@ -560,7 +602,9 @@ export class Watch {
   }
 }
 
-type Committed = Map<string, { topic: string; partition: number; offset: bigint }[]>
+type Committed = Map<string, readonly Position[]>
+type Shared = Map<string, readonly ShareOffset[]>
+type Offsets = { readonly committed: Committed; readonly shared: Shared }
 
 const none: string[] = []
 

@@ -1,6 +1,7 @@
 /** Explains in plain sentences why a group lags, for people who do not know Kafka. */
 import { plural, rateText, timeText } from './format.ts'
 import type { Churn } from './groups/churn.ts'
+import { type Deliveries, type InFlight, offsetsText, workerText } from './groups/deliveries.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from './types.ts'
 
 /** Records that were read within this time may not be committed yet. */
@@ -25,6 +26,10 @@ export interface LagReason {
     | 'deleted'
     | 'skewed'
     | 'idle-members'
+    | 'not-ready'
+    | 'held'
+    | 'redelivered'
+    | 'given-up'
   readonly text: string
 }
 
@@ -33,8 +38,56 @@ export const whyLag = (group: GroupView, detail: GroupDetail): string[] =>
   lagReasons(group, detail).map(({ text }) => text)
 
 export function lagReasons(group: GroupView, detail: GroupDetail): LagReason[] {
+  if (group.state === 'NotReady') return [{ kind: 'not-ready', text: notReadyText }]
+  const ofRecords = detail.deliveries === undefined ? [] : deliveryReasons(detail.deliveries)
+  const isHeld = ofRecords.some(({ kind }) => kind === 'held')
+  // A record that is held says more than the rates do.
+  const ofPace = paceReasons(group, detail).filter(
+    ({ kind }) => !isHeld || (kind !== 'stuck' && kind !== 'unknown'),
+  )
+  return isHeld ? [...ofRecords, ...ofPace] : [...ofPace, ...ofRecords]
+}
+
+const notReadyText =
+  'It gets no tasks: a topic of its topology is missing, or has the wrong number of partitions.'
+
+/** A member that has a record for longer than this is named. */
+const heldLongMs = 10_000
+
+function deliveryReasons(deliveries: Deliveries): LagReason[] {
+  const { inFlight, partitions, givenUpCount, deliveryCountMax } = deliveries
+  const reasons: LagReason[] = []
+  const placeOf = (at: InFlight) => `${at.topic} ${at.partition}:${offsetsText(at)}`
+  const [longest] = [...inFlight].sort((a, b) => (b.heldMs ?? 0) - (a.heldMs ?? 0))
+  if (longest !== undefined && (longest.heldMs ?? 0) >= heldLongMs) {
+    const time = timeText(Math.round(longest.heldMs! / 1000) * 1000)
+    const full = partitions.filter(({ isAtLimit }) => isAtLimit)
+    const blocked =
+      full.length === 0
+        ? ''
+        : ` No member gets new records of ${namesOf(full)} until the oldest ones are done (share.partition.max.record.locks).`
+    reasons.push({
+      kind: 'held',
+      text: `The member ${workerText(longest)} has had ${placeOf(longest)} for ${time}.${blocked}`,
+    })
+  }
+  const [most] = inFlight
+  if (most !== undefined && most.deliveryCount > 1) {
+    reasons.push({
+      kind: 'redelivered',
+      text: `Records come back: ${placeOf(most)} had ${most.deliveryCount} of ${deliveryCountMax} deliveries.`,
+    })
+  }
+  if (givenUpCount > 0) {
+    reasons.push({ kind: 'given-up', text: `It has given up ${plural(givenUpCount, 'record')}.` })
+  }
+  return reasons
+}
+
+function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   const { members, partitions, churn } = detail
   const { lag } = group
+  const isShared = group.type === 'share'
   const only = (kind: LagReason['kind'], text: string) => [{ kind, text }]
   if (partitions.length === 0 && members.length === 0) {
     return only('nothing-read', 'It has read nothing yet.')
@@ -57,7 +110,8 @@ export function lagReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   }
   const waiting = partitions.filter((each) => each.lag !== null && each.lag > 0n)
   const [worst] = waiting
-  const isSkewed = partitions.length > 1 && Number(worst?.lag ?? 0) > skewedShare * Number(lag)
+  const isSkewed =
+    !isShared && partitions.length > 1 && Number(worst?.lag ?? 0) > skewedShare * Number(lag)
   const unowned = waiting.filter(({ memberId }) => memberId === null)
   const held = members.reduce((sum, { assigned }) => sum + assigned.length, 0)
   if (members.length === 0) {
@@ -71,11 +125,14 @@ export function lagReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   if (stuck.length > 0 && read === 0) {
     add(
       'stuck',
-      `Its members hold their partitions and commit nothing: they hang, or take long for one batch (${stuck[0]!.clientId}).`,
+      isShared
+        ? 'Its members acknowledge nothing: they hang, or take long for their records.'
+        : `Its members hold their partitions and commit nothing: they hang, or take long for one batch (${stuck[0]!.clientId}).`,
     )
   } else if (trend === 'growing' && members.length > 0 && isReadKnown) {
     add('too-slow', `It reads ${rateText(read)}, but ${rateText(written)} are written.`)
-    if (!isSkewed && churn === null) {
+    if (isShared) add('too-slow', 'More members would help: several can share a partition.')
+    else if (!isSkewed && churn === null) {
       add(
         'too-slow',
         members.length < partitions.length

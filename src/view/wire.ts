@@ -2,6 +2,7 @@
  * Converts views to JSON and back. A bigint becomes a string of digits, because `JSON.parse` would
  * round a number above 2^53. The name of a field determines whether its value is such a string.
  */
+import type { SendGivenUpRequest } from './groups/given-up.ts'
 import type { ResetPreview, ResetRequest } from './groups/reset.ts'
 import type { MessageQuery, MessageView, ResendRequest, SearchResult } from './messages/types.ts'
 import type { RecordsPreview } from './removal.ts'
@@ -22,7 +23,7 @@ type Views =
   | SearchResult
   | ResetPreview
   | RecordsPreview
-type Requests = MessageQuery | ResendRequest | ResetRequest
+type Requests = MessageQuery | ResendRequest | ResetRequest | SendGivenUpRequest
 
 /** The compiler requires each field here to exist, and each bigint of a view to be named here. */
 const exactFields: Record<ExactFields<Views | Requests>, true> = {

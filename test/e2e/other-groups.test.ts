@@ -49,3 +49,25 @@ test
   const told = ({ code, stdout }: typeof found) => ({ code, stdout: stdout.toString() })
   expect(told(found)).toEqual(told(expected))
 })
+
+test.skipIf(!had.ok)(
+  'the views have the lag of a share group, and say what is missing',
+  async () => {
+    const jackdaw = async (...args: string[]) => {
+      const command = jackdawCommand('jackdaw', [...args, '--bootstrap-server', kafka!.bootstrap])!
+      const { code, stdout, stderr } = await run(command)
+      return { code, stdout: stdout.toString(), stderr: stderr.toString() }
+    }
+    for (const value of ['a', 'b', 'c']) await jackdaw('produce', 'shared', value, '--key', 'k')
+    const reset = ['--reset-offsets', '--group', 'viewed', '--topic', 'shared', '--to-earliest']
+    await ours('kafka-share-groups', [...reset, '--execute'])
+    const { stdout } = await jackdaw('lag', 'viewed', '--max-lag', '3', '--output', 'json')
+    expect(JSON.parse(stdout).groups).toMatchObject([
+      { type: 'share', lag: 3, timeLagMs: expect.any(Number), deliveries: null },
+    ])
+    expect((await jackdaw('top')).stdout).toMatch(/^viewed +3 .* share$/m)
+    expect((await jackdaw('why', 'viewed')).stdout).toContain('3 records of shared wait.')
+    const stderr = expect.stringContaining('These brokers do not tell which records are in work')
+    expect(await jackdaw('deliveries', 'viewed')).toMatchObject({ code: 2, stderr })
+  },
+)

@@ -16,6 +16,11 @@ import { streamsGroupDescribe } from '../../src/protocol/apis/streams-group-desc
 import { streamsGroupHeartbeat } from '../../src/protocol/apis/streams-group-heartbeat.ts'
 import { errorName } from '../../src/protocol/errors.ts'
 import { coordinatorPartition } from '../../src/protocol/names.ts'
+import { previewReset } from '../../src/view/groups/reset.ts'
+import { takeLagSample, unreadOf } from '../../src/view/lag/sample.ts'
+import { produceMessage } from '../../src/view/messages/produce.ts'
+import { causesOf } from '../../src/view/why/causes.ts'
+import { readFacts } from '../../src/view/why/read-facts.ts'
 import type { Connection } from '../../src/wire/connection.ts'
 import { topology } from '../groups/streams/topologies.ts'
 import { jackdawCommand } from '../support/jackdaw-cluster.ts'
@@ -156,6 +161,25 @@ test('a rollback restores offsets, deletes later groups, and running ones get to
     { statusDetail: 'Internal topics are missing: running-log' },
   ])
   expect((await untilReady('running', counting('running-log'))).activeTasks).toHaveLength(1)
+})
+
+test('the views show a streams group like any other, and say why one is not ready', async () => {
+  const sent = topology({ 0: { reads: ['lines'] } })
+  const place = { topic: 'lines', partition: 0 }
+  await untilReady('viewed', sent)
+  await produceMessage(admin, { ...place, key: null, value: Buffer.from('unread') })
+  const { clock } = admin.settings.host
+  const { groups, rows } = await takeLagSample({ cluster: admin }, ['viewed'], { clock })
+  expect(groups).toMatchObject([{ type: 'streams', state: 'Stable' }])
+  expect(rows.map((row) => [row.partition, row.clientId, unreadOf(row)])).toEqual([
+    [0, 'test', 1n],
+    [1, 'test', 0n],
+  ])
+  const { refusal } = await previewReset(admin, { group: 'viewed', target: { to: 'latest' } })
+  expect(refusal).toBe('Stop its members first: test on 127.0.0.1.')
+  await heartbeat('unready', topology({ 0: { reads: ['absent'] } }))
+  const causes = causesOf(await readFacts(admin, 'unready', { patienceMs: 0 }))
+  expect(causes[0]!.text).toMatch(/^Group unready: it gets no tasks: a topic of its topology/)
 })
 
 test('the history and dump-log show a streams group, and it survives a killed broker', async () => {

@@ -39,6 +39,7 @@ import { describeClientQuotas } from '../../protocol/apis/describe-client-quotas
 import { describeCluster } from '../../protocol/apis/describe-cluster.ts'
 import { describeConfigs } from '../../protocol/apis/describe-configs.ts'
 import { describeDelegationToken } from '../../protocol/apis/describe-delegation-token.ts'
+import { describeDeliveries } from '../../protocol/apis/describe-deliveries.ts'
 import { describeGroups } from '../../protocol/apis/describe-groups.ts'
 import { describeHistory } from '../../protocol/apis/describe-history.ts'
 import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
@@ -56,6 +57,7 @@ import { expireDelegationToken } from '../../protocol/apis/expire-delegation-tok
 import { fetch } from '../../protocol/apis/fetch.ts'
 import { fetchSnapshot } from '../../protocol/apis/fetch-snapshot.ts'
 import { findCoordinator } from '../../protocol/apis/find-coordinator.ts'
+import { forgetGivenUp } from '../../protocol/apis/forget-given-up.ts'
 import { heartbeat } from '../../protocol/apis/heartbeat.ts'
 import { incrementalAlterConfigs } from '../../protocol/apis/incremental-alter-configs.ts'
 import { initProducerId } from '../../protocol/apis/init-producer-id.ts'
@@ -178,6 +180,8 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(saslAuthenticate, everyone),
   entry(alterFaults, onlyOwner),
   entry(describeHistory, onlyOwner),
+  entry(describeDeliveries, onlyOwner),
+  entry(forgetGivenUp, onlyOwner),
   entry(saveCheckpoint, onlyOwner),
   entry(prepareRollback, onlyOwner),
   entry(rollBackMetadata, onlyOwner),

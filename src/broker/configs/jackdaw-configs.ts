@@ -31,7 +31,7 @@ export const ownConfigs = table({
   'jackdaw.cluster.id': string(null, readOnly),
   /** Path of the status file, which exists while the broker runs. */
   'jackdaw.card.file': string(null, readOnly),
-  /** Path of the file that keeps the history of groups across restarts. */
+  /** Path of the file that keeps the history of groups across restarts. Others lie beside it. */
   'jackdaw.history.file': string(null, readOnly),
   /** End the session of a group member on this machine soon after its program has ended. */
   'jackdaw.end.sessions': boolean(false, readOnly),

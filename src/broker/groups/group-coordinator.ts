@@ -35,6 +35,8 @@ export interface GroupCoordinatorOptions {
   readonly image: () => MetadataImage
   /** The replicas of this broker. The history of their high watermarks is kept to show lag. */
   readonly hosted?: () => Iterable<HostedReplica>
+  /** How far the share groups are whose state this broker has. Their history is kept, too. */
+  readonly sharePositions?: () => Iterable<readonly [groupId: string, offset: PartitionOffset]>
   /** Keeps the history of groups across restarts. */
   readonly historyFile?: HistoryFile | null
   /** Whether the session of a member on this machine ends soon after its program has. */
@@ -206,6 +208,7 @@ export class GroupCoordinator {
 
   *#committed(): Iterable<readonly [groupId: string, offset: PartitionOffset]> {
     for (const shard of this.#shards.values()) yield* shard.committed()
+    yield* this.#options.sharePositions?.() ?? []
   }
 
   #scheduleCleanUp(): void {

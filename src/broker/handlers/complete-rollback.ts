@@ -2,6 +2,7 @@ import { completeRollback } from '../../protocol/apis/complete-rollback.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { RequestOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
+import { shareStateTopic } from '../metadata/internal-topics.ts'
 import { handler } from './handler.ts'
 import { outcomeOf } from './outcome-of.ts'
 
@@ -15,6 +16,7 @@ export default handler(completeRollback, async (broker, request) => {
     rollback.complete()
     await groups.restoreOffsets(request.groups, timeoutMs)
     await restoreShareGroups(broker, request)
+    await forgetLaterNotes(broker)
   })
   return { throttleTimeMs: 0, ...outcome }
 })
@@ -35,4 +37,12 @@ async function restoreShareGroups(
   if (groups.some(({ groupId }) => present.includes(groupId))) {
     await broker.groups.restoreOffsets(groups, timeoutMs)
   }
+}
+
+/** The records that share groups have given up since the checkpoint are gone, or come again. */
+async function forgetLaterNotes(broker: Broker): Promise<void> {
+  const checkpoint = broker.checkpoints.folder?.latest ?? null
+  if (checkpoint === null || !broker.image.topicsByName.has(shareStateTopic)) return
+  const { leaderOf } = await import('../shares/share-leader.ts')
+  leaderOf(broker).notes.forgetAfter(Number(checkpoint.takenAt))
 }

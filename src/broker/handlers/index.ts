@@ -14,6 +14,7 @@ import { delegationTokenHandlers } from './delegation-tokens.ts'
 import deleteGroups from './delete-groups.ts'
 import deleteRecords from './delete-records.ts'
 import deleteTopics from './delete-topics.ts'
+import { deliveryHandlers } from './deliveries.ts'
 import describeClientQuotas from './describe-client-quotas.ts'
 import describeCluster from './describe-cluster.ts'
 import describeConfigs from './describe-configs.ts'
@@ -103,6 +104,7 @@ export const handlers: readonly Handler[] = [
   ...shareFetchHandlers,
   alterFaults,
   describeHistory,
+  ...deliveryHandlers,
   saveCheckpoint,
   prepareRollback,
   completeRollback,
@@ -139,5 +141,6 @@ const ownKeys = [
   saveCheckpoint,
   prepareRollback,
   completeRollback,
+  ...deliveryHandlers,
   { api: rollBackMetadata },
 ].map(({ api }) => api.key)

@@ -67,6 +67,10 @@ export class ShareStateShard {
     this.#state.begin()
   }
 
+  entries(): Iterable<Pick<Entry, 'key' | 'state'>> {
+    return this.#entries.values()
+  }
+
   request(key: ShareStateKey, event: ShareStateEvent): Promise<ShareStateOutcome> {
     const { clock, image, updatesPerSnapshot } = this.#options
     return this.#state.request(event, (requestId) => {

@@ -11,6 +11,7 @@ import type { ShareStateKey } from '../../shares/state/records.ts'
 import type { ShareStateEvent } from '../../shares/state/step.ts'
 import type { Settings } from '../configs/settings.ts'
 import { type CoordinatorJournal, coordinatorJournal } from '../coordinators/journal.ts'
+import type { PartitionOffset } from '../groups/offset-history.ts'
 import type { Logger } from '../logger.ts'
 import { shareStateTopic } from '../metadata/internal-topics.ts'
 import type { Replicas } from '../replication/replicas.ts'
@@ -80,6 +81,20 @@ export class ShareCoordinator {
   unload(partition: number): void {
     this.#shards.get(partition)?.close()
     this.#shards.delete(partition)
+  }
+
+  /** The start offset of each share partition, plus the number of later records that are done. */
+  *positions(): Iterable<readonly [groupId: string, offset: PartitionOffset]> {
+    const { topicsById } = this.#options.image()
+    for (const shard of this.#shards.values()) {
+      for (const { key, state } of shard.entries()) {
+        const { groupId, topicId, partition } = key
+        const topic = topicsById.get(topicId)?.name
+        if (topic === undefined || state.startOffset < 0n) continue
+        const offset = Number(state.startOffset) + Math.max(0, state.deliveryCompleteCount)
+        yield [groupId, { topic, topicId, partition, offset }]
+      }
+    }
   }
 
   topicsDeleted(): void {

@@ -32,6 +32,7 @@ export class ShareStates {
   readonly connections: NodeConnections
   readonly #options: ShareStatesOptions
   #coordinator: Promise<ShareCoordinator> | null = null
+  #openedCoordinator: ShareCoordinator | null = null
   #persister: Promise<NetworkPersister> | null = null
 
   readonly persister: SharePersister = {
@@ -67,6 +68,10 @@ export class ShareStates {
     void this.#coordinator?.then((coordinator) => coordinator.unload(partition))
   }
 
+  positions(): ReturnType<ShareCoordinator['positions']> {
+    return this.#openedCoordinator?.positions() ?? []
+  }
+
   topicsDeleted(): void {
     void this.#coordinator?.then((coordinator) => coordinator.topicsDeleted())
   }
@@ -80,9 +85,10 @@ export class ShareStates {
   }
 
   #openCoordinator(): Promise<ShareCoordinator> {
-    this.#coordinator ??= import('./share-coordinator.ts').then(
-      ({ ShareCoordinator }) => new ShareCoordinator(this.#options),
-    )
+    this.#coordinator ??= import('./share-coordinator.ts').then(({ ShareCoordinator }) => {
+      this.#openedCoordinator = new ShareCoordinator(this.#options)
+      return this.#openedCoordinator
+    })
     return this.#coordinator
   }
 

@@ -2,12 +2,18 @@
 
 import type { Clock } from '../../host/clock.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
-import type { ExhaustedRecords } from '../../shares/partition/share-partition.ts'
+import {
+  type ExhaustedRecords,
+  isDone,
+  type SharePartition,
+} from '../../shares/partition/share-partition.ts'
 import type { Settings } from '../configs/settings.ts'
+import type { LineFileOptions } from '../groups/line-file.ts'
 import { shareGroupConfig } from '../groups/share-config.ts'
 import type { Logger } from '../logger.ts'
 import type { HostedReplica } from '../replication/hosted-replica.ts'
 import type { SharePersister } from '../share-state/persister.ts'
+import type { GivenUpNotes } from './given-up-notes.ts'
 import { LedPartition, notLeader, type ShareConfig } from './led-partition.ts'
 import { partitionKey, type ShareSession } from './session.ts'
 
@@ -18,7 +24,11 @@ export interface LeadingBroker {
   readonly settings: Settings
   readonly image: MetadataImage
   readonly shareStates: { readonly persister: SharePersister }
+  readonly givenUpFile?: LineFileOptions | null
 }
+
+/** Records may be given up after their member has left. The note still names its client. */
+const departedMax = 1000
 
 export class LedGroup {
   readonly id: string
@@ -27,12 +37,16 @@ export class LedGroup {
   /** By `partitionKey`. */
   readonly partitions = new Map<string, LedPartition>()
   readonly #broker: LeadingBroker
+  readonly #notes: GivenUpNotes
+  /** The client ids of members that have left, by member id. The oldest comes first. */
+  readonly #departed = new Map<string, string>()
   readonly #onEmpty: () => void
   #config: { readonly metadataOffset: bigint; readonly values: ShareConfig } | null = null
 
-  constructor(id: string, broker: LeadingBroker, onEmpty: () => void) {
+  constructor(id: string, broker: LeadingBroker, notes: GivenUpNotes, onEmpty: () => void) {
     this.id = id
     this.#broker = broker
+    this.#notes = notes
     this.#onEmpty = onEmpty
   }
 
@@ -66,6 +80,7 @@ export class LedGroup {
       persister: shareStates.persister,
       config: this.config,
       onGivenUp: (records) => this.#givenUp(led, records),
+      onLoaded: (state, isNew) => this.#forgetUndone(led, state, isNew),
       onSettled: () => {
         if (led.failure === null) return this.#closeIfUnused(led)
         this.partitions.delete(id)
@@ -78,6 +93,9 @@ export class LedGroup {
 
   /** Ends the member's session and releases its records. Resolves when that is written. */
   async removeMember(memberId: string): Promise<void> {
+    this.#departed.set(memberId, this.clientIdOf(memberId))
+    if (this.#departed.size > departedMax)
+      this.#departed.delete(this.#departed.keys().next().value!)
     this.sessions.delete(memberId)
     const partitions = [...this.partitions.values()]
     const released = partitions.map((each) => each.release(memberId))
@@ -91,11 +109,38 @@ export class LedGroup {
     for (const each of [...this.partitions.values()]) each.close(notLeader)
   }
 
-  /** Every record that reaches the limit of deliveries passes through here. */
-  #givenUp({ hosted }: LedPartition, records: ExhaustedRecords): void {
-    const { topic, partition } = hosted.log
-    const fields = { group: this.id, topic, partition, ...records }
-    this.#broker.logger.debug(fields, 'records have reached the limit of deliveries')
+  /** Empty if the member is not known. */
+  clientIdOf(memberId: string): string {
+    return this.sessions.get(memberId)?.clientId ?? this.#departed.get(memberId) ?? ''
+  }
+
+  /** Every record that is rejected or reaches the limit of deliveries passes through here. */
+  #givenUp({ key }: LedPartition, all: readonly ExhaustedRecords[]): void {
+    const at = this.#broker.clock.now()
+    this.#notes.add(
+      all.map(({ firstOffset, lastOffset, deliveryCount, memberId, isRejected }) => ({
+        at,
+        ...key,
+        first: Number(firstOffset),
+        last: Number(lastOffset),
+        reason: isRejected ? 'rejected' : 'delivery-limit',
+        deliveryCount,
+        memberId,
+        clientId: this.clientIdOf(memberId),
+      })),
+    )
+  }
+
+  /** After a reset of the offsets or a deletion of the group, noted records may come again. */
+  #forgetUndone({ key }: LedPartition, state: SharePartition, isNew: boolean): void {
+    const { topicId, partition } = key
+    const base = Number(state.base)
+    const undone = state.ranges
+      .filter((range) => !isDone(range))
+      .map(({ first, last }) => ({ topicId, partition, first: base + first, last: base + last }))
+    const first = isNew ? 0 : base + state.end
+    const rest = { topicId, partition, first, last: Number.MAX_SAFE_INTEGER }
+    this.#notes.forget(this.id, [...undone, rest])
   }
 
   /** Without members, an administrator may change the share state. */

@@ -47,7 +47,9 @@ export interface LedPartitionOptions {
   readonly persister: SharePersister
   /** The current configurations of the group. */
   readonly config: () => ShareConfig
-  readonly onGivenUp: (records: ExhaustedRecords) => void
+  readonly onGivenUp: (records: readonly ExhaustedRecords[]) => void
+  /** Called when the share state is read. `isNew`: the group has done nothing here yet. */
+  readonly onLoaded: (state: SharePartition, isNew: boolean) => void
   /** Called when a read or write of the share state has ended, and after `close`. */
   readonly onSettled: () => void
 }
@@ -220,6 +222,7 @@ export class LedPartition {
       if (!(error instanceof KafkaError)) throw error
       return this.close({ error: error.error, message: null })
     }
+    this.#options.onLoaded(this.state, isNew)
     this.#stateEpoch = stored.stateEpoch
     this.#isStartVolatile = isNew && autoOffsetReset.toLowerCase() !== 'earliest'
     this.#replicaChanged()
@@ -258,7 +261,7 @@ export class LedPartition {
 
   /** Records have come back from a member, or have been archived. */
   #changed(exhausted: readonly ExhaustedRecords[]): void {
-    for (const records of exhausted) this.#options.onGivenUp(records)
+    if (exhausted.length > 0) this.#options.onGivenUp(exhausted)
     void this.#write()
     this.#wake()
   }

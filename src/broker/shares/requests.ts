@@ -23,7 +23,7 @@ import {
   type ShareSession,
   sessionPartitionsMax,
 } from './session.ts'
-import { type Member, ShareLeader } from './share-leader.ts'
+import { leaderOf, type Member } from './share-leader.ts'
 
 type FetchRequest = RequestOf<typeof shareFetch>
 type FetchResponse = SentResponseOf<typeof shareFetch>
@@ -111,11 +111,6 @@ export async function answerAcknowledge(
     errorMessage: acknowledged?.message ?? null,
     currentLeader,
   }))
-}
-
-function leaderOf(broker: Broker): ShareLeader {
-  broker.shareLeader ??= new ShareLeader(broker)
-  return broker.shareLeader
 }
 
 function memberOf(broker: Broker, { groupId, memberId }: AcknowledgeRequest): Member | Refusal {

@@ -3,6 +3,7 @@
  * or until its last changes are written.
  */
 import type { ErrorName } from '../../protocol/errors.ts'
+import { GivenUpNotes } from './given-up-notes.ts'
 import { type LeadingBroker, LedGroup } from './led-group.ts'
 import { epochAfter, finalEpoch, initialEpoch, type ShareSession } from './session.ts'
 
@@ -17,14 +18,21 @@ interface Client {
   readonly disconnected: AbortSignal
 }
 
+export function leaderOf(broker: LeadingBroker & { shareLeader: ShareLeader | null }): ShareLeader {
+  broker.shareLeader ??= new ShareLeader(broker)
+  return broker.shareLeader
+}
+
 export class ShareLeader {
   readonly groups = new Map<string, LedGroup>()
+  readonly notes: GivenUpNotes
   readonly #broker: LeadingBroker
   readonly #sessions = new Set<ShareSession>()
   readonly #byConnection = new WeakMap<AbortSignal, Set<ShareSession>>()
 
   constructor(broker: LeadingBroker) {
     this.#broker = broker
+    this.notes = new GivenUpNotes(broker.givenUpFile ?? null)
   }
 
   /** Replaces an earlier session of the member, which keeps its records. */
@@ -74,6 +82,7 @@ export class ShareLeader {
       group.closePartitions()
     }
     this.groups.clear()
+    this.notes.close()
   }
 
   /** Returns false if the session was closed or replaced before. */
@@ -96,7 +105,8 @@ export class ShareLeader {
 
   #group(id: string): LedGroup {
     const group =
-      this.groups.get(id) ?? new LedGroup(id, this.#broker, () => this.groups.delete(id))
+      this.groups.get(id) ??
+      new LedGroup(id, this.#broker, this.notes, () => this.groups.delete(id))
     this.groups.set(id, group)
     return group
   }

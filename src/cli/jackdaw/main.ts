@@ -22,7 +22,7 @@ if (process.argv[2] === 'help' && toolNamed(process.argv[3] ?? '') !== undefined
 const machine = systemMachine('jackdaw')
 const named = process.argv[2] ?? ''
 /** These verbs may print without end, so they end when nobody reads their output. */
-const endless = ['find', 'logs', 'status']
+const endless = ['find', 'given-up', 'logs', 'status']
 const shorthand = Object.hasOwn(short, named) ? short[named] : undefined
 const tool = toolNamed(named)
 if (shorthand !== undefined && ['--help', '-h'].includes(machine.argv[1] ?? '')) {
@@ -361,6 +361,37 @@ The text may be a condition, as --where takes it:
     .option('--registry <url>', 'the schema registry; jsonl and objects then print decoded records')
     .action(async (topic, text, options) =>
       exit(await (await import('./find.ts')).find(at(options), { topic, text }, options)),
+    )
+  cluster('deliveries <group>', 'show which records of a share group are in work, or were given up')
+    .option('--json', 'for programs')
+    .action(async (group, options) =>
+      exit(await (await import('./deliveries.ts')).deliveries(at(options), group, options)),
+    )
+  cluster(
+    'given-up <group> [partition:offset...]',
+    'print the records that a share group has given up, or send them to a topic',
+  )
+    .option('--topic <name>', 'only the records of this topic')
+    .option('--send-to <topic>', 'write the records to this topic, and take them off the list')
+    .option(
+      '--same-topic',
+      'with --send-to: allow their own topic, where all groups get them again',
+    )
+    .option('--forget', 'only take them off the list')
+    .option('--output <form>', 'pretty, jsonl or objects, as for "jackdaw consume"')
+    .option('--registry <url>', 'the schema registry; jsonl and objects then print decoded records')
+    .option('--json', 'for programs')
+    .addHelpText(
+      'after',
+      `
+A share group gives up a record that a member rejects, or that was delivered too often.
+
+  jackdaw given-up jobs
+  jackdaw given-up jobs --send-to jobs-failed
+  jackdaw given-up jobs 0:17 --forget`,
+    )
+    .action(async (group, places, options) =>
+      exit(await (await import('./given-up.ts')).givenUp(at(options), { group, places }, options)),
     )
   const withRegistry = (command: Command) =>
     command

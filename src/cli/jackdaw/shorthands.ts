@@ -77,6 +77,7 @@ export const short: { readonly [verb: string]: Shorthand } = {
     subject: 'group',
     presets: (words) => [
       '--describe',
+      '--any-type',
       ...(beginsWithName(words) || has(words, 'group') ? [] : ['--all-groups']),
     ],
     help: {

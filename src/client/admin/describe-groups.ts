@@ -27,7 +27,7 @@ export type MemberDescription = {
 
 export type GroupDescription = {
   groupId: string
-  type: 'classic' | 'consumer' | 'share'
+  type: 'classic' | 'consumer' | 'share' | 'streams'
   state: string
   protocolType: string
   /** Empty if the group has none yet. */

@@ -6,6 +6,7 @@ import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { done, failed, orThrow } from '../result.ts'
 import { keyOf, requestTopics, type TopicPartition } from '../topic-partition.ts'
+import { requestAtAllBrokers } from './at-all-brokers.ts'
 import { requestAtCoordinators } from './at-coordinators.ts'
 import { requestAtLeaders } from './at-leaders.ts'
 import { describeCluster } from './cluster.ts'
@@ -33,8 +34,35 @@ export type GroupEvents = {
 
 type SinceOption = TimeoutOption & { readonly since: number }
 
-/** From the current coordinator of each group. */
-export function groupHistories(
+/**
+ * From the current coordinator of each group. The offsets of the groups in `shareGroupIds` come
+ * from all brokers, because each share partition has a coordinator of its own.
+ */
+export async function groupHistories(
+  cluster: Cluster,
+  groupIds: readonly string[],
+  { since, timeoutMs, shareGroupIds = [] }: SinceOption & { shareGroupIds?: readonly string[] },
+): Promise<Results<string, GroupHistory>> {
+  const histories = await historiesAtCoordinators(cluster, groupIds, { since, timeoutMs })
+  const shared = shareGroupIds.filter((groupId) => histories.get(groupId)?.ok)
+  if (shared.length === 0) return histories
+  const answers = await requestAtAllBrokers(cluster, (connection) =>
+    Promise.all(
+      shared.map((groupId) =>
+        sendDescribeHistory(connection, { groupId, since: BigInt(since), topics: [] }),
+      ),
+    ),
+  )
+  for (const [index, groupId] of shared.entries()) {
+    const committed = [...answers.values()].flatMap((each) =>
+      offsetHistories(each?.[index]?.committed ?? []),
+    )
+    histories.set(groupId, done({ ...orThrow(histories.get(groupId)!), committed }))
+  }
+  return histories
+}
+
+function historiesAtCoordinators(
   cluster: Cluster,
   groupIds: readonly string[],
   { since, timeoutMs }: SinceOption,

@@ -16,6 +16,12 @@ export type GroupListing = {
   type: string | null
 }
 
+export const isShareGroup = ({ type }: GroupListing): boolean => type?.toLowerCase() === 'share'
+
+/** Not so the groups of Kafka Connect or of a schema registry. */
+export const readsTopics = ({ protocolType }: GroupListing): boolean =>
+  ['', 'consumer', 'share', 'streams'].includes(protocolType)
+
 export type GroupFilter = { states?: readonly string[]; types?: readonly string[] }
 
 /**

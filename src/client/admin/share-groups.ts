@@ -6,7 +6,7 @@ import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import type { Cluster } from '../cluster.ts'
 import { type Result, resultOf } from '../result.ts'
 import { byTopic, partitionKey, type TopicPartition } from '../topic-partition.ts'
-import { requestAtCoordinators } from './at-coordinators.ts'
+import { type AtCoordinator, requestAtCoordinators } from './at-coordinators.ts'
 import { type GroupDescription, partitionsOf } from './describe-groups.ts'
 import type { TimeoutOption } from './topics.ts'
 
@@ -16,37 +16,41 @@ export async function describeShareGroups(
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<GroupDescription>>> {
   const call = { callName: 'describeShareGroups', api: 'SHARE_GROUP_DESCRIBE', timeoutMs }
-  return requestAtCoordinators(cluster, call, groupIds, async (at) => {
-    const response = await at.connection.call(shareGroupDescribe, {
-      groupIds: at.groupIds,
-      includeAuthorizedOperations: false,
-    })
-    return new Map(
-      response.groups.map((group) => [
-        group.groupId,
-        resultOf(group.errorCode, group.errorMessage, () => ({
-          groupId: group.groupId,
-          type: 'share' as const,
-          state: group.groupState,
-          protocolType: 'share',
-          assignor: group.assignorName,
-          coordinator: at.coordinator,
-          members: group.members.map((member) => ({
-            memberId: member.memberId,
-            instanceId: null,
-            clientId: member.clientId,
-            host: member.clientHost,
-            assignment: partitionsOf(member.assignment),
-            targetAssignment: null,
-            memberEpoch: member.memberEpoch,
-            upgraded: null,
-          })),
-          groupEpoch: group.groupEpoch,
-          targetAssignmentEpoch: group.assignmentEpoch,
-        })),
-      ]),
-    )
+  return requestAtCoordinators(cluster, call, groupIds, describeShareAtCoordinator)
+}
+
+export async function describeShareAtCoordinator(
+  at: Omit<AtCoordinator, 'attempt'>,
+): Promise<Map<string, Result<GroupDescription>>> {
+  const response = await at.connection.call(shareGroupDescribe, {
+    groupIds: at.groupIds,
+    includeAuthorizedOperations: false,
   })
+  return new Map(
+    response.groups.map((group) => [
+      group.groupId,
+      resultOf(group.errorCode, group.errorMessage, () => ({
+        groupId: group.groupId,
+        type: 'share' as const,
+        state: group.groupState,
+        protocolType: 'share',
+        assignor: group.assignorName,
+        coordinator: at.coordinator,
+        members: group.members.map((member) => ({
+          memberId: member.memberId,
+          instanceId: null,
+          clientId: member.clientId,
+          host: member.clientHost,
+          assignment: partitionsOf(member.assignment),
+          targetAssignment: null,
+          memberEpoch: member.memberEpoch,
+          upgraded: null,
+        })),
+        groupEpoch: group.groupEpoch,
+        targetAssignmentEpoch: group.assignmentEpoch,
+      })),
+    ]),
+  )
 }
 
 export type ShareOffset = TopicPartition & {
@@ -58,6 +62,7 @@ export type ShareOffset = TopicPartition & {
   readonly leaderEpoch: number | null
   /** The number of records that are not done. Null also from brokers that do not count them. */
   readonly lag: bigint | null
+  readonly hasFailed?: boolean
 }
 
 /**
@@ -67,29 +72,42 @@ export type ShareOffset = TopicPartition & {
 export async function shareGroupOffsets(
   cluster: Cluster,
   groupIds: readonly string[],
-  { timeoutMs, needsAll = false }: TimeoutOption & { needsAll?: boolean } = {},
+  { timeoutMs, needsAll = false, keepsFailed = false }: TimeoutOption & OnErrors = {},
 ): Promise<Map<string, Result<ShareOffset[]>>> {
   const call = { callName: 'listShareGroupOffsets', api: 'DESCRIBE_SHARE_GROUP_OFFSETS', timeoutMs }
-  return requestAtCoordinators(cluster, call, groupIds, async ({ connection, groupIds: some }) => {
-    const response = await connection.call(describeOffsetsApi, {
-      groups: some.map((groupId) => ({ groupId, topics: null })),
-    })
-    return new Map(
-      response.groups.map((group) => {
-        const parts = needsAll ? group.topics.flatMap(({ partitions }) => partitions) : []
-        const { errorCode, errorMessage } =
-          [group, ...parts].find((each) => each.errorCode !== 0) ?? group
-        const result = resultOf(errorCode, errorMessage, () =>
-          group.topics.flatMap(({ topicName, partitions }) =>
-            partitions
-              .filter(({ errorCode }) => errorCode === 0)
-              .map((each) => shareOffset(topicName, each)),
-          ),
-        )
-        return [group.groupId, result]
-      }),
-    )
+  return requestAtCoordinators(cluster, call, groupIds, (at) =>
+    shareOffsetsAtCoordinator(at, { needsAll, keepsFailed }),
+  )
+}
+
+/** `keepsFailed`: a partition with an error is listed with `hasFailed`. */
+type OnErrors = { readonly needsAll?: boolean; readonly keepsFailed?: boolean }
+
+export async function shareOffsetsAtCoordinator(
+  { connection, groupIds }: Pick<AtCoordinator, 'connection' | 'groupIds'>,
+  { needsAll, keepsFailed }: OnErrors,
+): Promise<Map<string, Result<ShareOffset[]>>> {
+  const response = await connection.call(describeOffsetsApi, {
+    groups: groupIds.map((groupId) => ({ groupId, topics: null })),
   })
+  return new Map(
+    response.groups.map((group) => {
+      const parts = needsAll ? group.topics.flatMap(({ partitions }) => partitions) : []
+      const { errorCode, errorMessage } =
+        [group, ...parts].find((each) => each.errorCode !== 0) ?? group
+      const result = resultOf(errorCode, errorMessage, () =>
+        group.topics.flatMap(({ topicName, partitions }) =>
+          partitions
+            .filter(({ errorCode }) => errorCode === 0 || keepsFailed)
+            .map((each) => ({
+              ...shareOffset(topicName, each),
+              ...(each.errorCode !== 0 && { hasFailed: true }),
+            })),
+        ),
+      )
+      return [group.groupId, result]
+    }),
+  )
 }
 
 function shareOffset(

@@ -4,7 +4,7 @@ import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Cluster } from '../cluster.ts'
 import type { BrokerMetadata } from '../metadata-cache.ts'
 import { type Result, resultOf } from '../result.ts'
-import { requestAtCoordinators } from './at-coordinators.ts'
+import { type AtCoordinator, requestAtCoordinators } from './at-coordinators.ts'
 import type { TimeoutOption } from './topics.ts'
 
 type DescribedGroup = ResponseOf<typeof streamsGroupDescribe>['groups'][number]
@@ -33,27 +33,31 @@ export async function describeStreamsGroups(
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Map<string, Result<StreamsGroupDescription>>> {
   const call = { callName: 'describeStreamsGroups', api: 'STREAMS_GROUP_DESCRIBE', timeoutMs }
-  return requestAtCoordinators(cluster, call, groupIds, async (at) => {
-    const response = await at.connection.call(streamsGroupDescribe, {
-      groupIds: at.groupIds,
-      includeAuthorizedOperations: false,
-    })
-    return new Map(
-      response.groups.map((group) => [
-        group.groupId,
-        resultOf(group.errorCode, group.errorMessage, () => ({
-          groupId: group.groupId,
-          state: group.groupState,
-          coordinator: at.coordinator,
-          groupEpoch: group.groupEpoch,
-          targetAssignmentEpoch: group.assignmentEpoch,
-          topologyEpoch: group.topology?.epoch ?? null,
-          subtopologies: group.topology?.subtopologies ?? [],
-          members: group.members,
-        })),
-      ]),
-    )
+  return requestAtCoordinators(cluster, call, groupIds, describeStreamsAtCoordinator)
+}
+
+export async function describeStreamsAtCoordinator(
+  at: Omit<AtCoordinator, 'attempt'>,
+): Promise<Map<string, Result<StreamsGroupDescription>>> {
+  const response = await at.connection.call(streamsGroupDescribe, {
+    groupIds: at.groupIds,
+    includeAuthorizedOperations: false,
   })
+  return new Map(
+    response.groups.map((group) => [
+      group.groupId,
+      resultOf(group.errorCode, group.errorMessage, () => ({
+        groupId: group.groupId,
+        state: group.groupState,
+        coordinator: at.coordinator,
+        groupEpoch: group.groupEpoch,
+        targetAssignmentEpoch: group.assignmentEpoch,
+        topologyEpoch: group.topology?.epoch ?? null,
+        subtopologies: group.topology?.subtopologies ?? [],
+        members: group.members,
+      })),
+    ]),
+  )
 }
 
 /** The topics that a subtopology reads. Its task N reads partition N of each of them. */

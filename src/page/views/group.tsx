@@ -1,7 +1,7 @@
 /** A group: why it lags, who reads what, and what happened to it. */
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { groupPartitionColumns, memberColumns } from '../../view/columns.ts'
+import { groupPartitionColumns, memberColumns, sharePartitionColumns } from '../../view/columns.ts'
 import { exactText, timeText } from '../../view/format.ts'
 import type { Timeline } from '../../view/groups/timeline.ts'
 import { oldGroup } from '../../view/problems.ts'
@@ -15,6 +15,7 @@ import { SortedTable, Table } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
 import { cluster, focus, groupDetail, groups, mayChange } from '../state.ts'
+import { DeliveryTables } from './deliveries.tsx'
 import { DeleteGroup } from './removal.tsx'
 import { ResetOffsets } from './reset.tsx'
 
@@ -42,7 +43,7 @@ export function GroupPage() {
     )
   }
   const detail = groupDetail.value?.id === id ? groupDetail.value : null
-  const { state, members, lag, timeLagMs, trend, lags } = group
+  const { type, state, members, lag, timeLagMs, trend, lags } = group
   const { at, stepMs } = cluster.value!
   const old = detail === null ? null : oldGroup(cluster.value!, detail)
   return (
@@ -76,6 +77,7 @@ export function GroupPage() {
           ['Behind', timeText(timeLagMs)],
           ['Trend', trend ?? '-'],
           ['Members', members],
+          ['Type', type || '-'],
           ['State', state],
           ['Assignor', detail?.assignor || '-'],
           ['Coordinator', detail?.coordinator == null ? '-' : `broker ${detail.coordinator}`],
@@ -90,10 +92,13 @@ export function GroupPage() {
         </section>
       )}
       <Plot label="Lag in records" at={at} stepMs={stepMs} values={lags} format={exactText} />
+      {detail?.deliveries !== undefined && (
+        <DeliveryTables group={id} deliveries={detail.deliveries} />
+      )}
       <h2>Partitions</h2>
       <SortedTable
         label={`Partitions that ${plain(id)} reads`}
-        columns={groupPartitionColumns}
+        columns={type === 'share' ? sharePartitionColumns : groupPartitionColumns}
         cells={cells}
         rows={detail?.partitions ?? []}
         by="LAG"

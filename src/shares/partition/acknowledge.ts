@@ -100,6 +100,7 @@ function change(
       range.lockedUntil = renewedUntil
     } else {
       range.next = next
+      range.isRejected = type === acknowledgeTypes.reject
       range.write = partition.write
     }
   }

@@ -27,6 +27,10 @@ export function releaseRange(
     return null
   }
   range.state = recordStates.archived
+  return givenUp(partition, range)
+}
+
+export function givenUp(partition: SharePartition, range: RecordRange): ExhaustedRecords {
   const { first, last, deliveryCount, memberId } = range
   return {
     firstOffset: offsetAt(partition, first),

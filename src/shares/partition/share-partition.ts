@@ -35,6 +35,8 @@ export interface RecordRange {
   lockedUntil: number
   /** The state after a successful `write`. Null: `state` is not about to change. */
   next: RecordState | null
+  /** Whether `next` comes from a rejection. A gap is archived, too, but it has no record. */
+  isRejected: boolean
   /** The write to the share state that has the latest change of the range. 0: it is written. */
   write: number
 }
@@ -63,8 +65,9 @@ export interface ShareLimits {
   readonly lockDurationMs: number
 }
 
-/** Records that were delivered as often as allowed, and that no member has accepted. */
+/** Records that the group gives up: they were rejected, or delivered as often as allowed. */
 export interface ExhaustedRecords {
+  readonly isRejected?: true
   readonly firstOffset: bigint
   readonly lastOffset: bigint
   readonly deliveryCount: number
@@ -106,6 +109,7 @@ export function newRange(
     acquiredAt: 0,
     lockedUntil: 0,
     next: null,
+    isRejected: false,
     write: 0,
   }
 }

@@ -3,7 +3,7 @@
  * time, so that no older state overwrites a newer one. Changes that come meanwhile share the next
  * write.
  */
-import { releaseRange } from './release.ts'
+import { givenUp, releaseRange } from './release.ts'
 import {
   advanceStart,
   type ExhaustedRecords,
@@ -97,6 +97,7 @@ export function endWrite(
       else if (next !== null) {
         range.state = next
         range.next = null
+        if (range.isRejected) exhausted.push({ ...givenUp(partition, range), isRejected: true })
       }
     } else if (next === null) {
       range.write = partition.write

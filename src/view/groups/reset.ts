@@ -1,13 +1,16 @@
 /** Changes the committed offsets of a group, after a preview. */
-import { describeGroups, type MemberDescription } from '../../client/admin/describe-groups.ts'
+import { describeAnyGroups } from '../../client/admin/any-groups.ts'
+import type { GroupDescription, MemberDescription } from '../../client/admin/describe-groups.ts'
 import { alterGroupOffsets, groupOffsets } from '../../client/admin/group-offsets.ts'
+import { alterShareGroupOffsets } from '../../client/admin/share-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { exactText } from '../format.ts'
-import { knowTopics, readOffsets } from '../lag/offsets.ts'
+import { knowTopics, logEnds, readOffsets } from '../lag/offsets.ts'
 import { findExistingTopic } from '../messages/existing-topic.ts'
+import { offsetOfPosition, readShareProgress } from './positions.ts'
 
 export type ResetTarget =
   | { readonly to: 'earliest' | 'latest' }
@@ -47,10 +50,10 @@ export interface ResetPreview {
 
 export async function previewReset(cluster: Cluster, request: ResetRequest): Promise<ResetPreview> {
   const { group, target } = request
-  const [refusal, committed] = await Promise.all([
-    findRefusal(cluster, group),
-    readCommitted(cluster, group),
-  ])
+  const description = await describe(cluster, group)
+  const refusal = refusalOf(description)
+  const read = description?.type === 'share' ? readSharePositions : readCommitted
+  const committed = await read(cluster, group)
   const wanted = await listPartitions(cluster, request, committed)
   const problems: string[] = []
   const led = wanted.filter((at) => {
@@ -86,19 +89,29 @@ export async function resetOffsets(
   cluster: Cluster,
   { group, rows }: Pick<ResetPreview, 'group' | 'rows'>,
 ): Promise<void> {
-  const refusal = await findRefusal(cluster, group)
+  const description = await describe(cluster, group)
+  const refusal = refusalOf(description)
   if (refusal !== null) throw new KafkaError('NON_EMPTY_GROUP', refusal)
-  const committed = await readCommitted(cluster, group)
-  if (rows.some((row) => (committed.get(keyOf(row)) ?? null) !== row.committed)) {
+  const isShared = description?.type === 'share'
+  // The position of a share group is computed from two requests, so it varies while others write.
+  const committed = isShared ? null : await readCommitted(cluster, group)
+  if (committed && rows.some((row) => (committed.get(keyOf(row)) ?? null) !== row.committed)) {
     const text = `The offsets of ${group} have changed since the preview. Nothing was reset.`
     throw new KafkaError('INVALID_REQUEST', text)
   }
   const changed = rows.filter(({ committed: present, offset }) => present !== offset)
   if (changed.length === 0) return
   const offsets = changed.map(({ topic, partition, offset }) => ({ topic, partition, offset }))
-  for (const result of orThrow(await alterGroupOffsets(cluster, group, offsets)).values()) {
-    orThrow(result)
-  }
+  const alter = isShared ? alterShareGroupOffsets : alterGroupOffsets
+  for (const result of orThrow(await alter(cluster, group, offsets)).values()) orThrow(result)
+}
+
+async function readSharePositions(cluster: Cluster, group: string): Promise<Map<string, bigint>> {
+  const { positions } = orThrow((await readShareProgress(cluster, [group])).get(group)!)
+  const ends = await logEnds({ cluster }, positions)
+  return new Map(
+    positions.map((at) => [keyOf(at), offsetOfPosition(at, ends.get(keyOf(at)) ?? null)]),
+  )
 }
 
 async function readCommitted(cluster: Cluster, group: string): Promise<Map<string, bigint>> {
@@ -113,11 +126,16 @@ async function readCommitted(cluster: Cluster, group: string): Promise<Map<strin
 
 const namesMax = 5
 
+/** Null if the group does not exist. */
+async function describe(cluster: Cluster, group: string): Promise<GroupDescription | null> {
+  const result = (await describeAnyGroups(cluster, [group])).get(group)!
+  return !result.ok && result.error.error === 'GROUP_ID_NOT_FOUND' ? null : orThrow(result)
+}
+
 /** A member would overwrite the new offsets with its next commit, so brokers refuse them. */
-async function findRefusal(cluster: Cluster, group: string): Promise<string | null> {
-  const result = (await describeGroups(cluster, [group])).get(group)!
-  if (!result.ok && result.error.error === 'GROUP_ID_NOT_FOUND') return null
-  const { state, members } = orThrow(result)
+function refusalOf(description: GroupDescription | null): string | null {
+  if (description === null) return null
+  const { state, members } = description
   if (state === 'Empty' || state === 'Dead') return null
   const names = members.slice(0, namesMax).map(nameOf)
   const more = members.length > namesMax ? ` and ${members.length - namesMax} more` : ''

@@ -16,13 +16,25 @@ export type PastOfGroup = {
   readonly events: readonly MemberEvent[]
 }
 
+type PastOptions = {
+  readonly from: number
+  readonly to: number
+  readonly pointsMax: number
+  /** Those of the groups that are share groups. */
+  readonly shareGroupIds: readonly string[]
+}
+
 /** Throws UNSUPPORTED_VERSION if the coordinator is not a broker of Jackdaw. */
 export async function readPastOfGroups(
   { cluster, timeoutMs }: LagSource,
   groupIds: readonly string[],
-  { from, to, pointsMax }: { from: number; to: number; pointsMax: number },
+  { from, to, pointsMax, shareGroupIds }: PastOptions,
 ): Promise<PastOfGroup[]> {
-  const histories = await groupHistories(cluster, groupIds, { since: from, timeoutMs })
+  const histories = await groupHistories(cluster, groupIds, {
+    since: from,
+    timeoutMs,
+    shareGroupIds,
+  })
   const known = [...histories].map(([group, result]) => ({ group, ...orThrow(result) }))
   const partitions = new Map(
     known.flatMap(({ committed }) => committed).map((trail) => [keyOf(trail), trail]),

@@ -5,12 +5,15 @@
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
 import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import { offsetOfPosition, readShareProgress, type ShareProgress } from '../groups/positions.ts'
 import { failureOf, type LagSource, logEnds } from './offsets.ts'
 
 /** The members of a group, as far as the rows name them. */
 export type GroupMembers = {
   readonly group: string
   readonly members: readonly GroupMember[]
+  /** Takes the place of committed offsets in a share group. */
+  readonly share?: ShareProgress
 }
 
 type GroupMember = {
@@ -33,7 +36,26 @@ export type OffsetRow = {
   readonly clientId: string | null
 }
 
-export type Committed = { readonly offset: bigint; readonly leaderEpoch: number | null }
+export type Committed = {
+  readonly offset: bigint
+  readonly leaderEpoch: number | null
+  /** As in a `Position`. */
+  readonly lag?: bigint | null
+}
+
+/** Adds to each share group how far it is. */
+export async function withShareProgress<
+  G extends GroupMembers & { readonly type?: string | null | undefined },
+>(source: LagSource, groups: readonly G[]): Promise<(G & GroupMembers)[]> {
+  const ids = groups.filter(({ type }) => type === 'share').map(({ group }) => group)
+  const progress = await readShareProgress(source.cluster, ids, { timeoutMs: source.timeoutMs })
+  return groups.map((group) => {
+    const result = progress.get(group.group)
+    if (result === undefined) return group
+    if (!result.ok) throw failureOf(source, result.error, 'groups')
+    return { ...group, share: result.value }
+  })
+}
 
 export async function readRows<G extends GroupMembers>(
   source: LagSource,
@@ -41,8 +63,14 @@ export async function readRows<G extends GroupMembers>(
 ): Promise<Map<G, OffsetRow[]>> {
   const committed = await readCommittedOffsets(
     source,
-    groups.map(({ group }) => group),
+    groups.filter(({ share }) => share === undefined).map(({ group }) => group),
   )
+  for (const { group, share } of groups) {
+    const positions = share?.positions.map(
+      (at) => [keyOf(at), { ...at, leaderEpoch: null }] as const,
+    )
+    if (positions !== undefined) committed.set(group, new Map(positions))
+  }
   const partitions = new Map<string, TopicPartition>()
   for (const { group, members } of groups) {
     for (const { assignment } of members) {
@@ -79,10 +107,11 @@ async function readCommittedOffsets(source: LagSource, groupIds: readonly string
 
 /**
  * One row for each partition. Assigned partitions come first, beginning with the member that has
- * most of them. Partitions that only have a committed offset follow.
+ * most of them. Partitions that only have a committed offset follow. A partition that several
+ * members of a share group read names the first of them.
  */
 export function offsetRows(
-  { group, members }: GroupMembers,
+  { group, members, share }: GroupMembers,
   {
     committed,
     ends,
@@ -94,7 +123,8 @@ export function offsetRows(
   const row = (at: TopicPartition, member: GroupMember | null): OffsetRow => {
     const commit = committed.get(keyOf(at))
     const end = ends.get(keyOf(at)) ?? null
-    const current = commit === undefined || commit.offset < 0n ? null : commit.offset
+    const current =
+      commit === undefined || commit.offset < 0n ? null : offsetOfPosition(commit, end)
     return {
       group,
       topic: at.topic,
@@ -109,12 +139,14 @@ export function offsetRows(
     }
   }
   const busy = [...members].sort((a, b) => b.assignment.length - a.assignment.length)
-  const held = new Set(busy.flatMap(({ assignment }) => assignment.map(keyOf)))
+  const held = new Set<string>()
+  const assigned = busy.flatMap((member) => {
+    const own = member.assignment.filter((at) => share === undefined || !held.has(keyOf(at)))
+    for (const at of own) held.add(keyOf(at))
+    return inOrder(own).map((at) => row(at, member))
+  })
   const left = [...committed.values()].filter((at) => !held.has(keyOf(at)))
-  return [
-    ...busy.flatMap((member) => inOrder(member.assignment).map((at) => row(at, member))),
-    ...inOrder(left).map((at) => row(at, null)),
-  ]
+  return [...assigned, ...inOrder(left).map((at) => row(at, null))]
 }
 
 const inOrder = <T extends TopicPartition>(partitions: readonly T[]): T[] =>

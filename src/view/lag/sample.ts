@@ -1,11 +1,13 @@
 /** The lag of groups at one moment. docs/lag.md has the definitions. */
-import { describeGroups, type GroupDescription } from '../../client/admin/describe-groups.ts'
+import { describeAnyGroups } from '../../client/admin/any-groups.ts'
+import type { GroupDescription } from '../../client/admin/describe-groups.ts'
 import { recordTimes } from '../../client/admin/record-times.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import type { Clock } from '../../host/clock.ts'
+import type { Deliveries } from '../groups/deliveries.ts'
 import { failureOf, type LagSource, readOffsets } from './offsets.ts'
 import { keepsAll, type Retention, readRetentions } from './retention.ts'
-import { type GroupMembers, type OffsetRow, readRows } from './rows.ts'
+import { type GroupMembers, type OffsetRow, readRows, withShareProgress } from './rows.ts'
 
 export type LagRow = OffsetRow &
   Retention & {
@@ -24,7 +26,14 @@ export type LagRow = OffsetRow &
 
 export type LagSample = {
   readonly at: number
-  readonly groups: readonly { readonly group: string; readonly state: string }[]
+  readonly groups: readonly {
+    readonly group: string
+    readonly state: string
+    /** Null for a group that does not exist. */
+    readonly type?: string | null
+    /** Only of a share group, and without its lists of records. */
+    readonly deliveries?: Deliveries | undefined
+  }[]
   readonly rows: readonly LagRow[]
 }
 
@@ -42,7 +51,7 @@ export async function takeLagSample(
   groupIds: readonly string[],
   { clock, isComplete = true }: SampleOptions,
 ): Promise<LagSample> {
-  const groups = await describeSampledGroups(source, groupIds)
+  const groups = await withShareProgress(source, await describeSampledGroups(source, groupIds))
   const rows = [...(await readRows(source, groups)).values()].flat()
   const known = rows.filter(({ logEndOffset }) => logEndOffset !== null)
   const partitions = distinct(known)
@@ -54,10 +63,15 @@ export async function takeLagSample(
     isComplete ? readRetentions(source, partitions) : new Map<string, Retention>(),
   ])
   const at = clock.now()
-  const times = await findOldestUnread(source, known, starts)
+  const times = await findOldestUnread(source, known, { starts, groups })
   return {
     at,
-    groups: groups.map(({ group, state }) => ({ group, state })),
+    groups: groups.map(({ group, state, type, share }) => ({
+      group,
+      state,
+      type,
+      deliveries: share?.deliveries,
+    })),
     rows: rows.map((row) => {
       const logStartOffset = starts.get(keyOf(row)) ?? null
       const unread = unreadOf({ ...row, logStartOffset })
@@ -74,7 +88,7 @@ export async function takeLagSample(
   }
 }
 
-type SampledGroup = GroupMembers & { readonly state: string }
+type SampledGroup = GroupMembers & { readonly state: string; readonly type: string | null }
 
 /**
  * A group that does not exist counts as a group without partitions, because `--until-lag` may wait
@@ -85,14 +99,22 @@ async function describeSampledGroups(
   groupIds: readonly string[],
 ): Promise<SampledGroup[]> {
   const ids = [...new Set(groupIds)].sort()
-  const results = await describeGroups(source.cluster, ids, { timeoutMs: source.timeoutMs })
+  const results = await describeAnyGroups(source.cluster, ids, { timeoutMs: source.timeoutMs })
   return ids.map((group) => {
     const result = results.get(group)!
-    if (result.ok) return { group, state: result.value.state, members: membersOf(result.value) }
+    if (result.ok) {
+      const { state, type } = result.value
+      return {
+        group,
+        state,
+        type: state === 'Dead' ? null : type,
+        members: membersOf(result.value),
+      }
+    }
     if (result.error.error !== 'GROUP_ID_NOT_FOUND') {
       throw failureOf(source, result.error, 'groups')
     }
-    return { group, state: 'Dead', members: [] }
+    return { group, state: 'Dead', type: null, members: [] }
   })
 }
 
@@ -112,6 +134,13 @@ export function unreadOf({ currentOffset, logEndOffset, logStartOffset }: Ends):
   return logEndOffset > from ? logEndOffset - from : 0n
 }
 
+/** A share group may still work on a record that is before its position. */
+export const oldestUnread = (
+  oldest: bigint | undefined,
+  logStart: bigint | null,
+  position: bigint,
+): bigint => (oldest === undefined || oldest < (logStart ?? 0n) ? position : oldest)
+
 function distinct(partitions: readonly TopicPartition[]): TopicPartition[] {
   return [
     ...new Map(
@@ -123,8 +152,14 @@ function distinct(partitions: readonly TopicPartition[]): TopicPartition[] {
 async function findOldestUnread(
   { cluster, timeoutMs }: LagSource,
   rows: readonly OffsetRow[],
-  starts: ReadonlyMap<string, bigint>,
+  { starts, groups }: { starts: ReadonlyMap<string, bigint>; groups: readonly GroupMembers[] },
 ): Promise<Map<OffsetRow, number>> {
+  const oldest = new Map(
+    groups.map(({ group, share }) => [
+      group,
+      new Map(share?.positions.map((at) => [keyOf(at), at.oldest])),
+    ]),
+  )
   // Several groups can have the same offset. Its time is requested only once.
   const places = new Map<string, { topic: string; partition: number; offset: bigint }>()
   const placeOf = new Map<OffsetRow, string>()
@@ -133,7 +168,8 @@ async function findOldestUnread(
     const unread = unreadOf({ ...row, logStartOffset })
     if (unread === null || unread === 0n) continue
     const { topic, partition } = row
-    const offset = row.logEndOffset! - unread
+    const told = oldest.get(row.group)!.get(keyOf(row))
+    const offset = oldestUnread(told, logStartOffset, row.logEndOffset! - unread)
     const key = `${keyOf(row)}@${offset}`
     places.set(key, { topic, partition, offset })
     placeOf.set(row, key)

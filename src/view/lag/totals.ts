@@ -1,8 +1,6 @@
 import { type LagSample, unreadOf } from './sample.ts'
 
-export type GroupLag = {
-  readonly group: string
-  readonly state: string
+export type GroupLag = LagSample['groups'][number] & {
   readonly lag: bigint
   /**
    * The largest time lag of the group's partitions. Null if there are unread records, but no age is
@@ -17,14 +15,13 @@ export type GroupLag = {
 export function lagsOf({ groups, rows }: LagSample): GroupLag[] {
   const byGroup = new Map(groups.map(({ group }) => [group, [] as LagSample['rows'][number][]]))
   for (const row of rows) byGroup.get(row.group)!.push(row)
-  return groups.map(({ group, state }) => {
-    const own = byGroup.get(group)!
+  return groups.map((sampled) => {
+    const own = byGroup.get(sampled.group)!
     const lags = own.map(unreadOf)
     const lag = lags.reduce<bigint>((sum, each) => sum + (each ?? 0n), 0n)
     const times = own.flatMap(({ timeLagMs }) => (timeLagMs === null ? [] : [timeLagMs]))
     return {
-      group,
-      state,
+      ...sampled,
       lag,
       timeLagMs: times.length > 0 ? Math.max(...times) : lag === 0n ? 0 : null,
       unknown: lags.filter((each) => each === null).length,

@@ -10,6 +10,7 @@ export const kinds = [
   'open-transaction',
   'never-written',
   'fails-on-record',
+  'given-up',
   'started-at-end',
   'rebalances',
   'stuck',

@@ -7,6 +7,7 @@ import { churnText, type LagReason, lagReasons, namesOf } from '../why-lag.ts'
 import { alterTopic, type Cause, kinds, roundedMs } from './cause.ts'
 import type { Facts, GroupFacts, TopicFacts } from './facts.ts'
 import { refusalCauses } from './refusal-causes.ts'
+import { shareCauses } from './share-causes.ts'
 
 /** Records that are older than this do not arrive "now". */
 const quietMs = 10_000
@@ -158,7 +159,17 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
   const history =
     facts.events.length > 0
       ? ['consumer-groups', '--history', '--group', group.id]
-      : ['consumer-groups', '--describe', '--group', group.id, '--members']
+      : isOfConsumers(group)
+        ? ['consumer-groups', '--describe', '--group', group.id, '--members']
+        : ['lag', group.id, '--members']
+  const named = (text: string) => `Group ${group.id}: ${text[0]!.toLowerCase()}${text.slice(1)}`
+  if (group.state === 'NotReady') {
+    const text = named(lagReasons(group, detail)[0]!.text)
+    const evidence = ['The log of the application names the topic.']
+    return [{ ...about, kind: 'no-partition', text, evidence, command: ['topics', '--describe'] }]
+  }
+  const isShared = group.type === 'share'
+  if (isShared) causes.push(...shareCauses(facts, all))
 
   const skipped = skippedBy(facts, all)
   const held = detail.partitions.filter(({ memberId }) => memberId !== null)
@@ -167,16 +178,16 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       ...about,
       kind: 'started-at-end',
       text: `Group ${group.id} has started at the end of ${namesOf(skipped)}: the ${recordsOf(skipped)} from before do not arrive.`,
-      evidence: [startEvidence],
-      command: resetTo(group.id, skipped[0]!.topic, '--to-earliest'),
+      evidence: [startEvidence(group)],
+      command: resetToEarliest(group, skipped[0]!.topic),
     })
   } else if (asked !== null && hasOnlyOlder(facts, all)) {
     causes.push({
       ...about,
       kind: 'started-at-end',
       text: `Nothing was written since group ${group.id} has started. If it started at the end, the ${recordsOf(held)} from before do not arrive.`,
-      evidence: [startEvidence],
-      command: resetTo(group.id, held[0]!.topic, '--to-earliest'),
+      evidence: [startEvidence(group)],
+      command: resetToEarliest(group, held[0]!.topic),
     })
   }
 
@@ -193,7 +204,6 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
   const has = (kind: LagReason['kind']) => reasons.some((each) => each.kind === kind)
   const textsOf = (...wanted: LagReason['kind'][]) =>
     reasons.filter(({ kind }) => wanted.includes(kind)).map(({ text }) => text)
-  const named = (text: string) => `Group ${group.id}: ${text[0]!.toLowerCase()}${text.slice(1)}`
   const { churn } = detail
 
   // A member that reads several partitions may leave one of them for a while.
@@ -208,10 +218,21 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
   const last = lastDeparture(facts.events)
   const isGone = members.length === 0 && (last === undefined || last.at < now - goneMs)
   const returning =
-    standsSince == null || isGone ? null : returningClient(facts.events, standsSince)
+    standsSince == null || isGone || isShared ? null : returningClient(facts.events, standsSince)
   const isHeld = members.length > 0 && churn === null
   const isStuck = returning !== null || (isHeld && (has('stuck') || standing.length > 0))
-  if (first !== undefined && isStuck) {
+  if (first !== undefined && isStuck && isShared) {
+    // Where the brokers name the records, `shareCauses` has done so.
+    if (!causes.some(({ kind }) => kind === 'fails-on-record')) {
+      causes.push({
+        ...about,
+        kind: 'stuck',
+        text: `Group ${group.id} acknowledges nothing in ${first.topic} ${first.partition}: its members hang, or take long for their records.`,
+        evidence: [`${countText(first.lag)} records wait.`, ...(detail.deliveries?.missing ?? [])],
+        command: detail.deliveries?.isKnown ? ['deliveries', group.id] : history,
+      })
+    }
+  } else if (first !== undefined && isStuck) {
     const offset = first.committed ?? first.start ?? 0n
     const sinceText = standsSince == null ? '' : ` for ${timeText(roundedMs(now - standsSince))}`
     const member = first.clientId ?? members[0]?.clientId
@@ -245,7 +266,7 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       ],
       command: history,
     })
-  } else if (members.length > 0 && (has('rebalancing') || isDistributing(group))) {
+  } else if (!isShared && members.length > 0 && (has('rebalancing') || isDistributing(group))) {
     causes.push({
       ...about,
       kind: 'rebalances',
@@ -296,7 +317,7 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       kind: 'no-partition',
       text:
         busy.length === 0
-          ? `The members of group ${group.id} got no partition: the topic that they read does not exist.`
+          ? `The members of group ${group.id} got no partition: the topic that they read does not exist${isShared ? ', or they wait for their second heartbeat' : ''}.`
           : `${idle.map(({ clientId }) => clientId).join(', ')} gets nothing: other members of group ${group.id} have all partitions.`,
       evidence: busy.map(
         ({ clientId, host, assigned }) => `${clientId} on ${host} has ${namesOf(assigned)}.`,
@@ -360,8 +381,12 @@ function skippedBy({ detail, readsSince }: GroupFacts, all: Facts): GroupPartiti
   })
 }
 
-const startEvidence =
-  'A group without committed offsets starts at the end (auto.offset.reset=latest). To read them, stop its members first:'
+const isOfConsumers = ({ type }: GroupView) => type !== 'share' && type !== 'streams'
+
+const startEvidence = ({ type }: GroupView) =>
+  type === 'share'
+    ? 'A new share group starts at the end (share.auto.offset.reset=latest). To read them, stop its members first:'
+    : 'A group without committed offsets starts at the end (auto.offset.reset=latest). To read them, stop its members first:'
 
 function recordsOf(partitions: readonly GroupPartitionView[]): string {
   const count = partitions.reduce((sum, { start, end }) => sum + (end ?? 0n) - (start ?? 0n), 0n)
@@ -456,9 +481,10 @@ const placeOptions = ({ topic, partition }: TopicPartition) => [
   String(partition),
 ]
 
-const resetTo = (group: string, topic: string, target: string): string[] => [
-  ...['consumer-groups', '--reset-offsets', '--group', group, '--topic', topic],
-  ...[target, '--execute'],
+const resetToEarliest = (group: GroupView, topic: string): string[] => [
+  isOfConsumers(group) ? 'consumer-groups' : `${group.type}-groups`,
+  ...['--reset-offsets', '--group', group.id],
+  ...[group.type === 'streams' ? '--input-topic' : '--topic', topic, '--to-earliest', '--execute'],
 ]
 
 /** One sentence if there is no cause. */

@@ -2,7 +2,7 @@
  * Measures groups until it is known whether they read. With the history of Jackdaw's brokers, that
  * is known immediately. Other brokers must be asked for some seconds.
  */
-import { describeGroups } from '../../client/admin/describe-groups.ts'
+import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
 import {
   endOffsetHistories,
@@ -18,6 +18,7 @@ import { pause } from '../../host/clock.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { GroupSamples, type LogOffsets } from '../group-samples.ts'
 import { memberEvents } from '../groups/churn.ts'
+import { type Position, readShareProgress } from '../groups/positions.ts'
 import { offsetAt } from '../lag/past-lag.ts'
 import type { GroupFacts } from './facts.ts'
 
@@ -36,6 +37,8 @@ const replayedMs = 35_000
 /** The whole history of a few groups, and only the last minutes of many. */
 const wholeHistoriesMax = 20
 const historyMs = 5 * 60_000
+/** The number of a share group's ranges of records that each broker lists. */
+const rangesMax = 200
 
 export async function measureGroups(
   cluster: Cluster,
@@ -49,23 +52,20 @@ export async function measureGroups(
   const deadline = clock.monotonic() + patienceMs
   for (let round = 0; samples.size > 0; round++) {
     const ids = [...samples.keys()]
-    const [described, offsets] = await Promise.all([
-      describeGroups(cluster, ids, { timeoutMs }),
-      groupOffsets(cluster, new Map(ids.map((id) => [id, null])), { timeoutMs }),
+    const [described, positions] = await Promise.all([
+      describeAnyGroups(cluster, ids, { timeoutMs }),
+      readPositions(cluster, samples, timeoutMs),
     ])
-    const committed = new Map<string, Position[]>()
+    const committed = new Map<string, readonly Position[]>()
     for (const [id, group] of samples) {
-      const [description, found] = [described.get(id)!, offsets.get(id)!]
-      if (!description.ok || !found.ok) {
+      const [description, known] = [described.get(id)!, positions.get(id)]
+      if (!description.ok || known === undefined) {
         silent.add(id)
         samples.delete(id)
         continue
       }
       group.describe(clock.now(), description.value)
       group.coordinator = description.value.coordinator.id
-      const known = found.value.flatMap(({ result, ...at }) =>
-        result.ok && result.value.offset >= 0n ? [{ ...at, offset: result.value.offset }] : [],
-      )
       const places = [...known, ...assignedTo(group)]
       if (topic !== null && !places.some((each) => each.topic === topic)) samples.delete(id)
       else committed.set(id, known)
@@ -96,14 +96,42 @@ export async function measureGroups(
   return { groups, silent: [...silent] }
 }
 
-type Position = TopicPartition & { readonly offset: bigint }
+const shareGroupsIn = (samples: ReadonlyMap<string, GroupSamples>): string[] =>
+  [...samples].flatMap(([id, { isShareGroup }]) => (isShareGroup ? [id] : []))
+
+/** Leaves out the groups with an error. Gives the samples of share groups their deliveries. */
+async function readPositions(
+  cluster: Cluster,
+  samples: ReadonlyMap<string, GroupSamples>,
+  timeoutMs: number,
+): Promise<Map<string, readonly Position[]>> {
+  const others = [...samples].filter(([, { isShareGroup }]) => !isShareGroup)
+  const [offsets, shares] = await Promise.all([
+    groupOffsets(cluster, new Map(others.map(([id]) => [id, null])), { timeoutMs }),
+    readShareProgress(cluster, shareGroupsIn(samples), { timeoutMs, rangesMax }),
+  ])
+  const positions = new Map<string, readonly Position[]>()
+  for (const [id, found] of offsets) {
+    if (!found.ok) continue
+    const known = found.value.flatMap(({ result, ...at }) =>
+      result.ok && result.value.offset >= 0n ? [{ ...at, offset: result.value.offset }] : [],
+    )
+    positions.set(id, known)
+  }
+  for (const [id, found] of shares) {
+    if (!found.ok) continue
+    positions.set(id, found.value.positions)
+    samples.get(id)!.deliveries = found.value.deliveries
+  }
+  return positions
+}
 
 const assignedTo = ({ description }: GroupSamples): TopicPartition[] =>
   description?.members.flatMap(({ assignment }) => assignment) ?? []
 
 function isKnown(group: GroupSamples): boolean {
   const { lag, trend, members, state } = group.view()
-  if (members === 0 || lag === 0n) return true
+  if (members === 0 || lag === 0n || state === 'NotReady') return true
   const isRead = group.detail().partitions.some(({ read }) => read !== null)
   return (state === 'Stable' && lag === null) || (trend !== null && isRead)
 }
@@ -132,7 +160,8 @@ async function replayHistories(
   if (ids.length === 0) return
   try {
     const since = ids.length <= wholeHistoriesMax ? 0 : now - historyMs
-    for (const [id, result] of await groupHistories(cluster, ids, { since, timeoutMs })) {
+    const options = { since, timeoutMs, shareGroupIds: shareGroupsIn(samples) }
+    for (const [id, result] of await groupHistories(cluster, ids, options)) {
       if (result.ok) histories.set(id, result.value)
     }
     const partitions = new Map(

@@ -5,10 +5,11 @@ export const noPassage = 'No group has committed an offset in this partition.'
 
 /** What a group has done with the record at this offset. The sentence follows the group's name. */
 export function passageText(
-  { committed, hasPassed, at, members }: Passage,
+  { committed, hasPassed, at, members, delivery }: Passage,
   offset: bigint,
   timeText: (at: number) => string,
 ): string {
+  if (delivery !== undefined) return `${delivery}.`
   if (!hasPassed) {
     const before = offset - committed
     const others = before === 1n ? '1 other comes' : `${exactText(before)} others come`

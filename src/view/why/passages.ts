@@ -1,11 +1,14 @@
 /** Which groups have read past a record, when, and which member did it. */
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
 import { type GroupHistory, groupHistories, type HistoryEvent } from '../../client/admin/history.ts'
-import { listGroups } from '../../client/admin/list-groups.ts'
+import { isShareGroup, listGroups } from '../../client/admin/list-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Result } from '../../client/result.ts'
-import type { TopicPartition } from '../../client/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { type OffsetRange, reasonText, workerText } from '../groups/deliveries.ts'
+import { offsetOfPosition, readShareProgress, type ShareProgress } from '../groups/positions.ts'
+import { logEnds } from '../lag/offsets.ts'
 
 export type RecordPlace = TopicPartition & { readonly offset: bigint }
 
@@ -17,10 +20,14 @@ export interface Passage {
   readonly at: number | null
   /** The client ids of the members that held the partition at that time. */
   readonly members: readonly string[]
+  /** What a share group has made of the record, such as `has given it up: rejected`. */
+  readonly delivery?: string
 }
 
 /** The brokers record offsets every 5 s. */
 const sampleMs = 5000
+/** As many as a broker keeps notes of given-up records. */
+const rangesMax = 10_000
 
 /** All groups that have committed an offset in the partition. */
 export async function passagesOf(
@@ -29,7 +36,10 @@ export async function passagesOf(
   { timeoutMs = 5000 }: { readonly timeoutMs?: number } = {},
 ): Promise<Passage[]> {
   const { groups } = await listGroups(cluster, { timeoutMs })
-  const wanted = new Map(groups.map(({ groupId }) => [groupId, [place]]))
+  const shareGroupIds = groups.filter(isShareGroup).map(({ groupId }) => groupId)
+  const shares = await readShareProgress(cluster, shareGroupIds, { timeoutMs, rangesMax })
+  const others = groups.filter((each) => !isShareGroup(each))
+  const wanted = new Map(others.map(({ groupId }) => [groupId, [place]]))
   const committed = [...(await groupOffsets(cluster, wanted, { timeoutMs }))].flatMap(
     ([group, found]) => {
       const result = found.ok ? found.value[0]?.result : undefined
@@ -38,11 +48,50 @@ export async function passagesOf(
   )
   const ids = committed.map(({ group }) => group)
   const histories = await readHistories(cluster, ids, timeoutMs)
-  return committed.map(({ group, offset }) => {
+  const passages = committed.map(({ group, offset }): Passage => {
     const history = histories.get(group)
     const passed = offset > place.offset && history?.ok ? passedAt(history.value, place) : null
     return { group, committed: offset, hasPassed: offset > place.offset, ...(passed ?? unknown) }
   })
+  const ends = await logEnds({ cluster, timeoutMs }, shares.size === 0 ? [] : [place])
+  const end = ends.get(keyOf(place)) ?? null
+  const ofShares = [...shares].flatMap(([group, found]) =>
+    found.ok ? (sharePassage(group, found.value, { ...place, end }) ?? []) : [],
+  )
+  return [...passages, ...ofShares]
+}
+
+/** Null if the group has no position in the partition. Exported for tests. */
+export function sharePassage(
+  group: string,
+  { positions, deliveries }: ShareProgress,
+  { topic, partition, offset, end }: RecordPlace & { readonly end: bigint | null },
+): Passage | null {
+  const isThere = (at: TopicPartition) => at.topic === topic && at.partition === partition
+  const position = positions.find(isThere)
+  if (position === undefined || position.offset < 0n) return null
+  const committed = offsetOfPosition(position, end)
+  const hasIt = (range: OffsetRange) =>
+    isThere(range) && range.offset <= offset && offset < range.offset + BigInt(range.count)
+  const open = { group, committed, hasPassed: false }
+  const givenUp = deliveries.givenUp.find(hasIt)
+  const inFlight = deliveries.inFlight.find(hasIt)
+  const { clientId = null, deliveryCount = 0 } = inFlight ?? givenUp ?? {}
+  const members = clientId === null ? [] : [clientId]
+  if (inFlight !== undefined) {
+    const delivery =
+      inFlight.heldMs === null
+        ? `will deliver it again, after delivery ${deliveryCount}`
+        : `works on it in delivery ${deliveryCount}: ${workerText(inFlight)}`
+    return { ...open, at: null, members, delivery }
+  }
+  if (givenUp !== undefined) {
+    return { ...open, at: givenUp.at, members, delivery: `has given it up: ${reasonText(givenUp)}` }
+  }
+  // The records up to the last one in flight are done, unless they are in flight themselves.
+  const { acquiredCount = 0, releasedCount = 0 } = deliveries.partitions.find(isThere) ?? {}
+  const hasPassed = offset < committed + BigInt(acquiredCount + releasedCount)
+  return { ...open, ...unknown, hasPassed, ...(hasPassed && { delivery: 'is done with it' }) }
 }
 
 const unknown = { at: null, members: [] }

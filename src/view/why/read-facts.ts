@@ -4,7 +4,7 @@ import { describeCluster } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
 import { recentRefusals } from '../../client/admin/history.ts'
-import { listGroups } from '../../client/admin/list-groups.ts'
+import { listGroups, readsTopics } from '../../client/admin/list-groups.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
 import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
 import { describeClientQuotas, type QuotaEntityType } from '../../client/admin/quotas.ts'
@@ -24,7 +24,7 @@ const roomMinBytes = 1n << 20n
 /** Each needs a request of its own. */
 const transactionsMax = 20
 /** If somebody asks for everything, old groups of the console do not matter. */
-const fleetingGroup = /^console-consumer-\d+$/
+const fleetingGroup = /^console-(consumer-\d+|share-consumer)$/
 
 /** `patienceMs` limits the time for groups whose speed is not known yet. */
 export async function readFacts(
@@ -77,11 +77,9 @@ export async function readFacts(
   const isTopic = asked !== null && names.includes(asked)
   const isGroup = asked !== null && listings.some(({ groupId }) => groupId === asked)
   const wantedGroups = listings.filter(
-    ({ groupId, protocolType, type }) =>
-      (protocolType === 'consumer' || protocolType === '') &&
-      type !== 'share' &&
-      type !== 'streams' &&
-      (asked === null ? !fleetingGroup.test(groupId) : isTopic || groupId === asked),
+    (each) =>
+      readsTopics(each) &&
+      (asked === null ? !fleetingGroup.test(each.groupId) : isTopic || each.groupId === asked),
   )
   const measured = await measureGroups(cluster, wantedGroups, {
     timeoutMs,

@@ -285,12 +285,14 @@ class History {
   }
 
   #noteExhausted(records: readonly ExhaustedRecords[]): void {
-    for (const { firstOffset, lastOffset, deliveryCount } of records) {
-      assert(deliveryCount >= this.#limits.deliveryCountMax, `given up after ${deliveryCount}`)
+    for (const { firstOffset, lastOffset, deliveryCount, isRejected } of records) {
+      const isAtLimit = deliveryCount >= this.#limits.deliveryCountMax
+      assert(isRejected || isAtLimit, `given up after ${deliveryCount}`)
       for (let offset = Number(firstOffset); offset <= Number(lastOffset); offset++) {
         const entry = this.#entries[offset]!
         assert(entry.deliveries >= deliveryCount, `${offset} came ${entry.deliveries} times`)
-        entry.isExhausted = true
+        if (isRejected) assert(entry.said.has(reject), `nobody has rejected ${offset}`)
+        else entry.isExhausted = true
       }
     }
   }

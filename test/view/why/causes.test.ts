@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { Deliveries } from '../../../src/view/groups/deliveries.ts'
 import type { GroupPartitionView, MemberView } from '../../../src/view/types.ts'
 import { causesOf, goodNews } from '../../../src/view/why/causes.ts'
 import type { Facts, GroupFacts, TopicFacts } from '../../../src/view/why/facts.ts'
@@ -211,4 +212,38 @@ test('without a name, quiet topics and spare members are no cause', () => {
   expect(causesOf(facts({ asked: 'billing', groups: [spare] }))).toMatchObject([
     { kind: 'no-partition', text: expect.stringContaining('worker-2 gets nothing') },
   ])
+})
+
+function shareGroup(told: Partial<Deliveries>, given: Group = {}): GroupFacts {
+  const { detail, ...rest } = group({ ...given, view: { type: 'share' } })
+  const deliveries: Deliveries = {
+    ...{ isKnown: true, missing: [], deliveryCountMax: 5, partitions: [], inFlight: [] },
+    ...{ acquiredCount: 0, releasedCount: 0, givenUpCount: 0, givenUp: [], ...told },
+  }
+  return { ...rest, detail: { ...detail, deliveries } }
+}
+
+const delivered = {
+  ...{ topic: 'orders', partition: 0, offset: 40n, count: 1, deliveryCount: 1 },
+  ...{ memberId: 'abcdef', clientId: 'worker' },
+}
+const inWork = (more: object) => ({
+  inFlight: [{ ...delivered, heldMs: 5, lockLeftMs: 5, ...more }],
+})
+const givenUp = (agoMs: number) => ({
+  givenUpCount: 1,
+  givenUp: [{ ...delivered, at: now - agoMs, agoMs, reason: 'rejected' }],
+})
+const standing = { partition: { ...behind, read: 0, trend: 'growing' as const } }
+
+test.each<[string, string | null, GroupFacts, string[]]>([
+  ['a second delivery is usual', 'billing', shareGroup(inWork({ deliveryCount: 2 })), []],
+  ['a third one is not', null, shareGroup(inWork({ deliveryCount: 3 })), ['fails-on-record']],
+  ['long work is often intended', null, shareGroup(inWork({ heldMs: 20_000 })), []],
+  ['unless somebody asks', 'billing', shareGroup(inWork({ heldMs: 20_000 })), ['fails-on-record']],
+  ['a record was just given up', null, shareGroup(givenUp(1000)), ['given-up']],
+  ['an old one matters only to one who asks', null, shareGroup(givenUp(3_600_000)), []],
+  ['Apache Kafka names no record', 'billing', shareGroup({ isKnown: false }, standing), ['stuck']],
+])('a share group: %s', (_, asked, one, kinds) => {
+  expect(causesOf(facts({ asked, groups: [one] })).map(({ kind }) => kind)).toEqual(kinds)
 })

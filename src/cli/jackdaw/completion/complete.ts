@@ -133,6 +133,8 @@ function verbCandidates(
       return verb.name === 'find' && words.length === 2
         ? names(machine, 'topic', { words, prefix: '' })
         : verb.options
+    case 'group':
+      return words.length === 2 ? names(machine, 'group', { words, prefix: '' }) : verb.options
     case 'topic-or-group':
       return words.length === 2 ? topicsAndGroups(machine, words) : verb.options
     default:

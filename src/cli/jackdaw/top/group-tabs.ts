@@ -1,11 +1,16 @@
 /** The views of one group: its partitions, its members and its history. */
-import { groupPartitionColumns, memberColumns } from '../../../view/columns.ts'
+import {
+  groupPartitionColumns,
+  memberColumns,
+  sharePartitionColumns,
+} from '../../../view/columns.ts'
 import { readTimeline, type Timeline } from '../../../view/groups/timeline.ts'
 import { oldGroup } from '../../../view/problems.ts'
 import type { GroupPartitionView, MemberView } from '../../../view/types.ts'
 import { whyLag } from '../../../view/why-lag.ts'
 import { folded } from './characters.ts'
 import { dayTime } from './clock-time.ts'
+import { GivenUpView, InWorkView } from './delivery-views.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid } from './grid.ts'
 import { ListView } from './list-view.ts'
@@ -13,7 +18,11 @@ import { type Line, Pages } from './pages.ts'
 import { resetForm } from './reset-form.ts'
 import type { Console, KeyHelp, Tabs, View } from './view.ts'
 
-const titles = ['Partitions', 'Members', 'History'] as const
+const commonTitles = ['Partitions', 'Members', 'History'] as const
+const shareTitles = ['Partitions', 'In work', 'Given up', 'Members', 'History'] as const
+
+const isShareGroup = ({ watch }: Console, id: string): boolean =>
+  watch.view.groups.find((group) => group.id === id)?.type === 'share'
 
 export function openGroup(console: Console, id: string): void {
   console.open(viewOf(console, id, 0))
@@ -21,7 +30,10 @@ export function openGroup(console: Console, id: string): void {
 
 function viewOf(console: Console, id: string, active: number): View {
   const choose = (index: number) => console.replace(viewOf(console, id, index))
+  const titles = isShareGroup(console, id) ? shareTitles : commonTitles
   const of: Of = { id, tabs: { titles, active, choose } }
+  if (titles[active] === 'In work') return new InWorkView(console, of)
+  if (titles[active] === 'Given up') return new GivenUpView(console, of)
   if (titles[active] === 'Members') return new MembersView(console, of)
   if (titles[active] === 'History') return new HistoryView(console, of)
   return new GroupPartitionsView(console, of)
@@ -91,7 +103,7 @@ abstract class GroupListView<Row> extends ListView<Row> {
 class GroupPartitionsView extends GroupListView<GroupPartitionView> {
   constructor(console: Console, of: Of) {
     super(console, of, {
-      columns: groupPartitionColumns,
+      columns: isShareGroup(console, of.id) ? sharePartitionColumns : groupPartitionColumns,
       keyOf: ({ topic, partition }) => `${topic} ${partition}`,
       sortedBy: 'LAG',
     })

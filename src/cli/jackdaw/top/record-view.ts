@@ -17,28 +17,37 @@ const partBytesMax = 1024 * 1024
 
 type Of = {
   readonly message: MessageView
-  /** Selects the next record in the list. */
-  readonly step: (by: number) => MessageView
+  /** Selects the next record in the list, if there is a list of records. */
+  readonly step?: (by: number) => MessageView
+  /** The group from whose view the record was opened. It stays in focus for the way back. */
+  readonly group?: string
 }
 
+const stepKeys: readonly KeyHelp[] = [
+  { keys: 'n', short: 'next', help: 'the next record' },
+  { keys: 'N', short: 'previous', help: 'the record before' },
+]
+const recordKeys: readonly KeyHelp[] = [
+  { keys: 'r', short: 'read by', help: 'which groups have read past this record, and when' },
+  { keys: 'w', short: 'write again', help: 'write a record like this one' },
+]
+
 export class RecordView implements View {
-  readonly keys: readonly KeyHelp[] = [
-    { keys: 'n', short: 'next', help: 'the next record' },
-    { keys: 'N', short: 'previous', help: 'the record before' },
-    { keys: 'r', short: 'read by', help: 'which groups have read past this record, and when' },
-    { keys: 'w', short: 'write again', help: 'write a record like this one' },
-  ]
+  readonly keys: readonly KeyHelp[]
   readonly #console: Console
   readonly #step: Of['step']
+  readonly #group: string | null
   #message: MessageView
   #problem: string | null = null
   #passages: readonly string[] = []
   #pages = new Pages()
   #drawn: { message: MessageView | null; width: number; lines: readonly Line[] } = nothingDrawn
 
-  constructor(console: Console, { message, step }: Of) {
+  constructor(console: Console, { message, step, group }: Of) {
     this.#console = console
     this.#step = step
+    this.#group = group ?? null
+    this.keys = [...(step === undefined ? [] : stepKeys), ...recordKeys]
     this.#message = message
     void this.#readWhole()
   }
@@ -82,7 +91,7 @@ export class RecordView implements View {
   }
 
   press(key: string): boolean {
-    if (key === 'n' || key === 'N') {
+    if ((key === 'n' || key === 'N') && this.#step !== undefined) {
       this.#message = this.#step(key === 'n' ? 1 : -1)
       this.#pages = new Pages()
       this.#passages = []
@@ -119,7 +128,7 @@ export class RecordView implements View {
   }
 
   focus() {
-    return { topics: [this.#message.topic] }
+    return { topics: [this.#message.topic], group: this.#group }
   }
 }
 

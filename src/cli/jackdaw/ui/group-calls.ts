@@ -1,5 +1,11 @@
-/** Calls for a group: its history, and the reset of its offsets. */
+/** Calls for a group: its history, the reset of its offsets, and its given-up records. */
 import type { Cluster } from '../../../client/cluster.ts'
+import {
+  forgetGivenUp,
+  type GivenUpChoice,
+  type SendGivenUpRequest,
+  sendGivenUp,
+} from '../../../view/groups/given-up.ts'
 import {
   previewReset,
   type ResetPreview,
@@ -14,5 +20,13 @@ export function groupCalls(cluster: Cluster): CallTable {
     timeline: { run: ({ group }: { group: string }) => readTimeline(cluster, group) },
     previewReset: { run: (request: ResetRequest) => previewReset(cluster, request) },
     reset: { isChange: true, run: (preview: ResetPreview) => resetOffsets(cluster, preview) },
+    sendGivenUp: {
+      isChange: true,
+      run: (request: SendGivenUpRequest) => sendGivenUp(cluster, request),
+    },
+    forgetGivenUp: {
+      isChange: true,
+      run: (choice: GivenUpChoice) => forgetGivenUp(cluster, choice),
+    },
   }
 }

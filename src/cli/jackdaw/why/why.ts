@@ -140,7 +140,7 @@ function possibilities(topic: string | null, options: ConnectOptions): Answer['p
 const localVerbs = ['start', 'resume', 'doctor', 'clusters']
 
 /** A command for the same cluster, ready to paste. */
-function commandText(words: readonly string[], options: ConnectOptions): string {
+export function commandText(words: readonly string[], options: ConnectOptions): string {
   const { home, cluster, bootstrapServer, commandConfig } = options
   const isLocal = localVerbs.includes(words[0]!)
   const where = Object.entries({

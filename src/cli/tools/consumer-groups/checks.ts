@@ -42,6 +42,10 @@ export function isLagReport(options: Options): boolean {
   return lagModes.some((mode) => options.has(mode)) || options.text('output') === 'prometheus'
 }
 
+/** Kafka's tool leaves share groups and streams groups to other tools. Our own reports do not. */
+export const isOfAnyType = (options: Options): boolean =>
+  options.has('any-type') || options.has('history') || isLagReport(options)
+
 export const modeWarning =
   'WARN: No action will be performed as the --execute option is missing. In version 5.0, this command will require either --dry-run or --execute to be specified. You should add the --dry-run option explicitly if you are scripting this command and want to keep the current default behavior without prompting.\n'
 

@@ -67,6 +67,13 @@ const lagOptions = [
     ours: true,
   },
   {
+    name: 'any-type',
+    description:
+      'Describe share groups and streams groups, too. The other options about lag and history always do.',
+    availableIf: ['describe'],
+    ours: true,
+  },
+  {
     name: 'wait',
     description: 'With --reset-offsets: wait until the group’s members have left.',
     availableIf: ['reset-offsets'],

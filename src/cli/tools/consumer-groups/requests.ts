@@ -5,6 +5,7 @@ import {
   type GroupFilter,
   type GroupListing,
   listGroups,
+  readsTopics,
 } from '../../../client/admin/list-groups.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { orThrow, type Result } from '../../../client/result.ts'
@@ -18,6 +19,7 @@ import type { ToolError } from '../../errors/tool-error.ts'
 import { groupsInOrder } from '../../java/group-order.ts'
 import type { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
+import { isOfAnyType } from './checks.ts'
 import type { GroupView } from './describe/view.ts'
 
 /** The cluster, and the timeout for a request. */
@@ -39,7 +41,9 @@ export type Run = { readonly options: Options; readonly admin: Admin; readonly m
 /** The ids in `--group`, or the ids of all groups. */
 export async function selectGroups({ options, admin }: Run): Promise<readonly string[]> {
   if (!options.has('all-groups')) return options.all('group')
-  return (await listConsumerGroups(admin)).map(({ group }) => group)
+  if (!isOfAnyType(options)) return (await listConsumerGroups(admin)).map(({ group }) => group)
+  const groups = await listInOrder(admin, {}, { isFiltered: false })
+  return groups.filter(readsTopics).map(({ groupId }) => groupId)
 }
 
 export type ListedGroup = { readonly group: string; readonly type: string; readonly state: string }
@@ -114,7 +118,7 @@ export async function describeInOrder(
   })
 }
 
-type Described = Omit<GroupDescription, 'type' | 'protocolType'>
+type Described = Omit<GroupDescription, 'type' | 'protocolType'> & { readonly type?: string }
 
 /** Describes groups of one type. */
 export type Describe = (
@@ -124,6 +128,7 @@ export type Describe = (
 export function viewOf(description: Described): GroupView {
   return {
     group: description.groupId,
+    type: description.type,
     state: description.state,
     coordinator: description.coordinator,
     strategy: description.assignor,

@@ -167,6 +167,7 @@ test('the JSON report has every field that docs/lag.md names', () => {
   expect(groups).toEqual([
     {
       group: 'g',
+      type: null,
       state: 'Stable',
       lag: 4n,
       timeLagMs: 1500,

@@ -1,4 +1,6 @@
-import { readRows } from '../../../../view/lag/rows.ts'
+import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
+import { describeGroups } from '../../../../client/admin/describe-groups.ts'
+import { readRows, withShareProgress } from '../../../../view/lag/rows.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { describeInOrder, type Run, selectGroups } from '../requests.ts'
 import { showMembers } from './members.ts'
@@ -9,9 +11,10 @@ import { showStates } from './states.ts'
 export async function describe(run: Run): Promise<undefined> {
   const { options, admin, machine } = run
   const form = chosenForm(options, machine)
-  const groups = await describeInOrder(admin, await selectGroups(run))
+  const request = options.has('any-type') ? describeAnyGroups : describeGroups
+  const groups = await describeInOrder(admin, await selectGroups(run), request)
   const how = { verbose: options.has('verbose'), form, machine }
   if (options.has('members')) await showMembers(groups, how)
   else if (options.has('state')) await showStates(groups, how)
-  else await showOffsets(await readRows(admin, groups), how)
+  else await showOffsets(await readRows(admin, await withShareProgress(admin, groups)), how)
 }

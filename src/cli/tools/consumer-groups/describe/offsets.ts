@@ -1,3 +1,4 @@
+import { countsText, deliveryCounts } from '../../../../view/groups/deliveries.ts'
 import type { OffsetRow } from '../../../../view/lag/rows.ts'
 import { plainLines, sheetOf } from '../../../output/declared-columns.ts'
 import { jsonLine } from '../../../output/json.ts'
@@ -19,7 +20,9 @@ export async function showOffsets(
     remark(group, machine)
     if (rows.length === 0 || group.state === 'Dead') continue
     stdout.write(
-      form === 'table' ? await offsetsTable(rows, { machine }) : plainOffsets(rows, { verbose }),
+      form === 'table'
+        ? await offsetsTable(rows, { group, machine })
+        : plainOffsets(rows, { verbose }),
     )
   }
 }
@@ -31,6 +34,7 @@ function jsonOffsets(group: GroupView, rows: readonly OffsetRow[]) {
   return {
     group: group.group,
     state,
+    ...(group.share && { deliveries: deliveryCounts(group.share.deliveries) }),
     totalLag: lags.reduce((sum, lag) => sum + lag, 0n),
     partitions: rows.map(({ group: _, ...row }) => row),
   }
@@ -62,7 +66,7 @@ export function plainOffsets(
  */
 async function offsetsTable(
   rows: readonly OffsetRow[],
-  { machine }: { machine: Machine },
+  { group: { group, share }, machine }: { group: GroupView; machine: Machine },
 ): Promise<string> {
   const { colours, fits, sheetText, tableWidth } = await import('../../../output/table.ts')
   const colour = colours(machine)
@@ -85,9 +89,10 @@ async function offsetsTable(
     ])
   const whole = sheetWith(({ consumerId }) => consumerId)
   const sheet = fits(whole, tableWidth(machine)) ? whole : sheetWith(shortNames(rows))
-  const group = rows[0]?.group ?? ''
-  const title = `${colour.bold(group)}  lag ${lagText(total)}${uncommittedText(rows)}`
-  return `${title}\n${sheetText(sheet, machine, { expendable: ['HOST', 'CONSUMER'] })}`
+  const counts = share?.deliveries.isKnown ? `, ${countsText(share.deliveries)}` : ''
+  const title = `${colour.bold(group)}  lag ${lagText(total)}${counts}${uncommittedText(rows)}`
+  const notes = (share?.deliveries.missing ?? []).map((text) => colour.dim(`${text}\n`)).join('')
+  return `${title}\n${notes}${sheetText(sheet, machine, { expendable: ['HOST', 'CONSUMER'] })}`
 }
 
 /** Enough of a member's random id to tell it from others of the same client. */

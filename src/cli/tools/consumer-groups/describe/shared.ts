@@ -9,14 +9,16 @@ const rebalancing = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', '
 
 /** Prints a message about the state of the group, before its table. */
 export function remark(
-  { group, state }: GroupView,
+  { group, type, state }: GroupView,
   { stdout, stderr }: Machine,
-  kind = 'Consumer',
+  kind = type === 'share' ? 'Share' : type === 'streams' ? 'Streams' : 'Consumer',
 ): void {
   if (state === 'Dead') stdout.write(`\nError: ${kind} group '${group}' does not exist.\n`)
   else if (state === 'Empty') stderr.write(`\n${kind} group '${group}' has no active members.\n`)
   else if (rebalancing.includes(state)) {
-    stderr.write(`\nWarning: Consumer group '${group}' is rebalancing.\n`)
+    stderr.write(`\nWarning: ${kind} group '${group}' is rebalancing.\n`)
+  } else if (state === 'NotReady') {
+    stderr.write(`\nWarning: ${kind} group '${group}' waits for the topics of its topology.\n`)
   } else if (state !== 'Stable') {
     throw javaError(
       'org.apache.kafka.common.KafkaException',

@@ -1,8 +1,13 @@
 /** What `--describe` reads about a group, independent of the output format. */
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
+import type { ShareProgress } from '../../../../view/groups/positions.ts'
+
 export type GroupView = {
   readonly group: string
+  readonly type?: string | undefined
   readonly state: string
+  /** Only of a share group whose offsets are described. */
+  readonly share?: ShareProgress
   readonly coordinator: { readonly host: string; readonly port: number; readonly id: number }
   readonly strategy: string
   /** Null for a group of the classic protocol. */

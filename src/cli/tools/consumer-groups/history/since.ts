@@ -2,6 +2,7 @@
  * `--describe --since`: past lag, from the offsets that Jackdaw's brokers have recorded. See
  * docs/lag.md.
  */
+import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
 import { type PastOfGroup, readPastOfGroups } from '../../../../view/lag/past.ts'
 import { barsOf } from '../../../../view/lag/past-lag.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
@@ -21,7 +22,12 @@ export async function lagSince(run: Run): Promise<number> {
   const form = chosenForm(run.options, machine)
   const to = machine.clock.now()
   const pointsMax = form === 'json' ? jsonPointsMax : rowsMax
-  const groups = await readPastOfGroups(admin, groupIds, { from: to - sinceMs, to, pointsMax })
+  const described = await describeAnyGroups(admin.cluster, groupIds, admin)
+  const shareGroupIds = [...described].flatMap(([id, each]) =>
+    each.ok && each.value.type === 'share' ? [id] : [],
+  )
+  const span = { from: to - sinceMs, to, pointsMax }
+  const groups = await readPastOfGroups(admin, groupIds, { ...span, shareGroupIds })
   const text =
     form === 'json'
       ? jsonLine({

@@ -2,6 +2,7 @@
  * The JSON output of the lag report, which docs/lag.md documents. Fields may be added, but never
  * renamed or removed.
  */
+import { deliveryCounts } from '../../../../view/groups/deliveries.ts'
 import { rated } from '../../../../view/lag/rates.ts'
 import type { LagSample } from '../../../../view/lag/sample.ts'
 import { lagsOf } from '../../../../view/lag/totals.ts'
@@ -12,11 +13,13 @@ export function lagJson(samples: readonly LagSample[]) {
   return {
     version: 1,
     at: new Date(sample.at).toISOString(),
-    groups: lagsOf(sample).map(({ group, state, lag, timeLagMs }) => ({
+    groups: lagsOf(sample).map(({ group, type = null, state, lag, timeLagMs, deliveries }) => ({
       group,
+      type,
       state,
       lag,
       timeLagMs,
+      ...(deliveries && { deliveries: deliveryCounts(deliveries) }),
       partitions: rows
         .filter((row) => row.group === group)
         .map((row) => ({

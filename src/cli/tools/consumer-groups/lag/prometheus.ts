@@ -47,6 +47,7 @@ export function prometheusText(sample: LagSample): string {
         value: inSeconds(timeLagMs),
       })),
     },
+    ...deliveryMetrics(sample),
   ]
   return `${metrics.map(metricText).join('')}# EOF\n`
 }
@@ -73,3 +74,23 @@ function labelsText(labels: Record<string, string>): string {
 
 const escaped = (text: string) =>
   text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
+
+/** Only if there is a share group whose brokers tell. */
+function deliveryMetrics({ groups }: LagSample): Metric[] {
+  const told = groups.filter(({ deliveries }) => deliveries?.isKnown)
+  if (told.length === 0) return []
+  const samplesOf = (count: 'acquiredCount' | 'givenUpCount') =>
+    told.map(({ group, deliveries }) => ({ labels: { group }, value: deliveries![count] }))
+  return [
+    {
+      name: 'kafka_sharegroup_acquired_records',
+      help: 'The number of records that members of a share group have and did not acknowledge yet.',
+      samples: samplesOf('acquiredCount'),
+    },
+    {
+      name: 'kafka_sharegroup_given_up_records',
+      help: 'The number of records that are listed as given up by a share group.',
+      samples: samplesOf('givenUpCount'),
+    },
+  ]
+}

@@ -3,6 +3,7 @@
  */
 import { stripVTControlCharacters } from 'node:util'
 import { durationText } from '../../../../base/duration.ts'
+import { countsText } from '../../../../view/groups/deliveries.ts'
 import type { RatedRow } from '../../../../view/lag/rates.ts'
 import type { LagSample } from '../../../../view/lag/sample.ts'
 import { type GroupLag, lagsOf } from '../../../../view/lag/totals.ts'
@@ -32,7 +33,9 @@ export function lagText(rows: readonly RatedRow[], { sample, top, machine }: Sho
   const held = rows.reduce((sum, row) => sum + heldBack(row), 0n)
   const waiting =
     held > 0n ? colour.yellow(`${held} records wait for the end of a transaction\n`) : ''
-  return `${summaries.join('')}${warning}${waiting}${table(shown, machine)}${rest}`
+  const untold = [...new Set(groups.flatMap(({ deliveries }) => deliveries?.missing ?? []))]
+  const notes = untold.map((text) => colour.dim(`${text}\n`)).join('')
+  return `${summaries.join('')}${notes}${warning}${waiting}${table(shown, machine)}${rest}`
 }
 
 /**
@@ -61,7 +64,7 @@ function heldBack({ unread, logEndOffset, lastStableOffset }: RatedRow): bigint 
 }
 
 function summary(
-  { group, state, lag, timeLagMs }: GroupLag,
+  { group, state, lag, timeLagMs, deliveries }: GroupLag,
   rows: readonly RatedRow[],
   machine: Machine,
 ): string {
@@ -81,6 +84,7 @@ function summary(
     ...(produced !== null && consumed !== null && consumed > produced && lag > 0n
       ? [`drained in ${durationText((Number(lag) / (consumed - produced)) * 1000)}`]
       : []),
+    ...(deliveries?.isKnown ? [countsText(deliveries)] : []),
     `${own.length} ${own.length === 1 ? 'partition' : 'partitions'}`,
     state,
   ]

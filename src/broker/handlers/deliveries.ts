@@ -1,0 +1,13 @@
+/** Jackdaw's own requests about the records of share groups. Their code loads on demand. */
+import { describeDeliveries } from '../../protocol/apis/describe-deliveries.ts'
+import { forgetGivenUp } from '../../protocol/apis/forget-given-up.ts'
+import { handler } from './handler.ts'
+
+export const deliveryHandlers = [
+  handler(describeDeliveries, async (broker, request) =>
+    (await import('../shares/deliveries.ts')).answerDeliveries(broker, request),
+  ),
+  handler(forgetGivenUp, async (broker, request) =>
+    (await import('../shares/deliveries.ts')).answerForget(broker, request),
+  ),
+]

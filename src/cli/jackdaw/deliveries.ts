@@ -1,0 +1,93 @@
+/** `jackdaw deliveries`: the records of a share group that are in work, or were given up. */
+import { type Column, givenUpColumns, inFlightColumns } from '../../view/columns.ts'
+import { plural } from '../../view/format.ts'
+import { countsText, type Deliveries, type OffsetRange } from '../../view/groups/deliveries.ts'
+import { countOf, readDeliveries } from '../../view/groups/given-up.ts'
+import { jsonLine } from '../output/json.ts'
+import { colours, sheetText } from '../output/table.ts'
+import { terminalText } from '../output/terminal-text.ts'
+import type { Machine } from '../run/machine.ts'
+import { type ConnectOptions, withNamedCluster } from './apply/connect.ts'
+import type { Context } from './context.ts'
+import { commandText } from './why/why.ts'
+import { withoutStart } from './without-start.ts'
+
+/** The number of rows of each table at a terminal. */
+const rowsMax = 20
+
+/** The exit code is 2 if the brokers do not tell. */
+export async function deliveries(
+  { machine }: Context,
+  group: string,
+  { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
+): Promise<number> {
+  const found = await withNamedCluster(withoutStart(machine), options, (cluster) =>
+    readDeliveries(cluster, group),
+  )
+  if (json) machine.stdout.write(jsonLine(deliveriesJson(group, found, machine.clock.now())))
+  else if (found.isKnown) machine.stdout.write(deliveriesText(group, found, machine))
+  const hint = (text: string, words: string[]) =>
+    machine.stderr.write(`${text}: ${commandText(words, options)}\n`)
+  for (const text of found.missing) machine.stderr.write(`${text}\n`)
+  if (!found.isKnown) hint('They tell how many records are not done', ['lag', group])
+  else if (!json && found.givenUpCount > 0 && machine.stderr.isTerminal) {
+    hint('To print the given-up records, or send them on with --send-to TOPIC', ['given-up', group])
+  }
+  return found.isKnown ? 0 : 2
+}
+
+function deliveriesText(group: string, found: Deliveries, machine: Machine): string {
+  const colour = colours(machine)
+  const table = <Row extends OffsetRange>(
+    title: string,
+    {
+      columns,
+      rows,
+      total,
+    }: { columns: readonly Column<Row>[]; rows: readonly Row[]; total: number },
+  ): string => {
+    if (rows.length === 0) return ''
+    const shown = machine.stdout.isTerminal ? rows.slice(0, rowsMax) : rows
+    const sheet = {
+      head: columns.map((column) => column.title),
+      rows: shown.map((row) => columns.map(({ text }) => terminalText(text(row)))),
+      aligns: columns.map(({ isNumber }) => (isNumber ? ('right' as const) : ('left' as const))),
+    }
+    const expendable = columns.filter(({ rank }) => rank > 1).map((column) => column.title)
+    const more = total - countOf(shown)
+    const rest =
+      more > 0 ? colour.dim(`and ${plural(more, 'more record')}, which --json lists\n`) : ''
+    return `\n${colour.bold(title)}\n${sheetText(sheet, machine, { expendable })}${rest}`
+  }
+  const { inFlight, givenUp, acquiredCount, releasedCount, givenUpCount } = found
+  const limit = `at most ${found.deliveryCountMax} deliveries`
+  return [
+    `${colour.bold(terminalText(group))}  ${countsText(found)}, ${limit}\n`,
+    table('In work', {
+      columns: inFlightColumns,
+      rows: inFlight,
+      total: acquiredCount + releasedCount,
+    }),
+    table('Given up', { columns: givenUpColumns, rows: givenUp, total: givenUpCount }),
+  ].join('')
+}
+
+/** docs/lag.md documents it. Fields may be added, but never renamed or removed. */
+function deliveriesJson(group: string, found: Deliveries, now: number) {
+  const { isKnown, missing, deliveryCountMax, inFlight, givenUp } = found
+  const known = <T>(value: T) => (isKnown ? value : null)
+  return {
+    version: 1,
+    at: new Date(now).toISOString(),
+    group,
+    missing,
+    deliveryCountMax,
+    acquiredCount: known(found.acquiredCount),
+    releasedCount: known(found.releasedCount),
+    givenUpCount: known(found.givenUpCount),
+    inFlight: known(inFlight),
+    givenUp: known(
+      givenUp.map(({ agoMs: _, at, ...range }) => ({ ...range, at: new Date(at).toISOString() })),
+    ),
+  }
+}

@@ -1,0 +1,159 @@
+/** `jackdaw given-up`: prints the records that a share group has given up, or sends them on. */
+import { OutputBuffer } from '../../base/output-buffer.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { plural } from '../../view/format.ts'
+import {
+  forgottenText,
+  type OffsetRange,
+  sameTopicText,
+  sentTexts,
+} from '../../view/groups/deliveries.ts'
+import {
+  chooseGivenUp,
+  countOf,
+  forgetGivenUp,
+  portionsOf,
+  sendGivenUp,
+} from '../../view/groups/given-up.ts'
+import { readRecords } from '../../view/messages/records-at.ts'
+import { recordOf } from '../../view/messages/scan.ts'
+import { decoderOf } from '../connect/record-schemas.ts'
+import { refused } from '../errors/tool-error.ts'
+import { Options } from '../options/options.ts'
+import { jsonLine } from '../output/json.ts'
+import { terminalText } from '../output/terminal-text.ts'
+import type { Machine } from '../run/machine.ts'
+import { formatterChoice } from '../tools/console-consumer/formatters/choice.ts'
+import { type ConnectOptions, withNamedCluster } from './apply/connect.ts'
+import type { Context } from './context.ts'
+import { withoutStart } from './without-start.ts'
+
+export type GivenUpOptions = ConnectOptions & {
+  readonly topic?: string
+  readonly sendTo?: string
+  readonly sameTopic?: boolean
+  readonly forget?: boolean
+  readonly json?: boolean
+  readonly output?: string
+  readonly registry?: string
+}
+
+type Run = {
+  readonly cluster: Cluster
+  readonly machine: Machine
+  readonly group: string
+  readonly ranges: readonly OffsetRange[]
+  readonly options: GivenUpOptions
+}
+
+/** The exit code is 1 if a broker does not answer, or if a record was not sent. */
+export async function givenUp(
+  { machine }: Context,
+  { group, places }: { readonly group: string; readonly places: readonly string[] },
+  options: GivenUpOptions,
+): Promise<number> {
+  const { sendTo, forget = false, sameTopic = false, output } = options
+  if (sendTo !== undefined && forget) throw refused('--send-to forgets the records by itself')
+  if (sendTo === undefined && sameTopic) throw refused('--same-topic goes with --send-to')
+  if ((sendTo !== undefined || forget) && output !== undefined) {
+    throw refused('--output is for printed records; --json prints the result as JSON')
+  }
+  const wanted = places.map(placeOf)
+  return withNamedCluster(withoutStart(machine), options, async (cluster) => {
+    const { ranges: all, missing } = await chooseGivenUp(cluster, { group })
+    const run = { cluster, machine, group, options, ranges: chosen(all, wanted, options) }
+    const act = sendTo !== undefined ? send : forget ? forgetAll : print
+    const problems = new Set([...missing, ...(await act(run))])
+    for (const text of problems) machine.stderr.write(`jackdaw: ${terminalText(text)}\n`)
+    return problems.size === 0 ? 0 : 1
+  })
+}
+
+type Place = { readonly partition: number; readonly offset: bigint }
+
+function placeOf(text: string): Place {
+  const found = /^(\d{1,9}):(\d{1,18})$/.exec(text)
+  if (found === null) throw refused(`a record is PARTITION:OFFSET, such as 0:17, not "${text}"`)
+  return { partition: Number(found[1]), offset: BigInt(found[2]!) }
+}
+
+function chosen(
+  all: readonly OffsetRange[],
+  places: readonly Place[],
+  { topic }: GivenUpOptions,
+): OffsetRange[] {
+  const ranges = all.filter((range) => topic === undefined || range.topic === topic)
+  if (places.length === 0) return ranges
+  return places.map(({ partition, offset }) => {
+    const [found, other] = ranges.filter(
+      (each) =>
+        each.partition === partition &&
+        each.offset <= offset &&
+        offset < each.offset + BigInt(each.count),
+    )
+    if (found === undefined) throw refused(`${partition}:${offset} is not a given-up record`)
+    if (other !== undefined)
+      throw refused(`several topics have ${partition}:${offset}: add --topic`)
+    return { ...found, offset, count: 1 }
+  })
+}
+
+async function print({ cluster, machine, group, ranges, options }: Run): Promise<string[]> {
+  const { stdout, stderr } = machine
+  const output = options.output ?? (stdout.isTerminal && !options.json ? 'pretty' : 'jsonl')
+  const form = new Options(new Map([['output', [output]]]), [])
+  const formatter = await formatterChoice(form, () => {}).make(machine, () => {})
+  const decoder =
+    output === 'pretty' || options.registry !== undefined
+      ? await decoderOf(options, machine, (text) =>
+          stderr.write(`jackdaw: ${terminalText(text)}\n`),
+        )
+      : null
+  const out = new OutputBuffer()
+  let printed = 0
+  for (const { topic, records } of portionsOf(ranges)) {
+    await readRecords(cluster, topic, records, async (matches) => {
+      for (const match of matches) {
+        const record = recordOf(topic, match)
+        formatter.write(decoder === null ? record : await decoder.decode(record), out)
+      }
+      printed += matches.length
+      stdout.write(out.take())
+      return true
+    })
+  }
+  const gone = countOf(ranges) - printed
+  if (gone > 0) stderr.write(`${plural(gone, 'offset')} had no record any more.\n`)
+  if (ranges.length === 0 && stderr.isTerminal) {
+    stderr.write(`No record of ${terminalText(group)} is listed as given up.\n`)
+  }
+  return []
+}
+
+async function send({ cluster, machine, group, ranges, options }: Run): Promise<readonly string[]> {
+  const { sendTo: to = '', sameTopic: allowsSameTopic = false } = options
+  if (!allowsSameTopic && ranges.some(({ topic }) => topic === to)) {
+    throw refused(`${sameTopicText(to)} Name another topic, or add --same-topic.`)
+  }
+  const result = await sendGivenUp(cluster, { group, ranges, to, allowsSameTopic })
+  machine.stdout.write(
+    options.json
+      ? jsonLine({ version: 1, group, to, ...result })
+      : `${terminalText(sentTexts(to, result).join(' '))}\n`,
+  )
+  return result.problems
+}
+
+async function forgetAll({
+  cluster,
+  machine,
+  group,
+  ranges,
+  options,
+}: Run): Promise<readonly string[]> {
+  const result = await forgetGivenUp(cluster, { group, ranges })
+  machine.stdout.write(
+    options.json ? jsonLine({ version: 1, group, ...result }) : `${forgottenText(result)}\n`,
+  )
+  return result.problems
+}

@@ -1,0 +1,196 @@
+/** The tabs that only a share group has: its records in work, and those that it has given up. */
+import { type Column, givenUpColumns, inFlightColumns } from '../../../view/columns.ts'
+import { plural } from '../../../view/format.ts'
+import {
+  countsText,
+  type Deliveries,
+  forgottenText,
+  type GivenUp,
+  type InFlight,
+  type OffsetRange,
+  rangeKey,
+  sameTopicText,
+  sentTexts,
+  singleRecords,
+} from '../../../view/groups/deliveries.ts'
+import { countOf, forgetGivenUp, sendGivenUp } from '../../../view/groups/given-up.ts'
+import { decodedView } from '../../../view/messages/message-view.ts'
+import { readDecoded } from '../../../view/messages/records-at.ts'
+import { refused } from '../../errors/tool-error.ts'
+import { folded } from './characters.ts'
+import { errorText } from './form.ts'
+import type { Area, Grid } from './grid.ts'
+import { ListView } from './list-view.ts'
+import { RecordView } from './record-view.ts'
+import type { Console, FormOptions, KeyHelp, Tabs } from './view.ts'
+
+type Of = { readonly id: string; readonly tabs: Tabs }
+
+const tabKey: KeyHelp = { keys: 'Tab', short: 'next view', help: 'the next view of this group' }
+const openKey: KeyHelp = { keys: 'Enter', short: 'record', help: 'show the record' }
+
+abstract class DeliveryView<Row extends OffsetRange> extends ListView<Row> {
+  readonly title: string
+  readonly tabs: Tabs
+
+  constructor(console: Console, { id, tabs }: Of, columns: readonly Column<Row>[], by: string) {
+    super(console, { columns, keyOf: rangeKey, sortedBy: by })
+    this.title = id
+    this.tabs = tabs
+  }
+
+  protected get deliveries(): Deliveries | null {
+    return this.console.watch.group(this.title)?.deliveries ?? null
+  }
+
+  /** The number of records that the list would have without a limit. */
+  protected abstract total(deliveries: Deliveries): number
+
+  override draw(grid: Grid, area: Area): void {
+    const { deliveries } = this
+    if (deliveries === null) return
+    const shown = countOf(this.rows())
+    const isCut = shown > 0 && shown < this.total(deliveries)
+    const counts = `${countsText(deliveries)}.${isCut ? ` The list has ${plural(shown, 'record')}.` : ''}`
+    const texts = [...(deliveries.isKnown ? [counts] : []), ...deliveries.missing]
+    const lines = texts.flatMap((text) => folded(text, area.width))
+    const tone = deliveries.missing.length > 0 ? 'warning' : 'plain'
+    for (const [i, line] of lines.entries()) grid.put(area.x, area.y + i, line, { tone })
+    const used = lines.length + 1
+    // The lists are only read for the group in focus, so they come a moment after the counts.
+    if (!deliveries.isKnown || (shown === 0 && this.total(deliveries) > 0)) return
+    super.draw(grid, { ...area, y: area.y + used, height: Math.max(2, area.height - used) })
+  }
+
+  protected override act(key: string, row: Row | null): boolean {
+    if (key !== 'enter' || row === null) return false
+    void this.#open(row)
+    return true
+  }
+
+  async #open(place: Row): Promise<void> {
+    const { console } = this
+    try {
+      const found = await readDecoded(console.cluster, place, console.decoder)
+      if (found === null) console.say('The record does not exist any more.', 'warning')
+      else
+        console.open(
+          new RecordView(console, {
+            message: decodedView(found.message, found.decoded),
+            group: this.title,
+          }),
+        )
+    } catch (error) {
+      console.say(errorText(error), 'bad')
+    }
+    console.redraw()
+  }
+
+  focus() {
+    return { group: this.title }
+  }
+}
+
+export class InWorkView extends DeliveryView<InFlight> {
+  readonly keys = [openKey, tabKey]
+
+  constructor(console: Console, of: Of) {
+    super(console, of, inFlightColumns, 'DELIVERIES')
+  }
+
+  protected rows() {
+    return this.deliveries?.inFlight ?? []
+  }
+
+  protected total({ acquiredCount, releasedCount }: Deliveries) {
+    return acquiredCount + releasedCount
+  }
+
+  protected whenEmpty() {
+    return ['No member has a record now.']
+  }
+}
+
+const recordsMax = 1000
+
+export class GivenUpView extends DeliveryView<GivenUp> {
+  readonly keys: readonly KeyHelp[] = [
+    openKey,
+    { keys: 'w', short: 'send', help: 'send the record to a topic' },
+    { keys: 'W', short: 'send all', help: 'send all given-up records to a topic' },
+    { keys: 'd', short: 'forget', help: 'take the record off this list, after a question' },
+    { keys: 'D', short: 'forget all', help: 'empty this list, after a question' },
+    tabKey,
+  ]
+
+  constructor(console: Console, of: Of) {
+    super(console, of, givenUpColumns, 'AGO')
+  }
+
+  protected rows() {
+    return singleRecords(this.deliveries?.givenUp ?? [], recordsMax)
+  }
+
+  protected total({ givenUpCount }: Deliveries) {
+    return givenUpCount
+  }
+
+  protected whenEmpty() {
+    return [
+      'No record is listed as given up.',
+      'A group gives up a record that a member rejects, or that was delivered too often.',
+    ]
+  }
+
+  protected override act(key: string, row: GivenUp | null): boolean {
+    const { console, deliveries, title: group } = this
+    if (row === null || deliveries === null) return false
+    const isAll = key === 'W' || key === 'D'
+    const choice = isAll ? { group } : { group, ranges: [row] }
+    const what = isAll
+      ? `all ${plural(deliveries.givenUpCount, 'record')}`
+      : `${row.topic} ${row.partition}:${row.offset}`
+    if (key === 'w' || key === 'W') {
+      const sources = isAll ? deliveries.partitions.filter((each) => each.givenUpCount > 0) : [row]
+      const topics = sources.map(({ topic }) => topic)
+      console.showForm(sendForm(console, choice, { what, topics }))
+    } else if (key === 'd' || key === 'D') {
+      console.ask(`Take ${what} off this list?`, async () => {
+        const result = await forgetGivenUp(console.cluster, choice)
+        return [forgottenText(result), ...result.problems].join(' ')
+      })
+    } else return super.act(key, row)
+    return true
+  }
+}
+
+function sendForm(
+  { cluster }: Console,
+  choice: { readonly group: string; readonly ranges?: readonly OffsetRange[] },
+  { what, topics }: { readonly what: string; readonly topics: readonly string[] },
+): FormOptions {
+  /** The topic of the records, once a first Enter has been refused for it. */
+  let confirmed: string | null = null
+  return {
+    title: `Send ${what}`,
+    fields: [{ name: 'to', label: 'To the topic', hint: 'one that exists' }],
+    async preview() {
+      return ['Keys, values and headers stay as they are. What is sent leaves this list.']
+    },
+    async submit(texts) {
+      const to = (texts.to ?? '').trim()
+      if (topics.includes(to) && confirmed !== to) {
+        confirmed = to
+        throw refused(`${sameTopicText(to)} Enter sends them anyway.`)
+      }
+      const result = await sendGivenUp(cluster, {
+        ...choice,
+        to,
+        allowsSameTopic: confirmed === to,
+      })
+      const text = [...sentTexts(to, result), ...result.problems].join(' ')
+      if (result.leftCount > 0) throw refused(text)
+      return text
+    },
+  }
+}

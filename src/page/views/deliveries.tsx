@@ -1,0 +1,242 @@
+/** The records of a share group that are in work, and those that it has given up. */
+import { useState } from 'preact/hooks'
+import { type Column, givenUpColumns, inFlightColumns } from '../../view/columns.ts'
+import { exactText, plural } from '../../view/format.ts'
+import {
+  type Deliveries,
+  type GivenUp,
+  type OffsetRange,
+  rangeKey,
+  type SentGivenUp,
+  sameTopicText,
+  sentTexts,
+  singleRecords,
+} from '../../view/groups/deliveries.ts'
+import type { GivenUpChoice, SendGivenUpRequest } from '../../view/groups/given-up.ts'
+import { addressOf, go } from '../address.ts'
+import { Dialog } from '../parts/dialog.tsx'
+import { Field, NameLink } from '../parts/parts.tsx'
+import { Table } from '../parts/table.tsx'
+import { plain } from '../plain.ts'
+import { call } from '../server.ts'
+import { mayChange } from '../state.ts'
+import { TopicNames } from './produce.tsx'
+
+const recordsMax = 1000
+
+const topicCell = { TOPIC: ({ topic }: OffsetRange) => <NameLink path="topics" name={topic} /> }
+const tickColumn: Column<GivenUp> = {
+  title: '',
+  help: 'Tick records to send or forget only them.',
+  text: () => '',
+  value: () => null,
+  rank: 0,
+}
+
+const showRecord = ({ topic, partition, offset }: OffsetRange) =>
+  go(
+    addressOf(['topics', topic], {
+      partition: String(partition),
+      from: `offset:${offset}`,
+      open: `${partition}-${offset}`,
+    }),
+  )
+
+type Shown = { readonly group: string; readonly deliveries: Deliveries }
+
+export function DeliveryTables({ group, deliveries }: Shown) {
+  const { isKnown, missing, inFlight, acquiredCount, releasedCount } = deliveries
+  return (
+    <>
+      <h2>In work</h2>
+      {missing.map((text) => (
+        <p key={text} class={isKnown ? 'problems' : 'quiet'}>
+          {text}
+        </p>
+      ))}
+      {isKnown && (
+        <>
+          <Table
+            label={`Records that ${plain(group)} works on`}
+            columns={inFlightColumns}
+            cells={topicCell}
+            rows={inFlight}
+            keyOf={rangeKey}
+            onOpen={showRecord}
+            rowsMax={8}
+            empty={
+              acquiredCount + releasedCount === 0 && (
+                <p class="quiet">No member has a record now.</p>
+              )
+            }
+          />
+          <Rest ranges={inFlight} total={acquiredCount + releasedCount} />
+          <GivenUpTable key={group} group={group} deliveries={deliveries} />
+        </>
+      )}
+    </>
+  )
+}
+
+function Rest({ ranges, total }: { ranges: readonly OffsetRange[]; total: number }) {
+  const shown = ranges.reduce((sum, { count }) => sum + count, 0)
+  if (shown === 0 || shown >= total) return null
+  return (
+    <p class="quiet">
+      The list has {exactText(shown)} of {plural(total, 'record')}.
+    </p>
+  )
+}
+
+/** What a dialog is about. It stays as it was when the dialog opened. */
+type Chosen = GivenUpChoice & { readonly count: number; readonly topics: readonly string[] }
+
+function GivenUpTable({ group, deliveries }: Shown) {
+  const [ticked, setTicked] = useState<ReadonlySet<string>>(new Set())
+  const [dialog, setDialog] = useState<{ isSending: boolean; chosen: Chosen } | null>(null)
+  const rows = singleRecords(deliveries.givenUp, recordsMax)
+  const isTicked = (row: GivenUp) => ticked.has(rangeKey(row))
+  const toggle = (row: GivenUp) => {
+    const next = new Set(ticked)
+    if (!next.delete(rangeKey(row))) next.add(rangeKey(row))
+    setTicked(next)
+  }
+  const some = rows.filter(isTicked)
+  const topicsOf = (all: readonly { topic: string }[]) => all.map(({ topic }) => topic)
+  const chosen: Chosen =
+    some.length > 0
+      ? { group, ranges: some, count: some.length, topics: topicsOf(some) }
+      : {
+          group,
+          count: deliveries.givenUpCount,
+          topics: topicsOf(deliveries.partitions.filter((each) => each.givenUpCount > 0)),
+        }
+  const which = some.length > 0 ? exactText(some.length) : 'all'
+  const tickCell = (row: GivenUp) => (
+    <input
+      type="checkbox"
+      tabIndex={-1}
+      aria-label={`Select offset ${row.offset}`}
+      checked={isTicked(row)}
+      onChange={() => toggle(row)}
+    />
+  )
+  const Action = dialog?.isSending ? Send : Forget
+  return (
+    <>
+      <h2>Given up</h2>
+      {mayChange.value && rows.length > 0 && (
+        <div class="tools">
+          <button type="button" onClick={() => setDialog({ isSending: true, chosen })}>
+            Send {which} to a topic …
+          </button>
+          <button type="button" onClick={() => setDialog({ isSending: false, chosen })}>
+            Forget {which} …
+          </button>
+        </div>
+      )}
+      <Table
+        label={`Records that ${plain(group)} has given up`}
+        columns={mayChange.value ? [tickColumn, ...givenUpColumns] : givenUpColumns}
+        widths={{ '': 32 }}
+        cells={{ ...topicCell, '': tickCell }}
+        rows={rows}
+        keyOf={rangeKey}
+        onOpen={showRecord}
+        onSelect={toggle}
+        isSelected={isTicked}
+        rowsMax={8}
+        empty={
+          deliveries.givenUpCount === 0 && (
+            <p class="quiet">
+              No record is listed. A group gives up a record that a member rejects, or after{' '}
+              {deliveries.deliveryCountMax} deliveries.
+            </p>
+          )
+        }
+      />
+      <Rest ranges={rows} total={deliveries.givenUpCount} />
+      {dialog !== null && <Action chosen={dialog.chosen} onClose={() => setDialog(null)} />}
+    </>
+  )
+}
+
+type ActionOptions = { readonly chosen: Chosen; readonly onClose: () => void }
+
+function Send({ chosen: { count, topics, ...choice }, onClose }: ActionOptions) {
+  const [text, setText] = useState('')
+  const [allowsSameTopic, setAllowsSameTopic] = useState(false)
+  const [result, setResult] = useState<SentGivenUp | null>(null)
+  const to = text.trim()
+  const isSameTopic = topics.includes(to)
+  return (
+    <Dialog
+      title={`Send ${plural(count, 'record')} to a topic`}
+      action={result === null ? 'Send' : 'Send the rest'}
+      canAct={to !== '' && (allowsSameTopic || !isSameTopic)}
+      isDone={result?.leftCount === 0}
+      onClose={onClose}
+      onAction={async () => {
+        const request: SendGivenUpRequest = { ...choice, to, allowsSameTopic }
+        setResult(await call<SentGivenUp>('sendGivenUp', request))
+        return false
+      }}
+    >
+      <Field
+        label="To the topic"
+        hint="Keys, values and headers stay as they are. Records that are sent leave the list."
+      >
+        <input
+          list="topics"
+          value={text}
+          disabled={result !== null}
+          spellcheck={false}
+          onInput={(event) => {
+            setText(event.currentTarget.value)
+            setAllowsSameTopic(false)
+          }}
+        />
+        <TopicNames />
+      </Field>
+      {isSameTopic && result === null && (
+        <>
+          <p class="problems">{sameTopicText(to)}</p>
+          <label>
+            <input
+              type="checkbox"
+              checked={allowsSameTopic}
+              onChange={(event) => setAllowsSameTopic(event.currentTarget.checked)}
+            />{' '}
+            Send them there anyway
+          </label>
+        </>
+      )}
+      {result !== null && (
+        <div role="status">
+          <p>{sentTexts(to, result).join(' ')}</p>
+          {result.problems.map((problem) => (
+            <p key={problem} class="error">
+              {plain(problem)}
+            </p>
+          ))}
+        </div>
+      )}
+    </Dialog>
+  )
+}
+
+function Forget({ chosen: { count, topics: _, ...choice }, onClose }: ActionOptions) {
+  return (
+    <Dialog
+      title={`Forget ${plural(count, 'record')}`}
+      action="Forget"
+      isDangerous
+      onClose={onClose}
+      onAction={() => call('forgetGivenUp', choice)}
+    >
+      <p>
+        The records stay in their topic, but leave this list. The group does not get them again.
+      </p>
+    </Dialog>
+  )
+}

@@ -1,0 +1,187 @@
+/** Lists the records that a share group has given up, reads them, and sends them to a topic. */
+import { groupBy } from '../../base/group-by.ts'
+import { nearest } from '../../base/nearest.ts'
+import { describeAnyGroups } from '../../client/admin/any-groups.ts'
+import { forgetGivenUpRecords } from '../../client/admin/deliveries.ts'
+import { listGroups } from '../../client/admin/list-groups.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { orThrow } from '../../client/result.ts'
+import { comparePartitions, keyOf } from '../../client/topic-partition.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { ensureWritable } from '../messages/produce.ts'
+import { resendMessages } from '../messages/resend.ts'
+import type { Positions } from '../messages/types.ts'
+import {
+  type Deliveries,
+  type ForgottenGivenUp,
+  type OffsetRange,
+  type SentGivenUp,
+  sameTopicText,
+} from './deliveries.ts'
+import { readShareProgress } from './positions.ts'
+
+/** More than a broker keeps notes. */
+const wholeListMax = 100_000
+/** The number of records that are read, sent and forgotten at once. */
+const portionMax = 5000
+
+/** With everything that the brokers know. Throws if the group is not a share group. */
+export async function readDeliveries(cluster: Cluster, group: string): Promise<Deliveries> {
+  const described = (await describeAnyGroups(cluster, [group])).get(group)!
+  const isMissing = described.ok
+    ? described.value.state === 'Dead'
+    : described.error.error === 'GROUP_ID_NOT_FOUND'
+  if (isMissing) {
+    const { groups } = await listGroups(cluster)
+    const meant = nearest(
+      group,
+      groups.map(({ groupId }) => groupId),
+    )
+    const hint = meant === null ? '' : `; did you mean ${meant}?`
+    throw new KafkaError('GROUP_ID_NOT_FOUND', `there is no group ${group}${hint}`)
+  }
+  const { type } = orThrow(described)
+  if (type !== 'share') {
+    const text = `${group} is a ${type} group: only a share group acknowledges single records`
+    throw new KafkaError('INVALID_REQUEST', text)
+  }
+  const progress = await readShareProgress(cluster, [group], { rangesMax: wholeListMax })
+  return orThrow(progress.get(group)!).deliveries
+}
+
+export interface GivenUpChoice {
+  readonly group: string
+  /** By default all given-up records. */
+  readonly ranges?: readonly OffsetRange[]
+}
+
+/** In the order of the logs, and each record once. Throws if the brokers keep no notes. */
+export async function chooseGivenUp(
+  cluster: Cluster,
+  { group, ranges }: GivenUpChoice,
+): Promise<{ ranges: OffsetRange[]; missing: readonly string[] }> {
+  const { isKnown, missing, givenUp } = await readDeliveries(cluster, group)
+  if (!isKnown) throw new KafkaError('UNSUPPORTED_VERSION', missing.join(' '))
+  const all = joined(givenUp)
+  return { ranges: ranges === undefined ? all : common(all, joined(ranges)), missing }
+}
+
+export interface SendGivenUpRequest extends GivenUpChoice {
+  readonly to: string
+  /** Whether records may go to the topic in which they are. */
+  readonly allowsSameTopic?: boolean
+}
+
+/**
+ * Copies the records with their keys, values and headers. Then the brokers forget them, so that the
+ * next call does not send them again. Stops at the first error.
+ */
+export async function sendGivenUp(
+  cluster: Cluster,
+  { to, allowsSameTopic = false, ...choice }: SendGivenUpRequest,
+): Promise<SentGivenUp> {
+  if (to === '') throw new KafkaError('INVALID_REQUEST', 'name the topic that gets the records')
+  const { ranges, missing } = await chooseGivenUp(cluster, choice)
+  if (!allowsSameTopic && ranges.some(({ topic }) => topic === to)) {
+    throw new KafkaError('INVALID_REQUEST', sameTopicText(to))
+  }
+  await ensureWritable(cluster, { topic: to })
+  const problems = new Set(missing)
+  let [sentCount, goneCount, leftCount] = [0, 0, countOf(ranges)]
+  try {
+    for (const { topic, records } of portionsOf(ranges)) {
+      const result = await resendMessages(cluster, { topic, records, to: { topic: to } })
+      const sent = result.sent.reduce((sum, { count }) => sum + count, 0)
+      sentCount += sent
+      for (const text of [...result.problems, result.error ?? []].flat()) problems.add(text)
+      // The result does not say which records got no answer. A copy too many is the smaller harm.
+      if (result.uncertain > 0 || result.withoutTarget > 0) break
+      const left = new Set(result.left?.records?.map(placeKey))
+      const settled = records.filter((each) => !left.has(placeKey(each)))
+      const forgotten = joined(settled.map((each) => ({ topic, ...each, count: 1 })))
+      for (const text of await forget(cluster, choice.group, forgotten)) problems.add(text)
+      goneCount += settled.length - sent
+      leftCount -= settled.length
+      if (result.error !== null) break
+    }
+  } catch (error) {
+    if (!(error instanceof KafkaError) || sentCount === 0) throw error
+    problems.add(error.message)
+  }
+  return { sentCount, goneCount, leftCount, problems: [...problems] }
+}
+
+/** Removes records from the list of given-up ones. They stay in their topic. */
+export async function forgetGivenUp(
+  cluster: Cluster,
+  choice: GivenUpChoice,
+): Promise<ForgottenGivenUp> {
+  const { ranges, missing } = await chooseGivenUp(cluster, choice)
+  const problems = [...missing, ...(await forget(cluster, choice.group, ranges))]
+  return { forgottenCount: countOf(ranges), problems }
+}
+
+async function forget(
+  cluster: Cluster,
+  groupId: string,
+  ranges: readonly OffsetRange[],
+): Promise<string[]> {
+  const silent = await forgetGivenUpRecords(cluster, { groupId, ranges })
+  return silent.map((id) => `Broker ${id} may list some of the records again when it is back.`)
+}
+
+export const countOf = (ranges: readonly OffsetRange[]): number =>
+  ranges.reduce((sum, { count }) => sum + count, 0)
+
+const placeKey = ({ partition, offset }: Positions[number]) => `${partition}:${offset}`
+
+const endOf = ({ offset, count }: OffsetRange): bigint => offset + BigInt(count)
+
+/** Sorts the ranges, and joins those that overlap or touch. */
+export function joined(ranges: readonly OffsetRange[]): OffsetRange[] {
+  const result: OffsetRange[] = []
+  const inOrder = [...ranges].sort((a, b) => comparePartitions(a, b) || Number(a.offset - b.offset))
+  for (const { topic, partition, offset, count } of inOrder) {
+    const range = { topic, partition, offset, count }
+    const last = result.at(-1)
+    if (last === undefined || keyOf(last) !== keyOf(range) || endOf(last) < offset) {
+      result.push(range)
+    } else if (endOf(range) > endOf(last)) {
+      result[result.length - 1] = { ...last, count: Number(endOf(range) - last.offset) }
+    }
+  }
+  return result
+}
+
+/** The records that are in both lists, which must be `joined`. */
+export function common(all: readonly OffsetRange[], wanted: readonly OffsetRange[]): OffsetRange[] {
+  const result: OffsetRange[] = []
+  for (let [left, right] = [0, 0]; left < all.length && right < wanted.length; ) {
+    const [one, other] = [all[left]!, wanted[right]!]
+    const order = comparePartitions(one, other)
+    const offset = one.offset > other.offset ? one.offset : other.offset
+    const endsFirst = endOf(one) < endOf(other)
+    const end = endOf(endsFirst ? one : other)
+    if (order === 0 && end > offset) result.push({ ...one, offset, count: Number(end - offset) })
+    if (order === 0 ? endsFirst : order < 0) left++
+    else right++
+  }
+  return result
+}
+
+/** The records of the ranges, in portions of one topic each. */
+export function* portionsOf(
+  ranges: readonly OffsetRange[],
+): Iterable<{ topic: string; records: Positions }> {
+  for (const [topic, own] of groupBy(ranges, (range) => range.topic)) {
+    let records: Positions[number][] = []
+    for (const { partition, offset, count } of own) {
+      for (let i = 0; i < count; i++) {
+        if (records.push({ partition, offset: offset + BigInt(i) }) < portionMax) continue
+        yield { topic, records }
+        records = []
+      }
+    }
+    if (records.length > 0) yield { topic, records }
+  }
+}

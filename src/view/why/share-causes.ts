@@ -1,0 +1,49 @@
+/** The causes that only a share group has: records that come back, are held, or were given up. */
+import { plural, timeText } from '../format.ts'
+import { reasonText, workerText } from '../groups/deliveries.ts'
+import { lagReasons } from '../why-lag.ts'
+import { type Cause, roundedMs } from './cause.ts'
+import type { Facts, GroupFacts } from './facts.ts'
+
+/** If somebody asks for everything, older given-up records do not matter. */
+const recentMs = 5 * 60_000
+/** From this delivery on, a record counts as failing. */
+const failingCount = 3
+
+export function shareCauses({ group, detail }: GroupFacts, { asked }: Facts): Cause[] {
+  const about = { topic: null, group: group.id }
+  const causes: Cause[] = []
+  if (detail.deliveries === undefined) return causes
+  const { inFlight, partitions, givenUp, givenUpCount, deliveryCountMax } = detail.deliveries
+  // In a queue, some work takes long, and some records need a second delivery.
+  const isHeld = asked !== null || partitions.some(({ isAtLimit }) => isAtLimit)
+  const isFailing =
+    (inFlight[0]?.deliveryCount ?? 0) >= Math.min(failingCount, deliveryCountMax ?? 0)
+  const evidence = lagReasons(group, detail)
+    .filter(({ kind }) => (kind === 'held' && isHeld) || (kind === 'redelivered' && isFailing))
+    .map(({ text }) => text)
+  if (evidence.length > 0 && group.members > 0) {
+    causes.push({
+      ...about,
+      kind: 'fails-on-record',
+      text: `Group ${group.id} does not get done with some records: its handler fails on them, or takes long.`,
+      evidence,
+      command: ['deliveries', group.id],
+    })
+  }
+  const [last] = givenUp
+  if (last !== undefined && (asked !== null || last.agoMs < recentMs)) {
+    const worker = workerText(last)
+    causes.push({
+      ...about,
+      kind: 'given-up',
+      text: `Group ${group.id} has given up ${plural(givenUpCount, 'record')}, which no member gets again.`,
+      evidence: [
+        `The last one, ${last.topic} ${last.partition}:${last.offset + BigInt(last.count - 1)}, was ${reasonText(last)} ${timeText(roundedMs(last.agoMs))} ago${worker === null ? '' : ` (${worker})`}.`,
+        'The command prints the records. With --send-to TOPIC it sends them there.',
+      ],
+      command: ['given-up', group.id],
+    })
+  }
+  return causes
+}

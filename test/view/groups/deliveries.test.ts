@@ -1,0 +1,126 @@
+import { expect, test } from 'vitest'
+import type { BrokerDeliveries } from '../../../src/client/admin/deliveries.ts'
+import { GroupSamples } from '../../../src/view/group-samples.ts'
+import { type OffsetRange, offsetsText } from '../../../src/view/groups/deliveries.ts'
+import { common, joined, portionsOf } from '../../../src/view/groups/given-up.ts'
+import { offsetOfPosition, shareProgressOf } from '../../../src/view/groups/positions.ts'
+import { offsetRows } from '../../../src/view/lag/rows.ts'
+
+const place = { topic: 'jobs', partition: 0 }
+const stored = [{ ...place, startOffset: 10n, leaderEpoch: 0, lag: 7n }]
+
+const told = (more: Partial<BrokerDeliveries>) =>
+  new Map<string, BrokerDeliveries>([
+    [
+      'g',
+      {
+        ...{ throttleTimeMs: 0, errorCode: 0, now: 1000n, deliveryCountMax: 5, isFull: false },
+        ...{ partitions: [], inFlight: [], givenUp: [], givenUpCounts: [], ...more },
+      },
+    ],
+  ])
+
+const noted = (topic: string, offset: bigint, timestamp: bigint) => {
+  const range = { topic, partition: 0, offset, count: 2, deliveryCount: 1 }
+  return told({
+    givenUp: [{ ...range, memberId: '', clientId: '', timestamp, reason: 'rejected' }],
+    givenUpCounts: [{ topic, partition: 0, count: 2n }],
+  })
+}
+
+test('the notes of all brokers are joined, without those of topics that the group has lost', () => {
+  const answers = new Map([
+    [1, noted('jobs', 1n, 100n)],
+    [2, noted('jobs', 5n, 900n)],
+    [3, noted('former', 0n, 950n)],
+    [4, null],
+  ])
+  expect(shareProgressOf('g', stored, answers).deliveries).toMatchObject({
+    givenUpCount: 4,
+    givenUp: [
+      { offset: 5n, agoMs: 100, memberId: null },
+      { offset: 1n, agoMs: 900 },
+    ],
+    missing: [expect.stringContaining('Broker 4 does not answer')],
+  })
+})
+
+test('the leader knows the position of a share group better than the share state', () => {
+  const counts = { doneCount: 3, acquiredCount: 1, releasedCount: 0, isAtLimit: false }
+  const live = told({ partitions: [{ ...place, startOffset: 12n, ...counts }] })
+  expect(shareProgressOf('g', stored, new Map([[1, live]])).positions).toEqual([
+    { ...place, offset: 15n, oldest: 12n },
+  ])
+  expect(shareProgressOf('g', stored, new Map([[1, new Map()]]))).toMatchObject({
+    positions: [{ offset: 10n, lag: 7n }],
+    deliveries: { isKnown: false, missing: [expect.stringContaining('do not tell')] },
+  })
+})
+
+test('a partition whose offset cannot be read stays a row of the lag report', () => {
+  const failed = [{ ...place, startOffset: null, leaderEpoch: null, lag: null, hasFailed: true }]
+  const [position] = shareProgressOf('g', failed, new Map()).positions
+  const committed = new Map([['jobs-0', { ...position!, leaderEpoch: null }]])
+  expect(offsetRows({ group: 'g', members: [] }, { committed, ends: new Map() })).toMatchObject([
+    { ...place, currentOffset: null, lag: null },
+  ])
+})
+
+test.each([
+  ['the stored start offset trails the records that are done', 7n, 20n, 13n],
+  ['a broker before Kafka 4.2 reports no lag', null, 20n, 10n],
+  ['the end is older than the lag', 7n, 15n, 10n],
+  ['the partition has no leader', 7n, null, 10n],
+])('the position when %s', (_, lag, end, position) => {
+  expect(offsetOfPosition({ offset: 10n, lag }, end)).toBe(position)
+})
+
+test('records that are written between two requests do not count as read', () => {
+  const listing = { groupId: 'g', protocolType: 'share', state: 'Stable', type: 'share' }
+  const samples = new GroupSamples(listing, 1)
+  const positionAfter = (at: number, lag: bigint, end: bigint) => {
+    samples.measure(at, [{ ...place, offset: 10n, lag }], () => ({ start: 0n, end }))
+    return samples.detail().partitions[0]!.committed
+  }
+  expect(positionAfter(0, 90n, 100n)).toBe(10n)
+  expect(positionAfter(1000, 190n, 205n)).toBe(10n)
+  expect(positionAfter(2000, 150n, 205n)).toBe(55n)
+})
+
+test('a partition that several members share has one row, so that its lag counts once', () => {
+  const member = (id: string) => ({ consumerId: id, clientId: id, host: '', assignment: [place] })
+  const share = shareProgressOf('g', stored, new Map())
+  const rows = offsetRows(
+    { group: 'g', members: [member('a'), member('b')], share },
+    {
+      committed: new Map([['jobs-0', { ...place, offset: 10n, lag: 7n, leaderEpoch: null }]]),
+      ends: new Map([['jobs-0', 20n]]),
+    },
+  )
+  expect(rows).toMatchObject([{ consumerId: 'a', currentOffset: 13n, lag: 7n }])
+})
+
+/** From a text such as `0:1-3 1:7`. */
+const ranges = (text: string): OffsetRange[] =>
+  [...text.matchAll(/(\d+):(\d+)(?:-(\d+))?/g)].map(([, partition, first, last = first]) => ({
+    topic: 'jobs',
+    partition: Number(partition),
+    offset: BigInt(first!),
+    count: Number(last) - Number(first) + 1,
+  }))
+
+test.each([
+  ['two brokers have noted the same record', '0:3-5 0:1-4 0:2', '0:0-9', '0:1-5'],
+  ['a record has left the list meanwhile', '0:1 0:3', '0:1-3', '0:1 0:3'],
+  ['single records of a range are chosen', '0:0-9 1:0-9', '0:9 1:2 1:4', '0:9 1:2 1:4'],
+  ['only another partition has the offset', '1:5 2:5', '0:5 2:5 3:5', '2:5'],
+])('each chosen record is sent once if %s', (_, all, wanted, expected) => {
+  const chosen = common(joined(ranges(all)), joined(ranges(wanted)))
+  expect(chosen.map((each) => `${each.partition}:${offsetsText(each)}`).join(' ')).toBe(expected)
+})
+
+test('a long range is sent in portions', () => {
+  const portions = [...portionsOf(ranges('0:0-5999 1:0-1'))].map(({ records }) => records)
+  expect(portions.map(({ length }) => length)).toEqual([5000, 1002])
+  expect(portions[1]![0]).toEqual({ partition: 0, offset: 5000n })
+})
