@@ -8,10 +8,12 @@ here=$(cd "$(dirname "$0")" && pwd)
 PATH="$here/../../../bin:$PATH"
 if [ -z "$KGO_SEEDS" ]; then
   port=$(node -e "const s = net.createServer().listen(0, '127.0.0.1', () => { console.log(s.address().port); s.close() })")
+  # TestShareGroupETL waits for every record, but its workers may by chance release the same one five times.
   exec jackdaw run --env KGO_SEEDS --env "KGO_TEST_SCRAM_SEEDS=127.0.0.1:$port" --env KGO_TEST_SCRAM=alice:secret \
     --override "listeners=PLAINTEXT://127.0.0.1:0,LOGIN://127.0.0.1:$port" \
     --override listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT \
     --override listener.name.login.sasl.enabled.mechanisms=SCRAM-SHA-256 \
+    --override group.share.delivery.count.limit=10 \
     -- sh -c 'jackdaw user add alice --password secret && exec "$0" "$@"' "$here/suite.sh" "$@"
 fi
 cd "$here"
