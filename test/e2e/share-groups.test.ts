@@ -172,29 +172,6 @@ test('a member gets new partitions, and those of a topic that is created again',
   await hasOffsets(name, ['0: null+null'])
 })
 
-test('a client sees no offsets of a topic that it may not describe', async () => {
-  const [open, secret] = [await newTopic(1, 1), await newTopic(1, 2)]
-  await reset(open, open, { 0: 1n })
-  await reset(open, secret, { 0: 2n })
-  const denial = {
-    resourceType: aclResourceTypes.TOPIC,
-    resourceName: secret,
-    resourcePatternType: patternTypes.LITERAL,
-    principal: 'User:*',
-    host: '*',
-    operation: aclOperations.DESCRIBE,
-    permissionType: aclPermissions.DENY,
-  }
-  await (await cluster.any()).call(createAcls, { creations: [denial] })
-  await until(async () =>
-    expect(await namedOffsets(open, secret, [0])).toEqual(['TOPIC_AUTHORIZATION_FAILED']),
-  )
-  const { groups } = await (await coordinator(open)).call(describeShareGroupOffsets, {
-    groups: [{ groupId: open, topics: null }],
-  })
-  expect(groups[0]!.topics.map(({ topicName }) => topicName)).toEqual([open])
-})
-
 test('of 10,000 members, those beyond group.share.max.size are refused', async () => {
   const name = await newTopic(3, 0)
   await join(name, [0, 1, 2])
@@ -261,6 +238,30 @@ test('a member that joined after the checkpoint gets what is written after a rol
     expect(await worker.acknowledge([[2, 1 + count, ack.accept]])).toBe('NONE')
     expect(await stateOf(name)).toBe('Stable')
   }
+})
+
+// After the rollbacks, whose client must be able to describe all topics.
+test('a client sees no offsets of a topic that it may not describe', async () => {
+  const [open, secret] = [await newTopic(1, 1), await newTopic(1, 2)]
+  await reset(open, open, { 0: 1n })
+  await reset(open, secret, { 0: 2n })
+  const denial = {
+    resourceType: aclResourceTypes.TOPIC,
+    resourceName: secret,
+    resourcePatternType: patternTypes.LITERAL,
+    principal: 'User:*',
+    host: '*',
+    operation: aclOperations.DESCRIBE,
+    permissionType: aclPermissions.DENY,
+  }
+  await (await cluster.any()).call(createAcls, { creations: [denial] })
+  await until(async () =>
+    expect(await namedOffsets(open, secret, [0])).toEqual(['TOPIC_AUTHORIZATION_FAILED']),
+  )
+  const { groups } = await (await coordinator(open)).call(describeShareGroupOffsets, {
+    groups: [{ groupId: open, topics: null }],
+  })
+  expect(groups[0]!.topics.map(({ topicName }) => topicName)).toEqual([open])
 })
 
 test('members, assignments and offsets survive the death of the coordinator', async () => {
