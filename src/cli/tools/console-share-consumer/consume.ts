@@ -19,7 +19,7 @@ const endless = 2 ** 31
 
 /** Prints the records of a share consumer, and acknowledges them when stdout has taken them. */
 export class ShareConsumption {
-  /** Without rejected records that could not be formatted. */
+  /** Includes records that could not be formatted. */
   count = 0
   readonly #options: ShareConsumeOptions
   readonly #writer: RecordWriter
@@ -82,7 +82,6 @@ export class ShareConsumption {
         } catch (error) {
           run.acknowledge(onRejected === null ? 'release' : 'reject')
           if (onRejected === null) throw error
-          this.count--
           onRejected(error)
         }
         if (writer.isFull) await writer.pass()

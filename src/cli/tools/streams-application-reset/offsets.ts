@@ -34,6 +34,9 @@ export async function moveOffsets(run: Run, existing: readonly string[]): Promis
   const say = (line: string) => machine.stdout.write(`${line}\n`)
   const inputs = topicsIn(options, 'input-topics')
   const intermediates = topicsIn(options, 'intermediate-topics')
+  if (intermediates.length > 0) {
+    say('WARN: `--intermediate-topics` is deprecated and will be removed in a future release')
+  }
   const named = [...inputs, ...intermediates]
   if (named.length === 0) say('No input or intermediate topics specified. Skipping seek.')
   if (inputs.length > 0) say(`Reset-offsets for input topics ${listText(inputs)}`)

@@ -51,16 +51,11 @@ export const streamsApplicationReset = adminTool(streamsApplicationResetDeclarat
   parserFailure: withHelp,
 })
 
-function check(options: Options, { machine }: { machine: Machine }): void {
+function check(options: Options): void {
   if (!options.has('application-id')) {
     throw usageError('Missing required option(s) [application-id]', '--application-id is missing')
   }
   ensureOneScenario(options, scenarios)
-  if (options.has('intermediate-topics')) {
-    machine.stdout.write(
-      'WARN: `--intermediate-topics` is deprecated and will be removed in a future release\n',
-    )
-  }
 }
 
 function configFile(options: Options, { stdout }: Machine): string | undefined {
