@@ -34,7 +34,11 @@ export async function runInJava(
 
 /** The folder with the compiled ToolRunner, or null if it cannot be compiled. */
 export function toolRunnerClasses(classpath: string): string | null {
-  const source = join(projectRoot, 'test', 'support', 'ToolRunner.java')
+  return compiledClasses(join(projectRoot, 'test', 'support', 'ToolRunner.java'), classpath)
+}
+
+/** The folder with the classes of one source file, or null if it cannot be compiled. */
+export function compiledClasses(source: string, classpath: string): string | null {
   const digest = createHash('sha256').update(readFileSync(source)).update(classpath).digest('hex')
   const folder = join(cacheFolder('tool-runner'), digest.slice(0, 12))
   if (existsSync(folder)) return folder

@@ -134,7 +134,7 @@ async function perform(scene: Scene, step: Transcript['steps'][number]): Promise
       return
     case 'await': {
       const { running } = backgroundOf(scene, step.name)
-      const pattern = new RegExp(step.pattern, 'm')
+      const pattern = patternOf(step.pattern)
       return running.outputs((output) => pattern.test(toBytes(output)), awaitMs)
     }
     case 'wait':
@@ -161,10 +161,18 @@ async function perform(scene: Scene, step: Transcript['steps'][number]): Promise
   }
 }
 
+/**
+ * A pattern in the multi-line mode. `\Z` is the end of the output, and after a leading `(?s)` a dot
+ * matches a newline, too.
+ */
+function patternOf(text: string): RegExp {
+  const source = text.replace(/^\(\?s\)/, '').replaceAll('\\Z', '(?![^])')
+  return new RegExp(source, text.startsWith('(?s)') ? 'ms' : 'm')
+}
+
 async function foreground(scene: Scene, step: CommandStep): Promise<void> {
   const { until, untilEmpty } = step.modifiers
-  // `\Z` is the end of the output, also in the multi-line mode.
-  const pattern = until === null ? null : new RegExp(until.replaceAll('\\Z', '(?![^])'), 'm')
+  const pattern = until === null ? null : patternOf(until)
   const enough = (finished: Finished) =>
     pattern !== null
       ? pattern.test(latin(finished.stdout)) || pattern.test(latin(finished.stderr))

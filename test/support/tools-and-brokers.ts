@@ -10,6 +10,7 @@ import { isKnownToDiffer } from './known-differences.ts'
 import type { Available } from './project.ts'
 import type { Tools } from './replay-transcript.ts'
 import { type OwnedCluster, type Scenario, type Stage, toolsOfTranscript } from './scenarios.ts'
+import { apacheStreamsApp, ownStreamsApp, streamsApp } from './streams-app.ts'
 
 export const makers = ['apache', 'jackdaw'] as const
 export type Maker = (typeof makers)[number]
@@ -18,16 +19,24 @@ export type Maker = (typeof makers)[number]
 export function toolsOf(maker: Maker): Available<Tools> {
   if (maker === 'jackdaw') {
     if (!isBuilt('topics')) return { ok: false, reason: 'not built yet: npm run build' }
-    return { ok: true, value: (tool, args) => jackdawCommand(tool, args, noCluster) }
+    return { ok: true, value: ownTools }
   }
   const had = apache()
-  return had.ok ? { ok: true, value: (tool, args) => apacheCommand(tool, args) } : had
+  return had.ok ? { ok: true, value: theirTools } : had
 }
+
+const ownTools: Tools = (tool, args) =>
+  tool === streamsApp ? ownStreamsApp(args) : jackdawCommand(tool, args, noCluster)
+
+const theirTools: Tools = (tool, args) =>
+  tool === streamsApp ? apacheStreamsApp(args) : apacheCommand(tool, args)
 
 /** Whether a scenario can run: there are enough brokers and all its tools. */
 export function isPlayable({ transcript }: Scenario, tools: Maker, broker: Maker): boolean {
-  const has = (tool: string) =>
-    tools === 'apache' ? apacheTools.includes(tool) : isBuilt(tool.replace(/^kafka-/, ''))
+  const has = (tool: string) => {
+    if (tool === streamsApp) return tools === 'jackdaw' || apacheStreamsApp([]) !== null
+    return tools === 'apache' ? apacheTools.includes(tool) : isBuilt(tool.replace(/^kafka-/, ''))
+  }
   return transcript.cluster <= brokersMax[broker] && toolsOfTranscript(transcript).every(has)
 }
 
