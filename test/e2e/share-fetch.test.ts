@@ -1,5 +1,6 @@
 /** ShareFetch and ShareAcknowledge at one real broker. Each test has its own topic and group. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { sessionPartitionsMax } from '../../src/broker/shares/session.ts'
 import { createAcls } from '../../src/client/admin/acls.ts'
 import { incrementalAlterConfigs } from '../../src/client/admin/configs.ts'
 import { describeTopics } from '../../src/client/admin/describe-topics.ts'
@@ -360,6 +361,19 @@ describe('bad input', () => {
     const forgottenTopicsData = [{ topicId: queue.topicId, partitions: [0] }]
     expect(await acquired(anna, { forgottenTopicsData })).toEqual([])
     expect(await anna.acknowledge([[0, 0, accept]])).toBe('NONE')
+  })
+
+  test('a session with too many partitions is closed', async () => {
+    const queue = await newQueue()
+    const anna = await queue.member('anna')
+    await anna.fetch(now)
+    const partitions = Array.from({ length: sessionPartitionsMax + 1 }, (_, partitionIndex) => ({
+      partitionIndex,
+      acknowledgementBatches: [],
+    }))
+    const topics = [{ topicId: queue.topicId, partitions }]
+    expect((await anna.fetch({ topics })).error).toBe('INVALID_REQUEST')
+    expect((await anna.fetch(now)).error).toBe('SHARE_SESSION_NOT_FOUND')
   })
 
   test('a group without share state gets an error', async () => {
