@@ -1,4 +1,6 @@
 /** `jackdaw why` names the true cause first, for clients that get nothing. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import kafkajs, { type Consumer, type Kafka, type Producer } from 'kafkajs'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { newSession, type Session } from './session.ts'
@@ -38,6 +40,7 @@ const write = (topic: string, count: number) =>
 type Reading = {
   readonly clientId?: string
   readonly fromBeginning?: boolean
+  readonly autoCommitThreshold?: number
   readonly each?: () => Promise<void>
 }
 
@@ -51,15 +54,20 @@ async function read(topic: string, groupId: string, options: Reading = {}): Prom
   open.push(consumer)
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning })
-  await consumer.run({ eachMessage: each })
+  await consumer.run({
+    eachMessage: each,
+    autoCommitThreshold: options.autoCommitThreshold ?? null,
+  })
   return consumer
 }
 
 let kafkaBrokers: string[] = []
 
-async function begin(options: string): Promise<void> {
+async function begin(options: string, before = ''): Promise<void> {
   session = newSession()
-  expect(await session.sh(`jackdaw start --no-registry ${options}`)).toMatchObject({ code: 0 })
+  expect(await session.sh(`${before}jackdaw start --no-registry ${options}`)).toMatchObject({
+    code: 0,
+  })
   const { brokers } = await session.status()
   kafkaBrokers = brokers.map(({ address }) => address!)
   kafka = new kafkajs.Kafka({
@@ -103,9 +111,16 @@ describe('one broker', () => {
     expect(text).toContain('did you mean payments?')
   })
 
-  test('a producer that has never written', async () => {
+  test('a producer that writes to another topic', async () => {
     await topic('empty')
-    await firstCause('empty', 'never-written')
+    await topic('emtpy')
+    await write('emtpy', 1)
+    const { evidence, command } = await firstCause('empty', 'never-written')
+    expect(evidence).toEqual(['The producer may use another topic or another cluster.'])
+    expect((await session.sh(command)).stdout).toMatch(/^emtpy +1 /m)
+    const { stdout } = await session.sh('jackdaw why empty')
+    expect(stdout).toMatch(/jackdaw doctor HOST:PORT +a producer .* of another cluster/)
+    expect(stdout).toMatch(/jackdaw top +a producer that writes to another topic or partition/)
   })
 
   test('a consumer that has started at the end', async () => {
@@ -132,7 +147,7 @@ describe('one broker', () => {
     expect(JSON.parse(shown.stdout)).toMatchObject({ offset: 7 })
   })
 
-  test('a group without members', async () => {
+  test('a group whose program now has another group.id', async () => {
     await topic('left')
     await write('left', 5)
     const consumer = await read('left', 'gone')
@@ -143,6 +158,28 @@ describe('one broker', () => {
     await write('left', 5)
     const { evidence } = await firstCause('gone', 'no-member')
     expect(evidence[0]).toContain('5 records of left wait')
+    await read('left', 'gone-v2')
+    await session.until('jackdaw why gone', (text) =>
+      text.includes('These groups have members and read the same: gone-v2.'),
+    )
+  })
+
+  test('a consumer that is slower than the producer', async () => {
+    await topic('flooded')
+    await write('flooded', 100)
+    const work = () => session.sh('sleep 0.1').then(() => {})
+    await read('flooded', 'crawling', { each: work, autoCommitThreshold: 1 })
+    let isWriting = true
+    const writing = (async () => {
+      while (isWriting) await Promise.all([write('flooded', 20), work()])
+    })()
+    try {
+      const { text } = await firstCause('crawling', 'too-slow')
+      expect(text).toMatch(/it reads [\d.]+\/s, but [\d.]+\/s are written/)
+    } finally {
+      isWriting = false
+      await writing
+    }
   })
 
   test('a member without a partition', async () => {
@@ -233,6 +270,25 @@ test('a record that one group has read, and another one has not', async () => {
     expect(stdout).toMatch(/^traced 0:7 was written at 2.*Z\.$/m)
     expect(stdout).toContain('early has not read it yet: 2 others come first.')
     expect(stdout).toMatch(/^late has committed past it at 2.*Z: worker-2$/m)
+  } finally {
+    await finish()
+  }
+})
+
+test('a disk that fails', async () => {
+  // Writes fail where a file would exceed 4000 blocks, which have 512 or 1024 bytes.
+  await begin('--override log.dirs=$PWD/a,$PWD/b', 'ulimit -f 4000; ')
+  try {
+    await session.sh('topics --create --topic one; topics --create --topic two')
+    // The broker ends with its first directory, which has the metadata log.
+    const topic = existsSync(join(session.folder, 'b', 'one-0')) ? 'one' : 'two'
+    const fill = async () => {
+      const messages = [{ value: 'x'.repeat(900_000) }]
+      for (let i = 0; i < 6; i++) await producer.send({ topic, messages })
+    }
+    await expect(fill()).rejects.toThrow()
+    const { evidence } = await firstCause(topic, 'disk-full')
+    expect(evidence[0]).toMatch(/\/b\.$/)
   } finally {
     await finish()
   }

@@ -2,8 +2,9 @@
 export const kinds = [
   'unreachable',
   'missing',
-  'no-leader',
+  // A failed disk leaves its partitions without a leader.
   'disk-full',
+  'no-leader',
   'refused',
   'too-few-in-sync',
   'no-coordinator',
