@@ -90,7 +90,7 @@ async function recordOf(run: RecordRun, decoder: RecordDecoder | null): Promise<
   const headers = recordHeaders(cursor).map(({ key, value }) => [key, textOf(copied(value))])
   const decoded: RecordView = decoder === null ? run : await decoder.decode(run)
   const isDecoded = decoded !== run
-  return {
+  const record = {
     topic,
     partition,
     offset: Number(run.offset()),
@@ -102,6 +102,9 @@ async function recordOf(run: RecordRun, decoder: RecordDecoder | null): Promise<
     valueBytes,
     ...(decoded.schema !== undefined && { schema: decoded.schema.title }),
   }
+  // Not enumerable, so that tests can compare a record with a plain object.
+  const json = () => JSON.parse(record.value ?? 'null')
+  return Object.defineProperty(record, 'json', { value: json }) as KafkaRecord
 }
 
 /** The consumer reuses its buffers, so the bytes must be copied. */

@@ -64,6 +64,8 @@ export interface KafkaRecord {
   headers: { [name: string]: string | null }
   keyBytes: Uint8Array | null
   valueBytes: Uint8Array | null
+  /** The value, parsed as JSON. Null for a record without a value. */
+  json<Value = unknown>(): Value
 }
 
 export interface ReadOptions {
@@ -162,6 +164,8 @@ export interface Kafka {
   fail(failure: FailureOptions): Promise<Failure>
   /** Disconnects a broker from the others or from everybody, or slows the network down. */
   fail(failure: NetworkFailureOptions): Promise<NetworkFailure>
+  // TypeScript explains a wrong call with the last signature. This one knows all names of fields.
+  fail(failure: FailureOptions | NetworkFailureOptions): Promise<NetworkFailure>
   /**
    * Saves topics, records, configurations and committed offsets for `rollback`. Replaces an earlier
    * checkpoint.

@@ -100,6 +100,11 @@ describe('jackdaw run', () => {
     expect(readdirSync(folder)).toEqual([])
   })
 
+  test('keeps no logs of a command that Ctrl-C has ended', async () => {
+    expect(await said('run', 'sh', '-c', 'kill -INT $$')).toMatchObject({ code: 130, stderr: '' })
+    expect(readdirSync(folder)).toEqual([])
+  })
+
   test.each([
     { args: ['no-such-command'], code: 127, why: 'no-such-command: there is no such command' },
     { args: ['--brokers', '0', 'true'], code: 125, why: '--brokers takes a whole number' },
@@ -221,6 +226,7 @@ describe('startKafka', () => {
         const [first, second] = await kafka.records(topic)
         const read = { topic, partition: 1, offset: 0, timestamp: 1000, key: 'k', headers }
         expect(first).toMatchObject({ ...read, value: `{"n":${index}}` })
+        expect(first!.json()).toEqual({ n: index })
         expect(second).toMatchObject({ key: null, headers: {}, valueBytes: Buffer.from([0xff]) })
       }
     } finally {

@@ -2,7 +2,7 @@ import { constants } from 'node:os'
 import { join } from 'node:path'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { makeTemporaryFolder } from '../../host/private-folder.ts'
-import type { Machine } from '../run/machine.ts'
+import { exitCodeOf, type Machine } from '../run/machine.ts'
 import { type PrivateCluster, startAttachedCluster } from './attached-cluster.ts'
 import type { Context } from './context.ts'
 import { newBrokerIds } from './start.ts'
@@ -64,7 +64,8 @@ export async function run(
       ...{ ...variables, ...addressVariables(address, more), ...own },
     }
     const { code, hasRun } = await runCommand(command, env, { host, machine })
-    if (hasRun && code !== 0) {
+    // Whoever presses Ctrl-C does not look for a failure.
+    if (hasRun && code !== 0 && code !== exitCodeOf.SIGINT) {
       stderr.write(`jackdaw: the brokers' logs are in ${keepLogs(host, root)}\n`)
     }
     return code
