@@ -316,6 +316,17 @@ describe('a client logs in with what client-config printed', () => {
   })
 })
 
+test('confluent-kafka logs in with the dict that client-config printed', async (ctx) => {
+  const requirements = join(clientFolder, 'confluent-kafka', 'requirements.txt')
+  const python = pythonWith(requirements, 'confluent-kafka')
+  if (!python.ok) return ctx.skip(python.reason)
+  const program = `${await configFor('confluent-kafka')}
+from confluent_kafka import Producer
+print(len(Producer(login).list_topics(timeout=60).brokers) > 0)`
+  const { stdout, stderr } = await run({ command: python.value, args: ['-c', program] })
+  expect(stdout.toString(), stderr.toString()).toBe('True\n')
+})
+
 test('client-config warns if others can read the file that it writes', async () => {
   const { command, args } = jackdawCommand('jackdaw', ['client-config', 'alice', '--for', 'env'])!
   const shell = { command: 'sh', args: ['-c', 'umask 022; exec "$@" > "$0"'], env }

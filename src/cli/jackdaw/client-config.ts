@@ -27,6 +27,7 @@ export const clientConfigs: { readonly [client: string]: (login: Login) => strin
   librdkafka,
   kafkajs,
   python,
+  'confluent-kafka': confluentKafka,
   go,
   env,
   registry,
@@ -148,6 +149,19 @@ login = {
     "sasl_mechanism": "${mechanism}",
     "sasl_plain_username": ${quoted(user)},
     "sasl_plain_password": ${quoted(password)},
+}
+`
+}
+
+function confluentKafka({ addresses, authority, user, password }: Login): string {
+  return `# For confluent-kafka: Producer(login), Consumer({**login, "group.id": "billing"})
+login = {
+    "bootstrap.servers": ${quoted(addresses.join(','))},
+    "security.protocol": "SASL_SSL",
+    "ssl.ca.location": ${quoted(authority)},
+    "sasl.mechanisms": "${mechanism}",
+    "sasl.username": ${quoted(user)},
+    "sasl.password": ${quoted(password)},
 }
 `
 }
