@@ -248,6 +248,10 @@ jackdaw: wrong.yaml:6: topic many cannot have 4 replicas: there are 3 brokers
 jackdaw: refused.yaml:8: topic value: Invalid value soon for configuration retention.ms: Not a number of type LONG
 `)
   expect((await sh('topics --list')).stdout).not.toContain('fine')
+  await sh("sed -i.old 's/  fine:/  fine: { replicas: 9 }/' refused.yaml")
+  expect((await sh('jackdaw apply refused.yaml')).stderr).toMatch(
+    /:2: topic fine cannot have 9 replicas.*\n.*:5: topic typo: .*did you mean "retention.ms"/,
+  )
 })
 
 test('start --apply creates the topics, and starts no broker if the file has an error', async () => {

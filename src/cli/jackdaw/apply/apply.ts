@@ -12,7 +12,7 @@ import type { Context } from '../context.ts'
 import { withOwnRegistry, withRegistryOf } from '../registry/of-cluster.ts'
 import { schemaTopicName } from '../registry/schema-topic.ts'
 import { carryOut } from './carry-out.ts'
-import { judge } from './check.ts'
+import { judge, misspeltConfigs } from './check.ts'
 import { type ConnectOptions, withNamedCluster, withPlainErrors } from './connect.ts'
 import { encodeRecords, type PartSchemas } from './encode-records.ts'
 import { MadeTopics } from './made-topics.ts'
@@ -153,7 +153,7 @@ async function prepare(
 
   const state = { brokers: brokers.length, names, topics: now }
   const { changes: all, faults } = planOf(topics, state, { recreate, removable })
-  if (faults.length > 0) throw errorOf(faults)
+  if (faults.length > 0) throw errorOf([...faults, ...topics.flatMap(misspeltConfigs)])
   const changes = all.filter((change) => {
     // The registry creates its topic with the first schema.
     const isOfRegistry = change.kind === 'create' && change.topic.name === schemaTopicName

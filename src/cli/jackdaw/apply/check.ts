@@ -71,6 +71,18 @@ export async function judge(cluster: Cluster, changes: readonly Change[]): Promi
   return { faults, created }
 }
 
+/** For a file with other faults, about which the cluster is not asked. */
+export function misspeltConfigs({ name, configs }: WantedTopic): Fault[] {
+  return [...configs].flatMap(([config, { path }]) => {
+    const meant = meantConfig(config)
+    const message = `topic ${name}: Unknown topic config name: ${config}; did you mean "${meant}"?`
+    return meant === null ? [] : [{ path, message }]
+  })
+}
+
+const meantConfig = (config: string): string | null =>
+  Object.hasOwn(topicConfigs, config) ? null : nearest(config, Object.keys(topicConfigs))
+
 export function newTopic({ name, partitions, replicas, configs }: WantedTopic): NewTopic {
   const set = [...configs].flatMap(([config, { value }]) =>
     value === null ? [] : [[config, value]],
@@ -113,8 +125,7 @@ export function configChanges(changes: readonly Change[]): Map<Resource, ConfigC
 function refusal({ name, path, configs }: WantedTopic, { message }: KafkaError): Fault {
   const words = message.split(/[\s:'"]+/)
   const [config, given] = [...configs].find(([each]) => words.includes(each)) ?? []
-  const isUnknown = config !== undefined && !Object.hasOwn(topicConfigs, config)
-  const meant = isUnknown ? nearest(config, Object.keys(topicConfigs)) : null
+  const meant = config === undefined ? null : meantConfig(config)
   const advice = meant === null ? '' : `; did you mean "${meant}"?`
   return { path: given?.path ?? path, message: `topic ${name}: ${message}${advice}` }
 }
