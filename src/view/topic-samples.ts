@@ -4,8 +4,10 @@ import { Flow } from './series.ts'
 import type { PartitionView, TopicView } from './types.ts'
 
 /** Apache Kafka marks only its own topics. Those of other programs begin with two underscores. */
-export const isInternalTopic = ({ isInternal, name }: TopicMetadata): boolean =>
-  isInternal || name.startsWith('__')
+export const isInternalTopic = ({
+  isInternal,
+  name,
+}: Pick<TopicMetadata, 'isInternal' | 'name'>): boolean => isInternal || name.startsWith('__')
 
 export class TopicSamples {
   metadata: TopicMetadata

@@ -8,6 +8,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { pause } from '../../host/clock.ts'
 import { errorName, KafkaError } from '../../protocol/errors.ts'
 import { ToolError } from '../errors/tool-error.ts'
+import { plainWord } from '../output/shell-word.ts'
 import { commandName, isForPerson, type Machine } from '../run/machine.ts'
 
 export interface TopicUser {
@@ -36,7 +37,7 @@ export async function openTopic<T>(
 
 /**
  * Looks for a topic before a consumer subscribes to it. With `create`, also creates it, as the
- * consumer would.
+ * consumer would. `jackdaw consume` at a terminal refuses a name that looks mistyped.
  */
 export async function ensureTopic(
   topic: string,
@@ -45,6 +46,12 @@ export async function ensureTopic(
 ): Promise<void> {
   const missing = await findMissingTopic(topic, user)
   if (missing === null) return
+  const { verb, stdout } = user.machine
+  if (verb !== undefined && stdout.isTerminal && missing.meant !== null) {
+    throw new ToolError(`there is no topic ${topic}; did you mean ${missing.meant}?`, {
+      hint: `"jackdaw topics --create --topic ${plainWord(topic)}" creates it.`,
+    })
+  }
   const isCreated = create && (await createTopic(topic, user))
   const became = isCreated ? 'did not exist and was created' : 'does not exist'
   tell(topic, user, { ...missing, became })

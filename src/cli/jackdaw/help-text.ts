@@ -1,4 +1,5 @@
 /** The texts of `jackdaw --help` and `jackdaw --version`. */
+import type { Command } from 'commander'
 import { jackdawVersion } from '../../base/version.ts'
 import { kafkaVersion } from '../options/common.ts'
 
@@ -10,21 +11,70 @@ Begin with:
   jackdaw console-consumer --topic orders --from-beginning
 `
 /** What a person sees who types only `jackdaw`. */
-export const firstScreen = `A small Kafka for one machine: Apache Kafka's tools, and a broker that they start when they need one.
+export const firstScreen = `A small Kafka for one machine. Its tools start a broker when they need one.
 
-  jackdaw produce orders hello               write a record; the topic is made
-  jackdaw consume orders --from-beginning    print the records of a topic, and wait for new ones
-  jackdaw find orders hello                  search a topic
-  jackdaw topics --create --topic orders     make a topic, with --partitions 3 if you like
-  jackdaw lag billing                        how far a group is behind
-  jackdaw why orders                         why nothing arrives
+  jackdaw produce orders hello              write a record; the topic is made
+  jackdaw consume orders --from-beginning   print its records, and wait for more
+  jackdaw find orders hello                 search a topic
+  jackdaw topics --create --topic orders    make a topic
+  jackdaw lag billing                       how far a group is behind
+  jackdaw why orders                        why nothing arrives
 
-  jackdaw start    status    stop            the local cluster
-  jackdaw top      ui                        all of it at a glance, at the terminal or in the browser
-  jackdaw run -- npm test                    a private cluster for your tests
+  jackdaw start    status    stop           the local cluster
+  jackdaw top      ui                       at a glance, here or in the browser
+  jackdaw run -- npm test                   a private cluster for your tests
 
-"jackdaw --help" lists all commands, and "jackdaw <command> --help" explains one.
+"jackdaw --help" lists all commands; "jackdaw <command> --help" explains one.
 `
+
+/** What most people type after a verb. Verbs that need nothing are missing. */
+const usualWords: { readonly [verb: string]: string } = {
+  start: '--brokers 3',
+  run: '-- npm test',
+  stop: '2',
+  kill: '2 --hard',
+  pause: '2',
+  resume: '2',
+  fail: 'Produce NOT_ENOUGH_REPLICAS --times 3 --topic orders',
+  'remove-broker': '3',
+  status: '--watch',
+  logs: '--follow',
+  top: '--cluster staging',
+  ui: '--read-only',
+  why: 'orders',
+  registry: '--cluster staging',
+  apply: 'topics.yaml --plan',
+  export: '> topics.yaml',
+  broker: '--config server.properties',
+  user: 'add alice',
+  'user add': 'alice',
+  'user remove': 'alice',
+  'client-config': 'alice --for java > client.properties',
+  find: 'orders order-17',
+  schemas: 'show orders-value',
+  'schemas show': 'orders-value',
+  'schemas check': 'order.avsc --subject orders-value',
+  'schemas register': 'order.avsc --subject orders-value',
+  'schemas compare': 'orders-value 1 2',
+  'schemas delete': 'orders-value 2',
+  shims: '--short ~/bin',
+  doctor: 'localhost:9092',
+  copy: 'orders --from-cluster staging --last 10m',
+  clusters: 'add staging kafka.staging:9092',
+  'clusters add': 'staging kafka.staging:9093 --config staging.properties',
+  'clusters remove': 'staging',
+  completion: 'bash',
+}
+
+/** The help of a verb begins with what it does, and with an example. */
+export function helpHead(command: Command): string {
+  const text = command.description()
+  if (command.parent === null) return text
+  const outer = command.parent.parent === null ? '' : `${command.parent.name()} `
+  const verb = `${outer}${command.name()}`
+  const example = `jackdaw ${verb} ${usualWords[verb] ?? ''}`.trimEnd()
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.\n\nFor example: ${example}`
+}
 
 export const versions = `jackdaw ${jackdawVersion}, with Node ${process.versions.node}; speaks the protocol of Apache Kafka ${kafkaVersion}`
 

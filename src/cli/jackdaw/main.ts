@@ -12,7 +12,7 @@ import { runToEnd, runTool, systemMachine } from '../run/run-tool.ts'
 import { toolNamed } from '../tools.ts'
 import type { Verb } from './completion/complete.ts'
 import { type Context, context } from './context.ts'
-import { firstScreen, introduction, toolGroups, versions } from './help-text.ts'
+import { firstScreen, helpHead, introduction, toolGroups, versions } from './help-text.ts'
 import { type Shorthand, short, toolWords } from './shorthands.ts'
 
 if (process.argv[2] === 'help' && toolNamed(process.argv[3] ?? '') !== undefined) {
@@ -84,6 +84,7 @@ function declare(machine: Machine, exit: (code: number) => void): Command {
       '\n"jackdaw <command> --help" shows the options and examples of a command.',
     )
     .version(versions, '-v, --version', 'print the versions of Jackdaw, Node and Kafka')
+    .configureHelp({ commandDescription: helpHead })
     .exitOverride()
     .configureOutput({
       writeOut: (text) => machine.stdout.write(text),
@@ -235,7 +236,7 @@ Exit code 2: everything is ready, and the last step waits for --yes.
   cluster('top', 'show brokers, topics, records and groups on the whole screen')
     .option('--registry <url>', 'the schema registry of the records')
     .action(async (options) => exit(await (await import('./top/top.ts')).top(at(options), options)))
-  cluster('ui', 'show the same in a page of your browser')
+  cluster('ui', 'show brokers, topics, records and groups in a page of your browser')
     .option('--registry <url>', 'the schema registry of the records')
     .option('--port <number>', 'the port of the page (9900, or a free one)')
     .option('--host <address>', 'listen on this address instead of 127.0.0.1')
@@ -326,7 +327,10 @@ Exit code 0: nothing is wrong. Exit code 1: a cause was found.
     (await import('./users.ts')).removeUser(at(options), name),
   )
   verb('client-config <user>', 'print the settings with which a client logs in as this user')
-    .option('--for <client>', 'java, librdkafka, kafkajs, python, go, env or registry')
+    .option(
+      '--for <client>',
+      'java, librdkafka, kafkajs, python, confluent-kafka, go, env or registry',
+    )
     .action(async (name, options) =>
       (await import('./client-config.ts')).clientConfig(at(options), name, options),
     )
@@ -527,7 +531,7 @@ A share group gives up a record that a member rejects, or that was delivered too
     )
   const clusters = program
     .command('clusters')
-    .description('list the clusters with names, for --cluster NAME, and whether they answer')
+    .description('list the local clusters and those with names, and whether they answer')
     .option('--json', 'for programs')
     .action(async (options) => (await import('./clusters.ts')).listClusters(at({}), options))
   clusters

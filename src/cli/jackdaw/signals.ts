@@ -10,8 +10,11 @@ export async function kill(
   { hard = false }: { hard?: boolean },
 ): Promise<void> {
   const ids = brokersNamed(brokerIds(host, home), named)
-  for (const id of await stopBrokers(host, home, ids, hard ? 'SIGKILL' : 'SIGTERM')) {
-    machine.stdout.write(`broker ${id} ${hard ? 'killed' : 'stopped'}\n`)
+  const stopped = await stopBrokers(host, home, ids, hard ? 'SIGKILL' : 'SIGTERM')
+  for (const id of stopped) machine.stdout.write(`broker ${id} ${hard ? 'killed' : 'stopped'}\n`)
+  if (!machine.stderr.isTerminal) return
+  for (const id of ids.filter((id) => !stopped.includes(id))) {
+    machine.stderr.write(`broker ${id} does not run\n`)
   }
 }
 

@@ -5,6 +5,7 @@ import { dataPath, type Home, propertiesPath } from '../../cluster/home.ts'
 import { runningRegistry } from '../../cluster/registry.ts'
 import { pause } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
+import { isInternalTopic } from '../../view/topic-samples.ts'
 import { fittingColumns } from '../output/columns.ts'
 import { inTurn, redrawn } from '../output/screen.ts'
 import { tableWidth } from '../output/table.ts'
@@ -46,7 +47,8 @@ async function look(
   drawn = inTurn,
 ): Promise<number> {
   const brokers = statusOf(host, home)
-  const health = healthOf(brokers, await askCluster(brokers), fullDisks(host.disk, brokers))
+  const answers = await askCluster(brokers)
+  const health = healthOf(brokers, answers, fullDisks(host.disk, brokers))
   const views = brokers.map((broker) => view(host, home, broker))
   const registry = runningRegistry(host, home)
   const graduation = readGraduation(host, home)
@@ -78,9 +80,11 @@ async function look(
     })
     const schemas = registry === null ? '' : `schemas on ${registry.url}\n`
     const moving = graduation === null ? '' : `${graduationNote(graduation, home)}\n`
-    machine.stdout.write(
-      drawn(`home ${home.root}\n${shown}${schemas}${moving}${sentence(health)}\n`),
-    )
+    const internal = (machine.stdout.isTerminal ? (answers?.topics ?? []) : [])
+      .filter(isInternalTopic)
+      .reduce((sum, { partitions }) => sum + partitions.length, 0)
+    const verdict = sentence(health, internal)
+    machine.stdout.write(drawn(`home ${home.root}\n${shown}${schemas}${moving}${verdict}\n`))
   }
   return views.length > 0 && health.verdict === 'healthy' ? 0 : 1
 }
@@ -98,9 +102,14 @@ function fullDisks(disk: Disk, brokers: readonly BrokerStatus[]): string[] {
   })
 }
 
-function sentence({ verdict, problems, controllerId, partitions }: Health): string {
+/** `internal` is the number of partitions that a person has not made. */
+function sentence(
+  { verdict, problems, controllerId, partitions }: Health,
+  internal: number,
+): string {
   const said = controllerId === null ? [] : [`controller ${controllerId}`]
   if (partitions !== null) said.push(`${partitions.total} partitions`)
+  if (internal > 0) said.push(`${internal} of them in internal topics`)
   return `${verdict}: ${[...problems, ...said].join(', ')}`
 }
 

@@ -1,4 +1,5 @@
 import type { CommandNames } from '../run/command-names.ts'
+import { hasTerminal, type Machine } from '../run/machine.ts'
 import type { OptionDeclaration, ToolDeclaration } from './declare.ts'
 
 const widthMax = 80
@@ -17,8 +18,6 @@ export function helpText(tool: ToolDeclaration, commands: CommandNames): string 
   const all = [...tool.options, ...(tool.commands ?? []).flatMap(({ options }) => options)]
   const wanted = Math.max(...all.map((each) => synopsis(each).length))
   const left = Math.min(wanted, Math.floor((widthMax - gap) / 2))
-  const examples = new RegExp(`(?<=^|\\| )(?:${tool.name}|console-\\w+)(?= )`, 'g')
-  const named = (command: string) => command.replace(examples, commands.of)
   const lines = [
     ...columns([['Option', 'Description']], left),
     ...columns([['------', '-----------']], left),
@@ -30,8 +29,27 @@ export function helpText(tool: ToolDeclaration, commands: CommandNames): string 
   }
   if (ownRows.length > 0) lines.push('', 'Of Jackdaw:', ...columns(ownRows, left))
   if (tool.examples.length > 0) lines.push('', 'Examples:')
-  for (const { does, command } of tool.examples) lines.push(`  # ${does}`, `  ${named(command)}`)
+  lines.push(...exampleLines(tool, commands))
   return `${lines.map((line) => line.trimEnd()).join('\n')}\n`
+}
+
+/** The answer to `--help`. At a terminal, the first example stands before the long table. */
+export function askedHelp(
+  tool: ToolDeclaration,
+  machine: Pick<Machine, 'commands' | 'stdout' | 'stderr'>,
+  summary = tool.summary,
+): string {
+  const first = hasTerminal(machine) ? exampleLines(tool, machine.commands).slice(0, 2) : []
+  const head = first.length === 0 ? [summary] : [summary, '', ...first, '']
+  return `${head.join('\n')}\n${helpText(tool, machine.commands)}`
+}
+
+function exampleLines({ name, examples }: ToolDeclaration, commands: CommandNames): string[] {
+  const names = new RegExp(`(?<=^|\\| )(?:${name}|console-\\w+)(?= )`, 'g')
+  return examples.flatMap(({ does, command }) => [
+    `  # ${does}`,
+    `  ${command.replace(names, commands.of)}`,
+  ])
 }
 
 function sorted(options: readonly OptionDeclaration[]): OptionDeclaration[] {

@@ -5,7 +5,7 @@ import type { ToolError } from '../errors/tool-error.ts'
 import { parseCommand, serverMissing } from '../options/argparse.ts'
 import { kafkaVersion } from '../options/common.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
-import { helpText } from '../options/help.ts'
+import { askedHelp } from '../options/help.ts'
 import type { Options } from '../options/options.ts'
 import { chosenForm, type Form } from '../output/form.ts'
 import type { Machine } from './machine.ts'
@@ -47,7 +47,7 @@ export function commandTool(
   const run = async (machine: Machine): Promise<number> => {
     const { command, options } = parseCommand(machine.argv, declaration, parserFailure)
     if (options.has('help')) {
-      machine.stdout.write(`${declaration.summary}\n${helpText(declaration, machine.commands)}`)
+      machine.stdout.write(askedHelp(declaration, machine))
       return helpCode
     }
     if (options.has('version')) {

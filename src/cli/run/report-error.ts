@@ -1,7 +1,7 @@
 import { exceptionText, sentenceOf } from '../errors/exceptions.ts'
 import { isClosedPipe, isFinal, ToolError } from '../errors/tool-error.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
-import { helpText } from '../options/help.ts'
+import { askedHelp, helpText } from '../options/help.ts'
 import { commandName, isForPerson, type Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
 
@@ -55,7 +55,7 @@ function printForPerson(error: unknown, { declaration }: Tool, machine: Machine)
   if (isHelp(sentence, declaration)) {
     const wasAsked = argv.length > 0
     const output = wasAsked ? stdout : stderr
-    output.write(`${sentence}\n${helpText(declaration, commands)}`)
+    output.write(askedHelp(declaration, machine, sentence))
     return wasAsked ? 0 : 1
   }
   if (sentence !== '') stderr.write(`${commandName(declaration.name, machine)}: ${sentence}\n`)

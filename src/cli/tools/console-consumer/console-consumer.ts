@@ -212,7 +212,8 @@ function pointAt(consumer: Consumer, ranges: readonly Range[]): void {
 }
 
 function tellEnding(ending: Ending, opened: OpenConsumer, machine: Machine): void {
-  if (ending.kind === 'closed') {
+  // A person who has added `| head` knows why the output ends.
+  if (ending.kind === 'closed' && !machine.stderr.isTerminal) {
     machine.stderr.write('Unable to write to standard out, closing consumer.\n')
   }
   if (ending.kind !== 'failed') return

@@ -115,7 +115,8 @@ async function prepare(options: Options, machine: Machine) {
 
 /** Returns the exit code. */
 function tellEnding(ending: Ending, machine: Machine): number {
-  if (ending.kind === 'closed') {
+  // A person who has added `| head` knows why the output ends.
+  if (ending.kind === 'closed' && !machine.stderr.isTerminal) {
     machine.stderr.write('Unable to write to standard out, closing consumer.\n')
   }
   if (ending.kind !== 'failed') return 0

@@ -46,8 +46,11 @@ export function isLagReport(options: Options): boolean {
 export const isOfAnyType = (options: Options): boolean =>
   options.has('any-type') || options.has('history') || isLagReport(options)
 
-export const modeWarning =
+const modeWarning =
   'WARN: No action will be performed as the --execute option is missing. In version 5.0, this command will require either --dry-run or --execute to be specified. You should add the --dry-run option explicitly if you are scripting this command and want to keep the current default behavior without prompting.\n'
+
+/** Gets Kafka's text, and one for a terminal. */
+type Warn = (text: string, forPerson: string) => void
 
 /**
  * Checks everything that can be checked without a broker. Like Kafka's tool, it counts the actions
@@ -55,7 +58,7 @@ export const modeWarning =
  */
 export function ensureSensible(
   options: Options,
-  { needsServer, warn }: { needsServer: boolean; warn: (text: string) => void },
+  { needsServer, warn }: { needsServer: boolean; warn: Warn },
 ): Action {
   if (needsServer && !options.has('validate-regex')) requireOptions(options, 'bootstrap-server')
   if (options.has('describe')) ensureDescribable(options)
@@ -74,7 +77,9 @@ export function ensureSensible(
   refuseTogether(options, 'group', ['all-groups', 'list'])
   refuseTogether(options, 'topic', ['list', 'describe'])
   const given = actions.filter((action) => options.has(action))
-  if (given.length === 0 && options.has('history')) {
+  // `--since` needs `--describe`, so people add it here, too.
+  const isOnlyDescribe = given.every((action) => action === 'describe') && !isLagReport(options)
+  if (options.has('history') && (given.length === 0 || isOnlyDescribe)) {
     requireGroups(options, 'history')
     return 'history'
   }
@@ -108,9 +113,9 @@ export function ensureDescribable(options: Options): void {
   }
 }
 
-function ensureResettable(options: Options, warn: (text: string) => void): void {
+function ensureResettable(options: Options, warn: Warn): void {
   if (options.has('dry-run') || options.has('execute')) requireMode(options)
-  else warn(modeWarning)
+  else warn(modeWarning, 'Nothing is changed. --execute sets these offsets.\n')
   requireGroups(options, 'reset-offsets')
   ensureOneScenario(options)
 }

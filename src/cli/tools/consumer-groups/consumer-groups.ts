@@ -35,7 +35,7 @@ async function run(machine: Machine): Promise<number> {
     const server: Server = isLocal ? await findServer(options, machine) : { kind: 'none', why: '' }
     const action = ensureSensible(options, {
       needsServer: server.kind === 'none',
-      warn: (text) => stderr.write(text),
+      warn: (text, forPerson) => stderr.write(stderr.isTerminal ? forPerson : text),
     })
     if (action !== 'validate-regex') return await perform(action, { options, server, machine })
     await validateRegex(options, machine)

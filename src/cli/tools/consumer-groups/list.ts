@@ -18,9 +18,19 @@ export async function list({ options, admin, machine }: Run): Promise<undefined>
   const groups = await listConsumerGroups(admin, isFiltered ? filter : null)
   const columns = { type: options.has('type'), state: options.has('state') }
   if (form === 'json') machine.stdout.write(jsonLine(groups))
-  else if (form === 'plain' || (groups.length > 0 && !isFiltered)) {
-    machine.stdout.write(plainList(groups, columns))
-  } else await show(shownList(groups, columns), { form, machine })
+  else if (form === 'plain') machine.stdout.write(plainList(groups, columns))
+  else if (groups.length > 0 && !isFiltered) machine.stdout.write(foldedList(groups))
+  else await show(shownList(groups, columns), { form, machine })
+}
+
+/** Each `console-consumer` without `--group` leaves an empty group. A person gets their number. */
+function foldedList(groups: readonly ListedGroup[]): string {
+  const shown = groups.filter(
+    ({ group, state }) => state !== 'Empty' || !/^console-consumer-\d+$/.test(group),
+  )
+  const count = groups.length - shown.length
+  const rest = `(${count} empty ${count === 1 ? 'group' : 'groups'} of console-consumer; --state lists all)\n`
+  return plainList(shown, { type: false, state: false }) + (count === 0 ? '' : rest)
 }
 
 export const groupStates = [

@@ -5,7 +5,7 @@ import { fileExists } from '../../../host/files.ts'
 import { exceptionText, javaError, sentenceOf, textOf } from '../../errors/exceptions.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import { parseCommand } from '../../options/argparse.ts'
-import { helpText } from '../../options/help.ts'
+import { askedHelp } from '../../options/help.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
 import { terminalText } from '../../output/terminal-text.ts'
@@ -26,7 +26,7 @@ async function run(machine: Machine): Promise<number> {
   const isPerson = isForPerson(machine)
   const { options } = parseCommand(machine.argv, isPerson ? forPeople : declaration)
   if (options.has('help')) {
-    stdout.write(`${declaration.summary}\n${helpText(declaration, machine.commands)}`)
+    stdout.write(askedHelp(declaration, machine))
     return 0
   }
   const path = options.text('snapshot') ?? (await localMetadataLog(options, machine))

@@ -11,7 +11,7 @@ import { writeRefusal } from '../../connect/write-refusal.ts'
 import { javaText } from '../../errors/exceptions.ts'
 import { uncaught } from '../../errors/reports.ts'
 import { parseCommand, serverMissing } from '../../options/argparse.ts'
-import { helpText } from '../../options/help.ts'
+import { askedHelp } from '../../options/help.ts'
 import type { Options } from '../../options/options.ts'
 import { clientMetricsText } from '../../output/client-metrics.ts'
 import { figuresShown } from '../../output/figures.ts'
@@ -34,7 +34,7 @@ async function run(machine: Machine): Promise<number> {
   const { argv, stdout } = machine
   const { options } = argv.length === 0 ? { options: null } : parseCommand(argv, declaration)
   if (options === null || options.has('help')) {
-    stdout.write(`${declaration.summary}\n${helpText(declaration, machine.commands)}`)
+    stdout.write(askedHelp(declaration, machine))
     return options === null ? 0 : 1
   }
   const server = await findServer(options, machine)

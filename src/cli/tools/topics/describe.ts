@@ -8,7 +8,7 @@ import type { Form } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
-import { findTopicsOrFail } from './selection.ts'
+import { findTopicsOrFail, internalTopics } from './selection.ts'
 import { listTopicNames } from './shared.ts'
 import {
   findLiveBrokers,
@@ -32,7 +32,8 @@ export async function describe({ options, cluster, machine, form }: Run): Promis
   }
   const live = await findLiveBrokers(cluster)
   const shown = reported(views, { report, liveBrokers: live })
-  await showTopics(shown, { report, form, machine })
+  const isNamed = options.has('topic') || options.has('topic-id')
+  await showTopics(shown, { report, form, machine, isNamed })
 }
 
 async function chooseTopics(options: Options, cluster: Cluster): Promise<TopicView[]> {
@@ -55,14 +56,17 @@ async function idsOf(cluster: Cluster): Promise<ReadonlySet<string>> {
   return new Set([...cluster.cache.topics.values()].map(({ topicId }) => topicId))
 }
 
+/** `isNamed`: the command line names the topics. */
+type Showing = { report: Report; machine: Machine; isNamed: boolean }
+
 async function showTopics(
   topics: readonly TopicView[],
-  { report, form, machine }: { report: Report; form: Form; machine: Machine },
+  { report, form, machine, isNamed }: Showing & { form: Form },
 ): Promise<void> {
   const { stdout } = machine
   if (form === 'json') stdout.write(jsonLine(topics.map(jsonTopic)))
   else if (form === 'plain') stdout.write(plainTopics(topics, report))
-  else stdout.write(await topicsTable(topics, { report, machine }))
+  else stdout.write(await topicsTable(topics, { report, machine, isNamed }))
 }
 
 /** The JSON output that docs/json.md documents. */
@@ -127,7 +131,7 @@ function partitionLine(topic: string, view: PartitionView): string {
  */
 async function topicsTable(
   topics: readonly TopicView[],
-  { report, machine }: { report: Report; machine: Machine },
+  { report, machine, isNamed }: Showing,
 ): Promise<string> {
   const output = await import('../../output/table.ts')
   const colour = output.colours(machine)
@@ -142,11 +146,20 @@ async function topicsTable(
         .filter(({ isDefault }) => !isDefault)
         .map((each) => `  ${each.name} = ${each.value}\n`)
         .join('')
-      const rows = report.overrides ? '' : partitionsTable(partitions, output, machine)
+      const isFolded =
+        !isNamed && !isReport && internalTopics.has(name) && partitions.every(isHealthy)
+      const rows = report.overrides
+        ? ''
+        : isFolded
+          ? `All are in sync; --topic ${name} lists them.\n`
+          : partitionsTable(partitions, output, machine)
       return `${colour.bold(name)}  ${colour.dim(counts)}\n${colour.dim(settings)}${rows}`
     })
     .join('\n')
 }
+
+const isHealthy = ({ leader, isr, replicas, reassignment }: PartitionView): boolean =>
+  leader !== null && isr.length === replicas.length && reassignment === undefined
 
 function partitionsTable(
   partitions: readonly PartitionView[],

@@ -6,17 +6,18 @@ import { findTopics } from './selection.ts'
 
 export async function list({ options, cluster, machine, form }: Run): Promise<void> {
   const found = await findTopics(options, cluster)
-  await showNames(found, { form, machine })
+  const none = options.has('topic') ? 'There are no such topics.' : 'There is no topic yet.'
+  await showNames(found, { form, machine, none })
 }
 
 async function showNames(
   names: readonly string[],
-  { form, machine: { stdout } }: { form: Form; machine: Machine },
+  { form, machine: { stdout }, none }: { form: Form; machine: Machine; none: string },
 ): Promise<void> {
   if (form === 'json') stdout.write(jsonLine(names))
   // For a person, a sentence replaces the empty line.
   else if (form === 'table') {
-    stdout.write(names.map((name) => `${name}\n`).join('') || 'There are no such topics.\n')
+    stdout.write(names.map((name) => `${name}\n`).join('') || `${none}\n`)
   } else stdout.write(plainNames(names))
 }
 

@@ -66,7 +66,11 @@ function listed(names: readonly string[]): string {
   return `${count}: ${[...names.slice(0, shownMax), ...rest].join(', ')}`
 }
 
-const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state'])
+export const internalTopics = new Set([
+  '__consumer_offsets',
+  '__transaction_state',
+  '__share_group_state',
+])
 
 /** The existing topics that match `--topic`, sorted. Without a pattern, all topics. */
 export function matchingTopics(

@@ -11,7 +11,7 @@ import { isException, javaError, javaText } from '../../errors/exceptions.ts'
 import { uncaught } from '../../errors/reports.ts'
 import { isClosedPipe, type ToolError } from '../../errors/tool-error.ts'
 import { fault, parseCommand, serverMissing } from '../../options/argparse.ts'
-import { helpText } from '../../options/help.ts'
+import { askedHelp } from '../../options/help.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
@@ -30,7 +30,7 @@ async function run(machine: Machine): Promise<number> {
   const { argv, stdout } = machine
   const { options } = argv.length === 0 ? { options: null } : parseCommand(argv, declaration)
   if (options === null || options.has('help')) {
-    stdout.write(`${declaration.summary}\n${helpText(declaration, machine.commands)}`)
+    stdout.write(askedHelp(declaration, machine))
     // Like Kafka's tool, exits with 1 after --help.
     return options === null ? 0 : 1
   }

@@ -10,7 +10,7 @@ import { readArgumentFile } from '../../connect/settings/argument-file.ts'
 import { exceptionOf, illegalArgument } from '../../errors/exceptions.ts'
 import { uncaught } from '../../errors/reports.ts'
 import { fault, parseCommand, serverMissing } from '../../options/argparse.ts'
-import { helpText } from '../../options/help.ts'
+import { askedHelp } from '../../options/help.ts'
 import type { Options } from '../../options/options.ts'
 import { clientTopicsRefusedEvent } from '../../output/log.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
@@ -23,12 +23,12 @@ export const verifiableProducer: Tool = { declaration, run, failure: uncaught }
 async function run(machine: Machine): Promise<number> {
   const { argv, stdout } = machine
   if (argv.length === 0) {
-    stdout.write(`${declaration.summary}\n${helpText(declaration, machine.commands)}`)
+    stdout.write(askedHelp(declaration, machine))
     return 0
   }
   const { options } = parseCommand(argv, declaration)
   if (options.has('help')) {
-    stdout.write(`${declaration.summary}\n${helpText(declaration, machine.commands)}`)
+    stdout.write(askedHelp(declaration, machine))
     // Like Kafka's tool, exits with 1 after --help.
     return 1
   }

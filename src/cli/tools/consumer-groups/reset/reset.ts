@@ -60,11 +60,13 @@ type Plan = {
 export async function resetOffsets(run: Run): Promise<number> {
   const { options, machine } = run
   const groupIds = await selectGroups(run)
-  const isJson = chosenForm(options, machine) === 'json'
+  const form = chosenForm(options, machine)
   const plan = await reset({ ...run, groupIds })
-  if (isJson) machine.stdout.write(jsonLine(plan.offsets))
+  if (form === 'json') machine.stdout.write(jsonLine(plan.offsets))
   else if (options.has('export')) machine.stdout.write(exportText(plan.offsets, options))
-  else machine.stdout.write(plan.groups === 0 ? '\n' : plainPlan(plan.offsets))
+  else if (form !== 'table' || !plan.isRefused || plan.offsets.length > 0) {
+    machine.stdout.write(plan.groups === 0 ? '\n' : plainPlan(plan.offsets))
+  }
   return plan.isRefused ? failureCode(machine) : 0
 }
 
