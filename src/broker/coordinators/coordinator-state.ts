@@ -43,6 +43,7 @@ interface Pending<Event, Outcome> {
 
 // A load can fail because the partition has no leader yet or because a disk fails.
 export const reloadDelayMs = 500
+const slowLoadMs = 1000
 
 export class CoordinatorState<Event, Outcome> {
   readonly #options: CoordinatorStateOptions<Event, Outcome>
@@ -141,10 +142,8 @@ export class CoordinatorState<Event, Outcome> {
       await this.#options.prepare?.()
       if (!isThis()) return
       const ms = Math.round(clock.monotonic() - began)
-      const found = counts()
-      // Most of the 50 partitions are empty.
-      const isEmpty = Object.values(found).every((count) => count === 0)
-      logger[isEmpty ? 'debug' : 'info']({ partition, ...found, ms }, `${what} loaded`)
+      // A start loads 50 partitions of each coordinator. Only a slow one is worth a line.
+      logger[ms < slowLoadMs ? 'debug' : 'info']({ partition, ...counts(), ms }, `${what} loaded`)
     } catch (error) {
       if (!isThis()) return
       // Retry even if the log is damaged, because another broker may become the leader.
