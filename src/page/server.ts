@@ -1,6 +1,7 @@
 /** Calls of the server that has sent this page. */
 import { fromWire, toWire } from '../view/wire.ts'
 import { clusterId } from './address.ts'
+import { linesOf } from './lines.ts'
 
 /** The server did not answer, or refused the call. */
 export class CallError extends Error {
@@ -41,23 +42,6 @@ export async function stream<Value>(
     const line = parse(text) as Line<Value>
     if ('error' in line) throw new CallError(line.error, response.status)
     onValue(line.value)
-  }
-}
-
-async function* linesOf(body: ReadableStream<Uint8Array>): AsyncGenerator<string> {
-  const reader = body.getReader()
-  const decoder = new TextDecoder()
-  // A long line arrives in many chunks.
-  let parts: string[] = []
-  for (;;) {
-    const { done, value } = await reader.read()
-    if (done) return
-    const [first = '', ...others] = decoder.decode(value, { stream: true }).split('\n')
-    parts.push(first)
-    for (const next of others) {
-      yield parts.join('')
-      parts = [next]
-    }
   }
 }
 

@@ -2,7 +2,8 @@
 import { computed, effect, signal } from '@preact/signals'
 import type { Focus, GroupDetail, GroupView, TopicDetail, TopicView } from '../view/types.ts'
 import { toWire } from '../view/wire.ts'
-import type { Access, Changed, Place, Update, WatchInput } from './calls.ts'
+import type { Access, Place, Update, WatchInput } from './calls.ts'
+import { changed } from './changed.ts'
 import { CallError, call, messageOf, stream } from './server.ts'
 
 export const cluster = signal<Update['cluster'] | null>(null)
@@ -101,18 +102,6 @@ function take(update: Update, all: All): All {
   if (update.group !== undefined) groupDetail.value = update.group
   cluster.value = update.cluster
   return found
-}
-
-function changed<Item>(
-  items: Map<string, Item>,
-  { set, gone }: Changed<Item>,
-  nameOf: (item: Item) => string,
-): Map<string, Item> {
-  if (set.length === 0 && gone.length === 0) return items
-  const next = new Map(items)
-  for (const name of gone) next.delete(name)
-  for (const item of set) next.set(nameOf(item), item)
-  return next
 }
 
 export function untilVisible(): Promise<void> {
