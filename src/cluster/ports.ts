@@ -8,8 +8,8 @@
 import { join } from 'node:path'
 import { parseProperties } from '../base/properties.ts'
 import type { ListenerAddress } from '../broker/network/listener-addresses.ts'
-import { brokerIds, ClusterError, type ClusterHost } from './brokers.ts'
-import { type Home, kafkaPort, propertiesPath } from './home.ts'
+import { answeringBrokers, brokerIds, ClusterError, type ClusterHost } from './brokers.ts'
+import { findHome, type Home, kafkaPort, propertiesPath } from './home.ts'
 
 export type PortHost = Pick<ClusterHost, 'disk' | 'ports'>
 
@@ -100,6 +100,17 @@ export function knownRoots({ disk }: Pick<PortHost, 'disk'>, home: Pick<Home, 'p
   if (disk.stat(home.ports) === null) return []
   const roots = disk.names(home.ports).map((name) => keeperOf({ disk }, home, Number(name)))
   return [...new Set(roots.filter((root) => root !== null))].sort()
+}
+
+/** The clusters of this user in which a broker runs, with the addresses of these brokers. */
+export function runningClusters(
+  host: ClusterHost,
+  home: Home,
+): { root: string; addresses: string[] }[] {
+  return knownRoots(host, home).flatMap((root) => {
+    const brokers = answeringBrokers(host, { ...home, root, run: findHome(root, {}).run })
+    return brokers.length === 0 ? [] : [{ root, addresses: brokers.map(({ address }) => address) }]
+  })
 }
 
 function portsOf({ disk }: Pick<PortHost, 'disk'>, root: string): number[] {

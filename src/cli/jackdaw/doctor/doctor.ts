@@ -10,6 +10,7 @@ import { parseAddresses } from '../../connect/addresses.ts'
 import { readProperties } from '../../connect/settings/file.ts'
 import { withClientLogin } from '../../connect/settings/login-file.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
+import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { ConnectOptions } from '../apply/connect.ts'
 import { examine, type Finding } from './examine.ts'
@@ -36,7 +37,11 @@ export async function doctor(
     const advice = finding.advice === undefined ? '' : `\n    ${finding.advice}`
     machine.stdout.write(`${marks[finding.verdict]} ${finding.text}${advice}\n`)
   }
-  if (!isGood) return 1
+  if (!isGood) {
+    if (machine.stdout.isTerminal)
+      machine.stdout.write(await runningElsewhere(machine, addresses, home))
+    return 1
+  }
   if (settings === null) {
     const options = { ...(home && { home }), ...(named && { bootstrapServer: named }) }
     for (const line of await whyLines(machine, addresses, options)) {
@@ -44,6 +49,33 @@ export async function doctor(
     }
   }
   return 0
+}
+
+/** If an address of this machine belongs to no cluster that runs, names those that do. */
+async function runningElsewhere(
+  machine: Machine,
+  tried: readonly Address[],
+  named: string | undefined,
+): Promise<string> {
+  const ports = tried.flatMap((each) =>
+    'host' in each && /^(localhost$|127\.|::1$)/i.test(each.host) ? [each.port] : [],
+  )
+  if (ports.length === 0) return ''
+  const { keeperOf, runningClusters } = await import('../../../cluster/ports.ts')
+  const home = findHome(named, machine.env)
+  const running = runningClusters(clusterHost, home)
+  const keepers = ports.map((port) => keeperOf(clusterHost, home, port))
+  if (running.some(({ root }) => keepers.includes(root))) return ''
+  const lines = [
+    ...ports.flatMap((port, i) =>
+      keepers[i] === null ? [] : `port ${port} belongs to the stopped cluster in ${keepers[i]}`,
+    ),
+    ...running.map(
+      ({ root, addresses }) =>
+        `${root === home.root ? 'your cluster' : `the cluster in ${root}`} listens on ${addresses.join(',')}`,
+    ),
+  ]
+  return lines.map((line) => `    ${terminalText(line)}\n`).join('')
 }
 
 /** What else can keep records from arriving. Clients can use the cluster, so it is no failure. */

@@ -1,7 +1,5 @@
 /** Finds the clusters that the page can show, and answers its calls for one of them. */
-import { answeringBrokers } from '../../../cluster/brokers.ts'
-import { findHome } from '../../../cluster/home.ts'
-import { knownRoots } from '../../../cluster/ports.ts'
+import { knownRoots, runningClusters } from '../../../cluster/ports.ts'
 import type { ClusterChoice } from '../../../page/calls.ts'
 import { Watch } from '../../../view/watch.ts'
 import type { RecordsOptions } from '../../connect/find-registry.ts'
@@ -65,9 +63,7 @@ export async function openCluster(
 
 /** The local cluster, the other local ones that run, and those with names. */
 export function allClusters({ machine, host, home }: Context): ClusterChoice[] {
-  const isRunning = (root: string) =>
-    answeringBrokers(host, { ...home, root, run: findHome(root, {}).run }).length > 0
-  const roots = knownRoots(host, home).filter((root) => root !== home.root && isRunning(root))
+  const roots = runningClusters(host, home).flatMap(({ root }) => (root === home.root ? [] : root))
   const ids = [...readClusters(silent(machine)).keys(), ...roots]
   return [{ id: '', name: localName }, ...ids.map((id) => ({ id, name: id }))]
 }

@@ -12,7 +12,7 @@ import { illegalArgument, isException, sentenceOf, textOf } from '../../errors/e
 import { uncaught } from '../../errors/reports.ts'
 import { isClosedPipe } from '../../errors/tool-error.ts'
 import { parseCommand, serverMissing } from '../../options/argparse.ts'
-import { helpText } from '../../options/help.ts'
+import { askedHelp } from '../../options/help.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
 import { exitCodeOf, failureCode, isForPerson, type Machine } from '../../run/machine.ts'
@@ -39,7 +39,7 @@ async function run(machine: Machine): Promise<number> {
   const { argv, stdout } = machine
   const { options } = argv.length === 0 ? { options: null } : parseCommand(argv, declaration)
   if (options === null || options.has('help')) {
-    stdout.write(`${declaration.summary}\n${helpText(declaration, machine.commands)}`)
+    stdout.write(askedHelp(declaration, machine))
     // Like Kafka's tool, exits with 1 after --help.
     return options === null ? 0 : 1
   }
