@@ -120,7 +120,8 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     expect(await run('jackdaw lag workers --output prometheus')).toContain(
       'kafka_sharegroup_given_up_records{group="workers"} 4',
     )
-    expect(await run('jackdaw top')).toMatch(/^workers +5 .* jobs +share$/m)
+    // It does not wait long for a busy broker.
+    await session.until('jackdaw top', (text) => /^workers +5 .* jobs +share$/m.test(text))
     await session.until('jackdaw lag workers --since 5m --output json', (text) =>
       /"lag":5,[^{]*$/.test(text),
     )

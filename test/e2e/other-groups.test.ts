@@ -4,6 +4,7 @@ import { type ApacheCluster, startApacheKafka } from '../support/apache-cluster.
 import { apache, runApacheTool } from '../support/apache-tools.ts'
 import { jackdawCommand } from '../support/jackdaw-cluster.ts'
 import { run } from '../support/processes.ts'
+import { retryUntil } from '../support/retry-until.ts'
 
 const had = apache()
 let kafka: ApacheCluster | undefined
@@ -65,7 +66,11 @@ test.skipIf(!had.ok)(
     expect(JSON.parse(stdout).groups).toMatchObject([
       { type: 'share', lag: 3, timeLagMs: expect.any(Number), deliveries: null },
     ])
-    expect((await jackdaw('top')).stdout).toMatch(/^viewed +3 .* share$/m)
+    // It does not wait long for a busy broker.
+    await retryUntil(
+      () => jackdaw('top'),
+      (said) => /^viewed +3 .* share$/m.test(said.stdout),
+    )
     expect((await jackdaw('why', 'viewed')).stdout).toContain('3 records of shared wait.')
     const stderr = expect.stringContaining('These brokers do not tell which records are in work')
     expect(await jackdaw('deliveries', 'viewed')).toMatchObject({ code: 2, stderr })
