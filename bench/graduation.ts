@@ -5,9 +5,8 @@
  *                                   ALONE=1: to nodes of Jackdaw
  */
 import { readAll } from '../test/chaos/reading.ts'
-import { Gaps } from '../test/chaos/writers.ts'
 import { type Client, clients, otherProgram } from '../test/support/client-programs.ts'
-import { Load, patienceMs, Scene } from '../test/support/graduation.ts'
+import { Gaps, Load, patienceMs, Scene } from '../test/support/graduation.ts'
 import { type Running, start } from '../test/support/processes.ts'
 import { kinds } from './support/contestants.ts'
 import { print, row } from './support/table.ts'
@@ -62,7 +61,7 @@ try {
   await Promise.all(ids.map((id) => scene.startNode(id)))
   // The start of the new nodes takes the processors from the clients, but is no part of the move.
   await scene.said(moving, 'copying the partitions')
-  const takeGaps = () => [load.takeGapMs(), ...writers.map(({ gaps }) => gaps.take())]
+  const takeGaps = () => [load, ...writers].map(({ gaps }) => gaps.takeMs())
   takeGaps()
   const beganAt = performance.now()
   await moving.outputs((output) => output.includes('This cluster now runs on'), limitMs)
@@ -98,10 +97,7 @@ async function startWriter(client: Client, bootstrap: string): Promise<void> {
   if (!prepared.ok) return console.error(`without ${name}: ${prepared.reason}`)
   const { command, args, env = {} } = otherProgram(prepared.value, 'writer')
   const running = start({ command, env, args: [...args, bootstrap, name] }, { keepStdinOpen: true })
-  const gaps = new Gaps()
-  running.child.stdout!.on('data', (chunk: Buffer) => {
-    if (chunk.includes('acked')) gaps.acknowledged(0)
-  })
+  const gaps = new Gaps(running, /^(?:acked \d+ -?\d+|failed) (\d+)/)
   writers.push({ name, running, gaps })
   await running.outputs((output) => output.includes('acked'), patienceMs)
 }

@@ -208,7 +208,7 @@ export class BrokerNode implements Broker {
       properties,
       addressOf: (id) => this.#quorum?.addresses.of(id) ?? null,
       onGone: (id) => this.#quorum?.peerGone(id),
-      security: securityFor({ host }, settings, {
+      security: securityFor({ host, properties }, settings, {
         listener: () => settings.get('controller.listener.names')?.[0] ?? controllerListener,
         mechanism: () => settings.get('sasl.mechanism.controller.protocol'),
       }),
@@ -218,7 +218,7 @@ export class BrokerNode implements Broker {
       listener === unixListener ? interBrokerPort(properties, settings) : listener
     const choice = listener === unixListener ? socketOr(overTcp) : listener
     const endpointOf = (id: number) => registeredEndpoint(this.image, id, choice)
-    const security = securityFor({ host }, settings, {
+    const security = securityFor({ host, properties }, settings, {
       listener: overTcp,
       mechanism: () => settings.get('sasl.mechanism.inter.broker.protocol'),
     })
@@ -585,7 +585,7 @@ const socketOr =
 
 /** How to connect to this listener of other nodes. In a local cluster it may change at any time. */
 function securityFor(
-  { host }: Pick<NodeOptions, 'host'>,
+  { host, properties }: Pick<NodeOptions, 'host' | 'properties'>,
   settings: Settings,
   { listener, mechanism }: { listener: () => string; mechanism: () => string },
 ): NodeConnectionsOptions['security'] {
@@ -600,8 +600,12 @@ function securityFor(
     }
     return known.get(key)!.forConnection()
   }
+  const protocolNow = () =>
+    settings.remote?.protocol ?? protocolOf(listener(), listeners, protocolMap)
+  // A node without sockets must not start with a protocol that does not exist.
+  if (own(properties, 'jackdaw.controller.socket') === null) protocolNow()
   return () => {
-    const protocol = settings.remote?.protocol ?? protocolOf(listener(), listeners, protocolMap)
+    const protocol = protocolNow()
     return protocol === 'PLAINTEXT' ? undefined : secured(listener(), protocol)
   }
 }

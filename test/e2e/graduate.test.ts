@@ -7,7 +7,14 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { apache } from '../support/apache-tools.ts'
-import { flawless, type Kind, Load, Scene, smallTopics } from '../support/graduation.ts'
+import {
+  flawless,
+  type Kind,
+  Load,
+  Scene,
+  smallTopics,
+  writeTransactions,
+} from '../support/graduation.ts'
 import { end, type Running } from '../support/processes.ts'
 import { projectRoot } from '../support/project.ts'
 
@@ -70,7 +77,8 @@ const answers = (port: number): Promise<boolean> =>
 
 async function thereAndBack(kind: Kind, brokers: 1 | 3): Promise<void> {
   const scene = sceneWith(kind)
-  const home = at(await scene.startCluster(`--brokers ${brokers}`))
+  const address = await scene.startCluster(`--brokers ${brokers}`)
+  const home = at(address)
   const ids = brokers === 1 ? [2] : [4, 5, 6]
   const load = await loaded(scene, home, { copies: brokers })
   await scene.sh(`topics --create --topic bills --replication-factor ${brokers}`)
@@ -80,6 +88,9 @@ async function thereAndBack(kind: Kind, brokers: 1 | 3): Promise<void> {
       `console-consumer ${server} --topic bills --group billing --from-beginning --max-messages ${count} | sed -n '1p;$p'`,
     )
   expect(await read(home, 600)).toBe('1\n600\n')
+  await scene.sh(`topics --create --topic ledger --replication-factor ${brokers}`)
+  const transactions = await writeTransactions(address, 'ledger')
+  onTestFinished(transactions.abandon)
 
   const there = await scene.graduate(`${scene.describeNodes(ids)} --yes`)
   const addresses = ids.map((id) => scene.addressOf(id)).join()
@@ -100,6 +111,12 @@ async function thereAndBack(kind: Kind, brokers: 1 | 3): Promise<void> {
   expect(await Promise.all(openedPorts(back).map(answers))).toEqual(Array(brokers).fill(false))
   expect(readdirSync(scene.session.home)).not.toContain('graduation')
   expect(await load.judge(home)).toEqual(flawless)
+  const committed = await transactions.finish()
+  expect(
+    await scene.sh(
+      `console-consumer --topic ledger --from-beginning --isolation-level read_committed --max-messages ${committed.length}`,
+    ),
+  ).toBe(`${committed.join('\n')}\n`)
 }
 
 async function secured(kind: Kind): Promise<void> {

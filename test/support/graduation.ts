@@ -1,6 +1,9 @@
 /** A local cluster, new nodes for it, and clients that go on while `jackdaw graduate` moves it. */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { parseBootstrap } from '../../src/client/bootstrap.ts'
+import { Producer } from '../../src/client/producer.ts'
 import { newSession, type Session } from '../e2e/session.ts'
 import { apacheJava } from './apache-cluster.ts'
 import { apacheClasspath, serverLogging } from './apache-tools.ts'
@@ -157,6 +160,43 @@ export interface Outcome {
 
 export const flawless: Outcome = { lost: 0, doubled: 0, reordered: 0, missed: 0 }
 
+/**
+ * How long a program that prints numbered records waits for the oldest one. So a partition that
+ * stands still counts, even if the others go on.
+ */
+export class Gaps {
+  readonly #ahead = new Set<number>()
+  #next = 0
+  #advancedAtMs = performance.now()
+  #longestMs = 0
+
+  /** `pattern` finds the number in a line. */
+  constructor({ child }: Running, pattern: RegExp) {
+    let rest = ''
+    child.stdout!.on('data', (chunk: Buffer) => {
+      const lines = `${rest}${chunk}`.split('\n')
+      rest = lines.pop()!
+      for (const line of lines) this.#ahead.add(Number(pattern.exec(line)?.[1]))
+      if (this.#ahead.has(this.#next)) this.#advance()
+      while (this.#ahead.delete(this.#next)) this.#next++
+    })
+  }
+
+  /** The longest gap since the last call, including one that is still open. */
+  takeMs(): number {
+    this.#advance()
+    const longestMs = this.#longestMs
+    this.#longestMs = 0
+    return longestMs
+  }
+
+  #advance(): void {
+    const now = performance.now()
+    this.#longestMs = Math.max(this.#longestMs, now - this.#advancedAtMs)
+    this.#advancedAtMs = now
+  }
+}
+
 const writeEveryMs = 10
 const patient = [
   ...['acks=all', 'enable.idempotence=true', 'linger.ms=0', 'retries=2147483647'],
@@ -175,8 +215,8 @@ export class Load {
   readonly #member: Running
   readonly #timer: NodeJS.Timeout
   #written = 0
-  #printedAtMs: number | null = null
-  #gapMs = 0
+  /** At the group. */
+  readonly gaps: Gaps
 
   /** `server`: the options with which a tool reaches the cluster. */
   constructor(scene: Scene, server: string, topic: string) {
@@ -190,22 +230,11 @@ export class Load {
     this.#member = scene.start(
       `console-consumer ${server} --topic ${topic} --group of-${topic} --from-beginning`,
     )
-    this.#member.child.stdout!.on('data', () => {
-      const now = performance.now()
-      this.#gapMs = Math.max(this.#gapMs, now - (this.#printedAtMs ?? now))
-      this.#printedAtMs = now
-    })
+    this.gaps = new Gaps(this.#member, /^(\d+)$/)
     this.#timer = setInterval(() => {
       this.#producer.child.stdin!.write(`${this.#written}\t${this.#written++}\n`)
     }, writeEveryMs)
     void this.#producer.finished.then(() => clearInterval(this.#timer))
-  }
-
-  /** The longest time without a record at the group since the last call. */
-  takeGapMs(): number {
-    const gapMs = this.#gapMs
-    this.#gapMs = 0
-    return gapMs
   }
 
   /** Resolves when the group has got records that are written from now on. */
@@ -247,3 +276,46 @@ export class Load {
     }
   }
 }
+
+/** Writes transactions of two records, and aborts every third, until `finish` is called. */
+export async function writeTransactions(address: string, topic: string) {
+  const failures: unknown[] = []
+  const producer = new Producer(
+    { bootstrap: parseBootstrap(address), defaultApiTimeoutMs: patienceMs },
+    {
+      ...{ transactionalId: topic, transactionTimeoutMs: patienceMs },
+      ...{ deliveryTimeoutMs: patienceMs, maxBlockMs: patienceMs },
+      onFailure: ({ error }) => failures.push(error),
+    },
+  )
+  const into = await producer.topic(topic)
+  const committed: string[] = []
+  let isOver = false
+  const writing = (async () => {
+    for (let count = 1; !isOver; count++) {
+      const values = [`${count}a`, `${count}b`]
+      for (const value of values) into.append(Date.now(), null, Buffer.from(value), [], 0)
+      await producer.flush()
+      // Most of the time a transaction is open, so leaders and coordinators change within one.
+      await pause(openMs)
+      await producer.endTransaction({ committed: count % 3 !== 0 })
+      if (count % 3 !== 0) committed.push(...values)
+    }
+  })().catch((error) => failures.push(error))
+  return {
+    /** Returns the values that readers must see. */
+    async finish(): Promise<string[]> {
+      isOver = true
+      await writing
+      await producer.close()
+      if (failures.length > 0) throw failures[0]
+      return committed
+    },
+    abandon(): void {
+      isOver = true
+      producer.cluster.close()
+    },
+  }
+}
+
+const openMs = 200

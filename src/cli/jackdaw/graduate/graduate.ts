@@ -139,6 +139,12 @@ async function noteFor(context: Context, options: GraduateOptions): Promise<Grad
     const opened = await withAddress(context, note, { host: options.host, port })
     return { ...note, opened, target: 'home', phase: 'moving', isTurnedBack: false }
   }
+  const [opened] = Object.values(note.opened).flat()
+  if (opened !== undefined && (options.host ?? opened.host) !== opened.host) {
+    throw new ClusterError(
+      `the move began with --host ${opened.host}; "jackdaw graduate --back" first`,
+    )
+  }
   if (back && !note.isTurnedBack) {
     const target = note.target === 'away' ? 'home' : 'away'
     return { ...note, target, phase: 'agreed', isTurnedBack: true }

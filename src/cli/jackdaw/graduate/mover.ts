@@ -39,6 +39,11 @@ import { type Goal, nextStep, type Seen, type Step } from './steps.ts'
 
 const lookAgainMs = 200
 const measureEveryMs = 1000
+/**
+ * Clients know the new brokers only from the old ones. So these stay for this long after the last
+ * change of a leader. franz-go asks for metadata at most every 5 s.
+ */
+const followMs = 6000
 /** A call that takes longer is reported, and repeated. */
 const callTimeoutMs = 15_000
 /** A step that was taken twice, or a node that has just changed. The next look shows which. */
@@ -88,6 +93,10 @@ export class Mover {
   /** The topics that this process has throttled. Null: no throttle is left from any process. */
   #throttled: Set<string> | null = new Set()
   #measuredAtMs = Number.NEGATIVE_INFINITY
+  /** Since when the brokers of the goal lead all partitions, as far as this process has seen. */
+  #ledSinceMs: number | null = null
+  #hasExplained = false
+  #hasAskedToStop = false
 
   /** `running`: the brokers of the home. */
   constructor(
@@ -120,8 +129,12 @@ export class Mover {
           const seen = await this.#look()
           const step = nextStep(seen, this.#goal)
           if (step.kind !== 'copy' && step.kind !== 'join') await this.#endThrottle(seen)
+          const mayBeLost = this.#clientsMayBeLost(step, seen)
           if (step.kind === 'ask') {
             if (!(await this.#ask(yes))) return false
+          } else if (step.kind === 'leave' && mayBeLost) {
+            this.#report.progress('waiting for the clients to follow')
+            await this.#pause()
           } else if (step.kind === 'leave') {
             const isAway = this.#note.target === 'away'
             if (await (isAway ? this.#leaveHome() : this.#comeHome(seen))) return true
@@ -129,6 +142,7 @@ export class Mover {
         } catch (error) {
           if (!(error instanceof KafkaError)) throw error
           if (error.fate === 'final' && !passing.includes(error.error)) throw error
+          this.#ledSinceMs = null
           this.#report.obstacle(`${obstacleOf(error)}; trying again`)
           await this.#pause()
         }
@@ -137,6 +151,14 @@ export class Mover {
       this.#report.clear()
       this.#cluster.close()
     }
+  }
+
+  #clientsMayBeLost({ kind }: Step, { brokers }: Seen): boolean {
+    const now = this.#context.host.clock.monotonic()
+    if (['join', 'offline', 'copy', 'lead'].includes(kind)) this.#ledSinceMs = null
+    else this.#ledSinceMs ??= now
+    const hasOld = brokers.some((id) => !this.#brokers.includes(id))
+    return hasOld && now - (this.#ledSinceMs ?? now) < followMs
   }
 
   get #goal(): Goal {
@@ -222,8 +244,6 @@ export class Mover {
     this.#report.say(`waiting for ${named('node', ids)}; Ctrl-C is safe at any time`)
     this.#hasExplained = true
   }
-
-  #hasExplained = false
 
   /** Throws if the disks have no room for what is left. */
   async #showCopied(seen: Seen, left: number): Promise<void> {
@@ -335,13 +355,11 @@ export class Mover {
     await closeListeners(host, home)
     removeGraduation(host, home)
     const addresses = (await startHome(this.#context)).map(({ address }) => address).join(',')
-    this.#report.say(
-      `\nThis cluster now runs on ${addresses}. The ports for other nodes are closed.`,
-    )
+    const hadPorts = Object.values(this.#note.opened).flat().length > 0
+    const closed = hadPorts ? ' The ports for other nodes are closed.' : ''
+    this.#report.say(`\nThis cluster now runs on ${addresses}.${closed}`)
     return true
   }
-
-  #hasAskedToStop = false
 
   async #unregister(ids: readonly number[]): Promise<void> {
     for (const id of ids) {

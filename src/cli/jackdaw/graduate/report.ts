@@ -11,7 +11,8 @@ export class Report {
   readonly #machine: Machine
   readonly #said = new Set<string>()
   #obstacle = ''
-  #hasProgress = false
+  /** The line of progress on the terminal; empty if there is none. */
+  #progress = ''
 
   constructor(machine: Machine) {
     this.#machine = machine
@@ -34,15 +35,15 @@ export class Report {
 
   progress(text: string): void {
     const { stderr } = this.#machine
-    if (!stderr.isTerminal) return
+    if (!stderr.isTerminal || text === this.#progress) return
     // A line that wraps could not be erased again.
     stderr.write(`\r\x1b[K${text.slice(0, Math.max(stderr.columns() - 1, 0))}`)
-    this.#hasProgress = true
+    this.#progress = text
   }
 
   clear(): void {
-    if (this.#hasProgress) this.#machine.stderr.write('\r\x1b[K')
-    this.#hasProgress = false
+    if (this.#progress !== '') this.#machine.stderr.write('\r\x1b[K')
+    this.#progress = ''
   }
 }
 
