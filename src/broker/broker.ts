@@ -42,7 +42,7 @@ export interface Broker {
   readonly logs: LogManager
   readonly replicas: Replicas
   readonly leaderCatchUp: LeaderCatchUp
-  readonly handOver: Pick<HandOver, 'successorReady'>
+  readonly handOver: Pick<HandOver, 'successorReady' | 'isCommitted'>
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator
   readonly producerIds: ProducerIds

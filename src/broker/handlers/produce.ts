@@ -166,8 +166,19 @@ function appendNow(
   }
   const acknowledged = broker.replicas.acknowledged(outcome, { acks, timeoutMs })
   if (acknowledged === 'NONE') return response
-  const withError = (error: ErrorName | 'NONE') =>
-    afterHandOver(broker, at, { ...response, errorCode: code(error) })
+  const { state } = outcome.hosted
+  const written = { lastOffset: appended.lastOffset, leaderEpoch: state.leaderEpoch }
+  const withError = (error: ErrorName | 'NONE'): PartitionResponse | Promise<PartitionResponse> => {
+    const failed = { ...response, errorCode: code(error) }
+    if (error !== 'NOT_LEADER_OR_FOLLOWER' || !broker.settings.remote) {
+      return afterHandOver(broker, at, failed)
+    }
+    return broker.handOver
+      .isCommitted(at, written)
+      .then((isCommitted) =>
+        isCommitted && state.inSync.length >= state.minInSync ? response : failed,
+      )
+  }
   return acknowledged instanceof Promise ? acknowledged.then(withError) : withError(acknowledged)
 }
 

@@ -5,9 +5,14 @@
  * several requests under way then gets an error for the first one, and
  * OUT_OF_ORDER_SEQUENCE_NUMBER for the next. librdkafka begins a new epoch after that, and repeats
  * the batches that the old leader had appended but not acknowledged. They would be there twice.
+ *
+ * Other producers repeat such a batch in any case: those without idempotence, and kafkajs, which
+ * also picks another partition for it. So while a local cluster moves, the old leader asks the new
+ * one for the batch, and acknowledges it if it is committed there.
  */
 import { type Clock, pause } from '../../host/clock.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
+import { listOffsets } from '../../protocol/apis/list-offsets.ts'
 import { offsetForLeaderEpoch } from '../../protocol/apis/offset-for-leader-epoch.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { unixListener } from '../network/listener-addresses.ts'
@@ -63,6 +68,49 @@ export class HandOver {
     if (lost === undefined || this.#successorOf(at) === null) return null
     lost.held ??= this.#askUntil(at, lost.untilMs)
     return lost.held
+  }
+
+  /**
+   * Whether the new leader has committed the records that this broker appended up to this offset,
+   * in this epoch. False also if that is unknown.
+   */
+  async isCommitted(
+    at: TopicPartition,
+    { lastOffset, leaderEpoch }: { lastOffset: bigint; leaderEpoch: number },
+  ): Promise<boolean> {
+    const { brokerId, clock, connections } = this.#options
+    const untilMs = this.#lost.get(`${at.topic}-${at.partition}`)?.untilMs ?? 0
+    await this.successorReady(at)
+    const successor = this.#successorOf(at)
+    const left = () => ({ timeoutMs: untilMs - clock.monotonic() })
+    if (successor === null || left().timeoutMs <= 0) return false
+    const { leader, leaderEpoch: currentLeaderEpoch } = successor
+    try {
+      const asked = { partition: at.partition, currentLeaderEpoch, leaderEpoch }
+      const ofEpoch = { replicaId: brokerId, topics: [{ topic: at.topic, partitions: [asked] }] }
+      const { topics } = await connections.call(leader, offsetForLeaderEpoch, ofEpoch, left())
+      const end = topics[0]?.partitions[0]
+      if (end?.errorCode !== 0 || end.leaderEpoch !== leaderEpoch || end.endOffset <= lastOffset) {
+        return false
+      }
+      // For a consumer, the latest offset is the high watermark.
+      const latest = { partitionIndex: at.partition, currentLeaderEpoch, timestamp: -1n }
+      const request = {
+        replicaId: -1,
+        isolationLevel: 0,
+        timeoutMs: 0,
+        topics: [{ name: at.topic, partitions: [latest] }],
+      }
+      while (left().timeoutMs > 0) {
+        const listed = (await connections.call(leader, listOffsets, request, left())).topics[0]
+          ?.partitions[0]
+        if (listed?.errorCode === 0 && listed.offset > lastOffset) return true
+        await pause(clock, askAgainMs)
+      }
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+    }
+    return false
   }
 
   close(): void {

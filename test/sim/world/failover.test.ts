@@ -190,3 +190,45 @@ test.each(seeds.slice(0, 3))(
     await settled(world, 'the election is answered', election)
   },
 )
+
+test.each([
+  { hasBatch: true, error: 'NONE' },
+  { hasBatch: false, error: 'NOT_LEADER_OR_FOLLOWER' },
+])(
+  'a leader that moves answers $error for a waiting batch if its successor has it: $hasBatch',
+  async ({ hasBatch, error }) => {
+    const world = await threeBrokers({ seed: 1, likeApache: [2, 3] })
+    await withTopic(world)
+    const { brokers, client } = world
+    const [former, next, third] = brokers as [SimBroker, SimBroker, SimBroker]
+    former.node!.settings.remote = {
+      ...{ listeners: [], interBrokerListener: 'PLAINTEXT', protocol: 'PLAINTEXT' },
+      ...{ principal: null, configs: new Map() },
+    }
+    const partition = { topic, partition: 0 }
+    const elect = async (...order: SimBroker[]) => {
+      const replicas = order.map(({ id }) => id)
+      await alterPartitionReassignments(client.admin, [{ ...partition, replicas }])
+      await electLeaders(client.admin, 'PREFERRED', [partition])
+    }
+    const replicaOn = ({ node }: SimBroker) => node!.replicas.get(topic, 0)!
+    await settled(world, 'broker 1 is elected', elect(former, next, third))
+    await world.run(1000)
+    const connection = await connect(world, former)
+
+    // A follower that does not fetch keeps the batch waiting. The next leader makes it fetch again.
+    const idle = hasBatch ? third : next
+    idle.node!.replication.perform(replicaOn(idle), [{ kind: 'resigned' }])
+    const answer = connection.call(produce, { ...recordOf('1'), timeoutMs: 4000 }, { version: 12 })
+    await world.run(200)
+    expect([replicaOn(former).log.logEndOffset, replicaOn(former).state.highWatermark]).toEqual([
+      1n,
+      0n,
+    ])
+    await settled(world, 'broker 2 is elected', elect(next, former, third))
+    const { responses } = await settled(world, 'the record is answered', answer)
+    expect(errorName(responses[0]!.partitionResponses[0]!.errorCode)).toBe(error)
+    await world.run(1000)
+    expect(replicaOn(next).state.highWatermark).toBe(hasBatch ? 1n : 0n)
+  },
+)
