@@ -67,6 +67,11 @@ export async function resetOffsets(run: Run): Promise<number> {
   else if (form !== 'table' || !plan.isRefused || plan.offsets.length > 0) {
     machine.stdout.write(plan.groups === 0 ? '\n' : plainPlan(plan.offsets))
   }
+  if (options.has('from-file') && plan.offsets.length > 0 && machine.stderr.isTerminal) {
+    machine.stderr.write(
+      'Offsets from another cluster do not fit to copied records, and may skip some: "jackdaw copy" translates them.\n',
+    )
+  }
   return plan.isRefused ? failureCode(machine) : 0
 }
 
