@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { parse, stringify } from 'yaml'
 import { changeFaults, type FaultOptions, faultOf } from '../../src/client/admin/faults.ts'
 import { alterGroupOffsets, groupOffsets } from '../../src/client/admin/group-offsets.ts'
 import { deleteRecords, type IsolationLevel, listOffsets } from '../../src/client/admin/offsets.ts'
@@ -297,6 +298,57 @@ It leaves out:
     expect(await read(there, 'orders')).toEqual(numbers(0, 1200))
     expect(await read(there, 'orders', { group: 'billing' })).toEqual([])
   })
+})
+
+test('export --all has the settings that apply gives to a cluster', async () => {
+  const text = `topics: {}
+brokers:
+  max.connections: 800
+groups:
+  filed:
+    consumer.session.timeout.ms: 55000
+quotas:
+  - user: null
+    client-id: filed
+    request_percentage: 12.5
+acls:
+  - deny: User:bob
+    operation: DESCRIBE_CONFIGS
+    topic: filed-
+    prefix: true
+    host: 10.0.0.7
+users:
+  bob:
+    - SCRAM-SHA-512
+`
+  const apply = (name: string, content: string) => {
+    writeFileSync(join(session.folder, name), content)
+    return sh(`jackdaw apply ${name} --cluster staging`)
+  }
+  expect(await apply('wrong.yaml', text.replace('request_', 'wrong_'))).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/^jackdaw: wrong.yaml:8: .*wrong_percentage/),
+  })
+  expect(await apply('settings.yaml', text)).toEqual({
+    code: 0,
+    stdout: `configure all brokers: max.connections=800
+configure group filed: consumer.session.timeout.ms=55000
+set the quota of each user with client-id filed: request_percentage=12.5
+add the ACL: deny User:bob DESCRIBE_CONFIGS on topic filed- (prefix) from 10.0.0.7
+applied settings.yaml
+`,
+    stderr: `jackdaw: bob needs a password: jackdaw configs --cluster staging --alter --user=bob --add-config 'SCRAM-SHA-512=[password=…]'\n`,
+  })
+  await sh(`configs --cluster staging --alter --user=bob --add-config 'SCRAM-SHA-512=[password=b]'`)
+  const { stdout: exported } = await sh('jackdaw export --all --cluster staging')
+  const { brokers, groups, quotas, acls, users } = parse(text)
+  expect(parse(exported)).toMatchObject({
+    ...{ brokers, groups, users },
+    ...{ quotas: expect.arrayContaining(quotas), acls: expect.arrayContaining(acls) },
+  })
+  expect(exported).not.toContain('_jackdaw_copies')
+  const again = await apply('exported.yaml', stringify({ ...parse(exported), topics: {} }))
+  expect(again).toEqual({ code: 0, stdout: 'nothing to change for exported.yaml\n', stderr: '' })
 })
 
 test('in a topic with other records, no group is moved over one that it has not read', async () => {

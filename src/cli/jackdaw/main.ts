@@ -287,6 +287,7 @@ Exit code 0: nothing is wrong. Exit code 1: a cause was found.
       exit(await (await import('./apply/apply.ts')).apply(at(options), file, options)),
     )
   cluster('export', 'print the topics of a running cluster as a file for "jackdaw apply"')
+    .option('--all', 'also configurations of brokers and groups, quotas, ACLs and names of users')
     .option('--registry <url>', 'a schema registry other than that of the cluster')
     .action(async (options) =>
       (await import('./apply/export.ts')).exportTopics(at(options), options),

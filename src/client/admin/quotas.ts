@@ -53,7 +53,7 @@ type QuotaChange = readonly [name: string, value: number | null]
 export async function alterClientQuotas(
   cluster: Cluster,
   { entity, changes }: { entity: QuotaEntity; changes: readonly QuotaChange[] },
-  { timeoutMs }: TimeoutOption = {},
+  { timeoutMs, validateOnly = false }: TimeoutOption & { validateOnly?: boolean } = {},
 ): Promise<void> {
   await cluster.retrying({ callName: 'alterClientQuotas', timeoutMs }, async (attempt) => {
     const connection = await cluster.controller()
@@ -69,7 +69,7 @@ export async function alterClientQuotas(
           })),
         },
       ],
-      validateOnly: false,
+      validateOnly,
     })
     for (const each of response.entries) ensureNone(each.errorCode, each.errorMessage)
   })

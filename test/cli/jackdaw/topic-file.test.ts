@@ -99,12 +99,33 @@ test('records are texts, JSON or bytes, as "jackdaw consume" prints them', () =>
 })
 
 test.each([
+  { text: 'topics:\nbrokers: 3\n', told: ['2: "brokers" must have a key for each configuration'] },
+  { text: 'topics:\nacls: {a: 1}\n', told: ['2: "acls" must be a list whose items have keys'] },
+  {
+    text: 'topics:\nquotas:\n- {user: a, ip: b}\n- {user: a, producer_byte_rate: much}\n',
+    told: [
+      '3: a quota names a user, a client-id, both, or an ip; null stands for the default',
+      '4: producer_byte_rate must be a number',
+    ],
+  },
+  {
+    text: 'topics:\nacls:\n- {allow: ann}\n- {allow: "User:a", deny: "User:a"}\n- {prefx: true}\n',
+    told: [
+      '3: an ACL has either allow or deny, with a principal such as User:ann',
+      '4: an ACL has either allow or deny, with a principal such as User:ann',
+      '5: unknown key "prefx"; did you mean "prefix"?',
+    ],
+  },
+  {
+    text: 'topics:\nusers: {ann: secret}\n',
+    told: ['2: a user has a list of SCRAM-SHA-256 and SCRAM-SHA-512, and no password'],
+  },
   { text: '', told: ['1: the file has no key "topics"'] },
   { text: 'topic:\n  a: 1\n', told: ['1: the file has no key "topics"'] },
   {
     text: 'topics: [a]\nother: 1\ntopisc: 1\n',
     told: [
-      '2: unknown key "other"; possible keys are topics',
+      '2: unknown key "other"; possible keys are topics, brokers, groups, quotas, acls, users',
       '3: unknown key "topisc"; did you mean "topics"?',
     ],
   },

@@ -9,16 +9,18 @@ import type { SchemaRegistry } from '../../connect/schema-registry.ts'
 import { refused, ToolError } from '../../errors/tool-error.ts'
 import { terminalText } from '../../output/terminal-text.ts'
 import type { Context } from '../context.ts'
+import { journalTopic } from '../copy/journal-topic.ts'
 import { withOwnRegistry, withRegistryOf } from '../registry/of-cluster.ts'
 import { schemaTopicName } from '../registry/schema-topic.ts'
 import { carryOut } from './carry-out.ts'
 import { judge, misspeltConfigs } from './check.ts'
-import { type ConnectOptions, withNamedCluster, withPlainErrors } from './connect.ts'
+import { type ConnectOptions, connectWords, withNamedCluster, withPlainErrors } from './connect.ts'
 import { encodeRecords, type PartSchemas } from './encode-records.ts'
 import { MadeTopics } from './made-topics.ts'
 import { type Change, planOf } from './plan.ts'
 import { parseFileSchema, readSchemaFiles, type SchemaFiles } from './schema-files.ts'
 import { SchemaPlan } from './schema-plan.ts'
+import { planSettings } from './settings-plan.ts'
 import {
   type Fault,
   readTopicFile,
@@ -50,7 +52,8 @@ export async function apply(
   return withNamedCluster(machine, options, async (cluster) => {
     const { plan, prune, recreate } = options
     const run = async (registry: SchemaRegistry | null) => {
-      const at = { host, home, path, registry, prune, recreate }
+      const configs = machine.commands.of('configs') + connectWords(options)
+      const at = { host, home, path, registry, prune, recreate, configs }
       const prepared = await prepare(cluster, file, at)
       const { lines, kept, notes } = prepared
       for (const line of lines) stdout.write(`${line}\n`)
@@ -128,6 +131,8 @@ interface Preparation {
   readonly registry: SchemaRegistry | null
   readonly prune?: boolean | undefined
   readonly recreate?: boolean | undefined
+  /** The command that changes configurations of the cluster, for notes. */
+  readonly configs?: string
 }
 
 /**
@@ -135,8 +140,8 @@ interface Preparation {
  */
 async function prepare(
   cluster: Cluster,
-  { topics, schemas, errorOf }: FileWithSchemas,
-  { host, home, path, registry, prune = false, recreate = false }: Preparation,
+  { topics, settings, schemas, errorOf }: FileWithSchemas,
+  { host, home, path, registry, prune = false, recreate = false, configs = 'configs' }: Preparation,
 ): Promise<Prepared> {
   const { nodes, clusterId } = await describeCluster(cluster)
   const brokers = nodes.map(({ id }) => id)
@@ -165,6 +170,8 @@ async function prepare(
   const misfits = changes.flatMap((change) => encoded(change, schemas, schemaPlan).faults)
   const schemaFaults = [...(schemaPlan?.faults ?? []), ...misfits]
   if (schemaFaults.length > 0) throw errorOf(schemaFaults)
+  const settingsPlan = await planSettings(cluster, settings, configs)
+  if (settingsPlan.faults.length > 0) throw errorOf(settingsPlan.faults)
 
   const wanted = new Set(topics.map(nameOf))
   const ids = listed.flatMap(({ topicId }) => topicId ?? [])
@@ -176,14 +183,16 @@ async function prepare(
     !wanted.has(name) &&
     !removable.includes(name) &&
     !name.startsWith('__') &&
-    name !== schemaTopicName
+    name !== schemaTopicName &&
+    name !== journalTopic
   return {
     kept: prune ? listed.filter(isOther).map(nameOf) : [],
     lines: [
       ...(schemaPlan?.lines.map(terminalText) ?? []),
       ...changes.map((change) => lineOf(change, created)),
+      ...settingsPlan.changes.flatMap(({ lines }) => lines.map(terminalText)),
     ],
-    notes: schemaPlan?.notes.map(terminalText) ?? [],
+    notes: [...(schemaPlan?.notes ?? []), ...settingsPlan.notes].map(terminalText),
     async carryOut() {
       await schemaPlan?.carryOut()
       const onCreated = (id: string) => {
@@ -193,6 +202,7 @@ async function prepare(
       made?.update(own, source, new Set(ids))
       const written = changes.map((change) => encoded(change, schemas, schemaPlan).change)
       await carryOut(cluster, written, { brokers, onCreated })
+      for (const change of settingsPlan.changes) await change.apply()
     },
   }
 }

@@ -6,6 +6,7 @@ import { findServer, type Server } from '../../connect/server.ts'
 import { isException } from '../../errors/exceptions.ts'
 import { commandConfigOption, ownOptions } from '../../options/common.ts'
 import { Options } from '../../options/options.ts'
+import { plainWord } from '../../output/shell-word.ts'
 import type { Machine } from '../../run/machine.ts'
 
 export interface ConnectOptions {
@@ -14,6 +15,21 @@ export interface ConnectOptions {
   readonly bootstrapServer?: string
   readonly commandConfig?: string
 }
+
+function givenOptions({ home, cluster, bootstrapServer, commandConfig }: ConnectOptions) {
+  return Object.entries({
+    home,
+    cluster,
+    'bootstrap-server': bootstrapServer,
+    'command-config': commandConfig,
+  }).flatMap(([option, value]) => (value === undefined ? [] : [[option, [value]] as const]))
+}
+
+/** The options that lead another command to the same cluster, each with a blank before it. */
+export const connectWords = (options: ConnectOptions): string =>
+  givenOptions(options)
+    .map(([option, [value]]) => ` --${option} ${plainWord(value)}`)
+    .join('')
 
 /**
  * Runs `work` with the cluster that the options name. Without such an option, uses the local
@@ -34,18 +50,10 @@ export function withNamedCluster<T>(
   })
 }
 
-export async function openNamedCluster(
-  machine: Machine,
-  { home, cluster: name, bootstrapServer, commandConfig }: ConnectOptions,
-): Promise<Cluster> {
-  const given = Object.entries({
-    home,
-    cluster: name,
-    'bootstrap-server': bootstrapServer,
-    'command-config': commandConfig,
-  }).flatMap(([option, value]) => (value === undefined ? [] : [[option, [value]] as const]))
+export async function openNamedCluster(machine: Machine, named: ConnectOptions): Promise<Cluster> {
+  const given = givenOptions(named)
   const options = new Options(new Map(given), [...ownOptions, ...commandConfigOption('file')])
-  const isLocal = name === undefined && bootstrapServer === undefined
+  const isLocal = named.cluster === undefined && named.bootstrapServer === undefined
   const server: Server = isLocal ? { kind: 'local' } : await findServer(options, machine)
   return openAdmin(options, { tool: 'jackdaw', server, machine })
 }

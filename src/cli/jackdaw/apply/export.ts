@@ -1,16 +1,29 @@
 /** `jackdaw export`: the topics of a running cluster as a file that `jackdaw apply` takes. */
 import { stringify } from 'yaml'
 import { listTopics } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
 import type { Context } from '../context.ts'
+import { journalTopic } from '../copy/journal-topic.ts'
 import { schemaTopicName } from '../registry/schema-topic.ts'
+import {
+  readAcls,
+  readBrokerConfigs,
+  readGroupConfigs,
+  readLogins,
+  readQuotas,
+  withoutUsual,
+} from './cluster-settings.ts'
 import { type ConnectOptions, withNamedCluster } from './connect.ts'
 import { readSchemas } from './export-schemas.ts'
 import type { TopicNow } from './plan.ts'
+import { type ClusterSettings, configsContent, settingsContent } from './settings-file.ts'
 import { readTopics } from './topics-now.ts'
 
 export interface ExportOptions extends ConnectOptions {
   /** The address of the schema registry. */
   readonly registry?: string
+  /** With the configurations of brokers and groups, the quotas, the ACLs and the users. */
+  readonly all?: boolean
 }
 
 export async function exportTopics(context: Context, options: ExportOptions): Promise<void> {
@@ -20,7 +33,7 @@ export async function exportTopics(context: Context, options: ExportOptions): Pr
     const names = listed
       .filter(({ name, isInternal }) => !isInternal && !name.startsWith('__'))
       .map(({ name }) => name)
-      .filter((name) => name !== schemaTopicName)
+      .filter((name) => name !== schemaTopicName && name !== journalTopic)
       .sort()
     const now = await readTopics(cluster, names)
     const hasOwnSchemas = listed.some(({ name }) => name === schemaTopicName)
@@ -28,20 +41,27 @@ export async function exportTopics(context: Context, options: ExportOptions): Pr
     const topics = Object.fromEntries(
       names.map((name) => [name, { ...entryOf(now.get(name)!), ...schemas.get(name) }]),
     )
-    machine.stdout.write(stringify({ topics }, { lineWidth: 0 }))
+    const settings = options.all ? settingsContent(await settingsOf(cluster)) : {}
+    machine.stdout.write(stringify({ topics, ...settings }, { lineWidth: 0 }))
   })
+}
+
+async function settingsOf(cluster: Cluster): Promise<ClusterSettings> {
+  return {
+    brokers: withoutUsual(await readBrokerConfigs(cluster)),
+    groups: await readGroupConfigs(cluster, null),
+    quotas: await readQuotas(cluster),
+    acls: (await readAcls(cluster)) ?? [],
+    users: await readLogins(cluster),
+  }
 }
 
 function entryOf({ partitions, replicas, configs }: TopicNow) {
   const own = [...configs].filter(([, { isOwn }]) => isOwn)
-  const config = Object.fromEntries(own.map(([name, { value }]) => [name, plain(value ?? '')]))
+  const config = configsContent(new Map(own.map(([name, { value }]) => [name, value ?? ''])))
   return {
     partitions,
     ...(replicas === null ? {} : { replicas }),
     ...(own.length === 0 ? {} : { config }),
   }
 }
-
-/** A number without quotation marks, if it reads back as the same text. */
-const plain = (text: string): string | bigint =>
-  /^(0|-?[1-9]\d*)$/.test(text) ? BigInt(text) : text

@@ -13,6 +13,13 @@ import { readTextFile } from '../../../host/files.ts'
 import { topicNameFault } from '../../../protocol/names.ts'
 import { readRecordJson, type WrittenRecord } from '../../../record-json/record-json.ts'
 import type { SchemaType } from '../../../schemas/format.ts'
+import {
+  type ClusterSettings,
+  isObject,
+  isText,
+  readSettings,
+  settingKeys,
+} from './settings-file.ts'
 
 /** Keys and indexes from the top of the file to a value. */
 export type Path = readonly (string | number)[]
@@ -64,6 +71,7 @@ export interface Fault {
 
 export interface TopicFile {
   readonly topics: readonly WantedTopic[]
+  readonly settings: ClusterSettings
   /**
    * Creates an error with a line for each fault, which has the name of the file and the line
    * number.
@@ -109,9 +117,11 @@ export function parseTopicFile(text: string, name: string): TopicFile {
   const errorOf = (faults: readonly Fault[]) =>
     errorAt(faults.map(({ path, message }) => ({ offset: offsetOf(document, path), message })))
   const reader = new Reader()
-  const topics = reader.file(contentOf(document, errorAt))
+  const content = contentOf(document, errorAt)
+  const topics = reader.file(content)
+  const settings = reader.settings(content)
   if (reader.faults.length > 0) throw errorOf(reader.faults)
-  return { topics, errorOf }
+  return { topics, settings, errorOf }
 }
 
 /**
@@ -175,6 +185,7 @@ export const schemaKeys: { readonly [key: string]: SchemaType } = {
   json: 'JSON',
 }
 
+const fileKeys = ['topics', ...settingKeys]
 const recordKeys = ['key', 'value', 'headers', 'partition', 'timestamp']
 /** The output of `jackdaw consume` has these fields, but the broker sets new values for them. */
 const givenByBroker = ['topic', 'offset', 'leaderEpoch', 'timestampType']
@@ -192,7 +203,7 @@ class Reader {
       return []
     }
     for (const key of Object.keys(content)) {
-      if (key !== 'topics') this.#unknownKey([key], ['topics'])
+      if (!fileKeys.includes(key)) this.#unknownKey([key], fileKeys)
     }
     const { topics } = content
     if (topics === null) return []
@@ -204,6 +215,13 @@ class Reader {
     }
     this.#fault(['topics'], '"topics" must be a list of names, or have a key for each topic')
     return []
+  }
+
+  settings(content: unknown): ClusterSettings {
+    return readSettings(isObject(content) ? content : {}, {
+      fault: (path, message) => this.#fault(path, message),
+      unknownKey: (path, known) => this.#unknownKey(path, known),
+    })
   }
 
   #list(names: readonly unknown[]): WantedTopic[] {
@@ -320,7 +338,6 @@ class Reader {
     return new Map(
       Object.entries(given.value).map(([name, value]) => {
         const path = [...given.path, name]
-        const isText = (each: unknown) => each !== null && typeof each !== 'object'
         if (value !== null && ![value].flat().every(isText)) {
           this.#fault(path, `${name} must be a text, a number or a list of them`)
         }
@@ -372,6 +389,3 @@ function jsonOf(value: unknown): string {
 
 const isNumber = (value: unknown): value is number | bigint =>
   typeof value === 'number' || typeof value === 'bigint'
-
-const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -10,14 +10,16 @@ import { refused, ToolError } from '../../errors/tool-error.ts'
 import { confirm } from '../../output/confirm.ts'
 import { terminalText } from '../../output/terminal-text.ts'
 import { exitCodeOf, hasTerminal, type Machine } from '../../run/machine.ts'
+import type { SettingChange } from '../apply/cluster-settings.ts'
 import type { Context } from '../context.ts'
 import { copyGroups, readGroups } from './groups.ts'
-import { Journal, journalConfigs, journalTopic } from './journal.ts'
+import { Journal } from './journal.ts'
+import { journalConfigs, journalTopic } from './journal-topic.ts'
 import { hasChanges, type Overview, overviewText, preparedText } from './overview.ts'
 import { boundsOf, planOf, rangesOf, type Slice } from './plan.ts'
 import { type RegistryOptions, withSchemaPlan } from './registries.ts'
 import { counted, planText, warn } from './report.ts'
-import { type Change, planSettings } from './settings.ts'
+import { planSettings } from './settings.ts'
 import { clustersOf, type Side, type SideOptions, type Sides, withSide } from './sides.ts'
 import { type SliceOptions, sliceOf } from './slice.ts'
 import { refusalOfTransactions, transactionalIdPrefix } from './step-writer.ts'
@@ -166,7 +168,7 @@ async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
   const groups = (options.groups ?? !isSample) ? await readGroups(sides, topics) : null
   const isAll = one === null
   const settings = await planSettings(sides, {
-    groups: isAll && groups !== null ? 'all' : new Set(groups?.groups.map(({ id }) => id)),
+    groups: isAll && groups !== null ? null : (groups?.groups.map(({ id }) => id) ?? []),
     quotas: isAll && options.quotas !== false,
     acls: isAll && options.acls !== false,
     notesRest: isAll,
@@ -272,7 +274,10 @@ async function prepareTopics(
   return ready
 }
 
-async function applyChange({ subject, apply }: Change, { sides, machine }: Job): Promise<boolean> {
+async function applyChange(
+  { subject, apply }: SettingChange,
+  { sides, machine }: Job,
+): Promise<boolean> {
   try {
     await apply()
     machine.stdout.write(`copied ${terminalText(subject)}\n`)

@@ -8,17 +8,11 @@
 import { describeTopics, type TopicDescription } from '../../../client/admin/describe-topics.ts'
 import { pause } from '../../../host/clock.ts'
 import { ToolError } from '../../errors/tool-error.ts'
+import { journalTopic } from './journal-topic.ts'
 import { Copied, decodeStep, encodeStep, type Step } from './offset-map.ts'
 import { readOffsets } from './plan.ts'
 import { readRange } from './read-range.ts'
 import type { Side } from './sides.ts'
-
-export const journalTopic = '_jackdaw_copies'
-export const journalConfigs = {
-  'cleanup.policy': 'delete',
-  'retention.ms': '-1',
-  'retention.bytes': '-1',
-}
 
 /** The broker aborts the transaction of a killed copy after this time. */
 export const transactionTimeoutMs = 60_000

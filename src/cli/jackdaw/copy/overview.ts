@@ -1,7 +1,7 @@
 /** What a copy will change in the target, and what it leaves out. */
 import { terminalText } from '../../output/terminal-text.ts'
 import type { Groups } from './groups.ts'
-import { journalTopic } from './journal.ts'
+import { journalTopic } from './journal-topic.ts'
 import type { SchemaPlan } from './registries.ts'
 import { configsText, counted, planText } from './report.ts'
 import type { SettingsPlan } from './settings.ts'

@@ -7,7 +7,8 @@ import { orThrow } from '../../../client/result.ts'
 import { refused } from '../../errors/tool-error.ts'
 import type { Machine } from '../../run/machine.ts'
 import { schemaTopicName } from '../registry/schema-topic.ts'
-import { backwards, type Journal, journalTopic, type Link, topicKey } from './journal.ts'
+import { backwards, type Journal, type Link, topicKey } from './journal.ts'
+import { journalTopic } from './journal-topic.ts'
 import {
   type Bounds,
   boundsOf,
