@@ -136,17 +136,20 @@ async function copy(words: string): Promise<string> {
   return stdout
 }
 
+const compacted = {
+  'cleanup.policy': 'compact,delete',
+  'min.cleanable.dirty.ratio': '0.01',
+  'segment.ms': '600000',
+}
+/** A record that is so much later begins a segment, and compaction cleans the one before. */
+const segmentLaterMs = 1_800_000
+
 /**
  * Leaves the values 0 to 999, among deleted, compacted and aborted records. Returns the producer,
  * whose open transaction has 1000 to 1099.
  */
 async function writeHistory(name: string): Promise<Producer> {
-  const configs = {
-    'cleanup.policy': 'compact,delete',
-    'min.cleanable.dirty.ratio': '0.01',
-    'segment.ms': '600000',
-  }
-  await create(here, name, { configs, replicationFactor: 2 })
+  await create(here, name, { configs: compacted, replicationFactor: 2 })
   const producer = new Producer(here, { transactionalId: name, transactionTimeoutMs: 600_000 })
   const topic = await producer.topic(name)
   const now = Date.now()
@@ -157,8 +160,7 @@ async function writeHistory(name: string): Promise<Producer> {
   for (let first = 0; first < 1000; first += 125) {
     for (const key of numbers(first, first + 125)) {
       if (Number(key) % 3 === 0 && first < 875) append(key, 'compacted')
-      // The later time begins a segment, so that compaction cleans the one before.
-      append(key, key, first < 875 ? now : now + 1_800_000)
+      append(key, key, first < 875 ? now : now + segmentLaterMs)
     }
     await producer.endTransaction({ committed: true })
     for (const key of numbers(0, 7)) append(key, 'aborted')
@@ -515,15 +517,31 @@ test('no record comes twice after kill -9, or with two copies at once', async ()
   expect(await read(there, 'long', { group: 'halfway', count: 1 })).toEqual([values[20_000]])
 })
 
-test('a target before transaction.version 2 gets its records in transactions too', async () => {
+test('a topic with very many gaps takes several transactions, also before transaction.version 2', async () => {
   const downgrade = await sh('features --cluster staging downgrade --feature transaction.version=0')
   expect(downgrade.code, downgrade.stderr).toBe(0)
-  await create(here, 'older', { partitions: 2 })
-  await write(here, 'older', numbers(0, 6), 2)
-  await copy('older --to-cluster staging')
-  await copy('older --to-cluster staging --again')
-  expect(await read(there, 'older', { partition: 1 })).toEqual(['1', '3', '5', '1', '3', '5'])
-  expect(await endOf(there, 'older', 'read_committed', 1)).toBe(8n)
+  await create(here, 'sparse', { configs: compacted })
+  const values = numbers(0, 30_000)
+  await write(
+    here,
+    'sparse',
+    values.flatMap((value) => ['replaced', value]),
+  )
+  const producer = new Producer(here)
+  const topic = await producer.topic('sparse')
+  topic.append(Date.now() + segmentLaterMs, Buffer.from('last'), Buffer.from('last'))
+  await producer.close()
+  await retryUntil(
+    async () => (await read(here, 'sparse', { count: 1 }))[0],
+    (first) => first === '0',
+  )
+  await setOffset(here, 'gapped', 'sparse', 2n * 29_000n)
+  await copy('sparse --to-cluster staging')
+  const records = await read(here, 'sparse')
+  expect(await read(there, 'sparse')).toEqual(records)
+  const markers = Number(await endOf(there, 'sparse', 'read_committed')) - records.length
+  expect(markers).toBeGreaterThan(1)
+  expect(await read(there, 'sparse', { group: 'gapped' })).toEqual(records.slice(29_000))
 })
 
 test.each([
