@@ -190,7 +190,7 @@ function warningsOfOrder(
 /** Retention depends on the timestamps in the records, not on the time of the copy. */
 async function warningsOfTarget(
   { source, target: side }: Sides,
-  { name, records: { ranges }, target }: TopicPlan,
+  { name, records: { ranges, firstTime }, target }: TopicPlan,
   { keeps, machine }: TopicOptions,
 ): Promise<string[]> {
   if (ranges.length === 0) return []
@@ -199,7 +199,10 @@ async function warningsOfTarget(
   }
   const retentionMs = Number(target.valueOf('retention.ms') || -1)
   if (keeps || retentionMs < 0 || !target.valueOf('cleanup.policy').includes('delete')) return []
-  const old = await countOffsetsBefore(source.cluster, ranges, machine.clock.now() - retentionMs)
+  const limit = machine.clock.now() - retentionMs
+  // The offsets before the first record may be gaps, which must not count as old records.
+  if (firstTime === null || firstTime >= limit) return []
+  const old = await countOffsetsBefore(source.cluster, ranges, limit)
   if (old === 0n) return []
   const which = `${old.toLocaleString('en')} of these records ${old === 1n ? 'is' : 'are'}`
   const broker = side.named === null ? 'the local broker' : side.name
