@@ -475,7 +475,10 @@ test('a record that the target refuses leaves nothing behind that would come twi
     stderr: expect.stringContaining('max.message.bytes'),
   })
   await sh('configs --cluster staging --alter --topic heavy --delete-config max.message.bytes')
-  expect((await sh('jackdaw copy heavy --to-cluster staging --yes')).code).toBe(0)
+  expect(await sh('jackdaw copy heavy --to-cluster staging --yes')).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('heavy has aborted records of an earlier copy'),
+  })
   expect(await read(there, 'heavy')).toEqual(values)
 })
 
@@ -498,20 +501,20 @@ test('no record comes twice after kill -9, or with two copies at once', async ()
   }
   // Each fetch brings a thirtieth of the records.
   const slow = { api: 'Fetch', topic: 'long', delayMs: 700 }
-  const [second, third] = await withFault(local, slow, async () => {
+  const second = await withFault(local, slow, async () => {
     const first = begin()
     await midway(0n).finally(() => end(first, 'SIGKILL'))
     const killedAt = await endOf(there, 'long', 'read_uncommitted')
-    const second = begin()
+    const running = begin()
     await midway(killedAt + 1n)
-    const third = begin()
-    await second.finished
-    return [second, third]
+    // It stands still in a transaction, so that it cannot end before the third one has begun.
+    running.child.kill('SIGSTOP')
+    return running
   })
+  const third = await begin().finished.finally(() => second.child.kill('SIGCONT'))
+  expect(third.code, String(third.stderr)).toBe(0)
   expect((await second.finished).code).toBe(1)
   expect(String(second.stderr())).toContain('another copy has taken over long')
-  expect(String(second.stderr())).toContain('long has aborted records of an earlier copy')
-  expect((await third.finished).code).toBe(0)
   const copied = await read(there, 'long')
   expect(copied.map(Number)).toEqual(values.map(Number))
   expect(await read(there, 'long', { group: 'halfway', count: 1 })).toEqual([values[20_000]])
