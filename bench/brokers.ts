@@ -1,24 +1,20 @@
 /**
- * One broker beside Apache Kafka's: start, memory, and what Java's and librdkafka's clients see.
+ * One broker beside Apache Kafka's: start, memory, and what Java's clients see.
  *
  *   npm run bench -- brokers            ROUNDS=2 RECORDS=1000000 as the environment;
  *                                       ALONE=1: without Apache Kafka
  */
 import { spawn } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ApacheCluster, startApacheKafka } from '../test/support/apache-cluster.ts'
 import { apacheCommand } from '../test/support/apache-tools.ts'
 import { jackdawCommand, startJackdaw } from '../test/support/jackdaw-cluster.ts'
-import type { Kind } from '../test/support/one-broker.ts'
 import { type Command, freePorts, runChecked } from '../test/support/processes.ts'
 import {
-  consumer,
-  kcat,
   kinds,
   ours,
-  producer,
   type Rival,
   rivals,
   stockBroker,
@@ -49,7 +45,6 @@ try {
     await perfTest(kafka)
     await latency(kafka)
   }
-  if (kcat !== null) await backlog()
   await memoryOf('broker after all this, MB')
 } finally {
   await jackdaw.stop()
@@ -148,21 +143,6 @@ async function latency(kafka: ApacheCluster): Promise<void> {
   }
 }
 
-/** The same client reads from both brokers. It pauses whenever it has queued 100,000 records. */
-async function backlog(): Promise<void> {
-  const file = join(folder, 'lines.txt')
-  writeFileSync(file, lines())
-  const bootstrapOf = (kind: Kind) => (kind === 'jackdaw' ? jackdaw : kafka!).bootstrap
-  for (const bootstrap of kinds.map(bootstrapOf)) {
-    await create(bootstrap, 'backlog')
-    await measure(producer('kcat', bootstrap, 'backlog', 'all'), file)
-  }
-  const read = await sideBySide(kinds, rounds, (kind) =>
-    measure(consumer('kcat', bootstrapOf(kind), 'backlog', count)),
-  )
-  row(`kcat reads ${count} lines from each broker, s`, each(read, secondsOf), 2)
-}
-
 async function memoryOf(job: string): Promise<void> {
   const { brokers } = await jackdaw.status()
   const pid = kafka?.brokers[0]?.pid()
@@ -189,10 +169,4 @@ function ended(child: ReturnType<typeof spawn>): Promise<void> {
     child.once('exit', () => resolve())
     child.kill('SIGTERM')
   })
-}
-
-function lines(): string {
-  let text = ''
-  for (let i = 0; i < count; i++) text += `${`${i} `.padEnd(99, 'the quick brown jackdaw ')}\n`
-  return text
 }
