@@ -63,7 +63,12 @@ export class Reader {
     if (length > stringBytesMax) throw malformed(`a string of ${length} bytes`)
     const at = this.take(length)
     if (length <= shortStringMax) return readShortString(this.buffer, at, length)
-    return this.buffer.utf8Slice(at, at + length)
+    const text = this.buffer.utf8Slice(at, at + length)
+    // Each invalid byte becomes three, and then the string could not be written again.
+    if (3 * length > stringBytesMax && Buffer.byteLength(text) > stringBytesMax) {
+      throw malformed(`a string of ${length} bytes that are not UTF-8`)
+    }
+    return text
   }
 
   uuidAt(at: number): string {

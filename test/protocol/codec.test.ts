@@ -228,6 +228,11 @@ describe('malformed bytes fail with INVALID_REQUEST', () => {
     expect(() => decode(heartbeat.request, 4, hex(text))).toThrow(new RegExp(expected))
   })
 
+  test('a string whose invalid bytes would make it too long to be written again', () => {
+    const request = hex(`4e20 ${'ff'.repeat(20_000)} 00000000 0000`)
+    expect(() => decode(heartbeat.request, 0, request)).toThrow('20000 bytes that are not UTF-8')
+  })
+
   test('an impossible count is refused before memory is allocated', () => {
     const request = (count: string) => hex(`ffff ffff 00007530 ${count}`)
     for (const count of ['7fffffff', '00ffffff', '00000001']) {
