@@ -69,6 +69,8 @@ export function acknowledge(
   for (const { firstOffset, lastOffset, acknowledgeTypes: types } of batches) {
     const first = relativeTo(partition, firstOffset)
     const end = relativeTo(partition, lastOffset) + 1
+    // Far below the start, numbers are too coarse to count with.
+    if (end <= partition.start) continue
     // Records in a row often have the same type.
     for (let from = first; from < end; ) {
       const type = types[from - first] ?? types[0]!

@@ -101,6 +101,8 @@ export function endWrite(
       }
     } else if (next === null) {
       range.write = partition.write
+      // It holds the start back, and at the limit of records nothing else would cause a write.
+      if (range.state === recordStates.archived) partition.isChanged = true
     } else {
       range.next = null
       if (range.lockedUntil > now) continue

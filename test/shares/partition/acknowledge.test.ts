@@ -152,3 +152,21 @@ test('a new leader continues with what was written', () => {
   expect(fetch(partition, log), 'records between the batches were never written').toBe('13-14×1')
   expect(fetch(partition, log)).toBe('17-17×4')
 })
+
+test('an acknowledgement far below the start changes nothing', () => {
+  const partition = opened(2 ** 62)
+  const acknowledgeTypes = Array.from({ length: 2048 }, (_, offset) => 1 + (offset % 2))
+  const batch = { firstOffset: 0n, lastOffset: 2047n, acknowledgeTypes }
+  expect(acknowledge(partition, 'a', [batch], 0)).toBeNull()
+})
+
+test('a failed write of a given-up record is repeated, so that the start can pass it', () => {
+  const once = { ...limits, deliveryCountMax: 1 }
+  const partition = opened()
+  fetch(partition, log, { recordsMax: 10, limits: once })
+  releaseExpired(partition, once, once.lockDurationMs)
+  const failed = write(partition, { hasFailed: true, limits: once })
+  expect(failed).toContain('0-9 archived')
+  expect(write(partition, { limits: once })).toBe(failed)
+  expect(partition.start).toBe(10)
+})
