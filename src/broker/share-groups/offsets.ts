@@ -82,7 +82,7 @@ async function describeTopic(
   const known = broker.image.topicsByName.get(topic)
   if (known === undefined) return withoutOffsets(requested, 'NONE')
   const summaries = await Promise.all(
-    requested.partitions.map(async (partition) => {
+    [...new Set(requested.partitions)].map(async (partition) => {
       // The persister would wait for a partition that does not exist.
       if (known.partitions[partition] === undefined) return { topic, partition, summary: null }
       const key = { groupId, topicId: known.id, partition }

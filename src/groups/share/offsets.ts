@@ -45,9 +45,9 @@ export function alterShareOffsets(step: Step, event: GroupRequest<'share-alter-o
   const offsets = new Map<string, bigint>()
   const topics = event.topics.map(({ name, partitions }) => {
     const topic = step.world.topics.byName(name)
-    const known = partitions.filter(
-      ({ partition }) => partition >= 0 && partition < (topic?.partitionCount ?? 0),
-    )
+    const exists = ({ partition }: { partition: number }) =>
+      partition >= 0 && partition < (topic?.partitionCount ?? 0)
+    const known = partitions.filter(exists)
     for (const { partition, startOffset } of known) {
       offsets.set(`${topic!.id}-${partition}`, startOffset)
     }
@@ -59,7 +59,7 @@ export function alterShareOffsets(step: Step, event: GroupRequest<'share-alter-o
       topicId: topic?.id ?? zeroUuid,
       partitions: partitions.map((each) => ({
         partition: each.partition,
-        ...(known.includes(each) ? done : unknownTopic),
+        ...(exists(each) ? done : unknownTopic),
       })),
     }
   })

@@ -25,8 +25,9 @@ export function initializeSubscribed(
     const isWaiting =
       call !== undefined && now - call.since < config.groupShareInitializeRetryIntervalMs
     const known = group.initialized.get(topic.id)?.partitions ?? new Set()
-    const waiting = isWaiting ? (group.initializing.get(topic.id)?.partitions.size ?? 0) : 0
-    if (known.size + waiting >= topic.partitionCount) continue
+    // The call under way may set offsets. Other partitions follow when it has ended.
+    if (isWaiting && group.initializing.has(topic.id)) continue
+    if (known.size >= topic.partitionCount) continue
     const all = Array.from({ length: topic.partitionCount }, (_, partition) => partition)
     missing.set(topic.id, { name, partitions: new Set(all.filter((each) => !known.has(each))) })
   }

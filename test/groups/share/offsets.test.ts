@@ -113,3 +113,13 @@ test('offsets of an unknown group cannot be deleted', () => {
   const outcome = deleteOffsets(new GroupHarness(), 't')
   expect(outcome).toMatchObject({ error: 'GROUP_ID_NOT_FOUND', message })
 })
+
+test('a member that joins during a reset of some partitions does not undo it', () => {
+  const harness = new GroupHarness()
+  const reset = alter(harness, { t: { 1: 7 } }).initialize!
+  const { initialize, memberEpoch } = joinShare(harness, 'a')
+  expect(initialize).toBeNull()
+  answerInitialization(harness, reset)
+  const rest = shareHeartbeat(harness, { memberId: 'a', memberEpoch }).initialize!
+  expect(rest.partitions.map(({ partition }) => partition)).toEqual([0, 2])
+})
