@@ -135,6 +135,16 @@ describe('acquiring', () => {
     expect((await anna.fetch(now)).partitions).toEqual([])
   })
 
+  test('a new member notices a reset, although a former member has kept its session', async () => {
+    const queue = await newQueue()
+    await queue.write([3])
+    const anna = await queue.member('anna')
+    await anna.fetch()
+    expect(await anna.acknowledge([[0, 2, accept]])).toBe('NONE')
+    await queue.initialize(2, 1n)
+    expect(await acquired(await queue.member('ben'))).toEqual(['1-2 #1'])
+  })
+
   test('with record_limit a member gets a part of a batch', async () => {
     const queue = await newQueue()
     await queue.write([5])

@@ -109,6 +109,14 @@ export class LedGroup {
     for (const each of [...this.partitions.values()]) each.close(notLeader)
   }
 
+  /**
+   * A member that has left the group may have kept its session, while an administrator changed the
+   * share state. So a new session makes partitions without work read their state again.
+   */
+  closeIdle(): void {
+    for (const each of [...this.partitions.values()]) if (each.isIdle) each.close(notLeader)
+  }
+
   /** Empty if the member is not known. */
   clientIdOf(memberId: string): string {
     return this.sessions.get(memberId)?.clientId ?? this.#departed.get(memberId) ?? ''

@@ -111,6 +111,13 @@ export class LedPartition {
     return this.failure === null && (this.state?.isWriting ?? true)
   }
 
+  /** Whether no fetch waits, and the share state has everything that is in memory. */
+  get isIdle(): boolean {
+    const { state } = this
+    if (state === null || state.isWriting || state.isChanged || this.#isStartVolatile) return false
+    return this.waiting.size === 0 && nextLockEnd(state) === null
+  }
+
   /** The offset of the first record that a member could get now. Null: there is none. */
   nextOffset(): bigint | null {
     const { state } = this

@@ -53,6 +53,7 @@ export class ShareLeader {
       partitions: new Map(),
       epoch: epochAfter(initialEpoch),
     }
+    this.groups.get(groupId)?.closeIdle()
     this.#sessions.add(session)
     this.#sessionsOf(connection).add(session)
     this.#group(groupId).sessions.set(memberId, session)
