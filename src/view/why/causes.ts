@@ -281,11 +281,11 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
     churn === null &&
     (has('no-members') || (members.length === 0 && asked !== null))
   ) {
-    const others = all.groups.filter(
+    const others = [...all.groups.map((each) => each.group), ...(all.otherGroups ?? [])].filter(
       (other) =>
-        other.group.id !== group.id &&
-        other.group.members > 0 &&
-        other.group.topics.some((name) => group.topics.includes(name)),
+        other.id !== group.id &&
+        other.members > 0 &&
+        other.topics.some((name) => group.topics.includes(name)),
     )
     causes.push({
       ...about,
@@ -301,7 +301,7 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
         ...(others.length === 0
           ? []
           : [
-              `These groups have members and read the same: ${others.map((each) => each.group.id).join(', ')}.`,
+              `These groups have members and read the same: ${others.map(({ id }) => id).join(', ')}.`,
             ]),
       ],
       command: history,

@@ -14,6 +14,8 @@ export interface Facts {
   /** Also the internal topics, since groups and transactions depend on them. */
   readonly topics: readonly TopicFacts[]
   readonly groups: readonly GroupFacts[]
+  /** Groups with members that nobody has asked for, if the one that was asked for has none. */
+  readonly otherGroups?: readonly GroupView[]
   /** Groups whose coordinator does not answer. */
   readonly silentGroups: readonly string[]
   /** Only Jackdaw's brokers remember them. */

@@ -23,6 +23,7 @@ const refusalsMs = 5 * 60_000
 const roomMinBytes = 1n << 20n
 /** Each needs a request of its own. */
 const transactionsMax = 20
+const otherGroupsMax = 100
 /** If somebody asks for everything, old groups of the console do not matter. */
 const fleetingGroup = /^console-(consumer-\d+|share-consumer)$/
 
@@ -90,6 +91,17 @@ export async function readFacts(
   const groups = isTopic
     ? measured.groups.filter(({ group }) => group.id === asked || group.topics.includes(asked))
     : measured.groups
+  // The program of a group without members may have another group.id now.
+  const isDeserted = isGroup && !isTopic && groups.some(({ group }) => group.members === 0)
+  const active = listings.filter(
+    (each) => isDeserted && readsTopics(each) && each.groupId !== asked && each.state !== 'Empty',
+  )
+  const others = await measureGroups(cluster, active.slice(0, otherGroupsMax), {
+    timeoutMs,
+    patienceMs: 0,
+    topic: null,
+    readLogs,
+  })
   const ofGroups = new Set(groups.flatMap(({ group }) => group.topics))
   const relevant = described.filter(
     ({ name, isInternal }) =>
@@ -119,6 +131,7 @@ export async function readFacts(
     brokers,
     topics,
     groups,
+    otherGroups: others.groups.map(({ group }) => group),
     silentGroups: measured.silent,
     refusals,
     quotas: refusals.some(({ throttledMs }) => throttledMs > 0n) ? await readQuotas(cluster) : [],
