@@ -401,6 +401,78 @@ test('a group with members in the target keeps its offsets until they have stopp
   expect(await read(there, 'busy', { group: 'working' })).toEqual(numbers(6, 10))
 })
 
+test('a group that is new in the target skips no record that was written there between copies', async () => {
+  await create(here, 'forked')
+  await write(here, 'forked', numbers(0, 10))
+  await copy('forked --to-cluster staging')
+  await write(here, 'forked', numbers(10, 13))
+  await write(there, 'forked', numbers(0, 2, 'own'))
+  await read(there, 'forked', { group: 'abroad' })
+  const { code, stderr } = await sh('jackdaw copy forked --from-cluster staging --groups')
+  expect({ code, stderr }).toEqual({
+    code: 0,
+    stderr: expect.stringContaining('group abroad stays before records'),
+  })
+  expect(await read(here, 'forked', { group: 'abroad' })).toEqual([
+    '10',
+    '11',
+    '12',
+    'own0',
+    'own1',
+  ])
+})
+
+test('only the groups of the plan are moved', async () => {
+  await Promise.all([create(here, 'planned'), create(there, 'planned')])
+  await write(here, 'planned', numbers(0, 10))
+  for (const group of ['named', 'leaving']) await setOffset(here, group, 'planned', 6n)
+  const member = new Consumer(there, {
+    groupId: 'leaving',
+    enableAutoCommit: false,
+    fetchMaxWaitMs: 10,
+  })
+  member.subscribe({ topics: ['planned'] })
+  while (member.assignment().length === 0) await member.poll(50)
+  const held = { api: 'Produce', topic: 'planned', error: 'NOT_ENOUGH_REPLICAS' }
+  const { finished } = await withFault(staging, held, async () => {
+    const running = session.start(shell('exec jackdaw copy planned --to-cluster staging --yes'))
+    await running.outputs((text) => text.includes('group leaving, which has members'), 60_000)
+    await member.close()
+    await setOffset(here, 'late', 'planned', 6n)
+    return running
+  })
+  const { code, stderr } = await finished
+  const kept = (id: string) =>
+    `jackdaw copy: group ${id} keeps its offsets for planned in staging: they were not in the plan. Copy again.\n`
+  expect({ code, stderr: String(stderr) }).toEqual({
+    code: 1,
+    stderr: kept('late') + kept('leaving'),
+  })
+  expect(await committed(there, 'named')).toMatchObject({ offset: 6n })
+  expect(await committed(there, 'late')).toBeNull()
+  expect(await committed(there, 'leaving')).toBeNull()
+})
+
+test('the plan for one topic says that its records may bring schemas', async () => {
+  await create(here, 'events')
+  await write(here, 'events', ['a'])
+  expect(await copy('events --to-cluster staging --dry-run')).toContain(
+    '  register in the topic _schemas what it lacks of any schemas that the records name\n',
+  )
+})
+
+test('a sample into a topic that exists needs only READ, and tells of added partitions', async () => {
+  await Promise.all([create(here, 'guarded'), create(there, 'guarded', { partitions: 3 })])
+  await write(there, 'guarded', numbers(0, 3), 3)
+  const rule = `--bootstrap-server ${staging.bootstrap} --allow-principal User:ANONYMOUS --operation Read --topic guarded`
+  await sh(`acls --add ${rule}`)
+  expect((await sh('jackdaw copy guarded --from-cluster staging --as unguarded')).code).toBe(1)
+  expect(await copy('guarded --from-cluster staging')).toContain(
+    'added 2 partitions to the local topic guarded\n',
+  )
+  expect(await read(here, 'guarded', { partition: 2 })).toEqual(['2'])
+})
+
 test('a share group begins at the same record', async () => {
   await create(here, 'jobs')
   await write(here, 'jobs', numbers(0, 10))

@@ -145,6 +145,28 @@ test('copy warns about records that retention would delete, and --keep keeps the
   expect(kept.stderr).toBe('')
 })
 
+test('a copy back notices that the target was rolled back', { timeout }, async () => {
+  const { sh } = session
+  const prepared = await sh(
+    [
+      'topics --create --topic undone',
+      'jackdaw produce undone a',
+      'jackdaw checkpoint',
+      'jackdaw produce undone b',
+      'jackdaw copy undone --to-cluster staging --yes',
+      'jackdaw rollback',
+    ].join(' && '),
+    timeout,
+  )
+  expect(prepared.code, prepared.stderr).toBe(0)
+  expect(await sh('jackdaw copy undone --from-cluster staging')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('ends at offset 1, and an earlier copy had reached 2'),
+  })
+  const again = await sh('jackdaw copy undone --from-cluster staging --again')
+  expect(again.stdout).toMatch(/^copied 2 records, /m)
+})
+
 test('a copy that is interrupted prints how far it got, and the next one goes on', {
   timeout,
 }, async () => {

@@ -26,6 +26,7 @@ import { refusalOfTransactions, transactionalIdPrefix } from './step-writer.ts'
 import { ensureTopic, prepareTarget } from './target-topic.ts'
 import {
   allTopics,
+  hasRecords,
   type Journals,
   linkOf,
   oneTopic,
@@ -178,9 +179,6 @@ async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
   return { topics, skipped, groups, settings, createsJournal }
 }
 
-const hasRecords = (topics: readonly TopicPlan[]): boolean =>
-  topics.some(({ records }) => records.ranges.length > 0)
-
 /** Shows the plan, and asks. */
 async function mayBegin(
   { sides, isSample, options, machine }: Job,
@@ -218,7 +216,7 @@ async function carryOut(job: Job, overview: Overview): Promise<number> {
     return transfer(topics, { ...shared, schemas, isTransactional, again, isOfMany: one === null })
   })
   if (overview.groups !== null && interruption.signal === null) {
-    if (!(await copyGroups(topics, shared))) isComplete = false
+    if (!(await copyGroups(topics, overview.groups, shared))) isComplete = false
   }
   for (const change of overview.settings.changes) {
     if (interruption.signal === null && !(await applyChange(change, job))) isComplete = false

@@ -10,11 +10,11 @@ import { terminalText } from '../../output/terminal-text.ts'
 import { backwards, linkKey } from './journal.ts'
 import { reversed, Translation } from './offset-map.ts'
 import { readOffsets } from './plan.ts'
-import { max, min, type Range, union, without } from './ranges.ts'
+import { max, min, type Range, without } from './ranges.ts'
 import { readRange } from './read-range.ts'
 import { counted, warn } from './report.ts'
 import type { Side, Sides } from './sides.ts'
-import { type Journals, partitionsOf, presentOffsets } from './topics.ts'
+import { type Journals, partitionsOf, presentOffsets, sharedOffsets } from './topics.ts'
 import { type ReadyTopic, type TransferOptions, waitingFor } from './transfer.ts'
 
 type Offset = TopicPartition & { readonly offset: bigint; readonly metadata: string }
@@ -120,9 +120,14 @@ const remarks = {
     `has read records in ${source.name} that are not copied yet; the next copy moves it on`,
 }
 
-/** Returns false if a group could not be moved. */
+/** The groups that a plan promises to move. */
+export const movable = ({ groups, ofTarget }: Groups): Group[] =>
+  groups.filter(({ id }) => !ofTarget.get(id)?.isActive)
+
+/** Moves only the planned groups, in the planned topics. Returns false if an offset is left. */
 export async function copyGroups(
   topics: readonly ReadyTopic[],
+  planned: Groups,
   options: Pick<TransferOptions, 'sides' | 'journals' | 'interruption' | 'machine'>,
 ): Promise<boolean> {
   const { sides, journals, interruption, machine } = options
@@ -153,10 +158,14 @@ export async function copyGroups(
     await translate(places, journals)
   }
   let isComplete = problems.length === 0
+  const plannedTopics = new Map(
+    movable(planned).map(({ id, offsets }) => [id, new Set(offsets.map(({ topic }) => topic))]),
+  )
   for (const [group, ofGroup] of groupBy(places, (place) => place.group)) {
     const there = ofTarget.get(group.id)
     const current = new Map(there?.offsets.map((each) => [keyOf(each), each.offset]))
     const offsets: Offset[] = []
+    const unplanned = new Set<string>()
     const remarked: { remark: keyof typeof remarks; key: string }[] = []
     for (const place of ofGroup) {
       const { topic, at } = place
@@ -165,10 +174,21 @@ export async function copyGroups(
         log: logs.get(topic)!.get(at.partition)!,
         current: current.get(key) ?? null,
       })
+      if (offset !== null && !plannedTopics.get(group.id)?.has(at.topic)) {
+        unplanned.add(topic.name)
+        continue
+      }
       if (offset !== null) offsets.push({ ...at, topic: topic.name, offset })
       if (remark !== null) remarked.push({ remark, key })
     }
     const label = `group ${terminalText(group.id)}`
+    if (unplanned.size > 0) {
+      const why = there?.isActive ? activeText : unplannedText
+      const names = [...unplanned].sort().join(', ')
+      warn(machine, `${label} keeps its offsets for ${names} in ${sides.target.name}: ${why}`)
+      isComplete = false
+      if (offsets.length === 0) continue
+    }
     const refusal = offsets.length === 0 ? null : await commit(sides.target, group, there, offsets)
     if (refusal !== null) {
       warn(machine, `${label} keeps its offsets in ${sides.target.name}: ${refusal}`)
@@ -233,15 +253,12 @@ async function decide(
   if (current !== null && current > wanted) {
     return { offset: null, remark: firstUnread === null ? null : 'further' }
   }
-  if (current !== null) {
-    const known = union(
-      copied.written,
-      journals.source.copied(backwards(topic.link), partition).read,
-    )
-    const gaps = without({ start: max(current, log.start), end: wanted }, known)
-    const own = await firstRecordIn(target, { topic: topic.name, partition }, gaps, log.end)
-    if (own !== null) return { offset: own === current ? null : own, remark: 'held' }
-  }
+  const known = sharedOffsets(journals, topic.link, partition)
+  // A new group skips only those of the target's own records that lie before all copied ones.
+  const from = current ?? known[0]?.start ?? wanted
+  const gaps = without({ start: max(from, log.start), end: wanted }, known)
+  const own = await firstRecordIn(target, { topic: topic.name, partition }, gaps, log.end)
+  if (own !== null) return { offset: own === current ? null : own, remark: 'held' }
   const { slice } = topic.bounds.find((each) => each.partition === partition)!
   const unseen = without(
     { start: slice.start, end: offset },
@@ -274,6 +291,7 @@ async function firstRecordIn(
 }
 
 const activeText = 'it has members there. Stop them, and copy again.'
+const unplannedText = 'they were not in the plan. Copy again.'
 
 /** Returns why the target has refused, or null. */
 async function commit(

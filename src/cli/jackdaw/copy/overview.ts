@@ -1,13 +1,13 @@
 /** What a copy will change in the target, and what it leaves out. */
 import { terminalText } from '../../output/terminal-text.ts'
-import type { Groups } from './groups.ts'
+import { type Groups, movable } from './groups.ts'
 import { journalTopic } from './journal-topic.ts'
 import type { SchemaPlan } from './registries.ts'
 import { configsText, counted, planText } from './report.ts'
 import type { SettingsPlan } from './settings.ts'
 import type { Side, Sides } from './sides.ts'
 import { topicText } from './target-topic.ts'
-import type { TopicPlan } from './topics.ts'
+import { hasRecords, type TopicPlan } from './topics.ts'
 
 export type Overview = {
   readonly topics: readonly TopicPlan[]
@@ -41,11 +41,14 @@ function changeLines(
   sides: Sides,
   { topics, createsJournal, schemas, groups, settings }: Overview,
 ): string[] {
-  const { subjects, place } = schemas
+  const { subjects, place, mayBringMore } = schemas
   return [
     ...(subjects.length === 0
       ? []
       : [`register in ${place} what it lacks of ${subjects.join(', ')}`]),
+    ...(mayBringMore && hasRecords(topics)
+      ? [`register in ${place} what it lacks of any schemas that the records name`]
+      : []),
     ...topics.flatMap(topicLines),
     ...(createsJournal
       ? [`create the topic ${journalTopic}, which notes what has been copied`]
@@ -75,16 +78,14 @@ function topicLines({ origin, name, records, target, isContinued }: TopicPlan): 
   return [...lines, `copy into ${name} ${text}${after}`]
 }
 
-function groupLines({ source }: Sides, { groups, ofTarget }: Groups): string[] {
-  return groups
-    .filter(({ id }) => !ofTarget.get(id)?.isActive)
-    .map(({ id, isShare, isActive, offsets }) => {
-      const topics = [...new Set(offsets.map(({ topic }) => topic))].sort().join(', ')
-      const more = isActive
-        ? `; it still has members in ${source.name}, so copy again after they stop`
-        : ''
-      return `let ${isShare ? 'share group' : 'group'} ${id} go on where it is in ${topics}${more}`
-    })
+function groupLines({ source }: Sides, groups: Groups): string[] {
+  return movable(groups).map(({ id, isShare, isActive, offsets }) => {
+    const topics = [...new Set(offsets.map(({ topic }) => topic))].sort().join(', ')
+    const more = isActive
+      ? `; it still has members in ${source.name}, so copy again after they stop`
+      : ''
+    return `let ${isShare ? 'share group' : 'group'} ${id} go on where it is in ${topics}${more}`
+  })
 }
 
 function leftOutLines(
@@ -112,9 +113,12 @@ function leftOutLines(
 export function preparedText(side: Side, { name, target, isContinued }: TopicPlan): string {
   const { existing, settings } = target
   if (existing !== null) {
-    return isContinued
-      ? ''
-      : `${topicText(side, name)} exists; the copied records follow after its own\n`
+    const topic = topicText(side, name)
+    const added = target.partitions - existing.partitions.length
+    return (
+      (isContinued ? '' : `${topic} exists; the copied records follow after its own\n`) +
+      (added === 0 ? '' : `added ${counted(added, 'partition')} to ${topic}\n`)
+    )
   }
   const configs = configsText(settings)
   const omitted = settings.omitted.map((each) => `left out ${each.name}, which ${each.why}\n`)

@@ -22,8 +22,10 @@ export interface RegistryOptions {
 export type RecordSchemas = Schemas | null | 'unchanged'
 
 export type SchemaPlan = {
-  /** The subjects that are brought before the records. Records may name more. */
+  /** The subjects that are brought before the records. */
   readonly subjects: readonly string[]
+  /** Records may name other subjects, which are brought when they are read. */
+  readonly mayBringMore: boolean
   /** The registry of the target, for people. */
   readonly place: string
   /** Brings the subjects. The registry of the target is there for as long as `work` takes. */
@@ -39,6 +41,7 @@ type Given = {
 
 const nothing = (schemas: RecordSchemas): SchemaPlan => ({
   subjects: [],
+  mayBringMore: false,
   place: '',
   bring: (work) => work(schemas),
 })
@@ -63,6 +66,7 @@ export async function withSchemaPlan<T>(
     const usual = ['key', 'value'].map((part) => `${one?.topic}-${part}`)
     return work({
       subjects: one === null ? all : all.filter((subject) => usual.includes(subject)),
+      mayBringMore: one !== null,
       place: to?.[0]?.url ?? `the topic ${schemaTopicName}`,
       bring(copy) {
         const bringTo = async (own: SchemaRegistry) => {

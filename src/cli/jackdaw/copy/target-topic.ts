@@ -42,7 +42,12 @@ type Wanted = {
 
 /** Changes nothing. Throws if the target cannot take the topic. */
 export async function planTarget(sides: Sides, wanted: Wanted): Promise<TargetPlan> {
-  const entries = await configsOf(sides.source, wanted.origin.name)
+  const entries = await configsOf(sides.source, wanted.origin.name).catch((error) => {
+    // A topic that exists keeps its configurations, so those of the source only serve a remark.
+    const isDenied = error instanceof KafkaError && error.error === 'TOPIC_AUTHORIZATION_FAILED'
+    if (isDenied && wanted.existing !== null) return []
+    throw error
+  })
   return wanted.existing === null
     ? planNew(sides.target, entries, wanted)
     : planExisting(sides.target, entries, wanted, wanted.existing)

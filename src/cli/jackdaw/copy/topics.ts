@@ -79,6 +79,9 @@ export async function oneTopic({ cluster, name }: Side, topic: string): Promise<
   throw refused(`there is no topic ${topic} in ${name}${hint}`)
 }
 
+export const hasRecords = (topics: readonly TopicPlan[]): boolean =>
+  topics.some(({ records }) => records.ranges.length > 0)
+
 export const partitionsOf = ({ name, partitions }: TopicDescription) => ({
   topic: name,
   partitions: partitions.map(({ partition }) => partition),
@@ -95,6 +98,10 @@ export const presentOffsets = (journals: Journals, link: Link, partition: number
     journals.target.copied(link, partition).read,
     journals.source.copied(backwards(link), partition).written,
   )
+
+/** The offsets of the target that have come from the source, or were copied to there. */
+export const sharedOffsets = (journals: Journals, link: Link, partition: number): Range[] =>
+  presentOffsets({ source: journals.target, target: journals.source }, backwards(link), partition)
 
 export async function planTopic(
   sides: Sides,
@@ -121,7 +128,7 @@ export async function planTopic(
   const plan = { origin, name, bounds, records, target, isContinued, warnings: [] }
   const warnings = await warningsOfTarget(sides, plan, options)
   if (isContinued) {
-    await ensureNoLoss(sides, journals.target, link, plan)
+    await ensureNoLoss(sides, journals, link, plan)
     warnings.push(...warningsOfOrder(journals, link, plan, slice))
   } else if (link !== null && journals.target.hasNamesake(link)) {
     warnings.push(
@@ -134,18 +141,18 @@ export async function planTopic(
 /** After a rollback or a lost replica, a partition gives its offsets to other records. */
 async function ensureNoLoss(
   { source, target }: Sides,
-  journal: Journal,
+  journals: Journals,
   link: Link,
   { origin, target: { existing } }: TopicPlan,
 ): Promise<void> {
   const checks = [
-    [source, origin, 'read'],
-    [target, existing!, 'written'],
+    [source, origin, (partition: number) => journals.target.copied(link, partition).read],
+    [target, existing!, (partition: number) => sharedOffsets(journals, link, partition)],
   ] as const
-  for (const [side, topic, kind] of checks) {
+  for (const [side, topic, offsetsOf] of checks) {
     const ends = await readOffsets(side.cluster, partitionsOf(topic), 'latest', 'read_uncommitted')
     for (const [partition, end] of ends) {
-      const reached = journal.copied(link, partition)[kind].at(-1)?.end ?? 0n
+      const reached = offsetsOf(partition).at(-1)?.end ?? 0n
       if (end >= reached) continue
       throw refused(
         `${topic.name}-${partition} of ${side.name} ends at offset ${end}, and an earlier copy had reached ${reached}: it was rolled back, or has lost records. --again copies the topic from its beginning.`,
