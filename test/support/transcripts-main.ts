@@ -37,6 +37,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     options: {
       tools: { type: 'string', default: 'jackdaw' },
       broker: { type: 'string', default: 'jackdaw' },
+      help: { type: 'boolean', default: false },
       all: { type: 'boolean', default: false },
       table: { type: 'boolean', default: false },
       only: { type: 'string', multiple: true },
@@ -49,7 +50,7 @@ export async function main(argv: readonly string[]): Promise<number> {
   })
   if (values.prepare) return (await runInSharedJava('kafka-topics', ['--version']))?.code ?? 1
   const { tools, broker } = values
-  if (!isMaker(tools) || !isMaker(broker)) {
+  if (values.help || !isMaker(tools) || !isMaker(broker)) {
     console.error(usage)
     return 1
   }
