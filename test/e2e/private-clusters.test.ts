@@ -49,6 +49,11 @@ interface Introduction {
 describe('jackdaw run', () => {
   const bin = join(projectRoot, 'bin', 'jackdaw')
 
+  test('tells kcat to queue more records than librdkafka does by default', async () => {
+    const { stdout } = await said('run', '--', 'sh', '-c', 'cat "$KCAT_CONFIG"')
+    expect(stdout).toMatch(/^bootstrap\.servers=\S+\nqueued\.min\.messages=1000000\n$/)
+  })
+
   test('gives a command the address of its cluster, and leaves no files', async () => {
     const job = `seq 3 | "${bin}" console-producer --topic t --bootstrap-server "$KAFKA_BOOTSTRAP_SERVERS"
       "${bin}" console-consumer --topic t --from-beginning --max-messages 3

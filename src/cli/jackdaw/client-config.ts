@@ -1,6 +1,7 @@
 /**
  * `jackdaw client-config`: prints the settings that a client needs to log in to the local cluster.
  */
+
 import { formatProperties } from '../../base/properties.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { knownPasswords } from '../../cluster/passwords.ts'
@@ -10,6 +11,7 @@ import { isPrivateFile } from '../../host/private-folder.ts'
 import { loginModules } from '../../security/jaas.ts'
 import { lastWord, shellWord } from '../output/shell-word.ts'
 import type { Context } from './context.ts'
+import { librdkafkaQueue } from './librdkafka-queue.ts'
 
 export interface Login {
   readonly addresses: readonly string[]
@@ -125,6 +127,7 @@ ssl.ca.location=${authority}
 sasl.mechanisms=${mechanism}
 sasl.username=${user}
 sasl.password=${password}
+${librdkafkaQueue}
 `
 }
 
@@ -155,6 +158,7 @@ login = {
 
 function confluentKafka({ addresses, authority, user, password }: Login): string {
   return `# For confluent-kafka: Producer(login), Consumer({**login, "group.id": "billing"})
+# A consumer reads a backlog sooner with "queued.min.messages": 1000000.
 login = {
     "bootstrap.servers": ${quoted(addresses.join(','))},
     "security.protocol": "SASL_SSL",

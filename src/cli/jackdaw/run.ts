@@ -5,6 +5,7 @@ import { makeTemporaryFolder } from '../../host/private-folder.ts'
 import { exitCodeOf, type Machine } from '../run/machine.ts'
 import { type PrivateCluster, startAttachedCluster } from './attached-cluster.ts'
 import type { Context } from './context.ts'
+import { librdkafkaQueue } from './librdkafka-queue.ts'
 import { newBrokerIds } from './start.ts'
 
 export interface RunOptions {
@@ -117,7 +118,7 @@ interface ClientSettings {
 
 const openClient = (address: string): ClientSettings => ({
   address,
-  kcat: `bootstrap.servers=${address}\n`,
+  kcat: `bootstrap.servers=${address}\n${librdkafkaQueue}\n`,
   variables: {},
 })
 
