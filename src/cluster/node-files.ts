@@ -22,7 +22,7 @@ export interface HomeFacts {
   /** The TCP listeners of controllers that the user has configured. */
   readonly controllers: readonly NodeListener[]
   readonly ports: readonly number[]
-  /** The configurations with which the first broker was started. */
+  /** The first broker's static configurations, and dynamic ones that secure its listeners. */
   readonly configs: Properties
 }
 
@@ -89,6 +89,16 @@ function protocolOn(home: HomeFacts, { properties }: NewNode, name: string): str
     .find(([each]) => each === name)?.[1]
   return own ?? protocolAtHome(home, name)
 }
+
+/** With SASL, only the listener's own value counts. */
+function demandsCertificates(properties: Properties, name: string, protocol: string): boolean {
+  const general = protocol === 'SSL' ? properties.get('ssl.client.auth') : undefined
+  const value = properties.get(clientAuthName(name)) ?? general
+  return protocol.endsWith('SSL') && value?.trim().toLowerCase() === 'required'
+}
+
+const clientAuthName = (listener: string): string =>
+  `listener.name.${listener.toLowerCase()}.ssl.client.auth`
 
 export function planNodes(
   home: HomeFacts,
@@ -270,9 +280,17 @@ function listenerFaults(
   }
   for (const each of isSecured ? node.listeners : []) {
     if ([controllerName, interBrokerListener].includes(each.name)) continue
+    const protocol = protocolOn(home, node, each.name)
+    const demands = (properties: Properties) => demandsCertificates(properties, each.name, protocol)
+    // The node gets no settings of TLS from the home.
+    if (demands(home.configs) && !demands(node.properties)) {
+      faults.push(
+        `${each.name} would let in clients without a certificate; add ${clientAuthName(each.name)}=required and a trust store`,
+      )
+    }
     const atHome = listenerNamed(home.listeners, each.name)
     const isOpenAlready = atHome !== null && !isLoopback(atHome.host)
-    if (protocolOn(home, node, each.name) !== 'PLAINTEXT' || isOpenAlready) continue
+    if (protocol !== 'PLAINTEXT' || isOpenAlready) continue
     if (isLoopback(each.host)) continue
     faults.push(`${listenerText(each)} would let other machines into a secured cluster; remove it`)
   }

@@ -63,9 +63,16 @@ export async function closeListeners(host: ClusterHost, home: Home): Promise<voi
   await reloadAll(host, home)
 }
 
-/** One after the other, because the quorum changes the entry of one voter at a time. */
+/**
+ * One after the other, because the quorum changes the entry of one voter at a time. Throws the
+ * first failure, after all brokers have had their turn.
+ */
 async function reloadAll(host: ClusterHost, home: Home): Promise<void> {
-  for (const broker of answeringBrokers(host, home)) await reload(host, home, broker)
+  const failures: unknown[] = []
+  for (const broker of answeringBrokers(host, home)) {
+    await reload(host, home, broker).catch((error) => failures.push(error))
+  }
+  if (failures.length > 0) throw failures[0]
 }
 
 async function reload(host: ClusterHost, home: Home, before: BrokerProcess): Promise<void> {

@@ -167,3 +167,26 @@ test('the file of a secured cluster cannot turn off the authorizer or the check 
     'listener.name.controller.ssl.client.auth': 'required',
   })
 })
+
+const [general, own] = ['ssl.client.auth', 'listener.name.secure.ssl.client.auth']
+
+test.each<[string, string, string, boolean]>([
+  ['SSL', `${general}=required`, '', true],
+  ['SSL', `${own}=required`, '', true],
+  ['SSL', `${own}=required`, `${general}=requested`, true],
+  ['SSL', `${general}=required`, `${general}=required\n${own}=none`, true],
+  ['SSL', `${own}=required`, `${general}=required`, false],
+  ['SSL', `${general}=required`, `${own}=required`, false],
+  ['SSL', `${general}=required\n${own}=none`, '', false],
+  ['SASL_SSL', `${general}=required`, '', false],
+  ['SASL_SSL', `${own}=required`, `${general}=required`, true],
+  ['SASL_PLAINTEXT', `${own}=required`, '', false],
+])(
+  'a node must demand certificates if the home does (case %#)',
+  (protocol, atHome, text, fails) => {
+    const configs = parseProperties(`listener.security.protocol.map=SECURE:${protocol}\n${atHome}`)
+    const fault = `node2: SECURE would let in clients without a certificate; add ${own}=required and a trust store`
+    const { faults } = planOf({ ...secured, configs }, `${onlySecure}\n${text}`)
+    expect(faults).toEqual(fails ? [fault] : [])
+  },
+)

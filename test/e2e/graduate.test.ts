@@ -3,9 +3,10 @@
  * `JACKDAW_GRADUATION=all` adds three nodes of Apache Kafka, and kills of either side in each step.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { connect } from 'node:net'
+import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { parseProperties } from '../../src/base/properties.ts'
 import { apache } from '../support/apache-tools.ts'
 import {
   flawless,
@@ -265,6 +266,41 @@ describe('to nodes of Jackdaw', () => {
     await scene.graduate(`${scene.describeNodes([2])} --yes`)
     expect(await placement(scene, at(scene.addressOf(2)))).toEqual(onlyOn('2'))
     expect(await groups(at(scene.addressOf(2)))).toBe(before)
+  })
+
+  test('a move turns back although the port of the local controller is taken', long, async () => {
+    const scene = sceneWith('jackdaw')
+    await scene.startCluster('')
+    const waiting = scene.start(`jackdaw graduate ${scene.describeNodes([2])}`)
+    await scene.said(waiting, 'waiting for node 2')
+    const [port] = openedPorts((await end(waiting, 'SIGINT')).stdout.toString())
+    await scene.sh('jackdaw stop')
+    const taker = createServer((socket) => socket.destroy())
+    onTestFinished(() => void taker.close())
+    await new Promise<void>((listens) => taker.listen(port!, '127.0.0.1', listens))
+    expect(await scene.graduate('--back')).toContain('This cluster now runs on')
+    expect(await placement(scene, '')).toMatchObject({ brokers: '1', voters: '1' })
+  })
+
+  test('a listener counts as secured by its dynamic configurations', long, async () => {
+    const scene = sceneWith('jackdaw')
+    await scene.startCluster('--secure')
+    const file = readFileSync(join(scene.session.home, 'broker-1.properties'), 'utf8')
+    const written = parseProperties(file)
+    const keys = written.get('listener.name.secure.ssl.keystore.location')
+    const added = [
+      `listeners=[${written.get('listeners')},EXTRA://localhost:${scene.portOf(5)}]`,
+      `listener.security.protocol.map=[${written.get('listener.security.protocol.map')},EXTRA:SSL]`,
+      ...['keystore.type=PEM', `keystore.location=${keys}`, 'client.auth=required']
+        .concat('truststore.type=PEM', `truststore.location=${keys}`)
+        .map((each) => `listener.name.extra.ssl.${each}`),
+    ]
+    await scene.sh(`jackdaw configs --alter --broker 1 --add-config '${added.join()}'`)
+    // The file also lacks SECURE, so no move begins while the broker still opens the listener.
+    const command = `jackdaw graduate ${scene.describeNodes([2], 'EXTRA')} 2>&1`
+    await scene.session.until(command, (text) =>
+      text.includes('EXTRA would let in clients without a certificate'),
+    )
   })
 
   test('a file with faults changes nothing', async () => {

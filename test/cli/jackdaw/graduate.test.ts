@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest'
 import { openedText, startText } from '../../../src/cli/jackdaw/graduate/report.ts'
+import { stayingNodes } from '../../../src/cli/jackdaw/graduate/staying.ts'
 import {
   type Goal,
   nextStep,
   type Seen,
   type SeenPartition,
 } from '../../../src/cli/jackdaw/graduate/steps.ts'
+import type { BrokerProcess } from '../../../src/cluster/brokers.ts'
 import type { Graduation } from '../../../src/cluster/graduation.ts'
 
 const voter = (id: number) => ({ id, directoryId: `disk${id}` })
@@ -159,4 +161,31 @@ test('the commands for a new node quote the name of its file', () => {
   const text = startText(note, { ids: [2], release: '4.3' })
   expect(text).toContain("Copy '/a b/$(x).properties' to kafka2.")
   expect(text).toContain("format --cluster-id=-id --config '/a b/$(x).properties' ")
+})
+
+const homeward = { target: 'home', interBrokerListener: 'REPLICATION' } as Graduation
+
+const atHome = (id: number, rest: object = {}) =>
+  ({
+    ...{ id, roles: ['broker', 'controller'], controllerAddress: `laptop:929${id}` },
+    ...{ addresses: { REPLICATION: `laptop:939${id}` }, ...rest },
+  }) as unknown as BrokerProcess
+
+const failed = { remote: { fault: 'the port is taken' } }
+
+test('the way home stops if a broker lacks the listener between brokers', () => {
+  const running = [atHome(1), atHome(2, { ...failed, addresses: {} })]
+  expect(() => stayingNodes(homeward, running)).toThrow(
+    'broker 2 needs its listener REPLICATION: the port is taken.',
+  )
+})
+
+test('a local controller without its listener stays, but cannot become a voter', () => {
+  const running = [atHome(1, { ...failed, controllerAddress: undefined }), atHome(2)]
+  const staying = stayingNodes(homeward, running)
+  expect(staying).toMatchObject({ brokers: [1, 2], controllers: [2, 1] })
+  expect(staying.endpointOf(2)).toEqual(listener('laptop', 9292))
+  expect(() => staying.endpointOf(1)).toThrow(
+    'broker 1 needs its listener CONTROLLER: the port is taken.',
+  )
 })

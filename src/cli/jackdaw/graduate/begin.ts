@@ -143,6 +143,9 @@ function otherNode(node: NewNode, { interBrokerListener }: NodePlan, digest: str
   return { id, file, readyFile, digest, forClients, forBrokers, controller }
 }
 
+/** These decide who gets in at the running listeners, so their dynamic values count too. */
+const securing = /^listener\.security\.protocol\.map$|(^|\.)ssl\.client\.auth$/
+
 /** `hidden`: the configurations whose values the broker does not tell, and its file lacks. */
 async function factsOf(
   { host, home }: Context,
@@ -152,7 +155,8 @@ async function factsOf(
   const first = brokers[0]!
   const written = parseProperties(propertiesTextOf(host, home, first.id))
   const [described] = await describeConfigs(cluster, [{ type: 'broker', name: String(first.id) }], {
-    wants: (_, source) => source === 'STATIC_BROKER_CONFIG',
+    wants: (name, source) =>
+      source === 'STATIC_BROKER_CONFIG' || (source.startsWith('DYNAMIC_') && securing.test(name)),
   })
   const configs = new Map(written)
   const hidden: string[] = []

@@ -14,11 +14,10 @@ import {
 import {
   addressesOf,
   type Graduation,
-  type NodeListener,
   removeGraduation,
   writeGraduation,
 } from '../../../cluster/graduation.ts'
-import { controllerName, internalCopies, listenerNamed } from '../../../cluster/node-files.ts'
+import { internalCopies, listenerNamed } from '../../../cluster/node-files.ts'
 import { plannedRegistryUrl } from '../../../cluster/registry.ts'
 import { closeListeners, keptCertificate, listenersOf } from '../../../cluster/remote-listeners.ts'
 import { startBrokers, withHome } from '../../../cluster/start.ts'
@@ -35,6 +34,7 @@ import type { Context } from '../context.ts'
 import { mayLoseCopy } from '../internal-topic-replicas.ts'
 import { named, type Report, startText } from './report.ts'
 import { awaitLeaders, handOver, lookAt, measure, reassign, throttle } from './requests.ts'
+import { type Staying, stayingNodes } from './staying.ts'
 import { type Goal, nextStep, type Seen, type Step } from './steps.ts'
 
 const lookAgainMs = 200
@@ -87,8 +87,7 @@ export class Mover {
   readonly #context: Context
   readonly #report: Report
   readonly #cluster: Cluster
-  readonly #brokers: readonly number[]
-  readonly #controllers: ReadonlyMap<number, NodeListener>
+  readonly #staying: Staying
   #note: Graduation
   /** The topics that this process has throttled. Null: no throttle is left from any process. */
   #throttled: Set<string> | null = new Set()
@@ -108,17 +107,8 @@ export class Mover {
     this.#context = context
     this.#report = report
     this.#note = note
+    this.#staying = stayingNodes(note, running)
     this.#cluster = connectAsNode(context, note, running)
-    const atHome = running.map((each) => ({
-      id: each.id,
-      forBrokers: listenerNamed(listenersOf(each), note.interBrokerListener),
-      controller: listenerNamed(listenersOf(each), controllerName),
-    }))
-    const staying = note.target === 'away' ? note.nodes : atHome
-    this.#brokers = staying.flatMap(({ id, forBrokers }) => (forBrokers === null ? [] : id))
-    this.#controllers = new Map(
-      staying.flatMap(({ id, controller }) => (controller === null ? [] : [[id, controller]])),
-    )
   }
 
   /** Resolves with false if the user has not agreed to the last step. */
@@ -161,8 +151,12 @@ export class Mover {
     return hasOld && now - (this.#ledSinceMs ?? now) < followMs
   }
 
+  get #brokers(): readonly number[] {
+    return this.#staying.brokers
+  }
+
   get #goal(): Goal {
-    const controllers = [...this.#controllers.keys()]
+    const { controllers } = this.#staying
     const { target, phase } = this.#note
     const voterCount = target === 'away' ? controllers.length : votersWanted(controllers.length)
     return { brokers: this.#brokers, controllers, voterCount, isAgreed: phase === 'agreed' }
@@ -218,8 +212,9 @@ export class Mover {
         return handOver(cluster, step.moves)
       case 'add-voter': {
         const { id, directoryId } = step.voter
+        const endpoints = [this.#staying.endpointOf(id)]
         report.say(`node ${id} becomes a voter of the metadata quorum`)
-        return addRaftVoter(cluster, { id, directoryId, endpoints: [this.#controllers.get(id)!] })
+        return addRaftVoter(cluster, { id, directoryId, endpoints })
       }
       case 'drop':
         report.say('removing the other replicas')
