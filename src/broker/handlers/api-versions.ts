@@ -3,6 +3,7 @@ import { apiVersions } from '../../protocol/apis/api-versions.ts'
 import { produce } from '../../protocol/apis/produce.ts'
 import { code } from '../../protocol/errors.ts'
 import type { SentResponseOf } from '../../protocol/schema.ts'
+import { BacklogPace, isLibrdkafka, paces } from '../fetching/backlog-pace.ts'
 import { type Handler, handler } from './handler.ts'
 
 type ApiVersionsResponse = SentResponseOf<typeof apiVersions>
@@ -11,6 +12,7 @@ const namePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 
 export default handler(apiVersions, (broker, request, call) => {
   const { clientSoftwareName, clientSoftwareVersion } = request
+  if (isLibrdkafka(clientSoftwareName)) paces.set(call.disconnected, new BacklogPace())
   const named = namePattern.test(clientSoftwareName) && namePattern.test(clientSoftwareVersion)
   if (call.apiVersion >= 3 && !named) {
     return { errorCode: code('INVALID_REQUEST'), apiKeys: [] }

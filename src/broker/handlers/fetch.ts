@@ -1,8 +1,10 @@
+import { pause } from '../../host/clock.ts'
 import { fetch } from '../../protocol/apis/fetch.ts'
 import { vote } from '../../protocol/apis/vote.ts'
 import { code } from '../../protocol/errors.ts'
 import type { SentResponseOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
+import { backlogIn, paces } from '../fetching/backlog-pace.ts'
 import { type FetchPlan, hasNews, moveToEnd, remember } from '../fetching/fetch-sessions.ts'
 import { failedRead, type ReadOutcome } from '../fetching/read-partition.ts'
 import {
@@ -33,6 +35,10 @@ export default handler(fetch, async (broker, request, call) => {
   // Only listeners of the quorum, which serve Vote requests, have the metadata log.
   if (isMetadataFetch(request) && call.served.has(vote.key))
     return serveMetadataFetch(broker.quorum, request)
+  const { clock } = broker
+  const pace = paces.get(call.disconnected)
+  const delayMs = Math.min(pace?.delayMs(clock.monotonic()) ?? 0, request.maxWaitMs)
+  if (delayMs >= 1) await pause(clock, delayMs)
   const replicaId = followerOf(request, call)
   const { replicaEpoch } = request.replicaState
   const follower =
@@ -53,6 +59,7 @@ export default handler(fetch, async (broker, request, call) => {
     if (outcome.records.length > 0) moveToEnd(plan, target)
   }
   for (const { target, outcome } of result.partitions) plan.follower?.answered(target, outcome)
+  pace?.answered(clock.monotonic(), backlogIn(news.map(({ outcome }) => outcome)))
   return response
 })
 
