@@ -193,8 +193,8 @@ class PerfTest {
       this.#time(period.startedAt),
       this.#time(period.endedAt),
       four(megabytes(counts.bytes)),
-      four(rate(megabytes(counts.bytes - before.bytes), elapsedMs)),
-      four(rate(counts.records - before.records, elapsedMs)),
+      four(rate(megabytes(counts.bytes - before.bytes), Math.max(1, elapsedMs))),
+      four(rate(counts.records - before.records, Math.max(1, elapsedMs))),
       counts.records,
       elapsedMs,
     ].join(', ')
