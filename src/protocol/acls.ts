@@ -94,6 +94,16 @@ export interface AclFilter {
   readonly permissionType: number
 }
 
+export const everyAcl: AclFilter = {
+  resourceType: aclResourceTypes.ANY,
+  resourceName: null,
+  patternType: patternTypes.ANY,
+  principal: null,
+  host: null,
+  operation: aclOperations.ANY,
+  permissionType: aclPermissions.ANY,
+}
+
 const tables = {
   resourceType: aclResourceTypes,
   patternType: patternTypes,

@@ -3,12 +3,7 @@ import { createAcls, deleteAcls, describeAcls } from '../../client/admin/acls.ts
 import { describeUserScramCredentials } from '../../client/admin/scram.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
-import {
-  aclOperations,
-  aclPermissions,
-  aclResourceTypes,
-  patternTypes,
-} from '../../protocol/acls.ts'
+import { everyAcl } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { aclOf, type Rule, ruleOf } from './rules.ts'
 
@@ -26,16 +21,6 @@ export async function readUsers(cluster: Cluster): Promise<UserView[]> {
       .map(({ mechanism }) => mechanism)
       .sort(),
   }))
-}
-
-const everyAcl = {
-  resourceType: aclResourceTypes.ANY,
-  resourceName: null,
-  patternType: patternTypes.ANY,
-  principal: null,
-  host: null,
-  operation: aclOperations.ANY,
-  permissionType: aclPermissions.ANY,
 }
 
 /** Null if the cluster has no authorizer. */

@@ -24,6 +24,7 @@ import {
   aclOperations,
   aclPermissions,
   aclResourceTypes,
+  everyAcl,
   patternTypes,
   wildcard,
 } from '../../../protocol/acls.ts'
@@ -158,16 +159,6 @@ export function quotaText(quotas: EntityQuotas): string {
     name === null ? `each ${type}` : `${type} ${name}`,
   )
   return `the quota of ${names.join(' with ')}`
-}
-
-const everyAcl = {
-  resourceType: aclResourceTypes.ANY,
-  resourceName: null,
-  patternType: patternTypes.ANY,
-  principal: null,
-  host: null,
-  operation: aclOperations.ANY,
-  permissionType: aclPermissions.ANY,
 }
 
 const aclKey = (acl: Acl) =>

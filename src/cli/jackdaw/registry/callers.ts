@@ -9,9 +9,8 @@ import type { Clock } from '../../../host/clock.ts'
 import {
   type AclOperation,
   aclOperations,
-  aclPermissions,
   aclResourceTypes,
-  patternTypes,
+  everyAcl,
 } from '../../../protocol/acls.ts'
 import { describeCluster } from '../../../protocol/apis/describe-cluster.ts'
 import { metadata } from '../../../protocol/apis/metadata.ts'
@@ -128,15 +127,7 @@ export class Callers {
 
 async function hasAcls(cluster: Cluster): Promise<boolean> {
   try {
-    await describeAcls(cluster, {
-      resourceType: aclResourceTypes.CLUSTER,
-      resourceName: null,
-      patternType: patternTypes.ANY,
-      principal: null,
-      host: null,
-      operation: aclOperations.ANY,
-      permissionType: aclPermissions.ANY,
-    })
+    await describeAcls(cluster, { ...everyAcl, resourceType: aclResourceTypes.CLUSTER })
     return true
   } catch (error) {
     if (error instanceof KafkaError && error.error === 'SECURITY_DISABLED') return false
