@@ -5,20 +5,21 @@ import { durationText } from '../base/duration.ts'
 export const unknown = '-'
 
 const exactMax = 10_000_000
-const grouped = new Intl.NumberFormat('en')
-const short = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 })
+/** Made at the first use: the first format of a process takes 10 ms. */
+let short: Intl.NumberFormat | undefined
 
 /**
  * All digits up to ten million, such as `1,234,567`. Larger numbers are rounded, such as `12.3M`.
  */
 export function countText(count: number | bigint | null): string {
-  if (count === null) return unknown
-  return count < exactMax ? grouped.format(count) : short.format(count)
+  if (count === null || count < exactMax) return exactText(count)
+  short ??= new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 })
+  return short.format(count)
 }
 
 /** All digits, in groups of three. */
 export const exactText = (count: number | bigint | null): string =>
-  count === null ? unknown : grouped.format(count)
+  count === null ? unknown : count.toLocaleString('en')
 
 const byteUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB']
 

@@ -6,6 +6,7 @@ import { noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { ConditionError } from '../../record-json/where.ts'
+import { exactText, plural } from '../../view/format.ts'
 import { filterOf } from '../../view/messages/filter-text.ts'
 import { notSearched } from '../../view/messages/not-searched.ts'
 import { recordOf } from '../../view/messages/scan.ts'
@@ -15,7 +16,6 @@ import type { RecordPlace } from '../../view/why/passages.ts'
 import { decoderOf } from '../connect/record-schemas.ts'
 import { refused } from '../errors/tool-error.ts'
 import { Options } from '../options/options.ts'
-import { grouped } from '../output/progress.ts'
 import { terminalText } from '../output/terminal-text.ts'
 import { exitCodeOf, type Machine, type Signal } from '../run/machine.ts'
 import { momentOf } from '../time/moment.ts'
@@ -144,7 +144,7 @@ function queryOf(
   }
 }
 
-const recordsText = (count: number) => `${grouped(count)} ${count === 1 ? 'record' : 'records'}`
+const recordsText = (count: number) => plural(count, 'record')
 
 function reachedText(reached: number | null, { oldest = false }: FindOptions): string {
   if (reached === null || reached < 0) return ''
@@ -163,7 +163,7 @@ function summary({ why, progress, partitionOfKey }: SearchResult, options: FindO
     partitionOfKey === null
       ? ''
       : `; only in partition ${partitionOfKey}, where Kafka's hash puts this key (--all-partitions searches all)`
-  return `${found === 0 ? 'nothing' : grouped(found)} found, ${searched}${more}${place}`
+  return `${found === 0 ? 'nothing' : exactText(found)} found, ${searched}${more}${place}`
 }
 
 /** Prints a line on the terminal that the next output replaces. */

@@ -1,3 +1,4 @@
+import { exactText } from '../../view/format.ts'
 import type { Machine } from '../run/machine.ts'
 
 const everyMs = 250
@@ -32,8 +33,8 @@ export class Progress {
     this.#shownAt = now
     this.#isShown = true
     const seconds = (now - this.#startedAt) / 1000
-    const rate = `${sizeText(this.bytes / seconds)}/s, ${grouped(Math.round(this.records / seconds))} records/s`
-    const line = `${this.#bar()}${grouped(this.records)} records  ${sizeText(this.bytes)}  ${rate}`
+    const rate = `${sizeText(this.bytes / seconds)}/s, ${exactText(Math.round(this.records / seconds))} records/s`
+    const line = `${this.#bar()}${exactText(this.records)} records  ${sizeText(this.bytes)}  ${rate}`
     // A line that wraps could not be erased again.
     const { stderr } = this.#machine
     stderr.write(`\r\x1b[K${line.slice(0, Math.max(stderr.columns() - 1, 0))}`)
@@ -57,8 +58,6 @@ export class Progress {
     return `[${'#'.repeat(filled)}${'-'.repeat(barWidth - filled)}] ${Math.floor(done * 100)} %  `
   }
 }
-
-export const grouped = (count: number | bigint): string => count.toLocaleString('en')
 
 export function sizeText(bytes: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB']

@@ -2,9 +2,11 @@
  * `jackdaw copy`: copies a topic, or all that a cluster has, to another cluster. It plans without a
  * change, asks, and then brings schemas, topics, records, offsets of groups and settings.
  */
+
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
 import { orThrow } from '../../../client/result.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
+import { plural } from '../../../view/format.ts'
 import { inParallel } from '../../connect/in-parallel.ts'
 import { refused, ToolError } from '../../errors/tool-error.ts'
 import { confirm } from '../../output/confirm.ts'
@@ -18,7 +20,7 @@ import { journalConfigs, journalTopic } from './journal-topic.ts'
 import { hasChanges, type Overview, overviewText, preparedText } from './overview.ts'
 import { boundsOf, planOf, rangesOf, type Slice } from './plan.ts'
 import { type RegistryOptions, withSchemaPlan } from './registries.ts'
-import { counted, planText, warn } from './report.ts'
+import { planText, warn } from './report.ts'
 import { planSettings } from './settings.ts'
 import { clustersOf, type Side, type SideOptions, type Sides, withSide } from './sides.ts'
 import { type SliceOptions, sliceOf } from './slice.ts'
@@ -268,7 +270,7 @@ async function prepareTopics(
     if (isSample) machine.stdout.write(preparedText(target, topic))
   }
   const created = ready.filter((topic) => topic.target.existing === null).length
-  if (!isSample && created > 0) machine.stdout.write(`created ${counted(created, 'topic')}\n`)
+  if (!isSample && created > 0) machine.stdout.write(`created ${plural(created, 'topic')}\n`)
   return ready
 }
 

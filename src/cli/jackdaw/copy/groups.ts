@@ -1,4 +1,5 @@
 /** Brings the offsets of groups. Each goes on with the first record that it has not read. */
+
 import { groupBy } from '../../../base/group-by.ts'
 import { alterGroupOffsets, groupOffsets } from '../../../client/admin/group-offsets.ts'
 import { type GroupListing, listGroups } from '../../../client/admin/list-groups.ts'
@@ -6,13 +7,14 @@ import { alterShareGroupOffsets, shareGroupOffsets } from '../../../client/admin
 import { orThrow, type Result } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
+import { plural } from '../../../view/format.ts'
 import { terminalText } from '../../output/terminal-text.ts'
 import { backwards, linkKey } from './journal.ts'
 import { reversed, Translation } from './offset-map.ts'
 import { readOffsets } from './plan.ts'
 import { max, min, type Range, without } from './ranges.ts'
 import { readRange } from './read-range.ts'
-import { counted, warn } from './report.ts'
+import { warn } from './report.ts'
 import type { Side, Sides } from './sides.ts'
 import { type Journals, partitionsOf, presentOffsets, sharedOffsets } from './topics.ts'
 import { type ReadyTopic, type TransferOptions, waitingFor } from './transfer.ts'
@@ -196,7 +198,7 @@ export async function copyGroups(
       continue
     }
     const done =
-      offsets.length === 0 ? 'no offset changes' : `set ${counted(offsets.length, 'offset')}`
+      offsets.length === 0 ? 'no offset changes' : `set ${plural(offsets.length, 'offset')}`
     machine.stdout.write(`${label}: ${done}\n`)
     for (const [remark, list] of groupBy(remarked, (each) => each.remark)) {
       warn(machine, `${label} ${remarks[remark](sides)} (${list.map(({ key }) => key).join(', ')})`)

@@ -1,9 +1,10 @@
 /** What a copy will change in the target, and what it leaves out. */
+import { plural } from '../../../view/format.ts'
 import { terminalText } from '../../output/terminal-text.ts'
 import { type Groups, movable } from './groups.ts'
 import { journalTopic } from './journal-topic.ts'
 import type { SchemaPlan } from './registries.ts'
-import { configsText, counted, planText } from './report.ts'
+import { configsText, planText } from './report.ts'
 import type { SettingsPlan } from './settings.ts'
 import type { Side, Sides } from './sides.ts'
 import { topicText } from './target-topic.ts'
@@ -63,13 +64,13 @@ function topicLines({ origin, name, records, target, isContinued }: TopicPlan): 
   const lines: string[] = []
   if (existing === null) {
     const parts = [
-      counted(partitions, 'partition'),
-      counted(replicationFactor, 'replica'),
+      plural(partitions, 'partition'),
+      plural(replicationFactor, 'replica'),
       configsText(settings),
     ]
     lines.push(`create the topic ${name}: ${parts.filter((part) => part !== '').join(', ')}`)
   } else if (existing.partitions.length < partitions) {
-    lines.push(`add ${counted(partitions - existing.partitions.length, 'partition')} to ${name}`)
+    lines.push(`add ${plural(partitions - existing.partitions.length, 'partition')} to ${name}`)
   }
   if (setsRetention) lines.push(`set retention.ms=-1 for ${name}`)
   if (records.ranges.length === 0) return lines
@@ -117,7 +118,7 @@ export function preparedText(side: Side, { name, target, isContinued }: TopicPla
     const added = target.partitions - existing.partitions.length
     return (
       (isContinued ? '' : `${topic} exists; the copied records follow after its own\n`) +
-      (added === 0 ? '' : `added ${counted(added, 'partition')} to ${topic}\n`)
+      (added === 0 ? '' : `added ${plural(added, 'partition')} to ${topic}\n`)
     )
   }
   const configs = configsText(settings)

@@ -1,13 +1,11 @@
 /** Describes the plan of `jackdaw copy`. */
+import { plural } from '../../../view/format.ts'
 import { logTime } from '../../output/log.ts'
-import { grouped, sizeText } from '../../output/progress.ts'
+import { sizeText } from '../../output/progress.ts'
 import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { Plan } from './plan.ts'
 import type { CopiedSettings } from './topic-settings.ts'
-
-export const counted = (count: number | bigint, noun: string): string =>
-  `${grouped(count)} ${noun}${Number(count) === 1 ? '' : 's'}`
 
 export function warn({ stderr }: Machine, text: string): void {
   stderr.write(`jackdaw copy: ${text}\n`)
@@ -23,7 +21,7 @@ export function planText(
   const used = new Set(ranges.map(({ partition }) => partition)).size
   const some = used === partitions ? '' : `${used} of `
   return [
-    `up to ${counted(offsets, noun)} in ${some}${counted(partitions, 'partition')}`,
+    `up to ${plural(offsets, noun)} in ${some}${plural(partitions, 'partition')}`,
     ...(bytes === null ? [] : [`about ${sizeText(bytes)}`]),
     ...(firstTime === null ? [] : [`since ${logTime(firstTime).slice(0, secondsEnd)}`]),
   ].join(', ')

@@ -1,9 +1,11 @@
 /** Chooses the topics of a copy, and plans each: its records, and the changes in the target. */
+
 import { durationText } from '../../../base/duration.ts'
 import { nearest } from '../../../base/nearest.ts'
 import { describeTopics, type TopicDescription } from '../../../client/admin/describe-topics.ts'
 import { listTopics } from '../../../client/admin/topics.ts'
 import { orThrow } from '../../../client/result.ts'
+import { exactText, plural } from '../../../view/format.ts'
 import { refused } from '../../errors/tool-error.ts'
 import type { Machine } from '../../run/machine.ts'
 import { schemaTopicName } from '../registry/schema-topic.ts'
@@ -21,7 +23,6 @@ import {
   type Slice,
 } from './plan.ts'
 import { offsetsIn, type Range, union, without } from './ranges.ts'
-import { counted } from './report.ts'
 import type { Side, Sides } from './sides.ts'
 import { planTarget, type TargetPlan } from './target-topic.ts'
 
@@ -183,7 +184,7 @@ function warningsOfOrder(
       return without(gap, presentOffsets(journals, link, partition))
     }),
   )
-  const upTo = (count: bigint) => `up to ${counted(count, 'record')} of ${origin.name}`
+  const upTo = (count: bigint) => `up to ${plural(count, 'record')} of ${origin.name}`
   const warnings: string[] = []
   if (older > 0n) warnings.push(`${upTo(older)} will follow after newer ones of an earlier copy`)
   if (deleted > 0n && from === undefined && last === undefined) {
@@ -211,7 +212,7 @@ async function warningsOfTarget(
   if (firstTime === null || firstTime >= limit) return []
   const old = await countOffsetsBefore(source.cluster, ranges, limit)
   if (old === 0n) return []
-  const which = `${old.toLocaleString('en')} of these records ${old === 1n ? 'is' : 'are'}`
+  const which = `${exactText(old)} of these records ${old === 1n ? 'is' : 'are'}`
   const broker = side.named === null ? 'the local broker' : side.name
   return [
     `${which} older than retention.ms (${durationText(retentionMs)}) of ${name}: ${broker} deletes them within minutes\n` +

@@ -1,10 +1,12 @@
 /** Copies the planned records, topic by topic, and reports the progress. */
+
 import { zeroUuid } from '../../../base/uuid.ts'
 import type { TopicDescription } from '../../../client/admin/describe-topics.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
+import { exactText, plural } from '../../../view/format.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import { columns } from '../../output/columns.ts'
-import { grouped, Progress, sizeText } from '../../output/progress.ts'
+import { Progress, sizeText } from '../../output/progress.ts'
 import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine, Signal } from '../../run/machine.ts'
 import type { Link, Waiting } from './journal.ts'
@@ -14,7 +16,7 @@ import { consumerOf } from './read-range.ts'
 import { RecordCopier } from './record-copier.ts'
 import { RecordIds } from './record-ids.ts'
 import type { RecordSchemas } from './registries.ts'
-import { counted, warn } from './report.ts'
+import { warn } from './report.ts'
 import type { Side, Sides } from './sides.ts'
 import { isFenced, StepWriter } from './step-writer.ts'
 import { type Journals, presentOffsets, type TopicPlan } from './topics.ts'
@@ -145,7 +147,7 @@ async function copyTopic(
   } finally {
     await consumer.close()
     progress?.clear()
-    const count = `${isOfMany ? `${origin.name}: ` : ''}copied ${counted(writer.records, 'record')}`
+    const count = `${isOfMany ? `${origin.name}: ` : ''}copied ${plural(writer.records, 'record')}`
     const left = ranges.flatMap((range) =>
       without(range, writer.committed.get(range.partition) ?? []).map((part) => ({
         ...range,
@@ -183,7 +185,7 @@ function refusalText(target: Side, name: string, { error, message }: KafkaError)
 
 function reportIds({ changed, unknown, hasRegistry }: RecordIds, target: Side, machine: Machine) {
   const parts = (count: number) =>
-    count === 1 ? '1 key or value' : `${grouped(count)} keys and values`
+    count === 1 ? '1 key or value' : `${exactText(count)} keys and values`
   const where = target.named === null ? 'here' : `in ${target.name}`
   if (changed > 0)
     machine.stdout.write(`${parts(changed)} got the id that the schema has ${where}\n`)
