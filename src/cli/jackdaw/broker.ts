@@ -6,11 +6,10 @@ import { runBroker } from '../../cluster/run-broker.ts'
 import { brokerArguments, prepare, withHome } from '../../cluster/start.ts'
 import type { DetachedProcess } from '../../host/processes.ts'
 import { thisCommand } from '../output/shell-word.ts'
+import { readableLog, readyText } from './broker-output.ts'
 import type { Context } from './context.ts'
 import { brokersNamed } from './ids.ts'
-import { readyText } from './kafka-home/server.ts'
 import { variableConfigs } from './kafka-variables.ts'
-import { readableLog } from './log-lines.ts'
 
 const firstBroker = 1
 const everywhere = '0.0.0.0'
@@ -38,7 +37,7 @@ export async function broker(context: Context, options: BrokerOptions): Promise<
   const overrides = [...defaults, ...configs, ...override]
   if (config !== undefined) {
     return runBroker(['--config', config, ...overrides.flatMap((each) => ['--override', each])], {
-      log: readableLog(machine),
+      log: await readableLog(machine),
     })
   }
   const onChanged = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
@@ -57,7 +56,8 @@ export async function broker(context: Context, options: BrokerOptions): Promise<
     overrides: [...defaults, ...ofCluster, ...override],
     isSpread: hasOtherNodes(configs, id),
   })
-  return isContainer ? runWithPage(context, args) : runBroker(args, { log: readableLog(machine) })
+  if (isContainer) return runWithPage(context, args)
+  return runBroker(args, { log: await readableLog(machine) })
 }
 
 /** The variables may name other listeners. */

@@ -2,9 +2,6 @@
 import { StringDecoder } from 'node:string_decoder'
 import type { ChalkInstance } from 'chalk'
 import { addressOf, addressText } from '../../client/bootstrap.ts'
-import type { Output } from '../../host/stdio.ts'
-import { colours } from '../output/table.ts'
-import type { Machine } from '../run/machine.ts'
 
 export interface LogLine {
   /** The time in the line. A line that is not JSON has the time of the line before. */
@@ -103,20 +100,6 @@ export class LogReader {
       this.#time = readable.time
       return readable
     })
-  }
-}
-
-/**
- * Prints the log of a broker in this process as sentences at a terminal. Undefined: the lines stay
- * JSON for programs.
- */
-export function readableLog(machine: Machine): Pick<Output, 'write'> | undefined {
-  if (!machine.stdout.isTerminal) return undefined
-  const reader = new LogReader(colours(machine))
-  return {
-    write(text) {
-      for (const line of reader.read(Buffer.from(text))) machine.stdout.write(`${line.text}\n`)
-    },
   }
 }
 

@@ -2,14 +2,11 @@
  * `kafka-server-start` and `kafka-server-stop` of a folder that looks like Kafka's distribution.
  */
 import { join, resolve } from 'node:path'
-import { scramMechanisms } from '../../../base/scram-keys.ts'
 import { ClusterError } from '../../../cluster/brokers.ts'
-import { type RunningBroker, runBroker } from '../../../cluster/run-broker.ts'
+import { runBroker } from '../../../cluster/run-broker.ts'
 import { runningServers, serverStatusPath } from '../../../cluster/servers.ts'
-import { logTime } from '../../output/log.ts'
 import { thisCommand } from '../../output/shell-word.ts'
-import type { Machine } from '../../run/machine.ts'
-import { readableLog } from '../log-lines.ts'
+import { readableLog, readyText } from '../broker-output.ts'
 import type { KafkaHome } from './kafka-home.ts'
 
 const startUsage =
@@ -44,7 +41,7 @@ export async function startServer(
   host.disk.makeDirectory(resolve(status, '..'))
   const all = [`jackdaw.card.file=${status}`, ...overrides].flatMap((each) => ['--override', each])
   return runBroker(['--config', first, ...all], {
-    log: readableLog(machine),
+    log: await readableLog(machine),
     onRunning(broker) {
       const text = readyText(broker, machine)
       machine.stdout.write(text)
@@ -61,25 +58,6 @@ function parseOverrides(args: readonly string[]): string[] {
     overrides.push(value)
   }
   return overrides
-}
-
-/** The lines for which programs wait in the output of a Kafka server that they have started. */
-export function readyText(
-  { id, roles, scramUsers }: RunningBroker,
-  { clock }: Pick<Machine, 'clock'>,
-): string {
-  const users = scramUsers.map(({ name, mechanism }) => {
-    const of = Object.entries(scramMechanisms).find(([, { number }]) => number === mechanism)
-    const mechanismName = of?.[0].replaceAll('-', '_')
-    return `INFO [QuorumController id=${id}] Replayed UserScramCredentialRecord creating new entry for ${name} with mechanism ${mechanismName}. (org.apache.kafka.controller.ScramControlManager)`
-  })
-  const unfenced = `INFO [BrokerLifecycleManager id=${id}] The broker has been unfenced. Transitioning from RECOVERY to RUNNING. (kafka.server.BrokerLifecycleManager)`
-  const lines = [
-    ...users,
-    ...(roles.includes('broker') ? [unfenced] : []),
-    `INFO [KafkaRaftServer nodeId=${id}] Kafka Server started (kafka.server.KafkaRaftServer)`,
-  ]
-  return lines.map((line) => `[${logTime(clock.now())}] ${line}\n`).join('')
 }
 
 const logFolder = ({ machine, folder }: KafkaHome): string =>
