@@ -7,7 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { pageFiles } from './build-page.mjs'
-import { nativePackages } from './native-packages.mjs'
+import { bundledPackages, nativePackages } from './lazy-packages.mjs'
 import { sharedFiles } from './shared-files.mjs'
 
 const { build, transform } = await import('esbuild').catch((error) => {
@@ -62,12 +62,15 @@ const code = await Promise.all(
   inOrder.map(async ([file, names]) => [`${file}.js`, await fileText(file, names)]),
 )
 const hash = createHash('sha256').update(JSON.stringify(code)).digest('hex').slice(0, 16)
-const loader = readFileSync(join(root, 'scripts', 'load.cjs'), 'utf8').replace('BUILD', hash)
+const loader = readFileSync(join(root, 'scripts', 'load.cjs'), 'utf8')
+  .replace('BUILD', hash)
+  .replace("['PACKAGES']", JSON.stringify(bundledPackages))
 const types = readFileSync(join(root, 'src', 'library', 'types.ts'), 'utf8')
 
 mkdirSync(dist, { recursive: true })
 const before = readdirSync(dist)
 const written = new Set()
+for (const name of bundledPackages) write(`package-${name}.cjs`, await packageText(name))
 for (const [name, text] of code) write(name, text)
 // After the commands: no compiled code of an old file may get the hash of the new ones.
 write('load.cjs', loader)
@@ -85,6 +88,19 @@ for (const name of before) {
   }
 }
 console.log(`dist: ${Object.keys(commands).join(', ')}`)
+
+async function packageText(name) {
+  const { outputFiles } = await build({
+    ...options,
+    absWorkingDir: root,
+    entryPoints: [name],
+    bundle: true,
+    format: 'cjs',
+    legalComments: 'none',
+    write: false,
+  })
+  return outputFiles[0].text
+}
 
 function chunksOf({ outputs }) {
   const entries = Object.entries(outputs).map(([path, { bytes, entryPoint, imports }]) => {

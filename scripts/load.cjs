@@ -36,10 +36,16 @@ module.exports = function load(name) {
 /** Parts of Node that take milliseconds to load, and that most commands have no use for. */
 const seldomUsed = ['node:child_process', 'node:crypto', 'node:dgram', 'node:dns/promises']
 
-/** Loads such a part when a function of it is called. */
+/** The build script puts the names of the packages here that are files of this folder. */
+const bundledPackages = ['PACKAGES']
+
+const requirePackage = (name) =>
+  require(bundledPackages.includes(name) ? `./package-${name}.cjs` : name)
+
+/** Loads a seldom used part when a function of it is called. */
 function requireOrDefer(name) {
-  // All files want the same `require`, which is here already.
-  if (name === 'node:module') return { createRequire: () => require }
+  // Only `lazily` asks for a `require` of its own.
+  if (name === 'node:module') return { createRequire: () => requirePackage }
   if (!seldomUsed.includes(name)) return require(name)
   return new Proxy({}, { get: (_, property) => require(name)[property] })
 }

@@ -18,7 +18,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { nativePackages } from '../native-packages.mjs'
+import { nativePackages } from '../lazy-packages.mjs'
 
 await import('../ts.mjs')
 const { toolNames } = await import('../../src/cli/tools.ts')

@@ -1,5 +1,8 @@
 /** Regular expressions in the syntax of RE2, which match any text in linear time. */
-import { RE2JS, RE2JSSyntaxException } from 're2js'
+import type * as Library from 're2js'
+import { lazily } from './lazy.ts'
+
+let library: typeof Library | undefined
 
 export interface Re2 {
   readonly groupCount: number
@@ -15,6 +18,8 @@ export interface Re2 {
 
 /** The expression, or what is wrong with it in the words of RE2/J, which Apache Kafka uses. */
 export function re2(pattern: string): Re2 | { readonly fault: string } {
+  library ??= lazily('re2js') as typeof Library
+  const { RE2JS, RE2JSSyntaxException } = library
   try {
     return compiled(RE2JS.compile(pattern.replace(escaped, withoutNeedlessBackslash)))
   } catch (error) {
@@ -24,7 +29,7 @@ export function re2(pattern: string): Re2 | { readonly fault: string } {
   }
 }
 
-const compiled = (pattern: RE2JS): Re2 => ({
+const compiled = (pattern: Library.RE2JS): Re2 => ({
   groupCount: pattern.groupCount(),
   groupNames: pattern.namedGroups(),
   matches: (text) => pattern.matches(text),

@@ -86,6 +86,15 @@ test.skipIf(process.getuid?.() !== 0)(
   },
 )
 
+test('a command needs no installed package but the native ones', async () => {
+  rmSync(join(folder, 'node_modules'))
+  const args = [join(folder, 'bin', 'consumer-groups'), '--validate-regex', 'a+']
+  const { stdout, stderr } = await run({ command: process.execPath, args })
+  expect(`${stdout}${stderr}`).toBe('The regular expression `a+` is valid.\n')
+  const { default: width } = createRequire(args[0]!)('../dist/package-string-width.cjs')
+  expect(width('東京')).toBe(4)
+})
+
 test('a test environment with its own globals, such as Jest, gets a library that uses them', () => {
   const context = createContext({ process, Buffer, URL, TextDecoder, TextEncoder })
   const library = requireIn(context, join(folder, 'dist', 'index.cjs'))

@@ -1,3 +1,4 @@
+import { re2 } from '../../../base/re2.ts'
 import { withCluster } from '../../connect/admin.ts'
 import { findServer, type Server } from '../../connect/server.ts'
 import { sentenceOf, textOf } from '../../errors/exceptions.ts'
@@ -16,7 +17,6 @@ import { describe } from './describe/describe.ts'
 import { failureOf, suggestGroup } from './failures.ts'
 import { list } from './list.ts'
 import { adminOf, type Run, selectGroups } from './requests.ts'
-import { resetOffsets } from './reset/reset.ts'
 import { readScenarioValues } from './reset/scenarios.ts'
 
 export const consumerGroups: Tool = {
@@ -38,7 +38,7 @@ async function run(machine: Machine): Promise<number> {
       warn: (text, forPerson) => stderr.write(stderr.isTerminal ? forPerson : text),
     })
     if (action !== 'validate-regex') return await perform(action, { options, server, machine })
-    await validateRegex(options, machine)
+    validateRegex(options, machine)
     return 0
   } catch (error) {
     throw isLagReport(options) || options.has('history') ? notKnown(error) : error
@@ -53,8 +53,7 @@ function notKnown(error: unknown): unknown {
   return new ToolError(sentenceOf(error), { output, code: 2, cause: error })
 }
 
-async function validateRegex(options: Options, { stdout }: Machine): Promise<void> {
-  const { re2 } = await import('../../../base/re2.ts')
+function validateRegex(options: Options, { stdout }: Machine): void {
   const regex = options.text('validate-regex')!
   const compiled = re2(regex)
   stdout.write(
@@ -101,6 +100,9 @@ const actions: {
     return history(run)
   },
   delete: deleteGroups,
-  'reset-offsets': resetOffsets,
+  async 'reset-offsets'(run) {
+    const { resetOffsets } = await import('./reset/reset.ts')
+    return resetOffsets(run)
+  },
   'delete-offsets': deleteOffsets,
 }
