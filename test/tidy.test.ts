@@ -180,20 +180,47 @@ test('imports form no loops', () => {
   expect(loopsOf(imports).map((loop) => [...loop, loop[0]].join(' -> '))).toEqual([])
 })
 
-test('a start without --secure does not load the code that creates certificates', () => {
-  const loaded = new Set([
-    'src/library/kafka.ts',
-    ...['run', 'start', 'start-attached'].map((name) => `src/cli/jackdaw/${name}.ts`),
-  ])
-  // The loop also visits the files that it adds.
-  for (const path of loaded) {
-    const source = sources.find((each) => each.path === path)!
-    for (const { from, isType, isLater } of source.imports) {
-      if (!isType && !isLater && from.startsWith('.')) loaded.add(target(source, from))
+describe('code that few need does not load at a start', () => {
+  /** The files and packages that these files load at once. */
+  function loadedBy(paths: readonly string[]): string[] {
+    const loaded = new Set(paths)
+    // The loop also visits the files that it adds.
+    for (const path of loaded) {
+      const source = sources.find((each) => each.path === path)
+      for (const { from, isType, isLater } of source?.imports ?? []) {
+        if (!isType && !isLater) loaded.add(from.startsWith('.') ? target(source!, from) : from)
+      }
     }
+    return [...loaded]
   }
-  expect(loaded.size).toBeGreaterThan(100)
-  expect([...loaded]).not.toContain('src/security/authority.ts')
+
+  const verbs = (...names: string[]) => names.map((name) => `src/cli/jackdaw/${name}.ts`)
+  const tools = ['topics', 'console-producer', 'console-consumer', 'consumer-groups']
+
+  test.each([
+    {
+      start: 'a cluster without --secure',
+      paths: ['src/library/kafka.ts', ...verbs('run', 'start', 'start-attached')],
+      unwanted: /security\/authority/,
+    },
+    {
+      start: 'a broker',
+      paths: ['src/broker/entry.ts', ...verbs('broker')],
+      unwanted: /^src\/(schemas|shares)\/|groups\/(share|streams)\/handle|^(?!src\/|node:)/,
+    },
+    {
+      start: 'a tool',
+      paths: [...tools.map((name) => `src/cli/tools/${name}/main.ts`), ...verbs('main')],
+      unwanted: /^src\/(schemas|broker\/node)|records\/registry|streams|^(?!src\/|node:)/,
+    },
+  ])('$start', ({ paths, unwanted }) => {
+    const loaded = loadedBy(paths)
+    expect(loaded.length).toBeGreaterThan(100)
+    expect(loaded.filter((path) => unwanted.test(path))).toEqual([])
+    // The first object of Intl takes 10 ms.
+    const slow = sources.filter(({ code }) => /^(export )?const \w+ = new Intl\./m.test(code))
+    expect(slow.map(({ path }) => path).filter((path) => loaded.includes(path))).toEqual([])
+  })
 })
 
 test('an import of a file has its full name', () => {
@@ -259,6 +286,16 @@ describe('packages', () => {
   test('package.json declares exactly the imported packages', () => {
     const used = importedBy(sources.filter(({ folder }) => folder !== 'page'))
     expect(used).toEqual(Object.keys(dependencies!).sort())
+  })
+
+  test('the build knows every package that is loaded at its first use', async () => {
+    const { bundledPackages, nativePackages } = await import(
+      join(root, 'scripts/lazy-packages.mjs')
+    )
+    const loaded = sources.flatMap(({ code }) =>
+      [...code.matchAll(/\blazily\('(?!node:)([^']+)'\)/g)].map(([, name]) => name),
+    )
+    expect(loaded.sort()).toEqual([...bundledPackages, ...nativePackages].sort())
   })
 
   test('the packages of the page are bundled, so that users need not install them', () => {

@@ -3,6 +3,7 @@
 import { decodeMetadataRecord, encodeMetadataRecord } from '../protocol/records/framing.ts'
 import * as schemas from '../protocol/records/metadata.ts'
 import * as security from '../protocol/records/metadata-security.ts'
+import { metadataRecords } from '../protocol/records/registry.ts'
 import type { Message, RecordSchema, SentOf, ValueOf } from '../protocol/schema.ts'
 
 /** All kinds of records, by their names in our code. */
@@ -77,6 +78,6 @@ export function encodeRecord({ kind, version, value }: MetadataRecord): Buffer {
  * it says.
  */
 export function decodeRecord(bytes: Uint8Array): MetadataRecord {
-  const { schema, version, value } = decodeMetadataRecord(bytes)
+  const { schema, version, value } = decodeMetadataRecord(metadataRecords, bytes)
   return { kind: kinds.get(schema)!, version, value } as MetadataRecord
 }

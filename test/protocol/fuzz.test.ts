@@ -22,6 +22,7 @@ import {
 } from '../../src/protocol/records/member-bytes.ts'
 import {
   groupRecords,
+  metadataRecords,
   shareRecords,
   transactionRecords,
 } from '../../src/protocol/records/registry.ts'
@@ -191,7 +192,7 @@ test(
 )
 
 const decoders: { [group: string]: ((bytes: Buffer, type: number) => unknown)[] } = {
-  metadata: [decodeMetadataRecord],
+  metadata: [(bytes) => decodeMetadataRecord(metadataRecords, bytes)],
   'group-coordinator': [
     (bytes) => decodeKey(groupRecords, bytes),
     (bytes, type) => decodeValue(groupRecords, type, bytes),

@@ -88,7 +88,7 @@ test('metadata records are decoded and encoded', () => {
     const schema = metadataRecords.get(vector.type)!
     expect(schema.name).toBe(vector.record)
     checkMessage(schema, vector)
-    const decoded = decodeMetadataRecord(bytes(vector.framed))
+    const decoded = decodeMetadataRecord(metadataRecords, bytes(vector.framed))
     expect(decoded.schema).toBe(schema)
     expect(decoded.version).toBe(vector.version)
     const framed = encodeMetadataRecord(schema, vector.version, decoded.value)

@@ -11,7 +11,7 @@ import { KafkaError } from '../errors.ts'
 import { Reader } from '../reader.ts'
 import type { Message, RecordSchema, SentOf, Shape, ValueOf } from '../schema.ts'
 import { Writer } from '../writer.ts'
-import { type CoordinatorRecords, metadataRecords } from './registry.ts'
+import type { CoordinatorRecords } from './registry.ts'
 
 /** A message and its declaration. */
 export interface Decoded<S extends Message = Message> {
@@ -40,13 +40,16 @@ export function encodeMetadataRecord<S extends RecordSchema>(
  * Throws if this version of the software does not know the record. To ignore it would lose what it
  * says.
  */
-export function decodeMetadataRecord(bytes: Uint8Array): Decoded<RecordSchema> {
+export function decodeMetadataRecord(
+  records: ReadonlyMap<number, RecordSchema>,
+  bytes: Uint8Array,
+): Decoded<RecordSchema> {
   const reader = new Reader(bytes)
   const frame = reader.uvarint()
   if (frame !== frameVersion) throw unknown(`a metadata record in a frame of version ${frame}`)
   const type = reader.uvarint()
   const version = reader.uvarint()
-  const schema = metadataRecords.get(type)
+  const schema = records.get(type)
   if (schema === undefined) throw unknown(`a metadata record of type ${type}`)
   return { schema, version, value: decodeKnown(reader, schema, version) }
 }

@@ -17,6 +17,7 @@ import {
 import {
   type CoordinatorRecords,
   groupRecords,
+  metadataRecords,
   shareRecords,
   transactionRecords,
 } from '../../../protocol/records/registry.ts'
@@ -135,7 +136,7 @@ function memberJson(bytes: Uint8Array, field: string): string {
 const metadataDecoder: Decoder = ({ offset, value: bytes }) => {
   try {
     if (bytes === null) throw javaError('java.lang.NullPointerException', 'It has no value.')
-    const { schema, version, value } = decodeMetadataRecord(bytes)
+    const { schema, version, value } = decodeMetadataRecord(metadataRecords, bytes)
     const type = schema.name.replaceAll(/(?<=.)[A-Z]/g, '_$&').toUpperCase()
     const data = messageJson(schema, version, value)
     return {

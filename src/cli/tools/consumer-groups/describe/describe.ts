@@ -1,4 +1,3 @@
-import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
 import { describeGroups } from '../../../../client/admin/describe-groups.ts'
 import { readRows, withShareProgress } from '../../../../view/lag/rows.ts'
 import { chosenForm } from '../../../output/form.ts'
@@ -11,7 +10,9 @@ import { showStates } from './states.ts'
 export async function describe(run: Run): Promise<undefined> {
   const { options, admin, machine } = run
   const form = chosenForm(options, machine)
-  const request = options.has('any-type') ? describeAnyGroups : describeGroups
+  const request = options.has('any-type')
+    ? (await import('../../../../client/admin/any-groups.ts')).describeAnyGroups
+    : describeGroups
   const groups = await describeInOrder(admin, await selectGroups(run), request)
   const how = { verbose: options.has('verbose'), form, machine }
   if (options.has('members')) await showMembers(groups, how)
