@@ -46,7 +46,7 @@ export default defineConfig({
       },
       { extends: true, test: { name: 'thorough', include: thorough } },
     ],
-    globalSetup: ['test/support/state-folder.ts'],
+    globalSetup: ['test/support/global-setup.ts'],
     // Only for a test that hangs: a busy laptop may need ten times as long as a quiet one.
     testTimeout: 300_000,
     // More than what a hook waits for gives itself: a hook is not tried again.

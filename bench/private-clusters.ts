@@ -6,7 +6,7 @@
 import { parseBootstrap } from '../src/client/bootstrap.ts'
 import { startKafka } from '../src/library/kafka.ts'
 import { writeRecords } from '../src/library/write.ts'
-import { startApacheKafka } from '../test/support/apache-cluster.ts'
+import { smallBroker, startApacheKafka } from '../test/support/apache-cluster.ts'
 import { apacheRecreationMs, cleaningMs } from './support/clean-state.ts'
 import { kinds } from './support/contestants.ts'
 import { sideBySide } from './support/measure.ts'
@@ -46,7 +46,7 @@ async function ours(brokers: number): Promise<number> {
 
 async function theirs(nodes: 1 | 3): Promise<number> {
   const began = performance.now()
-  const kafka = await startApacheKafka({ nodes })
+  const kafka = await startApacheKafka({ nodes, java: smallBroker })
   try {
     await writeRecords({ bootstrap: parseBootstrap(kafka.bootstrap) }, 't', ['first'])
     return (performance.now() - began) / 1000

@@ -30,9 +30,9 @@ buildIfOld()
 // The first run fetches Apache Kafka, if Java and Maven are there.
 process.env.JACKDAW_FETCH ??= '1'
 register('../scripts/ts.mjs', import.meta.url)
-// With this variable Node parses certificates at every start, and no job needs them.
-delete process.env.NODE_EXTRA_CA_CERTS
 
+const { setCertificatesAside } = await import('../test/support/project.ts')
+setCertificatesAside()
 const { hardware } = await import('./support/machine.ts')
 const { print, printedRows } = await import('./support/table.ts')
 const { addRun, medians } = await import('./support/runs.ts')

@@ -5,7 +5,7 @@ import { Cluster } from '../../src/client/cluster.ts'
 import { orThrow } from '../../src/client/result.ts'
 import { startKafka } from '../../src/library/kafka.ts'
 import { writeRecords } from '../../src/library/write.ts'
-import { startApacheKafka } from '../../test/support/apache-cluster.ts'
+import { smallBroker, startApacheKafka } from '../../test/support/apache-cluster.ts'
 
 const topics = Array.from({ length: 10 }, (_, i) => `topic-${i}`)
 const lines = Array.from({ length: 100 }, (_, i) => `record ${i}`)
@@ -25,7 +25,7 @@ export async function cleaningMs(
 
 /** Apache Kafka has no rollback. */
 export async function apacheRecreationMs(nodes: 1 | 3, rounds: number): Promise<number[]> {
-  const kafka = await startApacheKafka({ nodes })
+  const kafka = await startApacheKafka({ nodes, java: smallBroker })
   try {
     return await withTopics(kafka.bootstrap, nodes, (recreate, write) =>
       timed(rounds, write, recreate),

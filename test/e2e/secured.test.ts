@@ -16,7 +16,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parseProperties } from '../../src/base/properties.ts'
 import { unsecuredToken } from '../../src/security/unsecured-tokens.ts'
-import { clients, pythonWith } from '../support/client-programs.ts'
+import { clients, otherProgram, pythonWith } from '../support/client-programs.ts'
 import { jackdawCommand } from '../support/jackdaw-cluster.ts'
 import { type Command, freePorts, run, runChecked } from '../support/processes.ts'
 import { type Available, projectRoot, which } from '../support/project.ts'
@@ -186,8 +186,8 @@ const programs: readonly Program[] = [
     command(path) {
       const prepared = clients.find(({ name }) => name === 'java-client-4.3')!.prepare()
       if (!prepared.ok) return prepared
-      const args = prepared.value.args.map((each) => each.replace('Client.java', 'Login.java'))
-      return ready({ ...prepared.value, args: [...args, path, topic] })
+      const login = otherProgram(prepared.value, 'login')
+      return ready({ ...login, args: [...login.args, path, topic] })
     },
   },
   {

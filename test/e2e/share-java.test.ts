@@ -7,7 +7,7 @@ import { parseBootstrap } from '../../src/client/bootstrap.ts'
 import { Cluster } from '../../src/client/cluster.ts'
 import { orThrow } from '../../src/client/result.ts'
 import { startKafka } from '../../src/library/kafka.ts'
-import { clients } from '../support/client-programs.ts'
+import { clients, otherProgram } from '../support/client-programs.ts'
 import { end, start } from '../support/processes.ts'
 
 const ways = ['poll', 'commit', 'explicit']
@@ -35,9 +35,9 @@ test('share consumers lose no record and get no accepted one again', async (ctx)
       values.map((value, index) => ({ value, partition: index % 2 })),
     )
 
-  const program = prepared.value.args.map((each) => each.replace('Client.java', 'Workers.java'))
+  const program = otherProgram(prepared.value, 'workers')
   const workers = start(
-    { ...prepared.value, args: [...program, kafka.bootstrapServers, 'jobs'] },
+    { ...program, args: [...program.args, kafka.bootstrapServers, 'jobs'] },
     { keepStdinOpen: true },
   )
   onTestFinished(async () => void (await end(workers, 'SIGKILL')))

@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { mavenClasspath } from '../support/apache-tools.ts'
 import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
+import { javaProgram } from '../support/java-process.ts'
 import { end, type Running, run, runChecked, start } from '../support/processes.ts'
 import { projectRoot, which } from '../support/project.ts'
 
@@ -61,12 +62,9 @@ test.for(['classic', 'streams'])(
     }
     await produce('names', ['a:one', 'b:two', 'c:three'])
     const launch = async () => {
-      const args = [join(source, 'WordCount.java'), jackdaw!.bootstrap, 'words', state, protocol]
-      const env = { CLASSPATH: classpath.value }
-      streams = start(
-        { command: 'java', args: ['-XX:TieredStopAtLevel=1', ...args], env },
-        { keepStdinOpen: true },
-      )
+      const program = javaProgram(join(source, 'WordCount.java'), classpath.value)
+      const args = [...program.args, jackdaw!.bootstrap, 'words', state, protocol]
+      streams = start({ ...program, args }, { keepStdinOpen: true })
       await streams.outputs((output) => output.includes('active localhost'), 120_000)
     }
     await launch()

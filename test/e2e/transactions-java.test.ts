@@ -2,7 +2,7 @@
  * Java producers of three generations: before KIP-890, with its verification, and with its epochs.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { clients } from '../support/client-programs.ts'
+import { clients, otherProgram } from '../support/client-programs.ts'
 import { type Jackdaw, startJackdaw } from '../support/jackdaw-cluster.ts'
 import { run } from '../support/processes.ts'
 
@@ -29,14 +29,9 @@ describe.each([1, 3])('%i brokers', (brokers) => {
       console.warn(`skipped: ${client.name}: ${prepared.reason}`)
       return ctx.skip(prepared.reason)
     }
-    const { command, args, env } = prepared.value
-    const program = args.map((each) => each.replace('Client.java', 'Transactions.java'))
+    const program = otherProgram(prepared.value, 'transactions')
     const { stdout, stderr } = await run(
-      {
-        command,
-        args: [...program, jackdaw!.bootstrap, `${client.name}-${++tries}-`],
-        ...(env && { env }),
-      },
+      { ...program, args: [...program.args, jackdaw!.bootstrap, `${client.name}-${++tries}-`] },
       { timeoutMs: 200_000 },
     )
     expect(`${stdout}${stderr}`.trim().split('\n')).toEqual(steps.map((each) => `ok ${each}`))

@@ -1,7 +1,9 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { apacheClasspath, serverLogging } from './apache-tools.ts'
+import { archivePath, flagsOfArchive } from './class-data-archive.ts'
+import { quickStart, scratchFlag } from './java-process.ts'
 import { type Command, end, freePorts, type Running, runChecked, start } from './processes.ts'
 
 /** A release of Apache Kafka: its class path, and the flags for logging to stdout. */
@@ -169,13 +171,33 @@ function usualRelease(): ApacheRelease {
   return { classpath, logging: [`-Dlog4j2.configurationFile=${serverLogging()}`] }
 }
 
-/** Starts Java with a main class of a release, by default with little memory. */
+export const smallBroker = ['-Xmx768m', ...quickStart]
+
+/** Keeps the classes that a broker loads, which saves later ones a third of their start. */
+export async function archiveBrokerClasses(): Promise<void> {
+  const archive = archivePath('broker', usualRelease().classpath)
+  if (existsSync(archive)) return
+  const part = `${archive}.${process.pid}`
+  const kafka = await startApacheKafka({
+    java: [...smallBroker, `-XX:ArchiveClassesAtExit=${part}`],
+  })
+  try {
+    // Java writes the archive at an orderly end.
+    await kafka.stopBroker(1)
+    renameSync(part, archive)
+  } finally {
+    await kafka.stop()
+  }
+}
+
+/** Starts Java with a main class of a release, by default quickly and with little memory. */
 export function apacheJava(
   { classpath, logging }: ApacheRelease,
   args: readonly string[],
-  flags: readonly string[] = ['-Xmx768m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'],
+  flags: readonly string[] = [...smallBroker, ...flagsOfArchive(archivePath('broker', classpath))],
 ): Command {
-  return { command: 'java', args: [...flags, ...logging, ...args], env: { CLASSPATH: classpath } }
+  const all = [...flags, scratchFlag(), ...logging, ...args]
+  return { command: 'java', args: all, env: { CLASSPATH: classpath } }
 }
 
 function dataOf(root: string, id: number): string {

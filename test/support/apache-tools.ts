@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { archiveFlags } from './class-data-archive.ts'
-import { runInJava, toolRunnerClasses } from './java-process.ts'
+import { quickStart, runInJava, scratchFlag, toolRunnerClasses } from './java-process.ts'
 import { type Command, type Finished, run, type StartOptions } from './processes.ts'
 import { type Available, cacheFolder, mayFetch, notFetched, projectRoot, which } from './project.ts'
 
@@ -112,9 +112,7 @@ export function mavenClasspath(folder: string, name: string): Available<string> 
   return { ok: true, value: readFileSync(file, 'utf8').trim() }
 }
 
-// A tool runs for about a second. To compile hot code, or to start several threads for the garbage
-// collector, would take longer than it saves.
-const quickStart = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xshare:auto', '-Xmx512m']
+const toolFlags = [...quickStart, '-Xshare:auto', '-Xmx512m']
 
 export type ToolOptions = {
   /** Java's flags. The defaults make the start faster. */
@@ -142,7 +140,8 @@ export function apacheCommand(
 
 function flagsFor(classpath: string, java?: readonly string[]): string[] {
   return [
-    ...(java ?? [...quickStart, ...archiveFlags(classpath, quickStart)]),
+    ...(java ?? [...toolFlags, ...archiveFlags(classpath, toolFlags)]),
+    scratchFlag(),
     `-Dlog4j2.configurationFile=${toolLogging()}`,
     '-Dlog4j2.disableJmx=true',
   ]

@@ -15,15 +15,23 @@ import { cacheFolder } from './project.ts'
 // stdout.
 const quiet = ['-Xlog:disable', '-Xlog:all=off']
 
-/** Java's flags for the archive of this class path. Makes the archive if it is missing. */
-export function archiveFlags(classpath: string, java: readonly string[]): string[] {
+export function archivePath(name: 'tools' | 'broker', classpath: string): string {
   const digest = createHash('sha256').update(classpath).digest('hex').slice(0, 12)
-  const archive = join(cacheFolder('classpath'), `tools-${digest}.jsa`)
-  if (!existsSync(archive) && !make(archive, classpath, java)) return []
-  return [`-XX:SharedArchiveFile=${archive}`, ...quiet]
+  return join(cacheFolder('classpath'), `${name}-${digest}.jsa`)
 }
 
-function make(archive: string, classpath: string, java: readonly string[]): boolean {
+/** Java's flags for an archive. None if it is missing. */
+export const flagsOfArchive = (archive: string): string[] =>
+  existsSync(archive) ? [`-XX:SharedArchiveFile=${archive}`, ...quiet] : []
+
+/** Java's flags for the tools' archive of this class path. Makes the archive if it is missing. */
+export function archiveFlags(classpath: string, java: readonly string[]): string[] {
+  const archive = archivePath('tools', classpath)
+  if (!existsSync(archive)) make(archive, classpath, java)
+  return flagsOfArchive(archive)
+}
+
+function make(archive: string, classpath: string, java: readonly string[]): void {
   const folder = mkdtempSync(join(tmpdir(), 'class-archive-'))
   const runJava = (...args: string[]) =>
     spawnSync('java', [...java, ...args], {
@@ -51,11 +59,9 @@ function make(archive: string, classpath: string, java: readonly string[]): bool
       `-XX:SharedClassListFile=${join(folder, 'all.txt')}`,
       `-XX:SharedArchiveFile=${part}`,
     )
-    if (!existsSync(part)) return false
     renameSync(part, archive)
-    return true
   } catch {
-    return false
+    // The tools also run without the archive.
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

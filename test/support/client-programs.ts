@@ -8,8 +8,17 @@ import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { mavenClasspath } from './apache-tools.ts'
+import { javaProgram } from './java-process.ts'
 import { type Command, run } from './processes.ts'
-import { type Available, cacheFolder, mayFetch, notFetched, projectRoot, which } from './project.ts'
+import {
+  type Available,
+  cacheFolder,
+  fetchEnvironment,
+  mayFetch,
+  notFetched,
+  projectRoot,
+  which,
+} from './project.ts'
 
 const folder = join(projectRoot, 'test', 'clients')
 
@@ -34,16 +43,17 @@ export type Client = {
   prepare(): Available<Command>
 }
 
+type Program = 'member' | 'producer' | 'writer' | 'transactions' | 'login' | 'workers'
+
 /** The command of another program of the same client. */
-export function otherProgram(client: Command, program: 'member' | 'producer' | 'writer'): Command {
+export function otherProgram(client: Command, program: Program): Command {
+  if (client.command === 'java') {
+    const file = `${program[0]!.toUpperCase()}${program.slice(1)}.java`
+    return javaProgram(join(folder, 'java-client', file), client.env!.CLASSPATH!)
+  }
   // All Go programs are in one binary, whose first argument is the program's name.
   if (client.args.length === 0) return { ...client, args: [program] }
-  const capitalized = `${program[0]!.toUpperCase()}${program.slice(1)}`
-  const args = client.args.map((each) =>
-    each
-      .replace(/\bclient\.(?=\w+$)/, `${program}.`)
-      .replace(/\bClient\.(?=\w+$)/, `${capitalized}.`),
-  )
+  const args = client.args.map((each) => each.replace(/\bclient\.(?=\w+$)/, `${program}.`))
   return { ...client, args }
 }
 
@@ -225,12 +235,7 @@ function java(line: string): Client {
       if (which('java') === null) return lacking('no java on the PATH')
       const classpath = mavenClasspath(join(folder, name), name)
       if (!classpath.ok) return classpath
-      // Java runs a source file directly. The class path is in the environment.
-      return ready({
-        command: 'java',
-        args: ['-XX:TieredStopAtLevel=1', join(folder, 'java-client', 'Client.java')],
-        env: { CLASSPATH: classpath.value },
-      })
+      return ready(javaProgram(join(folder, 'java-client', 'Client.java'), classpath.value))
     },
   }
 }
@@ -274,7 +279,11 @@ function remembered(
 }
 
 function tool(command: string, args: readonly string[]): Available<true> {
-  const ran = spawnSync(command, args, { encoding: 'utf8', timeout: 600_000 })
+  const ran = spawnSync(command, args, {
+    encoding: 'utf8',
+    timeout: 600_000,
+    env: fetchEnvironment(),
+  })
   if (ran.status === 0) return { ok: true, value: true }
   const said = `${ran.error?.message ?? ''}${ran.stderr ?? ''}${ran.stdout ?? ''}`.trim()
   return lacking(`${command} ${args[0]} failed: ${said.split('\n').slice(-3).join(' | ')}`)

@@ -5,14 +5,34 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import type { Command, Finished, StartOptions } from './processes.ts'
-import { cacheFolder, projectRoot } from './project.ts'
+import { cacheFolder, projectRoot, scratchFolder } from './project.ts'
 
 const idleMs = 20_000
 const timeoutMs = 120_000
 
 const idle: JavaProcess[] = []
+
+/**
+ * Most programs run for seconds. To compile hot code, or to start several threads for the garbage
+ * collector, would take longer than it saves.
+ */
+export const quickStart = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
+
+/** Codecs and RocksDB unpack their native code into a temporary file, and a kill leaves it there. */
+export const scratchFlag = (): string => `-Djava.io.tmpdir=${scratchFolder()}`
+
+/** The command that runs a source file. Java itself would compile the file at each start. */
+export function javaProgram(source: string, classpath: string): Command {
+  const classes = compiledClasses(source, classpath)
+  if (classes === null) throw new Error(`${source} cannot be compiled`)
+  return {
+    command: 'java',
+    args: [...quickStart, scratchFlag(), basename(source, '.java')],
+    env: { CLASSPATH: `${classpath}:${classes}` },
+  }
+}
 
 /**
  * Runs a main class and waits for its end, as a process of its own would. `java` starts a process
@@ -38,13 +58,13 @@ export function toolRunnerClasses(classpath: string): string | null {
 }
 
 /** The folder with the classes of one source file, or null if it cannot be compiled. */
-export function compiledClasses(source: string, classpath: string): string | null {
+function compiledClasses(source: string, classpath: string): string | null {
   const digest = createHash('sha256').update(readFileSync(source)).update(classpath).digest('hex')
   const folder = join(cacheFolder('tool-runner'), digest.slice(0, 12))
   if (existsSync(folder)) return folder
   const part = `${folder}.${process.pid}`
   const compiler = ['-m', 'jdk.compiler/com.sun.tools.javac.Main']
-  const args = [...compiler, '-cp', classpath, '-d', part, source]
+  const args = [...quickStart, ...compiler, '-cp', classpath, '-d', part, source]
   const { status } = spawnSync('java', args, { stdio: ['ignore', 'inherit', 'inherit'] })
   if (status !== 0) return null
   try {

@@ -1,4 +1,5 @@
-import { accessSync, constants, mkdirSync } from 'node:fs'
+import { accessSync, constants, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -14,6 +15,31 @@ export function cacheFolder(...parts: string[]): string {
   mkdirSync(folder, { recursive: true })
   return folder
 }
+
+/** A temporary folder that child processes share. The process that asks first removes it. */
+export function scratchFolder(): string {
+  if (process.env.JACKDAW_SCRATCH === undefined) {
+    const folder = mkdtempSync(join(tmpdir(), 'jackdaw-scratch-'))
+    process.env.JACKDAW_SCRATCH = folder
+    process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+  }
+  return process.env.JACKDAW_SCRATCH
+}
+
+/**
+ * With NODE_EXTRA_CA_CERTS, Node parses certificates at every start, which takes as long as a short
+ * command. Only downloads need them, and get them from `fetchEnvironment`.
+ */
+export function setCertificatesAside(): void {
+  const file = process.env.NODE_EXTRA_CA_CERTS
+  if (file !== undefined) process.env.JACKDAW_FETCH_CERTS = file
+  delete process.env.NODE_EXTRA_CA_CERTS
+}
+
+export const fetchEnvironment = (): NodeJS.ProcessEnv => ({
+  NODE_EXTRA_CA_CERTS: process.env.JACKDAW_FETCH_CERTS,
+  ...process.env,
+})
 
 /** The path of a command on this machine, or null. */
 export function which(command: string): string | null {

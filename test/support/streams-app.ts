@@ -7,22 +7,20 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
 import { mavenClasspath } from './apache-tools.ts'
-import { compiledClasses } from './java-process.ts'
+import { javaProgram } from './java-process.ts'
 import type { Command } from './processes.ts'
-import { projectRoot } from './project.ts'
+import { projectRoot, which } from './project.ts'
 
 export const streamsApp = 'streams-app'
 
-/** Null if Kafka Streams cannot be fetched or the application cannot be compiled. */
+/** Null if Java is missing, or if Kafka Streams cannot be fetched. */
 export function apacheStreamsApp(args: readonly string[]): Command | null {
+  if (which('java') === null) return null
   const folder = join(projectRoot, 'test', 'clients', 'streams')
   const classpath = mavenClasspath(folder, 'streams')
   if (!classpath.ok) return null
-  const classes = compiledClasses(join(folder, 'CountValues.java'), classpath.value)
-  if (classes === null) return null
-  const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
-  const env = { CLASSPATH: `${classpath.value}:${classes}` }
-  return { command: 'java', args: [...flags, 'CountValues', ...args], env }
+  const program = javaProgram(join(folder, 'CountValues.java'), classpath.value)
+  return { ...program, args: [...program.args, ...args] }
 }
 
 let bundle: string | undefined

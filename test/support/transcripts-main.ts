@@ -4,8 +4,10 @@
  */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { archiveBrokerClasses } from './apache-cluster.ts'
 import { runInSharedJava } from './apache-tools.ts'
 import { run, type StartOptions } from './processes.ts'
+import { setCertificatesAside } from './project.ts'
 import { record } from './record-transcript.ts'
 import type { Tools } from './replay-transcript.ts'
 import { type Replayed, replayAll, report, type Scenario, scenariosIn } from './scenarios.ts'
@@ -25,7 +27,7 @@ const usage = `npm run transcripts -- [--tools apache|jackdaw] [--broker apache|
   --all    plays the four combinations and shows them in one table
   --table  shows what was gathered in the file that JACKDAW_VERDICTS names
   --record rewrites, in the folder, what these tools and this broker answer otherwise; each session on a cluster of its own
-  --prepare fetches Apache Kafka and makes what its tools start quicker with, and plays nothing`
+  --prepare fetches Apache Kafka and makes what its tools and brokers start quicker with, and plays nothing`
 
 type Values = { only?: string[]; jobs: string; folder: string; differences: boolean }
 type Counts = { passed: number; failed: number }
@@ -48,7 +50,12 @@ export async function main(argv: readonly string[]): Promise<number> {
       prepare: { type: 'boolean', default: false },
     },
   })
-  if (values.prepare) return (await runInSharedJava('kafka-topics', ['--version']))?.code ?? 1
+  setCertificatesAside()
+  if (values.prepare) {
+    const version = await runInSharedJava('kafka-topics', ['--version'])
+    if (version?.code === 0) await archiveBrokerClasses()
+    return version?.code ?? 1
+  }
   const { tools, broker } = values
   if (values.help || !isMaker(tools) || !isMaker(broker)) {
     console.error(usage)
