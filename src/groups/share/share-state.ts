@@ -79,7 +79,10 @@ export function initialized(step: Step, event: GroupRequest<'share-initialized'>
         }),
     )
   const done = named(event.done)
-  const answered = union(done, named(event.failed))
+  const failed = named(event.failed)
+  // A call that has timed out may still arrive. It must not reset what the next call initializes.
+  if (failed.size > 0 && group.epoch === event.stateEpoch) raiseShareEpoch(step, group)
+  const answered = union(done, failed)
   if (answered.size > 0) {
     persistShareState(step, group, {
       initializing: difference(group.initializing, answered),

@@ -54,6 +54,18 @@ test('a member without partitions asks again soon, and less often while share st
   expect(intervals).toEqual([100, 100, 200, 400, 800, 1600, 3200, 5000, 5000])
 })
 
+test.for([
+  ['by the same coordinator', () => {}],
+  ['by a new coordinator', (harness: GroupHarness) => harness.failover()],
+] as const)('a failed initialization is repeated in a later epoch %s', ([, meanwhile]) => {
+  const harness = new GroupHarness()
+  const { initialize: first, memberEpoch } = joinShare(harness, 'a')
+  answerInitialization(harness, first!, () => true)
+  meanwhile(harness)
+  const { initialize: second } = shareHeartbeat(harness, { memberId: 'a', memberEpoch })
+  expect(second!.stateEpoch).toBeGreaterThan(first!.stateEpoch)
+})
+
 test('a member that waits for the next assignment asks again when it is due', () => {
   const { harness } = started()
   const share = () => ({ ...defaults.share('g'), assignmentIntervalMs: 1000 })
