@@ -19,19 +19,14 @@ export default handler(consumerGroupDescribe, async (broker, request) => {
       assignorName: outcome.assignor,
       members: outcome.members.map((each) => ({
         ...each,
-        subscribedTopicNames: [...each.topicNames],
+        subscribedTopicNames: each.topicNames,
         subscribedTopicRegex: each.regex,
-        assignment: { topicPartitions: each.assigned.map(copied) },
-        targetAssignment: { topicPartitions: each.target.map(copied) },
+        assignment: { topicPartitions: each.assigned },
+        targetAssignment: { topicPartitions: each.target },
         memberType: each.isClassic ? memberTypes.classic : memberTypes.consumer,
       })),
       authorizedOperations: outcome.error === 'NONE' ? authorizedOperations : notRequested,
     }
   })
   return { groups: await Promise.all(groups) }
-})
-
-const copied = <T extends { partitions: readonly number[] }>(each: T) => ({
-  ...each,
-  partitions: [...each.partitions],
 })

@@ -23,11 +23,6 @@ export default handler(consumerGroupHeartbeat, async ({ groups }, request, call)
     ...outcome,
     errorCode: code(error),
     errorMessage: message,
-    assignment: assignment && { topicPartitions: assignment.map((each) => copied(each)) },
+    assignment: assignment && { topicPartitions: assignment },
   }
-})
-
-const copied = ({ topicId, partitions }: { topicId: string; partitions: readonly number[] }) => ({
-  topicId,
-  partitions: [...partitions],
 })

@@ -32,7 +32,7 @@ export async function heartbeat(
     ...outcome,
     errorCode: code(error),
     errorMessage: message,
-    assignment: assignment && { topicPartitions: assignment.map(copied) },
+    assignment: assignment && { topicPartitions: assignment },
   }
 }
 
@@ -53,16 +53,11 @@ export async function describeGroups(
       assignorName: outcome.assignor,
       members: outcome.members.map((each) => ({
         ...each,
-        subscribedTopicNames: [...each.topicNames],
-        assignment: { topicPartitions: each.assigned.map(copied) },
+        subscribedTopicNames: each.topicNames,
+        assignment: { topicPartitions: each.assigned },
       })),
       authorizedOperations: outcome.error === 'NONE' ? authorizedOperations : notRequested,
     }
   })
   return { groups: await Promise.all(groups) }
 }
-
-const copied = <T extends { readonly partitions: readonly number[] }>(each: T) => ({
-  ...each,
-  partitions: [...each.partitions],
-})
