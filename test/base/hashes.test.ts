@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { crc32, crc32c } from '../../src/base/checksum.ts'
+import { crc32, crc32c, crc32cByTable } from '../../src/base/checksum.ts'
 import { murmur2, partitionForKey, toPositive } from '../../src/base/murmur2.ts'
 import { vectorJson } from '../support/vectors.ts'
 
@@ -23,7 +23,11 @@ test.each(vectors.murmur2)('murmur2 of $keyBase64 is that of Kafka', (vector) =>
 })
 
 test.each(vectors.crc32c)('CRC-32C of $base64 is that of Kafka', ({ base64, crc32c: expected }) => {
-  expect(crc32c(Buffer.from(base64, 'base64'))).toBe(expected)
+  const bytes = Buffer.from(base64, 'base64')
+  expect(crc32cByTable(bytes)).toBe(expected)
+  // From so many bytes on, the library computes all checksums.
+  crc32c(Buffer.alloc(1024 * 1024))
+  expect(crc32c(bytes)).toBe(expected)
 })
 
 test('CRC-32 has the check value of its specification', () => {
