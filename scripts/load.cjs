@@ -1,7 +1,7 @@
 /**
  * dist/load.cjs: runs the files of its folder, which are parts of the commands. V8 takes longer to
- * compile a command than to run it, so the first process that loads a file saves the compiled code
- * in dist/compiled, and later ones read it there. Whoever can write to that folder can change the
+ * compile a command than to run it, so the first process of a command saves the compiled code in
+ * dist/compiled, and later ones read it there. Whoever can write to that folder can change the
  * commands themselves, so compiled code needs no more trust than they do.
  */
 const fs = require('node:fs')
@@ -13,8 +13,11 @@ const { Script } = require('node:vm')
 /** The build script puts the hash of all files here: a build reads no compiled code of another. */
 const build = 'BUILD'
 const compiledFolder = join(__dirname, 'compiled')
+/** The first file of this process. V8 saves the functions that have run, and each runs others. */
+let command
 // Code that was compiled by another version of V8, or with other options, is of no use.
-const compiledPath = (name) => join(compiledFolder, `${name}-${build}-${cachedDataVersionTag()}`)
+const compiledPath = (name) =>
+  join(compiledFolder, `${command}-${name}-${build}-${cachedDataVersionTag()}`)
 
 const files = new Map()
 const unsaved = new Map()
@@ -25,6 +28,7 @@ const hasOwnGlobals = !(fs instanceof Object)
 
 /** Returns the function that takes the name of a chunk and returns its exports. */
 module.exports = function load(name) {
+  command ??= name
   let chunks = files.get(name)
   if (chunks === undefined) {
     chunks = run(name)(load, requireOrDefer, url)
