@@ -20,7 +20,7 @@ const idle: JavaProcess[] = []
  */
 export const quickStart = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 
-/** Codecs and RocksDB unpack their native code into a temporary file, and a kill leaves it there. */
+/** Codecs and RocksDB unpack native code into a temporary file, and a kill leaves it there. */
 export const scratchFlag = (): string => `-Djava.io.tmpdir=${scratchFolder()}`
 
 /** The command that runs a source file. Java itself would compile the file at each start. */
