@@ -9,7 +9,7 @@ class WaitingFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files)
     const isWaiting = ({ moduleId }: TestSpecification) =>
-      /(recorded|clients)\.test\.ts$/.test(moduleId)
+      /(recorded|transcripts|clients)\.test\.ts$/.test(moduleId)
     return [...sorted.filter(isWaiting), ...sorted.filter((file) => !isWaiting(file))]
   }
 }
