@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest'
-import { BacklogPace, backlogIn } from '../../src/broker/fetching/backlog-pace.ts'
+import { BacklogPace, backlogIn, paces } from '../../src/broker/fetching/backlog-pace.ts'
 import { failedRead } from '../../src/broker/fetching/read-partition.ts'
+import apiVersions from '../../src/broker/handlers/api-versions.ts'
+import { emptyImage } from '../../src/metadata/image.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 
 /**
@@ -73,4 +75,19 @@ test('a response counts its records, and has more if it ends before the high wat
     hasMore: false,
   })
   expect(backlogIn([{ ...empty, records, highWatermark: 53n }, empty]).hasMore).toBe(true)
+})
+
+test.each([
+  { client: 'kcat', name: 'librdkafka', isPaced: true },
+  { client: "Confluent's client for Python", name: 'confluent-kafka-python', isPaced: true },
+  { client: 'the crate rdkafka', name: 'rust-rdkafka', isPaced: true },
+  { client: "Java's client", name: 'apache-kafka-java', isPaced: false },
+  { client: 'kafkajs, which sends no name', name: '', isPaced: false },
+  { client: 'franz-go', name: 'kgo', isPaced: false },
+])('only clients on librdkafka can be paced: $client', async ({ name, isPaced }) => {
+  const broker = { image: emptyImage(), quorum: { kraftVersion: 1 } }
+  const call = { apiVersion: 2, served: new Map(), disconnected: new AbortController().signal }
+  const request = { clientSoftwareName: name, clientSoftwareVersion: '1' }
+  await apiVersions.handle(broker as never, request, call as never)
+  expect(paces.has(call.disconnected)).toBe(isPaced)
 })
