@@ -1,5 +1,5 @@
 // Decides which of esbuild's chunks share a file. esbuild makes a chunk for each set of commands
-// that need the same modules. That gives about 240 chunks, and a tool loads 50 of them when it
+// that need the same modules. That gives hundreds of chunks, and a tool loads 100 of them when it
 // starts. Opening so many files is slow, and so is reading code that the tool does not run. Two
 // files are joined as long as this makes the starts of all commands together cheaper.
 
@@ -13,12 +13,13 @@ const bytesPerFile = 30_000
  */
 export function sharedFiles(chunks) {
   const processes = processesOf(chunks)
-  let files = Object.entries(chunks).map(([name, { bytes, isCommand }]) => ({
-    names: [name],
-    bytes,
-    isCommand,
-    isLoadedBy: processes.map((loaded) => loaded.has(name)),
-  }))
+  let files = Object.entries(chunks).map(([name, chunk]) =>
+    fileOf(
+      [name],
+      chunk,
+      Uint8Array.from(processes, (loaded) => loaded.has(name)),
+    ),
+  )
   let pairs = files.flatMap((file, index) => pairsOf(file, files.slice(index + 1)))
   while (pairs.length > 0) {
     const { one, other } = pairs.reduce((best, pair) => (pair.saved > best.saved ? pair : best))
@@ -68,20 +69,28 @@ const pairsOf = (one, others) =>
 
 function savedBytes(one, other) {
   if (one.isCommand && other.isCommand) return -Infinity
-  let saved = 0
-  for (const [index, loadsOne] of one.isLoadedBy.entries()) {
-    const loadsOther = other.isLoadedBy[index]
-    if (loadsOne && loadsOther) saved += bytesPerFile
-    // A process that needs only the other chunks must not run the command.
-    else if (loadsOne) saved -= other.isCommand ? Infinity : other.bytes
-    else if (loadsOther) saved -= one.isCommand ? Infinity : one.bytes
+  let both = 0
+  for (let index = 0; index < one.isLoadedBy.length; index++) {
+    both += one.isLoadedBy[index] & other.isLoadedBy[index]
   }
-  return saved
+  const wasted = wastedBytes(other, one.loads - both) + wastedBytes(one, other.loads - both)
+  return both * bytesPerFile - wasted
 }
 
-const joined = (one, other) => ({
-  names: [...one.names, ...other.names],
-  bytes: one.bytes + other.bytes,
-  isCommand: one.isCommand || other.isCommand,
-  isLoadedBy: one.isLoadedBy.map((isLoaded, index) => isLoaded || other.isLoadedBy[index]),
-})
+/** What it costs if so many processes read a file that they do not need. None may run a command. */
+function wastedBytes({ bytes, isCommand }, processes) {
+  return isCommand && processes > 0 ? Infinity : processes * bytes
+}
+
+const joined = (one, other) =>
+  fileOf(
+    [...one.names, ...other.names],
+    { bytes: one.bytes + other.bytes, isCommand: one.isCommand || other.isCommand },
+    one.isLoadedBy.map((isLoaded, index) => isLoaded | other.isLoadedBy[index]),
+  )
+
+/** `isLoadedBy` has a 1 for each process that loads the file. */
+function fileOf(names, { bytes, isCommand }, isLoadedBy) {
+  const loads = isLoadedBy.reduce((sum, each) => sum + each, 0)
+  return { names, bytes, isCommand, isLoadedBy, loads }
+}
