@@ -53,8 +53,9 @@ test('a shell with another TMPDIR finds the broker of a home with a long path', 
   await sh(`mkdir tmp; jackdaw start --home ${deep}`)
   try {
     expect((await sh(`${away} jackdaw status`)).stdout).toMatch(/ running /)
-  } finally {
     expect((await sh(`${away} jackdaw stop`)).stdout).toBe('broker 1 stopped\n')
+  } finally {
+    await sh(`jackdaw reset --yes --home ${deep}`)
   }
 })
 

@@ -176,7 +176,8 @@ describe('with one cluster for all tests', () => {
       const { brokers } = JSON.parse((await sh(`jackdaw status --json --home ${deep}`)).stdout)
       expect(Buffer.byteLength(brokers[0].socket)).toBeLessThan(104)
     } finally {
-      await sh(`jackdaw stop --home ${deep}`)
+      // This also removes the folder of the sockets, which lies outside of the home.
+      await sh(`jackdaw reset --yes --home ${deep}`)
     }
   })
 
