@@ -62,7 +62,7 @@ describe.each(tools.map((tool) => ({ name: tool.declaration.name, tool })))('$na
     async ({ option }) => {
       for (const value of wrong) {
         // A unix socket at which no broker listens. The tool would retry until its timeout.
-        const isSilent = option.name === 'bootstrap-server' && value.startsWith('/')
+        const isSilent = /^(bootstrap-server|broker-list)$/.test(option.name) && value[0] === '/'
         const soon = isSilent ? endsSoon(options) : []
         if (soon === null) continue
         for (const base of bases(options, option)) {
@@ -123,8 +123,9 @@ describe.each(tools.map((tool) => ({ name: tool.declaration.name, tool })))('$na
 
 /** Options that shorten the tool's timeout of a minute. Null if the tool has none. */
 function endsSoon(options: readonly OptionDeclaration[]): string[] | null {
-  const isTaken = options.some(({ name }) => name === 'command-config')
-  return isTaken ? ['--command-config', impatient] : null
+  const takes = (option: string) => options.some(({ name }) => name === option)
+  if (!takes('command-config')) return null
+  return ['--command-config', impatient, ...(takes('timeout') ? ['--timeout', '300'] : [])]
 }
 
 /** Command lines with all required options, one for each action of the tool. */
