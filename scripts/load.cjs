@@ -13,7 +13,7 @@ const { Script } = require('node:vm')
 /** The build script puts the hash of all files here: a build reads no compiled code of another. */
 const build = 'BUILD'
 const compiledFolder = join(__dirname, 'compiled')
-/** The first file of this process. V8 saves the functions that have run, and each runs others. */
+/** V8 saves the functions that have run, and each command and each verb runs other ones. */
 let command
 // Code that was compiled by another version of V8, or with other options, is of no use.
 const compiledPath = (name) =>
@@ -28,13 +28,18 @@ const hasOwnGlobals = !(fs instanceof Object)
 
 /** Returns the function that takes the name of a chunk and returns its exports. */
 module.exports = function load(name) {
-  command ??= name
+  command ??= withVerb(name)
   let chunks = files.get(name)
   if (chunks === undefined) {
     chunks = run(name)(load, requireOrDefer, url)
     files.set(name, chunks)
   }
   return chunks
+}
+
+function withVerb(name) {
+  const verb = process.argv[2] ?? ''
+  return name === 'jackdaw' && /^[a-z][a-z-]{0,40}$/.test(verb) ? `${name}-${verb}` : name
 }
 
 /** Parts of Node that take milliseconds to load, and that most commands have no use for. */
@@ -86,10 +91,11 @@ function saveLater(name, script) {
   unsaved.set(name, script)
 }
 
-function save() {
+/** A command that has failed may be misspelt, and has not run its usual functions. */
+function save(exitCode = 0) {
   process.off('exit', save)
   try {
-    if (isOwner()) {
+    if (exitCode === 0 && isOwner()) {
       fs.mkdirSync(compiledFolder, { recursive: true })
       for (const [name, script] of unsaved) {
         replaceFile(compiledPath(name), script.createCachedData())

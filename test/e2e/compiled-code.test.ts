@@ -54,6 +54,16 @@ test('the second start of a command reads the compiled code that the first one h
   expect(saved()).toEqual(before)
 })
 
+test('each verb of jackdaw saves code of its own, but a misspelt one saves none', async () => {
+  const jackdaw = (...args: string[]) =>
+    run({ command: process.execPath, args: [join(folder, 'bin', 'jackdaw'), ...args] })
+  await jackdaw('completion', 'bash')
+  await jackdaw('topics', '--version')
+  await jackdaw('tpoics', '--version')
+  const verbs = readdirSync(compiled).map((name) => name.split('-')[1])
+  expect(new Set(verbs)).toEqual(new Set(['completion', 'topics']))
+})
+
 test('a start with other options of V8 saves compiled code of its own', async () => {
   const first = await version()
   const before = saved()
