@@ -25,7 +25,10 @@ const tools = {
 
 const folder = mkdtempSync(join(tmpdir(), 'bench-start-'))
 try {
-  // The first round saves the compiled code of each build.
+  // The first round saves the compiled code of each build, whatever has run before.
+  for (const root of Object.values(roots)) {
+    rmSync(join(root, 'dist', 'compiled'), { recursive: true, force: true })
+  }
   const runs = await sideBySide(['now', 'release'], rounds + 1, (build) => startAll(roots[build]))
   for (const job of Object.keys(runs.now![0]!)) {
     const [now, before] = [runs.now!, runs.release!].map((all) => all.slice(1).map((r) => r[job]!))
@@ -41,7 +44,8 @@ print([`medians of ${rounds} rounds`])
 async function startAll(root: string): Promise<Record<string, number>> {
   const [port] = (await freePorts(1)) as [number]
   const address = `127.0.0.1:${port}`
-  const env = { ...process.env, JACKDAW_HOME: mkdtempSync(join(folder, 'home-')) }
+  const home = mkdtempSync(join(folder, 'home-'))
+  const env = { ...process.env, JACKDAW_HOME: home, XDG_STATE_HOME: join(home, 'state') }
   const args = ['broker', '--override', `listeners=PLAINTEXT://${address}`]
   let broker!: ReturnType<typeof spawn>
   const launch = () => {

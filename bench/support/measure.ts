@@ -50,7 +50,7 @@ export async function secondsToFirstAnswer(launch: () => void, port: number): Pr
   launch()
   while (!(await answers(port))) {
     if (performance.now() - began > 60_000) throw new Error(`nothing answers on port ${port}`)
-    await new Promise((resolve) => setTimeout(resolve, 5))
+    await new Promise((resolve) => setTimeout(resolve, 1))
   }
   return (performance.now() - began) / 1000
 }
