@@ -59,7 +59,7 @@ test('each verb of jackdaw saves code of its own, but a misspelt one saves none'
     run({ command: process.execPath, args: [join(folder, 'bin', 'jackdaw'), ...args] })
   await jackdaw('completion', 'bash')
   await jackdaw('topics', '--version')
-  await jackdaw('tpoics', '--version')
+  await jackdaw('tpoics', '--list')
   const verbs = readdirSync(compiled).map((name) => name.split('-')[1])
   expect(new Set(verbs)).toEqual(new Set(['completion', 'topics']))
 })
