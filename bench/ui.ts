@@ -39,6 +39,8 @@ try {
   const { page } = await visit(browser, /http\S+/.exec(ui.stdout().toString())![0])
   await page.locator('.broker').first().waitFor()
 
+  // Chromium has further renderers. That of the page is the one that a long loop keeps busy.
+  await page.evaluate('for (const end = Date.now() + 3000; Date.now() < end; );')
   const renderer = await busiestRenderer()
   const workedMs = cpuMs(renderer)
   const shownMs: number[] = []
@@ -84,7 +86,6 @@ try {
   await session.end()
 }
 
-/** The process that draws the page. Chromium keeps others ready. */
 async function busiestRenderer(): Promise<number> {
   const client = await browser.newBrowserCDPSession()
   const { processInfo } = await client.send('SystemInfo.getProcessInfo')
