@@ -62,7 +62,7 @@ describe.each(tools.map((tool) => ({ name: tool.declaration.name, tool })))('$na
     async ({ option }) => {
       for (const value of wrong) {
         // A unix socket at which no broker listens. The tool would retry until its timeout.
-        const isSilent = /^(bootstrap-server|broker-list)$/.test(option.name) && value[0] === '/'
+        const isSilent = option.name === 'bootstrap-server' && value.startsWith('/')
         const soon = isSilent ? endsSoon(options) : []
         if (soon === null) continue
         for (const base of bases(options, option)) {
