@@ -39,7 +39,7 @@ try {
   const { page } = await visit(browser, /http\S+/.exec(ui.stdout().toString())![0])
   await page.locator('.broker').first().waitFor()
 
-  // Chromium has further renderers. That of the page is the one that a long loop keeps busy.
+  // Chromium has several renderers. A long loop makes the page's renderer the busiest.
   await page.evaluate('for (const end = Date.now() + 3000; Date.now() < end; );')
   const renderer = await busiestRenderer()
   const workedMs = cpuMs(renderer)

@@ -13,7 +13,7 @@ const { Script } = require('node:vm')
 /** The build script puts the hash of all files here: a build reads no compiled code of another. */
 const build = 'BUILD'
 const compiledFolder = join(__dirname, 'compiled')
-/** V8 saves the functions that have run, and each command and each verb runs other ones. */
+/** V8 saves only the functions that have run, so each command and verb has its own code. */
 let command
 // Code that was compiled by another version of V8, or with other options, is of no use.
 const compiledPath = (name) =>

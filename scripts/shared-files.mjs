@@ -77,7 +77,7 @@ function savedBytes(one, other) {
   return both * bytesPerFile - wasted
 }
 
-/** What it costs if so many processes read a file that they do not need. None may run a command. */
+/** The bytes that these processes read without need. They must never load another command. */
 function wastedBytes({ bytes, isCommand }, processes) {
   return isCommand && processes > 0 ? Infinity : processes * bytes
 }

@@ -25,7 +25,7 @@ test.each(vectors.murmur2)('murmur2 of $keyBase64 is that of Kafka', (vector) =>
 test.each(vectors.crc32c)('CRC-32C of $base64 is that of Kafka', ({ base64, crc32c: expected }) => {
   const bytes = Buffer.from(base64, 'base64')
   expect(crc32cByTable(bytes)).toBe(expected)
-  // From so many bytes on, the library computes all checksums.
+  // After a large input, crc32c uses the library.
   crc32c(Buffer.alloc(1024 * 1024))
   expect(crc32c(bytes)).toBe(expected)
 })
