@@ -201,12 +201,19 @@ export function messageOf(topic: string, match: Match): Message {
   }
 }
 
-/** The record for filters and decoders. */
+/** The record for filters and decoders. It names each field: rest and spread are many times slower. */
 export function recordOf(topic: string, match: Match): RecordView {
-  const { partition, leaderEpoch, offset, timestamp, isAppendTime, ...parts } = match
+  const { partition, leaderEpoch, offset, timestamp } = match
   const cursor = {
-    ...parts,
-    appendTime: isAppendTime ? timestamp : null,
+    bytes: match.bytes,
+    keyStart: match.keyStart,
+    keyEnd: match.keyEnd,
+    valueStart: match.valueStart,
+    valueEnd: match.valueEnd,
+    headerCount: match.headerCount,
+    headersStart: match.headersStart,
+    headersEnd: match.headersEnd,
+    appendTime: match.isAppendTime ? timestamp : null,
     offset: () => offset,
     timestamp: () => timestamp,
   }
