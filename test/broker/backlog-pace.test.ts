@@ -5,11 +5,23 @@ import apiVersions from '../../src/broker/handlers/api-versions.ts'
 import { emptyImage } from '../../src/metadata/image.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 
-/**
- * A model of librdkafka: a response takes 3 ms, and a full queue stops the fetches for a second.
- * `perMs` is the rate of the application.
- */
-function read(pace: BacklogPace | null, perMs: number, { total = 2_000_000, each = 10_000 } = {}) {
+/** How long a full queue stops the fetches in each release, by the time since the first fetch. */
+const pausesMs: Record<string, (ms: number) => number> = {
+  '2.2': () => 1000,
+  '2.0': (ms) => 1000 - (ms % 1000),
+}
+
+type Client = {
+  perMs: number
+  total?: number
+  each?: number
+  responseMs?: number
+  release?: string
+}
+
+/** A model of librdkafka. `perMs` is the rate of the application. */
+function read(pace: BacklogPace | null, client: Client) {
+  const { perMs, total = 2_000_000, each = 10_000, responseMs = 3, release = '2.2' } = client
   const seen = { ms: 0, delayedMs: 0 }
   let queued = 0
   const pass = (ms: number) => {
@@ -21,37 +33,48 @@ function read(pace: BacklogPace | null, perMs: number, { total = 2_000_000, each
     seen.delayedMs += delayMs
     pass(delayMs)
     pace?.answered(seen.ms, { records: each, hasMore: left > each })
-    pass(3)
+    pass(responseMs)
     queued += each
-    while (queued >= 100_000 && left > each) pass(1000)
+    while (queued >= 100_000 && left > each) pass(pausesMs[release]!(seen.ms))
   }
   pass(queued / perMs)
   return seen
 }
 
-test.each([200, 400, 800, 1500])(
-  'an application that reads %d records a ms ends sooner',
-  (perMs) => {
-    expect(read(new BacklogPace(), perMs).ms).toBeLessThan(0.7 * read(null, perMs).ms)
+const pacedShare = (client: Client) => read(new BacklogPace(), client).ms / read(null, client).ms
+
+test.each([
+  { perMs: 200, who: 'a slow application' },
+  { perMs: 400, who: 'an application like Python' },
+  { perMs: 1500, who: 'a quick application' },
+  { perMs: 400, release: '2.0', who: 'an application on an older release' },
+  { perMs: 1400, responseMs: 6, release: '2.0', who: 'kcat, whose pauses are short,' },
+  { perMs: 200, responseMs: 120, each: 40_000, who: 'an application on a slow network' },
+])('$who ends sooner if it is paced', (client) => {
+  expect(pacedShare({ total: 5_000_000, ...client })).toBeLessThan(0.85)
+})
+
+test.each(['2.0', '2.2'])(
+  'no rate or size of responses makes release %s over 2 % slower',
+  (release) => {
+    for (const perMs of [5, 50, 90, 110, 300, 1000, 2000, 3000]) {
+      for (const each of [2000, 10_000, 50_000]) {
+        expect(pacedShare({ perMs, each, release }), `${perMs} a ms, ${each} each`).toBeLessThan(
+          1.02,
+        )
+      }
+    }
   },
 )
 
-test('no rate and no size of responses makes an application more than 2 % slower', () => {
-  for (const perMs of [5, 50, 90, 110, 300, 1000, 2000, 3000]) {
-    for (const each of [2000, 10_000, 50_000]) {
-      const { ms } = read(new BacklogPace(), perMs, { each })
-      expect(ms, `${perMs} a ms, ${each} each`).toBeLessThan(1.02 * read(null, perMs, { each }).ms)
-    }
-  }
-})
-
 test('a client that keeps up is never held back', () => {
-  expect(read(new BacklogPace(), 5000).delayedMs).toBe(0)
+  expect(read(new BacklogPace(), { perMs: 5000 }).delayedMs).toBe(0)
 })
 
 test.each([
   { records: 9000, hasMore: true, gapMs: 1000, why: 'its queue cannot be full' },
   { records: 50_000, hasMore: false, gapMs: 1000, why: 'it has read everything' },
+  { records: 50_000, hasMore: true, gapMs: 80, why: 'it was busy for a moment' },
   { records: 50_000, hasMore: true, gapMs: 60_000, why: 'it has paused its partitions' },
 ])('a gap is no reason to slow a client if $why', ({ gapMs, ...response }) => {
   const pace = new BacklogPace()

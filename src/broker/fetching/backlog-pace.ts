@@ -1,7 +1,7 @@
 /**
  * Paces the responses to a consumer on librdkafka that reads a backlog. That client stops fetching
- * for a second whenever 100,000 records wait in its queue, and a quick application then has nothing
- * to do for most of that second. After such a pause the broker sends only as fast as the
+ * for up to a second whenever 100,000 records wait in its queue, and a quick application then has
+ * nothing to do for most of that time. After such a pause the broker sends only as fast as the
  * application reads. A client that has never paused is never held back.
  */
 import { batches, countOf, lastOffsetOf, magicOf } from '../../protocol/batch/layout.ts'
@@ -11,7 +11,10 @@ import type { ReadOutcome } from './read-partition.ts'
 const queueRecords = 100_000
 const pauseMs = 1000
 /** A longer gap comes from an application that is slow, or has paused its partitions. */
-const isPause = (gapMs: number) => gapMs > 0.9 * pauseMs && gapMs < 1.5 * pauseMs
+const pauseMsMax = 1.5 * pauseMs
+/** A short pause takes at least this time, and this many of the connection's usual gaps. */
+const pauseMsMin = 100
+const usualGapsMin = 4
 /** The broker aims below the limit of the queue, and below the rate that it has seen. */
 const share = 0.8
 /** The rate grows by this factor in each second without a pause: the first estimate is low. */
@@ -38,9 +41,12 @@ export class BacklogPace {
     const last = this.#responses.at(-1)
     if (last === undefined) return 0
     const gapMs = now - last.at
-    if (isPause(gapMs)) this.#learn(now)
-    if (gapMs > 0.9 * pauseMs) this.#responses = []
-    if (this.#rate === null || this.#responses.length === 0) return 0
+    if (gapMs > 0.9 * pauseMs || this.#isShortPause(gapMs)) {
+      if (gapMs < pauseMsMax) this.#learn(now)
+      this.#responses = []
+      return 0
+    }
+    if (this.#rate === null) return 0
     // The next response probably has as many records as the last one.
     const surplus = this.#queuedAt(now) + last.records - share * queueRecords
     if (surplus <= 0) return 0
@@ -53,6 +59,14 @@ export class BacklogPace {
     this.#queued = this.#queuedAt(now) + records
     if (!hasMore) this.#responses = []
     else if (this.#responses.push({ at: now, records }) > responsesMax) this.#responses.shift()
+  }
+
+  /** Before librdkafka 2.2, a pause already ends at the next full second of the client's loop. */
+  #isShortPause(gapMs: number): boolean {
+    const gaps = this.#responses.length - 1
+    if (gapMs < pauseMsMin || gaps === 0) return false
+    const usualGapMs = (this.#responses[gaps]!.at - this.#responses[0]!.at) / gaps
+    return gapMs > usualGapsMin * usualGapMs
   }
 
   #queuedAt(now: number): number {
