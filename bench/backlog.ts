@@ -1,6 +1,6 @@
 /**
- * Clients on librdkafka read a backlog from each broker. They pause for a second whenever 100,000
- * records wait in their queue, so a quick broker can make them slow.
+ * Clients on librdkafka read a backlog from each broker. They pause for up to a second whenever
+ * 100,000 records wait in their queue, so a quick broker can make them slow.
  *
  *   npm run bench -- backlog     ROUNDS=3 RECORDS=1000000 as the environment; ALONE=1: without Apache Kafka
  */
@@ -16,6 +16,8 @@ import { each, print, row } from './support/table.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 3)
 const count = Number(process.env.RECORDS ?? 1_000_000)
+/** The first pause decides the time of a short backlog, and the broker's pace that of a long one. */
+const longTimes = 5
 const advised = 'queued.min.messages=1000000'
 
 /** Arguments: address, topic, partitions, records, records for each call, work for each, settings. */
@@ -37,7 +39,13 @@ while left > 0:
 type Reader = (address: string, settings: readonly string[]) => Command
 
 const readers: [string, Reader][] = []
-if (kcat !== null) readers.push(['kcat', kcatOf('one')], ['kcat, 6 partitions', kcatOf('six')])
+if (kcat !== null) {
+  readers.push(['kcat', kcatOf('one', count)], ['kcat, 6 partitions', kcatOf('six', count)])
+  readers.push([
+    `kcat, 6 partitions, ${longTimes} times the records`,
+    kcatOf('long', longTimes * count),
+  ])
+}
 const python = clients.find(({ name }) => name === 'confluent-kafka')!.prepare()
 if (python.ok) {
   const { command } = python.value
@@ -69,7 +77,7 @@ try {
 }
 print([`${count} records of 100 bytes; a ratio above 1: ours is better`])
 
-function kcatOf(topic: string): Reader {
+function kcatOf(topic: string, count: number): Reader {
   return (address, settings) => {
     const { command, args } = consumer('kcat', address, topic, count)
     // With the count, kcat does not wait for a last, empty response.
@@ -82,11 +90,13 @@ async function fill(): Promise<void> {
   const line = (_: unknown, i: number) => `${`${i} `.padEnd(99, 'the quick brown jackdaw ')}\n`
   writeFileSync(file, Array.from({ length: count }, line).join(''))
   for (const { plain } of Object.values(brokers)) {
-    for (const [topic, partitions] of Object.entries({ one: '1', six: '6' })) {
+    for (const [topic, partitions] of Object.entries({ one: '1', six: '6', long: '6' })) {
       await measure(
         ours('topics', plain, ['--create', '--topic', topic, '--partitions', partitions]),
       )
-      await measure(ours('console-producer', plain, ['--topic', topic]), file)
+      for (let left = topic === 'long' ? longTimes : 1; left > 0; left--) {
+        await measure(ours('console-producer', plain, ['--topic', topic]), file)
+      }
     }
   }
 }
