@@ -128,7 +128,7 @@ async function produce(name: string, mode: Mode): Promise<void> {
     for (const result of (await deleteTopics(admin, [topic])).values()) orThrow(result)
     return measured
   })
-  report(`${count} lines in, ${name}`, results)
+  report(`${count} lines in, ${name}`, results, mode)
 }
 
 async function consume(name: string, mode: Mode): Promise<void> {
@@ -138,7 +138,7 @@ async function consume(name: string, mode: Mode): Promise<void> {
   )
   const found = new Set(Object.values(results).flatMap((all) => all.map(({ lines }) => lines)))
   if (found.size > 1) throw new Error(`they do not agree on ${name}: ${[...found].join(', ')}`)
-  report(`${count} lines out, ${name}`, results)
+  report(`${count} lines out, ${name}`, results, mode)
 }
 
 async function filledTopic(input: Input): Promise<string> {
@@ -185,10 +185,12 @@ function consumerOf(rival: Rival, topic: string, { filter, ...mode }: Mode): Com
   }
 }
 
-function report(what: string, results: Partial<Record<Rival, Measured[]>>): void {
+function report(what: string, results: Partial<Record<Rival, Measured[]>>, { filter }: Mode): void {
   row(`${what}, s`, each(results, secondsOf), 2)
-  row('   processor time, s', each(results, cpuSecondsUsed), 2)
-  row('   peak memory, MB', each(results, peakMbOf), 0)
+  // With grep, the measured process of kcat is only its shell.
+  const own = filter === undefined ? results : { ...results, kcat: [] }
+  row('   processor time, s', each(own, cpuSecondsUsed), 2)
+  row('   peak memory, MB', each(own, peakMbOf), 0)
 }
 
 async function create(name: string): Promise<void> {

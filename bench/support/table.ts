@@ -117,10 +117,10 @@ function compare(
   const ours = rangeOf(figures.jackdaw)
   const theirs = rangeOf(figures[rival])
   if (ours === null || theirs === null) return null
-  return {
-    times: better === 'less' ? theirs[1] / ours[1] : ours[1] / theirs[1],
-    isSure: theirs[0] >= ours[2] || ours[0] >= theirs[2],
-  }
+  const times = better === 'less' ? theirs[1] / ours[1] : ours[1] / theirs[1]
+  // Java's tools round a short time down to 0.
+  if (!Number.isFinite(times)) return null
+  return { times, isSure: theirs[0] >= ours[2] || ours[0] >= theirs[2] }
 }
 
 /** The lowest value, the median and the highest value. */
