@@ -43,19 +43,26 @@ function read(pace: BacklogPace | null, client: Client) {
 
 const pacedShare = (client: Client) => read(new BacklogPace(), client).ms / read(null, client).ms
 
+test.each([200, 400, 800, 1500])(
+  'an application that reads %d records a ms ends sooner',
+  (perMs) => {
+    expect(pacedShare({ perMs })).toBeLessThan(0.7)
+  },
+)
+
 test.each([
-  { perMs: 200, who: 'a slow application' },
-  { perMs: 400, who: 'an application like Python' },
-  { perMs: 1500, who: 'a quick application' },
-  { perMs: 400, release: '2.0', who: 'an application on an older release' },
-  { perMs: 1400, responseMs: 6, release: '2.0', who: 'kcat, whose pauses are short,' },
-  { perMs: 200, responseMs: 120, each: 40_000, who: 'an application on a slow network' },
-])('$who ends sooner if it is paced', (client) => {
-  expect(pacedShare({ total: 5_000_000, ...client })).toBeLessThan(0.85)
+  { perMs: 200, shareMax: 0.7, who: 'a slow application' },
+  { perMs: 400, shareMax: 0.7, who: 'an application like Python' },
+  { perMs: 1500, shareMax: 0.7, who: 'a quick application' },
+  { perMs: 400, release: '2.0', shareMax: 0.7, who: 'an application on librdkafka 2.0' },
+  { perMs: 1400, responseMs: 6, release: '2.0', shareMax: 0.7, who: 'kcat with its short pauses' },
+  { perMs: 200, responseMs: 120, each: 40_000, shareMax: 0.85, who: 'a client on a slow network' },
+])('$who reads a long backlog sooner if it is paced', ({ shareMax, ...client }) => {
+  expect(pacedShare({ total: 5_000_000, ...client })).toBeLessThan(shareMax)
 })
 
 test.each(['2.0', '2.2'])(
-  'no rate or size of responses makes release %s over 2 % slower',
+  'pacing makes no application on librdkafka %s more than 2 % slower',
   (release) => {
     for (const perMs of [5, 50, 90, 110, 300, 1000, 2000, 3000]) {
       for (const each of [2000, 10_000, 50_000]) {
