@@ -16,8 +16,12 @@ import { each, print, row } from './support/table.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 3)
 const count = Number(process.env.RECORDS ?? 1_000_000)
-/** The first pause decides the time of a short backlog, and the broker's pace that of a long one. */
-const longTimes = 5
+/** Each topic gets the records `times` times. Only a long backlog shows the effect of pacing. */
+const topics = [
+  { topic: 'one', partitions: 1, times: 1, job: 'kcat' },
+  { topic: 'six', partitions: 6, times: 1, job: 'kcat, 6 partitions' },
+  { topic: 'long', partitions: 6, times: 5, job: 'kcat, 6 partitions, 5 times the records' },
+]
 const advised = 'queued.min.messages=1000000'
 
 /** Arguments: address, topic, partitions, records, records for each call, work for each, settings. */
@@ -40,11 +44,7 @@ type Reader = (address: string, settings: readonly string[]) => Command
 
 const readers: [string, Reader][] = []
 if (kcat !== null) {
-  readers.push(['kcat', kcatOf('one', count)], ['kcat, 6 partitions', kcatOf('six', count)])
-  readers.push([
-    `kcat, 6 partitions, ${longTimes} times the records`,
-    kcatOf('long', longTimes * count),
-  ])
+  for (const { job, topic, times } of topics) readers.push([job, kcatOf(topic, times * count)])
 }
 const python = clients.find(({ name }) => name === 'confluent-kafka')!.prepare()
 if (python.ok) {
@@ -90,11 +90,11 @@ async function fill(): Promise<void> {
   const line = (_: unknown, i: number) => `${`${i} `.padEnd(99, 'the quick brown jackdaw ')}\n`
   writeFileSync(file, Array.from({ length: count }, line).join(''))
   for (const { plain } of Object.values(brokers)) {
-    for (const [topic, partitions] of Object.entries({ one: '1', six: '6', long: '6' })) {
+    for (const { topic, partitions, times } of topics) {
       await measure(
-        ours('topics', plain, ['--create', '--topic', topic, '--partitions', partitions]),
+        ours('topics', plain, ['--create', '--topic', topic, '--partitions', String(partitions)]),
       )
-      for (let left = topic === 'long' ? longTimes : 1; left > 0; left--) {
+      for (let i = 0; i < times; i++) {
         await measure(ours('console-producer', plain, ['--topic', topic]), file)
       }
     }
