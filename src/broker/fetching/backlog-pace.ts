@@ -12,8 +12,9 @@ const queueRecords = 100_000
 const pauseMs = 1000
 /** A longer gap comes from an application that is slow, or has paused its partitions. */
 const pauseMsMax = 1.5 * pauseMs
-/** A short pause takes at least this time, and this many of the connection's usual gaps. */
+/** A shorter gap between a response and the next Fetch is never a pause. */
 const pauseMsMin = 100
+/** A short pause is this many times as long as the connection's average gap, or longer. */
 const usualGapsMin = 4
 /** The broker aims below the limit of the queue, and below the rate that it has seen. */
 const share = 0.8
@@ -61,7 +62,7 @@ export class BacklogPace {
     else if (this.#responses.push({ at: now, records }) > responsesMax) this.#responses.shift()
   }
 
-  /** Before librdkafka 2.2, a pause already ends at the next full second of the client's loop. */
+  /** Before librdkafka 2.2, a pause ends at the next tick of the client's one-second timer. */
   #isShortPause(gapMs: number): boolean {
     const gaps = this.#responses.length - 1
     if (gapMs < pauseMsMin || gaps === 0) return false
