@@ -1,4 +1,4 @@
-// npm run bench                    the benchmarks of docs/performance.md
+// npm run bench                    the benchmarks of docs/reference/benchmarks.md
 // npm run bench -- NAME …          those with these names
 // npm run bench -- --runs FILE …   also adds the figures to FILE, and ends with the medians of all runs there
 import { spawnSync } from 'node:child_process'

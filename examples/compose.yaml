@@ -1,4 +1,4 @@
-# A Kafka for a team: docs/image.md tells how to make the image `jackdaw`.
+# A Kafka for a team: docs/guides/docker.md tells how to make the image `jackdaw`.
 #
 #   docker compose up --detach
 #

@@ -15,7 +15,7 @@ ls -l "$folder"/*.whl
 
 mkdir "$folder/project"
 # The example in the documentation.
-sed -n '/^```python$/,/^```$/p' ../docs/testing.md | sed '/^```/d' > "$folder/project/test_orders.py"
+sed -n '/^```python$/,/^```$/p' ../docs/guides/testing.md | sed '/^```/d' > "$folder/project/test_orders.py"
 began=$SECONDS
 python3 -m venv "$folder/project/.venv"
 install "$folder/project/.venv" pytest "$folder"/*.whl

@@ -1,5 +1,5 @@
-// Writes the pages of docs/ that are generated from the sources: docs/protocol.md, docs/configs.md,
-// docs/tools/.
+// Writes the pages of docs/ that are generated from the sources: docs/reference/protocol.md, docs/reference/configuration.md,
+// docs/reference/cli/.
 //
 //   npm run docs              writes them
 //   npm run docs -- --check   fails if one is out of date
@@ -13,8 +13,8 @@ const { protocolPage, configsPage } = await import('./pages.ts')
 const { toolPages } = await import('./tool-pages.ts')
 
 const pages = {
-  'docs/protocol.md': protocolPage(),
-  'docs/configs.md': configsPage(),
+  'docs/reference/protocol.md': protocolPage(),
+  'docs/reference/configuration.md': configsPage(),
   ...(await toolPages()),
 }
 for (const [path, text] of Object.entries(pages)) {

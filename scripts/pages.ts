@@ -51,14 +51,15 @@ bytes with those that Kafka's own classes write (\`test/protocol\`).`,
   ].join('\n\n')
 }
 
-const rollbacks = '[checkpoints and rollbacks](testing.md#a-clean-state-for-each-test)'
-const deliveries = '[the records of a share group](lag.md#the-records-of-a-share-group)'
+const rollbacks = '[checkpoints and rollbacks](../guides/testing.md#a-clean-state-for-each-test)'
+const deliveries =
+  '[the records of a share group](../guides/monitoring.md#the-records-of-a-share-group)'
 const ownApis: readonly (readonly [AnyApi, string])[] = [
   [
     describeHistory,
-    '[`consumer-groups --history` and `--since`](lag.md#history), and [`jackdaw why`](why.md)',
+    '[`consumer-groups --history` and `--since`](../guides/monitoring.md#history), and [`jackdaw why`](../guides/troubleshooting.md)',
   ],
-  [alterFaults, '[failures on purpose](testing.md#failures-on-purpose)'],
+  [alterFaults, '[failures on purpose](../guides/testing.md#failures-on-purpose)'],
   [saveCheckpoint, rollbacks],
   [prepareRollback, rollbacks],
   [rollBackMetadata, rollbacks],

@@ -47,7 +47,7 @@ try {
   await page.getByRole('dialog').getByRole('button', { name: 'Kill' }).click()
   await page.getByText('in place of broker 2').first().waitFor()
   await pause(3000)
-  await page.screenshot({ path: join(root, 'docs', 'ui.png') })
+  await page.screenshot({ path: join(root, 'docs/images/ui.png') })
 } finally {
   await browser?.close()
   for (const { child } of running) child.kill('SIGKILL')

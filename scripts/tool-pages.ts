@@ -1,4 +1,4 @@
-/** The pages of docs/tools/, generated from the declarations of the tools. */
+/** The pages of docs/reference/cli/, generated from the declarations of the tools. */
 import { loadDeclarations } from '../src/cli/declarations.ts'
 import type { OptionDeclaration, ToolDeclaration } from '../src/cli/options/declare.ts'
 import { synopsis } from '../src/cli/options/help.ts'
@@ -8,8 +8,8 @@ import { generated, table } from './markdown.ts'
 export async function toolPages(): Promise<Record<string, string>> {
   const tools = await loadDeclarations()
   return {
-    'docs/tools/README.md': index(tools),
-    ...Object.fromEntries(tools.map((tool) => [`docs/tools/${tool.name}.md`, page(tool)])),
+    'docs/reference/cli/README.md': index(tools),
+    ...Object.fromEntries(tools.map((tool) => [`docs/reference/cli/${tool.name}.md`, page(tool)])),
   }
 }
 

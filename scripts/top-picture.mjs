@@ -1,4 +1,4 @@
-// Draws docs/top.svg from a real screen of `jackdaw top`. Three brokers, programs that write and
+// Draws docs/images/top.svg from a real screen of `jackdaw top`. Three brokers, programs that write and
 // programs that read run for five minutes, so that the small lines are full.
 //
 //   node scripts/top-picture.mjs
@@ -66,7 +66,7 @@ try {
     await pause(500)
   }
   const picture = svgOf(console.draw(size.width, size.height), 'jackdaw top')
-  writeFileSync(join(root, 'docs', 'top.svg'), picture)
+  writeFileSync(join(root, 'docs/images/top.svg'), picture)
   console.close()
   watch.close()
   cluster.close()

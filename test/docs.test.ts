@@ -17,8 +17,8 @@ import { kafkaFolder } from './support/vectors.ts'
 const root = fileURLToPath(new URL('..', import.meta.url))
 
 test.each<[string, () => string]>([
-  ['docs/protocol.md', protocolPage],
-  ['docs/configs.md', configsPage],
+  ['docs/reference/protocol.md', protocolPage],
+  ['docs/reference/configuration.md', configsPage],
   ...Object.entries(await toolPages()).map(
     ([path, text]) => [path, () => text] as [string, () => string],
   ),
@@ -28,7 +28,7 @@ test.each<[string, () => string]>([
   expect(readFileSync(file, 'utf8')).toBe(page())
 })
 
-test('the broker serves all APIs that Kafka advertises, so docs/differences.md names none', () => {
+test('the broker serves all APIs that Kafka advertises, so docs/reference/differences.md names none', () => {
   const recorded = join(kafkaFolder, 'transcripts', 'kafka-broker-api-versions', 'lines.txt')
   const kafkas = [...readFileSync(recorded, 'latin1').matchAll(/^> \t\w+\((\d+)\): \d/gm)]
   const ours = servedOn('broker', { isSocket: false })
@@ -36,11 +36,11 @@ test('the broker serves all APIs that Kafka advertises, so docs/differences.md n
   expect(kafkas.map(([, key]) => Number(key)).filter((key) => !ours.has(key))).toEqual([])
 })
 
-test('the README has the figures of docs/performance.md', () => {
+test('the README has the figures of docs/reference/benchmarks.md', () => {
   const figures = readFileSync(join(root, 'README.md'), 'utf8').split('## Figures')[1]!
   const [, text = ''] = /^([^#]*)/.exec(figures)!
   const numbers = [...text.matchAll(/[\d.]+ s\b/g)].map(([number]) => number)
-  const rows = readFileSync(join(root, 'docs/performance.md'), 'utf8')
+  const rows = readFileSync(join(root, 'docs/reference/benchmarks.md'), 'utf8')
     .split('\n')
     .filter((row) => /^\| (broker, launch|plain )/.test(row))
     .join('\n')
@@ -104,8 +104,8 @@ function headingsOf(file: string): string[] {
   )
 }
 
-describe('docs/compatibility.md (npm run clients -- --write)', () => {
-  const page = readFileSync(join(root, 'docs', 'compatibility.md'), 'utf8')
+describe('docs/reference/compatibility.md (npm run clients -- --write)', () => {
+  const page = readFileSync(join(root, 'docs/reference/compatibility.md'), 'utf8')
   const [clientTable = ''] = page.split('\n## ')
   const rows = clientTable
     .split('\n')
@@ -133,7 +133,7 @@ describe('docs/compatibility.md (npm run clients -- --write)', () => {
   })
 })
 
-describe('docs/configs.md calls a configuration obeyed if the broker reads it', () => {
+describe('docs/reference/configuration.md calls a configuration obeyed if the broker reads it', () => {
   // These sources name configurations without obeying them.
   const others =
     /^(protocol\/configs|cli\/|client\/|broker\/configs\/supported-configs\.ts|metadata\/thread-count-rules\.ts)/

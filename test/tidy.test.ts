@@ -1,5 +1,5 @@
 /**
- * The rules of docs/architecture.md for every file: the direction of imports, and the folders that
+ * The rules of docs/internals/architecture.md for every file: the direction of imports, and the folders that
  * may use the clock, the disk and the network.
  */
 import { readdirSync, readFileSync } from 'node:fs'

@@ -27,7 +27,9 @@ describe.each(['jackdaw', ...toolNames])('%s', (name) => {
 
   test('is in the list of tools, or in the README', () => {
     const [page, entry] =
-      name === 'jackdaw' ? ['README.md', '$ jackdaw '] : ['docs/tools/README.md', `[${name}]`]
+      name === 'jackdaw'
+        ? ['README.md', '$ jackdaw ']
+        : ['docs/reference/cli/README.md', `[${name}]`]
     expect(read(page)).toContain(entry)
   })
 })

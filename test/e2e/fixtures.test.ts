@@ -1,5 +1,5 @@
 /**
- * The fixtures of docs/testing.md, each in its own framework, with a client of another project.
+ * The fixtures of docs/guides/testing.md, each in its own framework, with a client of another project.
  * `python/try.sh` tries that for pytest.
  */
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -11,7 +11,7 @@ import { type Command, run } from '../support/processes.ts'
 import { type Available, mayFetch, notFetched, projectRoot, which } from '../support/project.ts'
 
 const source = (name: string) => join(projectRoot, 'test', 'fixtures', name)
-const page = readFileSync(join(projectRoot, 'docs', 'testing.md'), 'utf8')
+const page = readFileSync(join(projectRoot, 'docs/guides/testing.md'), 'utf8')
 
 /** The code blocks of a language on the page, in order. */
 const blocks = (language: string) =>

@@ -1,5 +1,5 @@
 /**
- * Runs the examples of docs/json.md: the JSON of the tools has the names and types on that page.
+ * Runs the examples of docs/reference/json-output.md: the JSON of the tools has the names and types on that page.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,8 +15,10 @@ beforeAll(() => {
 })
 afterAll(() => session.end())
 
-test('every example in docs/json.md works', { timeout: 240_000 }, async () => {
-  const examples = examplesIn(readFileSync(join(projectRoot, 'docs', 'json.md'), 'utf8'))
+test('every example in docs/reference/json-output.md works', { timeout: 240_000 }, async () => {
+  const examples = examplesIn(
+    readFileSync(join(projectRoot, 'docs/reference/json-output.md'), 'utf8'),
+  )
   expect(examples.length).toBeGreaterThan(20)
   for (const { command, values } of examples) {
     const said = await session.sh(await addressed(command))

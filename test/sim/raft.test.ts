@@ -1,6 +1,6 @@
 /**
  * Raft cores in a simulated world. `JACKDAW_SEEDS` sets the number of seeds, `JACKDAW_SEED` the
- * first one (docs/simulation.md).
+ * first one (docs/internals/simulation.md).
  */
 import { expect, test } from 'vitest'
 import { playRaftSeed } from './raft-play.ts'

@@ -134,7 +134,7 @@ function writePage(rows: readonly Row[], maker: Maker): void {
   const { version } = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8'))
   const broker = maker === 'jackdaw' ? `Jackdaw ${version}` : `Apache Kafka ${apacheVersion}`
   const command = `npm run clients -- --broker ${maker} --write`
-  const page = join(projectRoot, 'docs', 'compatibility.md')
+  const page = join(projectRoot, 'docs/reference/compatibility.md')
   const text = readFileSync(page, 'utf8')
     .replace(/^`npm run clients .*$/m, () => `\`${command}\` wrote this table with ${broker}.`)
     .replace(/^\| client .*\n(?:\|.*\n)+/m, () => `${table(rows)}\n`)

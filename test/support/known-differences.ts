@@ -1,5 +1,5 @@
 /**
- * The recorded sessions for which docs/differences.md names a difference of Jackdaw's broker, in a
+ * The recorded sessions for which docs/reference/differences.md names a difference of Jackdaw's broker, in a
  * row of the form: | `tool/slug` | Jackdaw's broker | why |
  */
 import { readFileSync } from 'node:fs'
@@ -10,7 +10,7 @@ let read: RegExp[] | undefined
 
 /** Whether the table names this session (`tool/slug`). */
 export function isKnownToDiffer(name: string): boolean {
-  read ??= sessionsIn(readFileSync(join(projectRoot, 'docs', 'differences.md'), 'utf8'))
+  read ??= sessionsIn(readFileSync(join(projectRoot, 'docs/reference/differences.md'), 'utf8'))
   return read.some((session) => session.test(name))
 }
 

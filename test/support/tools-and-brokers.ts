@@ -60,7 +60,7 @@ export function asAnsweredBy(tools: Maker, { name, transcript }: Scenario): Scen
   return { name, transcript: { ...transcript, steps } }
 }
 
-/** Whether docs/differences.md names a difference for this combination. */
+/** Whether docs/reference/differences.md names a difference for this combination. */
 export function isToDiffer({ name }: Scenario, broker: Maker): boolean {
   return broker === 'jackdaw' && isKnownToDiffer(name)
 }

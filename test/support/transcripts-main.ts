@@ -164,7 +164,7 @@ function tellUnplayed(
   const unplayable = left.filter((scenario) => !differing.includes(scenario))
   for (const { name } of differing) verdicts.note(combination, name, 'differs')
   for (const { name } of unplayable) verdicts.note(combination, name, '–')
-  reportCases('not played, because docs/differences.md tells that they differ', differing)
+  reportCases('not played, because docs/reference/differences.md tells that they differ', differing)
   reportCases('not played, for want of a tool or of brokers', unplayable)
 }
 

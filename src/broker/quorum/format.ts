@@ -66,7 +66,7 @@ export const clusterIdOf = (disk: Disk, directory: string): string | null =>
 
 /**
  * Formats the directories of new nodes that form a quorum together, like `storage format
- * --initial-controllers`. The nodes listen on unix sockets (docs/quorum.md).
+ * --initial-controllers`. The nodes listen on unix sockets (docs/concepts/kraft.md).
  */
 export function formatTogether(
   { disk, clock }: { disk: Disk; clock: Clock },

@@ -72,7 +72,7 @@ function deliveriesText(group: string, found: Deliveries, machine: Machine): str
   ].join('')
 }
 
-/** docs/lag.md documents it. Fields may be added, but never renamed or removed. */
+/** docs/guides/monitoring.md documents it. Fields may be added, but never renamed or removed. */
 function deliveriesJson(group: string, found: Deliveries, now: number) {
   const { isKnown, missing, deliveryCountMax, inFlight, givenUp } = found
   const known = <T>(value: T) => (isKnown ? value : null)

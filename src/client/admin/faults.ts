@@ -35,7 +35,8 @@ type NetworkAdded = Request['network'][number]
 export function faultOf(id: string, options: FaultOptions): Added {
   const { api, error, delayMs = 0, times = 1, topic = null, client = null } = options
   const found = apis.find(({ name }) => name.toLowerCase() === api.toLowerCase())
-  if (found === undefined) throw invalid(`there is no API ${api}; docs/protocol.md lists them`)
+  if (found === undefined)
+    throw invalid(`there is no API ${api}; docs/reference/protocol.md lists them`)
   if (error !== undefined && !isErrorName(error)) throw invalid(`Kafka has no error ${error}`)
   if (error === undefined && delayMs === 0) throw invalid('a fault needs an error or a delay')
   const errorCode = error === undefined ? 0 : code(error)

@@ -1,6 +1,6 @@
 /**
  * Logs that change while they are compacted. `JACKDAW_SEEDS` sets the number of seeds,
- * `JACKDAW_SEED` the first one (docs/simulation.md).
+ * `JACKDAW_SEED` the first one (docs/internals/simulation.md).
  */
 import { expect, test } from 'vitest'
 import { playLogsSeed } from './logs-play.ts'

@@ -1,6 +1,6 @@
 /**
  * Whole brokers and real clients in a simulated world. `JACKDAW_WORLDS` sets the number of seeds,
- * `JACKDAW_SEED` the first one. `npm run simulate` plays more (docs/simulation.md).
+ * `JACKDAW_SEED` the first one. `npm run simulate` plays more (docs/internals/simulation.md).
  */
 import { expect, test } from 'vitest'
 import { optionsOf, playSeed } from './play.ts'

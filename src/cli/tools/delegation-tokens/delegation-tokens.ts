@@ -115,7 +115,7 @@ async function describe({ options, cluster, machine, form }: Run): Promise<void>
   const print = (text: string) => form === 'plain' && machine.stdout.write(text)
   print(`Calling describe token operation for ${whose}\n`)
   // Without owners, Kafka's tool requests the tokens of nobody and prints none (see
-  // docs/differences.md).
+  // docs/reference/differences.md).
   const isAll = owners.length === 0 && form !== 'plain'
   const tokens = await describeDelegationTokens(cluster, isAll ? null : owners)
   print(`Total number of tokens : ${tokens.length}`)

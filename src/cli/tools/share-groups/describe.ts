@@ -124,7 +124,7 @@ async function showOffsets(offsets: Offsets, { verbose, form, machine }: Show): 
   }
 }
 
-/** The JSON output that docs/json.md documents. */
+/** The JSON output that docs/reference/json-output.md documents. */
 function jsonOffsets({ group, state }: GroupView, partitions: readonly ShareOffset[]) {
   return { group, state, totalLag: totalOf(partitions), partitions }
 }

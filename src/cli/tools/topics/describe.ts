@@ -69,7 +69,7 @@ async function showTopics(
   else stdout.write(await topicsTable(topics, { report, machine, isNamed }))
 }
 
-/** The JSON output that docs/json.md documents. */
+/** The JSON output that docs/reference/json-output.md documents. */
 function jsonTopic(topic: TopicView) {
   return {
     topic: topic.name,

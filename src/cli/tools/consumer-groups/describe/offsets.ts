@@ -27,7 +27,7 @@ export async function showOffsets(
   }
 }
 
-/** The JSON output that docs/json.md documents. */
+/** The JSON output that docs/reference/json-output.md documents. */
 function jsonOffsets(group: GroupView, rows: readonly OffsetRow[]) {
   const { state } = group
   const lags = rows.flatMap(({ lag }) => (lag === null ? [] : [lag]))

@@ -1,5 +1,5 @@
 /**
- * The JSON output of the lag report, which docs/lag.md documents. Fields may be added, but never
+ * The JSON output of the lag report, which docs/guides/monitoring.md documents. Fields may be added, but never
  * renamed or removed.
  */
 import { deliveryCounts } from '../../../../view/groups/deliveries.ts'
