@@ -32,34 +32,35 @@ export function protocolPage(): string {
     range(api),
     api.listeners.join(', '),
     served.has(api.key) ? 'yes' : 'no',
-    `[${fileOf(api)}](../src/protocol/apis/${fileOf(api)})`,
+    `[${formatFileName(api)}](../../src/protocol/apis/${formatFileName(api)})`,
   ])
   return [
-    '# The protocol',
+    '# Protocol',
     generated,
-    `Jackdaw declares every API of Apache Kafka 4.3's brokers and controllers once, as data. The codec, the types, the
-ApiVersions response and this table come from these declarations. Tests compare them with Kafka's schemas, and their
-bytes with those that Kafka's own classes write (\`test/protocol\`).`,
-    `The broker serves ${apis.filter(({ key }) => served.has(key)).length} of ${apis.length} APIs. It does not advertise the rest. A version in brackets is unstable in Kafka 4.3 and not advertised.`,
-    table(['key', 'API', 'versions', 'listeners', 'served', 'source'], rows),
-    `Jackdaw has APIs of its own, which the broker serves on its unix socket only:`,
+    `Jackdaw declares every broker and controller API of Apache Kafka 4.3 once, as data. The codecs, the types, the ApiVersions
+response and this table are all derived from those declarations. Tests compare the declarations with Kafka's schemas, and the
+encoded bytes with the output of Kafka's own classes.`,
+    '## Kafka APIs',
+    `The broker supports ${apis.filter(({ key }) => served.has(key)).length} of ${apis.length} APIs and doesn't advertise the rest. A version in parentheses is unstable in Kafka 4.3 and isn't advertised.`,
+    table(['Key', 'API', 'Versions', 'Listeners', 'Supported', 'Source'], rows),
+    '## Jackdaw extensions',
+    `Jackdaw adds a few APIs of its own, which are only available on the broker's Unix socket:`,
     table(
-      ['key', 'API', 'for'],
+      ['Key', 'API', 'Used for'],
       ownApis.map(([{ key, name }, use]) => [String(key), name, use]),
     ),
-    `A client that comes through the unix socket gets other brokers' socket paths as their hosts, with port 0.`,
+    `When a client connects over the Unix socket, other brokers are listed with their socket path as the host and 0 as the port.`,
   ].join('\n\n')
 }
 
-const rollbacks = '[checkpoints and rollbacks](../guides/testing.md#a-clean-state-for-each-test)'
-const deliveries =
-  '[the records of a share group](../guides/monitoring.md#the-records-of-a-share-group)'
+const rollbacks = '[Checkpoints and rollbacks](../guides/testing.md)'
+const deliveries = '[Share group deliveries](../concepts/share-groups.md#inspecting-deliveries)'
 const ownApis: readonly (readonly [AnyApi, string])[] = [
   [
     describeHistory,
-    '[`consumer-groups --history` and `--since`](../guides/monitoring.md#history), and [`jackdaw why`](../guides/troubleshooting.md)',
+    '[Group history](../concepts/lag.md#history) and [`jackdaw why`](../guides/troubleshooting.md)',
   ],
-  [alterFaults, '[failures on purpose](../guides/testing.md#failures-on-purpose)'],
+  [alterFaults, '[Fault injection](../guides/testing.md)'],
   [saveCheckpoint, rollbacks],
   [prepareRollback, rollbacks],
   [rollBackMetadata, rollbacks],
@@ -74,27 +75,29 @@ function range({ versions: [lowest, highest], stable }: AnyApi): string {
 }
 
 /** The file of AddOffsetsToTxn is add-offsets-to-txn.ts. */
-const fileOf = ({ name }: AnyApi): string =>
+const formatFileName = ({ name }: AnyApi): string =>
   `${name.replace(/(?<=[a-z])(?=[A-Z])/g, '-').toLowerCase()}.ts`
 
 export function configsPage(): string {
   return [
-    '# Configurations',
+    '# Configuration',
     generated,
-    `Jackdaw knows the name, type, default and limits of every configuration of Apache Kafka 4.3's brokers, topics and groups.
-It refuses a wrong value with Kafka's message.
+    `Jackdaw knows the name, type, default and valid values of every broker, topic and group config in Apache Kafka 4.3. It
+rejects invalid values with the same messages as Kafka. Each config falls into one of three categories:
 
-- **Obeyed** configurations change what the broker does.
-- **Refused** ones need a feature that the broker does not have, mostly security. The broker does not start with them and
-  says why, unless the value is empty or the default.
-- Those **without effect** are accepted, stored and shown by \`configs --describe\`. The broker's log has a warning that
-  names them, at the start and when they are set later.`,
+- **Supported** configs change the broker's behaviour.
+- **Rejected** configs require a feature that the broker doesn't have, usually a security feature. Unless the value is empty or
+  the default, the broker fails to start and reports why.
+- **Ignored** configs are accepted, stored and shown by \`jackdaw configs --describe\`, but have no effect. The broker logs a
+  warning about them at startup, or when you set them later.`,
     ...section('Topics', 'topic', topicConfigs),
     ...section('Groups', 'group', groupConfigs),
     ...section('Brokers', 'broker', brokerConfigs),
     '## Client quotas and client metrics',
-    `The broker checks, stores and shows quotas (\`configs --entity-type users\`, \`clients\` and \`ips\`) and subscriptions to client
-metrics. They have no effect: it slows down no client and asks none for metrics. Its log has a warning if there are any.`,
+    `The broker enforces [client quotas](../concepts/quotas.md) (\`jackdaw configs --entity-type users\`, \`clients\` or \`ips\`).
+
+It validates, stores and shows client metrics subscriptions, but never asks clients for metrics. It logs a warning if any
+subscriptions exist.`,
     ...clientsSection(),
   ].join('\n\n')
 }
@@ -107,11 +110,11 @@ function clientsSection(): string[] {
   ])
   return [
     '## Clients',
-    `The tools know every setting of Kafka's admin client, producer and consumer, in \`--command-config\`, \`--command-property\` and
-similar options. They refuse, with Kafka's message, values that do not exist here: Java classes, GSSAPI, OAUTHBEARER.
+    `Jackdaw's tools recognize every setting of Kafka's admin client, producer and consumer in \`--command-config\`,
+\`--command-property\` and similar options. They reject values that they can't support, such as custom Java classes and GSSAPI.
 
-Only the settings below change nothing. If you set one to another value than its default, the tool names it on stderr.`,
-    table(['setting', 'the tools act as with'], rows),
+Only the following settings are ignored. If you set one to a non-default value, the tool prints a warning on stderr.`,
+    table(['Setting', 'Effective value'], rows),
   ]
 }
 
@@ -119,24 +122,22 @@ function section(title: string, kind: ConfigKind, configs: Configs): string[] {
   const shown = Object.values(configs)
     .filter(({ internal }) => internal !== true)
     .sort((a, b) => (a.name < b.name ? -1 : 1))
-  const obeyed = shown.filter(({ name }) => supportOf(kind, name)?.fate === 'obeyed')
-  const kinds = ['configuration', 'type', 'default', 'permitted']
+  const supported = shown.filter(({ name }) => supportOf(kind, name)?.fate === 'obeyed')
+  const columns = ['Config', 'Type', 'Default', 'Valid values']
   const isDynamic = shown.some(({ updateMode }) => updateMode !== undefined)
   return [
     `## ${title}`,
-    `### Obeyed by ${title.toLowerCase()} (${obeyed.length})`,
+    `### Supported ${kind} configs (${supported.length})`,
     table(
-      isDynamic ? [...kinds, 'changes while it runs'] : kinds,
-      obeyed.map((config) => row(config, isDynamic)),
+      isDynamic ? [...columns, 'Dynamic update mode'] : columns,
+      supported.map((config) => row(config, isDynamic)),
     ),
-    ...reasons(`Refused for ${title.toLowerCase()}`, shown, (name) => whyOf(kind, name, 'refused')),
-    ...reasons(`Without effect on ${title.toLowerCase()}`, shown, (name) =>
-      whyOf(kind, name, 'unused'),
-    ),
+    ...reasons(`Rejected ${kind} configs`, shown, (name) => findReason(kind, name, 'refused')),
+    ...reasons(`Ignored ${kind} configs`, shown, (name) => findReason(kind, name, 'unused')),
   ]
 }
 
-function whyOf(kind: ConfigKind, name: string, fate: 'refused' | 'unused'): string | null {
+function findReason(kind: ConfigKind, name: string, fate: 'refused' | 'unused'): string | null {
   const support = supportOf(kind, name)
   return support?.fate === fate ? support.why : null
 }
@@ -155,12 +156,12 @@ function reasons(
   if (found.size === 0) return []
   const count = [...found.values()].flat().length
   const rows = [...found].map(([reason, names]) => [reason, names.join(', ')])
-  return [`### ${title} (${count})`, table(['because', 'configurations'], rows)]
+  return [`### ${title} (${count})`, table(['Reason', 'Configs'], rows)]
 }
 
 function row(config: Config<ConfigValue>, isDynamic: boolean): string[] {
   const value = config.default === undefined ? undefined : formatConfig(config, config.default)
-  const shown = value === undefined ? 'must be given' : value === null ? '' : `\`${value}\``
+  const shown = value === undefined ? 'required' : value === null ? '' : `\`${value}\``
   const permitted = config.validator?.text ?? ''
   const cells = [
     `\`${config.name}\``,

@@ -1,5 +1,5 @@
 /**
- * The note in a home whose cluster moves to other nodes, or has moved (docs/guides/migration.md). It
+ * The note in a home whose cluster moves to other nodes, or has moved (docs/concepts/graduation.md). It
  * has only what the user has decided. How far the move is, the cluster itself knows.
  */
 import { hostAndPort } from '../broker/network/listener-addresses.ts'

@@ -1,5 +1,5 @@
 /**
- * Our tool and Apache Kafka's show the lag of the same log. docs/guides/monitoring.md lists the differences, and
+ * Our tool and Apache Kafka's show the lag of the same log. docs/concepts/lag.md lists the differences, and
  * this test checks them.
  */
 import { stripVTControlCharacters } from 'node:util'
@@ -139,7 +139,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       expect(timeLagMs).toBeLessThanOrEqual(Date.now() - began)
     })
 
-    test('shows the lag of Kafka’s own report, except where docs/guides/monitoring.md says otherwise', {
+    test('shows the lag of Kafka’s own report, except where docs/concepts/lag.md says otherwise', {
       timeout: 120_000,
     }, async () => {
       const { stdout } = await ask(`--group ${group} --max-lag 100 --output json`)

@@ -1,6 +1,6 @@
 /**
  * The topic configurations for segments, retention, flushes and compaction that docs/reference/configuration.md
- * lists as obeyed. Each is changed while the topic is in use. The test observes the effect through
+ * lists as supported. Each is changed while the topic is in use. The test observes the effect through
  * requests and in the partition's folder. `batches.test.ts` has the configurations for batches.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs'

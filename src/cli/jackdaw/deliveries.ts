@@ -72,7 +72,7 @@ function deliveriesText(group: string, found: Deliveries, machine: Machine): str
   ].join('')
 }
 
-/** docs/guides/monitoring.md documents it. Fields may be added, but never renamed or removed. */
+/** See docs/reference/json-output.md. Fields may be added, but never renamed or removed. */
 function deliveriesJson(group: string, found: Deliveries, now: number) {
   const { isKnown, missing, deliveryCountMax, inFlight, givenUp } = found
   const known = <T>(value: T) => (isKnown ? value : null)

@@ -16,7 +16,7 @@ export interface Churn {
   readonly removedBecause: string | null
 }
 
-/** What `churnOf` needs of an event. The kinds are those in docs/guides/monitoring.md. */
+/** What `churnOf` needs of an event. The kinds are those in docs/concepts/lag.md. */
 export type MemberEvent = {
   readonly at: number
   readonly kind: string

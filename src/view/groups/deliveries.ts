@@ -1,6 +1,6 @@
 /**
  * What happens to the single records of a share group: which are in work, and which were given up.
- * docs/guides/monitoring.md has the definitions.
+ * docs/concepts/share-groups.md has the definitions.
  */
 import type { BrokerDeliveries } from '../../client/admin/deliveries.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'

@@ -10,7 +10,7 @@ import { movedLines } from './moved-lines.ts'
 
 export interface TimelineEvent {
   readonly at: number
-  /** One of the kinds in docs/guides/monitoring.md, such as `timed-out`. */
+  /** One of the kinds in docs/concepts/lag.md, such as `timed-out`. */
   readonly kind: string
   /** Describes the event in a sentence. */
   readonly text: string

@@ -7,7 +7,7 @@ import type { Trend } from '../types.ts'
 import { type LagRow, type LagSample, unreadOf } from './sample.ts'
 
 export type RatedRow = LagRow & {
-  /** The lag as docs/guides/monitoring.md defines it. Null for a partition without a leader. */
+  /** The lag as docs/concepts/lag.md defines it. Null for a partition without a leader. */
   readonly unread: bigint | null
   /** Records per second. Null until there are two samples. */
   readonly produced: number | null

@@ -1,4 +1,4 @@
-/** The lag of groups at one moment. docs/guides/monitoring.md has the definitions. */
+/** The lag of groups at one moment. docs/concepts/lag.md has the definitions. */
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import type { GroupDescription } from '../../client/admin/describe-groups.ts'
 import { recordTimes } from '../../client/admin/record-times.ts'

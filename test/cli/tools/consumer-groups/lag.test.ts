@@ -159,7 +159,7 @@ test('limits report each group that exceeds them, and unknown values exceed them
   expect(excesses(lagsOf(dead), {})).toEqual(['group x does not exist'])
 })
 
-test('the JSON report has every field that docs/guides/monitoring.md names', () => {
+test('the JSON report has every field that docs/reference/json-output.md names', () => {
   const { groups, ...rest } = lagJson([
     sample(0, [row({ currentOffset: 1n, logEndOffset: 5n, timeLagMs: 1500 })]),
   ])

@@ -1,4 +1,4 @@
-/** `--history`: the rebalances of a group, as its coordinators recorded them. See docs/guides/monitoring.md. */
+/** `--history`: the rebalances that a group's coordinators recorded. See docs/concepts/lag.md. */
 import { groupEvents, type HistoryEvent } from '../../../../client/admin/history.ts'
 import { movedLines } from '../../../../view/groups/moved-lines.ts'
 import { chosenForm } from '../../../output/form.ts'

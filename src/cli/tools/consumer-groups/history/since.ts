@@ -1,6 +1,6 @@
 /**
  * `--describe --since`: past lag, from the offsets that Jackdaw's brokers have recorded. See
- * docs/guides/monitoring.md.
+ * docs/concepts/lag.md.
  */
 import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
 import { type PastOfGroup, readPastOfGroups } from '../../../../view/lag/past.ts'

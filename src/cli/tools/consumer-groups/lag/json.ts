@@ -1,6 +1,6 @@
 /**
- * The JSON output of the lag report, which docs/guides/monitoring.md documents. Fields may be added, but never
- * renamed or removed.
+ * The JSON output of the lag report, which docs/reference/json-output.md documents. Fields may be
+ * added, but never renamed or removed.
  */
 import { deliveryCounts } from '../../../../view/groups/deliveries.ts'
 import { rated } from '../../../../view/lag/rates.ts'

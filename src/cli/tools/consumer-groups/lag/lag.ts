@@ -1,6 +1,6 @@
 /**
  * The lag reports of `--describe`: `--watch`, `--until-lag`, `--max-lag`, `--max-time-lag` and
- * `--output prometheus`. See docs/guides/monitoring.md.
+ * `--output prometheus`. See docs/concepts/lag.md.
  */
 import { pause } from '../../../../host/clock.ts'
 import { KafkaError } from '../../../../protocol/errors.ts'
