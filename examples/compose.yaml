@@ -1,15 +1,15 @@
-# A Kafka for a team: docs/guides/docker.md tells how to make the image `jackdaw`.
+# Runs Jackdaw for local development. To build the `jackdaw` image, see docs/guides/docker.md.
 #
 #   docker compose up --detach
 #
-# Programs on this machine use localhost:9092, and other containers kafka:19092.
+# Connect to localhost:9092 from the host, and to kafka:19092 from other containers.
 services:
   kafka:
     image: jackdaw
-    ports: # Without 127.0.0.1, other machines would reach them, too.
+    ports: # Binding to 127.0.0.1 keeps other machines out.
       - 127.0.0.1:9092:9092 # Kafka
-      - 127.0.0.1:8081:8081 # schema registry; for other containers http://kafka:8081
-      - 127.0.0.1:9900:9900 # http://localhost:9900/?token=team
+      - 127.0.0.1:8081:8081 # Schema registry (http://kafka:8081 from other containers)
+      - 127.0.0.1:9900:9900 # Web UI: http://localhost:9900/?token=team
     environment:
       KAFKA_LISTENERS: HOST://:9092,CONTAINERS://:19092
       KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,CONTAINERS://kafka:19092
@@ -19,7 +19,7 @@ services:
     volumes:
       - kafka:/tmp/kraft-combined-logs
 
-  # Your programs go here. This one creates a topic, and ends.
+  # Add your own services here. This one creates a topic and exits.
   topics:
     image: jackdaw
     depends_on:

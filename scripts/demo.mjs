@@ -1,5 +1,5 @@
-// npm run demo: plays the session of the README, then sends many real lines through the broker and
-// compares what comes back. The cluster has a home of its own, which is removed at the end.
+// npm run demo: runs the README's example, then sends a large text file through the broker and checks
+// what comes back. It uses a temporary cluster directory, which is removed at the end.
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -20,10 +20,8 @@ const env = {
 
 let failed = 0
 try {
-  const commands = readmeSession(readFileSync(join(root, 'README.md'), 'utf8')).map(
-    ({ command }) => command,
-  )
-  for (const command of commands.filter((command) => command !== 'jackdaw stop')) play(command)
+  const readme = readFileSync(join(root, 'README.md'), 'utf8')
+  for (const { command } of readmeSession(readme)) play(command)
   sendRealLines()
 } finally {
   play('jackdaw stop')
@@ -41,17 +39,21 @@ function succeeds(command) {
   return spawnSync('sh', ['-c', command], { env, cwd: folder, stdio: 'inherit' }).status === 0
 }
 
-/** The lines come back in another order, because the topic has several partitions. */
+/** Compares sorted lines, because a topic with several partitions doesn't keep their order. */
 function sendRealLines() {
   const count = writeLines(join(folder, 'lines.txt'))
-  console.log(`${count} lines of this project and the packages that it uses:\n`)
+  console.log(`Next, a round trip of ${count} lines from this project and its dependencies:\n`)
   play('jackdaw topics --create --topic lines --partitions 3')
   play('jackdaw console-producer --topic lines < lines.txt')
   play(`jackdaw console-consumer --topic lines --from-beginning --max-messages ${count} > back.txt`)
   const isSame = succeeds(
     'export LC_ALL=C; sort lines.txt > a.txt && sort back.txt > b.txt && cmp a.txt b.txt',
   )
-  console.log(isSame ? `All ${count} lines came back as they were.\n` : 'What came back differs.\n')
+  console.log(
+    isSame
+      ? `All ${count} lines came back unchanged.\n`
+      : 'The consumed lines differ from the input.\n',
+  )
   if (!isSame) failed++
 }
 

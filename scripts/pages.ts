@@ -53,14 +53,14 @@ encoded bytes with the output of Kafka's own classes.`,
   ].join('\n\n')
 }
 
-const rollbacks = '[Checkpoints and rollbacks](../guides/testing.md)'
+const rollbacks = '[Checkpoints and rollbacks](test-api.md#checkpoints)'
 const deliveries = '[Share group deliveries](../concepts/share-groups.md#inspecting-deliveries)'
 const ownApis: readonly (readonly [AnyApi, string])[] = [
   [
     describeHistory,
     '[Group history](../concepts/lag.md#history) and [`jackdaw why`](../guides/troubleshooting.md)',
   ],
-  [alterFaults, '[Fault injection](../guides/testing.md)'],
+  [alterFaults, '[Fault injection](../guides/fault-injection.md)'],
   [saveCheckpoint, rollbacks],
   [prepareRollback, rollbacks],
   [rollBackMetadata, rollbacks],

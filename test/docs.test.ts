@@ -6,7 +6,7 @@ import { configsPage, protocolPage } from '../scripts/pages.ts'
 import { toolPages } from '../scripts/tool-pages.ts'
 import { supportOf } from '../src/broker/configs/supported-configs.ts'
 import { servedOn } from '../src/broker/handlers/index.ts'
-import { generalNames } from '../src/cli/run/command-names.ts'
+import { toolNames } from '../src/cli/tools.ts'
 import { brokerConfigs } from '../src/protocol/configs/broker.ts'
 import { groupConfigs } from '../src/protocol/configs/group.ts'
 import { topicConfigs } from '../src/protocol/configs/topic.ts'
@@ -15,6 +15,16 @@ import { marks } from './support/clients-main.ts'
 import { kafkaFolder } from './support/vectors.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
+
+const readPage = (page: string) => readFileSync(join(root, page), 'utf8')
+
+const docPages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.md'))
+  .map((name) => `docs/${name}`)
+
+const allPages = ['README.md', 'python/README.md', ...docPages]
+
+const isCommandPage = (page: string) => /^docs\/reference\/cli\/(?!README)/.test(page)
 
 test.each<[string, () => string]>([
   ['docs/reference/protocol.md', protocolPage],
@@ -36,30 +46,39 @@ test('the broker serves all APIs that Kafka advertises, so docs/reference/differ
   expect(kafkas.map(([, key]) => Number(key)).filter((key) => !ours.has(key))).toEqual([])
 })
 
-test('the README has the figures of docs/reference/benchmarks.md', () => {
-  const figures = readFileSync(join(root, 'README.md'), 'utf8').split('## Figures')[1]!
-  const [, text = ''] = /^([^#]*)/.exec(figures)!
-  const numbers = [...text.matchAll(/[\d.]+ s\b/g)].map(([number]) => number)
-  const rows = readFileSync(join(root, 'docs/reference/benchmarks.md'), 'utf8')
+test('the benchmarks in the README match docs/reference/benchmarks.md', () => {
+  const [, section = ''] = /^## Benchmarks\n(.*?)^## /ms.exec(readPage('README.md')) ?? []
+  const durations = section.match(/[\d.]+ s\b/g) ?? []
+  const rows = readPage('docs/reference/benchmarks.md')
     .split('\n')
     .filter((row) => /^\| (broker, launch|plain )/.test(row))
     .join('\n')
-  expect(numbers.length).toBeGreaterThan(5)
-  expect(numbers.filter((number) => !rows.includes(` ${number}`))).toEqual([])
+  expect(durations.length).toBeGreaterThan(5)
+  expect(durations.filter((duration) => !rows.includes(` ${duration}`))).toEqual([])
 })
 
-test('the README links to every page', () => {
-  const readme = readFileSync(join(root, 'README.md'), 'utf8')
-  const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'))
-  expect(pages.length).toBeGreaterThan(5)
-  expect(pages.filter((name) => !readme.includes(`(docs/${name})`))).toEqual([])
+test("the README links to every page, except those that the CLI reference's index lists", () => {
+  const [, table = ''] = readPage('README.md').split('\n## Documentation\n')
+  const expected = docPages.filter((page) => !isCommandPage(page))
+  expect(expected.length).toBeGreaterThan(30)
+  expect(expected.filter((page) => !table.includes(`(${page})`))).toEqual([])
+})
+
+test('docs/reference/environment-variables.md lists every JACKDAW_* variable that Jackdaw uses', () => {
+  const sources = ['src', 'bin', 'python/src', 'scripts/package'].flatMap((directory) =>
+    readdirSync(join(root, directory), { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile() && !entry.name.endsWith('.pyc'))
+      .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8')),
+  )
+  const findVariables = (text: string) => [...new Set(text.match(/\bJACKDAW_[A-Z0-9_]+/g))].sort()
+  const used = findVariables(sources.join('\n'))
+  expect(used).toContain('JACKDAW_HOME')
+  expect(findVariables(readPage('docs/reference/environment-variables.md'))).toEqual(used)
 })
 
 describe('links and paths in the documentation exist', () => {
-  const pages = ['README.md', ...filesIn('docs').map((name) => `docs/${name}`)]
-
-  test.each(pages)('%s', (page) => {
-    const text = readFileSync(join(root, page), 'utf8').replace(/^```[\s\S]*?^```/gm, '')
+  test.each(allPages)('%s', (page) => {
+    const text = readPage(page).replace(/^```[\s\S]*?^```/gm, '')
     const links = [...text.matchAll(/\]\((?!\w+:)([^)#]*)(?:#([^)]+))?\)/g)]
     const broken = links.filter(([, path, heading]) => {
       const target = path === '' ? join(root, page) : join(root, dirname(page), path!)
@@ -76,22 +95,15 @@ describe('links and paths in the documentation exist', () => {
   })
 })
 
-test('the documentation uses only commands that "jackdaw shims --short" writes', () => {
-  const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'))
-  const missing = new RegExp(`^ *(?:\\$ )?(?:${generalNames.join('|')}) .*-.*$`, 'gm')
-  const typed = ['README.md', ...pages.map((name) => `docs/${name}`)].flatMap((page) => {
-    const blocks = readFileSync(join(root, page), 'utf8').match(
-      /^ *```(?:sh|console)$[\s\S]*?```$/gm,
-    )
-    return (blocks ?? []).flatMap((block) => block.match(missing) ?? [])
-  })
-  expect(typed).toEqual([])
+test('examples write "jackdaw topics", because the bare names only work after "jackdaw shims"', () => {
+  const bare = new RegExp(`(?:^ *(?:\\$ )?|[|;&] )(?:${toolNames.join('|')}) .*-.*$`, 'gm')
+  const findBareCommands = (page: string) => {
+    const blocks = readPage(page).match(/^ *```(?:sh|console)$[\s\S]*?```$/gm) ?? []
+    return blocks.flatMap((block) => block.match(bare) ?? []).map((line) => `${page}: ${line}`)
+  }
+  // The examples on a command's page are generated from its declaration.
+  expect(allPages.filter((page) => !isCommandPage(page)).flatMap(findBareCommands)).toEqual([])
 })
-
-function filesIn(folder: string): string[] {
-  const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-  return names.filter((name) => name.endsWith('.md'))
-}
 
 /** The anchors of the headings in a Markdown page. */
 function headingsOf(file: string): string[] {

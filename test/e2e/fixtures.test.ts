@@ -1,6 +1,6 @@
 /**
- * The fixtures of docs/guides/testing.md, each in its own framework, with a client of another project.
- * `python/try.sh` tries that for pytest.
+ * Runs the fixtures in docs/guides/test-fixtures.md in their own frameworks, with third-party
+ * clients. `python/try.sh` does the same for pytest.
  */
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -11,7 +11,7 @@ import { type Command, run } from '../support/processes.ts'
 import { type Available, mayFetch, notFetched, projectRoot, which } from '../support/project.ts'
 
 const source = (name: string) => join(projectRoot, 'test', 'fixtures', name)
-const page = readFileSync(join(projectRoot, 'docs/guides/testing.md'), 'utf8')
+const page = readFileSync(join(projectRoot, 'docs/guides/test-fixtures.md'), 'utf8')
 
 /** The code blocks of a language on the page, in order. */
 const blocks = (language: string) =>

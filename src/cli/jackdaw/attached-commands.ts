@@ -1,6 +1,6 @@
 /**
  * The commands that a program writes to the standard input of `jackdaw start --attached`: a line of
- * JSON for each, or only the name of a command without options. docs/guides/testing.md describes them.
+ * JSON for each, or only the name of a command without options. See docs/reference/test-api.md.
  */
 import type { AttachedCluster } from '../../cluster/attached.ts'
 import type { AttachedKafka } from '../../library/kafka.ts'
