@@ -133,7 +133,7 @@ describe('docs/reference/compatibility.md (npm run clients -- --write)', () => {
   })
 
   test('names the pinned versions of the clients of the schema registry', () => {
-    const [, table = ''] = page.split('## Clients of the schema registry')
+    const [, table = ''] = page.split('## Schema registry clients')
     const versions = table.split('\n## ')[0]!.matchAll(/^\| [^|]+ \| (v?\d\S+) /gm)
     expect([...versions].map(([, version]) => version)).toEqual(
       schemaClients.map(({ version }) => version),

@@ -136,7 +136,7 @@ function writePage(rows: readonly Row[], maker: Maker): void {
   const command = `npm run clients -- --broker ${maker} --write`
   const page = join(projectRoot, 'docs/reference/compatibility.md')
   const text = readFileSync(page, 'utf8')
-    .replace(/^`npm run clients .*$/m, () => `\`${command}\` wrote this table with ${broker}.`)
+    .replace(/^`npm run clients .*$/m, () => `\`${command}\` generated this table with ${broker}.`)
     .replace(/^\| client .*\n(?:\|.*\n)+/m, () => `${table(rows)}\n`)
   writeFileSync(page, text)
 }
