@@ -1,5 +1,6 @@
 /** The generated pages of docs/, as text. */
 
+import { posix } from 'node:path'
 import { type ConfigKind, supportOf } from '../src/broker/configs/supported-configs.ts'
 import { handlers } from '../src/broker/handlers/index.ts'
 import { ignoredConfigs } from '../src/cli/connect/settings/ignored-configs.ts'
@@ -24,6 +25,8 @@ import {
 import type { AnyApi } from '../src/protocol/schema.ts'
 import { generated, table } from './markdown.ts'
 
+const apisDirectory = posix.relative('docs/reference', 'src/protocol/apis')
+
 export function protocolPage(): string {
   const served = new Set(handlers.map(({ api }) => api.key))
   const rows = apis.map((api) => [
@@ -32,7 +35,7 @@ export function protocolPage(): string {
     range(api),
     api.listeners.join(', '),
     served.has(api.key) ? 'yes' : 'no',
-    `[${formatFileName(api)}](../../src/protocol/apis/${formatFileName(api)})`,
+    `[${formatFileName(api)}](${apisDirectory}/${formatFileName(api)})`,
   ])
   return [
     '# Protocol',

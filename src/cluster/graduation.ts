@@ -1,6 +1,7 @@
 /**
- * The note in a home whose cluster moves to other nodes, or has moved (docs/concepts/graduation.md). It
- * has only what the user has decided. How far the move is, the cluster itself knows.
+ * The record in a cluster directory that its cluster is migrating or has migrated to other nodes
+ * (docs/concepts/graduation.md). It only holds the user's choices; progress is read from the
+ * cluster itself.
  */
 import { hostAndPort } from '../broker/network/listener-addresses.ts'
 import { ClusterError, type ClusterHost } from './brokers.ts'

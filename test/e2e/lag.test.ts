@@ -1,6 +1,6 @@
 /**
- * Our tool and Apache Kafka's show the lag of the same log. docs/concepts/lag.md lists the differences, and
- * this test checks them.
+ * Our tool and Apache Kafka's show the lag of the same log. This test checks the differences that
+ * docs/concepts/lag.md lists.
  */
 import { stripVTControlCharacters } from 'node:util'
 import kafkajs from 'kafkajs'

@@ -1,7 +1,8 @@
 /**
- * The topic configurations for segments, retention, flushes and compaction that docs/reference/configuration.md
- * lists as supported. Each is changed while the topic is in use. The test observes the effect through
- * requests and in the partition's folder. `batches.test.ts` has the configurations for batches.
+ * The topic configs for segments, retention, flushing and compaction that
+ * docs/reference/configuration.md lists as supported. Each is changed while the topic is in use,
+ * and its effect is observed through requests and in the partition's directory. `batches.test.ts`
+ * covers the configs for batches.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
