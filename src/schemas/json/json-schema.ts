@@ -70,7 +70,7 @@ export class JsonSchema implements Schema {
       // A pattern for names of properties can take too long, as with records.
       if (!(error instanceof SchemaError || error instanceof DataError)) throw error
       const message = `{errorType:"TYPE_CHANGED", description:"${error.message}'}`
-      const advice = `The schemas cannot be compared: ${error.message}.`
+      const advice = `The schemas cannot be compared: ${error.message}. This is a limit of Jackdaw, not a known incompatibility. To register the schema anyway, set the subject's compatibility to NONE.`
       return [{ kind: 'TYPE_CHANGED', path: '#/', isCompatible: false, message, advice }]
     }
   }

@@ -48,3 +48,42 @@ test('a limit with many digits is compared exactly', () => {
   expect(faultsBetween(lower!, higher!)).toEqual([])
   expect(faultsBetween(higher!, lower!)).toMatchObject([{ kind: 'MAXIMUM_DECREASED' }])
 })
+
+test.each([
+  [
+    '2020-12',
+    '"contains":{},"minContains":1',
+    '"contains":{},"minContains":2',
+    ['MIN_CONTAINS_INCREASED'],
+  ],
+  ['2020-12', '"contains":{}', '"contains":{},"minContains":2', ['MIN_CONTAINS_INCREASED']],
+  ['2020-12', '"contains":{}', '"contains":{},"minContains":1', []],
+  [
+    '2020-12',
+    '"contains":{},"maxContains":3',
+    '"contains":{},"maxContains":2',
+    ['MAX_CONTAINS_DECREASED'],
+  ],
+  ['2020-12', '"properties":{"a":{}}', '"properties":{"a":{"format":"email"}}', []],
+  ['2019-09', '"items":{}', '"items":{},"additionalItems":false', []],
+])('in draft %s, a change from %s to %s has the faults %j', (draft, old, next, kinds) => {
+  const toSchema = (keywords: string) =>
+    `{"$schema":"https://json-schema.org/draft/${draft}/schema",${keywords}}`
+  expect(faultsBetween(toSchema(old), toSchema(next)).map(({ kind }) => kind)).toEqual(kinds)
+})
+
+test('a oneOf of 300 objects can gain one at its start, but not lose one', () => {
+  const toSchema = (first: number) => {
+    const choices = Array.from({ length: 301 - first }, (_, at) => ({
+      type: 'object',
+      properties: { kind: { const: first + at }, a: { type: 'string' }, b: { type: 'number' } },
+    }))
+    return JSON.stringify({ oneOf: choices })
+  }
+  expect(faultsBetween(toSchema(1), toSchema(0))).toEqual([])
+  expect(faultsBetween(toSchema(0), toSchema(1))).toMatchObject([{ kind: 'SUM_TYPE_NARROWED' }])
+})
+
+test('in draft 7, additionalItems means nothing beside a single items', () => {
+  expect(faultsBetween('{"items":{}}', '{"items":{},"additionalItems":false}')).toEqual([])
+})

@@ -41,10 +41,12 @@ export function compareArrays(writer: ArrayNode, reader: ArrayNode, findings: Fi
   compareCounts(['maxContains', 'minContains'], counts[0]!, counts[1]!, findings)
 }
 
-const containedCounts = ({ minContains, maxContains, hidesNewKeywords }: ArrayNode) =>
-  hidesNewKeywords
+/** `contains` alone requires one match. Without `contains`, the bounds mean nothing. */
+function containedCounts({ contains, minContains = 1, maxContains, location }: ArrayNode) {
+  return contains === undefined || location.draft < 2019
     ? { minContains: undefined, maxContains: undefined }
     : { minContains, maxContains }
+}
 
 function compareFirstItems(writer: ArrayNode, reader: ArrayNode, findings: Findings): void {
   const [before, after] = [writer.firstItems ?? [], reader.firstItems ?? []]

@@ -1,5 +1,6 @@
 /** The rules for `allOf`, `anyOf` and `oneOf`. */
 import type { CombinedNode, Node } from '../model/nodes.ts'
+import type { DistinctSchemas } from './distinct.ts'
 import { choicesRemoved, conditionsAdded, typeChanged } from './faults.ts'
 import type { Findings } from './findings.ts'
 import { matchMost } from './match-most.ts'
@@ -7,14 +8,14 @@ import { matchMost } from './match-most.ts'
 export function compareCombined(
   writer: CombinedNode,
   reader: CombinedNode,
-  distinct: (combined: CombinedNode) => readonly Node[],
+  distinct: DistinctSchemas,
   findings: Findings,
 ): void {
   if (writer.criterion !== reader.criterion) {
     if (!isExtended(writer, reader)) return findings.refuse('COMBINED_TYPE_CHANGED', typeChanged)
     findings.note('COMBINED_TYPE_EXTENDED')
   }
-  const [before, after] = [distinct(writer), distinct(reader)]
+  const [before, after] = [distinct.of(writer), distinct.of(reader)]
   if (before.length < after.length) {
     if (reader.criterion === 'allOf') findings.refuse('PRODUCT_TYPE_EXTENDED', conditionsAdded)
     else findings.note('SUM_TYPE_EXTENDED')
@@ -24,14 +25,48 @@ export function compareCombined(
     else findings.refuse('SUM_TYPE_NARROWED', choicesRemoved)
   }
   // Each schema on the shorter side needs one on the other side for itself.
-  const fits = before.map((old) => after.map((schema) => findings.fits(old, schema)))
-  const partners = matchMost(fits)
+  const partners =
+    matchUnchanged(before, after, distinct, findings) ??
+    matchMost(before.map((old) => after.map((schema) => findings.fits(old, schema))))
   for (const [at, partner] of partners) {
     findings.include(before[at]!, after[partner]!, { path: `${writer.criterion}/${at}` })
   }
   if (partners.size < Math.min(before.length, after.length)) {
     findings.refuse('COMBINED_TYPE_SUBSCHEMAS_CHANGED', typeChanged)
   }
+}
+
+/** Comparing each with each is quadratic, so longer lists first try the obvious partners. */
+const pairsAlwaysCompared = 400
+
+/**
+ * Gives each old schema the new one with the same text, or else the first free one that fits.
+ * Undefined if that leaves one without a partner, which a full search may still find.
+ */
+function matchUnchanged(
+  before: readonly Node[],
+  after: readonly Node[],
+  distinct: DistinctSchemas,
+  findings: Findings,
+): Map<number, number> | undefined {
+  if (before.length * after.length <= pairsAlwaysCompared) return undefined
+  const byText = new Map(after.map((schema, at) => [distinct.identify(schema), at]))
+  const free = new Set(after.keys())
+  const partners = new Map<number, number>()
+  const pair = (at: number, partner: number | undefined): boolean => {
+    if (partner === undefined || !free.has(partner)) return false
+    if (!findings.fits(before[at]!, after[partner]!)) return false
+    partners.set(at, partner)
+    return free.delete(partner)
+  }
+  const changed = [...before.keys()].filter(
+    (at) => !pair(at, byText.get(distinct.identify(before[at]!))),
+  )
+  for (const at of changed) {
+    if (!pair(at, at)) [...free].some((partner) => pair(at, partner))
+  }
+  if (partners.size < Math.min(before.length, after.length)) return undefined
+  return new Map([...partners].sort(([a], [b]) => a - b))
 }
 
 /** With one schema, the three criteria mean the same. `anyOf` accepts what the others do. */

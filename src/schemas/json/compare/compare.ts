@@ -147,7 +147,7 @@ class SchemaComparison implements Comparison {
     } else if (writer.kind === 'object' && reader.kind === 'object') {
       compareObjects(writer, reader, findings)
     } else if (writer.kind === 'combined' && reader.kind === 'combined') {
-      compareCombined(writer, reader, (combined) => this.#distinct.of(combined), findings)
+      compareCombined(writer, reader, this.#distinct, findings)
     }
   }
 }

@@ -12,10 +12,15 @@ export class DistinctSchemas {
     if (schemas.length < 2 || !areListed) return schemas
     const byText = new Map<number, Node>()
     for (const schema of schemas) {
-      const text = this.#numberOf(schema.location.json)
+      const text = this.identify(schema)
       if (!byText.has(text)) byText.set(text, schema)
     }
     return [...byText.values()]
+  }
+
+  /** The same number for schemas with the same text. */
+  identify(schema: Node): number {
+    return this.#numberOf(schema.location.json)
   }
 
   #numberOf(value: JsonValue): number {

@@ -3,6 +3,7 @@ import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../../protocol/names.ts'
 import { type ParseOptions, SchemaError } from '../../format.ts'
 import { isJsonObject, type JsonObject, type JsonValue } from '../../json-value.ts'
+import { formatDrafts } from '../validate/formats.ts'
 import { Pattern } from '../validate/pattern.ts'
 import { valueKey } from '../value-text.ts'
 import { child, Documents, locationOf, type Place } from './documents.ts'
@@ -39,13 +40,13 @@ const typeKeywords = {
 
 type LimitedType = keyof typeof typeKeywords
 
-/** Keywords that a draft does not know yet, or no longer knows. */
+/** Keywords that a draft doesn't know, or that limit nothing by themselves. */
 const unknownKeywords: { readonly [draft in Draft]: ReadonlySet<string> } = {
   4: new Set('contains propertyNames prefixItems dependentRequired dependentSchemas'.split(' ')),
   6: new Set('prefixItems dependentRequired dependentSchemas'.split(' ')),
   7: new Set('prefixItems dependentRequired dependentSchemas'.split(' ')),
-  2019: new Set(['prefixItems']),
-  2020: new Set(['additionalItems']),
+  2019: new Set(['prefixItems', 'additionalItems', 'format']),
+  2020: new Set(['additionalItems', 'format']),
 }
 
 /** Allows about 2000 different patterns. The first record that needs them all waits a second. */
@@ -133,7 +134,7 @@ class SchemaReader {
       if (draft < 2019) return parts
     }
     parts.push(...this.#generalParts(keywords), ...this.#typeParts(keywords))
-    if (draft >= 7 && keywords.has('if', 'then', 'else')) {
+    if (draft === 7 ? keywords.has('if', 'then', 'else') : draft > 7 && keywords.has('if')) {
       const [condition, then, otherwise] = ['if', 'then', 'else'].map((name) =>
         this.#schema(keywords, name),
       )
@@ -218,6 +219,8 @@ class SchemaReader {
     const pattern = keywords.text('pattern')
     const { place: location } = keywords
     const { draft } = location
+    // From 2019-09 on, a format is only an annotation.
+    const format = draft >= 2019 ? undefined : keywords.text('format')
     return {
       kind: 'string',
       location,
@@ -225,8 +228,7 @@ class SchemaReader {
       minLength: keywords.count('minLength'),
       maxLength: keywords.count('maxLength'),
       pattern: pattern === undefined ? undefined : this.#pattern(pattern, location),
-      // From 2019-09 on, a format is a remark.
-      format: draft >= 2019 ? undefined : keywords.text('format'),
+      format: (formatDrafts.get(format ?? '') ?? 4) <= draft ? format : undefined,
     }
   }
 
@@ -261,7 +263,10 @@ class SchemaReader {
     const first = draft === 2020 ? 'prefixItems' : Array.isArray(items) ? 'items' : undefined
     let firstItems = first && keywords.array(first)?.map((place) => this.#read(place))
     if (draft === 2020 && typeof items === 'boolean') firstItems ??= []
-    const hasOthers = draft < 2020 || firstItems !== undefined
+    // Confluent's registry ignores `additionalItems: false` beside a single `items`.
+    const isIgnored =
+      draft >= 2019 || (items !== undefined && keywords.value('additionalItems') === false)
+    const hasOthers = firstItems !== undefined || !isIgnored
     const others = draft === 2020 ? 'items' : 'additionalItems'
     return {
       kind: 'array',
@@ -289,7 +294,8 @@ class SchemaReader {
     const dependentNames = new Map<string, ReadonlySet<string>>()
     for (const [name, place] of dependencies) {
       if (!Array.isArray(place.json)) dependentSchemas.set(name, this.#read(place))
-      else dependentNames.set(name, new Set(place.json.map((_, at) => textAt(place, at))))
+      else if (place.json.length > 0)
+        dependentNames.set(name, new Set(place.json.map((_, at) => textAt(place, at))))
     }
     return {
       kind: 'object',
