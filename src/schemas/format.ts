@@ -68,8 +68,8 @@ export interface Difference {
 
 /**
  * `standard`: what Confluent's console tools print and read, such as `{"string":"x"}` in a union of
- * Avro. `plain`: what people expect, `"x"`, with readable decimals and dates. Reading `plain`
- * accepts `standard` as well.
+ * Avro. `plain`: what people expect, `"x"`, with readable decimals and dates. `plain` keeps a
+ * union's branch name where the value alone is ambiguous, and rejects input that it would change.
  */
 export type JsonForm = 'standard' | 'plain'
 
@@ -88,11 +88,19 @@ export interface SchemaCodec {
    * first one. Throws a DataError if the JSON does not fit.
    */
   encode(json: string, form: JsonForm, message?: string): Uint8Array | null
+  /** Protobuf only: the full names of the messages that a record can be, the default one first. */
+  listMessages?(): readonly string[]
+  /** Protobuf only: the full name of the message in this data. Call it after a plain `decode`. */
+  findMessage?(data: Uint8Array): string
 }
 
 /** A text is not a schema. The message is Confluent's where clients may show it. */
 export class SchemaError extends Error {
   override name = 'SchemaError'
+  /** The name of the reference that has the fault. Undefined if it is in the schema itself. */
+  reference: string | undefined
+  /** How to fix the schema. It isn't part of `message`, which has to match Confluent's. */
+  advice: string | undefined
 }
 
 /** Kafka's producer does not send more than 1 MB by default, so stored schemas are smaller. */
@@ -124,11 +132,23 @@ export class DataError extends Error {
   /** The same error, seen from the value around. `step` is a field, or an index such as `[3]`. */
   within(step: string): DataError {
     const dot = this.#path === '' || this.#path.startsWith('[') ? '' : '.'
-    return new DataError(this.reason, `${step}${dot}${this.#path}`)
+    return new (this.constructor as typeof DataError)(this.reason, `${step}${dot}${this.#path}`)
   }
 }
+
+/** The data is well-formed, but a value in it has no exact JSON, such as invalid UTF-8. */
+export class UnprintableError extends DataError {}
 
 const pathMax = 200
 
 const shortened = (path: string): string =>
   path.length > pathMax ? `${path.slice(0, pathMax / 2)}…${path.slice(-pathMax / 2)}` : path
+
+/** Throws a DataError for a lone surrogate, which UTF-8 would replace with U+FFFD. */
+export function checkUnicode(text: string): void {
+  const half = /\p{Surrogate}/u.exec(text)?.[0]
+  if (half === undefined) return
+  throw new DataError(
+    `${JSON.stringify(half)} is half of a surrogate pair, which UTF-8 can't store`,
+  )
+}

@@ -37,9 +37,15 @@ export class JsonError extends Error {
 /** Jackson, with which Confluent's registry reads JSON, has the same limit. */
 export const jsonNestingMax = 1000
 
-/** `allowsComments`: as in JavaScript. Apache Avro accepts them in a schema. */
-export function parseJson(text: string, options: { allowsComments?: boolean } = {}): JsonValue {
-  return new Parser(text, options.allowsComments === true).document()
+export interface JsonOptions {
+  /** Comments as in JavaScript. Apache Avro accepts them in a schema. */
+  readonly allowsComments?: boolean
+  /** Rejects an object that repeats a name, because one of the values would be lost. */
+  readonly rejectsDuplicates?: boolean
+}
+
+export function parseJson(text: string, options: JsonOptions = {}): JsonValue {
+  return new Parser(text, options).document()
 }
 
 const number = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
@@ -56,10 +62,12 @@ const words: ReadonlyMap<string, null | boolean> = new Map([
 class Parser {
   readonly #text: string
   readonly #blanks: RegExp
+  readonly #rejectsDuplicates: boolean
   #at = 0
   #depth = 0
 
-  constructor(text: string, allowsComments: boolean) {
+  constructor(text: string, { allowsComments, rejectsDuplicates = false }: JsonOptions) {
+    this.#rejectsDuplicates = rejectsDuplicates
     this.#text = text
     this.#blanks = allowsComments ? blanksAndComments : blanks
   }
@@ -108,6 +116,9 @@ class Parser {
     do {
       if (this.#text[this.#at] !== '"') this.#fail('a name in double quotes')
       const name = this.#string()
+      if (this.#rejectsDuplicates && members.has(name)) {
+        throw new JsonError(`${name}: this name appears twice in one object`)
+      }
       this.#skipBlanks()
       if (!this.#skipSign(':')) this.#fail("':'")
       members.set(name, this.#value())

@@ -2,6 +2,7 @@
 
 // Enough for any amount. Longer numbers would take long to print.
 export const unscaledBytesMax = 256
+export const unscaledDigitsMax = 617
 const decimalsMax = 1000
 
 /** `12.34` for 1234 with the scale 2. Undefined if there are no bytes, or too many. */
@@ -21,4 +22,14 @@ export function unscaledBytes(value: bigint): Buffer {
   while (BigInt.asIntN(size * 8, value) !== value) size++
   const hex = BigInt.asUintN(size * 8, value).toString(16)
   return Buffer.from(hex.padStart(size * 2, '0'), 'hex')
+}
+
+/** The inverse of `unscaledText` for a decimal that stores its own scale: `12.50` has scale 2. */
+export function parseScaled(text: string): { unscaled: bigint; scale: number } | undefined {
+  const match = /^(-?\d+)(?:\.(\d+))?(?:[eE]([+-]?\d{1,9}))?$/.exec(text)
+  if (match === null) return undefined
+  const [, whole, fraction = '', exponent = '0'] = match
+  const digits = `${whole}${fraction}`
+  if (digits.replace(/^-?0*/, '').length > unscaledDigitsMax) return undefined
+  return { unscaled: BigInt(digits), scale: fraction.length - Number(exponent) }
 }

@@ -102,7 +102,7 @@ class AvroCodec implements SchemaCodec {
 
   encode(json: string, form: JsonForm): Uint8Array | null {
     return refusing(DataError, () => {
-      const value = parseJson(json)
+      const value = parseJson(json, { rejectsDuplicates: form === 'plain' })
       const bytes = encodeValue(this.#root, value, form)
       if (value === null) return null
       return this.#root.kind === 'bytes' ? withoutLength(bytes) : bytes

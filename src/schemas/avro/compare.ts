@@ -172,7 +172,7 @@ const promotions: { readonly [writer: string]: readonly string[] } = {
 }
 
 /** Whether each value of the writer's type also is one of the reader's. */
-export const canBecome = (writer: AvroType, reader: AvroType): boolean =>
+const canBecome = (writer: AvroType, reader: AvroType): boolean =>
   promotions[writer.kind]?.includes(reader.kind) === true
 
 const missingBranch = (writer: AvroType, place: Place): Mismatch =>

@@ -1,7 +1,5 @@
-/**
- * Reads Avro's binary encoding as JSON. The data of the writer's schema can be read as a newer or
- * older schema, the reader's; `resolve.ts` decides what fits. Each type becomes a function once.
- */
+/** Reads Avro's binary encoding as JSON. Each type is compiled into a function once. */
+import { isUtf8 } from 'node:buffer'
 import { shortestFloat } from '../../base/shortest-float.ts'
 import {
   type Place,
@@ -10,20 +8,15 @@ import {
   readVarlongExactly,
   VarintError,
 } from '../../base/varint.ts'
-import { DataError, type JsonForm } from '../format.ts'
+import { DataError, type JsonForm, UnprintableError } from '../format.ts'
 import { doubleText, quoted, quotedForStream } from '../java-json.ts'
-import { encodeDefault } from './encode.ts'
+import { JsonNumber, type JsonObject, parseJson } from '../json-value.ts'
+import { unscaledText } from '../unscaled.ts'
+import { findBranch } from './encode.ts'
 import { javaMapOrder } from './java-map.ts'
 import { readableText, readableType } from './readable.ts'
-import { Resolution } from './resolve.ts'
-import {
-  type AvroType,
-  type EnumType,
-  type RecordField,
-  type RecordType,
-  typeName,
-  type UnionType,
-} from './types.ts'
+import { type AvroType, type EnumType, type RecordType, typeName, type UnionType } from './types.ts'
+import { indexUnion, isAmbiguousObject, takesKind } from './unions.ts'
 
 export interface Source extends Place {
   bytes: Buffer
@@ -35,14 +28,15 @@ export interface Source extends Place {
 
 export type ReadJson = (source: Source) => string
 
-export function compileReader(writer: AvroType, reader: AvroType, form: JsonForm): ReadJson {
-  return new Compiler(new Resolution(writer, reader), form).read(writer, reader)
+export function compileReader(type: AvroType, form: JsonForm): ReadJson {
+  return new Compiler(form).read(type)
 }
 
-/** The value of a whole record. A union does not show the name of its type there. */
+/** The value of a whole record. Confluent's tools never print the branch of a top-level union. */
 export function compileRecordReader(type: AvroType, form: JsonForm): ReadJson {
-  if (type.kind !== 'union') return compileReader(type, type, form)
-  return union(type.branches.map((branch) => compileReader(branch, branch, form)))
+  if (type.kind !== 'union' || form === 'plain') return compileReader(type, form)
+  const compiler = new Compiler(form)
+  return union(type.branches.map((branch) => compiler.read(branch)))
 }
 
 export function sourceOf(data: Uint8Array): Source {
@@ -58,177 +52,184 @@ export const recordDepthMax = 1000
 const emptyValuesMax = 100_000
 
 class Compiler {
-  readonly #resolution: Resolution
-  readonly #form: JsonForm
+  readonly #isPlain: boolean
   readonly #quoted: (text: string) => string
-  readonly #records = new Map<RecordType, Map<RecordType, ReadJson>>()
+  readonly #records = new Map<RecordType, ReadJson>()
 
-  constructor(resolution: Resolution, form: JsonForm) {
-    this.#resolution = resolution
-    this.#form = form
+  constructor(form: JsonForm) {
+    this.#isPlain = form === 'plain'
     this.#quoted = form === 'standard' ? quotedForStream : quoted
   }
 
-  read(writer: AvroType, reader: AvroType): ReadJson {
-    if (writer.kind === 'union') return this.#writerUnion(writer, reader)
-    const misfit = this.#resolution.misfit(writer, reader)
-    if (misfit !== undefined) return () => fail(misfit)
-    if (reader.kind === 'union') return this.#readerUnion(writer, reader)
-    if (writer.kind === 'record') return this.#record(writer, reader as RecordType)
-    if (writer.kind === 'enum') return this.#enum(writer, reader as EnumType)
-    if (writer.kind === 'array' && reader.kind === 'array') {
-      const item = this.read(writer.items, reader.items)
-      return (source) => {
-        let json = '['
-        readBlocks(source, () => {
-          json += json === '[' ? item(source) : `,${item(source)}`
-        })
-        return `${json}]`
-      }
+  read(type: AvroType): ReadJson {
+    switch (type.kind) {
+      case 'union':
+        return union(type.branches.map((_, at) => this.#branch(type, at)))
+      case 'record':
+        return this.#record(type)
+      case 'enum':
+        return compileEnum(type)
+      case 'array':
+        return compileArray(this.read(type.items))
+      case 'map':
+        return this.#map(this.read(type.values))
+      case 'null':
+        return counted('null')
+      case 'boolean':
+        return (source) => this.#boolean(readByte(source))
+      case 'float':
+      case 'double':
+        return this.#float(type.kind)
+      case 'int':
+      case 'long':
+        return this.#integer(type)
+      case 'string':
+        return (source) => readText(source, this.#quoted, this.#isPlain)
+      default:
+        return this.#bytes(type)
     }
-    if (writer.kind === 'map' && reader.kind === 'map') {
-      return this.#map(this.read(writer.values, reader.values))
-    }
-    return this.#scalar(writer, reader)
   }
 
   #map(value: ReadJson): ReadJson {
     const json = this.#quoted
-    const isJava = this.#form === 'standard'
+    const isPlain = this.#isPlain
     return (source) => {
       const members: [string, string][] = []
-      readBlocks(source, () => members.push([readString(source), value(source)]))
-      const ordered = isJava ? javaMapOrder(members) : members
+      readBlocks(source, () => members.push([readString(source, isPlain), value(source)]))
+      const ordered = isPlain ? members : javaMapOrder(members)
       return `{${ordered.map(([key, text]) => `${json(key)}:${text}`).join()}}`
     }
   }
 
-  #writerUnion(writer: UnionType, reader: AvroType): ReadJson {
-    const isSame = this.#resolution.isSameUnion(writer, reader)
-    const branches = writer.branches.map((branch, at) => {
-      if (!isSame) return this.read(branch, reader)
-      const target = (reader as UnionType).branches[at]!
-      return this.#branch(target, this.read(branch, target))
-    })
-    return union(branches)
+  #branch(type: UnionType, at: number): ReadJson {
+    const branch = type.branches[at]!
+    const read = this.read(branch)
+    if (branch.kind === 'null') return read
+    const start = `{${quoted(typeName(branch))}:`
+    if (!this.#isPlain) return (source) => `${start}${read(source)}}`
+    let isAmbiguous: ((json: string) => boolean) | undefined
+    return (source) => {
+      const json = read(source)
+      isAmbiguous ??= compileAmbiguityTest(type, at)
+      return isAmbiguous(json) ? `${start}${json}}` : json
+    }
   }
 
-  #readerUnion(writer: AvroType, reader: UnionType): ReadJson {
-    const target = reader.branches[this.#resolution.branchFor(writer, reader)]!
-    return this.#branch(target, this.read(writer, target))
-  }
-
-  #branch(type: AvroType, read: ReadJson): ReadJson {
-    if (type.kind === 'null' || this.#form === 'plain') return read
-    const start = `{${quoted(typeName(type))}:`
-    return (source) => `${start}${read(source)}}`
-  }
-
-  /** Compiled at the first record, because a record can contain itself. */
-  #record(writer: RecordType, reader: RecordType): ReadJson {
-    const readers = this.#records.get(writer) ?? new Map<RecordType, ReadJson>()
-    this.#records.set(writer, readers)
-    const known = readers.get(reader)
+  /** Compiled on first use, because a record can contain itself. */
+  #record(type: RecordType): ReadJson {
+    const known = this.#records.get(type)
     if (known !== undefined) return known
     let fields: ReadJson | undefined
     const read: ReadJson = (source) => {
       if (++source.depth > recordDepthMax) fail(`records are nested deeper than ${recordDepthMax}`)
-      fields ??= this.#fields(writer, reader)
+      fields ??= this.#fields(type)
       const json = fields(source)
       source.depth--
       return json
     }
-    readers.set(reader, read)
+    this.#records.set(type, read)
     return read
   }
 
-  #fields(writer: RecordType, reader: RecordType): ReadJson {
-    const names = reader.fields.map((field, at) => `${at === 0 ? '{' : ','}${quoted(field.name)}:`)
-    const places = new Map(reader.fields.map((field, at) => [field.name, at]))
-    const steps = writer.fields.map((field) => {
-      const name = this.#resolution.fieldName(writer, field)
-      const at = places.get(name)
-      const target = at === undefined ? field.type : reader.fields[at]!.type
-      return { at, name: field.name, read: this.read(field.type, target) }
-    })
-    if (steps.length === 0 && names.length === 0) return counted('{}')
-    if (steps.length === names.length && steps.every(({ at }, index) => at === index)) {
-      return (source) => {
-        let json = ''
-        for (let at = 0; at < steps.length; at++) json += names[at] + readField(steps[at]!, source)
-        return `${json}}`
-      }
+  #fields(type: RecordType): ReadJson {
+    if (type.fields.length === 0) return counted('{}')
+    const names = type.fields.map((field, at) => `${at === 0 ? '{' : ','}${quoted(field.name)}:`)
+    const steps = type.fields.map((field) => ({ name: field.name, read: this.read(field.type) }))
+    const read: ReadJson = (source) => {
+      let json = ''
+      for (let at = 0; at < steps.length; at++) json += names[at] + readField(steps[at]!, source)
+      return `${json}}`
     }
-    const written = new Set(steps.map(({ at }) => at))
-    const defaults = reader.fields.map((field, at) => (written.has(at) ? '' : this.#default(field)))
+    if (!this.#isPlain || readableType(type) === undefined) return read
     return (source) => {
-      if (steps.length === 0) countEmpty(source)
-      const values = [...defaults]
-      for (const step of steps) {
-        const json = readField(step, source)
-        if (step.at !== undefined) values[step.at] = json
-      }
-      return `${values.map((value, at) => names[at] + value).join('')}}`
+      const { position } = source
+      const scale = readVarint(source)
+      const decimal = unscaledText(readBytes(source, readLength(source)), scale)
+      if (decimal !== undefined) return decimal
+      source.position = position
+      return read(source)
     }
   }
 
-  #default(field: RecordField): string {
-    const bytes = encodeDefault(field.type, field.default!)
-    return new Compiler(this.#resolution, this.#form).read(field.type, field.type)(sourceOf(bytes))
+  #boolean(byte: number): string {
+    if (byte > 1 && this.#isPlain) fail(`expected a boolean, got the byte ${byte}`)
+    return String(byte === 1)
   }
 
-  #enum(writer: EnumType, reader: EnumType): ReadJson {
-    const texts = writer.symbols.map((symbol) => {
-      const read = reader.symbols.includes(symbol) ? symbol : reader.default
-      return read === undefined ? undefined : quoted(read)
-    })
-    return (source) => {
-      const at = readVarint(source)
-      if (at < 0 || at >= texts.length) fail(`the enum has no symbol ${at}`)
-      return texts[at] ?? fail(`No match for ${writer.symbols[at]}`)
-    }
+  #integer(type: AvroType): ReadJson {
+    const readable = this.#isPlain ? readableType(type) : undefined
+    const read: (source: Source) => number | bigint = type.kind === 'int' ? readVarint : readLong
+    if (readable === undefined) return (source) => String(read(source))
+    return (source) => readableText(readable, read(source))
   }
 
-  #scalar(writer: AvroType, reader: AvroType): ReadJson {
-    const readable = this.#form === 'plain' ? readableType(reader) : undefined
-    if (writer.kind === 'null') return counted('null')
-    if (writer.kind === 'boolean') return (source) => String(readByte(source) === 1)
-    if (writer.kind === 'float' || writer.kind === 'double') {
-      const read = writer.kind === 'float' ? readFloat : readDouble
-      return this.#number(reader, read)
-    }
-    if (writer.kind === 'int' || writer.kind === 'long') {
-      const read: (source: Source) => number | bigint =
-        writer.kind === 'int' ? readVarint : readLong
-      if (reader.kind === 'float' || reader.kind === 'double') {
-        return this.#number(reader, (source) => Number(read(source)))
-      }
-      if (readable === undefined) return (source) => String(read(source))
-      return (source) => readableText(readable, read(source))
-    }
-    const size = writer.kind === 'fixed' ? writer.size : undefined
+  #bytes(type: AvroType): ReadJson {
+    const readable = this.#isPlain ? readableType(type) : undefined
+    const size = type.kind === 'fixed' ? type.size : undefined
     const read = (source: Source) => readBytes(source, size ?? readLength(source))
-    const json = this.#quoted
     if (readable !== undefined) return (source) => readableText(readable, read(source))
-    if (reader.kind === 'string') return (source) => readText(source, json)
     return (source) => {
       if (size === 0) countEmpty(source)
-      return json(read(source).toString('latin1'))
+      return this.#quoted(read(source).toString('latin1'))
     }
   }
 
   /** `standard` prints floats as doubles, as Java does: 0.10000000149011612. */
-  #number(reader: AvroType, read: (source: Source) => number): ReadJson {
-    const isFloat = reader.kind === 'float'
-    if (this.#form === 'standard') {
-      return (source) => doubleText(isFloat ? Math.fround(read(source)) : read(source))
-    }
+  #float(kind: 'float' | 'double'): ReadJson {
+    const read = kind === 'float' ? readFloat : readDouble
+    if (!this.#isPlain) return (source) => doubleText(read(source))
     return (source) => {
       const value = read(source)
       if (!Number.isFinite(value)) return `"${value}"`
       if (Object.is(value, -0)) return '-0.0'
-      return isFloat ? shortestFloat(value) : String(value)
+      return kind === 'float' ? shortestFloat(value) : String(value)
     }
+  }
+}
+
+/**
+ * Returns a test for whether the JSON of a branch needs the branch's name to be read back. The
+ * schema alone settles the common cases, so that their values aren't parsed again.
+ */
+function compileAmbiguityTest(type: UnionType, at: number): (json: string) => boolean {
+  const branch = type.branches[at]!
+  const others = type.branches.filter((other) => other !== branch)
+  if (branch.kind === 'array' || branch.kind === 'boolean') return () => false
+  if (branch.kind === 'map') {
+    const hasRecords = others.some(({ kind }) => kind === 'record')
+    const starts = [...indexUnion(type).byName.keys()].map((name) => `{${quoted(name)}:`)
+    return (json) =>
+      (hasRecords || starts.some((start) => json.startsWith(start))) &&
+      isAmbiguousObject(type, at, parseJson(json) as JsonObject)
+  }
+  const isObjectAmbiguous =
+    branch.kind === 'record' &&
+    isAmbiguousObject(type, at, new Map(branch.fields.map(({ name }) => [name, null])))
+  if (branch.kind === 'record' && readableType(branch) === undefined) return () => isObjectAmbiguous
+  const sharesStrings = others.some((other) => takesKind(other, 'NaN'))
+  const sharesNumbers = others.some((other) => takesKind(other, new JsonNumber('0')))
+  return (json) => {
+    if (json.startsWith('{')) return isObjectAmbiguous
+    const isShared = json.startsWith('"') ? sharesStrings : sharesNumbers
+    return isShared && findBranch(type, parseJson(json)) !== at
+  }
+}
+
+function compileEnum({ symbols }: EnumType): ReadJson {
+  const texts = symbols.map(quoted)
+  return (source) => {
+    const at = readVarint(source)
+    return texts[at] ?? fail(`the enum has no symbol ${at}`)
+  }
+}
+
+function compileArray(item: ReadJson): ReadJson {
+  return (source) => {
+    let json = '['
+    readBlocks(source, () => {
+      json += json === '[' ? item(source) : `,${item(source)}`
+    })
+    return `${json}]`
   }
 }
 
@@ -295,19 +296,29 @@ function readLong(source: Source): number | bigint {
 
 const readLength = (source: Source): number => Number(readLong(source))
 
-function readString(source: Source): string {
+function readString(source: Source, isStrict: boolean): string {
   const start = advance(source, readLength(source))
-  return source.bytes.toString('utf8', start, source.position)
+  return decodeUtf8(source, start, isStrict)
+}
+
+/** Java replaces invalid UTF-8 with U+FFFD. `isStrict` rejects it, as the bytes would be lost. */
+function decodeUtf8(source: Source, start: number, isStrict: boolean): string {
+  const { bytes, position } = source
+  const text = bytes.toString('utf8', start, position)
+  if (isStrict && text.includes('\ufffd') && !isUtf8(bytes.subarray(start, position))) {
+    throw new UnprintableError('the string is not valid UTF-8')
+  }
+  return text
 }
 
 /** A string of usual ASCII characters is its own JSON. */
-function readText(source: Source, quote: (text: string) => string): string {
+function readText(source: Source, quote: (text: string) => string, isStrict: boolean): string {
   const start = advance(source, readLength(source))
   const { bytes, position } = source
   for (let at = start; at < position; at++) {
     const byte = bytes[at]!
     if (byte < 0x20 || byte > 0x7e || byte === 0x22 || byte === 0x5c) {
-      return quote(bytes.toString('utf8', start, position))
+      return quote(decodeUtf8(source, start, isStrict))
     }
   }
   return `"${bytes.latin1Slice(start, position)}"`

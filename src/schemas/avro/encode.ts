@@ -1,8 +1,7 @@
 /** Writes JSON in Avro's binary encoding. */
 import { OutputBuffer } from '../../base/output-buffer.ts'
-import { shortestFloat } from '../../base/shortest-float.ts'
-import { writeVarlong } from '../../base/varint.ts'
-import { DataError, type JsonForm } from '../format.ts'
+import { readVarint, writeVarlong } from '../../base/varint.ts'
+import { checkUnicode, DataError, type JsonForm } from '../format.ts'
 import { latin1Text } from '../java-json.ts'
 import {
   isJsonArray,
@@ -11,43 +10,48 @@ import {
   type JsonObject,
   type JsonValue,
 } from '../json-value.ts'
+import { findFloatLoss, parseWholeNumber } from '../numbers.ts'
+import { parseScaled, unscaledBytes } from '../unscaled.ts'
 import { javaMapOrder } from './java-map.ts'
 import { describeMisfit } from './misfit.ts'
 import { parseReadable, readableType } from './readable.ts'
-import {
-  type ArrayType,
-  type AvroType,
-  type EnumType,
-  type FixedType,
-  type MapType,
-  type PrimitiveType,
-  type RecordField,
-  type RecordType,
-  typeName,
-  type UnionType,
+import type {
+  ArrayType,
+  AvroType,
+  EnumType,
+  FixedType,
+  MapType,
+  PrimitiveType,
+  RecordField,
+  RecordType,
+  UnionType,
 } from './types.ts'
+import { type Choice, floatNames, indexUnion, listChoices, listDefaultChoices } from './unions.ts'
 
-/** Throws a DataError if the value does not fit. */
-export function encodeValue(type: AvroType, value: JsonValue, form: JsonForm): Buffer {
-  return encode(type, value, form)
-}
-
-/** The default of a field has no names of types in unions, and no readable dates. */
-export function encodeDefault(type: AvroType, value: JsonValue): Buffer {
-  return encode(type, value, 'default')
-}
-
+/** A field's `default` has no branch names in unions, and no readable dates. */
 type Form = JsonForm | 'default'
 
 // Encoding never waits, so all calls can use one buffer.
 const output = new OutputBuffer()
 const outputSizeKept = 1024 * 1024
 
-function encode(type: AvroType, value: JsonValue, form: Form): Buffer {
+/** Throws a DataError if the value does not fit. */
+export function encodeValue(type: AvroType, value: JsonValue, form: JsonForm): Buffer {
   if (output.bytes.length > outputSizeKept) output.take(Buffer.allocUnsafe(outputSizeKept))
   output.length = 0
   new Encoder(form, value).write(type, value)
   return Buffer.from(output.bytes.subarray(0, output.length))
+}
+
+/** The branch that a plain value is written as. Undefined if it fits none. */
+export function findBranch(type: UnionType, value: JsonValue): number | undefined {
+  try {
+    const bytes = encodeValue(type, value, 'plain')
+    return readVarint({ bytes, position: 0, end: bytes.length })
+  } catch (error) {
+    if (error instanceof DataError) return undefined
+    throw error
+  }
 }
 
 // Defaults can contain defaults.
@@ -56,19 +60,13 @@ const stepsMax = 10_000_000
 const failuresMax = 1000
 const failuresPerValue = 20
 
-/** A type of a union, and the value without its name. */
-interface Choice {
-  readonly at: number
-  readonly value: JsonValue
-}
-
 class Encoder {
   #form: Form
   #steps = 0
   #failures = 0
-  #usesDefaults = true
   readonly #root: JsonValue
-  #failuresMax: number | undefined
+  #valueCount: number | undefined
+  #widestUnion = 0
 
   constructor(form: Form, root: JsonValue) {
     this.#form = form
@@ -76,9 +74,9 @@ class Encoder {
   }
 
   write(type: AvroType, value: JsonValue): void {
-    if (++this.#steps > stepsMax) throw new DataError('there are too many values')
+    if (++this.#steps > stepsMax) throw new DataError(`a record is limited to ${stepsMax} values`)
     if (type.kind === 'union') this.#union(type, value)
-    else if (this.#form === 'plain' && writeReadable(type, value)) return
+    else if (this.#form === 'plain' && this.#readable(type, value)) return
     else if (type.kind === 'record') this.#record(type, value)
     else if (type.kind === 'array') this.#array(type, value)
     else if (type.kind === 'map') this.#map(type, value)
@@ -93,18 +91,60 @@ class Encoder {
       output.byte(value ? 1 : 0)
     } else if (type.kind === 'int' || type.kind === 'long') {
       if (!(value instanceof JsonNumber)) this.#fail(type, value)
-      writeLong(integerOf(value, type.kind) ?? this.#fail(type, value))
+      writeLong(this.#integer(value, type.kind) ?? this.#fail(type, value))
     } else if (type.kind === 'float' || type.kind === 'double') {
       if (!this.#float(type.kind, value)) this.#fail(type, value)
     } else if (typeof value !== 'string') this.#fail(type, value)
-    else if (type.kind === 'string') writeBytes(Buffer.from(value))
+    else if (type.kind === 'string') this.#string(value)
     else if (type.kind === 'bytes') writeBytes(this.#latin1(value))
     else if (type.kind === 'fixed') this.#fixed(type.size, value)
     else if (type.kind === 'enum') {
       const at = type.symbols.indexOf(value)
+      if (at < 0 && this.#form === 'plain') this.#fail(type, value)
       if (at < 0) throw new DataError(`Unknown symbol in enum ${value}`)
       writeLong(at)
     }
+  }
+
+  #string(text: string): void {
+    if (this.#form === 'plain') checkUnicode(text)
+    writeBytes(Buffer.from(text))
+  }
+
+  /** Undefined: the number has a fraction. Java reads `1.0` and `1e3` as doubles, and may round. */
+  #integer({ text, isInteger }: JsonNumber, kind: 'int' | 'long'): bigint | undefined {
+    let value = parseWholeNumber(text)
+    if (this.#form === 'standard') {
+      const number = Number(text)
+      if (!Number.isInteger(number)) return undefined
+      value = BigInt(isInteger ? text : number)
+    }
+    if (value === undefined || fitsInteger(value, kind)) return value
+    const [min, max] = [-limits[kind], limits[kind] - 1n]
+    throw new DataError(
+      this.#form === 'standard'
+        ? `Numeric value (${text}) out of range of ${kind} (${min} - ${max})`
+        : `${text} is out of range for ${kind === 'int' ? 'an' : 'a'} ${kind} (${min} to ${max})`,
+    )
+  }
+
+  /** False: the value is not a date, time or decimal as people write it. */
+  #readable(type: AvroType, value: JsonValue): boolean {
+    const readable = readableType(type)
+    if (readable === undefined) return false
+    if (readable.name === 'variable-decimal') return writeVariableDecimal(value)
+    const parsed = parseReadable(readable, value)
+    if (parsed === undefined) {
+      // Text such as "12,50" must not be taken for the bytes of a decimal or a UUID.
+      if (typeof value === 'string') this.#fail(type, value)
+      return false
+    }
+    if (typeof parsed === 'bigint') {
+      if (fitsInteger(parsed, type.kind as 'int' | 'long')) writeLong(parsed)
+      else throw new DataError(`${JSON.stringify(value)} is out of range for this type`)
+    } else if (type.kind === 'fixed') writeSignExtended(parsed, type.size)
+    else writeBytes(parsed)
+    return true
   }
 
   #fixed(size: number, value: string): void {
@@ -137,15 +177,18 @@ class Encoder {
     if (value.size > 0) writeLong(value.size)
     const members = this.#form === 'standard' ? javaMapOrder([...value]) : value
     for (const [key, item] of members) {
-      writeBytes(Buffer.from(key))
+      this.#string(key)
       this.#within(key, type.values, item)
     }
     writeLong(0)
   }
 
   #float(kind: 'float' | 'double', value: JsonValue): boolean {
-    const isName = typeof value === 'string' && /^(NaN|-?Infinity)$/.test(value)
+    const isName = typeof value === 'string' && floatNames.test(value)
     if (!(value instanceof JsonNumber || (isName && this.#form === 'plain'))) return false
+    const loss =
+      this.#form === 'plain' && value instanceof JsonNumber && findFloatLoss(value.text, kind)
+    if (loss) throw new DataError(loss)
     const number = Number(value instanceof JsonNumber ? value.text : value)
     const size = kind === 'float' ? 4 : 8
     const bytes = output.room(size)
@@ -185,7 +228,7 @@ class Encoder {
 
   #missing(field: RecordField): void {
     if (this.#form === 'standard') this.#fail(field.type, undefined)
-    if (field.default === undefined || !this.#usesDefaults) {
+    if (field.default === undefined) {
       throw new DataError('this field is missing, and it has no default').within(field.name)
     }
     const form = this.#form
@@ -204,52 +247,58 @@ class Encoder {
 
   /** With its name, a value is `{"string":"x"}`. Null never has one. */
   #union(type: UnionType, value: JsonValue): void {
+    if (this.#form === 'standard') return this.#namedBranch(type, value)
+    const choices = (this.#form === 'plain' ? listChoices : listDefaultChoices)(type, value)
+    if (choices.length === 0) this.#fail(type, value)
+    if (choices.length === 1) return this.#branch(type, choices[0]!)
+    this.#widestUnion = Math.max(this.#widestUnion, choices.length)
+    let firstError: DataError | undefined
+    for (const choice of choices) {
+      const error = this.#tryBranch(type, choice)
+      if (error === undefined) return
+      firstError ??= error
+    }
+    // The error of an object names the field inside it.
+    if (isJsonObject(value)) throw firstError
+    this.#fail(type, value)
+  }
+
+  #namedBranch(type: UnionType, value: JsonValue): void {
     const name = isJsonObject(value) ? value.keys().next().value : undefined
-    const named = type.branches.findIndex((branch) => typeName(branch) === (name ?? 'null'))
-    if (this.#form === 'standard') {
-      if (value !== null && name === undefined) this.#fail(type, value)
-      if (named < 0) throw new DataError(`Unknown union branch ${name ?? 'null'}`)
-      writeLong(named)
-      if (isJsonObject(value)) this.write(type.branches[named]!, value.get(name!)!)
-      return
-    }
-    const choices: Choice[] = type.branches.flatMap((branch, at) =>
-      couldBe(branch, value) ? [{ at, value }] : [],
-    )
-    if (this.#form === 'plain' && isJsonObject(value) && value.size === 1 && named >= 0) {
-      choices.unshift({ at: named, value: value.get(name!)! })
-    }
-    if (choices.length > 1 && this.#fitsWithoutDefaults(type, choices)) return
-    const last = choices.pop() ?? this.#fail(type, value)
-    if (choices.some((choice) => this.#fits(type, choice))) return
-    // Its reason is as good as any, and exact if there is only one choice.
-    writeLong(last.at)
-    this.write(type.branches[last.at]!, last.value)
+    if (value !== null && name === undefined) this.#fail(type, value)
+    const at = indexUnion(type).byName.get(name ?? 'null')
+    if (at === undefined) throw new DataError(`Unknown union branch ${name ?? 'null'}`)
+    writeLong(at)
+    if (isJsonObject(value)) this.write(type.branches[at]!, value.get(name!)!)
   }
 
-  /** A type with all fields of the value is a better choice than one with defaults. */
-  #fitsWithoutDefaults(type: UnionType, choices: readonly Choice[]): boolean {
-    if (this.#form !== 'plain' || !this.#usesDefaults) return false
-    this.#usesDefaults = false
-    const hasFound = choices.some((choice) => this.#fits(type, choice))
-    this.#usesDefaults = true
-    return hasFound
+  #branch(type: UnionType, { at, value, isNamed }: Choice): void {
+    const branch = type.branches[at]!
+    writeLong(at)
+    if (!isNamed || !isBinaryText(value)) this.write(branch, value)
+    else if (branch.kind === 'bytes' || branch.kind === 'fixed') this.#scalar(branch, value)
+    else this.write(branch, value)
   }
 
-  /** Writes the value, or nothing. */
-  #fits(type: UnionType, { at, value }: Choice): boolean {
+  /** Writes the value, or writes nothing and returns why it doesn't fit. */
+  #tryBranch(type: UnionType, choice: Choice): DataError | undefined {
     const { length } = output
     const form = this.#form
     try {
-      writeLong(at)
-      this.write(type.branches[at]!, value)
-      return true
+      this.#branch(type, choice)
+      return undefined
     } catch (error) {
-      this.#failuresMax ??= failuresMax + failuresPerValue * valuesIn(this.#root)
-      if (!(error instanceof DataError) || ++this.#failures > this.#failuresMax) throw error
+      if (!(error instanceof DataError) || this.#steps > stepsMax) throw error
+      this.#valueCount ??= countValues(this.#root)
+      const limit = failuresMax + (failuresPerValue + this.#widestUnion) * this.#valueCount
+      if (++this.#failures > limit) {
+        throw new DataError(
+          `reached the limit of ${limit} attempts to match union branches; name the branches, as in {"TypeName": …}`,
+        )
+      }
       output.length = length
       this.#form = form
-      return false
+      return error
     }
   }
 
@@ -258,67 +307,39 @@ class Encoder {
   }
 }
 
-function valuesIn(value: JsonValue): number {
+function countValues(value: JsonValue): number {
   if (!isJsonArray(value) && !isJsonObject(value)) return 1
   let count = 1
-  for (const each of value.values()) count += valuesIn(each)
+  for (const inner of value.values()) count += countValues(inner)
   return count
 }
 
-/** Whether a union's value without a name can have this type. Numbers keep all their digits. */
-function couldBe(type: AvroType, value: JsonValue): boolean {
-  if (value === null) return type.kind === 'null'
-  if (typeof value === 'boolean') return type.kind === 'boolean'
-  if (isJsonArray(value)) return type.kind === 'array'
-  if (isJsonObject(value)) return type.kind === 'record' || type.kind === 'map'
-  const readable = readableType(type)
-  if (typeof value === 'string') {
-    if (type.kind === 'enum') return type.symbols.includes(value)
-    return ['string', 'bytes', 'fixed'].includes(type.kind) || readable !== undefined
-  }
-  if (type.kind === 'int' || type.kind === 'long') return fitsInteger(value, type.kind)
-  const number = Number(value.text)
-  if (!Number.isFinite(number)) return false
-  if (type.kind === 'double') return !value.isInteger || BigInt(value.text) === BigInt(number)
-  if (type.kind === 'float') return Number(shortestFloat(number)) === number
-  return readable?.name === 'decimal'
+/**
+ * Avro's own JSON writes a decimal as its bytes: `{"bytes":"\u0004Ò"}`. Printable text is more
+ * likely an amount that someone typed.
+ */
+const isBinaryText = (value: JsonValue): boolean =>
+  typeof value === 'string' && /[\0-\x08\x0e-\x1f\x7f-\x9f]/.test(value)
+
+function writeVariableDecimal(value: JsonValue): boolean {
+  const decimal = value instanceof JsonNumber ? parseScaled(value.text) : undefined
+  if (decimal === undefined) return false
+  writeLong(decimal.scale)
+  writeBytes(unscaledBytes(decimal.unscaled))
+  return true
 }
 
-/** False: the value is not a date, time or decimal as people write it. */
-function writeReadable(type: AvroType, value: JsonValue): boolean {
-  const readable = readableType(type)
-  const parsed = readable && parseReadable(readable, value)
-  if (parsed === undefined) return false
-  if (typeof parsed === 'bigint') writeLong(parsed)
-  else if (type.kind !== 'fixed') writeBytes(parsed)
-  else {
-    const free = type.size - parsed.length
-    if (free < 0) throw new DataError(`the number does not fit into ${type.size} bytes`)
-    output.all(Buffer.alloc(free, parsed[0]! >= 0x80 ? 0xff : 0))
-    output.all(parsed)
-  }
-  return true
+function writeSignExtended(bytes: Buffer, size: number): void {
+  const free = size - bytes.length
+  if (free < 0) throw new DataError(`the number does not fit into ${size} bytes`)
+  output.all(Buffer.alloc(free, bytes[0]! >= 0x80 ? 0xff : 0))
+  output.all(bytes)
 }
 
 const limits = { int: 2n ** 31n, long: 2n ** 63n }
 
-function fitsInteger(value: JsonNumber, kind: 'int' | 'long'): boolean {
-  // `1.0` and `1e3` are integers too.
-  const number = Number(value.text)
-  if (!Number.isInteger(number) || value.text.length > 40) return false
-  const exact = BigInt(value.isInteger ? value.text : number)
-  return exact >= -limits[kind] && exact < limits[kind]
-}
-
-function integerOf(value: JsonNumber, kind: 'int' | 'long'): bigint | undefined {
-  const number = Number(value.text)
-  if (!Number.isInteger(number)) return undefined
-  if (fitsInteger(value, kind)) return BigInt(value.isInteger ? value.text : number)
-  const limit = limits[kind]
-  throw new DataError(
-    `Numeric value (${value.text}) out of range of ${kind} (${-limit} - ${limit - 1n})`,
-  )
-}
+const fitsInteger = (value: bigint, kind: 'int' | 'long'): boolean =>
+  value >= -limits[kind] && value < limits[kind]
 
 const longBytesMax = 10
 

@@ -2,6 +2,7 @@
 import type { JsonForm } from '../format.ts'
 import { jsonText } from '../java-json.ts'
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json-value.ts'
+import { describeReadable, readableType } from './readable.ts'
 import { type AvroType, isNamed } from './types.ts'
 
 /** Undefined: the value is missing. */
@@ -31,10 +32,19 @@ function javaToken(value: JsonValue | undefined): string {
 
 function plainName(type: AvroType): string {
   if (type.kind === 'union') return type.branches.map(plainName).join(' or ')
+  const readable = readableType(type)
+  if (readable !== undefined) return describeReadable(readable)
+  if (type.kind === 'enum')
+    return `a symbol of the enum ${type.name.short} (${listSymbols(type.symbols)})`
   if (isNamed(type)) return `the ${type.kind} ${type.name.short}`
   if (type.kind === 'null' || type.kind === 'bytes') return type.kind
   return `${/^[aeiou]/.test(type.kind) ? 'an' : 'a'} ${type.kind}`
 }
+
+const symbolsShown = 10
+
+const listSymbols = (symbols: readonly string[]): string =>
+  symbols.slice(0, symbolsShown).join(', ') + (symbols.length > symbolsShown ? ', …' : '')
 
 const excerptMax = 60
 

@@ -1,17 +1,27 @@
 /** Decimals, dates and times as people write them: `12.34`, `2026-12-24T18:30:00.000Z`. */
-import { DataError } from '../format.ts'
+import { DataError, UnprintableError } from '../format.ts'
 import { quoted } from '../java-json.ts'
-import { JsonNumber, type JsonValue } from '../json-value.ts'
-import { unscaledBytes, unscaledBytesMax, unscaledText } from '../unscaled.ts'
+import { isJsonObject, JsonNumber, type JsonValue } from '../json-value.ts'
+import { unscaledBytes, unscaledBytesMax, unscaledDigitsMax, unscaledText } from '../unscaled.ts'
 import { type LogicalType, logicalTypeOf } from './logical-types.ts'
 import type { AvroType } from './types.ts'
 
 type Decimal = Extract<LogicalType, { name: 'decimal' }>
 type Time = Extract<LogicalType, { unit: string }>
-export type ReadableType = Decimal | Time | { readonly name: 'date' | 'uuid' }
+/** `variable-decimal` is Debezium's record of a scale and an unscaled value. */
+export type ReadableType = Decimal | Time | { readonly name: 'date' | 'uuid' | 'variable-decimal' }
+
+const readableTypes = new WeakMap<AvroType, ReadableType | undefined>()
 
 /** Undefined: the values of this type have no other form for people. */
 export function readableType(type: AvroType): ReadableType | undefined {
+  if (type.kind === 'union' || (type.kind !== 'record' && type.properties.size === 0))
+    return undefined
+  if (!readableTypes.has(type)) readableTypes.set(type, findLogical(type) ?? findConnectType(type))
+  return readableTypes.get(type)
+}
+
+function findLogical(type: AvroType): ReadableType | undefined {
   const logical = logicalTypeOf(type)
   if (logical === undefined) return undefined
   if (logical.name === 'uuid') return type.kind === 'fixed' ? { name: 'uuid' } : undefined
@@ -19,11 +29,61 @@ export function readableType(type: AvroType): ReadableType | undefined {
   return logical.name === 'date' ? { name: 'date' } : undefined
 }
 
+const connect = 'org.apache.kafka.connect.data'
+const debezium = 'io.debezium.time'
+
+/** By `connect.name` and Avro type. Debezium's timestamps come from columns without a time zone. */
+const connectTypes = new Map<string, ReadableType>([
+  [`${connect}.Date int`, { name: 'date' }],
+  [`${connect}.Time int`, { name: 'time', unit: 'millis' }],
+  [`${connect}.Timestamp long`, { name: 'timestamp', unit: 'millis' }],
+  [`${debezium}.Date int`, { name: 'date' }],
+  [`${debezium}.Time int`, { name: 'time', unit: 'millis' }],
+  [`${debezium}.MicroTime long`, { name: 'time', unit: 'micros' }],
+  [`${debezium}.NanoTime long`, { name: 'time', unit: 'nanos' }],
+  [`${debezium}.Timestamp long`, { name: 'local-timestamp', unit: 'millis' }],
+  [`${debezium}.MicroTimestamp long`, { name: 'local-timestamp', unit: 'micros' }],
+  [`${debezium}.NanoTimestamp long`, { name: 'local-timestamp', unit: 'nanos' }],
+])
+
+/** Kafka Connect's Avro converter names its logical types in the property `connect.name`. */
+function findConnectType(type: Exclude<AvroType, { kind: 'union' }>): ReadableType | undefined {
+  const name = type.properties.get('connect.name')
+  if (type.kind === 'record') {
+    if ((name ?? type.name.full) !== 'io.debezium.data.VariableScaleDecimal') return undefined
+    const fields = type.fields.map((field) => `${field.name} ${field.type.kind}`).join()
+    return fields === 'scale int,value bytes' ? { name: 'variable-decimal' } : undefined
+  }
+  if (name !== `${connect}.Decimal`) return connectTypes.get(`${name} ${type.kind}`)
+  const parameters = type.properties.get('connect.parameters')
+  const scale = isJsonObject(parameters) ? parameters.get('scale') : undefined
+  if (type.kind !== 'bytes' || typeof scale !== 'string' || !/^\d{1,3}$/.test(scale))
+    return undefined
+  return { name: 'decimal', precision: unscaledDigitsMax, scale: Number(scale) }
+}
+
+/** What a value of the type looks like, for error messages. */
+export function describeReadable(type: ReadableType): string {
+  if (type.name === 'uuid') return 'a UUID such as "123e4567-e89b-12d3-a456-426614174000"'
+  if (type.name === 'date') return 'a date such as "2026-12-24"'
+  if (!('unit' in type)) return 'a decimal as a number without quotes, such as 12.5'
+  const fraction = `.${'0'.repeat(fractionDigits[type.unit])}`
+  if (type.name === 'time') return `a time of day such as "18:30:00${fraction}"`
+  const example = `2026-12-24T18:30:00${fraction}`
+  return type.name === 'timestamp'
+    ? `a timestamp with a time zone, such as "${example}Z"`
+    : `a timestamp without a time zone, such as "${example}"`
+}
+
 /** As JSON. A number that is no date stays a number. */
 export function readableText(type: ReadableType, value: number | bigint | Buffer): string {
   if (typeof value === 'object') {
     if (type.name === 'uuid') return quoted(uuidText(value))
-    return unscaledText(value, (type as Decimal).scale) ?? quoted(value.toString('latin1'))
+    const text = unscaledText(value, (type as Decimal).scale)
+    if (text !== undefined) return text
+    throw new UnprintableError(
+      `expected a decimal of 1 to ${unscaledBytesMax} bytes, got ${value.length}`,
+    )
   }
   const text = 'unit' in type ? timeText(BigInt(value), type) : dateText(Number(value))
   return text === undefined ? String(value) : quoted(text)
@@ -32,7 +92,7 @@ export function readableText(type: ReadableType, value: number | bigint | Buffer
 /** Undefined: the value is not in the readable form. Throws a DataError if it does not fit. */
 export function parseReadable(type: ReadableType, value: JsonValue): bigint | Buffer | undefined {
   if (type.name === 'decimal') return parseDecimal(type, value)
-  if (typeof value !== 'string') return undefined
+  if (typeof value !== 'string' || type.name === 'variable-decimal') return undefined
   if (type.name === 'uuid') {
     const hex = value.replaceAll('-', '')
     return /^[\da-f]{32}$/i.test(hex) ? Buffer.from(hex, 'hex') : undefined
@@ -45,7 +105,6 @@ const uuidText = (bytes: Buffer): string =>
 
 function parseDecimal({ precision, scale }: Decimal, value: JsonValue): Buffer | undefined {
   if (typeof value === 'string' && /^-?\d+(\.\d+)?$/.test(value)) {
-    // The string could also mean bytes, which is how Avro's own JSON writes decimals.
     throw new DataError(`expected a decimal as a number: ${value}, without quotes`)
   }
   if (!(value instanceof JsonNumber)) return undefined
@@ -54,7 +113,7 @@ function parseDecimal({ precision, scale }: Decimal, value: JsonValue): Buffer |
   const digits = `${whole}${fraction}`.replace(/^0+/, '')
   const shift = scale - fraction.length + Number(exponent)
   if (digits === '') return Buffer.of(0)
-  if (digits.length + shift > Math.min(precision, unscaledBytesMax * 2)) {
+  if (digits.length + shift > Math.min(precision, unscaledDigitsMax)) {
     throw new DataError(`expected a decimal of at most ${precision} digits, got ${value.text}`)
   }
   const unscaled = shift < 0 ? digits.slice(0, shift) : digits.padEnd(digits.length + shift, '0')
@@ -98,14 +157,15 @@ function timeText(value: bigint, { name, unit }: Time): string | undefined {
 }
 
 function parseTime({ name, unit }: Time, text: string): bigint | undefined {
-  const match = /^(?:(.+)[T ])?(\d\d:\d\d(?::\d\d)?)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)?$/.exec(text)
+  const match =
+    /^(?:(.+)[T ])?((?:[01]\d|2[0-3]):\d\d)(?:(:\d\d)(?:\.(\d+))?)?(Z|[+-]\d\d:\d\d)?$/.exec(text)
   if (match === null) return undefined
-  const [, date, time, fraction = '', zone] = match
+  const [, date, minute, second = '', fraction = '', zone] = match
   // Without a zone nobody can tell which moment a timestamp is.
   if ((date === undefined) !== (name === 'time')) return undefined
   if ((zone === undefined) !== (name !== 'timestamp')) return undefined
   const days = date === undefined ? 0n : parseDate(date)
-  const ms = Date.parse(`1970-01-01T${time}${zone ?? 'Z'}`)
+  const ms = Date.parse(`1970-01-01T${minute}${second}${zone ?? 'Z'}`)
   const digits = fractionDigits[unit]
   if (days === undefined || Number.isNaN(ms) || /[1-9]/.test(fraction.slice(digits))) {
     return undefined

@@ -2,6 +2,7 @@
 import { javaHashMapOrder } from '../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../protocol/names.ts'
 import { DataError, type JsonForm, type SchemaCodec } from '../format.ts'
+import { jsonText } from '../java-json.ts'
 import { isJsonArray, isJsonObject, type JsonValue, parseJson } from '../json-value.ts'
 import { refusing } from '../refusing.ts'
 import type { Node } from './model/nodes.ts'
@@ -30,17 +31,19 @@ export class JsonCodec implements SchemaCodec {
       const value = parseJson(text)
       const missing = this.#check(value, text.length)
       const isRebuilt = this.#options.isChecked && !this.#options.isNewerDraft
-      if (form === 'plain' || !isRebuilt) return canonicalText(value)
+      if (form === 'plain') return plainText(value)
+      if (!isRebuilt) return canonicalText(value)
       addDefaults(missing)
       return canonicalText(inHashMapOrder(value))
     })
   }
 
-  encode(json: string): Uint8Array {
+  encode(json: string, form: JsonForm = 'standard'): Uint8Array {
     return refusing(DataError, () => {
-      const value = parseJson(json)
+      const value = parseJson(json, { rejectsDuplicates: form === 'plain' })
       this.#check(value, json.length)
-      return Buffer.from(withEscapedSurrogates(canonicalText(value)))
+      const text = form === 'plain' ? plainText(value) : canonicalText(value)
+      return Buffer.from(withEscapedSurrogates(text))
     })
   }
 
@@ -48,6 +51,9 @@ export class JsonCodec implements SchemaCodec {
     return this.#options.isChecked ? validate(this.#root, value, length) : []
   }
 }
+
+/** Numbers stay as they were written. Jackson would turn `-0.0` into `0.0`. */
+const plainText = (value: JsonValue): string => jsonText(value, ({ text }) => text)
 
 const utf8 = new TextDecoder('utf-8', { fatal: true })
 

@@ -9,12 +9,18 @@ export interface Declared<T> {
   readonly file: ProtoFile
 }
 
+export interface Extension extends Declared<Field> {
+  /** The extended message, as it is written in `scope`. */
+  readonly extended: string
+  readonly scope: string
+}
+
 /** All types that a schema can name: its own, and those of the files that it imports. */
 export class Names {
   readonly file: ProtoFile
   readonly #references: ReadonlyMap<string, ProtoFile>
   readonly #types = new Map<string, Declared<Type>>()
-  readonly #extensions = new Map<string, Declared<Field>>()
+  readonly #extensions = new Map<string, Extension>()
 
   constructor(file: ProtoFile, references: ReadonlyMap<string, ProtoFile>) {
     this.file = file
@@ -75,6 +81,13 @@ export class Names {
     return find(this.#extensions, name, scope)
   }
 
+  /** The fields that `extend` blocks add to a message. */
+  listExtensions(fullName: string): Extension[] {
+    return [...this.#extensions.values()].filter(
+      ({ extended, scope }) => this.type(extended, scope)?.fullName === fullName,
+    )
+  }
+
   #addTypes(file: ProtoFile, types: readonly Type[], scope: string): void {
     for (const element of types) {
       const fullName = within(scope, element.name)
@@ -86,9 +99,11 @@ export class Names {
   }
 
   #addExtensions(file: ProtoFile, all: readonly Extend[], scope: string): void {
-    for (const element of all.flatMap(({ fields }) => fields)) {
-      const fullName = within(scope, element.name)
-      this.#extensions.set(fullName, { fullName, element, file })
+    for (const { type: extended, fields } of all) {
+      for (const element of fields) {
+        const fullName = within(scope, element.name)
+        this.#extensions.set(fullName, { fullName, element, file, extended, scope })
+      }
     }
   }
 }

@@ -36,7 +36,7 @@ export class ProtobufSchema implements Schema {
 
   constructor(text: string, { references = [], isNew = false }: ParseOptions) {
     checkSize(text, references)
-    const files = new Map(references.map((each) => [each.name, fileOf(each.text)]))
+    const files = new Map(references.map(({ name, text }) => [name, fileOf(text, name)]))
     const file = fileOf(text)
     this.#names = new Names(file, files)
     this.canonical = printProtoFile(file)
@@ -80,14 +80,15 @@ export class ProtobufSchema implements Schema {
 }
 
 /** Some clients send a descriptor in base64 instead of the text. */
-function fileOf(text: string): ProtoFile {
+function fileOf(text: string, reference?: string): ProtoFile {
   try {
     return parseProtoFile(text)
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
     const file = descriptorOf(text)
     if (file !== undefined) return file
-    throw new SchemaError(`Could not parse Protobuf - ${error.message}`)
+    const wrapped = new SchemaError(`Could not parse Protobuf - ${error.message}`)
+    throw Object.assign(wrapped, { reference, advice: error.advice })
   }
 }
 

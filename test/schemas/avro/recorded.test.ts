@@ -10,13 +10,7 @@ import {
 } from '../../../src/schemas/compatibility.ts'
 import { DataError, type Difference, SchemaError } from '../../../src/schemas/format.ts'
 import { schemaGuid } from '../../../src/schemas/guid.ts'
-import { javaNumber, jsonText } from '../../../src/schemas/java-json.ts'
-import {
-  isJsonArray,
-  isJsonObject,
-  type JsonValue,
-  parseJson,
-} from '../../../src/schemas/json-value.ts'
+import { parseJson } from '../../../src/schemas/json-value.ts'
 import { referenceJson } from '../../support/vectors.ts'
 
 const cases = <T>(file: string): T[] => referenceJson(`schema-registry/${file}.json`)
@@ -152,23 +146,11 @@ interface DataCase {
   json: string
   hex?: string
   error?: string
-  reader?: string
-  read?: string
-  readError?: string
 }
 
 /** Java 17 writes some doubles with a digit more than they need. */
 const shortest = (json: string): string =>
   json.replace(/-?\d+\.\d+(E-?\d+)?/g, (number) => String(Number(number)))
-
-/** Java's maps have no order. */
-function sorted(value: JsonValue): JsonValue {
-  if (isJsonArray(value)) return value.map(sorted)
-  if (!isJsonObject(value)) return value
-  return new Map([...value].sort().map(([name, each]) => [name, sorted(each)]))
-}
-
-const comparable = (json: string): string => jsonText(sorted(parseJson(shortest(json))), javaNumber)
 
 describe('the binary form of a value', () => {
   // One case has no data: Java cannot make any for an empty union.
@@ -182,41 +164,12 @@ describe('the binary form of a value', () => {
   test.each(data.filter(({ hex }) => hex !== undefined))('$name: $json', (given) => {
     const { root } = parseAvro(given.schema)
     const bytes = Buffer.from(given.hex!, 'hex')
-    const json = compileReader(root, root, 'standard')(sourceOf(bytes))
+    const json = compileReader(root, 'standard')(sourceOf(bytes))
     expect(shortest(json)).toBe(shortest(given.json))
     expect(encodeValue(root, parseJson(given.json), 'standard').toString('hex')).toBe(given.hex)
 
-    const plain = compileReader(root, root, 'plain')
+    const plain = compileReader(root, 'plain')
     const again = encodeValue(root, parseJson(plain(sourceOf(bytes))), 'plain')
-    expect(plain(sourceOf(again)), 'without the names in unions').toBe(plain(sourceOf(bytes)))
+    expect(again.toString('hex'), 'after a round trip through plain JSON').toBe(given.hex)
   })
-
-  test.each(data.filter(({ reader }) => reader !== undefined))(
-    '$name is read as $read',
-    (given) => {
-      const read = compileReader(
-        parseAvro(given.schema).root,
-        parseAvro(given.reader!).root,
-        'standard',
-      )
-      const source = sourceOf(Buffer.from(given.hex!, 'hex'))
-      if (given.readError === undefined) {
-        expect(comparable(read(source))).toBe(comparable(given.read!))
-        return
-      }
-      const reason = given.readError.replace(/^[\w.]+: /, '')
-      expect(() => read(source)).toThrow(expect.objectContaining({ reason }))
-    },
-  )
-})
-
-test('a field with the name of another one as alias is read as itself', () => {
-  const fields = '[{"name":"a","type":"int","aliases":["b"]},{"name":"b","type":"int"}'
-  const writer = parseAvro(`{"type":"record","name":"R","fields":${fields}]}`)
-  const reader = parseAvro(
-    `{"type":"record","name":"R","fields":${fields},{"name":"c","type":"int","default":3}]}`,
-  )
-  const read = compileReader(writer.root, reader.root, 'standard')
-  expect(read(sourceOf(Buffer.of(2, 4)))).toBe('{"a":1,"b":2,"c":3}')
-  expect(writer.codec.decode(Buffer.of(2, 4), 'standard')).toBe('{"a":1,"b":2}')
 })

@@ -60,10 +60,29 @@ describe('the validation of a record', () => {
     ['a pattern may contain a lookahead', '{"pattern":"^(?!x)"}', '"xa"', false],
   ])('%s', (_, schema, record, isFitting) => {
     const { codec } = parseJsonSchema(schema)
-    if (isFitting)
-      expect(codec.decode(Buffer.from(record), 'plain')).toBe(record.replace('11e-1', '1.1'))
+    if (isFitting) expect(codec.decode(Buffer.from(record), 'plain')).toBe(record)
     else expect(() => codec.encode(record)).toThrow(expect.objectContaining({ name: 'DataError' }))
   })
+})
+
+// The verdicts are those of everit-json-schema 1.14.6, which Confluent's serializers use.
+test.each([
+  ['email', 'a.b@x.org', ['a..b@x.org', '.a@x.org', 'a@localhost', 'a(b@x.org', 'a@x=y.org']],
+  ['uri', 'http://a/b%20c', ['http://a/b c', 'http://a/%zz', 'http://a/{b}', 'a:', '/b']],
+  ['uri-reference', '../b#c', ['\\b', '#a#b']],
+  ['uri-template', '/a/{b}', ['/a/{b']],
+  ['date-time', '2026-12-24T18:30:00+01:00', ['2026-12-24T18:30:00+0100', '2026-12-24t18:30:00z']],
+  ['time', '18:30:00Z', ['23:59:60Z', '18:30:00+24:00']],
+  ['hostname', 'köln.de', ['1.2.3.4', 'a_b']],
+  ['ipv4', '10.0.0.1', ['010.0.0.1']],
+  ['json-pointer', '/a~0', ['a', '/a~']],
+  ['relative-json-pointer', '1/a', ['/a', '01/a']],
+  ['regex', '(?i)a++', ['(a']],
+])('the format %s accepts %s and rejects %j', (format, valid, invalid) => {
+  const { codec } = parseJsonSchema(`{"format":"${format}"}`)
+  const encode = (text: string) => codec.encode(JSON.stringify(text), 'plain')
+  expect(JSON.parse(String(encode(valid)))).toBe(valid)
+  for (const text of invalid) expect(() => encode(text), text).toThrow(`not a valid ${format}`)
 })
 
 describe('a reference is resolved', () => {

@@ -81,7 +81,7 @@ describe('a record is refused', () => {
   )
 
   test.each([
-    ['without data', '', 'a message that the schema does not have'],
+    ['without indexes, in unknown fields', '7801', 'a message that the schema does not have'],
     ['of a message that is not there', '0204', 'a message that the schema does not have'],
     ['with 2 billion message indexes', 'feffffff0f00', 'a message that the schema does not have'],
     ['with a length of 2 GB', '0012ffffffff07', 's: a value of 2147483647 bytes, but only 0'],

@@ -47,8 +47,8 @@ test('the defaults of a descriptor are in its text, which can be read again', ()
   const again = protobuf.parse(canonical, { isNew: true })
   expect(again.canonical).toBe(canonical)
   expect(protobuf.parse(again.formatted('serialized')).canonical).toBe(canonical)
-  expect(again.codec.decode(Buffer.of(0), 'plain')).toBe(
-    '{"a":"/wAieA==","b":"","c":"YWJj","f":1000000,"s":"\\"é"}',
+  expect(again.codec.decode(Buffer.of(0), 'standard')).toBe(
+    '{"a":"/wAieA==","b":"","c":"YWJj","f":1000000.0,"s":"\\"é"}',
   )
 })
 

@@ -3,7 +3,7 @@
  * ids. If one of the ids belongs to another schema there, the schemas of the subject get new ids.
  */
 import type { CompatibilityLevel } from '../../../schemas/compatibility.ts'
-import { DataError, SchemaError } from '../../../schemas/format.ts'
+import { DataError, SchemaError, UnprintableError } from '../../../schemas/format.ts'
 import { inParallel } from '../../connect/in-parallel.ts'
 import { parseContent } from '../../connect/parse-schema.ts'
 import {
@@ -206,6 +206,7 @@ function canRead(read: (data: Uint8Array, form: 'plain') => unknown, data: Uint8
     read(data, 'plain')
     return true
   } catch (error) {
+    if (error instanceof UnprintableError) return true
     if (error instanceof DataError || error instanceof SyntaxError) return false
     throw error
   }

@@ -4,30 +4,36 @@ import { refusing } from '../../refusing.ts'
 import { type Names, within } from '../names.ts'
 import { decodeMessage } from './decode-message.ts'
 import { encodeMessage } from './encode-message.ts'
-import { indexesOf, readMessageName, writeIndexes } from './message-indexes.ts'
+import { indexesOf, listMessageNames, readMessageName, writeIndexes } from './message-indexes.ts'
 import { type MessageType, MessageTypes } from './message-type.ts'
 import { MessagePrinter } from './print-message.ts'
 import { MessageReader } from './read-message.ts'
 import { type MessageValue, missingFields } from './values.ts'
 
+interface RecordType {
+  readonly type: MessageType
+  /** Where the message begins, after its indexes. */
+  readonly start: number
+}
+
 export class ProtobufCodec implements SchemaCodec {
   readonly #names: Names
-  readonly #types: MessageTypes
+  readonly #types: { readonly [form in JsonForm]: MessageTypes }
   #hasRequired: boolean | undefined
-  #first: MessageType | undefined
+  readonly #first: { [form in JsonForm]?: MessageType } = {}
 
   constructor(names: Names) {
     this.#names = names
-    this.#types = new MessageTypes(names)
+    this.#types = { standard: new MessageTypes(names), plain: new MessageTypes(names, 'plain') }
   }
 
   decode(data: Uint8Array, form: JsonForm, keepsFieldNames = false): string {
     return refusing(DataError, () => {
-      const { type, start } = this.#typeOfRecord(data)
+      const { type, start } = this.#typeOfRecord(data, form)
       const message = decodeMessage(type, data.subarray(start))
       this.#checkRequired(message)
       const unpack = (typeName: string, packed: Uint8Array) => {
-        const type = this.#types.find(typeName)
+        const type = this.#types[form].find(typeName)
         return type === undefined ? undefined : decodeMessage(type, packed)
       }
       return new MessagePrinter({ form, keepsFieldNames, unpack }).message(message)
@@ -39,10 +45,19 @@ export class ProtobufCodec implements SchemaCodec {
       const indexes = message === undefined ? undefined : indexesOf(this.#names.recordFile, message)
       if (indexes === undefined)
         throw new DataError(`The schema has no message ${message ?? ''}`.trimEnd())
-      const value = this.#read(this.#type(message!), jsonOf(json, form), form)
+      const value = this.#read(this.#types[form].find(message!)!, jsonOf(json, form), form)
       this.#checkRequired(value)
       return encodeMessage(value, writeIndexes(indexes))
     })
+  }
+
+  listMessages(): string[] {
+    const { types, packageName } = this.#names.recordFile
+    return listMessageNames(types, packageName)
+  }
+
+  findMessage(data: Uint8Array): string {
+    return this.#typeOfRecord(data, 'plain').type.fullName
   }
 
   get firstMessage(): string | undefined {
@@ -52,21 +67,38 @@ export class ProtobufCodec implements SchemaCodec {
   }
 
   #read(type: MessageType, json: JsonValue, form: JsonForm): MessageValue {
-    const typeNamed = (name: string) => this.#types.find(name)
+    const typeNamed = (name: string) => this.#types[form].find(name)
     return new MessageReader({ form, typeNamed, pack: encodeMessage }).message(type, json)
   }
 
   /** Nearly all records are the first message, which a single 0 means. */
-  #typeOfRecord(data: Uint8Array): { readonly type: MessageType; readonly start: number } {
-    if (data[0] === 0 && this.#first !== undefined) return { type: this.#first, start: 1 }
-    const { name, start } = readMessageName(this.#names.recordFile, data)
-    const type = this.#type(name)
-    if (data[0] === 0) this.#first = type
-    return { type, start }
+  #typeOfRecord(data: Uint8Array, form: JsonForm): RecordType {
+    const first = this.#first[form]
+    if (data[0] === 0 && first !== undefined) return { type: first, start: 1 }
+    try {
+      const { name, start } = readMessageName(this.#names.recordFile, data)
+      const type = this.#types[form].find(name)!
+      if (data[0] === 0) this.#first[form] = type
+      return { type, start }
+    } catch (error) {
+      const type = form === 'plain' ? this.#findUnindexedType(data) : undefined
+      if (type === undefined) throw error
+      return { type, start: 0 }
+    }
   }
 
-  #type(fullName: string): MessageType {
-    return this.#types.find(fullName)!
+  /**
+   * @kafkajs/confluent-schema-registry writes no message indexes. Many byte strings parse as
+   * unknown fields, so the data only counts as the first message if it has none.
+   */
+  #findUnindexedType(data: Uint8Array): MessageType | undefined {
+    const type = this.#types.plain.find(this.firstMessage ?? '')
+    try {
+      return type && decodeMessage(type, data).unknown === undefined ? type : undefined
+    } catch (error) {
+      if (error instanceof DataError) return undefined
+      throw error
+    }
   }
 
   #checkRequired(message: MessageValue): void {
@@ -82,5 +114,5 @@ function jsonOf(text: string, form: JsonForm): JsonValue {
   const word = text.trim()
   return form === 'standard' && /^[a-z_]\w*$/i.test(word) && !/^(true|false|null)$/.test(word)
     ? word
-    : parseJson(text)
+    : parseJson(text, { rejectsDuplicates: form === 'plain' })
 }

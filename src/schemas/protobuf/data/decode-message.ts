@@ -1,6 +1,7 @@
+import { unsignedVarintSize, writeUnsignedVarint } from '../../../base/varint.ts'
 import { DataError } from '../../format.ts'
 import type { MessageField, MessageType } from './message-type.ts'
-import { emptyMessage, type MessageValue, type Single, setValue } from './values.ts'
+import { addUnknown, emptyMessage, type MessageValue, type Single, setValue } from './values.ts'
 import { depthMax, fieldsMax, WireInput, wireTypes } from './wire-input.ts'
 
 /** Throws a DataError if the data does not fit the message to its last byte. */
@@ -14,43 +15,59 @@ export function decodeMessage(
   return message
 }
 
-function readFields(message: MessageValue, input: WireInput, depth: number): void {
+/** `group` is the number of the group field whose end tag closes this message. */
+function readFields(message: MessageValue, input: WireInput, depth: number, group?: number): void {
   if (depth > depthMax) throw new DataError(`more than ${depthMax} levels of messages`)
   input.countFields(message.type.fields.length)
-  while (!input.isAtEnd) {
+  while (group !== undefined || !input.isAtEnd) {
+    const start = input.position
     const { number, wireType } = input.tag()
+    if (wireType === wireTypes.groupEnd && number === group) return
     const field = message.type.byNumber.get(number)
-    if (field === undefined) {
-      input.skip(wireType, number)
-      continue
-    }
     try {
-      readField(message, field, wireType, input, depth)
+      if (field === undefined) input.skip(wireType, number)
+      else if (readField(message, field, wireType, input, depth)) continue
     } catch (error) {
-      throw error instanceof DataError ? error.within(field.name) : error
+      throw error instanceof DataError && field !== undefined ? error.within(field.name) : error
     }
+    addUnknown(message, number, input.since(start))
   }
 }
 
+/** False: the value was skipped, and counts as an unknown field. */
 function readField(
   message: MessageValue,
   field: MessageField,
   wireType: number,
   input: WireInput,
   depth: number,
-): void {
+): boolean {
   if (wireType === field.wireType) {
     const value = readSingle(message, field, input, depth)
     if (value !== undefined) add(message, field, value)
-  } else if (field.isRepeated && wireType === wireTypes.bytes) {
-    // Packed. Writers may choose, whatever the schema says.
-    input.within(() => {
-      while (!input.isAtEnd) {
-        const value = readSingle(message, field, input, depth)
-        if (value !== undefined) add(message, field, value)
-      }
-    })
-  } else input.skip(wireType, field.number)
+    return value !== undefined
+  }
+  if (!field.isRepeated || field.kind === 'message' || wireType !== wireTypes.bytes) {
+    input.skip(wireType, field.number)
+    return false
+  }
+  // Packed. Writers may choose, whatever the schema says.
+  input.within(() => {
+    while (!input.isAtEnd) {
+      const start = input.position
+      const value = readSingle(message, field, input, depth)
+      if (value !== undefined) add(message, field, value)
+      else addUnknown(message, field.number, Buffer.concat([encodeTag(field), input.since(start)]))
+    }
+  })
+  return true
+}
+
+function encodeTag({ number, wireType }: MessageField): Buffer {
+  const tag = number * 8 + wireType
+  const bytes = Buffer.alloc(unsignedVarintSize(tag))
+  writeUnsignedVarint(bytes, 0, tag)
+  return bytes
 }
 
 function add(message: MessageValue, field: MessageField, value: Single): void {
@@ -127,7 +144,8 @@ function readSingle(
       // A message that comes in parts is one message.
       const earlier = field.isRepeated ? undefined : message.values[field.position]
       const inner = (earlier as MessageValue | undefined) ?? emptyMessage(field.message())
-      input.within(() => readFields(inner, input, depth + 1))
+      if (field.wireType === wireTypes.groupStart) readFields(inner, input, depth + 1, field.number)
+      else input.within(() => readFields(inner, input, depth + 1))
       return inner
     }
   }

@@ -14,13 +14,17 @@ export function encodeMessage(message: MessageValue, head: Uint8Array = new Uint
   return Buffer.from(output.bytes.subarray(0, output.length))
 }
 
-function writeFields({ type, values }: MessageValue): void {
+function writeFields({ type, values, unknown, writesDefaults }: MessageValue): void {
+  // Unknown fields keep the place that their writer, who knew them, gave them.
+  const pending = unknown && [...unknown].sort(([a], [b]) => b - a)
   for (const field of type.fields) {
+    if (pending !== undefined) writeUnknown(pending, field.number)
     const value = values[field.position]
     if (value === undefined) continue
     if (value instanceof Map) for (const entry of value.values()) writeField(field, entry)
     else if (!Array.isArray(value)) {
-      if (field.hasPresence || field.kind === 'message' || !isZero(value)) writeField(field, value)
+      const isKept = writesDefaults || field.hasPresence || field.kind === 'message'
+      if (isKept || !isZero(value)) writeField(field, value)
     } else if (!field.isPacked) for (const each of value) writeField(field, each)
     else if (value.length > 0) {
       writeTag(field, wireTypes.bytes)
@@ -28,6 +32,14 @@ function writeFields({ type, values }: MessageValue): void {
         for (const each of value) writeSingle(field, each)
       })
     }
+  }
+  if (pending !== undefined) writeUnknown(pending, Infinity)
+}
+
+/** Writes and removes the fields below this number. `pending` has the highest number first. */
+function writeUnknown(pending: [number, Uint8Array[]][], below: number): void {
+  while (pending.length > 0 && pending.at(-1)![0] < below) {
+    for (const bytes of pending.pop()![1]) output.all(bytes)
   }
 }
 
@@ -39,7 +51,9 @@ function isZero(value: Single): boolean {
 
 function writeField(field: MessageField, value: Single): void {
   writeTag(field, field.wireType)
-  writeSingle(field, value)
+  if (field.wireType !== wireTypes.groupStart) return writeSingle(field, value)
+  writeFields(value as MessageValue)
+  writeTag(field, wireTypes.groupEnd)
 }
 
 function writeTag({ number }: MessageField, wireType: number): void {

@@ -12,6 +12,7 @@ import {
 } from '../../../base/varint.ts'
 import { DataError } from '../../format.ts'
 import { within } from '../names.ts'
+import { isMapEntry } from '../normalize/normalize-file.ts'
 import type { Message, ProtoFile, Type } from '../syntax/tree.ts'
 
 /** The first message is the single byte 0, instead of a count and its position. */
@@ -41,6 +42,14 @@ export function indexesOf(file: ProtoFile, fullName: string): number[] | undefin
     types = messages[index]!.types
   }
   return indexes
+}
+
+/** The full names of all messages in a file, each followed by those nested in it. */
+export function listMessageNames(types: readonly Type[], scope: string): string[] {
+  return messagesOf(types).flatMap((message) => {
+    const name = within(scope, message.name)
+    return isMapEntry(message) ? [] : [name, ...listMessageNames(message.types, name)]
+  })
 }
 
 /** The full name of a record's message, and where its data begins. */

@@ -1,9 +1,9 @@
-import { DataError } from '../../format.ts'
+import { DataError, type JsonForm } from '../../format.ts'
 import { type Declared, type Names, within } from '../names.ts'
 import { isMapEntry, mapEntryFields } from '../normalize/normalize-file.ts'
 import { optionText } from '../syntax/options.ts'
 import { isScalar, type Scalar } from '../syntax/scalars.ts'
-import type { Enum, Field, Message, ProtoFile } from '../syntax/tree.ts'
+import type { Enum, Field, Group, Message, ProtoFile } from '../syntax/tree.ts'
 import { quotedForHtml } from './html-json.ts'
 import { wireTypes } from './wire-input.ts'
 
@@ -32,7 +32,7 @@ export interface MessageField {
   readonly isRequired: boolean
   /** A record says whether the field is set, also with its default value. */
   readonly hasPresence: boolean
-  /** Only then JSON shows nothing for a field that is not set. In proto2 it shows the default. */
+  /** Confluent's tools omit such a field if it is unset, but print the default in proto2. */
   readonly isProto3Optional: boolean
   readonly oneof: string | undefined
   readonly defaultText: string | undefined
@@ -52,6 +52,8 @@ export interface EnumType {
   readonly isClosed: boolean
 }
 
+type UnplacedField = Omit<MessageField, 'position'>
+
 type Part = Pick<MessageField, 'kind' | 'enum' | 'message' | 'isMap'>
 
 /** The types of one schema. Each is made when a record needs it. */
@@ -59,8 +61,12 @@ export class MessageTypes {
   readonly names: Names
   readonly #types = new Map<Message, MessageType>()
 
-  constructor(names: Names) {
+  readonly #form: JsonForm
+
+  /** Confluent's tools ignore groups and extensions, so only the plain form has them. */
+  constructor(names: Names, form: JsonForm = 'standard') {
     this.names = names
+    this.#form = form
   }
 
   /** Undefined if the name is unknown, or that of an enum. */
@@ -73,27 +79,55 @@ export class MessageTypes {
   #of({ fullName, element, file }: Declared<Message>): MessageType {
     const known = this.#types.get(element)
     if (known !== undefined) return known
-    const all = [
-      ...element.fields.map((field) => ({ field, oneof: undefined })),
+    const declared = [
+      ...element.fields.map((field) => this.#field(field, undefined, fullName, file)),
       ...element.oneofs.flatMap(({ name, fields }) =>
-        fields.map((field) => ({ field, oneof: name })),
+        fields.map((field) => this.#field(field, name, fullName, file)),
       ),
-    ].sort((a, b) => a.field.number - b.field.number)
-    const fields = all.map(({ field, oneof }, position) => ({
-      position,
-      ...this.#field(field, oneof, fullName, file),
-    }))
-    const type = typeOf(fullName, fields)
+    ]
+    if (this.#form === 'plain') {
+      declared.push(
+        ...element.groups.map((group) => this.#group(group, undefined, fullName, file)),
+        ...element.oneofs.flatMap(({ name, groups }) =>
+          groups.map((group) => this.#group(group, name, fullName, file)),
+        ),
+        ...(element.extensions.length > 0 ? this.#extensions(fullName) : []),
+      )
+    }
+    const type = typeOf(fullName, numberFields(declared))
     this.#types.set(element, type)
     return type
   }
 
-  #field(
-    field: Field,
-    oneof: string | undefined,
-    scope: string,
-    file: ProtoFile,
-  ): Omit<MessageField, 'position'> {
+  /** A group is a nested message, and a field that has its name in lower case. */
+  #group(group: Group, oneof: string | undefined, scope: string, file: ProtoFile): UnplacedField {
+    const { label, name, number } = group
+    const fullName = within(scope, name)
+    let type: MessageType | undefined
+    const message = () => {
+      type ??= typeOf(
+        fullName,
+        numberFields(group.fields.map((field) => this.#field(field, undefined, fullName, file))),
+      )
+      return type
+    }
+    const field = { ...plain, label, name: name.toLowerCase(), number, type: 'bytes' }
+    return {
+      ...this.#field(field, oneof, scope, file),
+      ...{ kind: 'message', message, wireType: wireTypes.groupStart },
+    }
+  }
+
+  /** Protobuf's JSON mapping names an extension `[package.name]`. */
+  #extensions(extended: string): UnplacedField[] {
+    return this.names.listExtensions(extended).map(({ fullName, element, scope, file }) => {
+      const name = `[${fullName}]`
+      const field = this.#field(element, undefined, scope, file)
+      return { ...field, name, jsonName: name, quotedName: `"${name}"`, hasPresence: true }
+    })
+  }
+
+  #field(field: Field, oneof: string | undefined, scope: string, file: ProtoFile): UnplacedField {
     const { name, number, label, options } = field
     const part = this.#part(field, scope, file)
     const isRepeated = label === 'repeated' || part.isMap
@@ -153,6 +187,12 @@ const plain = { label: undefined, keyType: undefined, options: [] } as const
 
 function noMessage(): never {
   throw new Error('This field is no message')
+}
+
+function numberFields(fields: UnplacedField[]): MessageField[] {
+  return fields
+    .sort((a, b) => a.number - b.number)
+    .map((field, position) => ({ position, ...field }))
 }
 
 function typeOf(fullName: string, fields: readonly MessageField[]): MessageType {

@@ -6,7 +6,13 @@ import { quoted } from '../../java-json.ts'
 import { quotedForHtml } from './html-json.ts'
 import type { EnumType, MessageField } from './message-type.ts'
 import { printReadable } from './readable.ts'
-import { emptyMessage, type MessageValue, type Single, type Value } from './values.ts'
+import {
+  emptyMessage,
+  type MessageValue,
+  type Single,
+  unknownMember,
+  type Value,
+} from './values.ts'
 import { type Printer, printWellKnown } from './well-known.ts'
 
 export interface PrintOptions {
@@ -19,12 +25,14 @@ export interface PrintOptions {
 }
 
 export class MessagePrinter implements Printer {
+  readonly form: JsonForm
   readonly quoted: Printer['quoted']
   readonly unpack: Printer['unpack']
   readonly #options: PrintOptions
 
   constructor(options: PrintOptions) {
     this.#options = options
+    this.form = options.form
     this.unpack = options.unpack
     this.quoted = options.form === 'standard' ? quotedForHtml : quoted
   }
@@ -34,16 +42,22 @@ export class MessagePrinter implements Printer {
     return readable ?? printWellKnown(message, this) ?? `{${this.members(message)}}`
   }
 
-  members({ type, values }: MessageValue): string {
+  members({ type, values, unknown }: MessageValue): string {
     const { keepsFieldNames = false, leavesOutDefaults = false } = this.#options
     let json = ''
     for (const field of type.fields) {
-      const value = values[field.position] ?? (leavesOutDefaults ? undefined : defaultValue(field))
+      // A default that is printed for an unset field would set the field when it is read back.
+      const isOmitted = leavesOutDefaults || (this.form === 'plain' && field.hasPresence)
+      const value = values[field.position] ?? (isOmitted ? undefined : defaultValue(field))
       if (value === undefined) continue
       if (json !== '') json += ','
       json += `${keepsFieldNames ? `"${field.name}"` : field.quotedName}:${this.#value(field, value)}`
     }
-    return json
+    if (unknown === undefined || this.form === 'standard') return json
+    const fields = [...unknown].map(
+      ([number, parts]) => `"${number}":"${base64(Buffer.concat(parts))}"`,
+    )
+    return `${json}${json === '' ? '' : ','}"${unknownMember}":{${fields.join(',')}}`
   }
 
   single(field: MessageField, given: Single | undefined): string {

@@ -3,11 +3,18 @@ import { DataError, type JsonForm } from '../../format.ts'
 import { isJsonArray, isJsonObject, type JsonValue } from '../../json-value.ts'
 import type { MessageField, MessageType } from './message-type.ts'
 import { misfit } from './misfit.ts'
-import { readScalar } from './read-scalar.ts'
+import { readBase64, readScalar } from './read-scalar.ts'
 import { readReadable } from './readable.ts'
-import { emptyMessage, type MessageValue, type Single, setValue } from './values.ts'
+import {
+  addUnknown,
+  emptyMessage,
+  type MessageValue,
+  type Single,
+  setValue,
+  unknownMember,
+} from './values.ts'
 import { type Reader, readWellKnown } from './well-known.ts'
-import { depthMax } from './wire-input.ts'
+import { depthMax, WireInput } from './wire-input.ts'
 
 export interface ReadOptions extends Pick<Reader, 'typeNamed' | 'pack'> {
   readonly form: JsonForm
@@ -16,11 +23,11 @@ export interface ReadOptions extends Pick<Reader, 'typeNamed' | 'pack'> {
 export class MessageReader implements Reader {
   readonly typeNamed: Reader['typeNamed']
   readonly pack: Reader['pack']
-  readonly #form: JsonForm
+  readonly form: JsonForm
   #depth = 0
 
   constructor({ form, typeNamed, pack }: ReadOptions) {
-    this.#form = form
+    this.form = form
     this.typeNamed = typeNamed
     this.pack = pack
   }
@@ -28,7 +35,7 @@ export class MessageReader implements Reader {
   /** Throws a DataError that names the field which does not fit. */
   message(type: MessageType, json: JsonValue): MessageValue {
     if (++this.#depth > depthMax) throw new DataError(`more than ${depthMax} levels of messages`)
-    const readable = this.#form === 'plain' ? readReadable(type, json) : undefined
+    const readable = this.form === 'plain' ? readReadable(type, json) : undefined
     const message = readable ?? readWellKnown(type, json, this) ?? this.fields(type, json)
     this.#depth--
     return message
@@ -36,11 +43,12 @@ export class MessageReader implements Reader {
 
   fields(type: MessageType, json: JsonValue): MessageValue {
     if (!isJsonObject(json)) {
-      return misfit(this.#form, 'Expect message object but got', 'an object', json)
+      return misfit(this.form, 'Expect message object but got', 'an object', json)
     }
     const message = emptyMessage(type)
     for (const [name, value] of json) {
       inField(name, () => {
+        if (name === unknownMember && this.form === 'plain') return readUnknown(message, value)
         const field = type.byName.get(name)
         if (field === undefined) {
           this.#refuse(
@@ -56,7 +64,7 @@ export class MessageReader implements Reader {
 
   /** A value that is neither repeated nor a map. */
   single(field: MessageField, json: JsonValue): Single {
-    if (field.kind !== 'message') return readScalar(field, json, this.#form)
+    if (field.kind !== 'message') return readScalar(field, json, this.form)
     return this.message(field.message(), json)
   }
 
@@ -84,27 +92,48 @@ export class MessageReader implements Reader {
 
   #list(field: MessageField, json: JsonValue): Single[] {
     if (!isJsonArray(json)) {
-      return misfit(this.#form, 'Expect an array but found', 'an array', json)
+      return misfit(this.form, 'Expect an array but found', 'an array', json)
     }
     return json.map((each, index) => inField(`[${index}]`, () => this.single(field, each)))
   }
 
   #map(entry: MessageType, json: JsonValue): Map<string, MessageValue> {
     if (!isJsonObject(json)) {
-      return misfit(this.#form, 'Expect a map object but found', 'an object', json)
+      return misfit(this.form, 'Expect a map object but found', 'an object', json)
     }
     const [key, value] = [entry.fields[0]!, entry.fields[1]!]
     const entries = [...json].map(([name, each]): [string, MessageValue] =>
       inField(name, () => {
         const values = [this.single(key, name), this.single(value, each)]
-        return [String(values[0]), { ...emptyMessage(entry), values }]
+        return [
+          String(values[0]),
+          { ...emptyMessage(entry), values, writesDefaults: this.form === 'plain' },
+        ]
       }),
     )
-    return new Map(entries)
+    const map = new Map(entries)
+    if (map.size === entries.length || this.form === 'standard') return map
+    throw new DataError('two keys of the map have the same value')
   }
 
   #refuse(java: string, plain: string): never {
-    throw new DataError(this.#form === 'standard' ? java : plain)
+    throw new DataError(this.form === 'standard' ? java : plain)
+  }
+}
+
+/** Each value must be whole fields with the member's number, or it would corrupt the message. */
+function readUnknown(message: MessageValue, json: JsonValue): void {
+  if (!isJsonObject(json)) misfit('plain', '', 'an object of field numbers', json)
+  for (const [name, value] of json) {
+    inField(name, () => {
+      const bytes = readBase64(value, 'plain')
+      for (const input = new WireInput(bytes, 0); !input.isAtEnd; ) {
+        const { number, wireType } = input.tag()
+        if (String(number) !== name) throw new DataError(`the bytes belong to field ${number}`)
+        input.skip(wireType, number)
+      }
+      addUnknown(message, Number(name), bytes)
+    })
   }
 }
 

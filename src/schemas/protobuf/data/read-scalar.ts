@@ -1,5 +1,6 @@
-import { DataError, type JsonForm } from '../../format.ts'
+import { checkUnicode, DataError, type JsonForm } from '../../format.ts'
 import { JsonNumber, type JsonValue } from '../../json-value.ts'
+import { decimalForm, findFloatLoss, parseWholeNumber } from '../../numbers.ts'
 import type { EnumType, MessageField } from './message-type.ts'
 import { misfit } from './misfit.ts'
 import type { Single } from './values.ts'
@@ -11,14 +12,14 @@ export function readScalar(field: MessageField, json: JsonValue, form: JsonForm)
     case 'enum':
       return readEnum(field.enum!, json, form)
     case 'string':
-      if (typeof text === 'string') return text
+      if (typeof text === 'string') {
+        if (form === 'plain') checkUnicode(text)
+        return text
+      }
       if (typeof text === 'boolean') return String(text)
       return misfit(form, 'Not a string value', 'a string', json)
     case 'bytes':
-      if (typeof text === 'string' && /^[\w+/-]*={0,2}$/.test(text)) {
-        return Buffer.from(text, 'base64')
-      }
-      return misfit(form, 'Not a base64 value', 'base64', json)
+      return readBase64(json, form)
     case 'bool':
       if (`${text}` === 'true' || `${text}` === 'false') return `${text}` === 'true'
       return misfit(form, 'Invalid bool value', 'true or false', json)
@@ -30,12 +31,25 @@ export function readScalar(field: MessageField, json: JsonValue, form: JsonForm)
   }
 }
 
+/** Standard or URL-safe, with or without padding. Node would drop characters that are left over. */
+export function readBase64(json: JsonValue, form: JsonForm): Buffer {
+  const text = json instanceof JsonNumber ? json.text : json
+  if (typeof text === 'string' && /^[\w+/-]*={0,2}$/.test(text)) {
+    const bytes = Buffer.from(text, 'base64')
+    const digits = text.replace(/=+$/, '').replaceAll('+', '-').replaceAll('/', '_')
+    const isWhole =
+      form === 'plain' ? bytes.toString('base64url') === digits : digits.length % 4 !== 1
+    if (isWhole) return bytes
+  }
+  return misfit(form, 'Not a base64 value', 'base64', json)
+}
+
 function readEnum(type: EnumType, json: JsonValue, form: JsonForm): number {
   const text = json instanceof JsonNumber ? json.text : String(json)
   if (json === null && type.fullName === 'google.protobuf.NullValue') return 0
   const named = type.numberOf.get(text)
   if (named !== undefined) return named
-  const number = Number(wholeNumber(text) ?? Number.NaN)
+  const number = Number(parseWholeNumber(text) ?? Number.NaN)
   if (number === (number | 0) && (!type.isClosed || type.nameOf.has(number))) return number
   if (form === 'standard') {
     throw new DataError(`Invalid enum value: ${text} for enum type: ${type.fullName}`)
@@ -44,8 +58,6 @@ function readEnum(type: EnumType, json: JsonValue, form: JsonForm): number {
   return misfit(form, '', `a value of the enum ${type.fullName}: ${names}`, json)
 }
 
-const decimalForm = /^([+-]?)(\d+\.?|(?=\.\d))(?:\.?(\d+))?(?:[eE]([+-]?\d+))?$/
-
 function readFloat(kind: 'float' | 'double', json: JsonValue, form: JsonForm): number {
   const text = json instanceof JsonNumber ? json.text : String(json)
   if (/^(NaN|-?Infinity)$/.test(text)) return Number(text)
@@ -53,12 +65,16 @@ function readFloat(kind: 'float' | 'double', json: JsonValue, form: JsonForm): n
     return misfit(form, `Not ${kind === 'float' ? 'a' : 'an'} ${kind} value`, `a ${kind}`, json)
   }
   const number = Number(text)
-  if (Number.isFinite(kind === 'float' ? Math.fround(number) : number)) return number
+  if (Number.isFinite(kind === 'float' ? Math.fround(number) : number)) {
+    const loss = form === 'plain' ? findFloatLoss(text, kind) : undefined
+    if (loss !== undefined) throw new DataError(loss)
+    return number
+  }
   return misfit(form, `Out of range ${kind} value`, `a ${kind}`, json)
 }
 
 function readInteger(kind: string, json: JsonValue, form: JsonForm): number | bigint {
-  const value = wholeNumber(json instanceof JsonNumber ? json.text : String(json))
+  const value = parseWholeNumber(json instanceof JsonNumber ? json.text : String(json))
   const bits = kind.endsWith('64') ? 64 : 32
   const isUnsigned = kind.startsWith('u') || kind.startsWith('fixed')
   const javaKind = `${isUnsigned ? 'u' : ''}int${bits}`
@@ -69,20 +85,4 @@ function readInteger(kind: string, json: JsonValue, form: JsonForm): number | bi
   const end = 2n ** BigInt(isUnsigned ? bits : bits - 1) - 1n
   const java = isUnsigned ? `Out of range ${javaKind} value` : `Not an ${javaKind} value`
   return misfit(form, java, `${expected}, which ends at ${end}`, json)
-}
-
-const digitsMax = 100
-
-/** `1.0` and `1e3` are whole numbers too, with all their digits. */
-function wholeNumber(text: string): bigint | undefined {
-  if (/^-?\d{1,20}$/.test(text)) return BigInt(text)
-  if (text.length > digitsMax || !decimalForm.test(text)) return undefined
-  const [number, exponent = '0'] = text.toLowerCase().split('e') as [string, string?]
-  const [whole, fraction = ''] = number.split('.') as [string, string?]
-  const shift = Number(exponent) - fraction.length
-  if (Math.abs(shift) > digitsMax) return undefined
-  const digits = BigInt(`${whole.replace(/^\+/, '')}${fraction}`)
-  if (shift >= 0) return digits * 10n ** BigInt(shift)
-  const divisor = 10n ** BigInt(-shift)
-  return digits % divisor === 0n ? digits / divisor : undefined
 }

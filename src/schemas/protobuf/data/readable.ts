@@ -3,7 +3,7 @@
  * makes them of the columns of a database. People get `12.34`, `"2026-12-24"` and `"18:30:00"`.
  */
 import { isJsonObject, JsonNumber, type JsonValue } from '../../json-value.ts'
-import { unscaledBytes, unscaledBytesMax, unscaledText } from '../../unscaled.ts'
+import { parseScaled, unscaledBytes, unscaledText } from '../../unscaled.ts'
 import type { MessageType } from './message-type.ts'
 import { fractionText } from './times.ts'
 import { emptyMessage, type MessageValue } from './values.ts'
@@ -15,8 +15,8 @@ interface Readable {
 }
 
 /** Undefined: the message has no form for people, or not with these values. */
-export function printReadable({ type, values }: MessageValue): string | undefined {
-  return readableTypes.get(type.fullName)?.print(values)
+export function printReadable({ type, values, unknown }: MessageValue): string | undefined {
+  return unknown !== undefined ? undefined : readableTypes.get(type.fullName)?.print(values)
 }
 
 export function readReadable(type: MessageType, json: JsonValue): MessageValue | undefined {
@@ -28,12 +28,10 @@ const decimal: Readable = {
   print: ([bytes, , scale]) =>
     bytes === undefined ? undefined : unscaledText(bytes as Uint8Array, Number(scale ?? 0)),
   read: (json) => {
-    const match = json instanceof JsonNumber ? /^(-?\d+)(?:\.(\d+))?$/.exec(json.text) : null
-    if (match === null || match[0].length > unscaledBytesMax) return undefined
-    const [, whole = '', fraction = ''] = match
-    const digits = `${whole}${fraction}`
-    const precision = Math.max(digits.replace(/^-?0*/, '').length, 1)
-    return [unscaledBytes(BigInt(digits)), precision, fraction.length]
+    const parsed = json instanceof JsonNumber ? parseScaled(json.text) : undefined
+    if (parsed === undefined) return undefined
+    const precision = String(parsed.unscaled).replace('-', '').length
+    return [unscaledBytes(parsed.unscaled), precision, parsed.scale]
   },
 }
 

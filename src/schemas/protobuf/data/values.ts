@@ -6,6 +6,20 @@ export interface MessageValue {
   readonly values: (Value | undefined)[]
   /** The position of the field that is set in each oneof. */
   chosen: Map<string, number> | undefined
+  /** Fields that the schema doesn't declare, by number. The bytes include the tags. */
+  unknown?: Map<number, Uint8Array[]>
+  /** Writes default values too, as generated code does for the entries of a map. */
+  readonly writesDefaults?: boolean
+}
+
+/** The member of plain JSON that holds `MessageValue.unknown`: `{"7":"OAE="}`. */
+export const unknownMember = '@unknown'
+
+export function addUnknown(message: MessageValue, number: number, bytes: Uint8Array): void {
+  message.unknown ??= new Map()
+  const parts = message.unknown.get(number)
+  if (parts === undefined) message.unknown.set(number, [bytes])
+  else parts.push(bytes)
 }
 
 /** Integers of 64 bits are numbers if a number can hold them exactly. */

@@ -1,5 +1,5 @@
 /** The types of google/protobuf that have a JSON of their own. */
-import { DataError } from '../../format.ts'
+import { checkUnicode, DataError, type JsonForm } from '../../format.ts'
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../../json-value.ts'
 import type { MessageField, MessageType } from './message-type.ts'
 import { durationText, parseDuration, parseTimestamp, timestampText } from './times.ts'
@@ -7,6 +7,7 @@ import { emptyMessage, type MessageValue, type Single, setValue, type Value } fr
 
 /** Prints the values inside. */
 export interface Printer {
+  readonly form: JsonForm
   message(message: MessageValue): string
   /** Without the braces. */
   members(message: MessageValue): string
@@ -19,6 +20,7 @@ export interface Printer {
 
 /** Reads the values inside. */
 export interface Reader {
+  readonly form: JsonForm
   message(type: MessageType, json: JsonValue): MessageValue
   fields(type: MessageType, json: JsonValue): MessageValue
   single(field: MessageField, json: JsonValue): Single
@@ -69,13 +71,20 @@ const duration: WellKnown = {
 }
 
 const fieldMask: WellKnown = {
-  print: ({ values }, printer) => {
-    const paths = (values[0] ?? []) as string[]
+  print: (message, printer) => {
+    const paths = (message.values[0] ?? []) as string[]
+    // Such paths wouldn't survive the conversion to lowerCamelCase and back.
+    if (printer.form === 'plain' && paths.some((path) => /^$|[A-Z,]/.test(path))) {
+      return `{${printer.members(message)}}`
+    }
     const inJson = paths.map((path) => path.replace(/_([a-z])/g, (_, next) => next.toUpperCase()))
     return printer.quoted(inJson.join(','))
   },
-  read: (type, json) => {
-    const paths = textOf(json, 'paths of fields such as a.b,c').split(',')
+  read: (type, json, reader) => {
+    if (reader.form === 'plain' && isJsonObject(json)) return reader.fields(type, json)
+    const text = textOf(json, 'paths of fields such as a.b,c')
+    if (reader.form === 'plain') checkUnicode(text)
+    const paths = text.split(',')
     const written = paths.filter((path) => path !== '')
     return withValue(
       type,
@@ -140,9 +149,19 @@ const any: WellKnown = {
     if (json.size === 0) return emptyMessage(type)
     const address = textOf(json.get('@type') ?? null, 'a type in "@type"')
     const inner = reader.typeNamed(typeNameOf(address))
-    if (inner === undefined) throw new DataError(`the schema does not know the type ${address}`)
     const rest = new Map([...json].filter(([name]) => name !== '@type'))
+    if (inner === undefined) {
+      if (reader.form === 'plain' && rest.size === 1 && rest.has('value')) {
+        return reader.fields(type, rest.set('type_url', address))
+      }
+      const advice = reader.form === 'plain' ? '; import it, or give its base64 in "value"' : ''
+      throw new DataError(`the schema does not know the type ${address}${advice}`)
+    }
     const isWellKnown = wellKnownOf(inner) !== undefined
+    const extra = isWellKnown ? [...rest.keys()].find((name) => name !== 'value') : undefined
+    if (extra !== undefined && reader.form === 'plain') {
+      throw new DataError(`${inner.fullName} belongs in "value"`, extra)
+    }
     const message = reader.message(inner, isWellKnown ? (rest.get('value') ?? null) : rest)
     const packed = withValue(type, 'type_url', address)
     setValue(packed, type.byName.get('value')!, reader.pack(message))

@@ -32,6 +32,15 @@ export class WireInput {
     return this.#at >= this.#end
   }
 
+  get position(): number {
+    return this.#at
+  }
+
+  /** The bytes that have been read since `start`. */
+  since(start: number): Buffer {
+    return this.#bytes.subarray(start, this.#at)
+  }
+
   countFields(count: number): void {
     this.#fields += count
     if (this.#fields <= this.#fieldsMax) return

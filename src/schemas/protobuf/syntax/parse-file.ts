@@ -30,6 +30,8 @@ export function parseProtoFile(text: string): ProtoFile {
 /** Messages, fields, values of enums and all others: what fills 1 MB in the schemas of people. */
 const declarationsMax = 30_000
 
+const editionAdvice = `Schema registries don't support editions. Use syntax = "proto3"; (or "proto2") instead, and remove the "features" options.`
+
 const labels: ReadonlySet<string> = new Set<Label>(['optional', 'required', 'repeated'])
 
 class Parser {
@@ -67,7 +69,8 @@ class Parser {
       else if (word === 'enum') types.push(once(this.#enum()))
       else if (word === 'extend') allExtends.push(this.#extend())
       else if (word === 'service') services.push(once(this.#service()))
-      else if (word === 'edition') throw scanner.fault('edition is not currently supported')
+      else if (word === 'edition')
+        throw scanner.fault('edition is not currently supported', editionAdvice)
       else throw scanner.fault(`unexpected label: ${word}`)
     }
     const syntax = this.#syntax
@@ -195,14 +198,17 @@ class Parser {
   }
 
   #extend(): Extend {
-    return { type: this.#scanner.word(), fields: this.#fields() }
+    return { type: this.#scanner.word(), fields: this.#fields(true) }
   }
 
-  #fields(): Field[] {
+  /** Confluent's registry accepts a group in `extend`, and leaves it out of the schema. */
+  #fields(dropsGroups = false): Field[] {
     const fields: Field[] = []
     this.#block((word) => {
       const label = this.#label(word)
-      fields.push(this.#field(label, label === undefined ? word : this.#scanner.word()))
+      const type = label === undefined ? word : this.#scanner.word()
+      if (type === 'group' && dropsGroups) this.#group(label)
+      else fields.push(this.#field(label, type))
     })
     return fields
   }

@@ -4,6 +4,8 @@ import { SchemaError } from '../../format.ts'
 const nestingMax = 50
 
 const reasonMax = 200
+/** How far to look back for the start of a statement that has an error. */
+const statementMax = 500
 
 /** Reads the words and signs of a .proto file, and skips blanks and comments before them. */
 export class Scanner {
@@ -84,13 +86,31 @@ export class Scanner {
   }
 
   /** Confluent's registry names the place like this. */
-  fault(reason: string): SchemaError {
+  fault(reason: string, advice?: string): SchemaError {
     // A word can be as long as the text.
     const message = reason.length > reasonMax ? `${reason.slice(0, reasonMax)}…` : reason
     const before = this.#text.slice(0, this.#at)
     const lineStart = before.lastIndexOf('\n') + 1
     const line = before.split('\n').length
-    return new SchemaError(`Syntax error in :${line}:${this.#at - lineStart + 1}: ${message}`)
+    const error = new SchemaError(
+      `Syntax error in :${line}:${this.#at - lineStart + 1}: ${message}`,
+    )
+    error.advice = advice ?? this.#adviseOnSplitName()
+    return error
+  }
+
+  /** protoc allows blanks around the dots of a name, and Google's formatter breaks lines there. */
+  #adviseOnSplitName(): string | undefined {
+    const before = this.#text.slice(Math.max(0, this.#at - statementMax), this.#at + 1)
+    const statement = before
+      .replace(/\/\/.*/g, '')
+      .split(/[;{}]/)
+      .at(-1)!
+    const rest = /^[\w.]*/.exec(this.#text.slice(this.#at + 1, this.#at + statementMax))![0]
+    const named = (statement + rest).replace(/^\s*(?:optional|required|repeated)\s/, ' ')
+    const split = /\w[\w.]*(?:\s+\.|\.\s+)\w[\w.]*/.exec(named)?.[0]
+    if (split === undefined) return undefined
+    return `Write the type name on one line, as ${split.replace(/\s+/, '')}: schema registries don't accept blanks in it.`
   }
 
   #quoted(): string {
