@@ -8,7 +8,7 @@ import { basename, join } from 'node:path'
 export async function pageFiles(build, root) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
-    entryPoints: { page: 'src/page/main.tsx' },
+    entryPoints: { page: 'src/ui/web/main.tsx' },
     outdir: 'dist',
     bundle: true,
     splitting: true,
@@ -25,7 +25,7 @@ export async function pageFiles(build, root) {
   const files = Object.fromEntries(outputFiles.map(({ path, text }) => [basename(path), text]))
   // The browser keeps the files until their content changes.
   const hash = createHash('sha256').update(JSON.stringify(files)).digest('hex').slice(0, 12)
-  const page = readFileSync(join(root, 'src', 'page', 'page.html'), 'utf8')
+  const page = readFileSync(join(root, 'src/ui/web/page.html'), 'utf8')
   return {
     ...files,
     'page.html': page.replaceAll('HASH', hash),

@@ -28,11 +28,11 @@ const options = {
 await import('./ts.mjs')
 const { toolNames } = await import('../src/cli/tools.ts')
 const commands = {
-  jackdaw: 'src/cli/jackdaw/main.ts',
+  jackdaw: 'src/cli/main.ts',
   broker: 'src/broker/entry.ts',
   ...Object.fromEntries(toolNames.map((name) => [name, `src/cli/tools/${name}/main.ts`])),
   // What `import … from 'jackdaw'` gives; see below.
-  library: 'src/cli/library.ts',
+  library: 'src/library/index.ts',
 }
 
 const { outputFiles, metafile } = await build({

@@ -1,7 +1,7 @@
 /** A screen of the console as a small SVG. */
 
-import { widthOf } from '../src/cli/jackdaw/top/characters.ts'
-import type { Grid, Style } from '../src/cli/jackdaw/top/grid.ts'
+import { widthOf } from '../src/cli/top/characters.ts'
+import type { Grid, Style } from '../src/cli/top/grid.ts'
 
 const cell = { width: 8.4, height: 18 }
 const margin = 12

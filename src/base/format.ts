@@ -1,5 +1,5 @@
 /** Formats numbers for the terminal and the page. */
-import { durationText } from '../base/duration.ts'
+import { durationText } from './duration.ts'
 
 /** Shown for unknown values. */
 export const unknown = '-'

@@ -2,9 +2,10 @@
  * `jackdaw` runs the tools, which parse their own options as Kafka's do, and its own verbs, which
  * control the local cluster.
  */
-import { runTool, systemMachine } from '../run/run-tool.ts'
-import { toolNamed } from '../tools.ts'
-import { type Shorthand, short, toolWords } from './shorthands.ts'
+
+import { type Shorthand, short, toolWords } from './program/shorthands.ts'
+import { runTool, systemMachine } from './run/run-tool.ts'
+import { toolNamed } from './tools.ts'
 
 if (process.argv[2] === 'help' && toolNamed(process.argv[3] ?? '') !== undefined) {
   // Each tool has its own help.
@@ -23,7 +24,9 @@ if (shorthand !== undefined && ['--help', '-h'].includes(machine.argv[1] ?? ''))
   passOn(machine.argv.slice(1))
   void tool()
 } else {
-  void import('./verbs.ts').then(async ({ runVerb }) => process.exit(await runVerb(machine)))
+  void import('./program/program.ts').then(async ({ runVerb }) =>
+    process.exit(await runVerb(machine)),
+  )
 }
 
 /** Replaces the command line of this process, because a tool reads it from there. */
@@ -34,7 +37,7 @@ function passOn(words: readonly string[]): void {
 
 async function printShorthandHelp(shorthand: Shorthand): Promise<void> {
   const [{ shorthandHelp }, { declaration }] = await Promise.all([
-    import('./shorthand-help.ts'),
+    import('./program/shorthand-help.ts'),
     shorthand.load(),
   ])
   machine.stdout.write(shorthandHelp(named, shorthand, declaration))

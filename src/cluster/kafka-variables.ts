@@ -3,8 +3,9 @@
  * confluentinc/cp-kafka, KAFKA_NUM_PARTITIONS is num.partitions. For bitnami/kafka, the name is
  * KAFKA_CFG_NUM_PARTITIONS.
  */
-import { ClusterError } from '../../cluster/brokers.ts'
-import type { Machine } from '../run/machine.ts'
+
+import type { Machine } from '../cli/run/machine.ts'
+import { ClusterError } from './brokers.ts'
 
 /**
  * Variables for Java, for the tools or for clients, such as those of `jackdaw client-config --for

@@ -1,5 +1,5 @@
 /** The port of a verb that serves HTTP. */
-import { refused } from '../errors/tool-error.ts'
+import { refused } from '../cli/errors/tool-error.ts'
 
 const portMax = 65_535
 

@@ -1,5 +1,5 @@
 /** The columns of the tables in the terminal and on the page. */
-import { bytesText, countText, exactText, rateText, timeText, unknown } from './format.ts'
+import { bytesText, countText, exactText, rateText, timeText, unknown } from '../base/format.ts'
 import {
   type GivenUp,
   type InFlight,

@@ -2,8 +2,9 @@
  * Notices changes in a cluster: new leaders, started and stopped brokers, and replicas that join or
  * leave the ISR.
  */
+
+import { plural } from '../base/format.ts'
 import type { PartitionMetadata, TopicMetadata } from '../client/metadata-cache.ts'
-import { plural } from './format.ts'
 import { isInternalTopic } from './topic-samples.ts'
 import type { BrokerState, ClusterEvent } from './types.ts'
 

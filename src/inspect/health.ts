@@ -1,16 +1,16 @@
 /** Judges the state of a cluster from the leaders and in-sync replicas that its brokers report. */
 
-import { groupBy } from '../../base/group-by.ts'
-import { activeController } from '../../client/admin/cluster.ts'
-import type { TopicDescription } from '../../client/admin/describe-topics.ts'
-import { describeTopics } from '../../client/admin/describe-topics.ts'
-import { replicaEnds } from '../../client/admin/offsets.ts'
-import { describeQuorum, type Quorum } from '../../client/admin/quorum.ts'
-import { listTopics } from '../../client/admin/topics.ts'
-import { Cluster } from '../../client/cluster.ts'
-import { partitionKey, type TopicPartition } from '../../client/topic-partition.ts'
-import type { BrokerStatus } from '../../cluster/brokers.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { groupBy } from '../base/group-by.ts'
+import { activeController } from '../client/admin/cluster.ts'
+import type { TopicDescription } from '../client/admin/describe-topics.ts'
+import { describeTopics } from '../client/admin/describe-topics.ts'
+import { replicaEnds } from '../client/admin/offsets.ts'
+import { describeQuorum, type Quorum } from '../client/admin/quorum.ts'
+import { listTopics } from '../client/admin/topics.ts'
+import { Cluster } from '../client/cluster.ts'
+import { partitionKey, type TopicPartition } from '../client/topic-partition.ts'
+import type { BrokerStatus } from '../cluster/brokers.ts'
+import { KafkaError } from '../protocol/errors.ts'
 
 export interface BrokerHealth {
   readonly id: number

@@ -1,8 +1,8 @@
-import { type BrokerStatus, brokerIds, statusOf, stopBrokers } from '../../cluster/brokers.ts'
-import { pauseOrResume } from '../../cluster/pause.ts'
-import { startBrokers } from '../../cluster/start.ts'
-import type { BrokerState, LocalBrokers } from '../../view/types.ts'
-import type { Context } from './context.ts'
+import type { Context } from '../cli/run/context.ts'
+import { type BrokerStatus, brokerIds, statusOf, stopBrokers } from '../cluster/brokers.ts'
+import { pauseOrResume } from '../cluster/pause.ts'
+import { startBrokers } from '../cluster/start.ts'
+import type { BrokerState, LocalBrokers } from './types.ts'
 
 const stateOf: { readonly [state in BrokerStatus['state']]: BrokerState } = {
   running: 'running',

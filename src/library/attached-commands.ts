@@ -2,8 +2,14 @@
  * The commands that a program writes to the standard input of `jackdaw start --attached`: a line of
  * JSON for each, or only the name of a command without options. See docs/reference/test-api.md.
  */
-import type { AttachedCluster } from '../../cluster/attached.ts'
-import type { AttachedKafka } from '../../library/kafka.ts'
+
+import { sentenceOf } from '../cli/errors/exceptions.ts'
+import type { Machine } from '../cli/run/machine.ts'
+import type { AttachedCluster } from '../cluster/attached.ts'
+import { KafkaError } from '../protocol/errors.ts'
+import { elementsOf, membersOf } from '../record-json/json-text.ts'
+import { readRecordJson } from '../record-json/record-json.ts'
+import type { AttachedKafka } from './kafka.ts'
 import type {
   Failure,
   FailureOptions,
@@ -11,12 +17,7 @@ import type {
   KafkaRecord,
   NewRecord,
   ReadOptions,
-} from '../../library/types.ts'
-import { KafkaError } from '../../protocol/errors.ts'
-import { elementsOf, membersOf } from '../../record-json/json-text.ts'
-import { readRecordJson } from '../../record-json/record-json.ts'
-import { sentenceOf } from '../errors/exceptions.ts'
-import type { Machine } from '../run/machine.ts'
+} from './types.ts'
 
 interface Request {
   readonly command: string
@@ -115,7 +116,7 @@ export class AttachedCommands {
 
   /** The cluster starts sooner without the code of the clients. */
   async #loaded(): Promise<AttachedKafka> {
-    const { AttachedKafka } = await import('../../library/kafka.ts')
+    const { AttachedKafka } = await import('./kafka.ts')
     this.#kafka ??= new AttachedKafka(this.#cluster, () => this.#newDecoder())
     return this.#kafka
   }
@@ -124,7 +125,7 @@ export class AttachedCommands {
   async #newDecoder() {
     const { registryUrl } = this.#cluster
     if (registryUrl === null) return null
-    const { decoderOf } = await import('../connect/record-schemas.ts')
+    const { decoderOf } = await import('../registry/client/record-schemas.ts')
     return decoderOf({ registry: registryUrl }, this.#machine, () => {})
   }
 }

@@ -2,22 +2,24 @@
  * What a cluster has beside topics and offsets: configurations of brokers and groups, quotas, ACLs
  * and users. `export` and `copy` read them. `apply` and `copy` add and change, and remove none.
  */
-import { createAcls, describeAcls } from '../../../client/admin/acls.ts'
+
+import { plainWord } from '../base/shell-word.ts'
+import { createAcls, describeAcls } from '../client/admin/acls.ts'
 import {
   describeConfigs,
   incrementalAlterConfigs,
   listConfigResources,
-} from '../../../client/admin/configs.ts'
+} from '../client/admin/configs.ts'
 import {
   alterClientQuotas,
   describeClientQuotas,
   type EntityQuotas,
   type QuotaEntityType,
-} from '../../../client/admin/quotas.ts'
-import type { Resource } from '../../../client/admin/resources.ts'
-import { describeUserScramCredentials } from '../../../client/admin/scram.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { orThrow } from '../../../client/result.ts'
+} from '../client/admin/quotas.ts'
+import type { Resource } from '../client/admin/resources.ts'
+import { describeUserScramCredentials } from '../client/admin/scram.ts'
+import type { Cluster } from '../client/cluster.ts'
+import { orThrow } from '../client/result.ts'
 import {
   type Acl,
   aclNameOf,
@@ -27,9 +29,8 @@ import {
   everyAcl,
   patternTypes,
   wildcard,
-} from '../../../protocol/acls.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { plainWord } from '../../output/shell-word.ts'
+} from '../protocol/acls.ts'
+import { KafkaError } from '../protocol/errors.ts'
 
 export type Configs = ReadonlyMap<string, string>
 export type Login = { readonly user: string; readonly mechanism: string }

@@ -4,9 +4,9 @@
  * only writes a plan for `reassign-partitions`, and the user decides.
  */
 import { join } from 'node:path'
-import type { TopicDescription } from '../../client/admin/describe-topics.ts'
-import { shellWord } from '../output/shell-word.ts'
-import type { Context } from './context.ts'
+import { shellWord } from '../base/shell-word.ts'
+import type { Context } from '../cli/run/context.ts'
+import type { TopicDescription } from '../client/admin/describe-topics.ts'
 
 const topicsOfCoordinators = ['__consumer_offsets', '__transaction_state', '__share_group_state']
 /** The replication factor that `jackdaw start --brokers 3` gives these topics. */

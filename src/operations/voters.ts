@@ -2,17 +2,17 @@
  * Adapts the voters of the metadata quorum to the brokers of a local cluster
  * (src/cluster/voters.ts).
  */
-import { updateFeatures } from '../../client/admin/features.ts'
+import { updateFeatures } from '../client/admin/features.ts'
 import {
   addRaftVoter,
   describeQuorum,
   type Quorum,
   removeRaftVoter,
-} from '../../client/admin/quorum.ts'
-import type { Cluster } from '../../client/cluster.ts'
-import { orThrow } from '../../client/result.ts'
-import { ClusterError } from '../../cluster/brokers.ts'
-import { voterListeners, voterSteps } from '../../cluster/voters.ts'
+} from '../client/admin/quorum.ts'
+import type { Cluster } from '../client/cluster.ts'
+import { orThrow } from '../client/result.ts'
+import { ClusterError } from '../cluster/brokers.ts'
+import { voterListeners, voterSteps } from '../cluster/voters.ts'
 
 export interface Wanted {
   /** The running brokers that are also controllers. */

@@ -2,14 +2,14 @@
  * What the page and the server of `jackdaw ui` send to each other, where `view` has no type for it.
  * `view/wire.ts` carries all of it as JSON.
  */
-import type { Match } from '../view/messages/match.ts'
+import type { Match } from '../inspect/messages/match.ts'
 import type {
   MessageQuery,
   MessageView,
   Positions,
   SearchProgress,
   SearchResult,
-} from '../view/messages/types.ts'
+} from '../inspect/messages/types.ts'
 import type {
   ClusterView,
   Focus,
@@ -17,7 +17,7 @@ import type {
   GroupView,
   TopicDetail,
   TopicView,
-} from '../view/types.ts'
+} from '../inspect/types.ts'
 
 /** `locked`: the cluster is not the local one, and nobody has allowed changes yet. */
 export type Access = 'full' | 'locked' | 'read-only'

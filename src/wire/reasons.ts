@@ -1,4 +1,4 @@
-import { TokenFailure } from '../../security/token-failure.ts'
+import { TokenFailure } from '../security/token-failure.ts'
 
 type SystemError = Error & {
   code?: string

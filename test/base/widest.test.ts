@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { widestOf } from '../../src/base/widest.ts'
-import { plainList } from '../../src/cli/tools/consumer-groups/list.ts'
+import { plainList } from '../../src/cli/groups/list.ts'
 
 test('a list of 300,000 groups is as wide as its longest name', () => {
   const groups = Array.from({ length: 300_000 }, (_, index) => {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { silentLogger } from '../../src/broker/logger.ts'
-import { type GivenUpNote, GivenUpNotes } from '../../src/broker/shares/given-up-notes.ts'
+import { type GivenUpNote, GivenUpNotes } from '../../src/broker/share/partitions/given-up-notes.ts'
 import { systemDisk } from '../../src/host/disk.ts'
 
 let folder: string

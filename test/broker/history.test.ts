@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { History } from '../../src/broker/groups/history.ts'
 import { moves, ownersOf } from '../../src/broker/groups/moves.ts'
-import { movedLines } from '../../src/view/groups/moved-lines.ts'
+import { movedLines } from '../../src/inspect/groups/moved-lines.ts'
 
 type Shares = { [memberId: string]: { [topic: string]: number[] } }
 

@@ -1,6 +1,6 @@
 /** Which batches of the log a member of a share group gets. */
 import { expect, test } from 'vitest'
-import { acquiredBatches, readLogBatches } from '../../src/broker/shares/read-batches.ts'
+import { acquiredBatches, readLogBatches } from '../../src/broker/share/partitions/read-batches.ts'
 import type { PartitionLog } from '../../src/log/partition-log.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 import { baseOffsetOf, batches } from '../../src/protocol/batch/layout.ts'

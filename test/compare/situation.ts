@@ -1,5 +1,5 @@
 /** A random situation, in which the tools of both makers do the same. */
-import { plainWord } from '../../src/cli/output/shell-word.ts'
+import { plainWord } from '../../src/base/shell-word.ts'
 import { reportError } from '../../src/cli/run/report-error.ts'
 import { configs } from '../../src/cli/tools/configs/configs.ts'
 import { consoleConsumer } from '../../src/cli/tools/console-consumer/console-consumer.ts'

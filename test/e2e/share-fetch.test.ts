@@ -1,6 +1,6 @@
 /** ShareFetch and ShareAcknowledge at one real broker. Each test has its own topic and group. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { sessionPartitionsMax } from '../../src/broker/shares/session.ts'
+import { sessionPartitionsMax } from '../../src/broker/share/partitions/session.ts'
 import { createAcls } from '../../src/client/admin/acls.ts'
 import { incrementalAlterConfigs } from '../../src/client/admin/configs.ts'
 import { describeTopics } from '../../src/client/admin/describe-topics.ts'

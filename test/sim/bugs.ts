@@ -476,7 +476,7 @@ export const bugs: readonly Bug[] = [
   {
     name: 'a share group is told of an acknowledgement before it is written',
     sim: 'shares',
-    file: 'src/broker/shares/led-partition.ts',
+    file: 'src/broker/share/partitions/led-partition.ts',
     from: 'void this.#write()\n    return written',
     to: 'void this.#write()\n    return written && null',
   },
@@ -490,7 +490,7 @@ export const bugs: readonly Bug[] = [
   {
     name: 'a share group keeps records locked for a member that hangs',
     sim: 'shares',
-    file: 'src/broker/shares/led-partition.ts',
+    file: 'src/broker/share/partitions/led-partition.ts',
     from: 'if (at === null || (',
     to: 'if (at === null || at > 0 || (',
   },
@@ -504,7 +504,7 @@ export const bugs: readonly Bug[] = [
   {
     name: 'a share group keeps the start that it has chosen only in memory',
     sim: 'shares',
-    file: 'src/broker/shares/led-partition.ts',
+    file: 'src/broker/share/partitions/led-partition.ts',
     from: 'this.#isStartVolatile = isNew &&',
     to: 'this.#isStartVolatile = false && isNew &&',
   },

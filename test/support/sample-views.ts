@@ -1,12 +1,13 @@
 /** Views of clusters that do not exist, for tests of what draws them. */
-import type { Watched } from '../../src/cli/jackdaw/ui/updates.ts'
+
 import type {
   BrokerView,
   GroupPartitionView,
   GroupView,
   PartitionView,
   TopicView,
-} from '../../src/view/types.ts'
+} from '../../src/inspect/types.ts'
+import type { Watched } from '../../src/ui/server/updates.ts'
 
 const steps = 60
 

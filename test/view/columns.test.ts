@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { type Column, sorted } from '../../src/view/columns.ts'
-import { bytesText, countText, heights, rateText } from '../../src/view/format.ts'
+import { bytesText, countText, heights, rateText } from '../../src/base/format.ts'
+import { type Column, sorted } from '../../src/inspect/columns.ts'
 
 type Row = { name: string; lag: bigint | null }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { oldGroup, problemsOf } from '../../src/view/problems.ts'
+import { oldGroup, problemsOf } from '../../src/inspect/problems.ts'
 import { sampleViews } from '../support/sample-views.ts'
 
 const { view } = sampleViews({

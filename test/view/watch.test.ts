@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest'
 import { Cluster } from '../../src/client/cluster.ts'
-import type { LocalBroker, LocalBrokers } from '../../src/view/types.ts'
-import { Watch } from '../../src/view/watch.ts'
+import type { LocalBroker, LocalBrokers } from '../../src/inspect/types.ts'
+import { Watch } from '../../src/inspect/watch.ts'
 import { pass } from '../client/support/time.ts'
 import { type ScriptedView, scriptedView } from './scripted-view.ts'
 

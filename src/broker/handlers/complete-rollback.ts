@@ -31,7 +31,7 @@ async function restoreShareGroups(
   }
   const present = listed.groups.flatMap(({ groupId, type }) => (type === 'share' ? groupId : []))
   if (saved.length + present.length === 0) return
-  const checkpoint = await import('../share-groups/checkpoint.ts')
+  const checkpoint = await import('../share/groups/checkpoint.ts')
   await checkpoint.restoreShareGroups(broker, { saved, present }, timeoutMs)
   // A share group that had taken the id of another group is gone now.
   if (groups.some(({ groupId }) => present.includes(groupId))) {
@@ -43,6 +43,6 @@ async function restoreShareGroups(
 async function forgetLaterNotes(broker: Broker): Promise<void> {
   const checkpoint = broker.checkpoints.folder?.latest ?? null
   if (checkpoint === null || !broker.image.topicsByName.has(shareStateTopic)) return
-  const { leaderOf } = await import('../shares/share-leader.ts')
+  const { leaderOf } = await import('../share/partitions/share-leader.ts')
   leaderOf(broker).notes.forgetAfter(Number(checkpoint.takenAt))
 }

@@ -1,6 +1,6 @@
 import { deleteGroups } from '../../protocol/apis/delete-groups.ts'
 import { code } from '../../protocol/errors.ts'
-import { deleteWithState } from '../share-groups/state-calls.ts'
+import { deleteWithState } from '../share/groups/state-calls.ts'
 import { handler } from './handler.ts'
 
 export default handler(deleteGroups, async (broker, { groupsNames }) => {

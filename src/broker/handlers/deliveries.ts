@@ -5,9 +5,9 @@ import { handler } from './handler.ts'
 
 export const deliveryHandlers = [
   handler(describeDeliveries, async (broker, request) =>
-    (await import('../shares/deliveries.ts')).answerDeliveries(broker, request),
+    (await import('../share/partitions/deliveries.ts')).answerDeliveries(broker, request),
   ),
   handler(forgetGivenUp, async (broker, request) =>
-    (await import('../shares/deliveries.ts')).answerForget(broker, request),
+    (await import('../share/partitions/deliveries.ts')).answerForget(broker, request),
   ),
 ]

@@ -6,7 +6,7 @@ export default handler(saveCheckpoint, async (broker, request, { disconnected })
   const outcome = await outcomeOf(async () => {
     const { checkpoints } = broker
     if (request.shareGroups.length === 0) return checkpoints.save(request, disconnected)
-    const { withShareState } = await import('../share-groups/checkpoint.ts')
+    const { withShareState } = await import('../share/groups/checkpoint.ts')
     const shareGroups = await withShareState(broker, request)
     await checkpoints.save({ ...request, shareGroups }, disconnected)
   })

@@ -4,15 +4,15 @@ import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { handler } from './handler.ts'
 
 /** Few clusters have share groups, so their code loads with the first request. */
-let requests: typeof import('../shares/requests.ts') | null = null
+let requests: typeof import('../share/partitions/requests.ts') | null = null
 
 export const shareFetchHandlers = [
   handler(shareFetch, async (broker, request, call) => {
-    requests ??= await import('../shares/requests.ts')
+    requests ??= await import('../share/partitions/requests.ts')
     return requests.answerFetch(broker, request, call)
   }),
   handler(shareAcknowledge, async (broker, request, call) => {
-    requests ??= await import('../shares/requests.ts')
+    requests ??= await import('../share/partitions/requests.ts')
     return requests.answerAcknowledge(broker, request, call)
   }),
 ]

@@ -6,8 +6,8 @@ import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
 import { handler } from './handler.ts'
 
-const members = () => import('../share-groups/members.ts')
-const offsets = () => import('../share-groups/offsets.ts')
+const members = () => import('../share/groups/members.ts')
+const offsets = () => import('../share/groups/offsets.ts')
 
 export const shareGroupHandlers = [
   handler(shareGroupHeartbeat, async (...call) => (await members()).heartbeat(...call)),

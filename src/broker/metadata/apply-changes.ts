@@ -11,7 +11,7 @@ import type { Settings } from '../configs/settings.ts'
 import type { GroupCoordinator } from '../groups/group-coordinator.ts'
 import type { Replicas } from '../replication/replicas.ts'
 import type { Replication } from '../replication/replication.ts'
-import type { ShareStates } from '../share-state/share-states.ts'
+import type { ShareStates } from '../share/state/share-states.ts'
 
 export interface MetadataUsers {
   readonly settings: Settings

@@ -1,13 +1,13 @@
-import type { Cluster } from '../../../client/cluster.ts'
-import { ClusterError } from '../../../cluster/brokers.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { openAdmin } from '../../connect/admin.ts'
-import { findServer, type Server } from '../../connect/server.ts'
-import { isException } from '../../errors/exceptions.ts'
-import { commandConfigOption, ownOptions } from '../../options/common.ts'
-import { Options } from '../../options/options.ts'
-import { plainWord } from '../../output/shell-word.ts'
-import type { Machine } from '../../run/machine.ts'
+import { plainWord } from '../../base/shell-word.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { ClusterError } from '../../cluster/brokers.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { isException } from '../errors/exceptions.ts'
+import { commandConfigOption, ownOptions } from '../options/common.ts'
+import { Options } from '../options/options.ts'
+import type { Machine } from '../run/machine.ts'
+import { openAdmin } from './admin.ts'
+import { findServer, type Server } from './server.ts'
 
 export interface ConnectOptions {
   readonly home?: string

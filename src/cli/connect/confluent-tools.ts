@@ -1,4 +1,6 @@
 /** What the readers and formatters of Confluent's console tools have in common. */
+
+import { RegistryError, type SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import type { Schema, SchemaCodec, SchemaType } from '../../schemas/format.ts'
 import { configError, javaError, javaText } from '../errors/exceptions.ts'
 import type { ToolError } from '../errors/tool-error.ts'
@@ -6,7 +8,6 @@ import { isJavaTrue } from '../java/text.ts'
 import { logEvent } from '../output/log.ts'
 import { isForPerson, type Machine } from '../run/machine.ts'
 import { findRegistryOfRecords, type RecordsOptions } from './find-registry.ts'
-import { RegistryError, type SchemaRegistry } from './schema-registry.ts'
 
 /** How the messages name the formats. */
 export const formatNames = { AVRO: 'Avro', JSON: 'JSON', PROTOBUF: 'Protobuf' } as const satisfies {

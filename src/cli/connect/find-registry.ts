@@ -1,9 +1,10 @@
 /** Finds the schema registry that a command uses. */
+
+import { type RegistryServer, SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { refused } from '../errors/tool-error.ts'
 import { ownOptions } from '../options/common.ts'
 import { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'
-import { type RegistryServer, SchemaRegistry } from './schema-registry.ts'
 import { findAddresses, mayStart } from './server.ts'
 import { clusterNamed } from './settings/named-clusters.ts'
 import { resolveVariables } from './settings/providers.ts'

@@ -3,12 +3,12 @@
  * create a missing topic if the cluster allows it, even if its name was mistyped.
  */
 import { nearest } from '../../base/nearest.ts'
+import { plainWord } from '../../base/shell-word.ts'
 import { listTopics, noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { pause } from '../../host/clock.ts'
 import { errorName, KafkaError } from '../../protocol/errors.ts'
 import { ToolError } from '../errors/tool-error.ts'
-import { plainWord } from '../output/shell-word.ts'
 import { commandName, isForPerson, type Machine } from '../run/machine.ts'
 
 export interface TopicUser {

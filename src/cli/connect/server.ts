@@ -1,10 +1,10 @@
+import { plainWord } from '../../base/shell-word.ts'
 import type { Address } from '../../host/net.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { configError } from '../errors/exceptions.ts'
 import { refused } from '../errors/tool-error.ts'
 import type { Options } from '../options/options.ts'
 import { logEvent } from '../output/log.ts'
-import { plainWord } from '../output/shell-word.ts'
 import { isForPerson, type Machine } from '../run/machine.ts'
 import { parseAddresses } from './addresses.ts'
 

@@ -1,10 +1,10 @@
+import { plainWord } from '../../base/shell-word.ts'
+import { terminalText } from '../../base/terminal-text.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { ShareOptions, ShareSettings } from '../../client/share/settings.ts'
 import { ShareConsumer } from '../../client/share-consumer.ts'
 import { configError, illegalArgument } from '../errors/exceptions.ts'
 import type { Options } from '../options/options.ts'
-import { plainWord } from '../output/shell-word.ts'
-import { terminalText } from '../output/terminal-text.ts'
 import { contactSettings } from '../output/warnings.ts'
 import type { Machine } from '../run/machine.ts'
 import {

@@ -4,12 +4,12 @@ import type { Cluster } from '../../client/cluster.ts'
 import { done, failed, type Result } from '../../client/result.ts'
 import { within } from '../../client/within.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { openAdmin } from '../connect/admin.ts'
-import { ensureLogin, type NamedCluster } from '../connect/settings/named-clusters.ts'
+import { reasonOf } from '../../wire/reasons.ts'
 import { sentenceOf } from '../errors/exceptions.ts'
 import { Options } from '../options/options.ts'
-import { reasonOf } from '../output/reasons.ts'
 import { type Machine, silent } from '../run/machine.ts'
+import { openAdmin } from './admin.ts'
+import { ensureLogin, type NamedCluster } from './settings/named-clusters.ts'
 
 const noOptions = new Options(new Map(), [])
 

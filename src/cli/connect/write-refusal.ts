@@ -1,7 +1,8 @@
 /** Explains to a person why a topic refuses records, and how to allow them. */
+
+import { plainWord } from '../../base/shell-word.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { parseJaas } from '../../security/jaas.ts'
-import { plainWord } from '../output/shell-word.ts'
 import type { Machine } from '../run/machine.ts'
 import type { ProducerConfigs } from './producer-options.ts'
 

@@ -1,16 +1,16 @@
-import type { SchemaType } from '../../../../schemas/format.ts'
-import { recordsOptions } from '../../../connect/records-options.ts'
-import { typeOfClass } from '../../../connect/schema-classes.ts'
-import { parsePairs, readProperties } from '../../../connect/settings/file.ts'
-import { escapeHints, settingFaults } from '../../../connect/settings/setting-faults.ts'
-import { isException, javaError, noSuchClass } from '../../../errors/exceptions.ts'
-import { withHelp } from '../../../errors/reports.ts'
-import { refuseBoth } from '../../../options/checks.ts'
-import type { Options } from '../../../options/options.ts'
-import { recordForm } from '../../../options/record-form.ts'
-import type { Machine } from '../../../run/machine.ts'
-import { reportDeprecated } from '../deprecated.ts'
+import type { SchemaType } from '../../schemas/format.ts'
+import { recordsOptions } from '../connect/records-options.ts'
+import { typeOfClass } from '../connect/schema-classes.ts'
+import { parsePairs, readProperties } from '../connect/settings/file.ts'
+import { escapeHints, settingFaults } from '../connect/settings/setting-faults.ts'
+import { isException, javaError, noSuchClass } from '../errors/exceptions.ts'
+import { withHelp } from '../errors/reports.ts'
+import { refuseBoth } from '../options/checks.ts'
+import type { Options } from '../options/options.ts'
+import { recordForm } from '../options/record-form.ts'
+import type { Machine } from '../run/machine.ts'
 import { DefaultFormatter, type Deserialize, formatterSettingNames } from './default.ts'
+import { reportDeprecated } from './deprecated.ts'
 import { deserializerOf } from './deserializers.ts'
 import type { Formatter } from './formatter.ts'
 
@@ -82,7 +82,7 @@ function schemaFormatter(
     async make(machine) {
       const [{ SchemaFormatter }, { registryOf }] = await Promise.all([
         import('./schema.ts'),
-        import('../../../connect/confluent-tools.ts'),
+        import('../connect/confluent-tools.ts'),
       ])
       const registry = await registryOf({ ...recordsOptions(options), properties }, machine)
       return new SchemaFormatter({ type, properties, registry, machine })
@@ -102,7 +102,7 @@ async function makePretty(
 ): Promise<Formatter> {
   const [{ PrettyFormatter }, { colours }] = await Promise.all([
     import('./pretty.ts'),
-    import('../../../output/table.ts'),
+    import('../output/table.ts'),
   ])
   const { stdout, clock } = machine
   return new PrettyFormatter({

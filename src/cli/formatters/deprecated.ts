@@ -1,4 +1,4 @@
-import type { Options } from '../../options/options.ts'
+import type { Options } from '../options/options.ts'
 
 /** Like Kafka's tool, prints the note to stdout, among the records. */
 export function reportDeprecated(

@@ -1,7 +1,7 @@
-import { javaDouble } from '../../../../base/java-double.ts'
-import { configError, illegalArgument, javaError, noSuchClass } from '../../../errors/exceptions.ts'
-import type { ToolError } from '../../../errors/tool-error.ts'
-import { charsetNamed } from '../../../java/charset.ts'
+import { javaDouble } from '../../base/java-double.ts'
+import { configError, illegalArgument, javaError, noSuchClass } from '../errors/exceptions.ts'
+import type { ToolError } from '../errors/tool-error.ts'
+import { charsetNamed } from '../java/charset.ts'
 import type { Deserialize } from './default.ts'
 
 /**

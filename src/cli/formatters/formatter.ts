@@ -1,5 +1,5 @@
-import type { OutputBuffer } from '../../../../base/output-buffer.ts'
-import type { RecordView } from '../../../../record-json/record-view.ts'
+import type { OutputBuffer } from '../../base/output-buffer.ts'
+import type { RecordView } from '../../record-json/record-view.ts'
 
 export interface Formatter {
   /** What `write` needs of others for this record. Undefined if it needs nothing. */

@@ -1,15 +1,15 @@
-import type { OutputBuffer } from '../../../../base/output-buffer.ts'
-import { recordKey, recordValue } from '../../../../protocol/batch/reader.ts'
-import { decodeKey, decodeValue } from '../../../../protocol/records/framing.ts'
+import type { OutputBuffer } from '../../base/output-buffer.ts'
+import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
+import { decodeKey, decodeValue } from '../../protocol/records/framing.ts'
 import {
   type CoordinatorRecords,
   groupRecords,
   shareRecords,
   transactionRecords,
-} from '../../../../protocol/records/registry.ts'
-import type { RecordView } from '../../../../record-json/record-view.ts'
-import { javaError } from '../../../errors/exceptions.ts'
-import type { ToolError } from '../../../errors/tool-error.ts'
+} from '../../protocol/records/registry.ts'
+import type { RecordView } from '../../record-json/record-view.ts'
+import { javaError } from '../errors/exceptions.ts'
+import type { ToolError } from '../errors/tool-error.ts'
 import type { Formatter } from './formatter.ts'
 import { messageJson } from './message-json.ts'
 

@@ -1,6 +1,6 @@
-import { OutputBuffer } from '../../../../base/output-buffer.ts'
-import { RecordJsonWriter } from '../../../../record-json/record-json-writer.ts'
-import { terminalText } from '../../../output/terminal-text.ts'
+import { OutputBuffer } from '../../base/output-buffer.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { RecordJsonWriter } from '../../record-json/record-json-writer.ts'
 import type { Formatter } from './formatter.ts'
 
 /** `--output jsonl`: each record as a line of JSON, with all its fields. */

@@ -1,5 +1,5 @@
-import { javaDouble } from '../../../../base/java-double.ts'
-import type { Message, Shape, Type } from '../../../../protocol/schema.ts'
+import { javaDouble } from '../../base/java-double.ts'
+import type { Message, Shape, Type } from '../../protocol/schema.ts'
 
 type Field = Type<unknown> & { from?: number; to?: number; tag?: number; default?: unknown }
 

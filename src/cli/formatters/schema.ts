@@ -1,20 +1,20 @@
 /** `--formatter io.confluent.kafka.formatter.AvroMessageFormatter` and those of other formats. */
-import type { OutputBuffer } from '../../../../base/output-buffer.ts'
-import type { RecordView } from '../../../../record-json/record-view.ts'
-import { DataError, type Schema, SchemaError, type SchemaType } from '../../../../schemas/format.ts'
-import { uuidText } from '../../../../schemas/guid.ts'
-import { ValidationError } from '../../../../schemas/json/validate/failure.ts'
+import type { OutputBuffer } from '../../base/output-buffer.ts'
+import type { RecordView } from '../../record-json/record-view.ts'
+import { type Framed, fetchParsed, framedPartOf } from '../../registry/client/record-schemas.ts'
+import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
+import { DataError, type Schema, SchemaError, type SchemaType } from '../../schemas/format.ts'
+import { uuidText } from '../../schemas/guid.ts'
+import { ValidationError } from '../../schemas/json/validate/failure.ts'
 import {
   codecOf,
   formatNames,
   registryFailure,
   serializationError,
-} from '../../../connect/confluent-tools.ts'
-import { type Framed, fetchParsed, framedPartOf } from '../../../connect/record-schemas.ts'
-import type { SchemaRegistry } from '../../../connect/schema-registry.ts'
-import { configError, javaError, sentenceOf, textOf } from '../../../errors/exceptions.ts'
-import { isJavaTrue } from '../../../java/text.ts'
-import type { Machine } from '../../../run/machine.ts'
+} from '../connect/confluent-tools.ts'
+import { configError, javaError, sentenceOf, textOf } from '../errors/exceptions.ts'
+import { isJavaTrue } from '../java/text.ts'
+import type { Machine } from '../run/machine.ts'
 import { type Column, DefaultFormatter, type Deserialize } from './default.ts'
 import { deserializerOf } from './deserializers.ts'
 import type { Formatter } from './formatter.ts'

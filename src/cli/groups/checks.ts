@@ -1,6 +1,6 @@
-import { usageError } from '../../errors/tool-error.ts'
-import { refuseTogether, requireOptions } from '../../options/checks.ts'
-import type { Options } from '../../options/options.ts'
+import { usageError } from '../errors/tool-error.ts'
+import { refuseTogether, requireOptions } from '../options/checks.ts'
+import type { Options } from '../options/options.ts'
 
 export const actions = [
   'list',

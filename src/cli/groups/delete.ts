@@ -1,9 +1,9 @@
-import { deleteGroups as requestDeletion } from '../../../client/admin/group-offsets.ts'
-import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
-import { javaText, sentenceOf } from '../../errors/exceptions.ts'
-import { chosenForm } from '../../output/form.ts'
-import { jsonLine } from '../../output/json.ts'
-import { failureCode } from '../../run/machine.ts'
+import { deleteGroups as requestDeletion } from '../../client/admin/group-offsets.ts'
+import { javaHashMapOrder } from '../../protocol/java-hash-map.ts'
+import { javaText, sentenceOf } from '../errors/exceptions.ts'
+import { chosenForm } from '../output/form.ts'
+import { jsonLine } from '../output/json.ts'
+import { failureCode } from '../run/machine.ts'
 import { type Admin, type Run, selectGroups } from './requests.ts'
 
 export type Deletion = { readonly group: string; readonly fault: string | null }

@@ -1,7 +1,8 @@
 /** What the tools for groups print if a request fails. */
-import { nearest } from '../../../base/nearest.ts'
-import { type GroupFilter, listGroups } from '../../../client/admin/list-groups.ts'
-import type { Cluster } from '../../../client/cluster.ts'
+import { nearest } from '../../base/nearest.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { type GroupFilter, listGroups } from '../../client/admin/list-groups.ts'
+import type { Cluster } from '../../client/cluster.ts'
 import {
   exceptionOf,
   exceptionText,
@@ -9,12 +10,11 @@ import {
   runtimeError,
   sentenceOf,
   textOf,
-} from '../../errors/exceptions.ts'
-import { withHelp } from '../../errors/reports.ts'
-import { ToolError } from '../../errors/tool-error.ts'
-import { adminEvent } from '../../output/log.ts'
-import { terminalText } from '../../output/terminal-text.ts'
-import { failureCode, type Machine } from '../../run/machine.ts'
+} from '../errors/exceptions.ts'
+import { withHelp } from '../errors/reports.ts'
+import { ToolError } from '../errors/tool-error.ts'
+import { adminEvent } from '../output/log.ts'
+import { failureCode, type Machine } from '../run/machine.ts'
 
 type Kind = 'consumer' | 'share' | 'streams'
 

@@ -1,15 +1,9 @@
-import { widestOf } from '../../../base/widest.ts'
-import { left } from '../../java/text.ts'
-import { chosenForm } from '../../output/form.ts'
-import { show } from '../../output/show.ts'
-import { parseNames } from '../consumer-groups/list.ts'
-import {
-  type Admin,
-  type ListedGroup,
-  listed,
-  listInOrder,
-  type Run,
-} from '../consumer-groups/requests.ts'
+import { widestOf } from '../../base/widest.ts'
+import { left } from '../java/text.ts'
+import { chosenForm } from '../output/form.ts'
+import { show } from '../output/show.ts'
+import { parseNames } from './list.ts'
+import { type Admin, type ListedGroup, listed, listInOrder, type Run } from './requests.ts'
 
 /** The tools for share groups and for streams groups list them in the same way. */
 export type GroupType = 'share' | 'streams'

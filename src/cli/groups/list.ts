@@ -1,9 +1,9 @@
-import { widestOf } from '../../../base/widest.ts'
-import { illegalArgument } from '../../errors/exceptions.ts'
-import { javaSplit, left } from '../../java/text.ts'
-import { chosenForm } from '../../output/form.ts'
-import { jsonLine } from '../../output/json.ts'
-import { type Shown, show } from '../../output/show.ts'
+import { widestOf } from '../../base/widest.ts'
+import { illegalArgument } from '../errors/exceptions.ts'
+import { javaSplit, left } from '../java/text.ts'
+import { chosenForm } from '../output/form.ts'
+import { jsonLine } from '../output/json.ts'
+import { type Shown, show } from '../output/show.ts'
 import { type ListedGroup, listConsumerGroups, type Run } from './requests.ts'
 
 /** `--list`. */

@@ -1,6 +1,6 @@
 import { AttachedCluster, type AttachedOptions } from '../../cluster/attached.ts'
 import type { Login } from '../../cluster/login.ts'
-import type { Context } from './context.ts'
+import type { Context } from '../run/context.ts'
 
 export interface PrivateCluster {
   readonly cluster: AttachedCluster
@@ -19,7 +19,7 @@ export async function startAttachedCluster(
   const topics =
     topicFile === undefined
       ? null
-      : (await import('./apply/apply.ts')).applyLater({ host }, topicFile)
+      : (await import('../../operations/apply/apply.ts')).applyLater({ host }, topicFile)
   const cluster = await AttachedCluster.start(host, options)
   try {
     await topics?.apply(cluster.home, cluster.brokers)

@@ -5,7 +5,7 @@ import { listTopics } from '../../client/admin/topics.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { BrokerProcess } from '../../cluster/brokers.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import type { Context } from './context.ts'
+import type { Context } from '../run/context.ts'
 
 /** A start does not wait longer for this. */
 const timeoutMs = 2000

@@ -2,9 +2,10 @@
  * Finds words that belong to no option. Usually a value has no quotes, there is a blank too many,
  * or a web page has changed "--" into a dash. Kafka's tools ignore such words.
  */
+
+import { plainWord, shellWord } from '../../base/shell-word.ts'
 import { fileExists } from '../../host/files.ts'
 import { ToolError, tryHelp } from '../errors/tool-error.ts'
-import { plainWord, shellWord } from '../output/shell-word.ts'
 import type { Machine } from '../run/machine.ts'
 import type { Declarations, OptionDeclaration, ToolDeclaration } from './declare.ts'
 import { formerName } from './former-names.ts'

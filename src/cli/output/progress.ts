@@ -1,4 +1,4 @@
-import { exactText } from '../../view/format.ts'
+import { exactText } from '../../base/format.ts'
 import type { Machine } from '../run/machine.ts'
 
 const everyMs = 250

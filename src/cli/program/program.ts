@@ -2,13 +2,13 @@
 import { Command, CommanderError } from 'commander'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import type { Verb } from '../commands/completion/complete.ts'
 import { sentenceOf } from '../errors/exceptions.ts'
 import { isClosedPipe, ToolError } from '../errors/tool-error.ts'
+import { type Context, context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import { runToEnd } from '../run/run-tool.ts'
-import type { Verb } from './completion/complete.ts'
-import { type Context, context } from './context.ts'
-import { firstScreen, helpHead, introduction, toolGroups, versions } from './help-text.ts'
+import { firstScreen, helpHead, introduction, toolGroups, versions } from './help.ts'
 import { short } from './shorthands.ts'
 
 /** These verbs may print without end, so they end when nobody reads their output. */
@@ -82,10 +82,10 @@ function declare(machine: Machine, exit: (code: number) => void): Command {
     )
     .action(async (ids, options) => {
       if (options.attached) {
-        const { startAttached } = await import('./start-attached.ts')
+        const { startAttached } = await import('../commands/start/start-attached.ts')
         return exit(await startAttached(at(options), options, ids))
       }
-      return (await import('./start.ts')).start(at(options), options, ids)
+      return (await import('../commands/start/start.ts')).start(at(options), options, ids)
     })
   program
     .command('run <command> [arguments...]')
@@ -104,20 +104,24 @@ function declare(machine: Machine, exit: (code: number) => void): Command {
     .option('--no-registry', 'without a schema registry')
     .option('--debug', 'show the stack trace of errors')
     .action(async (command, args, options) =>
-      exit(await (await import('./run.ts')).run(at({}), [command, ...args], options)),
+      exit(await (await import('../commands/run/run.ts')).run(at({}), [command, ...args], options)),
     )
   verb('stop [ids...]', 'stop the local cluster, or some of its brokers, in an orderly way').action(
-    async (ids, options) => (await import('./stop.ts')).stop(at(options), ids),
+    async (ids, options) => (await import('../commands/stop/stop.ts')).stop(at(options), ids),
   )
   verb('kill <ids...>', 'stop brokers, or kill them with --hard')
     .option('--hard', 'as a crash would (SIGKILL)')
-    .action(async (ids, options) => (await import('./signals.ts')).kill(at(options), ids, options))
+    .action(async (ids, options) =>
+      (await import('../commands/signals/signals.ts')).kill(at(options), ids, options),
+    )
   verb(
     'pause <ids...>',
     'pause brokers (SIGSTOP): they keep their connections, but do not answer',
-  ).action(async (ids, options) => (await import('./signals.ts')).pauseBrokers(at(options), ids))
+  ).action(async (ids, options) =>
+    (await import('../commands/signals/signals.ts')).pauseBrokers(at(options), ids),
+  )
   verb('resume <ids...>', 'resume paused brokers').action(async (ids, options) =>
-    (await import('./signals.ts')).resumeBrokers(at(options), ids),
+    (await import('../commands/signals/signals.ts')).resumeBrokers(at(options), ids),
   )
   verb('fail [api] [error]', 'make requests fail, disconnect brokers, or slow them down')
     .usage('Produce NOT_ENOUGH_REPLICAS --times 3')
@@ -135,22 +139,26 @@ function declare(machine: Machine, exit: (code: number) => void): Command {
     .option('--for <duration>', 'with --cut-off and --slow: how long it lasts')
     .option('--end', 'end all of these failures')
     .action(async (api, error, options) =>
-      (await import('./fail.ts')).fail(at(options), { api, error, ...options }),
+      (await import('../commands/fail/fail.ts')).fail(at(options), { api, error, ...options }),
     )
   verb('checkpoint', 'save the topics, records and offsets for "jackdaw rollback"').action(
-    async (options) => (await import('./checkpoint.ts')).checkpoint(at(options)),
+    async (options) =>
+      (await import('../commands/checkpoint/checkpoint.ts')).checkpoint(at(options)),
   )
   verb('rollback', 'go back to the last checkpoint, while clients stay connected').action(
-    async (options) => (await import('./checkpoint.ts')).rollback(at(options)),
+    async (options) => (await import('../commands/checkpoint/checkpoint.ts')).rollback(at(options)),
   )
   verb('add-broker', 'add a broker to the running cluster').action(async (options) =>
-    (await import('./add-remove-broker.ts')).addBroker(at(options)),
+    (await import('../commands/add-remove-broker/add-remove-broker.ts')).addBroker(at(options)),
   )
   verb(
     'remove-broker <id>',
     'move the partitions of a broker to the others, and remove it for good',
   ).action(async (id, options) =>
-    (await import('./add-remove-broker.ts')).removeBroker(at(options), id),
+    (await import('../commands/add-remove-broker/add-remove-broker.ts')).removeBroker(
+      at(options),
+      id,
+    ),
   )
   verb('graduate', 'move the running cluster to other nodes, such as those of Apache Kafka')
     .option('--to <files...>', 'the properties file of each new node')
@@ -172,26 +180,33 @@ Exit code 2: everything is ready, and the last step waits for --yes.
   jackdaw graduate --to node4.properties node5.properties node6.properties --host 10.0.0.5`,
     )
     .action(async (options) =>
-      exit(await (await import('./graduate/graduate.ts')).graduate(at(options), options)),
+      exit(
+        await (await import('../../operations/graduate/graduate.ts')).graduate(
+          at(options),
+          options,
+        ),
+      ),
     )
   verb('restart', 'stop the running brokers, and start them again').action(async (options) =>
-    (await import('./stop.ts')).restart(at(options)),
+    (await import('../commands/stop/stop.ts')).restart(at(options)),
   )
   verb('status', 'print the health of the cluster, and the state and addresses of its brokers')
     .option('--json', 'for programs')
     .option('--watch', 'update every second, until Ctrl-C')
     .action(async (options) =>
-      exit(await (await import('./status.ts')).status(at(options), options)),
+      exit(await (await import('../commands/status/status.ts')).status(at(options), options)),
     )
   verb('logs [ids...]', 'print the logs of the brokers, or of some of them')
     .option('-f, --follow', 'print the last lines and all new ones, until Ctrl-C')
     .option('--text', 'readable lines, which a terminal gets anyway, instead of JSON')
     .action(async (ids, options) =>
-      exit(await (await import('./logs.ts')).logs(at(options), ids, options)),
+      exit(await (await import('../commands/logs/logs.ts')).logs(at(options), ids, options)),
     )
   verb('reset', 'stop the cluster and delete all its data')
     .option('--yes', 'do not ask')
-    .action(async (options) => (await import('./reset.ts')).reset(at(options), options))
+    .action(async (options) =>
+      (await import('../commands/reset/reset.ts')).reset(at(options), options),
+    )
   const cluster = (name: string, description: string) =>
     verb(name, description)
       .option('--cluster <name>', 'the name of another cluster ("jackdaw clusters")')
@@ -199,14 +214,18 @@ Exit code 2: everything is ready, and the last step waits for --yes.
       .option('--command-config <file>', 'settings of the client, such as its login')
   cluster('top', 'show brokers, topics, records and groups on the whole screen')
     .option('--registry <url>', 'the schema registry of the records')
-    .action(async (options) => exit(await (await import('./top/top.ts')).top(at(options), options)))
+    .action(async (options) =>
+      exit(await (await import('../commands/top/top.ts')).top(at(options), options)),
+    )
   cluster('ui', 'show brokers, topics, records and groups in a page of your browser')
     .option('--registry <url>', 'the schema registry of the records')
     .option('--port <number>', 'the port of the page (9900, or a free one)')
     .option('--host <address>', 'listen on this address instead of 127.0.0.1')
     .option('--read-only', 'allow no changes of the cluster')
     .option('--no-open', 'only print the address')
-    .action(async (options) => exit(await (await import('./ui/ui.ts')).ui(at(options), options)))
+    .action(async (options) =>
+      exit(await (await import('../commands/ui/ui.ts')).ui(at(options), options)),
+    )
   cluster(
     'why [topic-or-group] [partition:offset]',
     'explain why no records arrive, and how to mend it',
@@ -223,8 +242,8 @@ Exit code 0: nothing is wrong. Exit code 1: a cause was found.
     .action(async (name, place, options) =>
       exit(
         place === undefined
-          ? await (await import('./why/why.ts')).why(at(options), name, options)
-          : await (await import('./why/record.ts')).whyRecord(
+          ? await (await import('../commands/why/why.ts')).why(at(options), name, options)
+          : await (await import('../commands/why/record.ts')).whyRecord(
               at(options),
               { name, place },
               options,
@@ -240,7 +259,7 @@ Exit code 0: nothing is wrong. Exit code 1: a cause was found.
       '\nSeveral registries of a cluster choose one that writes. The others pass changes on to it.',
     )
     .action(async (options) =>
-      exit(await (await import('./registry/verb.ts')).registry(at(options), options)),
+      exit(await (await import('../commands/registry/registry.ts')).registry(at(options), options)),
     )
   cluster('apply <file>', 'create and change topics to match a YAML or JSON file')
     .option('--plan', 'only show what would change; exit code 2 if something would')
@@ -248,13 +267,15 @@ Exit code 0: nothing is wrong. Exit code 1: a cause was found.
     .option('--recreate', 'delete topics with too many partitions, and create them again')
     .option('--registry <url>', 'a schema registry other than that of the cluster')
     .action(async (file, options) =>
-      exit(await (await import('./apply/apply.ts')).apply(at(options), file, options)),
+      exit(
+        await (await import('../../operations/apply/apply.ts')).apply(at(options), file, options),
+      ),
     )
   cluster('export', 'print the topics of a running cluster as a file for "jackdaw apply"')
     .option('--all', 'also configurations of brokers and groups, quotas, ACLs and names of users')
     .option('--registry <url>', 'a schema registry other than that of the cluster')
     .action(async (options) =>
-      (await import('./apply/export.ts')).exportTopics(at(options), options),
+      (await import('../../operations/export/export.ts')).exportTopics(at(options), options),
     )
   verb('broker', 'run one broker in the foreground')
     .option('--config <file>', "a configuration file such as Apache Kafka's server.properties")
@@ -268,7 +289,7 @@ Exit code 0: nothing is wrong. Exit code 1: a cause was found.
       'serve other machines, too: clients on port 9092, schemas on 8081 and "jackdaw ui" on 9900',
     )
     .action(async (options) =>
-      exit(await (await import('./broker.ts')).broker(at(options), options)),
+      exit(await (await import('../commands/broker/broker.ts')).broker(at(options), options)),
     )
   const user = program
     .command('user')
@@ -283,13 +304,13 @@ Exit code 0: nothing is wrong. Exit code 1: a cause was found.
     .option('--password <text>', 'the password (else a random one, which is printed)')
     .option('--password-file <file>', 'or a file that contains it')
     .action(async (name, options) =>
-      (await import('./users.ts')).addUser(at(options), name, options),
+      (await import('../commands/user/users.ts')).addUser(at(options), name, options),
     )
   userVerb('list', 'print all users').action(async (options) =>
-    (await import('./users.ts')).listUsers(at(options)),
+    (await import('../commands/user/users.ts')).listUsers(at(options)),
   )
   userVerb('remove <name>', 'remove a user').action(async (name, options) =>
-    (await import('./users.ts')).removeUser(at(options), name),
+    (await import('../commands/user/users.ts')).removeUser(at(options), name),
   )
   verb('client-config <user>', 'print the settings with which a client logs in as this user')
     .option(
@@ -297,7 +318,11 @@ Exit code 0: nothing is wrong. Exit code 1: a cause was found.
       'java, librdkafka, kafkajs, python, confluent-kafka, go, env or registry',
     )
     .action(async (name, options) =>
-      (await import('./client-config.ts')).clientConfig(at(options), name, options),
+      (await import('../commands/client-config/client-config.ts')).clientConfig(
+        at(options),
+        name,
+        options,
+      ),
     )
   program.commandsGroup('Topics and records:')
   for (const [name, { summary }] of Object.entries(short)) {
@@ -329,12 +354,24 @@ The text may be a condition, as --where takes it:
     .option('--output <form>', 'pretty, jsonl or objects, as for "jackdaw consume"')
     .option('--registry <url>', 'the schema registry; jsonl and objects then print decoded records')
     .action(async (topic, text, options) =>
-      exit(await (await import('./find.ts')).find(at(options), { topic, text }, options)),
+      exit(
+        await (await import('../commands/find/find.ts')).find(
+          at(options),
+          { topic, text },
+          options,
+        ),
+      ),
     )
   cluster('deliveries <group>', 'show which records of a share group are in work, or were given up')
     .option('--json', 'for programs')
     .action(async (group, options) =>
-      exit(await (await import('./deliveries.ts')).deliveries(at(options), group, options)),
+      exit(
+        await (await import('../commands/deliveries/deliveries.ts')).deliveries(
+          at(options),
+          group,
+          options,
+        ),
+      ),
     )
   cluster(
     'given-up <group> [partition:offset...]',
@@ -360,7 +397,13 @@ A share group gives up a record that a member rejects, or that was delivered too
   jackdaw given-up jobs 0:17 --forget`,
     )
     .action(async (group, places, options) =>
-      exit(await (await import('./given-up.ts')).givenUp(at(options), { group, places }, options)),
+      exit(
+        await (await import('../commands/given-up/given-up.ts')).givenUp(
+          at(options),
+          { group, places },
+          options,
+        ),
+      ),
     )
   const withRegistry = (command: Command) =>
     command
@@ -370,7 +413,9 @@ A share group gives up a record that a member rejects, or that was delivered too
   const schemas = withRegistry(program.command('schemas'))
     .description('list the schemas of a registry; show, check, register, compare or delete them')
     .option('--json', 'for programs')
-    .action(async (options) => (await import('./schemas/list.ts')).listSchemas(machine, options))
+    .action(async (options) =>
+      (await import('../commands/schemas/list.ts')).listSchemas(machine, options),
+    )
   const schemaVerb = (name: string, description: string) =>
     withRegistry(schemas.command(name)).description(description)
   const withFile = (name: string, description: string) =>
@@ -383,7 +428,7 @@ A share group gives up a record that a member rejects, or that was delivered too
       )
   schemaVerb('show <subject> [version]', 'print a schema, by default the latest version').action(
     async (subject, version, _, command: Command) =>
-      (await import('./schemas/show.ts')).showSchema(
+      (await import('../commands/schemas/show.ts')).showSchema(
         machine,
         { subject, version },
         command.optsWithGlobals(),
@@ -392,7 +437,7 @@ A share group gives up a record that a member rejects, or that was delivered too
   withFile('check', 'say whether a file fits the versions of a subject; exit code 1 if not').action(
     async (file, _, command: Command) =>
       exit(
-        await (await import('./schemas/check.ts')).checkSchema(
+        await (await import('../commands/schemas/check.ts')).checkSchema(
           machine,
           file,
           command.optsWithGlobals(),
@@ -402,7 +447,7 @@ A share group gives up a record that a member rejects, or that was delivered too
   withFile('register', 'add a file to a subject: .avsc, .proto or .json').action(
     async (file, _, command: Command) =>
       exit(
-        await (await import('./schemas/check.ts')).registerSchema(
+        await (await import('../commands/schemas/check.ts')).registerSchema(
           machine,
           file,
           command.optsWithGlobals(),
@@ -413,7 +458,7 @@ A share group gives up a record that a member rejects, or that was delivered too
     'compare <subject> <version> <other>',
     'show what has changed between two versions, and which one can read the other',
   ).action(async (subject, version, other, _, command: Command) =>
-    (await import('./schemas/compare.ts')).compareSchemas(
+    (await import('../commands/schemas/compare.ts')).compareSchemas(
       machine,
       { subject, versions: [version, other] },
       command.optsWithGlobals(),
@@ -422,7 +467,7 @@ A share group gives up a record that a member rejects, or that was delivered too
   schemaVerb('delete <subject> [version]', 'delete a subject, or one version')
     .option('--permanent', 'remove the schemas for good, so that their records become unreadable')
     .action(async (subject, version, _, command: Command) =>
-      (await import('./schemas/delete.ts')).deleteSchemas(
+      (await import('../commands/schemas/delete.ts')).deleteSchemas(
         machine,
         { subject, version },
         command.optsWithGlobals(),
@@ -448,11 +493,11 @@ A share group gives up a record that a member rejects, or that was delivered too
     .action(async (folder, options, command: Command) => {
       const { kafkaHome } = options
       if (kafkaHome !== undefined) {
-        const { writeKafkaHome } = await import('./kafka-home/write-home.ts')
+        const { writeKafkaHome } = await import('../commands/shims/kafka-home/write-home.ts')
         return writeKafkaHome(at({}), kafkaHome)
       }
       if (folder === undefined) command.error("error: missing required argument 'folder'")
-      return (await import('./shims.ts')).shims(at({}), folder, options)
+      return (await import('../commands/shims/shims.ts')).shims(at({}), folder, options)
     })
   program
     .command('kafka-run-class [words...]', { hidden: true })
@@ -461,13 +506,13 @@ A share group gives up a record that a member rejects, or that was delivered too
     .passThroughOptions()
     .allowUnknownOption()
     .action(async (words, { kafkaHome }) => {
-      const { runClass } = await import('./kafka-home/run-class.ts')
+      const { runClass } = await import('../commands/shims/kafka-home/run-class.ts')
       exit(await runClass({ ...at({}), folder: kafkaHome }, words))
     })
   verb('doctor [address]', 'check step by step whether a client can use a cluster')
     .option('--command-config <file>', 'try the login and the certificates of these settings')
     .action(async (address, options) =>
-      exit(await (await import('./doctor/doctor.ts')).doctor(machine, address, options)),
+      exit(await (await import('../commands/doctor/doctor.ts')).doctor(machine, address, options)),
     )
   verb('copy [topic]', 'copy a topic, or everything, from or to another cluster')
     .option('--all', 'all topics, with offsets of groups, ACLs, quotas and schemas')
@@ -492,13 +537,15 @@ A share group gives up a record that a member rejects, or that was delivered too
     .option('--dry-run', 'only print what would be copied')
     .option('--yes', 'do not ask')
     .action(async (topic, options) =>
-      exit(await (await import('./copy/copy.ts')).copy(at(options), topic, options)),
+      exit(await (await import('../../operations/copy/copy.ts')).copy(at(options), topic, options)),
     )
   const clusters = program
     .command('clusters')
     .description('list the local clusters and those with names, and whether they answer')
     .option('--json', 'for programs')
-    .action(async (options) => (await import('./clusters.ts')).listClusters(at({}), options))
+    .action(async (options) =>
+      (await import('../commands/clusters/clusters.ts')).listClusters(at({}), options),
+    )
   clusters
     .command('add <name> [addresses]')
     .description('give a cluster a name: its address, HOST:PORT, and the settings of its clients')
@@ -506,28 +553,37 @@ A share group gives up a record that a member rejects, or that was delivered too
     .option('--property <name=value>', 'one of these settings; may be repeated', collect)
     .option('--replace', 'replace the cluster that has this name')
     .action(async (name, addresses, options) =>
-      (await import('./clusters.ts')).addCluster(machine, name, addresses, options),
+      (await import('../commands/clusters/clusters.ts')).addCluster(
+        machine,
+        name,
+        addresses,
+        options,
+      ),
     )
   clusters
     .command('remove <name>')
     .description('remove the name with its address and settings')
-    .action(async (name) => (await import('./clusters.ts')).removeCluster(machine, name))
+    .action(async (name) =>
+      (await import('../commands/clusters/clusters.ts')).removeCluster(machine, name),
+    )
   program
     .command('completion <shell>')
     .description('print a script with which bash, zsh or fish complete options, topics and groups')
-    .action(async (shell) => (await import('./completion/scripts.ts')).completion(machine, shell))
+    .action(async (shell) =>
+      (await import('../commands/completion/scripts.ts')).completion(machine, shell),
+    )
   program
     .command('supervise <id>', { hidden: true })
     .option('--home <folder>')
     .option('--override <name=value>', '', collect)
     .action(async (id, options) =>
-      (await import('./supervise.ts')).superviseBroker(at(options), id, options),
+      (await import('../commands/start/supervise.ts')).superviseBroker(at(options), id, options),
     )
   program
     .command('serve-schemas', { hidden: true })
     .option('--home <folder>')
     .action(async (options) =>
-      exit(await (await import('./registry/verb.ts')).serveSchemas(at(options))),
+      exit(await (await import('../commands/registry/registry.ts')).serveSchemas(at(options))),
     )
   program
     .command('watch-paused <processes>', { hidden: true })
@@ -535,7 +591,7 @@ A share group gives up a record that a member rejects, or that was delivered too
       (await import('../../cluster/pause.ts')).watchPaused(at({}).host, JSON.parse(processes)),
     )
   program.command('complete [words...]', { hidden: true }).action(async (words) => {
-    const { complete } = await import('./completion/complete.ts')
+    const { complete } = await import('../commands/completion/complete.ts')
     await complete(machine, words, verbsOf(program))
   })
   return program

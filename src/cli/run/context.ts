@@ -1,7 +1,7 @@
 import { ClusterError, type ClusterHost } from '../../cluster/brokers.ts'
 import { findHome, type Home } from '../../cluster/home.ts'
 import { clusterHost } from '../../cluster/system-host.ts'
-import type { Machine } from '../run/machine.ts'
+import type { Machine } from './machine.ts'
 
 /** The machine and the local cluster that a verb of `jackdaw` works with. */
 export interface Context {

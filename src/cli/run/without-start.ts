@@ -1,4 +1,4 @@
-import type { Machine } from '../run/machine.ts'
+import type { Machine } from './machine.ts'
 
 /** For a console that runs: it must not start a cluster that somebody has stopped. */
 export const withoutStart = (machine: Machine): Machine => ({

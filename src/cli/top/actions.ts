@@ -1,20 +1,21 @@
 /** Forms that change the cluster, or go to a place in it. */
-import { momentForms, momentText, parseMoment } from '../../../base/moment.ts'
-import { createTopics } from '../../../client/admin/topics.ts'
-import { orThrow } from '../../../client/result.ts'
-import type { Header } from '../../../protocol/batch/headers.ts'
-import { bytesText, plural } from '../../../view/format.ts'
-import { produceMessage } from '../../../view/messages/produce.ts'
-import { readMessage } from '../../../view/messages/records-at.ts'
-import type { MessageView, PartView } from '../../../view/messages/types.ts'
+
+import { bytesText, plural } from '../../base/format.ts'
+import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
+import { createTopics } from '../../client/admin/topics.ts'
+import { orThrow } from '../../client/result.ts'
+import { produceMessage } from '../../inspect/messages/produce.ts'
+import { readMessage } from '../../inspect/messages/records-at.ts'
+import type { MessageView, PartView } from '../../inspect/messages/types.ts'
 import {
   addPartitions,
   previewRecords,
   type RecordsPreview,
   removeRecords,
-} from '../../../view/removal.ts'
-import type { TopicView } from '../../../view/types.ts'
-import { refused } from '../../errors/tool-error.ts'
+} from '../../inspect/removal.ts'
+import type { TopicView } from '../../inspect/types.ts'
+import type { Header } from '../../protocol/batch/headers.ts'
+import { refused } from '../errors/tool-error.ts'
 import type { Console, FormOptions } from './view.ts'
 
 export function createTopicForm({ cluster }: Console): FormOptions {

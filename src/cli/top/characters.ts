@@ -1,7 +1,7 @@
 /** Measures and cuts text by the cells that it takes in a terminal. */
 import type * as StringWidth from 'string-width'
-import { lazily } from '../../../base/lazy.ts'
-import { terminalText } from '../../output/terminal-text.ts'
+import { lazily } from '../../base/lazy.ts'
+import { terminalText } from '../../base/terminal-text.ts'
 
 /**
  * A character as the terminal shows it. It may have several code points, such as a letter with an

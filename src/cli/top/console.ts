@@ -2,13 +2,14 @@
  * The console: the state of the cluster at the top, one view below it, and the available keys in
  * the last line. It draws into a grid and receives keys, but does not use the terminal itself.
  */
-import type { Cluster } from '../../../client/cluster.ts'
-import type { Clock } from '../../../host/clock.ts'
-import type { RecordDecoder } from '../../../record-json/record-view.ts'
-import type { Tone } from '../../../view/columns.ts'
-import { plural, timeText } from '../../../view/format.ts'
-import type { ClusterView, LocalBrokers } from '../../../view/types.ts'
-import type { ConnectOptions } from '../apply/connect.ts'
+
+import { plural, timeText } from '../../base/format.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import type { Clock } from '../../host/clock.ts'
+import type { Tone } from '../../inspect/columns.ts'
+import type { ClusterView, LocalBrokers } from '../../inspect/types.ts'
+import type { RecordDecoder } from '../../record-json/record-view.ts'
+import type { ConnectOptions } from '../connect/cluster.ts'
 import { BrokersView } from './brokers-view.ts'
 import { cutEnd, folded, widthOf } from './characters.ts'
 import { errorText, Form } from './form.ts'

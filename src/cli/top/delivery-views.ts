@@ -1,6 +1,7 @@
 /** The tabs that only a share group has: its records in work, and those that it has given up. */
-import { type Column, givenUpColumns, inFlightColumns } from '../../../view/columns.ts'
-import { plural } from '../../../view/format.ts'
+
+import { plural } from '../../base/format.ts'
+import { type Column, givenUpColumns, inFlightColumns } from '../../inspect/columns.ts'
 import {
   countsText,
   type Deliveries,
@@ -12,11 +13,11 @@ import {
   sameTopicText,
   sentTexts,
   singleRecords,
-} from '../../../view/groups/deliveries.ts'
-import { countOf, forgetGivenUp, sendGivenUp } from '../../../view/groups/given-up.ts'
-import { decodedView } from '../../../view/messages/message-view.ts'
-import { readDecoded } from '../../../view/messages/records-at.ts'
-import { refused } from '../../errors/tool-error.ts'
+} from '../../inspect/groups/deliveries.ts'
+import { countOf, forgetGivenUp, sendGivenUp } from '../../inspect/groups/given-up.ts'
+import { decodedView } from '../../inspect/messages/message-view.ts'
+import { readDecoded } from '../../inspect/messages/records-at.ts'
+import { refused } from '../errors/tool-error.ts'
 import { folded } from './characters.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid } from './grid.ts'

@@ -1,5 +1,5 @@
-import { KafkaError } from '../../../protocol/errors.ts'
-import { sentenceOf } from '../../errors/exceptions.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { sentenceOf } from '../errors/exceptions.ts'
 import { folded, widthOf } from './characters.ts'
 import type { Area, Grid } from './grid.ts'
 import { LineInput } from './line-input.ts'

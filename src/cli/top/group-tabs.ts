@@ -3,11 +3,11 @@ import {
   groupPartitionColumns,
   memberColumns,
   sharePartitionColumns,
-} from '../../../view/columns.ts'
-import { readTimeline, type Timeline } from '../../../view/groups/timeline.ts'
-import { oldGroup } from '../../../view/problems.ts'
-import type { GroupPartitionView, MemberView } from '../../../view/types.ts'
-import { whyLag } from '../../../view/why-lag.ts'
+} from '../../inspect/columns.ts'
+import { readTimeline, type Timeline } from '../../inspect/groups/timeline.ts'
+import { oldGroup } from '../../inspect/problems.ts'
+import type { GroupPartitionView, MemberView } from '../../inspect/types.ts'
+import { whyLag } from '../../inspect/why/why-lag.ts'
 import { folded } from './characters.ts'
 import { dayTime } from './clock-time.ts'
 import { GivenUpView, InWorkView } from './delivery-views.ts'

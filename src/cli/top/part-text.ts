@@ -1,6 +1,7 @@
 /** Keys and values of records as text. */
-import { jsonLayout } from '../../../record-json/json-layout.ts'
-import type { PartView } from '../../../view/messages/types.ts'
+
+import type { PartView } from '../../inspect/messages/types.ts'
+import { jsonLayout } from '../../record-json/json-layout.ts'
 
 const lineCharactersMax = 2000
 const bytesOnLine = 16

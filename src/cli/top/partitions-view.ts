@@ -1,5 +1,5 @@
-import { partitionColumns } from '../../../view/columns.ts'
-import type { PartitionView } from '../../../view/types.ts'
+import { partitionColumns } from '../../inspect/columns.ts'
+import type { PartitionView } from '../../inspect/types.ts'
 import { ListView } from './list-view.ts'
 import { RecordsView } from './records-view.ts'
 import type { Console, KeyHelp, Tabs } from './view.ts'

@@ -1,13 +1,14 @@
 /** Prints the cluster once, if the output is a pipe or a file. */
+
+import { terminalText } from '../../base/terminal-text.ts'
 import {
   brokerColumns,
   type Column,
   groupColumns,
   sorted,
   topicColumns,
-} from '../../../view/columns.ts'
-import type { ClusterView } from '../../../view/types.ts'
-import { terminalText } from '../../output/terminal-text.ts'
+} from '../../inspect/columns.ts'
+import type { ClusterView } from '../../inspect/types.ts'
 import { widthOf } from './characters.ts'
 
 export function plainTables({ brokers, topics, groups, problems }: ClusterView): string {

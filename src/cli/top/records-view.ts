@@ -2,21 +2,22 @@
  * The records of a topic, with the newest at the end. While the last record is selected, new ones
  * appear. Scrolling beyond the first record reads older ones.
  */
-import type { Cluster } from '../../../client/cluster.ts'
-import type { Tone } from '../../../view/columns.ts'
-import { exactText } from '../../../view/format.ts'
-import { filterOf } from '../../../view/messages/filter-text.ts'
-import { type Match, matchBytesMax, matchOf } from '../../../view/messages/match.ts'
-import { notSearched } from '../../../view/messages/not-searched.ts'
-import { searchMessages } from '../../../view/messages/search.ts'
+
+import { exactText } from '../../base/format.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import type { Tone } from '../../inspect/columns.ts'
+import { filterOf } from '../../inspect/messages/filter-text.ts'
+import { type Match, matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
+import { notSearched } from '../../inspect/messages/not-searched.ts'
+import { searchMessages } from '../../inspect/messages/search.ts'
 import type {
   MessageQuery,
   MessageView,
   PartView,
   Positions,
   SearchProgress,
-} from '../../../view/messages/types.ts'
-import { terminalText } from '../../output/terminal-text.ts'
+} from '../../inspect/messages/types.ts'
 import { goToForm, produceForm } from './actions.ts'
 import { cutEnd, widthOf } from './characters.ts'
 import { dayTime, recordTime } from './clock-time.ts'

@@ -1,11 +1,11 @@
 /** The interfaces between the views, the forms and the console. */
-import type { Cluster } from '../../../client/cluster.ts'
-import type { Clock } from '../../../host/clock.ts'
-import type { RecordDecoder } from '../../../record-json/record-view.ts'
-import type { Column, Tone } from '../../../view/columns.ts'
-import type { Focus, LocalBrokers } from '../../../view/types.ts'
-import type { Watch } from '../../../view/watch.ts'
-import type { ConnectOptions } from '../apply/connect.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import type { Clock } from '../../host/clock.ts'
+import type { Column, Tone } from '../../inspect/columns.ts'
+import type { Focus, LocalBrokers } from '../../inspect/types.ts'
+import type { Watch } from '../../inspect/watch.ts'
+import type { RecordDecoder } from '../../record-json/record-view.ts'
+import type { ConnectOptions } from '../connect/cluster.ts'
 import type { Area, Grid } from './grid.ts'
 
 export interface KeyHelp {

@@ -1,6 +1,6 @@
 /** The answer of `jackdaw why` for a topic, a group or the whole cluster. */
-import { timeText } from '../../../view/format.ts'
-import type { Answer } from '../../../view/why/cause.ts'
+import { timeText } from '../../base/format.ts'
+import type { Answer } from '../../inspect/why/cause.ts'
 import { folded } from './characters.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid, Style } from './grid.ts'
@@ -27,7 +27,7 @@ export class WhyView implements View {
     const { cluster, where, clock, redraw } = this.#console
     this.#answer = null
     try {
-      const { explainInConsole } = await import('../why/why.ts')
+      const { explainInConsole } = await import('../commands/why/why.ts')
       this.#answer = await explainInConsole(cluster, this.#asked, where)
     } catch (error) {
       this.#answer = errorText(error)

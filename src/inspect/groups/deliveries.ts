@@ -2,9 +2,10 @@
  * What happens to the single records of a share group: which are in work, and which were given up.
  * docs/concepts/share-groups.md has the definitions.
  */
+
+import { exactText, plural } from '../../base/format.ts'
 import type { BrokerDeliveries } from '../../client/admin/deliveries.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
-import { exactText, plural } from '../format.ts'
 
 /** Records in a row. */
 export interface OffsetRange extends TopicPartition {

@@ -1,4 +1,6 @@
 /** Changes the committed offsets of a group, after a preview. */
+
+import { exactText } from '../../base/format.ts'
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import type { GroupDescription, MemberDescription } from '../../client/admin/describe-groups.ts'
 import { alterGroupOffsets, groupOffsets } from '../../client/admin/group-offsets.ts'
@@ -7,7 +9,6 @@ import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { exactText } from '../format.ts'
 import { knowTopics, logEnds, readOffsets } from '../lag/offsets.ts'
 import { findExistingTopic } from '../messages/existing-topic.ts'
 import { offsetOfPosition, readShareProgress } from './positions.ts'

@@ -3,7 +3,7 @@
  * every lag grows between two commits. So this compares the smallest lag of an earlier period with
  * that of a later one.
  */
-import type { Trend } from './types.ts'
+import type { Trend } from '../types.ts'
 
 const windowMs = 30_000
 /** Consumers commit twice in this time by default. */

@@ -1,13 +1,14 @@
 /** Concludes from the facts why no records arrive. The most likely cause comes first. */
+
+import { countText, plural, rateText, timeText } from '../../base/format.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
-import { countText, plural, rateText, timeText } from '../format.ts'
 import { lastDeparture, returningClient } from '../groups/churn.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
-import { churnText, type LagReason, lagReasons, namesOf } from '../why-lag.ts'
 import { alterTopic, type Cause, kinds, roundedMs } from './cause.ts'
 import type { Facts, GroupFacts, TopicFacts } from './facts.ts'
 import { refusalCauses } from './refusal-causes.ts'
 import { shareCauses } from './share-causes.ts'
+import { churnText, type LagReason, lagReasons, namesOf } from './why-lag.ts'
 
 /** Records that are older than this do not arrive "now". */
 const quietMs = 10_000

@@ -1,4 +1,4 @@
-import { exactText } from '../format.ts'
+import { exactText } from '../../base/format.ts'
 import type { Passage } from './passages.ts'
 
 export const noPassage = 'No group has committed an offset in this partition.'

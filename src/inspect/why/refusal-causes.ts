@@ -1,6 +1,7 @@
 /** Explains the errors that brokers have sent to clients. */
+
+import { bytesText, plural, timeText } from '../../base/format.ts'
 import type { Refusal } from '../../client/admin/history.ts'
-import { bytesText, plural, timeText } from '../format.ts'
 import { alterTopic, type Cause, roundedMs } from './cause.ts'
 import type { Facts, TopicFacts } from './facts.ts'
 

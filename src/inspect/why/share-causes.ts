@@ -1,9 +1,9 @@
 /** The causes that only a share group has: records that come back, are held, or were given up. */
-import { plural, timeText } from '../format.ts'
+import { plural, timeText } from '../../base/format.ts'
 import { reasonText, workerText } from '../groups/deliveries.ts'
-import { lagReasons } from '../why-lag.ts'
 import { type Cause, roundedMs } from './cause.ts'
 import type { Facts, GroupFacts } from './facts.ts'
+import { lagReasons } from './why-lag.ts'
 
 /** If somebody asks for everything, older given-up records do not matter. */
 const recentMs = 5 * 60_000

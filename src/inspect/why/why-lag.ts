@@ -1,8 +1,8 @@
 /** Explains in plain sentences why a group lags, for people who do not know Kafka. */
-import { plural, rateText, timeText } from './format.ts'
-import type { Churn } from './groups/churn.ts'
-import { type Deliveries, type InFlight, offsetsText, workerText } from './groups/deliveries.ts'
-import type { GroupDetail, GroupPartitionView, GroupView } from './types.ts'
+import { plural, rateText, timeText } from '../../base/format.ts'
+import type { Churn } from '../groups/churn.ts'
+import { type Deliveries, type InFlight, offsetsText, workerText } from '../groups/deliveries.ts'
+import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
 
 /** Records that were read within this time may not be committed yet. */
 const commitIntervalSeconds = 5

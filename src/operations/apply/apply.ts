@@ -1,20 +1,25 @@
 /** `jackdaw apply`: creates and changes topics until the cluster matches a file. */
 import { dirname, resolve } from 'node:path'
-import { describeCluster } from '../../../client/admin/cluster.ts'
-import { type CreatedTopic, listTopics } from '../../../client/admin/topics.ts'
-import { Cluster } from '../../../client/cluster.ts'
-import { type BrokerProcess, ClusterError } from '../../../cluster/brokers.ts'
-import type { Home } from '../../../cluster/home.ts'
-import type { SchemaRegistry } from '../../connect/schema-registry.ts'
-import { refused, ToolError } from '../../errors/tool-error.ts'
-import { terminalText } from '../../output/terminal-text.ts'
-import type { Context } from '../context.ts'
-import { journalTopic } from '../copy/journal-topic.ts'
-import { withOwnRegistry, withRegistryOf } from '../registry/of-cluster.ts'
-import { schemaTopicName } from '../registry/schema-topic.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import {
+  type ConnectOptions,
+  connectWords,
+  withNamedCluster,
+  withPlainErrors,
+} from '../../cli/connect/cluster.ts'
+import { refused, ToolError } from '../../cli/errors/tool-error.ts'
+import type { Context } from '../../cli/run/context.ts'
+import { describeCluster } from '../../client/admin/cluster.ts'
+import { type CreatedTopic, listTopics } from '../../client/admin/topics.ts'
+import { Cluster } from '../../client/cluster.ts'
+import { type BrokerProcess, ClusterError } from '../../cluster/brokers.ts'
+import type { Home } from '../../cluster/home.ts'
+import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
+import { withOwnRegistry, withRegistryOf } from '../../registry/server/own-registry.ts'
+import { schemaTopicName } from '../../registry/server/schema-topic.ts'
+import { journalTopic } from '../journal-topic.ts'
 import { carryOut } from './carry-out.ts'
 import { judge, misspeltConfigs } from './check.ts'
-import { type ConnectOptions, connectWords, withNamedCluster, withPlainErrors } from './connect.ts'
 import { encodeRecords, type PartSchemas } from './encode-records.ts'
 import { MadeTopics } from './made-topics.ts'
 import { type Change, planOf } from './plan.ts'

@@ -1,19 +1,19 @@
 /** Changes a cluster according to a plan. */
-import { listPartitionReassignments, movePartitions } from '../../../client/admin/cluster.ts'
-import { incrementalAlterConfigs } from '../../../client/admin/configs.ts'
-import { describeTopics, type TopicDescription } from '../../../client/admin/describe-topics.ts'
+import { listPartitionReassignments, movePartitions } from '../../client/admin/cluster.ts'
+import { incrementalAlterConfigs } from '../../client/admin/configs.ts'
+import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
 import {
   type CreatedTopic,
   createPartitions,
   createTopics,
   deleteTopics,
-} from '../../../client/admin/topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { Producer } from '../../../client/producer.ts'
-import { orThrow, type Result } from '../../../client/result.ts'
-import { ClusterError } from '../../../cluster/brokers.ts'
-import { pause } from '../../../host/clock.ts'
-import type { KafkaError } from '../../../protocol/errors.ts'
+} from '../../client/admin/topics.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { Producer } from '../../client/producer.ts'
+import { orThrow, type Result } from '../../client/result.ts'
+import { ClusterError } from '../../cluster/brokers.ts'
+import { pause } from '../../host/clock.ts'
+import type { KafkaError } from '../../protocol/errors.ts'
 import { configChanges, morePartitions, newTopic } from './check.ts'
 import type { Change } from './plan.ts'
 import type { WantedTopic } from './topic-file.ts'

@@ -1,17 +1,17 @@
 /** Asks the cluster whether it would accept a plan, before anything is changed. */
 
-import { nearest } from '../../../base/nearest.ts'
-import { type ConfigChange, incrementalAlterConfigs } from '../../../client/admin/configs.ts'
-import type { Resource } from '../../../client/admin/resources.ts'
+import { nearest } from '../../base/nearest.ts'
+import { type ConfigChange, incrementalAlterConfigs } from '../../client/admin/configs.ts'
+import type { Resource } from '../../client/admin/resources.ts'
 import {
   type CreatedTopic,
   createPartitions,
   createTopics,
   type NewTopic,
-} from '../../../client/admin/topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { topicConfigs } from '../../../protocol/configs/topic.ts'
-import type { KafkaError } from '../../../protocol/errors.ts'
+} from '../../client/admin/topics.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { topicConfigs } from '../../protocol/configs/topic.ts'
+import type { KafkaError } from '../../protocol/errors.ts'
 import { type Change, recordFaults } from './plan.ts'
 import type { Fault, WantedTopic } from './topic-file.ts'
 

@@ -5,8 +5,8 @@
  * the file, nothing is deleted.
  */
 import { dirname, join } from 'node:path'
-import { type ClusterHost, statusOf } from '../../../cluster/brokers.ts'
-import { type Home, madeTopicsPath } from '../../../cluster/home.ts'
+import { type ClusterHost, statusOf } from '../../cluster/brokers.ts'
+import { type Home, madeTopicsPath } from '../../cluster/home.ts'
 
 export class MadeTopics {
   readonly #host: ClusterHost

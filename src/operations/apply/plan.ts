@@ -1,12 +1,7 @@
 /** Compares a cluster with a file of topics and lists the changes. It sends no requests. */
-import { topicConfigs } from '../../../protocol/configs/topic.ts'
-import {
-  type Config,
-  type ConfigValue,
-  formatConfig,
-  parseConfig,
-} from '../../../protocol/configs.ts'
-import { topicsCollide } from '../../../protocol/names.ts'
+import { topicConfigs } from '../../protocol/configs/topic.ts'
+import { type Config, type ConfigValue, formatConfig, parseConfig } from '../../protocol/configs.ts'
+import { topicsCollide } from '../../protocol/names.ts'
 import type { Fault, WantedTopic } from './topic-file.ts'
 
 export interface TopicNow {

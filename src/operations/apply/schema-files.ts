@@ -1,13 +1,13 @@
 /** Reads the schemas that a file of topics names, and those that they refer to. */
 import { basename, dirname, join } from 'node:path'
-import { fileExists } from '../../../host/files.ts'
-import { type ReferencedSchema, type Schema, SchemaError } from '../../../schemas/format.ts'
-import { knownFile } from '../../../schemas/protobuf/known/known-files.ts'
-import { importsOf } from '../../../schemas/protobuf/names.ts'
-import { parseProtoFile } from '../../../schemas/protobuf/syntax/parse-file.ts'
-import { formats } from '../../../schemas/registry/formats.ts'
-import { ToolError } from '../../errors/tool-error.ts'
-import { readSchema } from '../schemas/check.ts'
+import { readSchema } from '../../cli/commands/schemas/check.ts'
+import { ToolError } from '../../cli/errors/tool-error.ts'
+import { fileExists } from '../../host/files.ts'
+import { type ReferencedSchema, type Schema, SchemaError } from '../../schemas/format.ts'
+import { formats } from '../../schemas/formats.ts'
+import { knownFile } from '../../schemas/protobuf/known/known-files.ts'
+import { importsOf } from '../../schemas/protobuf/names.ts'
+import { parseProtoFile } from '../../schemas/protobuf/syntax/parse-file.ts'
 import {
   type Fault,
   type Path,

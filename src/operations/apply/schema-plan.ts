@@ -1,10 +1,10 @@
 /** Compares a schema registry with the schemas of a file of topics, and adds what is missing. */
-import { groupBy } from '../../../base/group-by.ts'
-import { type Schema, SchemaError } from '../../../schemas/format.ts'
-import { inParallel } from '../../connect/in-parallel.ts'
-import { RegistryError, type SchemaRegistry } from '../../connect/schema-registry.ts'
-import { findBrokenVersions } from '../schemas/find-faults.ts'
-import { isMissing, versionsOf } from '../schemas/versions.ts'
+import { groupBy } from '../../base/group-by.ts'
+import { inParallel } from '../../base/in-parallel.ts'
+import { findBrokenVersions } from '../../registry/client/find-faults.ts'
+import { RegistryError, type SchemaRegistry } from '../../registry/client/schema-registry.ts'
+import { isMissing, versionsOf } from '../../registry/client/versions.ts'
+import { type Schema, SchemaError } from '../../schemas/format.ts'
 import { type FileSchema, parseFileSchema } from './schema-files.ts'
 import type { Fault } from './topic-file.ts'
 

@@ -7,8 +7,8 @@
  *   acls: [{ allow: User:ann, operation: READ, topic: orders-, prefix: true }]
  *   users: { ann: [SCRAM-SHA-256] }
  */
-import { scramMechanisms } from '../../../base/scram-keys.ts'
-import type { EntityQuotas, QuotaEntityType } from '../../../client/admin/quotas.ts'
+import { scramMechanisms } from '../../base/scram-keys.ts'
+import type { EntityQuotas, QuotaEntityType } from '../../client/admin/quotas.ts'
 import {
   type Acl,
   aclNameOf,
@@ -17,8 +17,8 @@ import {
   aclResourceTypes,
   patternTypes,
   wildcard,
-} from '../../../protocol/acls.ts'
-import { type Configs, entityParts, type Login, quotaEntities } from './cluster-settings.ts'
+} from '../../protocol/acls.ts'
+import { type Configs, entityParts, type Login, quotaEntities } from '../cluster-settings.ts'
 
 export type ClusterSettings = {
   readonly brokers: Configs

@@ -1,7 +1,8 @@
 /** Compares the settings of a file with those of a cluster. */
-import type { Cluster } from '../../../client/cluster.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { terminalText } from '../../output/terminal-text.ts'
+
+import { terminalText } from '../../base/terminal-text.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import {
   aclChange,
   allBrokers,
@@ -13,7 +14,7 @@ import {
   readGroupConfigs,
   readQuotas,
   type SettingChange,
-} from './cluster-settings.ts'
+} from '../cluster-settings.ts'
 import type { ClusterSettings } from './settings-file.ts'
 import type { Fault, Path } from './topic-file.ts'
 

@@ -7,12 +7,12 @@
  *     audit:
  */
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, parseDocument } from 'yaml'
-import { nearest } from '../../../base/nearest.ts'
-import { ClusterError } from '../../../cluster/brokers.ts'
-import { readTextFile } from '../../../host/files.ts'
-import { topicNameFault } from '../../../protocol/names.ts'
-import { readRecordJson, type WrittenRecord } from '../../../record-json/record-json.ts'
-import type { SchemaType } from '../../../schemas/format.ts'
+import { nearest } from '../../base/nearest.ts'
+import { ClusterError } from '../../cluster/brokers.ts'
+import { readTextFile } from '../../host/files.ts'
+import { topicNameFault } from '../../protocol/names.ts'
+import { readRecordJson, type WrittenRecord } from '../../record-json/record-json.ts'
+import type { SchemaType } from '../../schemas/format.ts'
 import {
   type ClusterSettings,
   isObject,

@@ -1,12 +1,12 @@
 /** Reads everything from a cluster that a file of topics can describe. */
-import { listPartitionReassignments } from '../../../client/admin/cluster.ts'
-import { describeConfigs } from '../../../client/admin/configs.ts'
-import { describeTopics, type TopicDescription } from '../../../client/admin/describe-topics.ts'
-import { listOffsets } from '../../../client/admin/offsets.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { orThrow } from '../../../client/result.ts'
-import { partitionKey } from '../../../client/topic-partition.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { listPartitionReassignments } from '../../client/admin/cluster.ts'
+import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
+import { listOffsets } from '../../client/admin/offsets.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { orThrow } from '../../client/result.ts'
+import { partitionKey } from '../../client/topic-partition.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { ConfigNow, TopicNow } from './plan.ts'
 
 /** Finds out for the topics in `seeded` whether they have ever had a record. */

@@ -3,27 +3,33 @@
  * change, asks, and then brings schemas, topics, records, offsets of groups and settings.
  */
 
-import { describeTopics } from '../../../client/admin/describe-topics.ts'
-import { orThrow } from '../../../client/result.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { plural } from '../../../view/format.ts'
-import { inParallel } from '../../connect/in-parallel.ts'
-import { refused, ToolError } from '../../errors/tool-error.ts'
-import { confirm } from '../../output/confirm.ts'
-import { terminalText } from '../../output/terminal-text.ts'
-import { exitCodeOf, hasTerminal, type Machine } from '../../run/machine.ts'
-import type { SettingChange } from '../apply/cluster-settings.ts'
-import type { Context } from '../context.ts'
+import { plural } from '../../base/format.ts'
+import { inParallel } from '../../base/in-parallel.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import {
+  clustersOf,
+  type Side,
+  type SideOptions,
+  type Sides,
+  withSide,
+} from '../../cli/commands/copy/sides.ts'
+import { type SliceOptions, sliceOf } from '../../cli/commands/copy/slice.ts'
+import { refused, ToolError } from '../../cli/errors/tool-error.ts'
+import { confirm } from '../../cli/output/confirm.ts'
+import type { Context } from '../../cli/run/context.ts'
+import { exitCodeOf, hasTerminal, type Machine } from '../../cli/run/machine.ts'
+import { describeTopics } from '../../client/admin/describe-topics.ts'
+import { orThrow } from '../../client/result.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { SettingChange } from '../cluster-settings.ts'
+import { journalConfigs, journalTopic } from '../journal-topic.ts'
 import { copyGroups, readGroups } from './groups.ts'
 import { Journal } from './journal.ts'
-import { journalConfigs, journalTopic } from './journal-topic.ts'
 import { hasChanges, type Overview, overviewText, preparedText } from './overview.ts'
 import { boundsOf, planOf, rangesOf, type Slice } from './plan.ts'
+import { planText, warn } from './plan-text.ts'
 import { type RegistryOptions, withSchemaPlan } from './registries.ts'
-import { planText, warn } from './report.ts'
 import { planSettings } from './settings.ts'
-import { clustersOf, type Side, type SideOptions, type Sides, withSide } from './sides.ts'
-import { type SliceOptions, sliceOf } from './slice.ts'
 import { refusalOfTransactions, transactionalIdPrefix } from './step-writer.ts'
 import { ensureTopic, prepareTarget } from './target-topic.ts'
 import {

@@ -5,14 +5,15 @@
  *   key    SOURCE TARGET, each as CLUSTER_ID/TOPIC/TOPIC_ID
  *   value  JSON: a step (`encodeStep`), or {"forget":true} for all earlier steps with the key
  */
-import { describeTopics, type TopicDescription } from '../../../client/admin/describe-topics.ts'
-import { pause } from '../../../host/clock.ts'
-import { ToolError } from '../../errors/tool-error.ts'
-import { journalTopic } from './journal-topic.ts'
+
+import type { Side } from '../../cli/commands/copy/sides.ts'
+import { ToolError } from '../../cli/errors/tool-error.ts'
+import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
+import { pause } from '../../host/clock.ts'
+import { journalTopic } from '../journal-topic.ts'
 import { Copied, decodeStep, encodeStep, type Step } from './offset-map.ts'
 import { readOffsets } from './plan.ts'
 import { readRange } from './read-range.ts'
-import type { Side } from './sides.ts'
 
 /** The broker aborts the transaction of a killed copy after this time. */
 export const transactionTimeoutMs = 60_000

@@ -1,12 +1,12 @@
 /** What a copy will change in the target, and what it leaves out. */
-import { plural } from '../../../view/format.ts'
-import { terminalText } from '../../output/terminal-text.ts'
+import { plural } from '../../base/format.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
+import { journalTopic } from '../journal-topic.ts'
 import { type Groups, movable } from './groups.ts'
-import { journalTopic } from './journal-topic.ts'
+import { configsText, planText } from './plan-text.ts'
 import type { SchemaPlan } from './registries.ts'
-import { configsText, planText } from './report.ts'
 import type { SettingsPlan } from './settings.ts'
-import type { Side, Sides } from './sides.ts'
 import { topicText } from './target-topic.ts'
 import { hasRecords, type TopicPlan } from './topics.ts'
 

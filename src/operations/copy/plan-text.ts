@@ -1,9 +1,9 @@
 /** Describes the plan of `jackdaw copy`. */
-import { plural } from '../../../view/format.ts'
-import { logTime } from '../../output/log.ts'
-import { sizeText } from '../../output/progress.ts'
-import { terminalText } from '../../output/terminal-text.ts'
-import type { Machine } from '../../run/machine.ts'
+import { plural } from '../../base/format.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { logTime } from '../../cli/output/log.ts'
+import { sizeText } from '../../cli/output/progress.ts'
+import type { Machine } from '../../cli/run/machine.ts'
 import type { Plan } from './plan.ts'
 import type { CopiedSettings } from './topic-settings.ts'
 

@@ -1,12 +1,12 @@
 /** Plans `jackdaw copy`: the offsets to read from each partition, and their size. */
-import { groupBy } from '../../../base/group-by.ts'
-import { describeLogDirs } from '../../../client/admin/log-dirs.ts'
-import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../../client/admin/offsets.ts'
-import { recordTimes } from '../../../client/admin/record-times.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { orThrow } from '../../../client/result.ts'
-import { type TopicPartition, withoutRepeats } from '../../../client/topic-partition.ts'
-import { startOfLast } from '../../../view/messages/last-records.ts'
+import { groupBy } from '../../base/group-by.ts'
+import { describeLogDirs } from '../../client/admin/log-dirs.ts'
+import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
+import { recordTimes } from '../../client/admin/record-times.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { orThrow } from '../../client/result.ts'
+import { type TopicPartition, withoutRepeats } from '../../client/topic-partition.ts'
+import { startOfLast } from '../../inspect/messages/last-records.ts'
 import { offsetsIn, type Range, without } from './ranges.ts'
 
 /**

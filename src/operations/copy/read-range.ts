@@ -1,8 +1,8 @@
 /** Reads the committed records of a range of offsets. */
-import type { Cluster } from '../../../client/cluster.ts'
-import type { RecordRun } from '../../../client/consumer/record-run.ts'
-import { Consumer } from '../../../client/consumer.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import type { RecordRun } from '../../client/consumer/record-run.ts'
+import { Consumer } from '../../client/consumer.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { CopyRange } from './plan.ts'
 
 /**

@@ -2,12 +2,12 @@
  * Copies the records of one topic from a consumer to a writer. Their bytes are copied once, without
  * creating objects.
  */
-import { groupBy } from '../../../base/group-by.ts'
-import type { RecordRun } from '../../../client/consumer/record-run.ts'
-import type { Consumer } from '../../../client/consumer.ts'
-import type { Clock } from '../../../host/clock.ts'
-import { spanWidth } from '../../../protocol/batch/spans.ts'
-import { ToolError } from '../../errors/tool-error.ts'
+import { groupBy } from '../../base/group-by.ts'
+import { ToolError } from '../../cli/errors/tool-error.ts'
+import type { RecordRun } from '../../client/consumer/record-run.ts'
+import type { Consumer } from '../../client/consumer.ts'
+import type { Clock } from '../../host/clock.ts'
+import { spanWidth } from '../../protocol/batch/spans.ts'
 import type { CopyRange } from './plan.ts'
 import { min } from './ranges.ts'
 import { pollMs, silenceError, silenceMsMax } from './read-range.ts'

@@ -4,10 +4,10 @@
  *
  *   | 0 | id (int32) | data |        __value_schema_id: | 1 | guid (16 bytes) | …
  */
-import type { CurrentRecord } from '../../../protocol/batch/cursor.ts'
-import type { Header } from '../../../protocol/batch/headers.ts'
-import { recordHeaders } from '../../../protocol/batch/reader.ts'
-import { uuidText } from '../../../schemas/guid.ts'
+import type { CurrentRecord } from '../../protocol/batch/cursor.ts'
+import type { Header } from '../../protocol/batch/headers.ts'
+import { recordHeaders } from '../../protocol/batch/reader.ts'
+import { uuidText } from '../../schemas/guid.ts'
 import type { BroughtSchema, Schemas } from './schemas.ts'
 
 const frameSize = 5

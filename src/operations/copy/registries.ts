@@ -1,16 +1,17 @@
 /** Finds the registries of both clusters for `jackdaw copy`. */
-import { describeTopics } from '../../../client/admin/describe-topics.ts'
-import { registryServers } from '../../connect/find-registry.ts'
-import { type RegistryServer, SchemaRegistry } from '../../connect/schema-registry.ts'
-import { refused } from '../../errors/tool-error.ts'
-import type { Machine } from '../../run/machine.ts'
-import type { Context } from '../context.ts'
-import { withOwnRegistry } from '../registry/of-cluster.ts'
-import { schemaTopicName } from '../registry/schema-topic.ts'
-import { serveRegistry } from '../registry/serve.ts'
-import { warn } from './report.ts'
+
+import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
+import { registryServers } from '../../cli/connect/find-registry.ts'
+import { refused } from '../../cli/errors/tool-error.ts'
+import type { Context } from '../../cli/run/context.ts'
+import type { Machine } from '../../cli/run/machine.ts'
+import { describeTopics } from '../../client/admin/describe-topics.ts'
+import { type RegistryServer, SchemaRegistry } from '../../registry/client/schema-registry.ts'
+import { withOwnRegistry } from '../../registry/server/own-registry.ts'
+import { schemaTopicName } from '../../registry/server/schema-topic.ts'
+import { serveRegistry } from '../../registry/server/serve.ts'
+import { warn } from './plan-text.ts'
 import { Schemas, type SchemasOptions } from './schemas.ts'
-import type { Side, Sides } from './sides.ts'
 
 export interface RegistryOptions {
   readonly fromRegistry?: string

@@ -2,18 +2,19 @@
  * Brings schemas from one registry to another. A subject that is new there keeps its versions and
  * ids. If one of the ids belongs to another schema there, the schemas of the subject get new ids.
  */
-import type { CompatibilityLevel } from '../../../schemas/compatibility.ts'
-import { DataError, SchemaError, UnprintableError } from '../../../schemas/format.ts'
-import { inParallel } from '../../connect/in-parallel.ts'
-import { parseContent } from '../../connect/parse-schema.ts'
+
+import { inParallel } from '../../base/in-parallel.ts'
+import { parseContent } from '../../registry/client/parse-schema.ts'
 import {
   type Registration,
   RegistryError,
   type SchemaContent,
   type SchemaRegistry,
   type SchemaVersion,
-} from '../../connect/schema-registry.ts'
-import { isMissing, ranges, versionsOf } from '../schemas/versions.ts'
+} from '../../registry/client/schema-registry.ts'
+import { isMissing, ranges, versionsOf } from '../../registry/client/versions.ts'
+import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
+import { DataError, SchemaError, UnprintableError } from '../../schemas/format.ts'
 
 export interface SchemasOptions {
   readonly source: SchemaRegistry

@@ -1,6 +1,8 @@
 /** Plans the copy of what a cluster has beside topics and offsets. */
-import { KafkaError } from '../../../protocol/errors.ts'
-import type { Machine } from '../../run/machine.ts'
+
+import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
+import type { Machine } from '../../cli/run/machine.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import {
   aclChange,
   aclCount,
@@ -16,8 +18,7 @@ import {
   readQuotas,
   type SettingChange,
   withoutUsual,
-} from '../apply/cluster-settings.ts'
-import type { Side, Sides } from './sides.ts'
+} from '../cluster-settings.ts'
 
 export type SettingsPlan = {
   readonly changes: readonly SettingChange[]

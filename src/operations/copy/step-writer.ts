@@ -3,15 +3,15 @@
  * journal. All copies into a topic have the same transactional id. So a new copy fences the one
  * before, whether that was killed or still runs, and aborts its open transaction.
  */
-import { describeTransaction } from '../../../client/admin/transactions.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import type { Delivery } from '../../../client/producer/settings.ts'
-import { Producer, type ProducerTopic } from '../../../client/producer.ts'
-import { pause } from '../../../host/clock.ts'
-import type { Slices } from '../../../protocol/batch/spans.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { describeTransaction } from '../../client/admin/transactions.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import type { Delivery } from '../../client/producer/settings.ts'
+import { Producer, type ProducerTopic } from '../../client/producer.ts'
+import { pause } from '../../host/clock.ts'
+import type { Slices } from '../../protocol/batch/spans.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { journalTopic } from '../journal-topic.ts'
 import { journalValue, type Link, linkKey, transactionTimeoutMs } from './journal.ts'
-import { journalTopic } from './journal-topic.ts'
 import { pairStretches, type Step, type Stretch } from './offset-map.ts'
 import { addRange, type Range } from './ranges.ts'
 

@@ -1,18 +1,19 @@
 /** The topic that takes the copied records. */
+
+import { terminalText } from '../../base/terminal-text.ts'
+import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
+import { refused, ToolError } from '../../cli/errors/tool-error.ts'
 import {
   type ConfigEntry,
   describeConfigs,
   incrementalAlterConfigs,
-} from '../../../client/admin/configs.ts'
-import { describeTopics, type TopicDescription } from '../../../client/admin/describe-topics.ts'
-import { createPartitions, createTopics, type NewTopic } from '../../../client/admin/topics.ts'
-import { orThrow } from '../../../client/result.ts'
-import { topicConfigs } from '../../../protocol/configs/topic.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { refused, ToolError } from '../../errors/tool-error.ts'
-import { terminalText } from '../../output/terminal-text.ts'
+} from '../../client/admin/configs.ts'
+import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
+import { createPartitions, createTopics, type NewTopic } from '../../client/admin/topics.ts'
+import { orThrow } from '../../client/result.ts'
+import { topicConfigs } from '../../protocol/configs/topic.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import { readOffsets } from './plan.ts'
-import type { Side, Sides } from './sides.ts'
 import { type CopiedSettings, settingsForCopy } from './topic-settings.ts'
 
 export type TargetPlan = {

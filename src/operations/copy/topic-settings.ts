@@ -1,7 +1,7 @@
 /** Chooses the configurations for the copy of a topic. */
-import type { ConfigEntry } from '../../../client/admin/configs.ts'
-import { topicConfigs } from '../../../protocol/configs/topic.ts'
-import { type Config, type ConfigValue, parseConfig } from '../../../protocol/configs.ts'
+import type { ConfigEntry } from '../../client/admin/configs.ts'
+import { topicConfigs } from '../../protocol/configs/topic.ts'
+import { type Config, type ConfigValue, parseConfig } from '../../protocol/configs.ts'
 
 /** Configurations that are not copied, and the reason for each. */
 const unsuitable: { readonly [name: string]: string } = {

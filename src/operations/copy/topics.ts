@@ -1,16 +1,17 @@
 /** Chooses the topics of a copy, and plans each: its records, and the changes in the target. */
 
-import { durationText } from '../../../base/duration.ts'
-import { nearest } from '../../../base/nearest.ts'
-import { describeTopics, type TopicDescription } from '../../../client/admin/describe-topics.ts'
-import { listTopics } from '../../../client/admin/topics.ts'
-import { orThrow } from '../../../client/result.ts'
-import { exactText, plural } from '../../../view/format.ts'
-import { refused } from '../../errors/tool-error.ts'
-import type { Machine } from '../../run/machine.ts'
-import { schemaTopicName } from '../registry/schema-topic.ts'
+import { durationText } from '../../base/duration.ts'
+import { exactText, plural } from '../../base/format.ts'
+import { nearest } from '../../base/nearest.ts'
+import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
+import { refused } from '../../cli/errors/tool-error.ts'
+import type { Machine } from '../../cli/run/machine.ts'
+import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
+import { listTopics } from '../../client/admin/topics.ts'
+import { orThrow } from '../../client/result.ts'
+import { schemaTopicName } from '../../registry/server/schema-topic.ts'
+import { journalTopic } from '../journal-topic.ts'
 import { backwards, type Journal, type Link, topicKey } from './journal.ts'
-import { journalTopic } from './journal-topic.ts'
 import {
   type Bounds,
   boundsOf,
@@ -23,7 +24,6 @@ import {
   type Slice,
 } from './plan.ts'
 import { offsetsIn, type Range, union, without } from './ranges.ts'
-import type { Side, Sides } from './sides.ts'
 import { planTarget, type TargetPlan } from './target-topic.ts'
 
 /** The journal of the source tells which of its records have come from the target. */

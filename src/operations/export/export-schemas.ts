@@ -1,19 +1,20 @@
 /** The schemas of topics, as `jackdaw export` writes them. */
-import type { Cluster } from '../../../client/cluster.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { subjectBeside } from '../../../schemas/registry/subject-name.ts'
+
+import { inParallel } from '../../base/in-parallel.ts'
 import {
   isOfThisMachine,
   isRegistryNamed,
   type RecordsOptions,
-} from '../../connect/find-registry.ts'
-import { inParallel } from '../../connect/in-parallel.ts'
-import type { SchemaRegistry, SchemaVersion } from '../../connect/schema-registry.ts'
-import { ToolError } from '../../errors/tool-error.ts'
-import type { Context } from '../context.ts'
-import { withRegistryOf } from '../registry/of-cluster.ts'
-import { linesOf } from '../schemas/versions.ts'
-import { schemaKeys } from './topic-file.ts'
+} from '../../cli/connect/find-registry.ts'
+import { ToolError } from '../../cli/errors/tool-error.ts'
+import type { Context } from '../../cli/run/context.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { SchemaRegistry, SchemaVersion } from '../../registry/client/schema-registry.ts'
+import { linesOf } from '../../registry/client/versions.ts'
+import { subjectBeside } from '../../registry/core/subject-name.ts'
+import { withRegistryOf } from '../../registry/server/own-registry.ts'
+import { schemaKeys } from '../apply/topic-file.ts'
 
 interface Entry {
   readonly [key: string]: string | { readonly [name: string]: Entry }

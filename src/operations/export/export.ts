@@ -1,10 +1,13 @@
 /** `jackdaw export`: the topics of a running cluster as a file that `jackdaw apply` takes. */
 import { stringify } from 'yaml'
-import { listTopics } from '../../../client/admin/topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import type { Context } from '../context.ts'
-import { journalTopic } from '../copy/journal-topic.ts'
-import { schemaTopicName } from '../registry/schema-topic.ts'
+import { type ConnectOptions, withNamedCluster } from '../../cli/connect/cluster.ts'
+import type { Context } from '../../cli/run/context.ts'
+import { listTopics } from '../../client/admin/topics.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { schemaTopicName } from '../../registry/server/schema-topic.ts'
+import type { TopicNow } from '../apply/plan.ts'
+import { type ClusterSettings, configsContent, settingsContent } from '../apply/settings-file.ts'
+import { readTopics } from '../apply/topics-now.ts'
 import {
   readAcls,
   readBrokerConfigs,
@@ -12,12 +15,9 @@ import {
   readLogins,
   readQuotas,
   withoutUsual,
-} from './cluster-settings.ts'
-import { type ConnectOptions, withNamedCluster } from './connect.ts'
+} from '../cluster-settings.ts'
+import { journalTopic } from '../journal-topic.ts'
 import { readSchemas } from './export-schemas.ts'
-import type { TopicNow } from './plan.ts'
-import { type ClusterSettings, configsContent, settingsContent } from './settings-file.ts'
-import { readTopics } from './topics-now.ts'
 
 export interface ExportOptions extends ConnectOptions {
   /** The address of the schema registry. */

@@ -1,16 +1,19 @@
 /** The beginning of a move: checks the cluster and the new nodes, and writes their files. */
 import { createHash } from 'node:crypto'
 import { resolve } from 'node:path'
-import { decodeProperties, formatProperties, parseProperties } from '../../../base/properties.ts'
-import { listPartitionReassignments } from '../../../client/admin/cluster.ts'
-import { describeConfigs } from '../../../client/admin/configs.ts'
-import type { TopicDescription } from '../../../client/admin/describe-topics.ts'
-import { describeQuorum } from '../../../client/admin/quorum.ts'
-import { Cluster } from '../../../client/cluster.ts'
-import { orThrow } from '../../../client/result.ts'
-import { type BrokerProcess, ClusterError } from '../../../cluster/brokers.ts'
-import type { Graduation, NodeListener, OtherNode } from '../../../cluster/graduation.ts'
-import { ownerOnly } from '../../../cluster/home.ts'
+import { plural } from '../../base/format.ts'
+import { decodeProperties, formatProperties, parseProperties } from '../../base/properties.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import type { Context } from '../../cli/run/context.ts'
+import { listPartitionReassignments } from '../../client/admin/cluster.ts'
+import { describeConfigs } from '../../client/admin/configs.ts'
+import type { TopicDescription } from '../../client/admin/describe-topics.ts'
+import { describeQuorum } from '../../client/admin/quorum.ts'
+import { Cluster } from '../../client/cluster.ts'
+import { orThrow } from '../../client/result.ts'
+import { type BrokerProcess, ClusterError } from '../../cluster/brokers.ts'
+import type { Graduation, NodeListener, OtherNode } from '../../cluster/graduation.ts'
+import { ownerOnly } from '../../cluster/home.ts'
 import {
   completedProperties,
   controllerName,
@@ -23,14 +26,11 @@ import {
   nodeName,
   ofListener,
   planNodes,
-} from '../../../cluster/node-files.ts'
-import { choosePort } from '../../../cluster/ports.ts'
-import { propertiesTextOf } from '../../../cluster/properties.ts'
-import { earlierRelease, keepCertificate, listenersOf } from '../../../cluster/remote-listeners.ts'
-import { lookUpAddresses, ownAddresses } from '../../../host/names.ts'
-import { plural } from '../../../view/format.ts'
-import { terminalText } from '../../output/terminal-text.ts'
-import type { Context } from '../context.ts'
+} from '../../cluster/node-files.ts'
+import { choosePort } from '../../cluster/ports.ts'
+import { propertiesTextOf } from '../../cluster/properties.ts'
+import { earlierRelease, keepCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
+import { lookUpAddresses, ownAddresses } from '../../host/names.ts'
 import { isStatic, makeDynamic } from '../voters.ts'
 import { describeAll } from './requests.ts'
 
@@ -103,7 +103,7 @@ export async function begin(
       ...Object.values(opened).flatMap((each) => listenerNamed(each, controllerName) ?? []),
     ]
     const certificate = plan.hasTls
-      ? (await import('../../../cluster/secure.ts')).nodeCertificate(host, nodeName)
+      ? (await import('../../cluster/secure.ts')).nodeCertificate(host, nodeName)
       : null
     if (certificate !== null) keepCertificate(host, home, certificate)
     const nodes = plan.nodes.map((node, index) => {
@@ -218,7 +218,7 @@ async function securedConfigsOf({ host, home }: Context, plan: NodePlan, faults:
     const listener = listenerNamed(advertised, securedListener)
     const hasKeys = [...properties.keys()].some((each) => each.includes('ssl.keystore.'))
     if (listener === null || hasKeys || faults.length > 0) continue
-    const { securedConfigs } = await import('../../../cluster/secure.ts')
+    const { securedConfigs } = await import('../../cluster/secure.ts')
     const configs = securedConfigs(host, home, { id, hosts: [listener.host] })
     if (configs === null) faults.push(`${name}: ${securedListener} needs a key store`)
     else all.set(id, ofListener(securedListener, configs))

@@ -1,7 +1,11 @@
 /** `jackdaw graduate`: moves the running local cluster to other nodes, or back from them. */
 import { resolve } from 'node:path'
-import { describeCluster } from '../../../client/admin/cluster.ts'
-import { brokerIds, ClusterError } from '../../../cluster/brokers.ts'
+import { plural } from '../../base/format.ts'
+import { openedText, Report } from '../../cli/commands/graduate/report.ts'
+import type { Context } from '../../cli/run/context.ts'
+import { exitCodeOf } from '../../cli/run/machine.ts'
+import { describeCluster } from '../../client/admin/cluster.ts'
+import { brokerIds, ClusterError } from '../../cluster/brokers.ts'
 import {
   addressesOf,
   assertNotGone,
@@ -9,20 +13,16 @@ import {
   readGraduation,
   removeGraduation,
   writeGraduation,
-} from '../../../cluster/graduation.ts'
-import { graduationPath } from '../../../cluster/home.ts'
-import { isLoopback } from '../../../cluster/node-files.ts'
-import { isPort, portMax } from '../../../cluster/ports.ts'
-import { openListeners } from '../../../cluster/remote-listeners.ts'
-import { DirectoryLocked } from '../../../host/directory-lock.ts'
-import { makePrivateFolder } from '../../../host/private-folder.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { plural } from '../../../view/format.ts'
-import { exitCodeOf } from '../../run/machine.ts'
-import type { Context } from '../context.ts'
+} from '../../cluster/graduation.ts'
+import { graduationPath } from '../../cluster/home.ts'
+import { isLoopback } from '../../cluster/node-files.ts'
+import { isPort, portMax } from '../../cluster/ports.ts'
+import { openListeners } from '../../cluster/remote-listeners.ts'
+import { DirectoryLocked } from '../../host/directory-lock.ts'
+import { makePrivateFolder } from '../../host/private-folder.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import { begin, hostFaults, readNodeFile, sampleFile, withPorts } from './begin.ts'
 import { connectAsNode, Mover, startHome } from './mover.ts'
-import { openedText, Report } from './report.ts'
 
 export interface GraduateOptions {
   readonly to?: readonly string[]

@@ -1,38 +1,34 @@
 /** Takes the steps of a move until it is complete, or until the user has to agree. */
-import { describeCluster, unregisterBroker } from '../../../client/admin/cluster.ts'
-import type { TopicDescription } from '../../../client/admin/describe-topics.ts'
-import { describeFeatures } from '../../../client/admin/features.ts'
-import { addRaftVoter, removeRaftVoter } from '../../../client/admin/quorum.ts'
-import { Cluster } from '../../../client/cluster.ts'
-import { systemHost } from '../../../client/settings.ts'
-import {
-  type BrokerProcess,
-  brokerIds,
-  ClusterError,
-  stopBrokers,
-} from '../../../cluster/brokers.ts'
+
+import { plural } from '../../base/format.ts'
+import { named, type Report, startText } from '../../cli/commands/graduate/report.ts'
+import { confirm } from '../../cli/output/confirm.ts'
+import { sizeText } from '../../cli/output/progress.ts'
+import type { Context } from '../../cli/run/context.ts'
+import { hasTerminal } from '../../cli/run/machine.ts'
+import { describeCluster, unregisterBroker } from '../../client/admin/cluster.ts'
+import type { TopicDescription } from '../../client/admin/describe-topics.ts'
+import { describeFeatures } from '../../client/admin/features.ts'
+import { addRaftVoter, removeRaftVoter } from '../../client/admin/quorum.ts'
+import { Cluster } from '../../client/cluster.ts'
+import { systemHost } from '../../client/settings.ts'
+import { type BrokerProcess, brokerIds, ClusterError, stopBrokers } from '../../cluster/brokers.ts'
 import {
   addressesOf,
   type Graduation,
   removeGraduation,
   writeGraduation,
-} from '../../../cluster/graduation.ts'
-import { internalCopies, listenerNamed } from '../../../cluster/node-files.ts'
-import { plannedRegistryUrl } from '../../../cluster/registry.ts'
-import { closeListeners, keptCertificate, listenersOf } from '../../../cluster/remote-listeners.ts'
-import { startBrokers, withHome } from '../../../cluster/start.ts'
-import { votersWanted } from '../../../cluster/voters.ts'
-import { pause } from '../../../host/clock.ts'
-import { tlsNet } from '../../../host/tls.ts'
-import { type ErrorName, KafkaError } from '../../../protocol/errors.ts'
-import { metadataVersion } from '../../../protocol/features.ts'
-import { plural } from '../../../view/format.ts'
-import { confirm } from '../../output/confirm.ts'
-import { sizeText } from '../../output/progress.ts'
-import { hasTerminal } from '../../run/machine.ts'
-import type { Context } from '../context.ts'
+} from '../../cluster/graduation.ts'
+import { internalCopies, listenerNamed } from '../../cluster/node-files.ts'
+import { plannedRegistryUrl } from '../../cluster/registry.ts'
+import { closeListeners, keptCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
+import { startBrokers, withHome } from '../../cluster/start.ts'
+import { votersWanted } from '../../cluster/voters.ts'
+import { pause } from '../../host/clock.ts'
+import { tlsNet } from '../../host/tls.ts'
+import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { metadataVersion } from '../../protocol/features.ts'
 import { mayLoseCopy } from '../internal-topic-replicas.ts'
-import { named, type Report, startText } from './report.ts'
 import { awaitLeaders, handOver, lookAt, measure, reassign, throttle } from './requests.ts'
 import { type Staying, stayingNodes } from './staying.ts'
 import { type Goal, nextStep, type Seen, type Step } from './steps.ts'

@@ -1,8 +1,8 @@
 /** The nodes on which a move ends. All others lose their replicas and their votes. */
-import { type BrokerProcess, ClusterError } from '../../../cluster/brokers.ts'
-import type { Graduation, NodeListener } from '../../../cluster/graduation.ts'
-import { controllerName, listenerNamed } from '../../../cluster/node-files.ts'
-import { listenersOf } from '../../../cluster/remote-listeners.ts'
+import { type BrokerProcess, ClusterError } from '../../cluster/brokers.ts'
+import type { Graduation, NodeListener } from '../../cluster/graduation.ts'
+import { controllerName, listenerNamed } from '../../cluster/node-files.ts'
+import { listenersOf } from '../../cluster/remote-listeners.ts'
 
 export interface Staying {
   readonly brokers: readonly number[]

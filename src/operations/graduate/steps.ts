@@ -6,8 +6,8 @@
  *
  * Until `ask`, the old nodes keep all replicas and all votes. They can go on alone at any time.
  */
-import type { Voter } from '../../../client/admin/quorum.ts'
-import type { TopicPartition } from '../../../client/topic-partition.ts'
+import type { Voter } from '../../client/admin/quorum.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
 
 export interface SeenPartition extends TopicPartition {
   readonly leader: number | null

@@ -1,8 +1,8 @@
 /** Explains why a registry refuses a schema. */
-import { type CompatibilityLevel, findIncompatibility } from '../../../schemas/compatibility.ts'
-import { type Schema, SchemaError } from '../../../schemas/format.ts'
-import { parseContent } from '../../connect/parse-schema.ts'
-import type { SchemaContent, SchemaRegistry } from '../../connect/schema-registry.ts'
+import { type CompatibilityLevel, findIncompatibility } from '../../schemas/compatibility.ts'
+import { type Schema, SchemaError } from '../../schemas/format.ts'
+import { parseContent } from './parse-schema.ts'
+import type { SchemaContent, SchemaRegistry } from './schema-registry.ts'
 import { isMissing, ranges, versionsOf } from './versions.ts'
 
 /**

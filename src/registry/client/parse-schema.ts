@@ -1,8 +1,8 @@
 /** Parses schemas of a registry here, with all schemas that they refer to. */
 import { type ReferencedSchema, type Schema, SchemaError } from '../../schemas/format.ts'
+import { formats } from '../../schemas/formats.ts'
 import type { SchemaReference } from '../../schemas/guid.ts'
-import { formats } from '../../schemas/registry/formats.ts'
-import { subjectBeside } from '../../schemas/registry/subject-name.ts'
+import { subjectBeside } from '../core/subject-name.ts'
 import type { SchemaContent, SchemaRegistry } from './schema-registry.ts'
 
 /** More than any schema needs, and few enough to follow a long chain. */

@@ -7,6 +7,8 @@
  * Other records may begin with a 0, too. Only a registry that knows the id makes the difference.
  */
 import { int32At } from '../../base/bytes.ts'
+import type { RecordsOptions } from '../../cli/connect/find-registry.ts'
+import type { Machine } from '../../cli/run/machine.ts'
 import type { CurrentRecord } from '../../protocol/batch/cursor.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import {
@@ -17,8 +19,6 @@ import {
   withParts,
 } from '../../record-json/record-view.ts'
 import type { Schema, SchemaCodec } from '../../schemas/format.ts'
-import type { Machine } from '../run/machine.ts'
-import type { RecordsOptions } from './find-registry.ts'
 import type { RegistryError, SchemaRegistry } from './schema-registry.ts'
 
 /** No record waits longer for the registry. */
@@ -73,7 +73,7 @@ class SchemaDecoder implements RecordDecoder {
   }
 
   async findRegistry(): Promise<SchemaRegistry | null> {
-    const { findRegistryOfRecords } = await import('./find-registry.ts')
+    const { findRegistryOfRecords } = await import('../../cli/connect/find-registry.ts')
     this.#registry ??= await findRegistryOfRecords(this.#options, this.#machine, { timeoutMs })
     return this.#registry
   }

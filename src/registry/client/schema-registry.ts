@@ -1,10 +1,11 @@
 /** A client of a schema registry: that of Jackdaw, or Confluent's. */
+
+import { terminalText } from '../../base/terminal-text.ts'
+import { ToolError } from '../../cli/errors/tool-error.ts'
 import { isTimeout, readBody, requestHttp } from '../../host/http.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
 import type { Metadata, RuleSet, SchemaReference } from '../../schemas/guid.ts'
-import { ToolError } from '../errors/tool-error.ts'
-import { reasonOf } from '../output/reasons.ts'
-import { terminalText } from '../output/terminal-text.ts'
+import { reasonOf } from '../../wire/reasons.ts'
 
 export interface RegistryServer {
   /** Without a login, and without a slash at the end. */

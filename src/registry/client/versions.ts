@@ -1,6 +1,8 @@
 /** What the commands of `jackdaw schemas` have in common. */
-import { nearest } from '../../../base/nearest.ts'
-import { jsonLayout } from '../../../record-json/json-layout.ts'
+import { nearest } from '../../base/nearest.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { refused } from '../../cli/errors/tool-error.ts'
+import { jsonLayout } from '../../record-json/json-layout.ts'
 import {
   RegistryError,
   type SchemaContent,
@@ -8,9 +10,7 @@ import {
   type SchemaVersion,
   subjectMissing,
   versionMissing,
-} from '../../connect/schema-registry.ts'
-import { refused } from '../../errors/tool-error.ts'
-import { terminalText } from '../../output/terminal-text.ts'
+} from './schema-registry.ts'
 
 export function versionNumber(text: string): number | 'latest' {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text)

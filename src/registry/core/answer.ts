@@ -2,8 +2,8 @@
  * Answers a request from the state of the registry. A request that changes something gives records:
  * they are written to `_schemas`, read back and applied, and only then the response is sent.
  */
-import { SchemaError } from '../format.ts'
-import { JsonError } from '../json-value.ts'
+import { SchemaError } from '../../schemas/format.ts'
+import { JsonError } from '../../schemas/json-value.ts'
 import { type Endpoint, findRoute } from './endpoints/table.ts'
 import { FieldError } from './fields.ts'
 import { compactJson } from './json-text.ts'

@@ -1,5 +1,5 @@
 /** Gives the records of `_schemas` their meaning, now and when the topic is read again. */
-import { schemaGuid } from '../guid.ts'
+import { schemaGuid } from '../../schemas/guid.ts'
 import type { RegistryRecord, SchemaVersion } from './records.ts'
 import {
   type ContextIds,

@@ -1,7 +1,7 @@
 /** Compares a schema with earlier versions, as the settings of the subject say. */
-import type { EarlierVersion } from '../compatibility.ts'
-import { findIncompatibility } from '../compatibility.ts'
-import { SchemaError } from '../format.ts'
+import type { EarlierVersion } from '../../schemas/compatibility.ts'
+import { findIncompatibility } from '../../schemas/compatibility.ts'
+import { SchemaError } from '../../schemas/format.ts'
 import type { CanonicalSchema } from './given-schema.ts'
 import { parseStored } from './parse-stored.ts'
 import { invalidSchema } from './refusal.ts'

@@ -1,6 +1,6 @@
 /** What belongs to a schema besides its text: references, metadata and rules. */
-import type { Metadata, Rule, RuleSet, SchemaReference } from '../guid.ts'
-import type { JsonValue } from '../json-value.ts'
+import type { Metadata, Rule, RuleSet, SchemaReference } from '../../schemas/guid.ts'
+import type { JsonValue } from '../../schemas/json-value.ts'
 import {
   FieldError,
   type ReadField,

@@ -2,7 +2,7 @@
  * Reads fields of JSON as Jackson does for Confluent's registry: a number is taken for a string,
  * and the other way round. Null stands for a field that is null or missing.
  */
-import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json-value.ts'
+import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../../schemas/json-value.ts'
 
 /** A field has a value of the wrong type. The messages are Jackson's. */
 export class FieldError extends Error {

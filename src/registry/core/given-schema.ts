@@ -1,7 +1,13 @@
 /** A schema as a request has it, and what the registry makes of it. */
-import { type Schema, SchemaError, type SchemaType, schemaTextMax } from '../format.ts'
-import { type Metadata, type RuleSet, type SchemaReference, schemaGuid } from '../guid.ts'
-import { JsonError, type JsonValue, parseJson } from '../json-value.ts'
+import { type Schema, SchemaError, type SchemaType, schemaTextMax } from '../../schemas/format.ts'
+import { formats } from '../../schemas/formats.ts'
+import {
+  type Metadata,
+  type RuleSet,
+  type SchemaReference,
+  schemaGuid,
+} from '../../schemas/guid.ts'
+import { JsonError, type JsonValue, parseJson } from '../../schemas/json-value.ts'
 import {
   type GivenReference,
   metadataJson,
@@ -10,7 +16,6 @@ import {
   readMetadata,
 } from './contract.ts'
 import { readInteger, readText } from './fields.ts'
-import { formats } from './formats.ts'
 import { compactJson } from './json-text.ts'
 import { referenceText, resolveReferences } from './references.ts'
 import { invalidSchema, schemaTooLarge } from './refusal.ts'

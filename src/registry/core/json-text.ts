@@ -1,5 +1,5 @@
 /** Compact JSON, with the bytes that Confluent's registry writes to the topic and to clients. */
-import { quotedForStream } from '../java-json.ts'
+import { quotedForStream } from '../../schemas/java-json.ts'
 
 export type Json = null | boolean | number | string | readonly Json[] | JsonMembers
 

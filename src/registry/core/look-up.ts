@@ -1,6 +1,6 @@
 /** Finds the version of a subject that has the same schema as a request. */
-import { SchemaError } from '../format.ts'
-import type { Metadata } from '../guid.ts'
+import { SchemaError } from '../../schemas/format.ts'
+import type { Metadata } from '../../schemas/guid.ts'
 import { mergeMetadata, metadataJson, versionProperty } from './contract.ts'
 import { type CanonicalSchema, canonicalize, type GivenSchema, isBlank } from './given-schema.ts'
 import { compactJson } from './json-text.ts'

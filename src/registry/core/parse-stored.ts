@@ -1,6 +1,6 @@
 /** Stored schemas, parsed when they are first needed. */
-import type { Schema } from '../format.ts'
-import { formatOf } from './formats.ts'
+import type { Schema } from '../../schemas/format.ts'
+import { formatOf } from '../../schemas/formats.ts'
 import { resolveReferences } from './references.ts'
 import type { RegistryState, StoredSchema } from './state.ts'
 

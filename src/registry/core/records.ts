@@ -2,9 +2,9 @@
  * The records of the topic `_schemas`, with the bytes of Confluent's registry. Compaction needs the
  * same bytes in each key. Their registry stops at a kind of record that it does not know.
  */
-import type { SchemaType } from '../format.ts'
-import type { Metadata, RuleSet, SchemaReference } from '../guid.ts'
-import { JsonError, type JsonValue, parseJson } from '../json-value.ts'
+import type { SchemaType } from '../../schemas/format.ts'
+import type { Metadata, RuleSet, SchemaReference } from '../../schemas/guid.ts'
+import { JsonError, type JsonValue, parseJson } from '../../schemas/json-value.ts'
 import {
   metadataJson,
   readMetadata,

@@ -1,6 +1,6 @@
 /** Finds the texts of all schemas that a schema needs. */
-import { type ReferencedSchema, SchemaError } from '../format.ts'
-import type { SchemaReference } from '../guid.ts'
+import { type ReferencedSchema, SchemaError } from '../../schemas/format.ts'
+import type { SchemaReference } from '../../schemas/guid.ts'
 import { type GivenReference, isComplete } from './contract.ts'
 import { findVersion, type RegistryState } from './state.ts'
 import { subjectBeside } from './subject-name.ts'

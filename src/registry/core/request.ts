@@ -1,5 +1,5 @@
 /** A request to the registry, and what the registry answers. */
-import { type JsonValue, parseJson } from '../json-value.ts'
+import { type JsonValue, parseJson } from '../../schemas/json-value.ts'
 import { parseInteger, readObject } from './fields.ts'
 import type { Json } from './json-text.ts'
 import type { RegistryRecord } from './records.ts'

@@ -2,8 +2,8 @@
  * With `validateFields`, a schema can name fields that it and later versions must not have, in its
  * property `confluent:reserved`.
  */
-import { isJsonObject, type JsonValue, parseJson } from '../json-value.ts'
-import { decodeDescriptor } from '../protobuf/descriptors/descriptor.ts'
+import { isJsonObject, type JsonValue, parseJson } from '../../schemas/json-value.ts'
+import { decodeDescriptor } from '../../schemas/protobuf/descriptors/descriptor.ts'
 import type { CanonicalSchema } from './given-schema.ts'
 import type { StoredSchema } from './state.ts'
 

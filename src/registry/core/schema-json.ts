@@ -1,6 +1,7 @@
 /** Schemas in answers. */
+
+import { formatOf } from '../../schemas/formats.ts'
 import { metadataJson, referencesJson, ruleSetJson } from './contract.ts'
-import { formatOf } from './formats.ts'
 import type { Json, JsonMembers } from './json-text.ts'
 import type { SchemaVersion } from './records.ts'
 import { resolveReferences } from './references.ts'

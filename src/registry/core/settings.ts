@@ -1,6 +1,6 @@
 /** The compatibility level of a subject or a context, and what else its configuration has. */
-import { type CompatibilityLevel, compatibilityLevels } from '../compatibility.ts'
-import type { JsonValue } from '../json-value.ts'
+import { type CompatibilityLevel, compatibilityLevels } from '../../schemas/compatibility.ts'
+import type { JsonValue } from '../../schemas/json-value.ts'
 import { metadataJson, readMetadata, readRuleSet, ruleSetJson } from './contract.ts'
 import { readBoolean, readText } from './fields.ts'
 import type { Json } from './json-text.ts'

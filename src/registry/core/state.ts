@@ -1,7 +1,7 @@
 /** What the records of `_schemas` say. Only `apply` changes it. */
 import { javaHashMapOrder } from '../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../protocol/names.ts'
-import type { SchemaType } from '../format.ts'
+import type { SchemaType } from '../../schemas/format.ts'
 import type { Mode, SchemaVersion } from './records.ts'
 import type { Settings } from './settings.ts'
 import {

@@ -1,6 +1,11 @@
 /** Tags that an Avro schema has in its own text, as the property `confluent:tags`. */
-import { javaNumber, jsonText } from '../java-json.ts'
-import { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from '../json-value.ts'
+import { javaNumber, jsonText } from '../../schemas/java-json.ts'
+import {
+  isJsonArray,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+} from '../../schemas/json-value.ts'
 
 export interface TaggedEntity {
   /** `geo.City` or, for a field, `geo.City.label`. */

@@ -2,21 +2,21 @@
  * Who calls a registry, and what he may do. The brokers decide: the registry logs in to them as the
  * caller, and asks for his rights.
  */
-import { describeAcls } from '../../../client/admin/acls.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { ensureNone } from '../../../client/result.ts'
-import type { Clock } from '../../../host/clock.ts'
+import { describeAcls } from '../../client/admin/acls.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { ensureNone } from '../../client/result.ts'
+import type { Clock } from '../../host/clock.ts'
 import {
   type AclOperation,
   aclOperations,
   aclResourceTypes,
   everyAcl,
-} from '../../../protocol/acls.ts'
-import { describeCluster } from '../../../protocol/apis/describe-cluster.ts'
-import { metadata } from '../../../protocol/apis/metadata.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { Refusal } from '../../../schemas/registry/refusal.ts'
-import type { Rights } from '../../../schemas/registry/rights.ts'
+} from '../../protocol/acls.ts'
+import { describeCluster } from '../../protocol/apis/describe-cluster.ts'
+import { metadata } from '../../protocol/apis/metadata.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { Refusal } from '../core/refusal.ts'
+import type { Rights } from '../core/rights.ts'
 
 export interface RegistryLogin {
   readonly user: string

@@ -1,5 +1,5 @@
-import type { Disk } from '../../../host/disk.ts'
-import type { HighestIds } from '../../../schemas/registry/state.ts'
+import type { Disk } from '../../host/disk.ts'
+import type { HighestIds } from '../core/state.ts'
 
 /**
  * The highest ids that clients may know. A rollback can remove their schemas from the topic while

@@ -2,24 +2,15 @@
  * Answers requests from the topic `_schemas`, and writes changes to it, one after the other. If
  * another registry leads, it gets the changes.
  */
-import type { Cluster } from '../../../client/cluster.ts'
-import { within } from '../../../client/within.ts'
-import { readBody, requestHttp } from '../../../host/http.ts'
-import { type ErrorName, KafkaError } from '../../../protocol/errors.ts'
-import { answer, refusalResponse } from '../../../schemas/registry/answer.ts'
-import { chooseType } from '../../../schemas/registry/media-types.ts'
-import { notPermitted, Refusal, schemaTooLarge } from '../../../schemas/registry/refusal.ts'
-import type {
-  RegistryIdentity,
-  RegistryRequest,
-  RegistryResponse,
-} from '../../../schemas/registry/request.ts'
-import {
-  ensureMayWrite,
-  type Rights,
-  topicOf,
-  visibleTo,
-} from '../../../schemas/registry/rights.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { within } from '../../client/within.ts'
+import { readBody, requestHttp } from '../../host/http.ts'
+import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { answer, refusalResponse } from '../core/answer.ts'
+import { chooseType } from '../core/media-types.ts'
+import { notPermitted, Refusal, schemaTooLarge } from '../core/refusal.ts'
+import type { RegistryIdentity, RegistryRequest, RegistryResponse } from '../core/request.ts'
+import { ensureMayWrite, type Rights, topicOf, visibleTo } from '../core/rights.ts'
 import type { Callers, RegistryLogin } from './callers.ts'
 import type { Leadership } from './leadership.ts'
 import type { SchemaTopic } from './schema-topic.ts'

@@ -1,16 +1,17 @@
 /** The registry that belongs to a cluster. */
-import { describeCluster } from '../../../client/admin/cluster.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { statusOf } from '../../../cluster/brokers.ts'
-import { runningRegistry } from '../../../cluster/registry.ts'
+
 import {
   findRegistryOfRecords,
   isOfThisMachine,
   isRegistryNamed,
   type RecordsOptions,
-} from '../../connect/find-registry.ts'
-import { SchemaRegistry } from '../../connect/schema-registry.ts'
-import type { Context } from '../context.ts'
+} from '../../cli/connect/find-registry.ts'
+import type { Context } from '../../cli/run/context.ts'
+import { describeCluster } from '../../client/admin/cluster.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { statusOf } from '../../cluster/brokers.ts'
+import { runningRegistry } from '../../cluster/registry.ts'
+import { SchemaRegistry } from '../client/schema-registry.ts'
 import { serveRegistry } from './serve.ts'
 
 /**

@@ -3,29 +3,29 @@
  * end, so that the registry also sees what others have written, and that the topic was deleted or
  * went back in time.
  */
-import { describeCluster } from '../../../client/admin/cluster.ts'
-import { describeConfigs } from '../../../client/admin/configs.ts'
-import { listOffsets } from '../../../client/admin/offsets.ts'
-import { createTopics } from '../../../client/admin/topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { RecordRun } from '../../../client/consumer/record-run.ts'
-import { Producer } from '../../../client/producer.ts'
-import { orThrow } from '../../../client/result.ts'
-import { RecordCursor } from '../../../protocol/batch/cursor.ts'
-import { recordKey, recordValue } from '../../../protocol/batch/reader.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { apply } from '../../../schemas/registry/apply.ts'
+import { describeCluster } from '../../client/admin/cluster.ts'
+import { describeConfigs } from '../../client/admin/configs.ts'
+import { listOffsets } from '../../client/admin/offsets.ts'
+import { createTopics } from '../../client/admin/topics.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { RecordRun } from '../../client/consumer/record-run.ts'
+import { Producer } from '../../client/producer.ts'
+import { orThrow } from '../../client/result.ts'
+import { knowTopics } from '../../inspect/lag/offsets.ts'
+import { producerOptions } from '../../inspect/messages/produce.ts'
+import { TopicReader } from '../../inspect/messages/reader.ts'
+import { RecordCursor } from '../../protocol/batch/cursor.ts'
+import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { apply } from '../core/apply.ts'
 import {
   decodeRecord,
   encodeRecord,
   type RegistryRecord,
   type TopicRecord,
   UnknownRecord,
-} from '../../../schemas/registry/records.ts'
-import { emptyState, highestIdsOf, type RegistryState } from '../../../schemas/registry/state.ts'
-import { knowTopics } from '../../../view/lag/offsets.ts'
-import { producerOptions } from '../../../view/messages/produce.ts'
-import { TopicReader } from '../../../view/messages/reader.ts'
+} from '../core/records.ts'
+import { emptyState, highestIdsOf, type RegistryState } from '../core/state.ts'
 import type { IdMemory } from './id-memory.ts'
 
 export const schemaTopicName = '_schemas'

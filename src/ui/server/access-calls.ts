@@ -1,14 +1,15 @@
 /** Calls for the users of a cluster and for its ACLs. */
-import { removeCredentials, setPassword } from '../../../client/admin/scram.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { answeringBrokers } from '../../../cluster/brokers.ts'
-import { keepPassword, newPassword } from '../../../cluster/passwords.ts'
-import { securedAddresses } from '../../../cluster/secure.ts'
-import type { AddedUser, AddUserInput } from '../../../page/calls.ts'
-import { addRules, readRules, readUsers, removeRule } from '../../../view/access/access.ts'
-import type { Rule } from '../../../view/access/rules.ts'
-import { refused } from '../../errors/tool-error.ts'
-import type { Context } from '../context.ts'
+
+import { refused } from '../../cli/errors/tool-error.ts'
+import type { Context } from '../../cli/run/context.ts'
+import { removeCredentials, setPassword } from '../../client/admin/scram.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { answeringBrokers } from '../../cluster/brokers.ts'
+import { keepPassword, newPassword } from '../../cluster/passwords.ts'
+import { securedAddresses } from '../../cluster/secure.ts'
+import { addRules, readRules, readUsers, removeRule } from '../../inspect/access/access.ts'
+import type { Rule } from '../../inspect/access/rules.ts'
+import type { AddedUser, AddUserInput } from '../api.ts'
 import type { CallTable } from './console.ts'
 
 /** A local cluster keeps the passwords for `jackdaw client-config`, as with `jackdaw user`. */

@@ -1,16 +1,8 @@
 /** Brokers, topics, their configurations, and what deletes something. */
-import { describeConfigs, incrementalAlterConfigs } from '../../../client/admin/configs.ts'
-import { createTopics } from '../../../client/admin/topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { orThrow } from '../../../client/result.ts'
-import type {
-  BrokerInput,
-  ChangeSettingInput,
-  CreateTopicInput,
-  SettingView,
-  WatchInput,
-} from '../../../page/calls.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { describeConfigs, incrementalAlterConfigs } from '../../client/admin/configs.ts'
+import { createTopics } from '../../client/admin/topics.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { orThrow } from '../../client/result.ts'
 import {
   addPartitions,
   type MorePartitions,
@@ -20,9 +12,17 @@ import {
   removeGroup,
   removeRecords,
   removeTopic,
-} from '../../../view/removal.ts'
-import type { Focus, LocalBrokers } from '../../../view/types.ts'
-import type { Watch } from '../../../view/watch.ts'
+} from '../../inspect/removal.ts'
+import type { Focus, LocalBrokers } from '../../inspect/types.ts'
+import type { Watch } from '../../inspect/watch.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type {
+  BrokerInput,
+  ChangeSettingInput,
+  CreateTopicInput,
+  SettingView,
+  WatchInput,
+} from '../api.ts'
 import type { CallTable, Permission } from './console.ts'
 import { Updates } from './updates.ts'
 import type { Reply } from './web-server.ts'

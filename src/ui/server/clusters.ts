@@ -2,9 +2,9 @@
  * Leads each call of the page to its cluster. A call for the cluster of the command line has a
  * plain name, such as `watch`. A call for another one has the name `CLUSTER/watch`.
  */
-import type { Clock } from '../../../host/clock.ts'
-import type { ClusterChoice } from '../../../page/calls.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import type { Clock } from '../../host/clock.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { ClusterChoice } from '../api.ts'
 import type { Calls, Reply } from './web-server.ts'
 
 export interface OpenCluster {

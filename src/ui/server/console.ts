@@ -1,8 +1,9 @@
 /** Answers the calls of the page. Checks whether the page may change the cluster. */
-import type { Access } from '../../../page/calls.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { fromWire, toWire } from '../../../view/wire.ts'
-import { sentenceOf } from '../../errors/exceptions.ts'
+
+import { sentenceOf } from '../../cli/errors/exceptions.ts'
+import { fromWire, toWire } from '../../inspect/wire.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { Access } from '../api.ts'
 import type { Calls, Reply } from './web-server.ts'
 
 export interface Call {

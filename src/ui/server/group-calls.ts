@@ -1,18 +1,18 @@
 /** Calls for a group: its history, the reset of its offsets, and its given-up records. */
-import type { Cluster } from '../../../client/cluster.ts'
+import type { Cluster } from '../../client/cluster.ts'
 import {
   forgetGivenUp,
   type GivenUpChoice,
   type SendGivenUpRequest,
   sendGivenUp,
-} from '../../../view/groups/given-up.ts'
+} from '../../inspect/groups/given-up.ts'
 import {
   previewReset,
   type ResetPreview,
   type ResetRequest,
   resetOffsets,
-} from '../../../view/groups/reset.ts'
-import { readTimeline } from '../../../view/groups/timeline.ts'
+} from '../../inspect/groups/reset.ts'
+import { readTimeline } from '../../inspect/groups/timeline.ts'
 import type { CallTable } from './console.ts'
 
 export function groupCalls(cluster: Cluster): CallTable {

@@ -10,8 +10,8 @@
  */
 import { createPublicKey, verify } from 'node:crypto'
 import { dirname } from 'node:path'
-import { systemDisk } from '../../../host/disk.ts'
-import { isPrivateFile } from '../../../host/private-folder.ts'
+import { systemDisk } from '../../host/disk.ts'
+import { isPrivateFile } from '../../host/private-folder.ts'
 import { isSecret } from './guard.ts'
 
 interface KnownBrowser {

@@ -1,6 +1,26 @@
 /** Calls for records: search them, read one, produce one, and send records again. */
-import { OutputBuffer } from '../../../base/output-buffer.ts'
-import type { Cluster } from '../../../client/cluster.ts'
+import { OutputBuffer } from '../../base/output-buffer.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { csvHead, csvRow } from '../../inspect/messages/csv.ts'
+import { matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
+import { decodedView, messageView } from '../../inspect/messages/message-view.ts'
+import { produceMessage } from '../../inspect/messages/produce.ts'
+import { readDecoded, readRecords } from '../../inspect/messages/records-at.ts'
+import { resendMessages } from '../../inspect/messages/resend.ts'
+import { recordOf } from '../../inspect/messages/scan.ts'
+import { searchMatches, searchMessages } from '../../inspect/messages/search.ts'
+import type {
+  MessageFilter,
+  MessageView,
+  PartView,
+  ResendRequest,
+} from '../../inspect/messages/types.ts'
+import { recordValue } from '../../protocol/batch/reader.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { jsonLayout } from '../../record-json/json-layout.ts'
+import { fieldPaths, fieldTexts, pathSteps } from '../../record-json/json-path.ts'
+import { RecordJsonWriter } from '../../record-json/record-json-writer.ts'
+import type { RecordDecoder } from '../../record-json/record-view.ts'
 import type {
   FieldsInput,
   FullRecord,
@@ -11,27 +31,7 @@ import type {
   RowsInput,
   SaveInput,
   Written,
-} from '../../../page/calls.ts'
-import { recordValue } from '../../../protocol/batch/reader.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
-import { jsonLayout } from '../../../record-json/json-layout.ts'
-import { fieldPaths, fieldTexts, pathSteps } from '../../../record-json/json-path.ts'
-import { RecordJsonWriter } from '../../../record-json/record-json-writer.ts'
-import type { RecordDecoder } from '../../../record-json/record-view.ts'
-import { csvHead, csvRow } from '../../../view/messages/csv.ts'
-import { matchBytesMax, matchOf } from '../../../view/messages/match.ts'
-import { decodedView, messageView } from '../../../view/messages/message-view.ts'
-import { produceMessage } from '../../../view/messages/produce.ts'
-import { readDecoded, readRecords } from '../../../view/messages/records-at.ts'
-import { resendMessages } from '../../../view/messages/resend.ts'
-import { recordOf } from '../../../view/messages/scan.ts'
-import { searchMatches, searchMessages } from '../../../view/messages/search.ts'
-import type {
-  MessageFilter,
-  MessageView,
-  PartView,
-  ResendRequest,
-} from '../../../view/messages/types.ts'
+} from '../api.ts'
 import type { CallTable } from './console.ts'
 import type { Reply } from './web-server.ts'
 

@@ -1,6 +1,6 @@
 import { dirname, extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { systemDisk } from '../../../host/disk.ts'
+import { systemDisk } from '../../host/disk.ts'
 import type { PageFile } from './web-server.ts'
 
 const types: { readonly [ending: string]: string } = {
@@ -14,7 +14,7 @@ const types: { readonly [ending: string]: string } = {
 export function readPageFiles(): Map<string, PageFile> {
   const here = dirname(fileURLToPath(import.meta.url))
   const isBundled = systemDisk.stat(join(here, 'page.html')) !== null
-  const folder = isBundled ? here : join(here, '..', '..', '..', '..', 'dist')
+  const folder = isBundled ? here : join(here, '..', '..', '..', 'dist')
   const names = systemDisk.names(folder).filter((name) => /^page[-.]/.test(name))
   return new Map(
     names.map((name) => [

@@ -1,12 +1,8 @@
 /** Calls for the schemas of the cluster. Their code is loaded when a page needs it. */
-import type {
-  NewSchemaInput,
-  SchemaInput,
-  SubjectsInput,
-  SummariesInput,
-} from '../../../page/calls.ts'
-import type { RecordsOptions } from '../../connect/find-registry.ts'
-import type { Machine } from '../../run/machine.ts'
+
+import type { RecordsOptions } from '../../cli/connect/find-registry.ts'
+import type { Machine } from '../../cli/run/machine.ts'
+import type { NewSchemaInput, SchemaInput, SubjectsInput, SummariesInput } from '../api.ts'
 import type { CallTable } from './console.ts'
 
 export function schemaCalls(options: RecordsOptions, machine: Machine): CallTable {

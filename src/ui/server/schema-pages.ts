@@ -1,4 +1,20 @@
 /** What the page shows of a schema registry, and what it registers there. */
+
+import { lineChanges } from '../../base/line-changes.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { checkContent, registerContent } from '../../cli/commands/schemas/check.ts'
+import { verdictsOn } from '../../cli/commands/schemas/compare.ts'
+import { summarizeAll } from '../../cli/commands/schemas/list.ts'
+import { findRegistryOfRecords, type RecordsOptions } from '../../cli/connect/find-registry.ts'
+import { refused } from '../../cli/errors/tool-error.ts'
+import type { Machine } from '../../cli/run/machine.ts'
+import {
+  RegistryError,
+  type SchemaContent,
+  type SchemaRegistry,
+  type SchemaVersion,
+} from '../../registry/client/schema-registry.ts'
+import { isMissing, linesOf } from '../../registry/client/versions.ts'
 import type {
   Comparison,
   NewSchemaInput,
@@ -8,22 +24,7 @@ import type {
   SubjectView,
   SummariesInput,
   Trial,
-} from '../../../page/calls.ts'
-import { findRegistryOfRecords, type RecordsOptions } from '../../connect/find-registry.ts'
-import {
-  RegistryError,
-  type SchemaContent,
-  type SchemaRegistry,
-  type SchemaVersion,
-} from '../../connect/schema-registry.ts'
-import { refused } from '../../errors/tool-error.ts'
-import { terminalText } from '../../output/terminal-text.ts'
-import type { Machine } from '../../run/machine.ts'
-import { checkContent, registerContent } from '../schemas/check.ts'
-import { verdictsOn } from '../schemas/compare.ts'
-import { lineChanges } from '../schemas/line-changes.ts'
-import { summarizeAll } from '../schemas/list.ts'
-import { isMissing, linesOf } from '../schemas/versions.ts'
+} from '../api.ts'
 
 const lineWidth = 72
 /** Most fields of a record have a line of their own, which shows best what has changed. */

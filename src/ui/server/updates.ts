@@ -1,6 +1,6 @@
 /** Sends a page the changes in the cluster since its last update. */
-import type { Access, Changed, Place, Update } from '../../../page/calls.ts'
-import { isSame } from '../../../view/topic-samples.ts'
+
+import { isSame } from '../../inspect/topic-samples.ts'
 import type {
   ClusterView,
   Focus,
@@ -8,8 +8,9 @@ import type {
   GroupView,
   TopicDetail,
   TopicView,
-} from '../../../view/types.ts'
-import { toWire } from '../../../view/wire.ts'
+} from '../../inspect/types.ts'
+import { toWire } from '../../inspect/wire.ts'
+import type { Access, Changed, Place, Update } from '../api.ts'
 
 /** The part of `Watch` that is needed here. */
 export interface Watched {

@@ -5,7 +5,7 @@
  */
 import { createHash } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { type HttpServer, readBody, serveHttp } from '../../../host/http.ts'
+import { type HttpServer, readBody, serveHttp } from '../../host/http.ts'
 import {
   browsersPath,
   callsPath,

@@ -1,20 +1,21 @@
 /** Calls for the answers of `jackdaw why`. Their code is loaded when a page needs it. */
-import type { Cluster } from '../../../client/cluster.ts'
-import type { RecordPlace } from '../../../page/calls.ts'
-import type { ConnectOptions } from '../apply/connect.ts'
+
+import type { ConnectOptions } from '../../cli/connect/cluster.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import type { RecordPlace } from '../api.ts'
 import type { CallTable } from './console.ts'
 
 export function whyCalls(cluster: Cluster, options: ConnectOptions): CallTable {
   return {
     why: {
       async run({ asked }: { asked: string | null }) {
-        const { explainInConsole } = await import('../why/why.ts')
+        const { explainInConsole } = await import('../../cli/commands/why/why.ts')
         return explainInConsole(cluster, asked, options)
       },
     },
     passages: {
       async run(place: RecordPlace) {
-        const { passagesOf } = await import('../../../view/why/passages.ts')
+        const { passagesOf } = await import('../../inspect/why/passages.ts')
         return passagesOf(cluster, place)
       },
     },

@@ -1,4 +1,4 @@
-import type { Changed } from './calls.ts'
+import type { Changed } from '../api.ts'
 
 /** The items after an update. Without a change it is the same map, so that nothing is drawn. */
 export function changed<Item>(

@@ -1,5 +1,5 @@
 /** Times and sentences as the page shows them. `view/format.ts` has the numbers. */
-import { countText } from '../view/format.ts'
+import { countText } from '../../base/format.ts'
 
 const two = (value: number) => String(value).padStart(2, '0')
 

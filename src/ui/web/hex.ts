@@ -1,4 +1,4 @@
-import type { PartView } from '../view/messages/types.ts'
+import type { PartView } from '../../inspect/messages/types.ts'
 
 export function bytesOf({ kind, text }: PartView): Uint8Array {
   if (kind !== 'binary') return new TextEncoder().encode(text)

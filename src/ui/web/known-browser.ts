@@ -1,5 +1,5 @@
 /**
- * Lets this browser come back when `jackdaw ui` starts again. `cli/jackdaw/ui/known-browsers.ts`
+ * Lets this browser come back when `jackdaw ui` starts again. `ui/server/known-browsers.ts`
  * says how.
  */
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }

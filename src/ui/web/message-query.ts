@@ -1,5 +1,5 @@
 /** The query of the message browser, as the address of the page holds it. */
-import type { MessageQuery, SearchStart } from '../view/messages/types.ts'
+import type { MessageQuery, SearchStart } from '../../inspect/messages/types.ts'
 
 /** A search ends after so many matches, and the reader can ask for more. */
 const foundMax = 500

@@ -1,5 +1,5 @@
 /** Calls of the server that has sent this page. */
-import { fromWire, toWire } from '../view/wire.ts'
+import { fromWire, toWire } from '../../inspect/wire.ts'
 import { clusterId } from './address.ts'
 import { linesOf } from './lines.ts'
 

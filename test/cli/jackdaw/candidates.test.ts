@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { candidatesOf, fitting } from '../../../src/cli/commands/completion/candidates.ts'
 import { loadDeclaration } from '../../../src/cli/declarations.ts'
-import { candidatesOf, fitting } from '../../../src/cli/jackdaw/completion/candidates.ts'
 import type { ToolDeclaration } from '../../../src/cli/options/declare.ts'
 
 const consumer = await loadDeclaration('console-consumer')

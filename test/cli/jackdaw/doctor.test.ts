@@ -2,8 +2,8 @@ import http from 'node:http'
 import net, { type AddressInfo, type Server } from 'node:net'
 import tls from 'node:tls'
 import { afterEach, describe, expect, test } from 'vitest'
-import { examine, knock } from '../../../src/cli/jackdaw/doctor/examine.ts'
-import { examineLogin } from '../../../src/cli/jackdaw/doctor/examine-login.ts'
+import { examine, knock } from '../../../src/cli/commands/doctor/examine.ts'
+import { examineLogin } from '../../../src/cli/commands/doctor/examine-login.ts'
 import { issue } from '../../support/certificates.ts'
 
 const open: Server[] = []

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
-import { openedText, startText } from '../../../src/cli/jackdaw/graduate/report.ts'
-import { stayingNodes } from '../../../src/cli/jackdaw/graduate/staying.ts'
+import { openedText, startText } from '../../../src/cli/commands/graduate/report.ts'
+import type { BrokerProcess } from '../../../src/cluster/brokers.ts'
+import type { Graduation } from '../../../src/cluster/graduation.ts'
+import { stayingNodes } from '../../../src/operations/graduate/staying.ts'
 import {
   type Goal,
   nextStep,
   type Seen,
   type SeenPartition,
-} from '../../../src/cli/jackdaw/graduate/steps.ts'
-import type { BrokerProcess } from '../../../src/cluster/brokers.ts'
-import type { Graduation } from '../../../src/cluster/graduation.ts'
+} from '../../../src/operations/graduate/steps.ts'
 
 const voter = (id: number) => ({ id, directoryId: `disk${id}` })
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { shorthandHelp } from '../../../src/cli/jackdaw/shorthand-help.ts'
-import { short } from '../../../src/cli/jackdaw/shorthands.ts'
+import { shorthandHelp } from '../../../src/cli/program/shorthand-help.ts'
+import { short } from '../../../src/cli/program/shorthands.ts'
 
 test.each(Object.entries(short))('jackdaw %s --help fits on a screen', async (verb, shorthand) => {
   const { declaration } = await shorthand.load()

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { short, toolWords } from '../../../src/cli/jackdaw/shorthands.ts'
+import { short, toolWords } from '../../../src/cli/program/shorthands.ts'
 import { scriptedMachine } from '../machine.ts'
 
 test.each([

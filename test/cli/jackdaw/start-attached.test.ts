@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { context } from '../../../src/cli/jackdaw/context.ts'
-import { startAttached } from '../../../src/cli/jackdaw/start-attached.ts'
+import { startAttached } from '../../../src/cli/commands/start/start-attached.ts'
+import { context } from '../../../src/cli/run/context.ts'
 import { scriptedMachine } from '../machine.ts'
 
 test.each([{ port: '9092' }, { restart: true }])(

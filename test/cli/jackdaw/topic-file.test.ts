@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { parseTopicFile, type WantedTopic } from '../../../src/cli/jackdaw/apply/topic-file.ts'
 import { ClusterError } from '../../../src/cluster/brokers.ts'
+import { parseTopicFile, type WantedTopic } from '../../../src/operations/apply/topic-file.ts'
 
 const parse = (text: string) => parseTopicFile(text, 'topics.yaml').topics
 

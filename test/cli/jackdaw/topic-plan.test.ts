@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { replicaMoves } from '../../../src/cli/jackdaw/apply/carry-out.ts'
-import { planOf, type TopicNow } from '../../../src/cli/jackdaw/apply/plan.ts'
-import { parseTopicFile } from '../../../src/cli/jackdaw/apply/topic-file.ts'
+import { replicaMoves } from '../../../src/operations/apply/carry-out.ts'
+import { planOf, type TopicNow } from '../../../src/operations/apply/plan.ts'
+import { parseTopicFile } from '../../../src/operations/apply/topic-file.ts'
 
 const orders: TopicNow = {
   partitions: 3,

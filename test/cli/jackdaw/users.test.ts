@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { context } from '../../../src/cli/jackdaw/context.ts'
-import { addUser, listUsers, removeUser } from '../../../src/cli/jackdaw/users.ts'
+import { addUser, listUsers, removeUser } from '../../../src/cli/commands/user/users.ts'
+import { context } from '../../../src/cli/run/context.ts'
 import { scriptedMachine } from '../machine.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'jackdaw-users-'))

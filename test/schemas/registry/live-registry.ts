@@ -1,12 +1,8 @@
-import { answer } from '../../../src/schemas/registry/answer.ts'
-import { apply } from '../../../src/schemas/registry/apply.ts'
-import {
-  decodeRecord,
-  encodeRecord,
-  type TopicRecord,
-} from '../../../src/schemas/registry/records.ts'
-import type { RegistryRequest, RegistryResponse } from '../../../src/schemas/registry/request.ts'
-import { emptyState, type RegistryState } from '../../../src/schemas/registry/state.ts'
+import { answer } from '../../../src/registry/core/answer.ts'
+import { apply } from '../../../src/registry/core/apply.ts'
+import { decodeRecord, encodeRecord, type TopicRecord } from '../../../src/registry/core/records.ts'
+import type { RegistryRequest, RegistryResponse } from '../../../src/registry/core/request.ts'
+import { emptyState, type RegistryState } from '../../../src/registry/core/state.ts'
 
 const identity = { kafkaClusterId: 'cluster', groupId: 'schema-registry' }
 

@@ -1,11 +1,7 @@
 /** Each conversation that clients had with Confluent's registry, and the records that it wrote. */
 import { describe, expect, test } from 'vitest'
-import {
-  decodeRecord,
-  encodeRecord,
-  type TopicRecord,
-} from '../../../src/schemas/registry/records.ts'
-import type { RegistryResponse } from '../../../src/schemas/registry/request.ts'
+import { decodeRecord, encodeRecord, type TopicRecord } from '../../../src/registry/core/records.ts'
+import type { RegistryResponse } from '../../../src/registry/core/request.ts'
 import { referenceJson } from '../../support/vectors.ts'
 import { contentOf, LiveRegistry, readAgain } from './live-registry.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { decodeRecord, UnknownRecord } from '../../../src/schemas/registry/records.ts'
-import { emptyState, highestIdsOf } from '../../../src/schemas/registry/state.ts'
+import { decodeRecord, UnknownRecord } from '../../../src/registry/core/records.ts'
+import { emptyState, highestIdsOf } from '../../../src/registry/core/state.ts'
 import { LiveRegistry } from './live-registry.ts'
 
 const record = (...fields: string[]) => ({

@@ -1,4 +1,4 @@
-import { startRegistryServer } from '../../../src/cli/jackdaw/registry/http-server.ts'
+import { startRegistryServer } from '../../../src/registry/server/http-server.ts'
 import { LiveRegistry } from './live-registry.ts'
 
 export interface ServedRegistry {

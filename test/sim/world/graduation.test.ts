@@ -4,9 +4,9 @@
  * `JACKDAW_SEED` the first one.
  */
 import { expect, test } from 'vitest'
-import { handOver, lookAt, reassign } from '../../../src/cli/jackdaw/graduate/requests.ts'
-import { nextStep } from '../../../src/cli/jackdaw/graduate/steps.ts'
 import { pause } from '../../../src/host/clock.ts'
+import { handOver, lookAt, reassign } from '../../../src/operations/graduate/requests.ts'
+import { nextStep } from '../../../src/operations/graduate/steps.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import { clusterId } from './broker.ts'
 import { withTraceOnFailure } from './three.ts'

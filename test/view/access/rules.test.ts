@@ -5,7 +5,7 @@ import {
   ruleOf,
   rulesFor,
   ruleText,
-} from '../../../src/view/access/rules.ts'
+} from '../../../src/inspect/access/rules.ts'
 
 const form: RuleRequest = {
   ...{ principal: 'alice', host: '', purpose: 'allow', name: 'orders', group: '' },

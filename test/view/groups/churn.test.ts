@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { churnOf, eventsBetween, type MemberEvent } from '../../../src/view/groups/churn.ts'
+import { churnOf, eventsBetween, type MemberEvent } from '../../../src/inspect/groups/churn.ts'
 
 const now = 1_000_000
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { HistoryEvent } from '../../../src/client/admin/history.ts'
-import { timelineOf } from '../../../src/view/groups/timeline.ts'
+import { timelineOf } from '../../../src/inspect/groups/timeline.ts'
 
 const idOf = (client: string, end: string) => `${client}-00000000-0000-0000-0000-00000000${end}`
 const [one, two, other] = [idOf('billing', 'aaaa'), idOf('billing', 'bbbb'), idOf('audit', 'cccc')]

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import { csvHead, csvRow } from '../../../src/inspect/messages/csv.ts'
 import { RecordCursor } from '../../../src/protocol/batch/cursor.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
-import { csvHead, csvRow } from '../../../src/view/messages/csv.ts'
 
 function rowOf(key: string | Uint8Array | null, value: string | null, fields: string[][] = []) {
   const record = {

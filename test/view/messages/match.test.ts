@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { matchOf } from '../../../src/view/messages/match.ts'
-import { partView } from '../../../src/view/messages/message-view.ts'
-import type { MessageFilter } from '../../../src/view/messages/types.ts'
+import { matchOf } from '../../../src/inspect/messages/match.ts'
+import { partView } from '../../../src/inspect/messages/message-view.ts'
+import type { MessageFilter } from '../../../src/inspect/messages/types.ts'
 
 const value = `{"orderId":"order-17","createdAt":"2026-12-24","customer":{"name":"Jörg Müller"},
   "lines":[{"sku":7}],"total":31.5}`

@@ -8,8 +8,8 @@ import {
   type OffsetRange,
   SearchPlan,
   type Window,
-} from '../../../src/view/messages/plan.ts'
-import type { Positions } from '../../../src/view/messages/types.ts'
+} from '../../../src/inspect/messages/plan.ts'
+import type { Positions } from '../../../src/inspect/messages/types.ts'
 import { SeededRandom } from '../../sim/random.ts'
 
 type Found = { readonly partition: number; readonly offset: bigint; readonly timestamp: bigint }

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { Cluster } from '../../../src/client/cluster.ts'
+import { originalTopic } from '../../../src/inspect/messages/original-topic.ts'
+import { produceMessage } from '../../../src/inspect/messages/produce.ts'
+import { readMessage } from '../../../src/inspect/messages/records-at.ts'
+import { resendMessages } from '../../../src/inspect/messages/resend.ts'
+import type { ResendRequest } from '../../../src/inspect/messages/types.ts'
 import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
 import { records } from '../../../src/protocol/batch/reader.ts'
-import { originalTopic } from '../../../src/view/messages/original-topic.ts'
-import { produceMessage } from '../../../src/view/messages/produce.ts'
-import { readMessage } from '../../../src/view/messages/records-at.ts'
-import { resendMessages } from '../../../src/view/messages/resend.ts'
-import type { ResendRequest } from '../../../src/view/messages/types.ts'
 import {
   endOffset,
   ScriptedCluster,

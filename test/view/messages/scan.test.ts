@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { scan } from '../../../src/view/messages/scan.ts'
+import { scan } from '../../../src/inspect/messages/scan.ts'
 import { vectorLines } from '../../support/vectors.ts'
 
 test('a compressed batch of an old format starts with its first record', async () => {

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { partitionForKey } from '../../../src/base/murmur2.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
+import { notSearched } from '../../../src/inspect/messages/not-searched.ts'
+import { searchMessages } from '../../../src/inspect/messages/search.ts'
+import type { MessageQuery, MessageView } from '../../../src/inspect/messages/types.ts'
 import { controlKey } from '../../../src/protocol/batch/control.ts'
 import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
 import type { BatchFields } from '../../../src/protocol/batch/fields.ts'
-import { notSearched } from '../../../src/view/messages/not-searched.ts'
-import { searchMessages } from '../../../src/view/messages/search.ts'
-import type { MessageQuery, MessageView } from '../../../src/view/messages/types.ts'
 import {
   endOffset,
   ScriptedCluster,

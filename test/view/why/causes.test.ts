@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import type { Deliveries } from '../../../src/view/groups/deliveries.ts'
-import type { GroupPartitionView, MemberView } from '../../../src/view/types.ts'
-import { causesOf, goodNews } from '../../../src/view/why/causes.ts'
-import type { Facts, GroupFacts, TopicFacts } from '../../../src/view/why/facts.ts'
+import type { Deliveries } from '../../../src/inspect/groups/deliveries.ts'
+import type { GroupPartitionView, MemberView } from '../../../src/inspect/types.ts'
+import { causesOf, goodNews } from '../../../src/inspect/why/causes.ts'
+import type { Facts, GroupFacts, TopicFacts } from '../../../src/inspect/why/facts.ts'
 
 const now = 10_000_000
 

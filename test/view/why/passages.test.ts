@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { GroupHistory, HistoryEvent } from '../../../src/client/admin/history.ts'
-import { passedAt } from '../../../src/view/why/passages.ts'
+import { passedAt } from '../../../src/inspect/why/passages.ts'
 
 const place = { topic: 'orders', partition: 0, offset: 17n }
 

@@ -1,10 +1,10 @@
 /** Finds the high watermarks of partitions at their leaders, on this or other brokers. */
-import { groupBy } from '../../base/group-by.ts'
-import { listOffsets } from '../../protocol/apis/list-offsets.ts'
-import { type ErrorName, errorName, KafkaError } from '../../protocol/errors.ts'
-import { consumer } from '../../protocol/replica-ids.ts'
-import type { Broker } from '../broker.ts'
-import type { TopicPartition } from '../replication/replicas.ts'
+import { groupBy } from '../../../base/group-by.ts'
+import { listOffsets } from '../../../protocol/apis/list-offsets.ts'
+import { type ErrorName, errorName, KafkaError } from '../../../protocol/errors.ts'
+import { consumer } from '../../../protocol/replica-ids.ts'
+import type { Broker } from '../../broker.ts'
+import type { TopicPartition } from '../../replication/replicas.ts'
 
 export type LogEnd = bigint | ErrorName
 type EndOf = (at: TopicPartition) => LogEnd

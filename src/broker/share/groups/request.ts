@@ -1,7 +1,7 @@
-import type { OutcomeOf } from '../../groups/events.ts'
-import { refuse } from '../../groups/refuse.ts'
-import type { ShareRequestEvent } from '../../groups/share/events.ts'
-import type { Broker } from '../broker.ts'
+import type { OutcomeOf } from '../../../groups/events.ts'
+import { refuse } from '../../../groups/refuse.ts'
+import type { ShareRequestEvent } from '../../../groups/share/events.ts'
+import type { Broker } from '../../broker.ts'
 
 export const hasShareGroups = ({ image }: Broker): boolean =>
   (image.features.get('share.version') ?? 0) > 0

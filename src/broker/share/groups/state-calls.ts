@@ -2,11 +2,11 @@
  * Carries out what the core of a share group wants of the share coordinators, and reports the
  * results back to the group.
  */
-import type { TopicPartitions } from '../../groups/consumer/partitions.ts'
-import type { Initialization, SharePartition } from '../../groups/share/events.ts'
-import { code, type ErrorName, errorName } from '../../protocol/errors.ts'
-import type { Broker } from '../broker.ts'
-import type { ShareStateResult } from '../share-state/persister.ts'
+import type { TopicPartitions } from '../../../groups/consumer/partitions.ts'
+import type { Initialization, SharePartition } from '../../../groups/share/events.ts'
+import { code, type ErrorName, errorName } from '../../../protocol/errors.ts'
+import type { Broker } from '../../broker.ts'
+import type { ShareStateResult } from '../state/persister.ts'
 
 export type Failure = SharePartition & ShareStateResult
 

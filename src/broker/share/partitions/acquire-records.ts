@@ -1,7 +1,7 @@
 /** Acquires records from the partitions of a share session, and waits if there are too few. */
-import type { Clock } from '../../host/clock.ts'
-import { KafkaError } from '../../protocol/errors.ts'
-import type { Refusal } from '../../shares/partition/acknowledge.ts'
+import type { Clock } from '../../../host/clock.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import type { Refusal } from '../../../shares/partition/acknowledge.ts'
 import { type Delivery, LedPartition, noDelivery } from './led-partition.ts'
 import { finalEpoch, type SessionPartition, type ShareSession } from './session.ts'
 

@@ -1,16 +1,16 @@
 /** Answers DescribeDeliveries and ForgetGivenUp. */
-import type { describeDeliveries } from '../../protocol/apis/describe-deliveries.ts'
-import type { forgetGivenUp } from '../../protocol/apis/forget-given-up.ts'
-import type { RequestOf, SentResponseOf } from '../../protocol/schema.ts'
+import type { describeDeliveries } from '../../../protocol/apis/describe-deliveries.ts'
+import type { forgetGivenUp } from '../../../protocol/apis/forget-given-up.ts'
+import type { RequestOf, SentResponseOf } from '../../../protocol/schema.ts'
 import {
   isAvailable,
   isDone,
   offsetAt,
   type RecordRange,
   recordStates,
-} from '../../shares/partition/share-partition.ts'
-import type { Broker } from '../broker.ts'
-import { shareGroupConfig } from '../groups/share-config.ts'
+} from '../../../shares/partition/share-partition.ts'
+import type { Broker } from '../../broker.ts'
+import { shareGroupConfig } from '../../groups/share-config.ts'
 import type { LedGroup } from './led-group.ts'
 import { leaderOf } from './share-leader.ts'
 

@@ -4,8 +4,8 @@
  * the start offset has passed it. A file beside the history of groups keeps the notes across
  * restarts.
  */
-import { groupBy } from '../../base/group-by.ts'
-import { LineFile, type LineFileOptions } from '../groups/line-file.ts'
+import { groupBy } from '../../../base/group-by.ts'
+import { LineFile, type LineFileOptions } from '../../groups/line-file.ts'
 
 /** Records in a row. Offsets are numbers, because they are written as JSON. */
 export interface NotedRange {

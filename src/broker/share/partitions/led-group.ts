@@ -1,18 +1,18 @@
 /** What this broker has of one share group: the sessions of its members, and its partitions. */
 
-import type { Clock } from '../../host/clock.ts'
-import type { MetadataImage } from '../../metadata/image.ts'
+import type { Clock } from '../../../host/clock.ts'
+import type { MetadataImage } from '../../../metadata/image.ts'
 import {
   type ExhaustedRecords,
   isDone,
   type SharePartition,
-} from '../../shares/partition/share-partition.ts'
-import type { Settings } from '../configs/settings.ts'
-import type { LineFileOptions } from '../groups/line-file.ts'
-import { shareGroupConfig } from '../groups/share-config.ts'
-import type { Logger } from '../logger.ts'
-import type { HostedReplica } from '../replication/hosted-replica.ts'
-import type { SharePersister } from '../share-state/persister.ts'
+} from '../../../shares/partition/share-partition.ts'
+import type { Settings } from '../../configs/settings.ts'
+import type { LineFileOptions } from '../../groups/line-file.ts'
+import { shareGroupConfig } from '../../groups/share-config.ts'
+import type { Logger } from '../../logger.ts'
+import type { HostedReplica } from '../../replication/hosted-replica.ts'
+import type { SharePersister } from '../state/persister.ts'
 import type { GivenUpNotes } from './given-up-notes.ts'
 import { LedPartition, notLeader, type ShareConfig } from './led-partition.ts'
 import { partitionKey, type ShareSession } from './session.ts'

@@ -4,23 +4,23 @@
  *
  * It lives for one leader epoch. After `close`, the next fetch reads the share state again.
  */
-import { isoDuration } from '../../base/duration.ts'
-import type { Cancel, Clock } from '../../host/clock.ts'
-import { type ErrorName, errorName, KafkaError } from '../../protocol/errors.ts'
+import { isoDuration } from '../../../base/duration.ts'
+import type { Cancel, Clock } from '../../../host/clock.ts'
+import { type ErrorName, errorName, KafkaError } from '../../../protocol/errors.ts'
 import {
   type AcknowledgementBatch,
   acknowledge,
   hasRenewal,
   type Refusal,
-} from '../../shares/partition/acknowledge.ts'
+} from '../../../shares/partition/acknowledge.ts'
 import {
   type AcquiredRecords,
   type AcquireRequest,
   acquire,
   lastAcquirable,
   nextAcquirable,
-} from '../../shares/partition/acquire.ts'
-import { nextLockEnd, releaseExpired, releaseMember } from '../../shares/partition/release.ts'
+} from '../../../shares/partition/acquire.ts'
+import { nextLockEnd, releaseExpired, releaseMember } from '../../../shares/partition/release.ts'
 import {
   type ExhaustedRecords,
   offsetAt,
@@ -28,10 +28,10 @@ import {
   type ShareLimits,
   type SharePartition,
   startAt,
-} from '../../shares/partition/share-partition.ts'
-import { beginWrite, endWrite } from '../../shares/partition/write.ts'
-import type { HostedReplica } from '../replication/hosted-replica.ts'
-import type { SharePersister, ShareStateKey, ShareStateResult } from '../share-state/persister.ts'
+} from '../../../shares/partition/share-partition.ts'
+import { beginWrite, endWrite } from '../../../shares/partition/write.ts'
+import type { HostedReplica } from '../../replication/hosted-replica.ts'
+import type { SharePersister, ShareStateKey, ShareStateResult } from '../state/persister.ts'
 import { acquiredBatches, readLogBatches } from './read-batches.ts'
 
 export interface ShareConfig extends ShareLimits {

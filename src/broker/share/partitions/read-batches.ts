@@ -1,10 +1,10 @@
 /** Reads batches of the log for a share partition, and keeps those that a member has acquired. */
-import type { AbortedRange } from '../../log/aborted.ts'
-import type { PartitionLog } from '../../log/partition-log.ts'
-import type { ReadOptions } from '../../log/read.ts'
-import { isControl, lastOffsetOf, producerIdOf } from '../../log/segments/batch-fields.ts'
-import { baseOffsetOf, isTransactional, magicOf, sizeOf } from '../../protocol/batch/layout.ts'
-import type { OffsetRange, ReadBatches } from '../../shares/partition/acquire.ts'
+import type { AbortedRange } from '../../../log/aborted.ts'
+import type { PartitionLog } from '../../../log/partition-log.ts'
+import type { ReadOptions } from '../../../log/read.ts'
+import { isControl, lastOffsetOf, producerIdOf } from '../../../log/segments/batch-fields.ts'
+import { baseOffsetOf, isTransactional, magicOf, sizeOf } from '../../../protocol/batch/layout.ts'
+import type { OffsetRange, ReadBatches } from '../../../shares/partition/acquire.ts'
 
 export interface LogBatches extends ReadBatches {
   readonly bytes: Uint8Array

@@ -1,16 +1,16 @@
 /** Translates ShareFetch and ShareAcknowledge for the sessions and partitions of this broker. */
-import type { shareAcknowledge } from '../../protocol/apis/share-acknowledge.ts'
-import type { shareFetch } from '../../protocol/apis/share-fetch.ts'
-import { code, type ErrorName } from '../../protocol/errors.ts'
-import type { RequestOf, SentResponseOf } from '../../protocol/schema.ts'
+import type { shareAcknowledge } from '../../../protocol/apis/share-acknowledge.ts'
+import type { shareFetch } from '../../../protocol/apis/share-fetch.ts'
+import { code, type ErrorName } from '../../../protocol/errors.ts'
+import type { RequestOf, SentResponseOf } from '../../../protocol/schema.ts'
 import {
   type AcknowledgementBatch,
   areBatchesValid,
   type Refusal,
-} from '../../shares/partition/acknowledge.ts'
-import type { Broker } from '../broker.ts'
-import type { Call } from '../handlers/handler.ts'
-import { nodeEndpoints } from '../handlers/leader-hints.ts'
+} from '../../../shares/partition/acknowledge.ts'
+import type { Broker } from '../../broker.ts'
+import type { Call } from '../../handlers/handler.ts'
+import { nodeEndpoints } from '../../handlers/leader-hints.ts'
 import { acquireRecords, type Fetched, refusalOf, waitFor } from './acquire-records.ts'
 import type { LedGroup } from './led-group.ts'
 import { type Acknowledged, type Delivery, noDelivery } from './led-partition.ts'

@@ -1,5 +1,5 @@
 /** A share session: the partitions that one member of a group fetches from this broker. */
-import type { ErrorName } from '../../protocol/errors.ts'
+import type { ErrorName } from '../../../protocol/errors.ts'
 
 export interface SessionPartition {
   readonly topicId: string

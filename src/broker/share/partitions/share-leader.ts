@@ -2,7 +2,7 @@
  * The share groups whose members fetch from this broker. A group is here while it has a session,
  * or until its last changes are written.
  */
-import type { ErrorName } from '../../protocol/errors.ts'
+import type { ErrorName } from '../../../protocol/errors.ts'
 import { GivenUpNotes } from './given-up-notes.ts'
 import { type LeadingBroker, LedGroup } from './led-group.ts'
 import { epochAfter, finalEpoch, initialEpoch, type ShareSession } from './session.ts'

@@ -1,5 +1,5 @@
-import { code } from '../../protocol/errors.ts'
-import type { StateBatch } from '../../shares/state/batches.ts'
+import { code } from '../../../protocol/errors.ts'
+import type { StateBatch } from '../../../shares/state/batches.ts'
 import type { ShareStateOutcome } from './shard.ts'
 
 /** What the responses say about a share partition. Each API has some of these fields. */

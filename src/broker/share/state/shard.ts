@@ -1,18 +1,18 @@
 /** The share partitions of one partition of `__share_group_state` that this broker leads. */
-import type { Clock } from '../../host/clock.ts'
-import type { MetadataImage } from '../../metadata/image.ts'
-import type { ErrorName } from '../../protocol/errors.ts'
+import type { Clock } from '../../../host/clock.ts'
+import type { MetadataImage } from '../../../metadata/image.ts'
+import type { ErrorName } from '../../../protocol/errors.ts'
 import {
   decodeRecord,
   encodeRecord,
   type ShareStateKey,
   type ShareStateRecord,
-} from '../../shares/state/records.ts'
-import { apply, type ShareState } from '../../shares/state/state.ts'
-import { coldSnapshots, refuse, type ShareStateEvent, step } from '../../shares/state/step.ts'
-import { CoordinatorState, reloadDelayMs } from '../coordinators/coordinator-state.ts'
-import type { CoordinatorJournal } from '../coordinators/journal.ts'
-import type { Logger } from '../logger.ts'
+} from '../../../shares/state/records.ts'
+import { apply, type ShareState } from '../../../shares/state/state.ts'
+import { coldSnapshots, refuse, type ShareStateEvent, step } from '../../../shares/state/step.ts'
+import { CoordinatorState, reloadDelayMs } from '../../coordinators/coordinator-state.ts'
+import type { CoordinatorJournal } from '../../coordinators/journal.ts'
+import type { Logger } from '../../logger.ts'
 
 export interface ShareStateOutcome {
   readonly error: ErrorName

@@ -3,15 +3,15 @@
  * the broker reaches all coordinators. Few clusters have share groups, so the code of both loads
  * when it is first needed.
  */
-import type { Net } from '../../host/net.ts'
-import type { Random } from '../../host/random.ts'
-import type { ShareStateKey } from '../../shares/state/records.ts'
-import type { ShareStateEvent } from '../../shares/state/step.ts'
+import type { Net } from '../../../host/net.ts'
+import type { Random } from '../../../host/random.ts'
+import type { ShareStateKey } from '../../../shares/state/records.ts'
+import type { ShareStateEvent } from '../../../shares/state/step.ts'
 import {
   type BrokerConnectionsOptions,
   brokerConnections,
   type NodeConnections,
-} from '../network/node-connections.ts'
+} from '../../network/node-connections.ts'
 import type { NetworkPersister } from './network-persister.ts'
 import type { SharePersister } from './persister.ts'
 import type { PartitionResult } from './result.ts'

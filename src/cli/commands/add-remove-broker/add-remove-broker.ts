@@ -1,22 +1,22 @@
 /** Adds brokers to a cluster, and removes them permanently. */
-import { parseProperties } from '../../base/properties.ts'
+import { parseProperties } from '../../../base/properties.ts'
 import {
   alterPartitionReassignments,
   describeCluster,
   unregisterBroker,
-} from '../../client/admin/cluster.ts'
-import type { TopicDescription } from '../../client/admin/describe-topics.ts'
-import { describeTopics } from '../../client/admin/describe-topics.ts'
-import { listTopics } from '../../client/admin/topics.ts'
-import { Cluster } from '../../client/cluster.ts'
+} from '../../../client/admin/cluster.ts'
+import type { TopicDescription } from '../../../client/admin/describe-topics.ts'
+import { describeTopics } from '../../../client/admin/describe-topics.ts'
+import { listTopics } from '../../../client/admin/topics.ts'
+import { Cluster } from '../../../client/cluster.ts'
 import {
   answeringBrokers,
   brokerIds,
   ClusterError,
   statusOf,
   stopBrokers,
-} from '../../cluster/brokers.ts'
-import { assertNotMoving } from '../../cluster/graduation.ts'
+} from '../../../cluster/brokers.ts'
+import { assertNotMoving } from '../../../cluster/graduation.ts'
 import {
   checkpointPath,
   dataPath,
@@ -24,16 +24,21 @@ import {
   ownerOnly,
   propertiesPath,
   socketPath,
-} from '../../cluster/home.ts'
-import { choosePort } from '../../cluster/ports.ts'
-import { brokersMax, propertiesText, propertiesTextOf } from '../../cluster/properties.ts'
-import { registryPortIn } from '../../cluster/registry.ts'
-import { startBrokers, withHome } from '../../cluster/start.ts'
-import type { Context } from './context.ts'
-import { brokersNamed } from './ids.ts'
-import { type Move, mayLoseCopy, moreCopies, planCopies } from './internal-topic-replicas.ts'
-import { introduction } from './start.ts'
-import { settleVoters } from './voters.ts'
+} from '../../../cluster/home.ts'
+import { choosePort } from '../../../cluster/ports.ts'
+import { brokersMax, propertiesText, propertiesTextOf } from '../../../cluster/properties.ts'
+import { registryPortIn } from '../../../cluster/registry.ts'
+import { startBrokers, withHome } from '../../../cluster/start.ts'
+import {
+  type Move,
+  mayLoseCopy,
+  moreCopies,
+  planCopies,
+} from '../../../operations/internal-topic-replicas.ts'
+import { settleVoters } from '../../../operations/voters.ts'
+import { brokersNamed } from '../../local/ids.ts'
+import type { Context } from '../../run/context.ts'
+import { introduction } from '../start/start.ts'
 
 /**
  * Adds a broker. It becomes a voter of the metadata quorum if that lets the quorum survive more
@@ -62,7 +67,7 @@ export async function addBroker(context: Context): Promise<void> {
       ...{ id, port, dataDirectory, clusterId, registryPort, brokers },
     })
     host.disk.replaceFile(propertiesPath(home, id), Buffer.from(text), ownerOnly)
-    const { secureBrokers, securedAddresses } = await import('../../cluster/secure.ts')
+    const { secureBrokers, securedAddresses } = await import('../../../cluster/secure.ts')
     // A client of the secured listeners must reach the new broker, too.
     if (securedAddresses(host, home).length > 0) await secureBrokers(host, home, [id])
   })

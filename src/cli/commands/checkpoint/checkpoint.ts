@@ -1,7 +1,7 @@
-import { rollBack, takeCheckpoint } from '../../client/admin/checkpoints.ts'
-import { answeringBrokers, ClusterError } from '../../cluster/brokers.ts'
-import { withBrokers } from '../../cluster/start.ts'
-import type { Context } from './context.ts'
+import { rollBack, takeCheckpoint } from '../../../client/admin/checkpoints.ts'
+import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
+import { withBrokers } from '../../../cluster/start.ts'
+import type { Context } from '../../run/context.ts'
 
 export async function checkpoint({ machine, host, home }: Context): Promise<void> {
   ensureRuns({ host, home })

@@ -2,16 +2,16 @@
  * `jackdaw client-config`: prints the settings that a client needs to log in to the local cluster.
  */
 
-import { formatProperties } from '../../base/properties.ts'
-import { ClusterError } from '../../cluster/brokers.ts'
-import { knownPasswords } from '../../cluster/passwords.ts'
-import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
-import { authorityPath, securedAddresses } from '../../cluster/secure.ts'
-import { isPrivateFile } from '../../host/private-folder.ts'
-import { loginModules } from '../../security/jaas.ts'
-import { lastWord, shellWord } from '../output/shell-word.ts'
-import type { Context } from './context.ts'
-import { librdkafkaQueue } from './librdkafka-queue.ts'
+import { formatProperties } from '../../../base/properties.ts'
+import { lastWord, shellWord } from '../../../base/shell-word.ts'
+import { ClusterError } from '../../../cluster/brokers.ts'
+import { knownPasswords } from '../../../cluster/passwords.ts'
+import { plannedRegistryUrl, runningRegistry } from '../../../cluster/registry.ts'
+import { authorityPath, securedAddresses } from '../../../cluster/secure.ts'
+import { isPrivateFile } from '../../../host/private-folder.ts'
+import { loginModules } from '../../../security/jaas.ts'
+import { librdkafkaQueue } from '../../local/librdkafka-queue.ts'
+import type { Context } from '../../run/context.ts'
 
 export interface Login {
   readonly addresses: readonly string[]

@@ -1,16 +1,17 @@
 /** `jackdaw clusters`: lists the clusters with names and whether they answer. */
 import { isAbsolute, resolve } from 'node:path'
-import { nearest } from '../../base/nearest.ts'
-import { addressIn } from '../../cluster/addresses.ts'
-import { answeringBrokers, brokerIds } from '../../cluster/brokers.ts'
-import { findHome } from '../../cluster/home.ts'
-import { knownRoots } from '../../cluster/ports.ts'
-import { adminConfigs } from '../../protocol/configs/admin.ts'
-import { consumerConfigs } from '../../protocol/configs/consumer.ts'
-import { producerConfigs } from '../../protocol/configs/producer.ts'
-import { parseAddresses } from '../connect/addresses.ts'
-import { ClientConfigs } from '../connect/settings/client-configs.ts'
-import { parsePairs, readProperties } from '../connect/settings/file.ts'
+import { nearest } from '../../../base/nearest.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import { addressIn } from '../../../cluster/addresses.ts'
+import { answeringBrokers, brokerIds } from '../../../cluster/brokers.ts'
+import { findHome } from '../../../cluster/home.ts'
+import { knownRoots } from '../../../cluster/ports.ts'
+import { adminConfigs } from '../../../protocol/configs/admin.ts'
+import { consumerConfigs } from '../../../protocol/configs/consumer.ts'
+import { producerConfigs } from '../../../protocol/configs/producer.ts'
+import { parseAddresses } from '../../connect/addresses.ts'
+import { ClientConfigs } from '../../connect/settings/client-configs.ts'
+import { parsePairs, readProperties } from '../../connect/settings/file.ts'
 import {
   clustersFile,
   ensureLogin,
@@ -18,14 +19,13 @@ import {
   readClusters,
   unknownCluster,
   writeClusters,
-} from '../connect/settings/named-clusters.ts'
-import { resolveVariables } from '../connect/settings/providers.ts'
-import { refused } from '../errors/tool-error.ts'
-import { columns } from '../output/columns.ts'
-import { terminalText } from '../output/terminal-text.ts'
-import type { Machine } from '../run/machine.ts'
-import { tryCluster } from './connect.ts'
-import type { Context } from './context.ts'
+} from '../../connect/settings/named-clusters.ts'
+import { resolveVariables } from '../../connect/settings/providers.ts'
+import { tryCluster } from '../../connect/try-cluster.ts'
+import { refused } from '../../errors/tool-error.ts'
+import { columns } from '../../output/columns.ts'
+import type { Context } from '../../run/context.ts'
+import type { Machine } from '../../run/machine.ts'
 
 /** How long a cluster may take to answer. All clusters are asked at the same time. */
 const answerLimitMs = 3000

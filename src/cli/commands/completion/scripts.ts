@@ -2,8 +2,9 @@
  * `jackdaw completion SHELL`: prints a script for the start-up file of the shell. The script runs
  * `jackdaw complete`.
  */
+
+import { shellWord, thisCommand } from '../../../base/shell-word.ts'
 import { ClusterError } from '../../../cluster/brokers.ts'
-import { shellWord, thisCommand } from '../../output/shell-word.ts'
 import type { Machine } from '../../run/machine.ts'
 import { toolNames } from '../../tools.ts'
 

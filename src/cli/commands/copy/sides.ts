@@ -1,13 +1,14 @@
 /** The two clusters of a copy. The one that the options do not name is the local cluster. */
+
+import { plainWord } from '../../../base/shell-word.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { openAdmin } from '../../connect/admin.ts'
 import { clusterNamed, type NamedCluster } from '../../connect/settings/named-clusters.ts'
+import { connect, tryCluster } from '../../connect/try-cluster.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { Options } from '../../options/options.ts'
-import { plainWord } from '../../output/shell-word.ts'
 import type { Machine } from '../../run/machine.ts'
-import { connect, tryCluster } from '../connect.ts'
 
 export type Side = {
   readonly cluster: Cluster

@@ -1,7 +1,7 @@
 import { parseMoment } from '../../../base/moment.ts'
+import type { Slice } from '../../../operations/copy/plan.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { momentOf } from '../../time/moment.ts'
-import type { Slice } from './plan.ts'
 
 export type SliceOptions = {
   readonly last?: string

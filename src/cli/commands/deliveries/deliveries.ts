@@ -1,16 +1,21 @@
 /** `jackdaw deliveries`: the records of a share group that are in work, or were given up. */
-import { type Column, givenUpColumns, inFlightColumns } from '../../view/columns.ts'
-import { plural } from '../../view/format.ts'
-import { countsText, type Deliveries, type OffsetRange } from '../../view/groups/deliveries.ts'
-import { countOf, readDeliveries } from '../../view/groups/given-up.ts'
-import { jsonLine } from '../output/json.ts'
-import { colours, sheetText } from '../output/table.ts'
-import { terminalText } from '../output/terminal-text.ts'
-import type { Machine } from '../run/machine.ts'
-import { type ConnectOptions, withNamedCluster } from './apply/connect.ts'
-import type { Context } from './context.ts'
-import { commandText } from './why/why.ts'
-import { withoutStart } from './without-start.ts'
+
+import { plural } from '../../../base/format.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/columns.ts'
+import {
+  countsText,
+  type Deliveries,
+  type OffsetRange,
+} from '../../../inspect/groups/deliveries.ts'
+import { countOf, readDeliveries } from '../../../inspect/groups/given-up.ts'
+import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
+import { jsonLine } from '../../output/json.ts'
+import { colours, sheetText } from '../../output/table.ts'
+import type { Context } from '../../run/context.ts'
+import type { Machine } from '../../run/machine.ts'
+import { withoutStart } from '../../run/without-start.ts'
+import { commandText } from '../why/why.ts'
 
 /** The number of rows of each table at a terminal. */
 const rowsMax = 20

@@ -1,3 +1,4 @@
+import { terminalText } from '../../../base/terminal-text.ts'
 import { parseBootstrap } from '../../../client/bootstrap.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
@@ -7,12 +8,11 @@ import { clusterHost } from '../../../cluster/system-host.ts'
 import type { Address } from '../../../host/net.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
+import type { ConnectOptions } from '../../connect/cluster.ts'
 import { readProperties } from '../../connect/settings/file.ts'
 import { withClientLogin } from '../../connect/settings/login-file.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
-import type { ConnectOptions } from '../apply/connect.ts'
 import { examine, type Finding } from './examine.ts'
 
 /** Checks an address or the local cluster step by step. Exits with 0 if a client can use it. */

@@ -13,9 +13,9 @@ import { adminConfigs } from '../../../protocol/configs/admin.ts'
 import { parseJaas } from '../../../security/jaas.ts'
 import { TokenFailure } from '../../../security/token-failure.ts'
 import { Connection, type ConnectionOptions } from '../../../wire/connection.ts'
+import { reasonOf } from '../../../wire/reasons.ts'
 import { ClientConfigs } from '../../connect/settings/client-configs.ts'
 import { protectionOf } from '../../connect/settings/security/protection.ts'
-import { reasonOf } from '../../output/reasons.ts'
 import type { Finding } from './examine.ts'
 
 const timeoutMs = 5000

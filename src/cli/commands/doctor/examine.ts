@@ -6,7 +6,7 @@ import { lookUpAddresses as lookUpSystemAddresses } from '../../../host/names.ts
 import type { Address } from '../../../host/net.ts'
 import { exchange, readTlsName } from '../../../host/probe.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { reasonOf } from '../../output/reasons.ts'
+import { reasonOf } from '../../../wire/reasons.ts'
 
 export type Finding = {
   readonly verdict: 'good' | 'bad'

@@ -1,14 +1,14 @@
-import { uuidFrom } from '../../base/uuid.ts'
+import { uuidFrom } from '../../../base/uuid.ts'
 import {
   changeFaults,
   type FaultChanges,
   faultOf,
   networkFaultOf,
-} from '../../client/admin/faults.ts'
-import { answeringBrokers, brokerIds, ClusterError } from '../../cluster/brokers.ts'
-import { durationMs } from '../time/duration.ts'
-import type { Context } from './context.ts'
-import { brokersNamed } from './ids.ts'
+} from '../../../client/admin/faults.ts'
+import { answeringBrokers, brokerIds, ClusterError } from '../../../cluster/brokers.ts'
+import { brokersNamed } from '../../local/ids.ts'
+import type { Context } from '../../run/context.ts'
+import { durationMs } from '../../time/duration.ts'
 
 export interface FailOptions {
   readonly api?: string

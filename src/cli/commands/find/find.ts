@@ -1,27 +1,27 @@
 /** `jackdaw find`: searches the records of a topic, the newest first. */
 
-import { momentText } from '../../base/moment.ts'
-import { OutputBuffer } from '../../base/output-buffer.ts'
-import { noSuchTopic } from '../../client/admin/topics.ts'
-import type { Cluster } from '../../client/cluster.ts'
-import { KafkaError } from '../../protocol/errors.ts'
-import { ConditionError } from '../../record-json/where.ts'
-import { exactText, plural } from '../../view/format.ts'
-import { filterOf } from '../../view/messages/filter-text.ts'
-import { notSearched } from '../../view/messages/not-searched.ts'
-import { recordOf } from '../../view/messages/scan.ts'
-import { searchMatches } from '../../view/messages/search.ts'
-import type { MessageFilter, MessageQuery, SearchResult } from '../../view/messages/types.ts'
-import type { RecordPlace } from '../../view/why/passages.ts'
-import { decoderOf } from '../connect/record-schemas.ts'
-import { refused } from '../errors/tool-error.ts'
-import { Options } from '../options/options.ts'
-import { terminalText } from '../output/terminal-text.ts'
-import { exitCodeOf, type Machine, type Signal } from '../run/machine.ts'
-import { momentOf } from '../time/moment.ts'
-import { formatterChoice } from '../tools/console-consumer/formatters/choice.ts'
-import { type ConnectOptions, withNamedCluster } from './apply/connect.ts'
-import type { Context } from './context.ts'
+import { exactText, plural } from '../../../base/format.ts'
+import { momentText } from '../../../base/moment.ts'
+import { OutputBuffer } from '../../../base/output-buffer.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import { noSuchTopic } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { filterOf } from '../../../inspect/messages/filter-text.ts'
+import { notSearched } from '../../../inspect/messages/not-searched.ts'
+import { recordOf } from '../../../inspect/messages/scan.ts'
+import { searchMatches } from '../../../inspect/messages/search.ts'
+import type { MessageFilter, MessageQuery, SearchResult } from '../../../inspect/messages/types.ts'
+import type { RecordPlace } from '../../../inspect/why/passages.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { ConditionError } from '../../../record-json/where.ts'
+import { decoderOf } from '../../../registry/client/record-schemas.ts'
+import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
+import { refused } from '../../errors/tool-error.ts'
+import { formatterChoice } from '../../formatters/choice.ts'
+import { Options } from '../../options/options.ts'
+import type { Context } from '../../run/context.ts'
+import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
+import { momentOf } from '../../time/moment.ts'
 
 export type FindOptions = ConnectOptions & {
   readonly key?: string
@@ -95,8 +95,8 @@ const groupsShownMax = 10
 
 /** Which groups have read past the first record that was found. */
 async function readersOf(cluster: Cluster, place: RecordPlace, found: number): Promise<string[]> {
-  const { passagesOf } = await import('../../view/why/passages.ts')
-  const { passageLines } = await import('../../view/why/passage-text.ts')
+  const { passagesOf } = await import('../../../inspect/why/passages.ts')
+  const { passageLines } = await import('../../../inspect/why/passage-text.ts')
   const passages = await passagesOf(cluster, place, { timeoutMs: groupsTimeoutMs }).catch(
     (error) => {
       if (error instanceof KafkaError) return []

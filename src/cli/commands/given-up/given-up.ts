@@ -1,32 +1,33 @@
 /** `jackdaw given-up`: prints the records that a share group has given up, or sends them on. */
-import { OutputBuffer } from '../../base/output-buffer.ts'
-import type { Cluster } from '../../client/cluster.ts'
-import { plural } from '../../view/format.ts'
+
+import { plural } from '../../../base/format.ts'
+import { OutputBuffer } from '../../../base/output-buffer.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import type { Cluster } from '../../../client/cluster.ts'
 import {
   forgottenText,
   type OffsetRange,
   sameTopicText,
   sentTexts,
-} from '../../view/groups/deliveries.ts'
+} from '../../../inspect/groups/deliveries.ts'
 import {
   chooseGivenUp,
   countOf,
   forgetGivenUp,
   portionsOf,
   sendGivenUp,
-} from '../../view/groups/given-up.ts'
-import { readRecords } from '../../view/messages/records-at.ts'
-import { recordOf } from '../../view/messages/scan.ts'
-import { decoderOf } from '../connect/record-schemas.ts'
-import { refused } from '../errors/tool-error.ts'
-import { Options } from '../options/options.ts'
-import { jsonLine } from '../output/json.ts'
-import { terminalText } from '../output/terminal-text.ts'
-import type { Machine } from '../run/machine.ts'
-import { formatterChoice } from '../tools/console-consumer/formatters/choice.ts'
-import { type ConnectOptions, withNamedCluster } from './apply/connect.ts'
-import type { Context } from './context.ts'
-import { withoutStart } from './without-start.ts'
+} from '../../../inspect/groups/given-up.ts'
+import { readRecords } from '../../../inspect/messages/records-at.ts'
+import { recordOf } from '../../../inspect/messages/scan.ts'
+import { decoderOf } from '../../../registry/client/record-schemas.ts'
+import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
+import { refused } from '../../errors/tool-error.ts'
+import { formatterChoice } from '../../formatters/choice.ts'
+import { Options } from '../../options/options.ts'
+import { jsonLine } from '../../output/json.ts'
+import type { Context } from '../../run/context.ts'
+import type { Machine } from '../../run/machine.ts'
+import { withoutStart } from '../../run/without-start.ts'
 
 export type GivenUpOptions = ConnectOptions & {
   readonly topic?: string

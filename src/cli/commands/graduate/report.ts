@@ -1,10 +1,10 @@
 /** What a person sees of a move. Its stages go to stdout, progress and obstacles to stderr. */
 import { relative } from 'node:path'
+import { plainWord } from '../../../base/shell-word.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
 import type { Graduation } from '../../../cluster/graduation.ts'
 import { isLoopback } from '../../../cluster/node-files.ts'
 import { addressText } from '../../../wire/address.ts'
-import { plainWord } from '../../output/shell-word.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
 
 export class Report {

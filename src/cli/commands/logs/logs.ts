@@ -1,11 +1,11 @@
-import { brokerIds, ClusterError } from '../../cluster/brokers.ts'
-import { logPath } from '../../cluster/home.ts'
-import { pause } from '../../host/clock.ts'
-import { colours } from '../output/table.ts'
-import { exitCodeOf, type Signal } from '../run/machine.ts'
-import type { Context } from './context.ts'
-import { brokersNamed } from './ids.ts'
-import { inOrder, type LogLine, LogReader } from './log-lines.ts'
+import { brokerIds, ClusterError } from '../../../cluster/brokers.ts'
+import { logPath } from '../../../cluster/home.ts'
+import { pause } from '../../../host/clock.ts'
+import { brokersNamed } from '../../local/ids.ts'
+import { inOrder, type LogLine, LogReader } from '../../local/log-lines.ts'
+import { colours } from '../../output/table.ts'
+import type { Context } from '../../run/context.ts'
+import { exitCodeOf, type Signal } from '../../run/machine.ts'
 
 const pollMs = 200
 const chunkBytes = 1 << 16

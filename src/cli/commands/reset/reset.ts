@@ -1,9 +1,9 @@
-import { brokerIds, ClusterError, stopBrokers } from '../../cluster/brokers.ts'
-import { madeTopicsPath, propertiesPath, socketPath } from '../../cluster/home.ts'
-import { withHome } from '../../cluster/start.ts'
-import { confirm } from '../output/confirm.ts'
-import { isForPerson } from '../run/machine.ts'
-import type { Context } from './context.ts'
+import { brokerIds, ClusterError, stopBrokers } from '../../../cluster/brokers.ts'
+import { madeTopicsPath, propertiesPath, socketPath } from '../../../cluster/home.ts'
+import { withHome } from '../../../cluster/start.ts'
+import { confirm } from '../../output/confirm.ts'
+import type { Context } from '../../run/context.ts'
+import { isForPerson } from '../../run/machine.ts'
 
 /**
  * Stops the brokers and deletes all data in the home. This cannot be undone, so the user has to

@@ -1,12 +1,12 @@
 import { constants } from 'node:os'
 import { join } from 'node:path'
-import { ClusterError } from '../../cluster/brokers.ts'
-import { makeTemporaryFolder } from '../../host/private-folder.ts'
-import { exitCodeOf, type Machine } from '../run/machine.ts'
-import { type PrivateCluster, startAttachedCluster } from './attached-cluster.ts'
-import type { Context } from './context.ts'
-import { librdkafkaQueue } from './librdkafka-queue.ts'
-import { newBrokerIds } from './start.ts'
+import { ClusterError } from '../../../cluster/brokers.ts'
+import { makeTemporaryFolder } from '../../../host/private-folder.ts'
+import { type PrivateCluster, startAttachedCluster } from '../../local/attached-cluster.ts'
+import { librdkafkaQueue } from '../../local/librdkafka-queue.ts'
+import type { Context } from '../../run/context.ts'
+import { exitCodeOf, type Machine } from '../../run/machine.ts'
+import { newBrokerIds } from '../start/start.ts'
 
 export interface RunOptions {
   readonly brokers?: string
@@ -127,7 +127,9 @@ async function readLogin(
   at: Pick<Context, 'host' | 'home'>,
   user: string,
 ): Promise<ClientSettings> {
-  const { clientConfigs, javaSettings, loginOf, variablesOf } = await import('./client-config.ts')
+  const { clientConfigs, javaSettings, loginOf, variablesOf } = await import(
+    '../client-config/client-config.ts'
+  )
   const login = loginOf(at, user)
   const ofSpring = javaSettings(login).map(([name, value]) => [
     `SPRING_KAFKA_PROPERTIES_${name.toUpperCase().replaceAll('.', '_')}`,

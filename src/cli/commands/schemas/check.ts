@@ -1,22 +1,22 @@
 /** `jackdaw schemas check` and `register`: a file, and the versions of a subject. */
 import { basename, extname } from 'node:path'
+import { terminalText } from '../../../base/terminal-text.ts'
 import { readTextFile } from '../../../host/files.ts'
-import type { SchemaReference } from '../../../schemas/guid.ts'
-import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
+import { findFaults } from '../../../registry/client/find-faults.ts'
 import {
   type Registration,
   type RegistrationOptions,
   RegistryError,
   type SchemaContent,
   type SchemaRegistry,
-} from '../../connect/schema-registry.ts'
+} from '../../../registry/client/schema-registry.ts'
+import { missingText } from '../../../registry/client/versions.ts'
+import type { SchemaReference } from '../../../schemas/guid.ts'
+import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
 import { readNamed } from '../../connect/settings/file.ts'
 import { refused } from '../../errors/tool-error.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
-import { findFaults } from './find-faults.ts'
 import { summarize } from './list.ts'
-import { missingText } from './versions.ts'
 
 interface FileOptions extends RegistryOptions {
   readonly subject: string

@@ -1,12 +1,13 @@
 /** `jackdaw schemas compare`: what has changed between two versions. */
+
+import { lineChanges } from '../../../base/line-changes.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import { parseContent } from '../../../registry/client/parse-schema.ts'
+import type { SchemaRegistry, SchemaVersion } from '../../../registry/client/schema-registry.ts'
+import { findVersion, linesOf } from '../../../registry/client/versions.ts'
 import { type Difference, SchemaError } from '../../../schemas/format.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
-import { parseContent } from '../../connect/parse-schema.ts'
-import type { SchemaRegistry, SchemaVersion } from '../../connect/schema-registry.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
-import { lineChanges } from './line-changes.ts'
-import { findVersion, linesOf } from './versions.ts'
 
 /** Short lines show better which part has changed. */
 const width = 70

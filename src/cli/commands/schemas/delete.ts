@@ -1,10 +1,11 @@
 /** `jackdaw schemas delete` */
+
+import { terminalText } from '../../../base/terminal-text.ts'
+import { RegistryError, type SchemaRegistry } from '../../../registry/client/schema-registry.ts'
+import { ranges, versionNumber, withSubjectHint } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
-import { RegistryError, type SchemaRegistry } from '../../connect/schema-registry.ts'
 import { refused } from '../../errors/tool-error.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
-import { ranges, versionNumber, withSubjectHint } from './versions.ts'
 
 export async function deleteSchemas(
   machine: Machine,

@@ -1,12 +1,13 @@
 /** `jackdaw schemas`: lists the subjects of a schema registry. */
+
+import { inParallel } from '../../../base/in-parallel.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import type { SchemaRegistry } from '../../../registry/client/schema-registry.ts'
+import { isMissing, ranges } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
-import { inParallel } from '../../connect/in-parallel.ts'
-import type { SchemaRegistry } from '../../connect/schema-registry.ts'
 import { columns } from '../../output/columns.ts'
 import { jsonLine } from '../../output/json.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
-import { isMissing, ranges } from './versions.ts'
 
 export async function listSchemas(
   machine: Machine,

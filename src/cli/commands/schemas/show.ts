@@ -1,8 +1,9 @@
 /** `jackdaw schemas show`: prints one schema. */
+
+import { terminalText } from '../../../base/terminal-text.ts'
+import { findVersion, linesOf } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import type { Machine } from '../../run/machine.ts'
-import { findVersion, linesOf } from './versions.ts'
 
 const width = 80
 

@@ -1,8 +1,8 @@
 import { join, resolve } from 'node:path'
-import { shellWord, thisCommand } from '../output/shell-word.ts'
-import { generalNames } from '../run/command-names.ts'
-import { toolNames } from '../tools.ts'
-import type { Context } from './context.ts'
+import { shellWord, thisCommand } from '../../../base/shell-word.ts'
+import { generalNames } from '../../run/command-names.ts'
+import type { Context } from '../../run/context.ts'
+import { toolNames } from '../../tools.ts'
 
 /**
  * Writes scripts that start the tools, under Apache's names (`kafka-topics`), or `jackdaw` and the

@@ -1,7 +1,7 @@
-import { brokerIds, stopBrokers } from '../../cluster/brokers.ts'
-import { pauseOrResume } from '../../cluster/pause.ts'
-import type { Context } from './context.ts'
-import { brokersNamed } from './ids.ts'
+import { brokerIds, stopBrokers } from '../../../cluster/brokers.ts'
+import { pauseOrResume } from '../../../cluster/pause.ts'
+import { brokersNamed } from '../../local/ids.ts'
+import type { Context } from '../../run/context.ts'
 
 /** Stops brokers. With `hard` it kills them (SIGKILL), as a crash would. */
 export async function kill(

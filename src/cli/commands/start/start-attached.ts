@@ -1,10 +1,10 @@
 import { StringDecoder } from 'node:string_decoder'
-import { deferred } from '../../base/deferred.ts'
-import { ClusterError } from '../../cluster/brokers.ts'
-import { exitCodeOf, type Machine, type Signal } from '../run/machine.ts'
-import { type PrivateCluster, startAttachedCluster } from './attached-cluster.ts'
-import { AttachedCommands } from './attached-commands.ts'
-import type { Context } from './context.ts'
+import { deferred } from '../../../base/deferred.ts'
+import { ClusterError } from '../../../cluster/brokers.ts'
+import { AttachedCommands } from '../../../library/attached-commands.ts'
+import { type PrivateCluster, startAttachedCluster } from '../../local/attached-cluster.ts'
+import type { Context } from '../../run/context.ts'
+import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 import { newBrokerIds } from './start.ts'
 
 export interface AttachedStartOptions {

@@ -1,5 +1,5 @@
-import { supervise } from '../../cluster/supervise.ts'
-import type { Context } from './context.ts'
+import { supervise } from '../../../cluster/supervise.ts'
+import type { Context } from '../../run/context.ts'
 
 /**
  * The background process of `start --restart` for one broker. It logs to the broker's log, in the

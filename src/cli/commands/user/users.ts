@@ -1,19 +1,20 @@
 /** `jackdaw user`: creates and removes users that can log in to the local cluster. */
+
+import { lastWord } from '../../../base/shell-word.ts'
 import {
   describeUserScramCredentials,
   removeCredentials,
   setPassword,
-} from '../../client/admin/scram.ts'
-import { Cluster } from '../../client/cluster.ts'
-import { orThrow } from '../../client/result.ts'
-import { answeringBrokers, ClusterError } from '../../cluster/brokers.ts'
-import { findOrStartLocal } from '../../cluster/local.ts'
-import { keepPassword, newPassword } from '../../cluster/passwords.ts'
-import { securedAddresses } from '../../cluster/secure.ts'
-import { readTextFile } from '../../host/files.ts'
-import { columns } from '../output/columns.ts'
-import { lastWord } from '../output/shell-word.ts'
-import type { Context } from './context.ts'
+} from '../../../client/admin/scram.ts'
+import { Cluster } from '../../../client/cluster.ts'
+import { orThrow } from '../../../client/result.ts'
+import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
+import { findOrStartLocal } from '../../../cluster/local.ts'
+import { keepPassword, newPassword } from '../../../cluster/passwords.ts'
+import { securedAddresses } from '../../../cluster/secure.ts'
+import { readTextFile } from '../../../host/files.ts'
+import { columns } from '../../output/columns.ts'
+import type { Context } from '../../run/context.ts'
 
 export interface AddUserOptions {
   readonly password?: string

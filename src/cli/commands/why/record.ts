@@ -1,16 +1,17 @@
 /** `jackdaw why orders 0:17`: which groups have read past a record. */
+
+import { terminalText } from '../../../base/terminal-text.ts'
 import { listOffsets } from '../../../client/admin/offsets.ts'
 import { recordTimes } from '../../../client/admin/record-times.ts'
 import { noSuchTopic } from '../../../client/admin/topics.ts'
 import { orThrow } from '../../../client/result.ts'
-import { isoText, passageLines } from '../../../view/why/passage-text.ts'
-import { passagesOf } from '../../../view/why/passages.ts'
+import { isoText, passageLines } from '../../../inspect/why/passage-text.ts'
+import { passagesOf } from '../../../inspect/why/passages.ts'
+import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { jsonLine } from '../../output/json.ts'
-import { terminalText } from '../../output/terminal-text.ts'
-import { type ConnectOptions, withNamedCluster } from '../apply/connect.ts'
-import type { Context } from '../context.ts'
-import { withoutStart } from '../without-start.ts'
+import type { Context } from '../../run/context.ts'
+import { withoutStart } from '../../run/without-start.ts'
 
 const timeoutMs = 5000
 

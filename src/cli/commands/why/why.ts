@@ -1,17 +1,18 @@
 /** `jackdaw why`: explains why no records arrive. */
+
+import { plainWord } from '../../../base/shell-word.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
-import type { Answer } from '../../../view/why/cause.ts'
-import { causesOf, goodNews } from '../../../view/why/causes.ts'
-import { readFacts } from '../../../view/why/read-facts.ts'
+import type { Answer } from '../../../inspect/why/cause.ts'
+import { causesOf, goodNews } from '../../../inspect/why/causes.ts'
+import { readFacts } from '../../../inspect/why/read-facts.ts'
+import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
 import { jsonLine } from '../../output/json.ts'
-import { plainWord } from '../../output/shell-word.ts'
 import { colours } from '../../output/table.ts'
-import { terminalText } from '../../output/terminal-text.ts'
+import type { Context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
-import { type ConnectOptions, withNamedCluster } from '../apply/connect.ts'
-import type { Context } from '../context.ts'
-import { withoutStart } from '../without-start.ts'
+import { withoutStart } from '../../run/without-start.ts'
 
 /** Long enough to see two commits of a consumer, if the brokers have no history. */
 const patienceMs = 12_000

@@ -1,7 +1,7 @@
-import { comparePartitions, type TopicPartition } from '../../../../client/topic-partition.ts'
-import { plainLines, sheetOf } from '../../../output/declared-columns.ts'
-import { jsonLine } from '../../../output/json.ts'
-import type { Machine } from '../../../run/machine.ts'
+import { comparePartitions, type TopicPartition } from '../../../client/topic-partition.ts'
+import { plainLines, sheetOf } from '../../output/declared-columns.ts'
+import { jsonLine } from '../../output/json.ts'
+import type { Machine } from '../../run/machine.ts'
 import { remark, type Show } from './shared.ts'
 import { jsonState } from './states.ts'
 import type { GroupView } from './view.ts'
@@ -64,7 +64,7 @@ export async function membersTable(
   { group, members, targetAssignmentEpoch }: GroupView,
   { verbose, machine }: { verbose: boolean; machine: Machine },
 ): Promise<string> {
-  const { colours, sheetText } = await import('../../../output/table.ts')
+  const { colours, sheetText } = await import('../../output/table.ts')
   const colour = colours(machine)
   const shown = (value: unknown) => (value === null ? colour.dim('-') : String(value))
   const hasInstances = members.some(({ instanceId }) => instanceId !== null)

@@ -1,6 +1,6 @@
-import { javaError } from '../../../errors/exceptions.ts'
-import type { Form } from '../../../output/form.ts'
-import type { Machine } from '../../../run/machine.ts'
+import { javaError } from '../../errors/exceptions.ts'
+import type { Form } from '../../output/form.ts'
+import type { Machine } from '../../run/machine.ts'
 import type { GroupView } from './view.ts'
 
 export type Show = { verbose: boolean; form: Form; machine: Machine }

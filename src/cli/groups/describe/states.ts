@@ -1,7 +1,7 @@
-import { addressOf, addressText } from '../../../../client/bootstrap.ts'
-import { plainLines, sheetOf } from '../../../output/declared-columns.ts'
-import { jsonLine } from '../../../output/json.ts'
-import type { Machine } from '../../../run/machine.ts'
+import { addressOf, addressText } from '../../../client/bootstrap.ts'
+import { plainLines, sheetOf } from '../../output/declared-columns.ts'
+import { jsonLine } from '../../output/json.ts'
+import type { Machine } from '../../run/machine.ts'
 import { remark, type Show } from './shared.ts'
 import type { GroupView } from './view.ts'
 
@@ -63,7 +63,7 @@ export async function statesTable(
   groups: readonly GroupView[],
   { verbose, machine }: { verbose: boolean; machine: Machine },
 ): Promise<string> {
-  const { sheetText } = await import('../../../output/table.ts')
+  const { sheetText } = await import('../../output/table.ts')
   const addressOfGroup = ({ coordinator: { host, port, id } }: GroupView) =>
     `${addressText(addressOf(host, port))} (${id})`
   const sheet = sheetOf(groups, [

@@ -1,6 +1,6 @@
 /** What `--describe` reads about a group, independent of the output format. */
-import type { TopicPartition } from '../../../../client/topic-partition.ts'
-import type { ShareProgress } from '../../../../view/groups/positions.ts'
+import type { TopicPartition } from '../../../client/topic-partition.ts'
+import type { ShareProgress } from '../../../inspect/groups/positions.ts'
 
 export type GroupView = {
   readonly group: string

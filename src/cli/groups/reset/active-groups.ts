@@ -2,10 +2,10 @@
  * Finds the groups that still have members, because their offsets cannot be reset, and can wait
  * until they are empty.
  */
-import { describeGroups } from '../../../../client/admin/describe-groups.ts'
-import { pause } from '../../../../host/clock.ts'
-import { executionError, runtimeError } from '../../../errors/exceptions.ts'
-import type { Machine } from '../../../run/machine.ts'
+import { describeGroups } from '../../../client/admin/describe-groups.ts'
+import { pause } from '../../../host/clock.ts'
+import { executionError, runtimeError } from '../../errors/exceptions.ts'
+import type { Machine } from '../../run/machine.ts'
 import type { GroupView } from '../describe/view.ts'
 import { type Admin, type Describe, viewOf } from '../requests.ts'
 

@@ -1,4 +1,4 @@
-import { plainLines } from '../../../output/declared-columns.ts'
+import { plainLines } from '../../output/declared-columns.ts'
 import type { Target } from './scenarios.ts'
 
 /** The new offset of a group in a partition. */

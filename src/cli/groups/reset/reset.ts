@@ -1,21 +1,21 @@
-import { alterGroupOffsets } from '../../../../client/admin/group-offsets.ts'
-import type { TopicPartition } from '../../../../client/topic-partition.ts'
-import { javaHashMapOrder } from '../../../../protocol/java-hash-map.ts'
-import { parseNamedFile, unreadableFile } from '../../../connect/settings/file.ts'
+import { alterGroupOffsets } from '../../../client/admin/group-offsets.ts'
+import type { TopicPartition } from '../../../client/topic-partition.ts'
+import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
+import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import {
   executionError,
   illegalArgument,
   isException,
   javaText,
   runtimeError,
-} from '../../../errors/exceptions.ts'
-import { ToolError, usageError } from '../../../errors/tool-error.ts'
-import { javaSplit } from '../../../java/text.ts'
-import type { Options } from '../../../options/options.ts'
-import { chosenForm } from '../../../output/form.ts'
-import { jsonLine } from '../../../output/json.ts'
-import { logEvent } from '../../../output/log.ts'
-import { failureCode, type Machine } from '../../../run/machine.ts'
+} from '../../errors/exceptions.ts'
+import { ToolError, usageError } from '../../errors/tool-error.ts'
+import { javaSplit } from '../../java/text.ts'
+import type { Options } from '../../options/options.ts'
+import { chosenForm } from '../../output/form.ts'
+import { jsonLine } from '../../output/json.ts'
+import { logEvent } from '../../output/log.ts'
+import { failureCode, type Machine } from '../../run/machine.ts'
 import { scenarios } from '../checks.ts'
 import type { GroupView } from '../describe/view.ts'
 import {

@@ -1,9 +1,9 @@
-import { repeated } from '../../../../base/repeated.ts'
-import { keyOf, type TopicPartition } from '../../../../client/topic-partition.ts'
-import { javaHashMapOrder, topicPartitionHash } from '../../../../protocol/java-hash-map.ts'
-import type { Committed } from '../../../../view/lag/rows.ts'
-import { illegalArgument, javaError } from '../../../errors/exceptions.ts'
-import type { Options } from '../../../options/options.ts'
+import { repeated } from '../../../base/repeated.ts'
+import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
+import type { Committed } from '../../../inspect/lag/rows.ts'
+import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
+import { illegalArgument, javaError } from '../../errors/exceptions.ts'
+import type { Options } from '../../options/options.ts'
 
 /** The new offset of a partition. */
 export type Target = TopicPartition & { readonly offset: bigint }

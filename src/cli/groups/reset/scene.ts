@@ -1,8 +1,8 @@
-import type { TopicPartition } from '../../../../client/topic-partition.ts'
-import type { KafkaError } from '../../../../protocol/errors.ts'
-import { readOffsets } from '../../../../view/lag/offsets.ts'
-import { logEvent } from '../../../output/log.ts'
-import { logOffsetFault } from '../../../output/offset-faults.ts'
+import type { TopicPartition } from '../../../client/topic-partition.ts'
+import { readOffsets } from '../../../inspect/lag/offsets.ts'
+import type { KafkaError } from '../../../protocol/errors.ts'
+import { logEvent } from '../../output/log.ts'
+import { logOffsetFault } from '../../output/offset-faults.ts'
 import type { Run } from '../requests.ts'
 import type { Scene } from './scenarios.ts'
 

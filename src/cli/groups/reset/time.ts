@@ -1,10 +1,10 @@
 /** Parses `--to-datetime` and `--by-duration`. */
-import { runtimeError } from '../../../errors/exceptions.ts'
-import { parseDateTime, parseDuration } from '../../../java/time.ts'
-import type { Options } from '../../../options/options.ts'
-import { isForKafka, isForPerson, type Machine } from '../../../run/machine.ts'
-import { durationMs } from '../../../time/duration.ts'
-import { momentOf, tellMoment } from '../../../time/moment.ts'
+import { runtimeError } from '../../errors/exceptions.ts'
+import { parseDateTime, parseDuration } from '../../java/time.ts'
+import type { Options } from '../../options/options.ts'
+import { isForKafka, isForPerson, type Machine } from '../../run/machine.ts'
+import { durationMs } from '../../time/duration.ts'
+import { momentOf, tellMoment } from '../../time/moment.ts'
 
 /**
  * Milliseconds since the epoch. For scripts, a time in Kafka's format without a zone is in UTC, as

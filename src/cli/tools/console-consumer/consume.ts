@@ -4,9 +4,9 @@ import type { RecordDecoder, RecordView } from '../../../record-json/record-view
 import type { Condition } from '../../../record-json/where.ts'
 import { javaError } from '../../errors/exceptions.ts'
 import { isClosedPipe, type ToolError } from '../../errors/tool-error.ts'
+import type { Formatter } from '../../formatters/formatter.ts'
 import type { Progress } from '../../output/progress.ts'
 import type { Machine } from '../../run/machine.ts'
-import type { Formatter } from './formatters/formatter.ts'
 import { type Range, unfinished } from './select/range.ts'
 import { RecordWriter } from './writer.ts'
 

@@ -1,16 +1,17 @@
 /** What the console consumer and the console share consumer have in common. */
+
+import { terminalText } from '../../../base/terminal-text.ts'
 import { recordsOptions } from '../../connect/records-options.ts'
 import { isException, sentenceOf, textOf } from '../../errors/exceptions.ts'
 import { isClosedPipe, refused, ToolError } from '../../errors/tool-error.ts'
+import type { FormatterChoice } from '../../formatters/choice.ts'
+import type { Formatter } from '../../formatters/formatter.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
 import { Progress } from '../../output/progress.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import { commandName, isForPerson, type Machine } from '../../run/machine.ts'
 import type { RecordSchemas } from './consume.ts'
 import { defaultFormatter } from './declaration.ts'
-import type { FormatterChoice } from './formatters/choice.ts'
-import type { Formatter } from './formatters/formatter.ts'
 
 /** How long a person at a terminal waits for the last commit. Kafka's consumer waits up to 30 s. */
 export const patienceMs = 5000
@@ -56,7 +57,7 @@ export async function schemasFor(
   }
   const arePrinted = properties === undefined && (form === 'pretty' || registry !== undefined)
   if (!arePrinted && !options.has('where') && !options.has('grep')) return null
-  const { decoderOf } = await import('../../connect/record-schemas.ts')
+  const { decoderOf } = await import('../../../registry/client/record-schemas.ts')
   const name = commandName(tool, machine)
   const from = { ...recordsOptions(options), ...(properties && { properties }) }
   const decoder = await decoderOf(from, machine, (reason) =>

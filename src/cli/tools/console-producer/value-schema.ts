@@ -1,17 +1,17 @@
 /** `--schema`: writes values with a schema of the registry. */
 import { basename } from 'node:path'
 import type { Input } from '../../../host/stdio.ts'
-import { SchemaError } from '../../../schemas/format.ts'
-import { findRegistryOfRecords, type RecordsOptions } from '../../connect/find-registry.ts'
-import { parseContent } from '../../connect/parse-schema.ts'
+import { parseContent } from '../../../registry/client/parse-schema.ts'
 import {
   RegistryError,
   type SchemaRegistry,
   subjectMissing,
   versionMissing,
-} from '../../connect/schema-registry.ts'
+} from '../../../registry/client/schema-registry.ts'
+import { SchemaError } from '../../../schemas/format.ts'
+import { readSchema, registerContent } from '../../commands/schemas/check.ts'
+import { findRegistryOfRecords, type RecordsOptions } from '../../connect/find-registry.ts'
 import { refused, ToolError } from '../../errors/tool-error.ts'
-import { readSchema, registerContent } from '../../jackdaw/schemas/check.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { CutLines, Cutter } from './reader/parts.ts'
 import { kafkaException } from './reader/reader.ts'

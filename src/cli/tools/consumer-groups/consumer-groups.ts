@@ -4,20 +4,20 @@ import { findServer, type Server } from '../../connect/server.ts'
 import { sentenceOf, textOf } from '../../errors/exceptions.ts'
 import { uncaught } from '../../errors/reports.ts'
 import { isFinal, ToolError } from '../../errors/tool-error.ts'
+import { type Action, ensureSensible, isLagReport } from '../../groups/checks.ts'
+import { deleteGroups } from '../../groups/delete.ts'
+import { deleteOffsets } from '../../groups/delete-offsets.ts'
+import { failureOf, suggestGroup } from '../../groups/failures.ts'
+import { list } from '../../groups/list.ts'
+import { adminOf, type Run, selectGroups } from '../../groups/requests.ts'
+import { readScenarioValues } from '../../groups/reset/scenarios.ts'
 import type { Options } from '../../options/options.ts'
 import { parse } from '../../options/parse.ts'
 import { printsVersion } from '../../options/version.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
 import type { Tool } from '../../run/tool.ts'
-import { type Action, ensureSensible, isLagReport } from './checks.ts'
 import { consumerGroupsDeclaration } from './declaration.ts'
-import { deleteGroups } from './delete.ts'
-import { deleteOffsets } from './delete-offsets.ts'
 import { describe } from './describe/describe.ts'
-import { failureOf, suggestGroup } from './failures.ts'
-import { list } from './list.ts'
-import { adminOf, type Run, selectGroups } from './requests.ts'
-import { readScenarioValues } from './reset/scenarios.ts'
 
 export const consumerGroups: Tool = {
   declaration: consumerGroupsDeclaration,
@@ -101,7 +101,7 @@ const actions: {
   },
   delete: deleteGroups,
   async 'reset-offsets'(run) {
-    const { resetOffsets } = await import('./reset/reset.ts')
+    const { resetOffsets } = await import('../../groups/reset/reset.ts')
     return resetOffsets(run)
   },
   'delete-offsets': deleteOffsets,

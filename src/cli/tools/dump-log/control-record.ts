@@ -4,7 +4,7 @@ import {
   decodeControlValue,
   decodeEndTxnMarker,
 } from '../../../protocol/records/control-batch.ts'
-import { messageJson } from '../console-consumer/formatters/message-json.ts'
+import { messageJson } from '../../formatters/message-json.ts'
 import type { ControlEntry } from './entries.ts'
 
 const nothing = new Uint8Array(0)

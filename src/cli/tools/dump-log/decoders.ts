@@ -23,9 +23,9 @@ import {
 } from '../../../protocol/records/registry.ts'
 import type { Message } from '../../../protocol/schema.ts'
 import { javaError, textOf } from '../../errors/exceptions.ts'
+import { base64Json, messageJson } from '../../formatters/message-json.ts'
 import { javaUtf8 } from '../../java/text.ts'
 import type { Options } from '../../options/options.ts'
-import { base64Json, messageJson } from '../console-consumer/formatters/message-json.ts'
 import type { Content, Part } from './entries.ts'
 
 export type Undecoded = { offset: bigint; key: Uint8Array | null; value: Uint8Array | null }

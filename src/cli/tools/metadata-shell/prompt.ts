@@ -1,6 +1,7 @@
 /** Reads commands from a person or from a pipe. */
+
+import { terminalText } from '../../../base/terminal-text.ts'
 import { promptedLines } from '../../../host/line-prompt.ts'
-import { terminalText } from '../../output/terminal-text.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
 import { commands, runCommand, type Shell } from './commands.ts'
 import { findNodes, namesIn } from './paths.ts'

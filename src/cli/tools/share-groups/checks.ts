@@ -1,7 +1,7 @@
 import { usageError } from '../../errors/tool-error.ts'
+import { ensureDescribable, ensureOneScenario, requireMode } from '../../groups/checks.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
-import { ensureDescribable, ensureOneScenario, requireMode } from '../consumer-groups/checks.ts'
 
 const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const
 export type Action = (typeof actions)[number]

@@ -1,11 +1,11 @@
 import { deleteShareGroupOffsets } from '../../../client/admin/share-groups.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
 import { javaText } from '../../errors/exceptions.ts'
+import type { Run } from '../../groups/requests.ts'
 import { plainLines } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { failureCode } from '../../run/machine.ts'
-import type { Run } from '../consumer-groups/requests.ts'
 
 type Row = { readonly topic: string; readonly error: KafkaError | null }
 

@@ -1,11 +1,11 @@
 import { illegalArgument, javaError, javaText, sentenceOf } from '../../errors/exceptions.ts'
 import type { ToolError } from '../../errors/tool-error.ts'
+import { type Deletion, deleteAll, plainDeletions } from '../../groups/delete.ts'
+import { type GroupType, listGroupsOf } from '../../groups/list-by-type.ts'
+import type { ListedGroup, Run } from '../../groups/requests.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { failureCode } from '../../run/machine.ts'
-import { type Deletion, deleteAll, plainDeletions } from '../consumer-groups/delete.ts'
-import type { ListedGroup, Run } from '../consumer-groups/requests.ts'
-import { type GroupType, listGroupsOf } from './list.ts'
 
 /** `--delete`. */
 export async function deleteGroups(run: Run): Promise<number> {

@@ -5,15 +5,15 @@ import {
 } from '../../../client/admin/share-groups.ts'
 import { comparePartitions, type TopicPartition } from '../../../client/topic-partition.ts'
 import { executionError, runtimeError } from '../../errors/exceptions.ts'
+import { assignmentText, membersTable } from '../../groups/describe/members.ts'
+import { remark, type Show } from '../../groups/describe/shared.ts'
+import { jsonState, statesTable } from '../../groups/describe/states.ts'
+import type { GroupView } from '../../groups/describe/view.ts'
+import { selectGroups } from '../../groups/list-by-type.ts'
+import { type Admin, describeInOrder, type Run } from '../../groups/requests.ts'
 import { plainLines, sheetOf } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
-import { assignmentText, membersTable } from '../consumer-groups/describe/members.ts'
-import { remark, type Show } from '../consumer-groups/describe/shared.ts'
-import { jsonState, statesTable } from '../consumer-groups/describe/states.ts'
-import type { GroupView } from '../consumer-groups/describe/view.ts'
-import { type Admin, describeInOrder, type Run } from '../consumer-groups/requests.ts'
-import { selectGroups } from './list.ts'
 
 /** `--describe`: prints offsets, members or state, one group after the other. */
 export async function describe(run: Run): Promise<undefined> {

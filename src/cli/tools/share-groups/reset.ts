@@ -5,15 +5,15 @@ import {
 } from '../../../client/admin/share-groups.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { ToolError } from '../../errors/tool-error.ts'
+import type { Run } from '../../groups/requests.ts'
+import { findLiveGroups, whoIsThere } from '../../groups/reset/active-groups.ts'
+import { choosePartitions, ensurePartitions } from '../../groups/reset/partitions.ts'
+import { plainPlan } from '../../groups/reset/plan.ts'
+import { playScenario, type Target } from '../../groups/reset/scenarios.ts'
+import { sceneOf } from '../../groups/reset/scene.ts'
+import { resetTime } from '../../groups/reset/time.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
-import type { Run } from '../consumer-groups/requests.ts'
-import { findLiveGroups, whoIsThere } from '../consumer-groups/reset/active-groups.ts'
-import { choosePartitions, ensurePartitions } from '../consumer-groups/reset/partitions.ts'
-import { plainPlan } from '../consumer-groups/reset/plan.ts'
-import { playScenario, type Target } from '../consumer-groups/reset/scenarios.ts'
-import { sceneOf } from '../consumer-groups/reset/scene.ts'
-import { resetTime } from '../consumer-groups/reset/time.ts'
 
 /** `--reset-offsets`. With `--execute` an unknown group is created. */
 export async function resetOffsets(run: Run): Promise<undefined> {

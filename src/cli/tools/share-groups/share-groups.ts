@@ -1,14 +1,14 @@
 import { uncaught } from '../../errors/reports.ts'
+import { failureOf, suggestGroup } from '../../groups/failures.ts'
+import { list } from '../../groups/list-by-type.ts'
+import { adminOf, type Run } from '../../groups/requests.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import { isForPerson } from '../../run/machine.ts'
-import { failureOf, suggestGroup } from '../consumer-groups/failures.ts'
-import { adminOf, type Run } from '../consumer-groups/requests.ts'
 import { type Action, ensureSensible } from './checks.ts'
 import { shareGroupsDeclaration } from './declaration.ts'
 import { deleteGroups } from './delete.ts'
 import { deleteOffsets } from './delete-offsets.ts'
 import { describe } from './describe.ts'
-import { list } from './list.ts'
 import { resetOffsets } from './reset.ts'
 
 export const shareGroups = adminTool<Action>(shareGroupsDeclaration, {

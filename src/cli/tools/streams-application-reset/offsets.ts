@@ -1,16 +1,16 @@
 /** Moves the offsets of an application, with the messages of Kafka's tool. */
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
-import { readOffsets } from '../../../view/lag/offsets.ts'
+import { readOffsets } from '../../../inspect/lag/offsets.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import { illegalArgument, javaError } from '../../errors/exceptions.ts'
 import { ToolError } from '../../errors/tool-error.ts'
+import { type Run, readCommittedOffsets } from '../../groups/requests.ts'
+import { readShort, readTable } from '../../groups/reset/csv.ts'
+import { namedPartitions } from '../../groups/reset/partitions.ts'
+import { commit } from '../../groups/reset/reset.ts'
+import { inKafkasOrder, type Target } from '../../groups/reset/scenarios.ts'
+import { resetTime } from '../../groups/reset/time.ts'
 import type { Options } from '../../options/options.ts'
-import { type Run, readCommittedOffsets } from '../consumer-groups/requests.ts'
-import { readShort, readTable } from '../consumer-groups/reset/csv.ts'
-import { namedPartitions } from '../consumer-groups/reset/partitions.ts'
-import { commit } from '../consumer-groups/reset/reset.ts'
-import { inKafkasOrder, type Target } from '../consumer-groups/reset/scenarios.ts'
-import { resetTime } from '../consumer-groups/reset/time.ts'
 
 /** In the order in which Kafka's tool compares them. */
 export const scenarios = [

@@ -1,12 +1,12 @@
 import { usageError } from '../../errors/tool-error.ts'
-import { refuseTogether, requireOptions } from '../../options/checks.ts'
-import type { Options } from '../../options/options.ts'
 import {
   ensureDescribable,
   ensureOneScenario,
   requireGroups,
   requireMode,
-} from '../consumer-groups/checks.ts'
+} from '../../groups/checks.ts'
+import { refuseTogether, requireOptions } from '../../options/checks.ts'
+import type { Options } from '../../options/options.ts'
 
 const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const
 export type Action = (typeof actions)[number]

@@ -1,15 +1,15 @@
+import { terminalText } from '../../../base/terminal-text.ts'
 import type {
   StreamsGroupDescription as Group,
   StreamsMember,
 } from '../../../client/admin/streams-groups.ts'
 import { addressOf, addressText } from '../../../client/bootstrap.ts'
+import type { Show } from '../../groups/describe/shared.ts'
+import { selectGroups } from '../../groups/list-by-type.ts'
+import type { Run } from '../../groups/requests.ts'
 import { plainLines, sheetOf } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
-import { terminalText } from '../../output/terminal-text.ts'
-import type { Show } from '../consumer-groups/describe/shared.ts'
-import type { Run } from '../consumer-groups/requests.ts'
-import { selectGroups } from '../share-groups/list.ts'
 import { offsetsView } from './offsets.ts'
 import { describeGroup } from './requests.ts'
 import type { View } from './view.ts'

@@ -2,7 +2,7 @@
 import type { StreamsGroupDescription } from '../../../client/admin/streams-groups.ts'
 import { deleteTopics } from '../../../client/admin/topics.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
-import type { Admin } from '../consumer-groups/requests.ts'
+import type { Admin } from '../../groups/requests.ts'
 import { inputTopicsOf } from './requests.ts'
 
 const endings =

@@ -1,15 +1,15 @@
+import { terminalText } from '../../../base/terminal-text.ts'
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
 import {
   type StreamsGroupDescription as Group,
   topicsReadBy,
 } from '../../../client/admin/streams-groups.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
-import { readOffsets } from '../../../view/lag/offsets.ts'
+import { readOffsets } from '../../../inspect/lag/offsets.ts'
+import type { Show } from '../../groups/describe/shared.ts'
+import { type Admin, readCommittedOffsets } from '../../groups/requests.ts'
+import { inKafkasOrder } from '../../groups/reset/scenarios.ts'
 import { plainLines, sheetOf } from '../../output/declared-columns.ts'
-import { terminalText } from '../../output/terminal-text.ts'
-import type { Show } from '../consumer-groups/describe/shared.ts'
-import { type Admin, readCommittedOffsets } from '../consumer-groups/requests.ts'
-import { inKafkasOrder } from '../consumer-groups/reset/scenarios.ts'
 import type { View } from './view.ts'
 
 type Row = TopicPartition & {

@@ -3,9 +3,9 @@ import {
   type StreamsGroupDescription,
 } from '../../../client/admin/streams-groups.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
-import type { Committed } from '../../../view/lag/rows.ts'
+import type { Committed } from '../../../inspect/lag/rows.ts'
 import { executionError, runtimeError } from '../../errors/exceptions.ts'
-import { type Admin, readCommittedOffsets } from '../consumer-groups/requests.ts'
+import { type Admin, readCommittedOffsets } from '../../groups/requests.ts'
 
 export async function describeGroup(
   { cluster, timeoutMs }: Admin,

@@ -1,5 +1,5 @@
 /** Registers the schema of a request, or looks it up. */
-import type { JsonValue } from '../../json-value.ts'
+import type { JsonValue } from '../../../schemas/json-value.ts'
 import { type GivenSchema, readGivenSchema } from '../given-schema.ts'
 import { lookUp } from '../look-up.ts'
 import { invalidSubject, Refusal, schemaNotFound, subjectNotFound } from '../refusal.ts'

@@ -1,5 +1,5 @@
 /** What the registry answers about schemas that are asked for by id or guid, or all together. */
-import { formats } from '../formats.ts'
+import { formats } from '../../../schemas/formats.ts'
 import { schemaNotFound } from '../refusal.ts'
 import { type Call, integerPart, isSet, page, type Result } from '../request.ts'
 import { formatted, guidJson, idJson, versionJson } from '../schema-json.ts'

@@ -1,5 +1,5 @@
 /** Finds the tags in the text of a schema, and adds some in a new version. */
-import { isJsonObject, type JsonValue, parseJson } from '../../json-value.ts'
+import { isJsonObject, type JsonValue, parseJson } from '../../../schemas/json-value.ts'
 import { readMetadata, withVersion } from '../contract.ts'
 import { readInteger, readList, readObject, readText } from '../fields.ts'
 import type { Json } from '../json-text.ts'

@@ -8,8 +8,8 @@ import {
   rulesFor,
   ruleText,
   wordsOf,
-} from '../../view/access/rules.ts'
-import type { AddedUser, AddUserInput } from '../calls.ts'
+} from '../../../inspect/access/rules.ts'
+import type { AddedUser, AddUserInput } from '../../api.ts'
 import { plural, sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Example, Field } from '../parts/parts.tsx'

@@ -1,8 +1,8 @@
 /** The users of the cluster, and the ACLs that say what they may do. */
 import { useEffect, useState } from 'preact/hooks'
-import type { UserView } from '../../view/access/access.ts'
-import { type Rule, resourceText, ruleText, wordsOf } from '../../view/access/rules.ts'
-import { type Column, sorted } from '../../view/columns.ts'
+import type { UserView } from '../../../inspect/access/access.ts'
+import { type Rule, resourceText, ruleText, wordsOf } from '../../../inspect/access/rules.ts'
+import { type Column, sorted } from '../../../inspect/columns.ts'
 import { changeQuery, query } from '../address.ts'
 import { useAnswer } from '../answer.ts'
 import { Example, FilterField, Header } from '../parts/parts.tsx'

@@ -1,8 +1,8 @@
 /** A dialog that makes fields of JSON columns in the list of records. */
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { fieldName } from '../../view/messages/field-name.ts'
-import type { FieldsInput } from '../calls.ts'
+import { fieldName } from '../../../inspect/messages/field-name.ts'
+import type { FieldsInput } from '../../api.ts'
 import { chooseFields, chosenFields } from '../chosen-fields.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { plain } from '../plain.ts'

@@ -1,7 +1,7 @@
 /** The records of a share group that are in work, and those that it has given up. */
 import { useState } from 'preact/hooks'
-import { type Column, givenUpColumns, inFlightColumns } from '../../view/columns.ts'
-import { exactText, plural } from '../../view/format.ts'
+import { exactText, plural } from '../../../base/format.ts'
+import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/columns.ts'
 import {
   type Deliveries,
   type GivenUp,
@@ -11,8 +11,8 @@ import {
   sameTopicText,
   sentTexts,
   singleRecords,
-} from '../../view/groups/deliveries.ts'
-import type { GivenUpChoice, SendGivenUpRequest } from '../../view/groups/given-up.ts'
+} from '../../../inspect/groups/deliveries.ts'
+import type { GivenUpChoice, SendGivenUpRequest } from '../../../inspect/groups/given-up.ts'
 import { addressOf, go } from '../address.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field, NameLink } from '../parts/parts.tsx'

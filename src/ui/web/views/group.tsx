@@ -1,12 +1,16 @@
 /** A group: why it lags, who reads what, and what happened to it. */
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { groupPartitionColumns, memberColumns, sharePartitionColumns } from '../../view/columns.ts'
-import { exactText, timeText } from '../../view/format.ts'
-import type { Timeline } from '../../view/groups/timeline.ts'
-import { oldGroup } from '../../view/problems.ts'
-import type { GroupPartitionView } from '../../view/types.ts'
-import { whyLag } from '../../view/why-lag.ts'
+import { exactText, timeText } from '../../../base/format.ts'
+import {
+  groupPartitionColumns,
+  memberColumns,
+  sharePartitionColumns,
+} from '../../../inspect/columns.ts'
+import type { Timeline } from '../../../inspect/groups/timeline.ts'
+import { oldGroup } from '../../../inspect/problems.ts'
+import type { GroupPartitionView } from '../../../inspect/types.ts'
+import { whyLag } from '../../../inspect/why/why-lag.ts'
 import { addressOf, go, path } from '../address.ts'
 import { clockTime, day } from '../format.ts'
 import { Empty, Facts, Header, NameLink } from '../parts/parts.tsx'

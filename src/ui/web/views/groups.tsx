@@ -1,5 +1,5 @@
-import { groupColumns } from '../../view/columns.ts'
-import type { GroupView } from '../../view/types.ts'
+import { groupColumns } from '../../../inspect/columns.ts'
+import type { GroupView } from '../../../inspect/types.ts'
 import { addressOf, changeQuery, go, query } from '../address.ts'
 import { plural } from '../format.ts'
 import { Empty, Example, FilterField, Header, NameLink } from '../parts/parts.tsx'

@@ -1,8 +1,8 @@
 /** Tries a schema against the earlier versions while somebody writes it, and then registers it. */
 import { useSignal } from '@preact/signals'
 import { useEffect, useState } from 'preact/hooks'
+import type { NewSchemaInput, SchemaView, SubjectView, Trial } from '../../api.ts'
 import { addressOf, go } from '../address.ts'
-import type { NewSchemaInput, SchemaView, SubjectView, Trial } from '../calls.ts'
 import { sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { plain } from '../plain.ts'

@@ -1,7 +1,7 @@
 /** Writes a record, which may begin as a copy of another one. */
 import { useSignal } from '@preact/signals'
-import type { PartView } from '../../view/messages/types.ts'
-import type { FullRecord, ProduceInput, Written } from '../calls.ts'
+import type { PartView } from '../../../inspect/messages/types.ts'
+import type { FullRecord, ProduceInput, Written } from '../../api.ts'
 import { bytesOf, hexText } from '../hex.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'

@@ -1,11 +1,16 @@
 /** Moves the committed offsets of a group, after a look at what would change. */
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import type { Column } from '../../view/columns.ts'
-import { exactText } from '../../view/format.ts'
-import type { ResetPreview, ResetRequest, ResetRow, ResetTarget } from '../../view/groups/reset.ts'
-import type { GroupView } from '../../view/types.ts'
-import { toWire } from '../../view/wire.ts'
+import { exactText } from '../../../base/format.ts'
+import type { Column } from '../../../inspect/columns.ts'
+import type {
+  ResetPreview,
+  ResetRequest,
+  ResetRow,
+  ResetTarget,
+} from '../../../inspect/groups/reset.ts'
+import type { GroupView } from '../../../inspect/types.ts'
+import { toWire } from '../../../inspect/wire.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'

@@ -1,8 +1,8 @@
 /** The configurations of a topic, with Kafka's explanation of each. */
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { bytesText, timeText } from '../../view/format.ts'
-import type { SettingView } from '../calls.ts'
+import { bytesText, timeText } from '../../../base/format.ts'
+import type { SettingView } from '../../api.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'

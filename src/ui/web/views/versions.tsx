@@ -1,7 +1,7 @@
 /** The versions of a schema, and what has changed between two of them. */
 import { useEffect, useState } from 'preact/hooks'
+import type { Comparison, ReaderVerdict, SchemaInput, SchemaView, SubjectView } from '../../api.ts'
 import { addressOf, changeQuery, query } from '../address.ts'
-import type { Comparison, ReaderVerdict, SchemaInput, SchemaView, SubjectView } from '../calls.ts'
 import { sentence } from '../format.ts'
 import { plain, plainLines } from '../plain.ts'
 import { call, messageOf } from '../server.ts'

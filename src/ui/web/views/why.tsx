@@ -1,6 +1,6 @@
 /** The answer of `jackdaw why` for a topic, a group or the whole cluster. */
 import { useEffect } from 'preact/hooks'
-import type { Answer } from '../../view/why/cause.ts'
+import type { Answer } from '../../../inspect/why/cause.ts'
 import { addressOf, path } from '../address.ts'
 import { useAnswer } from '../answer.ts'
 import { clockTime, sentence } from '../format.ts'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { Clusters, idleMs } from '../../../../src/cli/jackdaw/ui/clusters.ts'
-import { consoleCalls, Permission } from '../../../../src/cli/jackdaw/ui/console.ts'
+import { Clusters, idleMs } from '../../../../src/ui/server/clusters.ts'
+import { consoleCalls, Permission } from '../../../../src/ui/server/console.ts'
 import { SimClock } from '../../../sim/clock.ts'
 
 function begin() {

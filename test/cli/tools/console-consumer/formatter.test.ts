@@ -1,16 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { OutputBuffer } from '../../../../src/base/output-buffer.ts'
 import { javaText } from '../../../../src/cli/errors/exceptions.ts'
-import {
-  DefaultFormatter,
-  type Deserializers,
-} from '../../../../src/cli/tools/console-consumer/formatters/default.ts'
-import { deserializerOf } from '../../../../src/cli/tools/console-consumer/formatters/deserializers.ts'
-import type { Formatter } from '../../../../src/cli/tools/console-consumer/formatters/formatter.ts'
-import {
-  jsonFormatter,
-  objectsFormatter,
-} from '../../../../src/cli/tools/console-consumer/formatters/json.ts'
+import { DefaultFormatter, type Deserializers } from '../../../../src/cli/formatters/default.ts'
+import { deserializerOf } from '../../../../src/cli/formatters/deserializers.ts'
+import type { Formatter } from '../../../../src/cli/formatters/formatter.ts'
+import { jsonFormatter, objectsFormatter } from '../../../../src/cli/formatters/json.ts'
 import { RecordCursor } from '../../../../src/protocol/batch/cursor.ts'
 import type { BatchFields } from '../../../../src/protocol/batch/fields.ts'
 import type { Header } from '../../../../src/protocol/batch/headers.ts'

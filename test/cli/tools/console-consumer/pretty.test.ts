@@ -1,7 +1,7 @@
 import { Chalk } from 'chalk'
 import { expect, test } from 'vitest'
 import { OutputBuffer } from '../../../../src/base/output-buffer.ts'
-import { PrettyFormatter } from '../../../../src/cli/tools/console-consumer/formatters/pretty.ts'
+import { PrettyFormatter } from '../../../../src/cli/formatters/pretty.ts'
 import { RecordCursor } from '../../../../src/protocol/batch/cursor.ts'
 import { encodeBatch, type NewRecord } from '../../../../src/protocol/batch/encode.ts'
 

@@ -4,7 +4,7 @@ import { JsonCutter } from '../../../../src/cli/tools/console-producer/reader/js
 import { SchemaCutter } from '../../../../src/cli/tools/console-producer/reader/schema-cutter.ts'
 import { inputOfText } from '../../../../src/cli/tools/console-producer/single-record.ts'
 import { checkedInput } from '../../../../src/cli/tools/console-producer/value-schema.ts'
-import { formats } from '../../../../src/schemas/registry/formats.ts'
+import { formats } from '../../../../src/schemas/formats.ts'
 
 const order = {
   type: 'record',

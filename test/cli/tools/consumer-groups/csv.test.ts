@@ -6,7 +6,7 @@ import {
   readLong,
   readShort,
   readTable,
-} from '../../../../src/cli/tools/consumer-groups/reset/csv.ts'
+} from '../../../../src/cli/groups/reset/csv.ts'
 
 test.each([
   { topic: 'orders', text: 'orders,0,5\n', why: 'a plain name' },

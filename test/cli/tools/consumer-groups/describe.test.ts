@@ -1,13 +1,10 @@
 import { expect, test } from 'vitest'
-import { plainMembers } from '../../../../src/cli/tools/consumer-groups/describe/members.ts'
+import { plainMembers } from '../../../../src/cli/groups/describe/members.ts'
+import { plainState } from '../../../../src/cli/groups/describe/states.ts'
+import type { GroupView, MemberView } from '../../../../src/cli/groups/describe/view.ts'
+import { plainList } from '../../../../src/cli/groups/list.ts'
 import { plainOffsets } from '../../../../src/cli/tools/consumer-groups/describe/offsets.ts'
-import { plainState } from '../../../../src/cli/tools/consumer-groups/describe/states.ts'
-import type {
-  GroupView,
-  MemberView,
-} from '../../../../src/cli/tools/consumer-groups/describe/view.ts'
-import { plainList } from '../../../../src/cli/tools/consumer-groups/list.ts'
-import { offsetRows } from '../../../../src/view/lag/rows.ts'
+import { offsetRows } from '../../../../src/inspect/lag/rows.ts'
 
 const member = (consumerId: string, assignment: [string, number][]): MemberView => ({
   consumerId,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { OffsetHistory } from '../../../../src/client/admin/history.ts'
 import { keyOf } from '../../../../src/client/topic-partition.ts'
-import { barsOf, pastLag } from '../../../../src/view/lag/past-lag.ts'
+import { barsOf, pastLag } from '../../../../src/inspect/lag/past-lag.ts'
 
 const trail = (partition: number, ...points: [at: number, offset: number][]): OffsetHistory => ({
   topic: 't',

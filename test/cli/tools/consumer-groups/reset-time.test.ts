@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
+import { resetTime } from '../../../../src/cli/groups/reset/time.ts'
 import { parse } from '../../../../src/cli/options/parse.ts'
 import { consumerGroupsDeclaration } from '../../../../src/cli/tools/consumer-groups/declaration.ts'
-import { resetTime } from '../../../../src/cli/tools/consumer-groups/reset/time.ts'
 import { scriptedMachine } from '../../machine.ts'
 
 const now = Date.UTC(2026, 0, 1)

@@ -1,15 +1,12 @@
 /** The tables of groups and members at terminals of different widths. */
 import { expect, test } from 'vitest'
+import { membersTable } from '../../../../src/cli/groups/describe/members.ts'
+import { statesTable } from '../../../../src/cli/groups/describe/states.ts'
+import type { GroupView, MemberView } from '../../../../src/cli/groups/describe/view.ts'
+import { plainList, shownList } from '../../../../src/cli/groups/list.ts'
 import { show } from '../../../../src/cli/output/show.ts'
-import { membersTable } from '../../../../src/cli/tools/consumer-groups/describe/members.ts'
 import { showOffsets } from '../../../../src/cli/tools/consumer-groups/describe/offsets.ts'
-import { statesTable } from '../../../../src/cli/tools/consumer-groups/describe/states.ts'
-import type {
-  GroupView,
-  MemberView,
-} from '../../../../src/cli/tools/consumer-groups/describe/view.ts'
-import { plainList, shownList } from '../../../../src/cli/tools/consumer-groups/list.ts'
-import { offsetRows } from '../../../../src/view/lag/rows.ts'
+import { offsetRows } from '../../../../src/inspect/lag/rows.ts'
 import { scriptedMachine } from '../../machine.ts'
 
 const member: MemberView = {

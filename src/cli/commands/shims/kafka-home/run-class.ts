@@ -1,8 +1,8 @@
 /** `kafka-run-class`: runs the tool that corresponds to a Java class of Kafka. */
 import { constants } from 'node:os'
-import { nearest } from '../../../base/nearest.ts'
-import { ClusterError } from '../../../cluster/brokers.ts'
-import { thisCommand } from '../../output/shell-word.ts'
+import { nearest } from '../../../../base/nearest.ts'
+import { thisCommand } from '../../../../base/shell-word.ts'
+import { ClusterError } from '../../../../cluster/brokers.ts'
 import type { KafkaHome } from './kafka-home.ts'
 import { startServer, stopServers } from './server.ts'
 import { storage } from './storage.ts'

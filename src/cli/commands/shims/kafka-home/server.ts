@@ -2,11 +2,11 @@
  * `kafka-server-start` and `kafka-server-stop` of a folder that looks like Kafka's distribution.
  */
 import { join, resolve } from 'node:path'
-import { ClusterError } from '../../../cluster/brokers.ts'
-import { runBroker } from '../../../cluster/run-broker.ts'
-import { runningServers, serverStatusPath } from '../../../cluster/servers.ts'
-import { thisCommand } from '../../output/shell-word.ts'
-import { readableLog, readyText } from '../broker-output.ts'
+import { thisCommand } from '../../../../base/shell-word.ts'
+import { ClusterError } from '../../../../cluster/brokers.ts'
+import { runBroker } from '../../../../cluster/run-broker.ts'
+import { runningServers, serverStatusPath } from '../../../../cluster/servers.ts'
+import { readableLog, readyText } from '../../../local/broker-output.ts'
 import type { KafkaHome } from './kafka-home.ts'
 
 const startUsage =

@@ -1,9 +1,9 @@
 /** `kafka-storage`, with the commands that programs need to start a Kafka server. */
 import { parseArgs } from 'node:util'
-import { uuidFrom } from '../../../base/uuid.ts'
-import { ClusterError } from '../../../cluster/brokers.ts'
-import { formatStorage } from '../../../cluster/format-storage.ts'
-import { metadataVersion, metadataVersionMax } from '../../../protocol/features.ts'
+import { uuidFrom } from '../../../../base/uuid.ts'
+import { ClusterError } from '../../../../cluster/brokers.ts'
+import { formatStorage } from '../../../../cluster/format-storage.ts'
+import { metadataVersion, metadataVersionMax } from '../../../../protocol/features.ts'
 import type { KafkaHome } from './kafka-home.ts'
 
 export async function storage(

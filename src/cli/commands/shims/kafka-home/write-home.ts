@@ -1,9 +1,9 @@
 /** `jackdaw shims --kafka-home`: writes a folder that looks like an installed Kafka. */
 import { dirname, join, resolve } from 'node:path'
-import { ClusterError } from '../../../cluster/brokers.ts'
-import { shellWord, thisCommand } from '../../output/shell-word.ts'
-import { toolNames } from '../../tools.ts'
-import type { Context } from '../context.ts'
+import { shellWord, thisCommand } from '../../../../base/shell-word.ts'
+import { ClusterError } from '../../../../cluster/brokers.ts'
+import type { Context } from '../../../run/context.ts'
+import { toolNames } from '../../../tools.ts'
 import { configFiles } from './config-files.ts'
 import { stopClass } from './run-class.ts'
 

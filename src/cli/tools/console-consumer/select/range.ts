@@ -8,7 +8,7 @@ import {
 import type { Cluster } from '../../../../client/cluster.ts'
 import { orThrow } from '../../../../client/result.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
-import { startOfLast } from '../../../../view/messages/last-records.ts'
+import { startOfLast } from '../../../../inspect/messages/last-records.ts'
 import { refused, type ToolError } from '../../../errors/tool-error.ts'
 import type { Options } from '../../../options/options.ts'
 import { boundaryOf } from './conditions.ts'

@@ -1,10 +1,10 @@
 /** Finds the schema that the properties of Confluent's console producers name. */
 import { readTextFile } from '../../../../host/files.ts'
+import { parseContent } from '../../../../registry/client/parse-schema.ts'
+import type { SchemaContent, SchemaRegistry } from '../../../../registry/client/schema-registry.ts'
 import { type Schema, SchemaError, type SchemaType } from '../../../../schemas/format.ts'
 import type { SchemaReference } from '../../../../schemas/guid.ts'
 import { registryFailure, serializationError } from '../../../connect/confluent-tools.ts'
-import { parseContent } from '../../../connect/parse-schema.ts'
-import type { SchemaContent, SchemaRegistry } from '../../../connect/schema-registry.ts'
 import { readNamed } from '../../../connect/settings/file.ts'
 import { configError, javaError, notNumber, sentenceOf } from '../../../errors/exceptions.ts'
 import { isJavaInteger } from '../../../java/numbers.ts'

@@ -1,9 +1,9 @@
 import { membersOf, withoutBlanks } from '../../../../record-json/json-text.ts'
 import { isRecordJson, readRecordJson } from '../../../../record-json/record-json.ts'
+import { headOf } from '../../../../registry/client/encode-value.ts'
 import { DataError, type SchemaCodec } from '../../../../schemas/format.ts'
 import type { CutLines, Cutter } from './parts.ts'
 import { kafkaException } from './reader.ts'
-import { headOf } from './schema-head.ts'
 
 export interface ValueSchema {
   readonly id: number

@@ -1,21 +1,21 @@
 /** Writes keys or values as Confluent's serializers do. */
 import { readVarint } from '../../../../base/varint.ts'
 import type { Header } from '../../../../protocol/batch/headers.ts'
+import { headOf } from '../../../../registry/client/encode-value.ts'
+import { parseContent } from '../../../../registry/client/parse-schema.ts'
 import { DataError, type Schema } from '../../../../schemas/format.ts'
 import { ValidationError } from '../../../../schemas/json/validate/failure.ts'
+import { registerContent } from '../../../commands/schemas/check.ts'
 import {
   codecOf,
   formatNames,
   registryFailure,
   serializationError,
 } from '../../../connect/confluent-tools.ts'
-import { parseContent } from '../../../connect/parse-schema.ts'
 import { javaError } from '../../../errors/exceptions.ts'
 import type { ToolError } from '../../../errors/tool-error.ts'
-import { registerContent } from '../../../jackdaw/schemas/check.ts'
 import { isJavaTrue } from '../../../java/text.ts'
 import { findSchema, type GivenSchema, type SchemaSettings, type Side } from './given-schema.ts'
-import { headOf } from './schema-head.ts'
 
 export interface WrittenPart {
   readonly data: Uint8Array

@@ -1,10 +1,10 @@
 import { describeGroups } from '../../../../client/admin/describe-groups.ts'
-import { readRows, withShareProgress } from '../../../../view/lag/rows.ts'
+import { readRows, withShareProgress } from '../../../../inspect/lag/rows.ts'
+import { showMembers } from '../../../groups/describe/members.ts'
+import { showStates } from '../../../groups/describe/states.ts'
+import { describeInOrder, type Run, selectGroups } from '../../../groups/requests.ts'
 import { chosenForm } from '../../../output/form.ts'
-import { describeInOrder, type Run, selectGroups } from '../requests.ts'
-import { showMembers } from './members.ts'
 import { showOffsets } from './offsets.ts'
-import { showStates } from './states.ts'
 
 /** `--describe`: prints offsets, members or state, one group after the other. */
 export async function describe(run: Run): Promise<undefined> {

@@ -1,10 +1,10 @@
-import { countsText, deliveryCounts } from '../../../../view/groups/deliveries.ts'
-import type { OffsetRow } from '../../../../view/lag/rows.ts'
+import { countsText, deliveryCounts } from '../../../../inspect/groups/deliveries.ts'
+import type { OffsetRow } from '../../../../inspect/lag/rows.ts'
+import { remark, type Show } from '../../../groups/describe/shared.ts'
+import type { GroupView } from '../../../groups/describe/view.ts'
 import { plainLines, sheetOf } from '../../../output/declared-columns.ts'
 import { jsonLine } from '../../../output/json.ts'
 import type { Machine } from '../../../run/machine.ts'
-import { remark, type Show } from './shared.ts'
-import type { GroupView } from './view.ts'
 
 /** `--describe --offsets`, which is also the default. */
 export async function showOffsets(

@@ -1,10 +1,10 @@
 /** `--history`: the rebalances that a group's coordinators recorded. See docs/concepts/lag.md. */
 import { groupEvents, type HistoryEvent } from '../../../../client/admin/history.ts'
-import { movedLines } from '../../../../view/groups/moved-lines.ts'
+import { movedLines } from '../../../../inspect/groups/moved-lines.ts'
+import type { Run } from '../../../groups/requests.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { colours, sheetText } from '../../../output/table.ts'
-import type { Run } from '../requests.ts'
 import { type HistoryRequest, historyRequest, nothingText, timeText } from './request.ts'
 
 export async function history(run: Run): Promise<number> {

@@ -1,7 +1,7 @@
 import { durationText } from '../../../../base/duration.ts'
+import { type Admin, type Run, selectGroups } from '../../../groups/requests.ts'
 import type { Machine } from '../../../run/machine.ts'
 import { durationMs } from '../../../time/duration.ts'
-import { type Admin, type Run, selectGroups } from '../requests.ts'
 
 export type HistoryRequest = {
   readonly admin: Admin

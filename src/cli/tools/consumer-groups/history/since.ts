@@ -3,14 +3,14 @@
  * docs/concepts/lag.md.
  */
 import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
-import { type PastOfGroup, readPastOfGroups } from '../../../../view/lag/past.ts'
-import { barsOf } from '../../../../view/lag/past-lag.ts'
+import { type PastOfGroup, readPastOfGroups } from '../../../../inspect/lag/past.ts'
+import { barsOf } from '../../../../inspect/lag/past-lag.ts'
+import type { Run } from '../../../groups/requests.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { colours, sheetText } from '../../../output/table.ts'
 import { rateText } from '../lag/text.ts'
-import type { Run } from '../requests.ts'
 import { type HistoryRequest, historyRequest, nothingText, timeText } from './request.ts'
 
 const rowsMax = 20

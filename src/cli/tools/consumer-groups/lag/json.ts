@@ -2,10 +2,10 @@
  * The JSON output of the lag report, which docs/reference/json-output.md documents. Fields may be
  * added, but never renamed or removed.
  */
-import { deliveryCounts } from '../../../../view/groups/deliveries.ts'
-import { rated } from '../../../../view/lag/rates.ts'
-import type { LagSample } from '../../../../view/lag/sample.ts'
-import { lagsOf } from '../../../../view/lag/totals.ts'
+import { deliveryCounts } from '../../../../inspect/groups/deliveries.ts'
+import { rated } from '../../../../inspect/lag/rates.ts'
+import type { LagSample } from '../../../../inspect/lag/sample.ts'
+import { lagsOf } from '../../../../inspect/lag/totals.ts'
 
 export function lagJson(samples: readonly LagSample[]) {
   const sample = samples.at(-1)!

@@ -1,6 +1,6 @@
 /** Lag in the text format of OpenMetrics 1.0, for Prometheus. */
-import { type LagSample, unreadOf } from '../../../../view/lag/sample.ts'
-import { lagsOf } from '../../../../view/lag/totals.ts'
+import { type LagSample, unreadOf } from '../../../../inspect/lag/sample.ts'
+import { lagsOf } from '../../../../inspect/lag/totals.ts'
 
 type Sample = { readonly labels: Record<string, string>; readonly value: number | bigint | null }
 type Metric = { name: string; help: string; unit?: string; samples: Sample[] }
