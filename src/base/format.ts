@@ -66,3 +66,24 @@ export function heights(
 /** `1 broker`, `3 brokers` */
 export const plural = (count: number | bigint, what: string): string =>
   `${exactText(count)} ${what}${Number(count) === 1 ? '' : 's'}`
+
+/** Decimal units, for transfers: `512 B`, `1.5 kB` */
+export function sizeText(bytes: number): string {
+  const units = ['B', 'kB', 'MB', 'GB', 'TB']
+  let value = bytes
+  let unit = 0
+  while (value >= 1000 && unit < units.length - 1) {
+    value /= 1000
+    unit++
+  }
+  return `${unit === 0 ? value.toFixed(0) : value.toFixed(1)} ${units[unit]}`
+}
+
+/** For example `2026-01-31 09:05:07,004`, in the local time zone. */
+export function logTime(now: number): string {
+  const at = new Date(now)
+  const two = (value: number) => String(value).padStart(2, '0')
+  const date = `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`
+  const time = `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}`
+  return `${date} ${time},${String(at.getMilliseconds()).padStart(3, '0')}`
+}

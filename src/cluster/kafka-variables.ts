@@ -4,8 +4,9 @@
  * KAFKA_CFG_NUM_PARTITIONS.
  */
 
-import type { Machine } from '../cli/run/machine.ts'
 import { ClusterError } from './brokers.ts'
+
+type Environment = { readonly [name: string]: string | undefined }
 
 /**
  * Variables for Java, for the tools or for clients, such as those of `jackdaw client-config --for
@@ -44,7 +45,7 @@ const clusterIds = ['CLUSTER_ID', 'KAFKA_CLUSTER_ID', 'KAFKA_KRAFT_CLUSTER_ID']
  * Returns the configurations as name=value. Throws for a variable that only its own image supports.
  * `read` returns the text of a file.
  */
-export function variableConfigs(env: Machine['env'], read: (path: string) => string): string[] {
+export function variableConfigs(env: Environment, read: (path: string) => string): string[] {
   const configs = new Map<string, string>()
   const variables = Object.entries(env).filter(([name]) => isConfig(name))
   // As in Bitnami's image, a variable with the shorter prefix takes precedence.
@@ -87,7 +88,7 @@ const isConfig = (name: string): boolean =>
   !clusterIds.includes(name) &&
   !ofBitnami.some(({ variable }) => variable.test(name))
 
-function ensureUnderstood(env: Machine['env'], configs: ReadonlyMap<string, string>): void {
+function ensureUnderstood(env: Environment, configs: ReadonlyMap<string, string>): void {
   const protocols = `${configs.get('listeners')} ${configs.get('listener.security.protocol.map')}`
   for (const { variable, protocol, config, instead } of ofBitnami) {
     const found = Object.keys(env).find((name) => variable.test(name))

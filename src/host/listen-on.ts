@@ -1,13 +1,5 @@
 /** The port of a verb that serves HTTP. */
-import { refused } from '../cli/errors/tool-error.ts'
-
-const portMax = 65_535
-
-export function portOf(text: string): number {
-  const port = Number(text)
-  if (/^\d+$/.test(text) && port <= portMax) return port
-  throw refused(`--port takes a number from 0 to ${portMax}, not "${text}"`)
-}
+import { UserError } from '../base/user-error.ts'
 
 /** Listens on the first port that is free. */
 export async function listenOn<T>(
@@ -22,8 +14,9 @@ export async function listenOn<T>(
     if (code === 'EADDRINUSE' && others.length > 0) {
       return listenOn({ address, ports: others }, listen)
     }
-    if (code === 'EADDRINUSE') throw refused(`port ${port} is in use; --port 0 takes any free one`)
-    if (code === 'EADDRNOTAVAIL') throw refused(`this machine has no address ${address}`)
+    if (code === 'EADDRINUSE')
+      throw new UserError(`port ${port} is in use; --port 0 takes any free one`)
+    if (code === 'EADDRNOTAVAIL') throw new UserError(`this machine has no address ${address}`)
     throw error
   }
 }

@@ -1,5 +1,5 @@
-import type { Context } from '../cli/run/context.ts'
 import { type BrokerStatus, brokerIds, statusOf, stopBrokers } from '../cluster/brokers.ts'
+import type { LocalCluster } from '../cluster/local-cluster.ts'
 import { pauseOrResume } from '../cluster/pause.ts'
 import { startBrokers } from '../cluster/start.ts'
 import type { BrokerState, LocalBrokers } from './types.ts'
@@ -14,7 +14,7 @@ const stateOf: { readonly [state in BrokerStatus['state']]: BrokerState } = {
 }
 
 /** The brokers of the local cluster, for a console that shows and controls them. */
-export function localBrokers({ host, home }: Pick<Context, 'host' | 'home'>): LocalBrokers {
+export function localBrokers({ host, home }: LocalCluster): LocalBrokers {
   return {
     states: () =>
       statusOf(host, home).map(({ id, state, brokerProcess }) => ({

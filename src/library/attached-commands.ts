@@ -3,9 +3,8 @@
  * JSON for each, or only the name of a command without options. See docs/reference/test-api.md.
  */
 
-import { sentenceOf } from '../cli/errors/exceptions.ts'
-import type { Machine } from '../cli/run/machine.ts'
 import type { AttachedCluster } from '../cluster/attached.ts'
+import { describeError } from '../protocol/describe-error.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { elementsOf, membersOf } from '../record-json/json-text.ts'
 import { readRecordJson } from '../record-json/record-json.ts'
@@ -31,16 +30,14 @@ type Run = (request: Request, json: string) => Promise<unknown>
 
 export class AttachedCommands {
   readonly #cluster: AttachedCluster
-  readonly #machine: Machine
   readonly #failures = new Map<number, Failure>()
   #kafka: AttachedKafka | null = null
   #lastFailure = 0
   /** Commands without an id run one after the other. */
   #last: Promise<object> = Promise.resolve({})
 
-  constructor(cluster: AttachedCluster, machine: Machine) {
+  constructor(cluster: AttachedCluster) {
     this.#cluster = cluster
-    this.#machine = machine
   }
 
   /** Resolves with the answer. A command with an id does not wait for those before it. */
@@ -65,7 +62,7 @@ export class AttachedCommands {
       return { id, done: command, ...((await this.#commands[command]!(request, json)) as object) }
     } catch (error) {
       const code = error instanceof KafkaError ? error.error : undefined
-      return { id, error: sentenceOf(error), code }
+      return { id, error: describeError(error), code }
     }
   }
 
@@ -117,16 +114,8 @@ export class AttachedCommands {
   /** The cluster starts sooner without the code of the clients. */
   async #loaded(): Promise<AttachedKafka> {
     const { AttachedKafka } = await import('./kafka.ts')
-    this.#kafka ??= new AttachedKafka(this.#cluster, () => this.#newDecoder())
+    this.#kafka ??= new AttachedKafka(this.#cluster)
     return this.#kafka
-  }
-
-  /** After a rollback, an id may mean another schema. So each reader asks the registry again. */
-  async #newDecoder() {
-    const { registryUrl } = this.#cluster
-    if (registryUrl === null) return null
-    const { decoderOf } = await import('../registry/client/record-schemas.ts')
-    return decoderOf({ registry: registryUrl }, this.#machine, () => {})
   }
 }
 

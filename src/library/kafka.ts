@@ -10,7 +10,6 @@ import { orThrow } from '../client/result.ts'
 import { AttachedCluster } from '../cluster/attached.ts'
 import { ClusterError } from '../cluster/brokers.ts'
 import { clusterHost } from '../cluster/system-host.ts'
-import type { RecordDecoder } from '../record-json/record-view.ts'
 import { type NewDecoder, readTopic } from './read.ts'
 import type {
   Failure,
@@ -26,17 +25,11 @@ import type {
 } from './types.ts'
 import { writeRecords } from './write.ts'
 
-export async function startKafka(
-  options: KafkaOptions = {},
-  decoderAt?: (registryUrl: string) => Promise<RecordDecoder>,
-): Promise<Kafka> {
+export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
   const { brokers = 1, topics, config = {}, secure } = options
   const overrides = Object.entries(config).map(([name, value]) => `${name}=${value}`)
   const cluster = await AttachedCluster.start(clusterHost, { brokers, overrides, secure })
-  const kafka = new AttachedKafka(
-    cluster,
-    decoderAt === undefined ? null : () => decoderAt(cluster.registryUrl!),
-  )
+  const kafka = new AttachedKafka(cluster)
   try {
     if (secure) kafka.login = await cluster.createLogin(setPasswordOver)
     if (topics !== undefined) await kafka.createTopics(topics)
@@ -50,13 +43,18 @@ export async function startKafka(
 export class AttachedKafka implements Kafka {
   login: Login | null = null
   readonly #cluster: AttachedCluster
-  readonly #newDecoder: NewDecoder | null
   readonly #end = new AbortController()
 
-  /** Without `newDecoder`, records with a schema stay as they are. */
-  constructor(cluster: AttachedCluster, newDecoder: NewDecoder | null = null) {
+  constructor(cluster: AttachedCluster) {
     this.#cluster = cluster
-    this.#newDecoder = newDecoder
+  }
+
+  /** After a rollback an id may refer to another schema, so each reader gets its own decoder. */
+  readonly #newDecoder: NewDecoder = async () => {
+    const { registryUrl } = this.#cluster
+    if (registryUrl === null) return null
+    const { createDecoder } = await import('../registry/client/record-schemas.ts')
+    return createDecoder(registryUrl, clusterHost.clock)
   }
 
   get bootstrapServers(): string {

@@ -1,18 +1,8 @@
-/**
- * Kafka's internal topics have at most as many replicas as there were brokers when they were
- * created. After the cluster has grown they can have more. Adding replicas copies data, so this
- * only writes a plan for `reassign-partitions`, and the user decides.
- */
-import { join } from 'node:path'
-import { shellWord } from '../base/shell-word.ts'
-import type { Context } from '../cli/run/context.ts'
 import type { TopicDescription } from '../client/admin/describe-topics.ts'
 
 const topicsOfCoordinators = ['__consumer_offsets', '__transaction_state', '__share_group_state']
 /** The replication factor that `jackdaw start --brokers 3` gives these topics. */
 const copiesMax = 3
-const planFile = 'more-copies.json'
-
 /** The new replicas of a partition. */
 export interface Move {
   readonly topic: string
@@ -50,15 +40,4 @@ export function moreCopies(
         return [{ topic: name, partition, replicas: [...replicas, ...added] }]
       }),
     )
-}
-
-/** Writes the plan and returns a hint for the user. Empty if there is nothing to do. */
-export function planCopies({ host, home, machine }: Context, moves: readonly Move[]): string {
-  if (moves.length === 0) return ''
-  const path = join(home.root, planFile)
-  host.disk.replaceFile(path, Buffer.from(`${JSON.stringify({ version: 1, partitions: moves })}\n`))
-  const names = [...new Set(moves.map(({ topic }) => topic))].join(' and ')
-  const copies = Math.max(...moves.map(({ replicas }) => replicas.length))
-  const command = machine.commands.of('reassign-partitions')
-  return `${names} can have ${copies} copies now: ${command} --execute --reassignment-json-file ${shellWord(path)}\n`
 }

@@ -1,6 +1,7 @@
 import { parseBootstrap } from '../../client/bootstrap.ts'
 import type { Address } from '../../host/net.ts'
-import { javaError, sentenceOf } from '../errors/exceptions.ts'
+import { describeError } from '../../protocol/describe-error.ts'
+import { javaError } from '../errors/exceptions.ts'
 import type { ToolError } from '../errors/tool-error.ts'
 
 /** Parses a list of addresses. For a wrong address, the error shows the correct form. */
@@ -8,7 +9,7 @@ export function parseAddresses(text: string): Address[] {
   try {
     return parseBootstrap(text)
   } catch (error) {
-    throw addressFault(text, sentenceOf(error))
+    throw addressFault(text, describeError(error))
   }
 }
 

@@ -1,5 +1,6 @@
 /** Kafka's tools print the class and the text of an exception, and scripts read them. */
-import { errorTexts, exceptionName } from '../../protocol/error-texts.ts'
+import { describeError } from '../../protocol/describe-error.ts'
+import { exceptionName } from '../../protocol/error-texts.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { type Hint, ToolError } from './tool-error.ts'
 
@@ -18,7 +19,7 @@ export function javaError(
 }
 
 function withReason(text: string, cause: unknown): string {
-  const reason = sentenceOf(cause)
+  const reason = describeError(cause)
   if (text.includes(reason)) return text
   // If the cause has a sentence of our own, the sentence is enough.
   const javas = textOf(cause) ?? ''
@@ -72,7 +73,7 @@ export function runtimeError(cause: unknown): ToolError {
 }
 
 function wrapped(name: string, cause: unknown): ToolError {
-  return javaError(name, javaText(cause), { sentence: sentenceOf(cause), cause })
+  return javaError(name, javaText(cause), { sentence: describeError(cause), cause })
 }
 
 /** Whether the error is an exception, whose output is up to the tool. */
@@ -80,17 +81,11 @@ export function isException(error: unknown): error is ToolError & { exception: o
   return error instanceof ToolError && error.exception !== null
 }
 
-/** The error for a person. A broker may send an error without a text. */
-export function sentenceOf(error: unknown): string {
-  if (error instanceof KafkaError && error.message === '') return errorTexts[error.error]
-  return error instanceof Error ? error.message : String(error)
-}
-
 /** The text of the exception. Null if it has none: Kafka's tools then print only its class. */
 export function textOf(error: unknown): string | null {
   if (isException(error)) return error.exception.text
   if (error instanceof KafkaError) return error.javaText ?? error.message
-  return sentenceOf(error)
+  return describeError(error)
 }
 
 /** `class: text`, the first line of a Java stack trace. */

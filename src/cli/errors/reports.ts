@@ -1,7 +1,10 @@
 /** The ways in which Kafka's tools print an exception. */
+
+import { logTime } from '../../base/format.ts'
+import { UserError } from '../../base/user-error.ts'
 import type { Clock } from '../../host/clock.ts'
-import { logTime } from '../output/log.ts'
-import { exceptionText, sentenceOf, textOf } from './exceptions.ts'
+import { describeError } from '../../protocol/describe-error.ts'
+import { exceptionText, textOf } from './exceptions.ts'
 import { type Hint, ToolError, tryHelp } from './tool-error.ts'
 
 /**
@@ -21,25 +24,25 @@ export function traced(
   } = {},
 ): ToolError {
   const stderr = `${log}${lead}${textOf(cause)}\n${exceptionText(cause)}\n`
-  return new ToolError(sentenceOf(cause), { output: { stderr }, cause })
+  return new ToolError(describeError(cause), { output: { stderr }, cause })
 }
 
 /** The output of Java for an exception that the tool does not catch. */
 export function uncaught(cause: unknown): ToolError {
   const stderr = `Exception in thread "main" ${exceptionText(cause)}`
-  return new ToolError(sentenceOf(cause), { output: { stderr }, cause })
+  return new ToolError(describeError(cause), { output: { stderr }, cause })
 }
 
 /** The output of tools that print only the exception's text. */
 export function terse(cause: unknown): ToolError {
-  return new ToolError(sentenceOf(cause), { output: { stderr: `${textOf(cause)}\n` }, cause })
+  return new ToolError(describeError(cause), { output: { stderr: `${textOf(cause)}\n` }, cause })
 }
 
 /** The exception's text and the tool's help, for an error in the command line. */
 export function withHelp(cause: unknown): ToolError {
-  const hint = (cause instanceof ToolError ? cause.hint : null) ?? tryHelp
+  const hint = (cause instanceof UserError ? cause.hint : null) ?? tryHelp
   const output = { stderr: `${textOf(cause)}\n` }
-  return new ToolError(sentenceOf(cause), { output, withHelp: true, hint, cause })
+  return new ToolError(describeError(cause), { output, withHelp: true, hint, cause })
 }
 
 /**
@@ -59,5 +62,5 @@ export function executionFailure(
     stdout: `Error while executing ${what} command : ${textOf(cause)}\n`,
     stderr: `[${logTime(clock.now())}] ERROR ${exceptionText(cause)} (${logger})\n`,
   }
-  return new ToolError(sentenceOf(cause), { output, hint, cause })
+  return new ToolError(describeError(cause), { output, hint, cause })
 }

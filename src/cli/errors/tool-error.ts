@@ -1,3 +1,4 @@
+import { UserError } from '../../base/user-error.ts'
 import type { CommandNames } from '../run/command-names.ts'
 
 /** What the user can do about the error. A function gets the names of the commands. */
@@ -16,13 +17,12 @@ export type Output = { readonly stdout?: string; readonly stderr?: string }
  * something else, scripts get that: either an `exception`, which each tool prints in its own form,
  * or the complete `output`.
  */
-export class ToolError extends Error {
+export class ToolError extends UserError<Hint> {
   override name = 'ToolError'
   readonly exception: Exception | null
   readonly output: Output | null
   /** Whether scripts also get the tool's help, as from Kafka's tools after a wrong command line. */
   readonly withHelp: boolean
-  readonly hint: Hint
   readonly code: number
 
   constructor(
@@ -32,7 +32,7 @@ export class ToolError extends Error {
       output = null,
       withHelp = false,
       cause,
-      hint = cause instanceof ToolError ? cause.hint : null,
+      hint = cause instanceof UserError ? cause.hint : null,
       code = 1,
     }: {
       exception?: Exception | null
@@ -44,11 +44,10 @@ export class ToolError extends Error {
       code?: number
     } = {},
   ) {
-    super(sentence, { cause })
+    super(sentence, { hint, cause })
     this.exception = exception
     this.output = output
     this.withHelp = withHelp
-    this.hint = hint
     this.code = code
   }
 
@@ -74,8 +73,8 @@ export function refused(message: string, cause?: unknown): ToolError {
 }
 
 /** Whether the error already has its output, so that the tool does not decide its form. */
-export function isFinal(error: unknown): error is ToolError {
-  return error instanceof ToolError && error.exception === null
+export function isFinal(error: unknown): error is UserError<Hint> {
+  return error instanceof ToolError ? error.exception === null : error instanceof UserError
 }
 
 export function isClosedPipe(error: unknown): boolean {

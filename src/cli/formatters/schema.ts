@@ -1,5 +1,6 @@
 /** `--formatter io.confluent.kafka.formatter.AvroMessageFormatter` and those of other formats. */
 import type { OutputBuffer } from '../../base/output-buffer.ts'
+import { describeError } from '../../protocol/describe-error.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
 import { type Framed, fetchParsed, framedPartOf } from '../../registry/client/record-schemas.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
@@ -12,7 +13,7 @@ import {
   registryFailure,
   serializationError,
 } from '../connect/confluent-tools.ts'
-import { configError, javaError, sentenceOf, textOf } from '../errors/exceptions.ts'
+import { configError, javaError, textOf } from '../errors/exceptions.ts'
 import { isJavaTrue } from '../java/text.ts'
 import type { Machine } from '../run/machine.ts'
 import { type Column, DefaultFormatter, type Deserialize } from './default.ts'
@@ -170,6 +171,6 @@ function deserializerNamed(
   try {
     return deserializerOf(name, properties, setting)
   } catch (error) {
-    throw configError(`Error initializing ${setting}: ${textOf(error)}`, sentenceOf(error))
+    throw configError(`Error initializing ${setting}: ${textOf(error)}`, describeError(error))
   }
 }

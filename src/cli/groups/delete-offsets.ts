@@ -1,9 +1,10 @@
 import { describeTopics } from '../../client/admin/describe-topics.ts'
 import { deleteGroupOffsets } from '../../client/admin/group-offsets.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
+import { describeError } from '../../protocol/describe-error.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
-import { javaText, sentenceOf } from '../errors/exceptions.ts'
+import { javaText } from '../errors/exceptions.ts'
 import { plainLines } from '../output/declared-columns.ts'
 import { chosenForm } from '../output/form.ts'
 import { jsonLine } from '../output/json.ts'
@@ -32,7 +33,7 @@ export async function deleteOffsets(
   const group = options.text('group')!
   const outcome = await deleteAll(admin, { group, topics })
   const form = chosenForm(options, machine)
-  const describe = form === 'table' ? sentenceOf : javaText
+  const describe = form === 'table' ? describeError : javaText
   machine.stdout.write(
     form === 'json'
       ? jsonLine(offsetDeletionsJson(outcome))

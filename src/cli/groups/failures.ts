@@ -3,14 +3,8 @@ import { nearest } from '../../base/nearest.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { type GroupFilter, listGroups } from '../../client/admin/list-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import {
-  exceptionOf,
-  exceptionText,
-  javaText,
-  runtimeError,
-  sentenceOf,
-  textOf,
-} from '../errors/exceptions.ts'
+import { describeError } from '../../protocol/describe-error.ts'
+import { exceptionOf, exceptionText, javaText, runtimeError, textOf } from '../errors/exceptions.ts'
 import { withHelp } from '../errors/reports.ts'
 import { ToolError } from '../errors/tool-error.ts'
 import { adminEvent } from '../output/log.ts'
@@ -29,7 +23,7 @@ export function failureOf(kind: Kind, cause: unknown, machine: Machine): ToolErr
     stderr: logged(kind, error, machine) + exceptionText(error),
   }
   const code = kind === 'streams' ? 1 : failureCode(machine)
-  return new ToolError(sentenceOf(error), { output, code, cause: error })
+  return new ToolError(describeError(error), { output, code, cause: error })
 }
 
 const describing = {
@@ -56,7 +50,7 @@ export async function suggestGroup(
   cluster: Cluster,
   filter: GroupFilter = {},
 ): Promise<never> {
-  const sentence = sentenceOf(error)
+  const sentence = describeError(error)
   if (others.length > 0 || sentence !== `Group ${named} not found.`) throw error
   const { groups } = await listGroups(cluster, filter)
   const meant = nearest(

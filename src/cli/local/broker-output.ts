@@ -1,8 +1,9 @@
 /** What a broker in the foreground prints. */
+
+import { logTime } from '../../base/format.ts'
 import { scramMechanisms } from '../../base/scram-keys.ts'
 import type { RunningBroker } from '../../cluster/run-broker.ts'
 import type { Output } from '../../host/stdio.ts'
-import { logTime } from '../output/log.ts'
 import type { Machine } from '../run/machine.ts'
 
 /**

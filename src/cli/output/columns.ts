@@ -33,3 +33,14 @@ export function fittingColumns(
   }
   return columns(kept)
 }
+
+/**
+ * The table of Kafka's newer tools: each column is as wide as its longest value, and a tab follows
+ * it.
+ */
+export function prettyTable(rows: readonly (readonly string[])[]): string {
+  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)))
+  return rows
+    .map((row) => `${row.map((cell, i) => `${cell.padEnd(widths[i]!)}\t`).join('')}\n`)
+    .join('')
+}

@@ -1,6 +1,8 @@
+import { logTime } from '../../base/format.ts'
 import type { Clock } from '../../host/clock.ts'
+import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { exceptionText, sentenceOf } from '../errors/exceptions.ts'
+import { exceptionText } from '../errors/exceptions.ts'
 import type { Machine } from '../run/machine.ts'
 
 /** A log event in the format of Kafka's tools, `[%d] %p %m (%c)%n`. */
@@ -25,7 +27,7 @@ export function report(
   about: { logger: string; error?: unknown },
 ): void {
   if (verb === undefined) return stderr.write(logEvent(clock, level, message, about))
-  const reason = about.error === undefined ? '' : `: ${sentenceOf(about.error)}`
+  const reason = about.error === undefined ? '' : `: ${describeError(about.error)}`
   stderr.write(`jackdaw ${verb}: ${message}${reason}\n`)
 }
 
@@ -71,13 +73,4 @@ export function clientTopicsRefusedEvent(clock: Clock, error: unknown, client: s
     : 'Topic authorization failed for topics'
   const logger = 'org.apache.kafka.clients.Metadata'
   return logEvent(clock, 'ERROR', `[${client}] ${text} ${names}`, { logger })
-}
-
-/** For example `2026-01-31 09:05:07,004`, in the local time zone. */
-export function logTime(now: number): string {
-  const at = new Date(now)
-  const two = (value: number) => String(value).padStart(2, '0')
-  const date = `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`
-  const time = `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}`
-  return `${date} ${time},${String(at.getMilliseconds()).padStart(3, '0')}`
 }

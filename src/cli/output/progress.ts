@@ -1,8 +1,7 @@
-import { exactText } from '../../base/format.ts'
+import { exactText, sizeText } from '../../base/format.ts'
 import type { Machine } from '../run/machine.ts'
 
 const everyMs = 250
-const ruler = 1000
 const barWidth = 20
 
 /** The expected total, if it is known. */
@@ -57,15 +56,4 @@ export class Progress {
     const filled = Math.floor(done * barWidth)
     return `[${'#'.repeat(filled)}${'-'.repeat(barWidth - filled)}] ${Math.floor(done * 100)} %  `
   }
-}
-
-export function sizeText(bytes: number): string {
-  const units = ['B', 'kB', 'MB', 'GB', 'TB']
-  let value = bytes
-  let unit = 0
-  while (value >= ruler && unit < units.length - 1) {
-    value /= ruler
-    unit++
-  }
-  return `${unit === 0 ? value.toFixed(0) : value.toFixed(1)} ${units[unit]}`
 }

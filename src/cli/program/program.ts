@@ -1,10 +1,12 @@
 /** Declares the verbs of `jackdaw`, and runs one. Each verb loads its code when it runs. */
+
 import { Command, CommanderError } from 'commander'
+import { UserError } from '../../base/user-error.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
+import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Verb } from '../commands/completion/complete.ts'
-import { sentenceOf } from '../errors/exceptions.ts'
-import { isClosedPipe, ToolError } from '../errors/tool-error.ts'
+import { isClosedPipe } from '../errors/tool-error.ts'
 import { type Context, context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import { runToEnd } from '../run/run-tool.ts'
@@ -85,7 +87,7 @@ function declare(machine: Machine, exit: (code: number) => void): Command {
         const { startAttached } = await import('../commands/start/start-attached.ts')
         return exit(await startAttached(at(options), options, ids))
       }
-      return (await import('../commands/start/start.ts')).start(at(options), options, ids)
+      return (await import('../local/start.ts')).start(at(options), options, ids)
     })
   program
     .command('run <command> [arguments...]')
@@ -180,12 +182,7 @@ Exit code 2: everything is ready, and the last step waits for --yes.
   jackdaw graduate --to node4.properties node5.properties node6.properties --host 10.0.0.5`,
     )
     .action(async (options) =>
-      exit(
-        await (await import('../../operations/graduate/graduate.ts')).graduate(
-          at(options),
-          options,
-        ),
-      ),
+      exit(await (await import('../commands/graduate/graduate.ts')).graduate(at(options), options)),
     )
   verb('restart', 'stop the running brokers, and start them again').action(async (options) =>
     (await import('../commands/stop/stop.ts')).restart(at(options)),
@@ -267,15 +264,13 @@ Exit code 0: nothing is wrong. Exit code 1: a cause was found.
     .option('--recreate', 'delete topics with too many partitions, and create them again')
     .option('--registry <url>', 'a schema registry other than that of the cluster')
     .action(async (file, options) =>
-      exit(
-        await (await import('../../operations/apply/apply.ts')).apply(at(options), file, options),
-      ),
+      exit(await (await import('../commands/apply/apply.ts')).apply(at(options), file, options)),
     )
   cluster('export', 'print the topics of a running cluster as a file for "jackdaw apply"')
     .option('--all', 'also configurations of brokers and groups, quotas, ACLs and names of users')
     .option('--registry <url>', 'a schema registry other than that of the cluster')
     .action(async (options) =>
-      (await import('../../operations/export/export.ts')).exportTopics(at(options), options),
+      (await import('../commands/export/export.ts')).exportTopics(at(options), options),
     )
   verb('broker', 'run one broker in the foreground')
     .option('--config <file>', "a configuration file such as Apache Kafka's server.properties")
@@ -537,7 +532,7 @@ A share group gives up a record that a member rejects, or that was delivered too
     .option('--dry-run', 'only print what would be copied')
     .option('--yes', 'do not ask')
     .action(async (topic, options) =>
-      exit(await (await import('../../operations/copy/copy.ts')).copy(at(options), topic, options)),
+      exit(await (await import('../commands/copy/copy.ts')).copy(at(options), topic, options)),
     )
   const clusters = program
     .command('clusters')
@@ -619,10 +614,10 @@ function reportError(error: unknown, { argv, stderr }: Machine): number {
   // commander has already printed the error. For its own help it throws as well.
   if (error instanceof CommanderError) return error.exitCode
   if (isClosedPipe(error)) return 0
-  const isOurs = [ClusterError, KafkaError, ToolError].some((each) => error instanceof each)
+  const isOurs = [ClusterError, KafkaError, UserError].some((each) => error instanceof each)
   const known = isOurs || isSystemError(error)
   if (argv.includes('--debug') && error instanceof Error) stderr.write(`${error.stack}\n`)
-  else stderr.write(`jackdaw: ${sentenceOf(error)}${known ? '' : ' (--debug shows more)'}\n`)
+  else stderr.write(`jackdaw: ${describeError(error)}${known ? '' : ' (--debug shows more)'}\n`)
   return 1
 }
 

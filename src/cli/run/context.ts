@@ -1,13 +1,12 @@
-import { ClusterError, type ClusterHost } from '../../cluster/brokers.ts'
-import { findHome, type Home } from '../../cluster/home.ts'
+import { ClusterError } from '../../cluster/brokers.ts'
+import { findHome } from '../../cluster/home.ts'
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { clusterHost } from '../../cluster/system-host.ts'
 import type { Machine } from './machine.ts'
 
-/** The machine and the local cluster that a verb of `jackdaw` works with. */
-export interface Context {
+/** The machine and the local cluster that a command works with. */
+export interface Context extends LocalCluster {
   readonly machine: Machine
-  readonly host: ClusterHost
-  readonly home: Home
 }
 
 export function context(machine: Machine, { home }: { home?: string | undefined }): Context {

@@ -1,4 +1,5 @@
-import { exceptionText, sentenceOf } from '../errors/exceptions.ts'
+import { describeError } from '../../protocol/describe-error.ts'
+import { exceptionText } from '../errors/exceptions.ts'
 import { isClosedPipe, isFinal, ToolError } from '../errors/tool-error.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { askedHelp, helpText } from '../options/help.ts'
@@ -27,15 +28,21 @@ function printError(thrown: unknown, tool: Tool, machine: Machine): number {
   if (isClosedPipe(thrown)) return 0
   const { argv, stderr } = machine
   if (argv.includes('--debug') && thrown instanceof Error) stderr.write(`${stacksOf(thrown)}\n`)
-  const error = isFinal(thrown) ? thrown : (tool.failure?.(thrown, machine) ?? thrown)
+  const error = toToolError(isFinal(thrown) ? thrown : (tool.failure?.(thrown, machine) ?? thrown))
   return isForPerson(machine)
     ? printForPerson(error, tool, machine)
     : printForScript(error, tool, machine)
 }
 
+/** Errors from the layers below have no Java counterpart, so scripts get their message too. */
+function toToolError(error: unknown): unknown {
+  if (error instanceof ToolError || !isFinal(error)) return error
+  return new ToolError(error.message, { cause: error })
+}
+
 function printForScript(error: unknown, { declaration }: Tool, machine: Machine): number {
   const { stdout, stderr, commands } = machine
-  if (!isFinal(error)) {
+  if (!(error instanceof ToolError && isFinal(error))) {
     stderr.write(exceptionText(error))
     return 1
   }
@@ -51,7 +58,7 @@ function printForScript(error: unknown, { declaration }: Tool, machine: Machine)
  */
 function printForPerson(error: unknown, { declaration }: Tool, machine: Machine): number {
   const { stdout, stderr, argv, commands } = machine
-  const sentence = sentenceOf(error)
+  const sentence = describeError(error)
   if (isHelp(sentence, declaration)) {
     const wasAsked = argv.length > 0
     const output = wasAsked ? stdout : stderr

@@ -1,5 +1,5 @@
+import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { sentenceOf } from '../errors/exceptions.ts'
 import { folded, widthOf } from './characters.ts'
 import type { Area, Grid } from './grid.ts'
 import { LineInput } from './line-input.ts'
@@ -151,5 +151,5 @@ export function errorText(error: unknown): string {
   if (error instanceof KafkaError && error.cause instanceof KafkaError) {
     return errorText(error.cause)
   }
-  return sentenceOf(error)
+  return describeError(error)
 }

@@ -27,7 +27,7 @@ export class WhyView implements View {
     const { cluster, where, clock, redraw } = this.#console
     this.#answer = null
     try {
-      const { explainInConsole } = await import('../commands/why/why.ts')
+      const { explainInConsole } = await import('../../inspect/why/explain.ts')
       this.#answer = await explainInConsole(cluster, this.#asked, where)
     } catch (error) {
       this.#answer = errorText(error)

@@ -1,24 +1,20 @@
-/** `jackdaw apply`: creates and changes topics until the cluster matches a file. */
+/** Creates and changes topics until the cluster matches a file. */
+
 import { dirname, resolve } from 'node:path'
 import { terminalText } from '../../base/terminal-text.ts'
-import {
-  type ConnectOptions,
-  connectWords,
-  withNamedCluster,
-  withPlainErrors,
-} from '../../cli/connect/cluster.ts'
-import { refused, ToolError } from '../../cli/errors/tool-error.ts'
-import type { Context } from '../../cli/run/context.ts'
+import { UserError } from '../../base/user-error.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { type CreatedTopic, listTopics } from '../../client/admin/topics.ts'
 import { Cluster } from '../../client/cluster.ts'
-import { type BrokerProcess, ClusterError } from '../../cluster/brokers.ts'
+import { type BrokerProcess, ClusterError, type ClusterHost } from '../../cluster/brokers.ts'
 import type { Home } from '../../cluster/home.ts'
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
-import { withOwnRegistry, withRegistryOf } from '../../registry/server/own-registry.ts'
+import { withOwnRegistry } from '../../registry/server/own-registry.ts'
 import { schemaTopicName } from '../../registry/server/schema-topic.ts'
 import { journalTopic } from '../journal-topic.ts'
-import { carryOut } from './carry-out.ts'
+import { execute } from './carry-out.ts'
 import { judge, misspeltConfigs } from './check.ts'
 import { encodeRecords, type PartSchemas } from './encode-records.ts'
 import { MadeTopics } from './made-topics.ts'
@@ -35,52 +31,13 @@ import {
 } from './topic-file.ts'
 import { readTopics } from './topics-now.ts'
 
-export interface ApplyOptions extends ConnectOptions {
-  /** Show the changes without making them. */
-  readonly plan?: boolean
-  /** The address of the schema registry. */
-  readonly registry?: string
-  readonly prune?: boolean
-  readonly recreate?: boolean
-}
-
-const exitCodes = { done: 0, wouldChange: 2 }
-
-export async function apply(
-  context: Context,
-  path: string,
-  options: ApplyOptions,
-): Promise<number> {
-  const file = readFile(path)
-  const { machine, host, home } = context
-  const { stdout, stderr } = machine
-  return withNamedCluster(machine, options, async (cluster) => {
-    const { plan, prune, recreate } = options
-    const run = async (registry: SchemaRegistry | null) => {
-      const configs = machine.commands.of('configs') + connectWords(options)
-      const at = { host, home, path, registry, prune, recreate, configs }
-      const prepared = await prepare(cluster, file, at)
-      const { lines, kept, notes } = prepared
-      for (const line of lines) stdout.write(`${line}\n`)
-      if (lines.length === 0) stdout.write(`nothing to change for ${path}\n`)
-      if (kept.length > 0) stderr.write(`jackdaw: ${keptText(kept, path)}\n`)
-      for (const note of notes) stderr.write(`jackdaw: ${note}\n`)
-      if (plan) return lines.length === 0 ? exitCodes.done : exitCodes.wouldChange
-      await prepared.carryOut()
-      if (lines.length > 0) stdout.write(`applied ${path}\n`)
-      return exitCodes.done
-    }
-    return hasSchemas(file) ? withRegistryOf(cluster, options, context, run) : run(null)
-  })
-}
-
 interface FileWithSchemas extends TopicFile {
   readonly schemas: SchemaFiles['topics']
 }
 
-const hasSchemas = ({ schemas }: FileWithSchemas): boolean => schemas.size > 0
+export const hasSchemas = ({ schemas }: FileWithSchemas): boolean => schemas.size > 0
 
-function readFile(path: string): FileWithSchemas {
+export function readFileWithSchemas(path: string): FileWithSchemas {
   const file = readTopicFile(path)
   const { topics: schemas, faults } = readSchemaFiles(file.topics, dirname(path))
   if (faults.length > 0) throw file.errorOf(faults)
@@ -92,30 +49,29 @@ function readFile(path: string): FileWithSchemas {
  * creates the topics on the new brokers.
  */
 export function applyLater(
-  { host }: Pick<Context, 'host'>,
+  { host }: Pick<LocalCluster, 'host'>,
   path: string,
 ): { apply(home: Home, brokers: readonly BrokerProcess[]): Promise<readonly string[]> } {
-  const file = readFile(path)
+  const file = readFileWithSchemas(path)
   return {
-    apply: (home, brokers) =>
-      withPlainErrors(async () => {
-        const cluster = new Cluster({ bootstrap: brokers.map(({ socket }) => ({ path: socket })) })
-        const run = async (registry: SchemaRegistry | null) => {
-          const prepared = await prepare(cluster, file, { host, home, path, registry })
-          await prepared.carryOut()
-          return prepared.lines
-        }
-        try {
-          // Another registry would have the schemas of another cluster.
-          if (!hasSchemas(file)) return await run(null)
-          return await withOwnRegistry(cluster, { host, home }, () => {}, run)
-        } catch (error) {
-          if (!(error instanceof ToolError)) throw error
-          throw new ClusterError(error.message, { cause: error })
-        } finally {
-          cluster.close()
-        }
-      }),
+    async apply(home, brokers) {
+      const cluster = new Cluster({ bootstrap: brokers.map(({ socket }) => ({ path: socket })) })
+      const run = async (registry: SchemaRegistry | null) => {
+        const prepared = await planApply(cluster, file, { host, home, path, registry })
+        await prepared.execute()
+        return prepared.lines
+      }
+      try {
+        // Another registry would have the schemas of another cluster.
+        if (!hasSchemas(file)) return await run(null)
+        return await withOwnRegistry(cluster, { host, home }, () => {}, run)
+      } catch (error) {
+        if (!(error instanceof UserError || error instanceof KafkaError)) throw error
+        throw new ClusterError(error.message, { cause: error })
+      } finally {
+        cluster.close()
+      }
+    },
   }
 }
 
@@ -125,11 +81,11 @@ interface Prepared {
   /** Topics that are missing in the file, but that `prune` does not delete. */
   readonly kept: readonly string[]
   readonly notes: readonly string[]
-  carryOut(): Promise<void>
+  execute(): Promise<void>
 }
 
 interface Preparation {
-  readonly host: Context['host']
+  readonly host: ClusterHost
   readonly home: Home
   readonly path: string
   /** Null if none is known, or none is needed. */
@@ -143,7 +99,7 @@ interface Preparation {
 /**
  * Compares the cluster with the file. Throws all errors in the file, before anything is changed.
  */
-async function prepare(
+export async function planApply(
   cluster: Cluster,
   { topics, settings, schemas, errorOf }: FileWithSchemas,
   { host, home, path, registry, prune = false, recreate = false, configs = 'configs' }: Preparation,
@@ -198,15 +154,15 @@ async function prepare(
       ...settingsPlan.changes.flatMap(({ lines }) => lines.map(terminalText)),
     ],
     notes: [...(schemaPlan?.notes ?? []), ...settingsPlan.notes].map(terminalText),
-    async carryOut() {
-      await schemaPlan?.carryOut()
+    async execute() {
+      await schemaPlan?.execute()
       const onCreated = (id: string) => {
         own.push(id)
         made?.update(own, source, new Set(ids))
       }
       made?.update(own, source, new Set(ids))
       const written = changes.map((change) => encoded(change, schemas, schemaPlan).change)
-      await carryOut(cluster, written, { brokers, onCreated })
+      await execute(cluster, written, { brokers, onCreated })
       for (const change of settingsPlan.changes) await change.apply()
     },
   }
@@ -218,7 +174,9 @@ async function planSchemas(
 ): Promise<SchemaPlan | null> {
   if (schemas.size === 0) return null
   if (registry === null) {
-    throw refused('the file has schemas: name the registry of the cluster with --registry URL')
+    throw new UserError(
+      'the file has schemas: name the registry of the cluster with --registry URL',
+    )
   }
   const plan = new SchemaPlan(registry)
   await plan.add([...schemas.values()].flatMap((parts) => Object.values(parts)))
@@ -250,7 +208,7 @@ const nameOf = ({ name }: { readonly name: string }): string => name
 
 const shownMax = 10
 
-function keptText(names: readonly string[], path: string): string {
+export function keptText(names: readonly string[], path: string): string {
   const more = names.length > shownMax ? ` and ${names.length - shownMax} more` : ''
   return `not deleted, because "jackdaw apply ${path}" did not create them: ${names.slice(0, shownMax).join(', ')}${more}`
 }

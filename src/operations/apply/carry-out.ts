@@ -30,7 +30,7 @@ const metadataTimeoutMs = 30_000
 const deletionTimeoutMs = 30_000
 const copiesTimeoutMs = 300_000
 
-export async function carryOut(
+export async function execute(
   cluster: Cluster,
   changes: readonly Change[],
   { brokers, onCreated }: CarryOut,

@@ -1,9 +1,8 @@
 /** Writes the records of a file of topics with the schemas of their topic. */
 
-import { encodeValue } from '../../cli/tools/console-producer/reader/schema-cutter.ts'
 import { membersOf } from '../../record-json/json-text.ts'
 import { base64In } from '../../record-json/record-json.ts'
-import { headOf } from '../../registry/client/encode-value.ts'
+import { encodeValue, headOf } from '../../registry/client/encode-value.ts'
 import { DataError, type SchemaCodec } from '../../schemas/format.ts'
 import {
   type Fault,

@@ -1,8 +1,9 @@
 /** Reads the schemas that a file of topics names, and those that they refer to. */
+
 import { basename, dirname, join } from 'node:path'
-import { readSchema } from '../../cli/commands/schemas/check.ts'
-import { ToolError } from '../../cli/errors/tool-error.ts'
+import { UserError } from '../../base/user-error.ts'
 import { fileExists } from '../../host/files.ts'
+import { readSchema } from '../../registry/client/schema-file.ts'
 import { type ReferencedSchema, type Schema, SchemaError } from '../../schemas/format.ts'
 import { formats } from '../../schemas/formats.ts'
 import { knownFile } from '../../schemas/protobuf/known/known-files.ts'
@@ -52,7 +53,7 @@ export function readSchemaFiles(topics: readonly WantedTopic[], folder: string):
         parseFileSchema(schema)
         ofTopic[part] = schema
       } catch (error) {
-        if (!(error instanceof ToolError || error instanceof SchemaError)) throw error
+        if (!(error instanceof UserError || error instanceof SchemaError)) throw error
         faults.push({ path: wanted.path, message: error.message })
       }
     }

@@ -153,7 +153,7 @@ export class SchemaPlan {
   }
 
   /** Registers what is missing. */
-  async carryOut(): Promise<void> {
+  async execute(): Promise<void> {
     for (const step of this.#ordered) {
       step.registered ??= await this.#registry.register(step.schema.subject, contentOf(step)!)
     }

@@ -1,35 +1,28 @@
 /**
- * `jackdaw copy`: copies a topic, or all that a cluster has, to another cluster. It plans without a
- * change, asks, and then brings schemas, topics, records, offsets of groups and settings.
+ * Copies a topic or a whole cluster. It makes a plan, asks for confirmation, and then copies
+ * schemas, topics, records, group offsets and settings, in that order.
  */
 
 import { plural } from '../../base/format.ts'
 import { inParallel } from '../../base/in-parallel.ts'
 import { terminalText } from '../../base/terminal-text.ts'
-import {
-  clustersOf,
-  type Side,
-  type SideOptions,
-  type Sides,
-  withSide,
-} from '../../cli/commands/copy/sides.ts'
-import { type SliceOptions, sliceOf } from '../../cli/commands/copy/slice.ts'
-import { refused, ToolError } from '../../cli/errors/tool-error.ts'
-import { confirm } from '../../cli/output/confirm.ts'
-import type { Context } from '../../cli/run/context.ts'
-import { exitCodeOf, hasTerminal, type Machine } from '../../cli/run/machine.ts'
-import { describeTopics } from '../../client/admin/describe-topics.ts'
+import { UserError } from '../../base/user-error.ts'
+import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
 import { orThrow } from '../../client/result.ts'
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
+import type { Clock } from '../../host/clock.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { SettingChange } from '../cluster-settings.ts'
 import { journalConfigs, journalTopic } from '../journal-topic.ts'
 import { copyGroups, readGroups } from './groups.ts'
 import { Journal } from './journal.ts'
-import { hasChanges, type Overview, overviewText, preparedText } from './overview.ts'
+import { describeOverview, describePrepared, hasChanges, type Overview } from './overview.ts'
 import { boundsOf, planOf, rangesOf, type Slice } from './plan.ts'
-import { planText, warn } from './plan-text.ts'
-import { type RegistryOptions, withSchemaPlan } from './registries.ts'
+import { planText } from './plan-text.ts'
+import { type Registries, withSchemaPlan } from './registries.ts'
+import type { CopyReporter } from './reporter.ts'
 import { planSettings } from './settings.ts'
+import type { Side, Sides } from './sides.ts'
 import { refusalOfTransactions, transactionalIdPrefix } from './step-writer.ts'
 import { ensureTopic, prepareTarget } from './target-topic.ts'
 import {
@@ -44,108 +37,83 @@ import {
 } from './topics.ts'
 import { type Interruption, type ReadyTopic, transfer } from './transfer.ts'
 
-export type CopyOptions = SliceOptions &
-  SideOptions &
-  RegistryOptions & {
-    readonly all?: boolean
-    /** The name of the topic in the target, if it differs. */
-    readonly as?: string
-    /** Keep the records, whatever their age. */
-    readonly keep?: boolean
-    /** Earlier copies do not count. */
-    readonly again?: boolean
-    readonly groups?: boolean
-    readonly acls?: boolean
-    readonly quotas?: boolean
-    readonly transactions?: boolean
-    readonly dryRun?: boolean
-    readonly yes?: boolean
-  }
+export type CopyOptions = {
+  /** Keep the records, whatever their age. */
+  readonly keep?: boolean
+  /** Ignore what earlier copies have recorded in the journal. */
+  readonly again?: boolean
+  readonly groups?: boolean
+  readonly acls?: boolean
+  readonly quotas?: boolean
+  readonly transactions?: boolean
+  readonly dryRun?: boolean
+  readonly yes?: boolean
+}
 
-type Job = {
-  readonly sides: Sides
-  readonly journals: Journals
-  /** The names of the topic in the source and in the target. Null: all topics. */
+export type CopyRequest = {
+  /** The topic's names in the source and in the target. Null: all topics. */
   readonly one: { readonly topic: string; readonly name: string } | null
   /**
-   * One topic goes to the local cluster, to try a program with it. That needs no question, and the
-   * program is not meant to begin where its group is in the source.
+   * Whether one topic is copied into the local cluster, to try an application with it. A sample
+   * needs no confirmation, and groups don't get their offsets by default.
    */
   readonly isSample: boolean
   readonly slice: Slice
   readonly options: CopyOptions
-  readonly machine: Machine
+  /** Null if schemas aren't copied. */
+  readonly registries: Registries | null
+  readonly local: LocalCluster
+  readonly reporter: CopyReporter
+  readonly clock: Clock
+  /** Called before the first change. From then on, the copy can be stopped cleanly. */
+  watchInterruption(): Interruption
 }
 
-/** The replication factor of the journal, if the target has so many brokers. */
+type Job = CopyRequest & { readonly sides: Sides; readonly journals: Journals }
+
+/** The replication factor of the journal, if the target has that many brokers. */
 const journalReplicas = 3
 
-export async function copy(
-  context: Context,
-  topic: string | undefined,
-  options: CopyOptions,
-): Promise<number> {
-  const machine: Machine = { ...context.machine, verb: 'copy' }
-  const one = chosenTopic(topic, options)
-  const slice = sliceOf(options, machine.clock.now())
-  const { from, to } = clustersOf(options, machine)
-  const isSample = one !== null && to === null
-  const at = { home: options.home, machine }
-  return withSide(from, at, async (source) => {
-    if (one !== null) {
-      // Neither a wrong name nor a dry run starts the local cluster.
-      const origin = await oneTopic(source, one.topic)
-      if (isSample && options.dryRun) {
-        const bounds = await boundsOf(source.cluster, partitionsOf(origin), slice)
-        const records = await planOf(
-          source.cluster,
-          bounds,
-          rangesOf(bounds, () => []),
-        )
-        machine.stdout.write(sampleText(source, { origin, records, isContinued: false }))
-        return 0
-      }
-    }
-    return withSide(to, at, async (target) => {
-      const sides = { source, target }
-      ensureOther(sides, one)
-      const journals = { source: new Journal(source), target: new Journal(target) }
-      const job = { sides, journals, one, isSample, slice, options, machine }
-      return withSchemaPlan(sides, { one, options, context }, async (schemas) => {
-        const overview = { ...(await plan(job)), schemas }
-        return (await mayBegin(job, overview)) ? carryOut(job, overview) : 0
-      })
-    })
+/** Resolves with false if the copy was interrupted, or if the target rejected a part of it. */
+export function copyCluster(sides: Sides, request: CopyRequest): Promise<boolean> {
+  ensureOther(sides, request.one)
+  const journals = { source: new Journal(sides.source), target: new Journal(sides.target) }
+  const job = { ...request, sides, journals }
+  return withSchemaPlan(sides, request, async (schemas) => {
+    const overview = { ...(await plan(job)), schemas }
+    return (await confirmPlan(job, overview)) ? executePlan(job, overview) : true
   })
 }
 
-function chosenTopic(topic: string | undefined, { all = false, as }: CopyOptions): Job['one'] {
-  if (topic === undefined && !all) throw refused('which topic? Give its name, or --all')
-  if (topic !== undefined && all) throw refused('give a topic or --all, not both')
-  if (all && as !== undefined) throw refused('--as names one topic: it cannot stand beside --all')
-  if ((as ?? topic) === journalTopic) {
-    throw refused(
-      `${journalTopic} notes what has been copied; --as NAME gives the copy another name`,
-    )
-  }
-  return topic === undefined ? null : { topic, name: as ?? topic }
+/** Describes what a sample would contain, without a connection to the target. */
+export async function previewSample(
+  source: Side,
+  origin: TopicDescription,
+  slice: Slice,
+): Promise<string> {
+  const bounds = await boundsOf(source.cluster, partitionsOf(origin), slice)
+  const ranges = rangesOf(bounds, () => [])
+  const records = await planOf(source.cluster, bounds, ranges)
+  return sampleText(source, { origin, records, isContinued: false })
 }
 
 function ensureOther({ source, target }: Sides, one: Job['one']): void {
   if (source.clusterId !== target.clusterId) return
-  if (one === null) throw refused(`${source.name} and ${target.name} are the same cluster`)
+  if (one === null) throw new UserError(`${source.name} and ${target.name} are the same cluster`)
   if (one.name !== one.topic) return
-  throw refused(`${one.topic} would be copied into itself; --as NAME copies it into another topic`)
+  throw new UserError(
+    `${one.topic} would be copied into itself; --as NAME copies it into another topic`,
+  )
 }
 
 const sampleText = (
   source: Side,
   { origin, records, isContinued }: Pick<TopicPlan, 'origin' | 'records' | 'isContinued'>,
 ): string =>
-  `${origin.name} of ${source.name}: ${planText(records, { partitions: origin.partitions.length, isContinued })}\n`
+  `${origin.name} of ${source.name}: ${planText(records, { partitions: origin.partitions.length, isContinued })}`
 
 async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
-  const { sides, journals, one, isSample, slice, options, machine } = job
+  const { sides, journals, one, isSample, slice, options, reporter } = job
   const { origins, skipped } =
     one === null
       ? await allTopics(sides.source)
@@ -156,14 +124,13 @@ async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
   await journals.source.catchUp(null).catch((error) => {
     if (!(error instanceof KafkaError) || error.error !== 'TOPIC_AUTHORIZATION_FAILED') throw error
     journals.source.ignore()
-    warn(
-      machine,
+    reporter.warn(
       `you may not read ${journalTopic} of ${sides.source.name}: records that were copied to there come back`,
     )
   })
   const topicOptions = {
     slice,
-    machine,
+    clock: job.clock,
     keeps: options.keep ?? false,
     again: options.again ?? false,
   }
@@ -181,60 +148,57 @@ async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
     quotas: isAll && options.quotas !== false,
     acls: isAll && options.acls !== false,
     notesRest: isAll,
-    machine,
   })
   const createsJournal = hasRecords(topics) && !(await journals.target.exists())
   return { topics, skipped, groups, settings, createsJournal }
 }
 
-/** Shows the plan, and asks. */
-async function mayBegin(
-  { sides, isSample, options, machine }: Job,
+async function confirmPlan(
+  { sides, isSample, options, reporter }: Job,
   overview: Overview,
 ): Promise<boolean> {
   const { topics, settings } = overview
-  machine.stdout.write(
-    isSample ? sampleText(sides.source, topics[0]!) : overviewText(sides, overview),
-  )
-  for (const warning of topics.flatMap(({ warnings }) => warnings)) warn(machine, warning)
-  if (isSample) for (const line of settings.leftOut) warn(machine, `left out ${terminalText(line)}`)
+  if (isSample) reporter.info(sampleText(sides.source, topics[0]!))
+  else reporter.info(...describeOverview(sides, overview))
+  for (const warning of topics.flatMap(({ warnings }) => warnings))
+    reporter.warn(...warning.split('\n'))
+  if (isSample) for (const line of settings.leftOut) reporter.warn(`left out ${line}`)
   if (options.dryRun) return false
   if (isSample || options.yes) return true
   if (!hasChanges(sides, overview)) return false
-  if (!machine.stdin.isTerminal || !hasTerminal(machine)) {
-    throw new ToolError(
+  const isConfirmed = await reporter.confirm(`Change ${sides.target.name}?`)
+  if (isConfirmed === null) {
+    throw new UserError(
       `nothing was copied: this changes ${sides.target.name}; without a terminal, add --yes`,
     )
   }
-  if (await confirm(machine, `Change ${sides.target.name}?`)) return true
-  machine.stdout.write('nothing was copied\n')
-  return false
+  if (!isConfirmed) reporter.info('nothing was copied')
+  return isConfirmed
 }
 
-/** Returns the exit code. */
-async function carryOut(job: Job, overview: Overview): Promise<number> {
-  const { sides, journals, one, options, machine } = job
+async function executePlan(job: Job, overview: Overview): Promise<boolean> {
+  const { sides, journals, one, options, reporter } = job
   const again = options.again ?? false
   const isTransactional = (again || hasRecords(overview.topics)) && (await usesTransactions(job))
-  const interruption = interruptionOf(machine)
-  const shared = { sides, journals, interruption, machine }
+  const interruption = job.watchInterruption()
+  const shared = { sides, journals, interruption, reporter, clock: job.clock }
   let topics: ReadyTopic[] = []
   let isComplete = await overview.schemas.bring(async (schemas) => {
     topics = await prepareTopics(job, overview)
     return transfer(topics, { ...shared, schemas, isTransactional, again, isOfMany: one === null })
   })
-  if (overview.groups !== null && interruption.signal === null) {
+  if (overview.groups !== null && !interruption.isRequested) {
     if (!(await copyGroups(topics, overview.groups, shared))) isComplete = false
   }
   for (const change of overview.settings.changes) {
-    if (interruption.signal === null && !(await applyChange(change, job))) isComplete = false
+    if (!interruption.isRequested && !(await applyChange(change, job))) isComplete = false
   }
-  if (interruption.signal === null) return isComplete ? 0 : 1
-  warn(machine, `stopped; the same command${again ? ' without --again' : ''} goes on from here`)
-  return exitCodeOf[interruption.signal]
+  if (!interruption.isRequested) return isComplete
+  reporter.warn(`stopped; the same command${again ? ' without --again' : ''} goes on from here`)
+  return false
 }
 
-async function usesTransactions({ sides: { target }, isSample, options, machine }: Job) {
+async function usesTransactions({ sides: { target }, isSample, options, reporter }: Job) {
   if (options.transactions === false) return false
   const refusal = await refusalOfTransactions(target.cluster)
   if (refusal === null) return true
@@ -247,16 +211,16 @@ async function usesTransactions({ sides: { target }, isSample, options, machine 
   const text = `${target.name} refuses transactions (${reason})`
   const risk = 'records may come twice after a failure, or with two copies at once'
   if (!isSample) {
-    throw new ToolError(`${text}, so nothing was copied. With --no-transactions, ${risk}.`, {
+    throw new UserError(`${text}, so nothing was copied. With --no-transactions, ${risk}.`, {
       cause: refusal,
     })
   }
-  warn(machine, `${text}: ${risk}`)
+  reporter.warn(`${text}: ${risk}`)
   return false
 }
 
 async function prepareTopics(
-  { sides, isSample, machine }: Job,
+  { sides, isSample, reporter }: Job,
   { topics, createsJournal }: Overview,
 ): Promise<ReadyTopic[]> {
   const { target } = sides
@@ -273,34 +237,24 @@ async function prepareTopics(
   for (const topic of topics) {
     const copy = await prepareTarget(target, topic.name, topic.target)
     ready.push({ ...topic, copy, link: linkOf(sides, topic.origin, copy) })
-    if (isSample) machine.stdout.write(preparedText(target, topic))
+    if (isSample) reporter.info(...describePrepared(target, topic))
   }
   const created = ready.filter((topic) => topic.target.existing === null).length
-  if (!isSample && created > 0) machine.stdout.write(`created ${plural(created, 'topic')}\n`)
+  if (!isSample && created > 0) reporter.info(`created ${plural(created, 'topic')}`)
   return ready
 }
 
 async function applyChange(
   { subject, apply }: SettingChange,
-  { sides, machine }: Job,
+  { sides, reporter }: Job,
 ): Promise<boolean> {
   try {
     await apply()
-    machine.stdout.write(`copied ${terminalText(subject)}\n`)
+    reporter.info(`copied ${subject}`)
     return true
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    warn(machine, terminalText(`${sides.target.name} refuses ${subject}: ${error.message}`))
+    reporter.warn(`${sides.target.name} refuses ${subject}: ${error.message}`)
     return false
   }
-}
-
-/** Called before the first change. From now on, a signal ends the command in an orderly way. */
-function interruptionOf(machine: Machine): Interruption {
-  const interruption: Interruption = { signal: null, wake() {} }
-  machine.onSignal((signal) => {
-    interruption.signal = signal
-    interruption.wake()
-  })
-  return interruption
 }

@@ -3,7 +3,6 @@
 import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { terminalText } from '../../base/terminal-text.ts'
-import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
 import { alterGroupOffsets, groupOffsets } from '../../client/admin/group-offsets.ts'
 import { type GroupListing, listGroups } from '../../client/admin/list-groups.ts'
 import { alterShareGroupOffsets, shareGroupOffsets } from '../../client/admin/share-groups.ts'
@@ -13,9 +12,9 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { backwards, linkKey } from './journal.ts'
 import { reversed, Translation } from './offset-map.ts'
 import { readOffsets } from './plan.ts'
-import { warn } from './plan-text.ts'
 import { max, min, type Range, without } from './ranges.ts'
 import { readRange } from './read-range.ts'
+import type { Side, Sides } from './sides.ts'
 import { type Journals, partitionsOf, presentOffsets, sharedOffsets } from './topics.ts'
 import { type ReadyTopic, type TransferOptions, waitingFor } from './transfer.ts'
 
@@ -63,7 +62,7 @@ async function groupsOf(
   problems: string[],
 ): Promise<{ groups: Group[]; isUnknown: (id: string) => boolean }> {
   const { groups: all, errors } = await listGroups(cluster)
-  for (const { message } of errors) problems.push(`groups of ${name}: ${terminalText(message)}`)
+  for (const { message } of errors) problems.push(`groups of ${name}: ${message}`)
   const listed = all
     .filter(({ groupId }) => wants(groupId))
     .sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
@@ -77,7 +76,7 @@ async function groupsOf(
     const { groupId: id, state } = listing
     const found = (committed.get(id) ?? started.get(id))!
     if (!found.ok) {
-      problems.push(`group ${terminalText(id)} of ${name}: ${terminalText(found.error.message)}`)
+      problems.push(`group ${id} of ${name}: ${found.error.message}`)
       unknown.add(id)
       continue
     }
@@ -130,12 +129,12 @@ export const movable = ({ groups, ofTarget }: Groups): Group[] =>
 export async function copyGroups(
   topics: readonly ReadyTopic[],
   planned: Groups,
-  options: Pick<TransferOptions, 'sides' | 'journals' | 'interruption' | 'machine'>,
+  options: Pick<TransferOptions, 'sides' | 'journals' | 'interruption' | 'reporter'>,
 ): Promise<boolean> {
-  const { sides, journals, interruption, machine } = options
+  const { sides, journals, interruption, reporter } = options
   // The groups may have gone on during the copy.
   const { groups, ofTarget, problems } = await readGroups(sides, topics)
-  for (const problem of problems) warn(machine, `left out ${problem}`)
+  for (const problem of problems) reporter.warn(`left out ${problem}`)
   const byName = new Map(topics.map((topic) => [topic.origin.name, topic]))
   const places = groups.flatMap((group) =>
     group.offsets
@@ -156,7 +155,7 @@ export async function copyGroups(
     // After the logs, so that the journal has all their records, also those of another copy.
     await journals.target.catchUp(waitingFor(sides.target, options))
     await journals.source.catchUp(waitingFor(sides.source, options))
-    if (interruption.signal !== null) return false
+    if (interruption.isRequested) return false
     await translate(places, journals)
   }
   let isComplete = problems.length === 0
@@ -183,25 +182,25 @@ export async function copyGroups(
       if (offset !== null) offsets.push({ ...at, topic: topic.name, offset })
       if (remark !== null) remarked.push({ remark, key })
     }
-    const label = `group ${terminalText(group.id)}`
+    const label = `group ${group.id}`
     if (unplanned.size > 0) {
       const why = there?.isActive ? activeText : unplannedText
       const names = [...unplanned].sort().join(', ')
-      warn(machine, `${label} keeps its offsets for ${names} in ${sides.target.name}: ${why}`)
+      reporter.warn(`${label} keeps its offsets for ${names} in ${sides.target.name}: ${why}`)
       isComplete = false
       if (offsets.length === 0) continue
     }
     const refusal = offsets.length === 0 ? null : await commit(sides.target, group, there, offsets)
     if (refusal !== null) {
-      warn(machine, `${label} keeps its offsets in ${sides.target.name}: ${refusal}`)
+      reporter.warn(`${label} keeps its offsets in ${sides.target.name}: ${refusal}`)
       isComplete = false
       continue
     }
     const done =
       offsets.length === 0 ? 'no offset changes' : `set ${plural(offsets.length, 'offset')}`
-    machine.stdout.write(`${label}: ${done}\n`)
+    reporter.info(`${label}: ${done}`)
     for (const [remark, list] of groupBy(remarked, (each) => each.remark)) {
-      warn(machine, `${label} ${remarks[remark](sides)} (${list.map(({ key }) => key).join(', ')})`)
+      reporter.warn(`${label} ${remarks[remark](sides)} (${list.map(({ key }) => key).join(', ')})`)
     }
   }
   return isComplete

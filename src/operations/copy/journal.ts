@@ -6,14 +6,14 @@
  *   value  JSON: a step (`encodeStep`), or {"forget":true} for all earlier steps with the key
  */
 
-import type { Side } from '../../cli/commands/copy/sides.ts'
-import { ToolError } from '../../cli/errors/tool-error.ts'
+import { UserError } from '../../base/user-error.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
 import { pause } from '../../host/clock.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { Copied, decodeStep, encodeStep, type Step } from './offset-map.ts'
 import { readOffsets } from './plan.ts'
 import { readRange } from './read-range.ts'
+import type { Side } from './sides.ts'
 
 /** The broker aborts the transaction of a killed copy after this time. */
 export const transactionTimeoutMs = 60_000
@@ -121,7 +121,7 @@ export class Journal {
       if (stable >= end || waiting === null || waiting.isStopped()) return stable
       const waitedMs = clock.monotonic() - startedAt
       if (waitedMs > waitMsMax) {
-        throw new ToolError(`a transaction in ${journalTopic} of ${name} does not end`)
+        throw new UserError(`a transaction in ${journalTopic} of ${name} does not end`)
       }
       if (isBlocked || waitedMs < blockedMs) continue
       isBlocked = true
@@ -143,7 +143,7 @@ export class Journal {
       const value = parseObject(text(valueStart, valueEnd))
       const step = decodeStep(value)
       if (step === null && value.forget !== true) {
-        throw new ToolError(
+        throw new UserError(
           `offset ${run.offset()} of ${journalTopic} in ${name} is not from this release of jackdaw copy, so it is unknown what has been copied`,
         )
       }

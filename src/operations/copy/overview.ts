@@ -1,12 +1,11 @@
 /** What a copy will change in the target, and what it leaves out. */
 import { plural } from '../../base/format.ts'
-import { terminalText } from '../../base/terminal-text.ts'
-import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { type Groups, movable } from './groups.ts'
 import { configsText, planText } from './plan-text.ts'
 import type { SchemaPlan } from './registries.ts'
 import type { SettingsPlan } from './settings.ts'
+import type { Side, Sides } from './sides.ts'
 import { topicText } from './target-topic.ts'
 import { hasRecords, type TopicPlan } from './topics.ts'
 
@@ -22,17 +21,17 @@ export type Overview = {
   readonly settings: SettingsPlan
 }
 
-export function overviewText(sides: Sides, overview: Overview): string {
+export function describeOverview(sides: Sides, overview: Overview): string[] {
   const { source, target } = sides
   const section = (title: string, lines: readonly string[]) =>
-    lines.length === 0
-      ? ''
-      : `${title}\n${lines.map((line) => `  ${terminalText(line)}\n`).join('')}`
-  return (
-    (section(`From ${source.name} to ${target.name}, this will:`, changeLines(sides, overview)) ||
-      `${target.name} has everything: there is nothing to copy\n`) +
-    section('It leaves out:', leftOutLines(sides, overview))
-  )
+    lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)]
+  const changes = changeLines(sides, overview)
+  return [
+    ...(changes.length === 0
+      ? [`${target.name} has everything: there is nothing to copy`]
+      : section(`From ${source.name} to ${target.name}, this will:`, changes)),
+    ...section('It leaves out:', leftOutLines(sides, overview)),
+  ]
 }
 
 export const hasChanges = (sides: Sides, overview: Overview): boolean =>
@@ -111,17 +110,19 @@ function leftOutLines(
 }
 
 /** What has become of the topic, for a copy that has shown no overview. */
-export function preparedText(side: Side, { name, target, isContinued }: TopicPlan): string {
+export function describePrepared(side: Side, { name, target, isContinued }: TopicPlan): string[] {
   const { existing, settings } = target
+  const topic = topicText(side, name)
   if (existing !== null) {
-    const topic = topicText(side, name)
     const added = target.partitions - existing.partitions.length
-    return (
-      (isContinued ? '' : `${topic} exists; the copied records follow after its own\n`) +
-      (added === 0 ? '' : `added ${plural(added, 'partition')} to ${topic}\n`)
-    )
+    return [
+      ...(isContinued ? [] : [`${topic} exists; the copied records follow after its own`]),
+      ...(added === 0 ? [] : [`added ${plural(added, 'partition')} to ${topic}`]),
+    ]
   }
   const configs = configsText(settings)
-  const omitted = settings.omitted.map((each) => `left out ${each.name}, which ${each.why}\n`)
-  return `created ${topicText(side, name)}${configs === '' ? '' : ` with ${configs}`}\n${omitted.join('')}`
+  return [
+    `created ${topic}${configs === '' ? '' : ` with ${configs}`}`,
+    ...settings.omitted.map((config) => `left out ${config.name}, which ${config.why}`),
+  ]
 }

@@ -1,15 +1,7 @@
 /** Describes the plan of `jackdaw copy`. */
-import { plural } from '../../base/format.ts'
-import { terminalText } from '../../base/terminal-text.ts'
-import { logTime } from '../../cli/output/log.ts'
-import { sizeText } from '../../cli/output/progress.ts'
-import type { Machine } from '../../cli/run/machine.ts'
+import { logTime, plural, sizeText } from '../../base/format.ts'
 import type { Plan } from './plan.ts'
 import type { CopiedSettings } from './topic-settings.ts'
-
-export function warn({ stderr }: Machine, text: string): void {
-  stderr.write(`jackdaw copy: ${text}\n`)
-}
 
 /** `up to 1,234 records in 2 of 3 partitions, about 3.4 MB, since 2026-11-25 09:00:00`. */
 export function planText(
@@ -31,5 +23,5 @@ const secondsEnd = 'YYYY-MM-DD HH:MM:SS'.length
 
 export const configsText = ({ configs }: CopiedSettings): string =>
   Object.entries(configs)
-    .map(([name, value]) => `${name}=${terminalText(value)}`)
+    .map(([name, value]) => `${name}=${value}`)
     .join(', ')

@@ -2,8 +2,9 @@
  * Copies the records of one topic from a consumer to a writer. Their bytes are copied once, without
  * creating objects.
  */
+
 import { groupBy } from '../../base/group-by.ts'
-import { ToolError } from '../../cli/errors/tool-error.ts'
+import { UserError } from '../../base/user-error.ts'
 import type { RecordRun } from '../../client/consumer/record-run.ts'
 import type { Consumer } from '../../client/consumer.ts'
 import type { Clock } from '../../host/clock.ts'
@@ -93,7 +94,7 @@ export class RecordCopier {
     for (const [partition, range] of this.#reading) {
       const position = min(consumer.position(range) ?? range.start, range.end)
       if (position < range.start) {
-        throw new ToolError(`${range.topic}-${partition} has lost records during the copy`)
+        throw new UserError(`${range.topic}-${partition} has lost records during the copy`)
       }
       if (position === range.start) continue
       writer.noteRead(partition, { start: range.start, end: position })
@@ -116,7 +117,7 @@ export class RecordCopier {
       const offset = run.offset()
       if (offset >= end) break
       if (offset < start)
-        throw new ToolError(`${run.topic}-${partition} has lost records during the copy`)
+        throw new UserError(`${run.topic}-${partition} has lost records during the copy`)
       if (taken++ === 0) await writer.prepare(partition)
       if (count === recordsMax || cursor.bytes !== source) {
         this.#handOver(source, count, partition)

@@ -1,23 +1,15 @@
-/** Finds the registries of both clusters for `jackdaw copy`. */
+/** Finds the registries of both clusters. */
 
-import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
-import { registryServers } from '../../cli/connect/find-registry.ts'
-import { refused } from '../../cli/errors/tool-error.ts'
-import type { Context } from '../../cli/run/context.ts'
-import type { Machine } from '../../cli/run/machine.ts'
+import { UserError } from '../../base/user-error.ts'
 import { describeTopics } from '../../client/admin/describe-topics.ts'
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { type RegistryServer, SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { withOwnRegistry } from '../../registry/server/own-registry.ts'
 import { schemaTopicName } from '../../registry/server/schema-topic.ts'
 import { serveRegistry } from '../../registry/server/serve.ts'
-import { warn } from './plan-text.ts'
+import type { Reporter } from '../reporter.ts'
 import { Schemas, type SchemasOptions } from './schemas.ts'
-
-export interface RegistryOptions {
-  readonly fromRegistry?: string
-  readonly toRegistry?: string
-  readonly schemas?: boolean
-}
+import type { Sides } from './sides.ts'
 
 /** Brings the schemas of records. Null: no schemas are known. `unchanged`: ids do not matter. */
 export type RecordSchemas = Schemas | null | 'unchanged'
@@ -33,11 +25,19 @@ export type SchemaPlan = {
   bring<T>(work: (schemas: RecordSchemas) => Promise<T>): Promise<T>
 }
 
+/** The servers of each side's registry. Null if the user specified none. */
+export type Registries = {
+  readonly from: RegistryServer[] | null
+  readonly to: RegistryServer[] | null
+}
+
 type Given = {
   /** Null: all subjects. */
   readonly one: SchemasOptions['renamed']
-  readonly options: RegistryOptions
-  readonly context: Context
+  /** Null if schemas aren't copied. */
+  readonly registries: Registries | null
+  readonly local: LocalCluster
+  readonly reporter: Reporter
 }
 
 const nothing = (schemas: RecordSchemas): SchemaPlan => ({
@@ -50,17 +50,15 @@ const nothing = (schemas: RecordSchemas): SchemaPlan => ({
 /** Changes nothing. The registry of the source is there for as long as `work` takes. */
 export async function withSchemaPlan<T>(
   { source, target }: Sides,
-  { one, options, context }: Given,
+  { one, registries, local, reporter }: Given,
   work: (plan: SchemaPlan) => Promise<T>,
 ): Promise<T> {
-  const { machine } = context
-  if (options.schemas === false) return work(nothing('unchanged'))
-  const from = await serversOf(source, options.fromRegistry, machine)
-  const to = await serversOf(target, options.toRegistry, machine)
+  if (registries === null) return work(nothing('unchanged'))
+  const { from, to } = registries
   // The ids of the records are already right if both clusters have the same registry.
   if (from !== null && from[0]?.url === to?.[0]?.url) return work(nothing('unchanged'))
-  const onWarning = (text: string) => warn(machine, text)
-  const report = (line: string) => machine.stdout.write(`${line}\n`)
+  const onWarning = (text: string) => reporter.warn(text)
+  const report = (line: string) => reporter.info(line)
   const run = async (registry: SchemaRegistry) => {
     const all = await subjectsOf(registry)
     if (to !== null) await subjectsOf(new SchemaRegistry(to))
@@ -76,7 +74,7 @@ export async function withSchemaPlan<T>(
           return copy(schemas)
         }
         if (to !== null) return bringTo(new SchemaRegistry(to))
-        return withOwnRegistry(target.cluster, context, onWarning, bringTo)
+        return withOwnRegistry(target.cluster, local, onWarning, bringTo)
       },
     })
   }
@@ -95,17 +93,7 @@ export async function withSchemaPlan<T>(
 
 const subjectsOf = (registry: SchemaRegistry): Promise<string[]> =>
   registry.listSubjects().catch((error) => {
-    throw refused(`${(error as Error).message}; --no-schemas copies the records alone`, error)
+    throw new UserError(`${(error as Error).message}; --no-schemas copies the records alone`, {
+      cause: error,
+    })
   })
-
-/** Null if no registry is named. SCHEMA_REGISTRY_URL names that of the local cluster. */
-async function serversOf(
-  { named }: Side,
-  registry: string | undefined,
-  machine: Machine,
-): Promise<RegistryServer[] | null> {
-  if (registry !== undefined) return registryServers({ registry }, machine)
-  if (named === null) return machine.env.SCHEMA_REGISTRY_URL ? registryServers({}, machine) : null
-  const isNamed = named.settings.has('schema.registry.url')
-  return isNamed ? registryServers({ cluster: named.name }, machine) : null
-}

@@ -1,7 +1,5 @@
 /** Plans the copy of what a cluster has beside topics and offsets. */
 
-import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
-import type { Machine } from '../../cli/run/machine.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import {
   aclChange,
@@ -19,6 +17,7 @@ import {
   type SettingChange,
   withoutUsual,
 } from '../cluster-settings.ts'
+import type { Side, Sides } from './sides.ts'
 
 export type SettingsPlan = {
   readonly changes: readonly SettingChange[]
@@ -33,7 +32,6 @@ export type SettingsOptions = {
   readonly acls: boolean
   /** Whether to name the passwords and the configurations of brokers, which stay behind. */
   readonly notesRest: boolean
-  readonly machine: Machine
 }
 
 /** ACLs come last, because they may take rights from the user who copies. */
@@ -44,7 +42,7 @@ export async function planSettings(sides: Sides, options: SettingsOptions): Prom
   if (options.acls) await planner.addAcls()
   if (options.notesRest) {
     await planner.noteBrokers()
-    await planner.notePasswords(options.machine)
+    await planner.notePasswords()
   }
   return planner
 }
@@ -108,10 +106,10 @@ class Planner implements SettingsPlan {
     if (text !== '') this.leftOut.push(`${what}: ${text}`)
   }
 
-  async notePasswords({ commands }: Machine): Promise<void> {
+  async notePasswords(): Promise<void> {
     const { cluster, option } = this.#target
     const wanted = await this.#ask('all passwords', this.#source, readLogins(this.#source.cluster))
-    const configs = commands.of('configs') + option
+    const configs = `jackdaw configs${option}`
     for (const { user, command } of await missingLogins(cluster, {
       wanted: wanted ?? [],
       configs,

@@ -1,8 +1,7 @@
 /** The topic that takes the copied records. */
 
 import { terminalText } from '../../base/terminal-text.ts'
-import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
-import { refused, ToolError } from '../../cli/errors/tool-error.ts'
+import { UserError } from '../../base/user-error.ts'
 import {
   type ConfigEntry,
   describeConfigs,
@@ -14,6 +13,7 @@ import { orThrow } from '../../client/result.ts'
 import { topicConfigs } from '../../protocol/configs/topic.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { readOffsets } from './plan.ts'
+import type { Side, Sides } from './sides.ts'
 import { type CopiedSettings, settingsForCopy } from './topic-settings.ts'
 
 export type TargetPlan = {
@@ -119,7 +119,7 @@ async function planExisting(
   const [has, needs] = [existing.partitions.length, origin.partitions.length]
   // More partitions would move the keys of the topic's own records.
   if (has < needs && !isLinked && offsets > 0n) {
-    throw refused(
+    throw new UserError(
       `${topicText(target, name)} has ${has} partitions, and ${needs} are to be copied: --as NAME makes a new topic`,
     )
   }
@@ -138,11 +138,11 @@ async function planExisting(
   }
 }
 
-export const topicText = ({ named }: Side, name: string): string =>
-  named === null ? `the local topic ${name}` : `the topic ${name} of ${named.name}`
+export const topicText = (side: Side, name: string): string =>
+  side.isLocal ? `the local topic ${name}` : `the topic ${name} of ${side.name}`
 
-const creationError = (target: Side, name: string, cause: KafkaError): ToolError =>
-  new ToolError(
+const creationError = (target: Side, name: string, cause: KafkaError): UserError =>
+  new UserError(
     `${target.name} does not create the topic ${name}: ${terminalText(cause.message)}`,
     { cause },
   )

@@ -3,12 +3,11 @@
 import { durationText } from '../../base/duration.ts'
 import { exactText, plural } from '../../base/format.ts'
 import { nearest } from '../../base/nearest.ts'
-import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
-import { refused } from '../../cli/errors/tool-error.ts'
-import type { Machine } from '../../cli/run/machine.ts'
+import { UserError } from '../../base/user-error.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
 import { listTopics } from '../../client/admin/topics.ts'
 import { orThrow } from '../../client/result.ts'
+import type { Clock } from '../../host/clock.ts'
 import { schemaTopicName } from '../../registry/server/schema-topic.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { backwards, type Journal, type Link, topicKey } from './journal.ts'
@@ -24,6 +23,7 @@ import {
   type Slice,
 } from './plan.ts'
 import { offsetsIn, type Range, union, without } from './ranges.ts'
+import type { Side, Sides } from './sides.ts'
 import { planTarget, type TargetPlan } from './target-topic.ts'
 
 /** The journal of the source tells which of its records have come from the target. */
@@ -38,6 +38,7 @@ export type TopicPlan = {
   readonly target: TargetPlan
   /** Earlier copies have connected the two topics. */
   readonly isContinued: boolean
+  /** A warning may have several lines. */
   readonly warnings: readonly string[]
 }
 
@@ -46,7 +47,7 @@ export type TopicOptions = {
   readonly keeps: boolean
   /** Earlier copies do not count. */
   readonly again: boolean
-  readonly machine: Machine
+  readonly clock: Clock
 }
 
 /**
@@ -77,7 +78,7 @@ export async function oneTopic({ cluster, name }: Side, topic: string): Promise<
   const names = (await listTopics(cluster)).map((each) => each.name)
   const meant = nearest(topic, names)
   const hint = meant === null ? '' : `; did you mean ${meant}?`
-  throw refused(`there is no topic ${topic} in ${name}${hint}`)
+  throw new UserError(`there is no topic ${topic} in ${name}${hint}`)
 }
 
 export const hasRecords = (topics: readonly TopicPlan[]): boolean =>
@@ -155,7 +156,7 @@ async function ensureNoLoss(
     for (const [partition, end] of ends) {
       const reached = offsetsOf(partition).at(-1)?.end ?? 0n
       if (end >= reached) continue
-      throw refused(
+      throw new UserError(
         `${topic.name}-${partition} of ${side.name} ends at offset ${end}, and an earlier copy had reached ${reached}: it was rolled back, or has lost records. --again copies the topic from its beginning.`,
       )
     }
@@ -174,7 +175,7 @@ function warningsOfOrder(
     records.ranges.filter(({ partition, start }: CopyRange) => start < (reached(partition) ?? 0n)),
   )
   if (older > 0n && target.valueOf('cleanup.policy').includes('compact')) {
-    throw refused(
+    throw new UserError(
       `an earlier copy has brought newer records of ${origin.name}, and compaction would replace them with these older ones: --again copies both, and --as NAME makes a new topic`,
     )
   }
@@ -199,7 +200,7 @@ function warningsOfOrder(
 async function warningsOfTarget(
   { source, target: side }: Sides,
   { name, records: { ranges, firstTime }, target }: TopicPlan,
-  { keeps, machine }: TopicOptions,
+  { keeps, clock }: TopicOptions,
 ): Promise<string[]> {
   if (ranges.length === 0) return []
   if (target.valueOf('message.timestamp.type') === 'LogAppendTime') {
@@ -207,15 +208,15 @@ async function warningsOfTarget(
   }
   const retentionMs = Number(target.valueOf('retention.ms') || -1)
   if (keeps || retentionMs < 0 || !target.valueOf('cleanup.policy').includes('delete')) return []
-  const limit = machine.clock.now() - retentionMs
+  const limit = clock.now() - retentionMs
   // The offsets before the first record may be gaps, which must not count as old records.
   if (firstTime === null || firstTime >= limit) return []
   const old = await countOffsetsBefore(source.cluster, ranges, limit)
   if (old === 0n) return []
   const which = `${exactText(old)} of these records ${old === 1n ? 'is' : 'are'}`
-  const broker = side.named === null ? 'the local broker' : side.name
+  const broker = side.isLocal ? 'the local broker' : side.name
   return [
     `${which} older than retention.ms (${durationText(retentionMs)}) of ${name}: ${broker} deletes them within minutes\n` +
-      `To keep them: ${machine.commands.of('configs')}${side.option} --alter --topic ${name} --add-config retention.ms=-1 (or copy with --keep)`,
+      `To keep them: jackdaw configs${side.option} --alter --topic ${name} --add-config retention.ms=-1 (or copy with --keep)`,
   ]
 }

@@ -1,28 +1,26 @@
 /** Copies the planned records, topic by topic, and reports the progress. */
 
-import { exactText, plural } from '../../base/format.ts'
+import { exactText, plural, sizeText } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
+import { UserError } from '../../base/user-error.ts'
 import { zeroUuid } from '../../base/uuid.ts'
-import type { Side, Sides } from '../../cli/commands/copy/sides.ts'
-import { ToolError } from '../../cli/errors/tool-error.ts'
-import { columns } from '../../cli/output/columns.ts'
-import { Progress, sizeText } from '../../cli/output/progress.ts'
-import type { Machine, Signal } from '../../cli/run/machine.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
+import type { Clock } from '../../host/clock.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import type { Link, Waiting } from './journal.ts'
 import { type CopyRange, rangesOf } from './plan.ts'
-import { warn } from './plan-text.ts'
 import { offsetsIn, without } from './ranges.ts'
 import { consumerOf } from './read-range.ts'
 import { RecordCopier } from './record-copier.ts'
 import { RecordIds } from './record-ids.ts'
 import type { RecordSchemas } from './registries.ts'
+import type { CopyReporter } from './reporter.ts'
+import type { Side, Sides } from './sides.ts'
 import { isFenced, StepWriter } from './step-writer.ts'
 import { type Journals, presentOffsets, type TopicPlan } from './topics.ts'
 
-/** The signal that ended the copy, if there was one. `wake` ends the wait for records. */
-export type Interruption = { signal: Signal | null; wake: () => void }
+/** Lets the caller stop a copy: set `isRequested`, then call `wake` to end a wait for records. */
+export type Interruption = { isRequested: boolean; wake: () => void }
 
 /** A topic that exists in the target. */
 export type ReadyTopic = TopicPlan & { readonly copy: TopicDescription; readonly link: Link }
@@ -36,7 +34,8 @@ export type TransferOptions = {
   /** The lines name their topic. */
   readonly isOfMany: boolean
   readonly interruption: Interruption
-  readonly machine: Machine
+  readonly reporter: CopyReporter
+  readonly clock: Clock
 }
 
 /**
@@ -47,7 +46,7 @@ export async function transfer(
   topics: readonly ReadyTopic[],
   options: TransferOptions,
 ): Promise<boolean> {
-  const { sides, journals, again, interruption, machine } = options
+  const { sides, journals, again, interruption, reporter } = options
   // All at first, so that a copy without --again can go on after an interruption.
   if (again && (await journals.target.exists())) {
     for (const topic of topics) if (topic.target.existing !== null) await forget(topic, options)
@@ -62,14 +61,13 @@ export async function transfer(
     const writer = writerOf(topic, options)
     try {
       if (topic.target.offsets > 0n && (await writer.followsAbort())) {
-        warn(
-          machine,
+        reporter.warn(
           `${topic.name} has aborted records of an earlier copy: only consumers with isolation.level=read_committed skip them`,
         )
       }
       await writer.fence()
       await journals.target.catchUp({
-        isStopped: () => interruption.signal !== null,
+        isStopped: () => interruption.isRequested,
         // A killed copy may have been in a later topic, which this one is going to fence anyway.
         async onBlocked() {
           waitingFor(sides.target, options).onBlocked()
@@ -80,12 +78,12 @@ export async function transfer(
     } catch (error) {
       if (isFenced(error)) throw fencedError(topic, error)
       if (error !== writer.failure || writer.failure?.fate !== 'final') throw error
-      warn(machine, refusalText(sides.target, topic.name, writer.failure))
+      reporter.warn(refusalText(sides.target, topic.name, writer.failure))
       isComplete = false
     } finally {
       await writer.close()
     }
-  } while (left.length > 0 && interruption.signal === null)
+  } while (left.length > 0 && !interruption.isRequested)
   return isComplete
 }
 
@@ -104,11 +102,11 @@ const writerOf = ({ name, link }: ReadyTopic, { sides, isTransactional }: Transf
 
 export function waitingFor(
   { name }: Side,
-  { interruption, machine }: Pick<TransferOptions, 'interruption' | 'machine'>,
+  { interruption, reporter }: Pick<TransferOptions, 'interruption' | 'reporter'>,
 ): Waiting {
   return {
-    isStopped: () => interruption.signal !== null,
-    onBlocked: () => warn(machine, `waiting for the open transaction of another copy into ${name}`),
+    isStopped: () => interruption.isRequested,
+    onBlocked: () => reporter.warn(`waiting for the open transaction of another copy into ${name}`),
   }
 }
 
@@ -116,9 +114,8 @@ export function waitingFor(
 async function copyTopic(
   { origin, copy, link, bounds }: ReadyTopic,
   writer: StepWriter,
-  { sides, journals, schemas, again, isOfMany, interruption, machine }: TransferOptions,
+  { sides, journals, schemas, again, isOfMany, interruption, reporter, clock }: TransferOptions,
 ): Promise<void> {
-  const { stdout, stderr, clock } = machine
   const startedAt = clock.monotonic()
   // Another copy may have gone on since the plan.
   const ranges = rangesOf(bounds, (each) =>
@@ -127,12 +124,11 @@ async function copyTopic(
   const ids = schemas === 'unchanged' ? null : new RecordIds(schemas, origin.name)
   const consumer = consumerOf(sides.source.cluster)
   interruption.wake = () => consumer.wakeup()
-  const total = { records: Number(offsetsIn(ranges)) }
-  const progress = stderr.isTerminal ? new Progress(machine, total) : null
+  const progress = reporter.trackRecords(Number(offsetsIn(ranges)))
   let size = 0
   const copier = new RecordCopier({
     ...{ consumer, writer, ranges, clock, ids },
-    isStopped: () => interruption.signal !== null,
+    isStopped: () => interruption.isRequested,
     beforeCommit() {
       ensureSame(sides.source, origin)
       ensureSame(sides.target, copy)
@@ -155,24 +151,24 @@ async function copyTopic(
       })),
     )
     const seconds = ((clock.monotonic() - startedAt) / 1000).toFixed(1)
-    stdout.write(
-      left.length === 0
-        ? `${count}, ${sizeText(size)}, in ${seconds} s\n`
-        : `${count}, then stopped; these offsets are left\n${rangesText(left)}`,
-    )
+    if (left.length === 0) reporter.info(`${count}, ${sizeText(size)}, in ${seconds} s`)
+    else {
+      reporter.info(`${count}, then stopped; these offsets are left`)
+      reporter.table(tabulateRanges(left))
+    }
   }
-  if (ids !== null) reportIds(ids, sides.target, machine)
+  if (ids !== null) reportIds(ids, sides.target, reporter)
 }
 
 /** Clients follow a name to a new topic, whose offsets the journal would give to the old one. */
 function ensureSame({ cluster, name: side }: Side, { name, topicId }: TopicDescription): void {
   const current = cluster.cache.topics.get(name)?.topicId ?? zeroUuid
   if (topicId === null || current === zeroUuid || current === topicId) return
-  throw new ToolError(`${name} was deleted and created again in ${side} during the copy`)
+  throw new UserError(`${name} was deleted and created again in ${side} during the copy`)
 }
 
-const fencedError = ({ name }: ReadyTopic, cause: unknown): ToolError =>
-  new ToolError(
+const fencedError = ({ name }: ReadyTopic, cause: unknown): UserError =>
+  new UserError(
     `another copy has taken over ${name}, or this one stood still until its transaction timed out. No record was copied twice.`,
     { cause },
   )
@@ -183,21 +179,24 @@ function refusalText(target: Side, name: string, { error, message }: KafkaError)
   return `${target.name} refuses records of ${name}: ${terminalText(message)}${hint}`
 }
 
-function reportIds({ changed, unknown, hasRegistry }: RecordIds, target: Side, machine: Machine) {
+function reportIds(
+  { changed, unknown, hasRegistry }: RecordIds,
+  target: Side,
+  reporter: CopyReporter,
+) {
   const parts = (count: number) =>
     count === 1 ? '1 key or value' : `${exactText(count)} keys and values`
-  const where = target.named === null ? 'here' : `in ${target.name}`
-  if (changed > 0)
-    machine.stdout.write(`${parts(changed)} got the id that the schema has ${where}\n`)
+  const where = target.isLocal ? 'here' : `in ${target.name}`
+  if (changed > 0) reporter.info(`${parts(changed)} got the id that the schema has ${where}`)
   if (unknown === 0) return
-  const source = target.named === null ? 'the other cluster' : 'the source'
+  const source = target.isLocal ? 'the other cluster' : 'the source'
   const reason = hasRegistry
     ? `the registry of ${source} has none that fits`
     : `no registry of ${source} is known (--from-registry URL names one)`
-  warn(machine, `${parts(unknown)} may have a schema, but ${reason}. They are copied as they are.`)
+  reporter.warn(`${parts(unknown)} may have a schema, but ${reason}. They are copied as they are.`)
 }
 
-function rangesText(ranges: readonly CopyRange[]): string {
+function tabulateRanges(ranges: readonly CopyRange[]): string[][] {
   const rows = ranges.map(({ partition, start, end }) => [partition, start, end - 1n].map(String))
-  return columns([['PARTITION', 'FROM', 'TO'], ...rows])
+  return [['PARTITION', 'FROM', 'TO'], ...rows]
 }

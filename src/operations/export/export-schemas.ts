@@ -1,58 +1,25 @@
 /** The schemas of topics, as `jackdaw export` writes them. */
 
 import { inParallel } from '../../base/in-parallel.ts'
-import {
-  isOfThisMachine,
-  isRegistryNamed,
-  type RecordsOptions,
-} from '../../cli/connect/find-registry.ts'
-import { ToolError } from '../../cli/errors/tool-error.ts'
-import type { Context } from '../../cli/run/context.ts'
-import type { Cluster } from '../../client/cluster.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { UserError } from '../../base/user-error.ts'
 import type { SchemaRegistry, SchemaVersion } from '../../registry/client/schema-registry.ts'
 import { linesOf } from '../../registry/client/versions.ts'
 import { subjectBeside } from '../../registry/core/subject-name.ts'
-import { withRegistryOf } from '../../registry/server/own-registry.ts'
 import { schemaKeys } from '../apply/topic-file.ts'
 
 interface Entry {
   readonly [key: string]: string | { readonly [name: string]: Entry }
 }
 
-type TopicSchemas = { readonly schema?: Entry; readonly keySchema?: Entry }
-
-interface Exported {
-  readonly names: readonly string[]
-  /** Whether the cluster has the topic of a registry. */
-  readonly hasOwnSchemas: boolean
-  readonly options: RecordsOptions
-  readonly context: Context
-}
-
-/** By topic. Topics without a schema are missing. */
-export async function readSchemas(
-  cluster: Cluster,
-  { names, hasOwnSchemas, options, context }: Exported,
-): Promise<ReadonlyMap<string, TopicSchemas>> {
-  const { registry: address } = options
-  const { machine } = context
-  if (!isRegistryNamed(options, machine) && !hasOwnSchemas && isOfThisMachine(options))
-    return new Map()
-  try {
-    return await withRegistryOf(cluster, options, context, async (registry) =>
-      registry === null ? new Map() : new SchemaReader(registry).topics(names),
-    )
-  } catch (error) {
-    // Only who names a registry relies on it.
-    const isForeseen = error instanceof ToolError || error instanceof KafkaError
-    if (address !== undefined || !isForeseen) throw error
-    machine.stderr.write(`jackdaw: exported without schemas: ${error.message}\n`)
-    return new Map()
-  }
-}
+export type TopicSchemas = { readonly schema?: Entry; readonly keySchema?: Entry }
 
 const width = 80
+
+/** Returns the latest schemas by topic. Topics without a schema are omitted. */
+export const readTopicSchemas = (
+  registry: SchemaRegistry,
+  names: readonly string[],
+): Promise<Map<string, TopicSchemas>> => new SchemaReader(registry).topics(names)
 
 class SchemaReader {
   readonly #registry: SchemaRegistry
@@ -95,7 +62,7 @@ class SchemaReader {
     const keys = Object.keys(schemaKeys)
     const key = keys.find((each) => schemaKeys[each] === schema.schemaType)
     if (key === undefined) {
-      throw new ToolError(`${schema.subject} has a schema of type ${schema.schemaType}`)
+      throw new UserError(`${schema.subject} has a schema of type ${schema.schemaType}`)
     }
     return {
       [key]: `${linesOf(schema, width).join('\n')}\n`,

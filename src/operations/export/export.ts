@@ -1,7 +1,6 @@
-/** `jackdaw export`: the topics of a running cluster as a file that `jackdaw apply` takes. */
+/** Exports a running cluster as a YAML file that `jackdaw apply` accepts. */
+
 import { stringify } from 'yaml'
-import { type ConnectOptions, withNamedCluster } from '../../cli/connect/cluster.ts'
-import type { Context } from '../../cli/run/context.ts'
 import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { schemaTopicName } from '../../registry/server/schema-topic.ts'
@@ -17,33 +16,38 @@ import {
   withoutUsual,
 } from '../cluster-settings.ts'
 import { journalTopic } from '../journal-topic.ts'
-import { readSchemas } from './export-schemas.ts'
+import type { TopicSchemas } from './export-schemas.ts'
 
-export interface ExportOptions extends ConnectOptions {
-  /** The address of the schema registry. */
-  readonly registry?: string
-  /** With the configurations of brokers and groups, the quotas, the ACLs and the users. */
-  readonly all?: boolean
+export interface ExportedTopics {
+  readonly names: readonly string[]
+  /** Whether a registry stores its schemas in this cluster. */
+  readonly hasOwnSchemas: boolean
 }
 
-export async function exportTopics(context: Context, options: ExportOptions): Promise<void> {
-  const { machine } = context
-  await withNamedCluster(machine, options, async (cluster) => {
-    const listed = await listTopics(cluster)
-    const names = listed
-      .filter(({ name, isInternal }) => !isInternal && !name.startsWith('__'))
-      .map(({ name }) => name)
-      .filter((name) => name !== schemaTopicName && name !== journalTopic)
-      .sort()
-    const now = await readTopics(cluster, names)
-    const hasOwnSchemas = listed.some(({ name }) => name === schemaTopicName)
-    const schemas = await readSchemas(cluster, { names, hasOwnSchemas, options, context })
-    const topics = Object.fromEntries(
-      names.map((name) => [name, { ...entryOf(now.get(name)!), ...schemas.get(name) }]),
-    )
-    const settings = options.all ? settingsContent(await settingsOf(cluster)) : {}
-    machine.stdout.write(stringify({ topics, ...settings }, { lineWidth: 0 }))
-  })
+interface ExportScope {
+  /** Also export broker and group configs, quotas, ACLs and user names. */
+  readonly includesSettings: boolean
+  readSchemas(topics: ExportedTopics): Promise<ReadonlyMap<string, TopicSchemas>>
+}
+
+export async function exportCluster(
+  cluster: Cluster,
+  { includesSettings, readSchemas }: ExportScope,
+): Promise<string> {
+  const listed = await listTopics(cluster)
+  const names = listed
+    .filter(({ name, isInternal }) => !isInternal && !name.startsWith('__'))
+    .map(({ name }) => name)
+    .filter((name) => name !== schemaTopicName && name !== journalTopic)
+    .sort()
+  const now = await readTopics(cluster, names)
+  const hasOwnSchemas = listed.some(({ name }) => name === schemaTopicName)
+  const schemas = await readSchemas({ names, hasOwnSchemas })
+  const topics = Object.fromEntries(
+    names.map((name) => [name, { ...entryOf(now.get(name)!), ...schemas.get(name) }]),
+  )
+  const settings = includesSettings ? settingsContent(await settingsOf(cluster)) : {}
+  return stringify({ topics, ...settings }, { lineWidth: 0 })
 }
 
 async function settingsOf(cluster: Cluster): Promise<ClusterSettings> {

@@ -1,10 +1,10 @@
 /** The beginning of a move: checks the cluster and the new nodes, and writes their files. */
+
 import { createHash } from 'node:crypto'
 import { resolve } from 'node:path'
 import { plural } from '../../base/format.ts'
 import { decodeProperties, formatProperties, parseProperties } from '../../base/properties.ts'
 import { terminalText } from '../../base/terminal-text.ts'
-import type { Context } from '../../cli/run/context.ts'
 import { listPartitionReassignments } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
@@ -14,6 +14,7 @@ import { orThrow } from '../../client/result.ts'
 import { type BrokerProcess, ClusterError } from '../../cluster/brokers.ts'
 import type { Graduation, NodeListener, OtherNode } from '../../cluster/graduation.ts'
 import { ownerOnly } from '../../cluster/home.ts'
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import {
   completedProperties,
   controllerName,
@@ -31,6 +32,7 @@ import { choosePort } from '../../cluster/ports.ts'
 import { propertiesTextOf } from '../../cluster/properties.ts'
 import { earlierRelease, keepCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
 import { lookUpAddresses, ownAddresses } from '../../host/names.ts'
+import type { Reporter } from '../reporter.ts'
 import { isStatic, makeDynamic } from '../voters.ts'
 import { describeAll } from './requests.ts'
 
@@ -39,6 +41,7 @@ export interface Beginning {
   readonly host: string | undefined
   readonly port: number | undefined
   readonly secure: boolean
+  readonly reporter: Reporter
 }
 
 /** The distance from a home's first port to those for other nodes. */
@@ -53,7 +56,7 @@ export const sampleFile = `A new node on this machine needs a file such as node2
 
 On another machine it has that machine's address in place of localhost.`
 
-export function readNodeFile({ host }: Context, name: string): NodeFile & { digest: string } {
+export function readNodeFile({ host }: LocalCluster, name: string): NodeFile & { digest: string } {
   const stat = host.disk.stat(name)
   if (stat === null || stat.isDirectory) {
     throw new ClusterError(`there is no file ${name}. ${sampleFile}`)
@@ -65,17 +68,17 @@ export function readNodeFile({ host }: Context, name: string): NodeFile & { dige
 
 /** Returns the note for the home. Throws if something is missing, and has changed nothing then. */
 export async function begin(
-  context: Context,
+  local: LocalCluster,
   brokers: readonly BrokerProcess[],
   beginning: Beginning,
 ): Promise<Graduation> {
-  const { machine, host, home } = context
+  const { host, home } = local
   const earlier = brokers.find(({ remote }) => remote === undefined)
   if (earlier !== undefined) throw earlierRelease(earlier.id)
-  const files = beginning.files.map((name) => readNodeFile(context, name))
+  const files = beginning.files.map((name) => readNodeFile(local, name))
   const cluster = new Cluster({ bootstrap: brokers.map(({ socket }) => ({ path: socket })) })
   try {
-    const { facts, hidden } = await factsOf(context, cluster, brokers)
+    const { facts, hidden } = await factsOf(local, cluster, brokers)
     const plan = planNodes(facts, files, { wantsTls: beginning.secure })
     const topics = await describeAll(cluster)
     const faults = [
@@ -83,7 +86,7 @@ export async function begin(
       ...(await clusterFaults(cluster, facts, { topics, plan })),
       ...(await hostFaults(beginning.host, plan.isRemote)),
     ]
-    const secured = await securedConfigsOf(context, plan, faults)
+    const secured = await securedConfigsOf(local, plan, faults)
     if (faults.length > 0) {
       const lines = faults.map((each) => `\n  ${terminalText(each)}`).join('')
       throw new ClusterError(`the cluster cannot move yet:${lines}`)
@@ -93,11 +96,11 @@ export async function begin(
       ...copyNotes(topics, plan),
       ...hidden.map((name) => `the new nodes do not get ${name}, unless their files have it`),
     ]
-    for (const note of notes) machine.stderr.write(`jackdaw: ${terminalText(note)}\n`)
+    for (const note of notes) beginning.reporter.warn(note)
 
     // Voters that only the configuration names cannot change.
     if ((await describeQuorum(cluster)).voters.some(isStatic)) await makeDynamic(cluster)
-    const opened = await chooseListeners(context, brokers, plan, beginning)
+    const opened = await chooseListeners(local, brokers, plan, beginning)
     const homeControllers = [
       ...facts.controllers,
       ...Object.values(opened).flatMap((each) => listenerNamed(each, controllerName) ?? []),
@@ -148,7 +151,7 @@ const securing = /^listener\.security\.protocol\.map$|(^|\.)ssl\.client\.auth$/
 
 /** `hidden`: the configurations whose values the broker does not tell, and its file lacks. */
 async function factsOf(
-  { host, home }: Context,
+  { host, home }: LocalCluster,
   cluster: Cluster,
   brokers: readonly BrokerProcess[],
 ): Promise<{ facts: HomeFacts; hidden: string[] }> {
@@ -212,7 +215,7 @@ export async function hostFaults(given: string | undefined, isRemote: boolean): 
 }
 
 /** By node, the settings of the listener of `jackdaw start --secure`, unless its file has some. */
-async function securedConfigsOf({ host, home }: Context, plan: NodePlan, faults: string[]) {
+async function securedConfigsOf({ host, home }: LocalCluster, plan: NodePlan, faults: string[]) {
   const all = new Map<number, [string, string][]>()
   for (const { id, name, advertised, properties } of plan.nodes) {
     const listener = listenerNamed(advertised, securedListener)
@@ -238,7 +241,7 @@ function copyNotes(topics: readonly TopicDescription[], { nodes }: NodePlan): st
 
 /** By broker, the listeners that it lacks for the new nodes. */
 async function chooseListeners(
-  context: Context,
+  local: LocalCluster,
   brokers: readonly BrokerProcess[],
   { nodes, interBrokerListener }: NodePlan,
   { host = '127.0.0.1', port }: Beginning,
@@ -252,12 +255,12 @@ async function chooseListeners(
     return [broker.id, lacking.map((name) => ({ name, host, port: 0 }))] as const
   })
   const taken = nodes.flatMap(({ advertised }) => advertised.filter(({ host }) => isLoopback(host)))
-  return withPorts(context, Object.fromEntries(wanted), { first: port, taken })
+  return withPorts(local, Object.fromEntries(wanted), { first: port, taken })
 }
 
 /** Gives the listeners free ports, from the first one on. */
 export async function withPorts(
-  { host, home }: Context,
+  { host, home }: LocalCluster,
   opened: Graduation['opened'],
   { first, taken }: { first: number | undefined; taken: readonly NodeListener[] },
 ): Promise<Graduation['opened']> {

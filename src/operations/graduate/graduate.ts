@@ -1,9 +1,7 @@
-/** `jackdaw graduate`: moves the running local cluster to other nodes, or back from them. */
+/** Moves the running local cluster to other nodes, or back from them. */
+
 import { resolve } from 'node:path'
 import { plural } from '../../base/format.ts'
-import { openedText, Report } from '../../cli/commands/graduate/report.ts'
-import type { Context } from '../../cli/run/context.ts'
-import { exitCodeOf } from '../../cli/run/machine.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { brokerIds, ClusterError } from '../../cluster/brokers.ts'
 import {
@@ -15,58 +13,54 @@ import {
   writeGraduation,
 } from '../../cluster/graduation.ts'
 import { graduationPath } from '../../cluster/home.ts'
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { isLoopback } from '../../cluster/node-files.ts'
-import { isPort, portMax } from '../../cluster/ports.ts'
 import { openListeners } from '../../cluster/remote-listeners.ts'
 import { DirectoryLocked } from '../../host/directory-lock.ts'
 import { makePrivateFolder } from '../../host/private-folder.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import type { Reporter } from '../reporter.ts'
 import { begin, hostFaults, readNodeFile, sampleFile, withPorts } from './begin.ts'
+import { openedText } from './messages.ts'
 import { connectAsNode, Mover, startHome } from './mover.ts'
+import { Report } from './report.ts'
 
-export interface GraduateOptions {
-  readonly to?: readonly string[]
-  readonly from?: boolean
-  readonly back?: boolean
-  readonly host?: string
-  readonly port?: string
-  readonly secure?: boolean
-  readonly throttle?: string
-  readonly replicationFactor?: string
-  readonly yes?: boolean
+export interface Migration {
+  /** The properties files of the new nodes. */
+  readonly to?: readonly string[] | undefined
+  readonly from?: boolean | undefined
+  readonly back?: boolean | undefined
+  readonly host?: string | undefined
+  readonly port: number | undefined
+  readonly secure?: boolean | undefined
+  readonly limits: { readonly throttle?: number; readonly replicationFactor?: number }
+  /** Take the last step without asking. */
+  readonly yes?: boolean | undefined
 }
 
-/** As for `apply --plan`: something would change. */
-const notAgreed = 2
-
-export async function graduate(context: Context, options: GraduateOptions): Promise<number> {
-  const { machine, host, home } = context
-  if ([options.to, options.from, options.back].filter(Boolean).length > 1) {
-    throw new ClusterError('--to, --from and --back exclude each other')
-  }
+/**
+ * Resolves with `unconfirmed` if the last step still needs the user's confirmation. When
+ * `interrupted` resolves, the caller must exit: every step is safe to abandon.
+ */
+export async function migrate<Interruption>(
+  local: LocalCluster,
+  migration: Migration,
+  { reporter, interrupted }: { reporter: Reporter; interrupted: Promise<Interruption> },
+): Promise<'done' | 'unconfirmed' | Interruption> {
+  const { host, home } = local
   if (brokerIds(host, home).length === 0) {
     throw new ClusterError(`there is no cluster in ${home.root}; "jackdaw start" makes one`)
   }
-  const report = new Report(machine)
-  const interrupted = new Promise<number>((end) =>
-    machine.onSignal((signal) => {
-      report.clear()
-      machine.stderr.write(
-        '\njackdaw: the cluster works as it is. "jackdaw graduate" goes on, "jackdaw graduate --back" turns back\n',
-      )
-      end(exitCodeOf[signal])
-    }),
-  )
-  const lock = lockMove(context)
+  const lock = lockMove(local)
   try {
-    return await Promise.race([move(context, report, options), interrupted])
+    return await Promise.race([move(local, new Report(reporter), migration), interrupted])
   } finally {
     lock.release()
     if (readGraduation(host, home) === null) removeGraduation(host, home)
   }
 }
 
-function lockMove({ host, home }: Context) {
+function lockMove({ host, home }: LocalCluster) {
   makePrivateFolder(graduationPath(home))
   try {
     return host.disk.lock(graduationPath(home))
@@ -76,10 +70,14 @@ function lockMove({ host, home }: Context) {
   }
 }
 
-async function move(context: Context, report: Report, options: GraduateOptions): Promise<number> {
-  const { host, home } = context
-  const limits = limitsOf(options)
-  const note = { ...(await noteFor(context, options)), ...limits }
+async function move(
+  local: LocalCluster,
+  report: Report,
+  options: Migration,
+): Promise<'done' | 'unconfirmed'> {
+  const { host, home } = local
+  const { limits } = options
+  const note = { ...(await noteFor(local, report.reporter, options)), ...limits }
   const brokers =
     note.target === 'home'
       ? brokerIds(host, home).length
@@ -99,31 +97,35 @@ async function move(context: Context, report: Report, options: GraduateOptions):
   }
   await openListeners(host, home, note).catch(unlessNeeded)
   const running = await (note.target === 'away'
-    ? startHome(context).catch(unlessNeeded)
-    : startHome(context))
+    ? startHome(local).catch(unlessNeeded)
+    : startHome(local))
   const closed = running.find(({ remote }) => remote?.fault)
   if (closed !== undefined && !mayFail) {
     throw new ClusterError(`broker ${closed.id} cannot open a listener: ${closed.remote!.fault}`)
   }
   const opened = note.isTurnedBack ? null : openedText(note)
   if (opened !== null) report.say(opened)
-  const isDone = await new Mover(context, report, note, running).run({ yes: options.yes === true })
-  return isDone ? 0 : notAgreed
+  const isDone = await new Mover(local, report, note, running).run({ yes: options.yes === true })
+  return isDone ? 'done' : 'unconfirmed'
 }
 
 /** The note in the home, with what this command line changes. */
-async function noteFor(context: Context, options: GraduateOptions): Promise<Graduation> {
-  const { host, home } = context
-  const { to, from, back, secure = false } = options
-  const port = portOf(options.port)
+async function noteFor(
+  local: LocalCluster,
+  reporter: Reporter,
+  options: Migration,
+): Promise<Graduation> {
+  const { host, home } = local
+  const { to, from, back, port, secure = false } = options
   const note = readGraduation(host, home)
   if (note === null) {
     if (to !== undefined) {
-      return begin(context, await startHome(context), {
+      return begin(local, await startHome(local), {
         files: to,
         host: options.host,
         port,
         secure,
+        reporter,
       })
     }
     const first = from || back ? 'the cluster is here, and does not move' : 'name the new nodes'
@@ -133,10 +135,10 @@ async function noteFor(context: Context, options: GraduateOptions): Promise<Grad
   if (secure && !note.hasTls) {
     throw new ClusterError('--secure counts only at the beginning; "jackdaw graduate --back" first')
   }
-  if (to !== undefined) assertSameFiles(context, note, to)
+  if (to !== undefined) assertSameFiles(local, note, to)
   if (note.phase === 'gone') {
-    await assertAnswers(context, note)
-    const opened = await withAddress(context, note, { host: options.host, port })
+    await assertAnswers(local, note)
+    const opened = await withAddress(local, note, { host: options.host, port })
     return { ...note, opened, target: 'home', phase: 'moving', isTurnedBack: false }
   }
   const [opened] = Object.values(note.opened).flat()
@@ -155,10 +157,14 @@ async function noteFor(context: Context, options: GraduateOptions): Promise<Grad
   return { ...note, target, phase: 'moving', isTurnedBack: !note.isTurnedBack }
 }
 
-function assertSameFiles(context: Context, { nodes }: Graduation, files: readonly string[]): void {
+function assertSameFiles(
+  local: LocalCluster,
+  { nodes }: Graduation,
+  files: readonly string[],
+): void {
   const isKnown = (name: string) =>
     nodes.some(
-      ({ file, digest }) => file === resolve(name) && digest === readNodeFile(context, name).digest,
+      ({ file, digest }) => file === resolve(name) && digest === readNodeFile(local, name).digest,
     )
   if (files.length === nodes.length && files.every(isKnown)) return
   throw new ClusterError(
@@ -166,8 +172,8 @@ function assertSameFiles(context: Context, { nodes }: Graduation, files: readonl
   )
 }
 
-async function assertAnswers(context: Context, note: Graduation): Promise<void> {
-  const cluster = connectAsNode(context, note, [])
+async function assertAnswers(local: LocalCluster, note: Graduation): Promise<void> {
+  const cluster = connectAsNode(local, note, [])
   try {
     const { clusterId } = await describeCluster(cluster)
     if (clusterId === note.clusterId) return
@@ -182,7 +188,7 @@ async function assertAnswers(context: Context, note: Graduation): Promise<void> 
 
 /** The listeners of the way out. This machine may have another address or other free ports now. */
 async function withAddress(
-  context: Context,
+  local: LocalCluster,
   { opened, nodes }: Graduation,
   given: { host: string | undefined; port: number | undefined },
 ): Promise<Graduation['opened']> {
@@ -199,35 +205,8 @@ async function withAddress(
     id,
     all.map((each) => ({ ...each, host })),
   ])
-  return withPorts(context, Object.fromEntries(moved), {
+  return withPorts(local, Object.fromEntries(moved), {
     first: given.port ?? first.port,
     taken: [],
   })
-}
-
-const units = ['b', 'kb', 'mb', 'gb']
-
-function limitsOf({ throttle, replicationFactor }: GraduateOptions) {
-  const limits: { throttle?: number; replicationFactor?: number } = {}
-  if (throttle !== undefined) {
-    const [, count, unit = 'b'] =
-      /^(\d{1,12}(?:\.\d+)?) ?([kmg]?b)?$/.exec(throttle.toLowerCase()) ?? []
-    limits.throttle = Math.round(Number(count) * 1000 ** units.indexOf(unit))
-    if (!(limits.throttle >= 1 && Number.isSafeInteger(limits.throttle))) {
-      throw new ClusterError(`--throttle takes a size such as 50MB, not "${throttle}"`)
-    }
-  }
-  if (replicationFactor !== undefined) {
-    if (!/^[1-9]\d*$/.test(replicationFactor)) {
-      throw new ClusterError(`--replication-factor takes a number, not "${replicationFactor}"`)
-    }
-    limits.replicationFactor = Number(replicationFactor)
-  }
-  return limits
-}
-
-function portOf(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined
-  if (isPort(Number(text))) return Number(text)
-  throw new ClusterError(`--port takes a number from 1 to ${portMax}, not "${text}"`)
 }

@@ -1,11 +1,6 @@
 /** Takes the steps of a move until it is complete, or until the user has to agree. */
 
-import { plural } from '../../base/format.ts'
-import { named, type Report, startText } from '../../cli/commands/graduate/report.ts'
-import { confirm } from '../../cli/output/confirm.ts'
-import { sizeText } from '../../cli/output/progress.ts'
-import type { Context } from '../../cli/run/context.ts'
-import { hasTerminal } from '../../cli/run/machine.ts'
+import { plural, sizeText } from '../../base/format.ts'
 import { describeCluster, unregisterBroker } from '../../client/admin/cluster.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { describeFeatures } from '../../client/admin/features.ts'
@@ -19,6 +14,7 @@ import {
   removeGraduation,
   writeGraduation,
 } from '../../cluster/graduation.ts'
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { internalCopies, listenerNamed } from '../../cluster/node-files.ts'
 import { plannedRegistryUrl } from '../../cluster/registry.ts'
 import { closeListeners, keptCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
@@ -29,9 +25,11 @@ import { tlsNet } from '../../host/tls.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { metadataVersion } from '../../protocol/features.ts'
 import { mayLoseCopy } from '../internal-topic-replicas.ts'
+import { named, startText } from './messages.ts'
+import type { Report } from './report.ts'
 import { awaitLeaders, handOver, lookAt, measure, reassign, throttle } from './requests.ts'
 import { type Staying, stayingNodes } from './staying.ts'
-import { type Goal, nextStep, type Seen, type Step } from './steps.ts'
+import { type ClusterState, nextStep, type Step, type TargetState } from './steps.ts'
 
 const lookAgainMs = 200
 const measureEveryMs = 1000
@@ -45,14 +43,14 @@ const callTimeoutMs = 15_000
 /** A step that was taken twice, or a node that has just changed. The next look shows which. */
 const passing: readonly ErrorName[] = ['DUPLICATE_VOTER', 'VOTER_NOT_FOUND', 'BROKER_NOT_AVAILABLE']
 
-export function startHome({ host, home }: Context): Promise<BrokerProcess[]> {
+export function startHome({ host, home }: LocalCluster): Promise<BrokerProcess[]> {
   const all = brokerIds(host, home)
   return startBrokers(host, home, { all, ids: all })
 }
 
 /** Connects as a node does, because only the listener between brokers reaches all of them. */
 export function connectAsNode(
-  { host, home }: Context,
+  { host, home }: LocalCluster,
   { nodes, interBrokerListener, hasTls }: Graduation,
   brokers: readonly BrokerProcess[],
 ): Cluster {
@@ -80,7 +78,7 @@ export function connectAsNode(
 }
 
 export class Mover {
-  readonly #context: Context
+  readonly #local: LocalCluster
   readonly #report: Report
   readonly #cluster: Cluster
   readonly #staying: Staying
@@ -95,16 +93,16 @@ export class Mover {
 
   /** `running`: the brokers of the home. */
   constructor(
-    context: Context,
+    local: LocalCluster,
     report: Report,
     note: Graduation,
     running: readonly BrokerProcess[],
   ) {
-    this.#context = context
+    this.#local = local
     this.#report = report
     this.#note = note
     this.#staying = stayingNodes(note, running)
-    this.#cluster = connectAsNode(context, note, running)
+    this.#cluster = connectAsNode(local, note, running)
   }
 
   /** Resolves with false if the user has not agreed to the last step. */
@@ -119,7 +117,7 @@ export class Mover {
           if (step.kind === 'ask') {
             if (!(await this.#ask(yes))) return false
           } else if (step.kind === 'leave' && mayBeLost) {
-            this.#report.progress('waiting for the clients to follow')
+            this.#report.reporter.progress('waiting for the clients to follow')
             await this.#pause()
           } else if (step.kind === 'leave') {
             const isAway = this.#note.target === 'away'
@@ -134,13 +132,13 @@ export class Mover {
         }
       }
     } finally {
-      this.#report.clear()
+      this.#report.reporter.progress(null)
       this.#cluster.close()
     }
   }
 
-  #clientsMayBeLost({ kind }: Step, { brokers }: Seen): boolean {
-    const now = this.#context.host.clock.monotonic()
+  #clientsMayBeLost({ kind }: Step, { brokers }: ClusterState): boolean {
+    const now = this.#local.host.clock.monotonic()
     if (['join', 'offline', 'copy', 'lead'].includes(kind)) this.#ledSinceMs = null
     else this.#ledSinceMs ??= now
     const hasOld = brokers.some((id) => !this.#brokers.includes(id))
@@ -151,7 +149,7 @@ export class Mover {
     return this.#staying.brokers
   }
 
-  get #goal(): Goal {
+  get #goal(): TargetState {
     const { controllers } = this.#staying
     const { target, phase } = this.#note
     const voterCount = target === 'away' ? controllers.length : votersWanted(controllers.length)
@@ -162,7 +160,7 @@ export class Mover {
     return named(this.#note.target === 'away' ? 'node' : 'broker', this.#brokers)
   }
 
-  #look(): Promise<Seen> {
+  #look(): Promise<ClusterState> {
     return lookAt(this.#cluster, this.#note.clusterId, (topics) => this.#copiesOf(topics))
   }
 
@@ -182,7 +180,7 @@ export class Mover {
     })
   }
 
-  async #take(step: Step, seen: Seen): Promise<void> {
+  async #take(step: Step, seen: ClusterState): Promise<void> {
     const cluster = this.#cluster
     const report = this.#report
     switch (step.kind) {
@@ -204,7 +202,7 @@ export class Mover {
         return this.#pause()
       case 'lead':
         report.say(`handing the partitions over to ${this.#destination}`)
-        report.progress(`${plural(step.left, 'partition')} to go`)
+        report.reporter.progress(`${plural(step.left, 'partition')} to go`)
         return handOver(cluster, step.moves)
       case 'add-voter': {
         const { id, directoryId } = step.voter
@@ -214,7 +212,7 @@ export class Mover {
       }
       case 'drop':
         report.say('removing the other replicas')
-        report.progress(`${plural(step.left, 'partition')} to go`)
+        report.reporter.progress(`${plural(step.left, 'partition')} to go`)
         await reassign(cluster, step.moves)
         return awaitLeaders(cluster, step.moves)
       case 'remove-voter':
@@ -227,7 +225,8 @@ export class Mover {
     if (this.#note.target === 'home') {
       return this.#report.obstacle(`waiting for ${named('broker', ids)}: "jackdaw start"`)
     }
-    if (this.#hasExplained) return this.#report.progress(`waiting for ${named('node', ids)}`)
+    if (this.#hasExplained)
+      return this.#report.reporter.progress(`waiting for ${named('node', ids)}`)
     const { features } = await describeFeatures(this.#cluster)
     const level = features.find(({ name }) => name === 'metadata.version')?.level ?? 0
     const release = metadataVersion(level)?.name.split('-')[0] ?? '4.0'
@@ -237,8 +236,8 @@ export class Mover {
   }
 
   /** Throws if the disks have no room for what is left. */
-  async #showCopied(seen: Seen, left: number): Promise<void> {
-    const now = this.#context.host.clock.monotonic()
+  async #showCopied(seen: ClusterState, left: number): Promise<void> {
+    const now = this.#local.host.clock.monotonic()
     if (now - this.#measuredAtMs < measureEveryMs) return
     const { copiedBytes, totalBytes, usableBytes } = await measure(
       this.#cluster,
@@ -252,10 +251,10 @@ export class Mover {
       )
     }
     const sizes = `${sizeText(copiedBytes)} of ${sizeText(totalBytes)}`
-    this.#report.progress(`${sizes}, ${plural(left, 'partition')} to go`)
+    this.#report.reporter.progress(`${sizes}, ${plural(left, 'partition')} to go`)
   }
 
-  async #beginThrottle({ partitions }: Seen): Promise<void> {
+  async #beginThrottle({ partitions }: ClusterState): Promise<void> {
     if (this.#note.throttle === null) return
     this.#throttled ??= new Set()
     const known = this.#throttled
@@ -264,14 +263,14 @@ export class Mover {
     for (const topic of topics) known.add(topic)
   }
 
-  async #endThrottle({ partitions }: Seen): Promise<void> {
+  async #endThrottle({ partitions }: ClusterState): Promise<void> {
     if (this.#note.throttle === null || this.#throttled === null) return
     await throttle(this.#cluster, new Set(partitions.map(({ topic }) => topic)), null)
     this.#throttled = null
   }
 
   async #ask(yes: boolean): Promise<boolean> {
-    const { machine, host, home } = this.#context
+    const { host, home } = this.#local
     const old =
       this.#note.target === 'away'
         ? named('broker', brokerIds(host, home))
@@ -283,8 +282,7 @@ export class Mover {
       `all partitions are led by ${this.#destination}, and still have their replicas on ${old}`,
     )
     const question = `Take ${old} out of the cluster, and delete the records there?`
-    const canAsk = machine.stdin.isTerminal && hasTerminal(machine)
-    if (yes || (canAsk && (await confirm(machine, question)))) {
+    if (yes || (await this.#report.reporter.confirm(question))) {
       this.#write({ phase: 'agreed' })
       return true
     }
@@ -296,7 +294,7 @@ export class Mover {
 
   /** Stops the brokers of the home. False if they have got a new partition at the last moment. */
   async #leaveHome(): Promise<boolean> {
-    const { host, home } = this.#context
+    const { host, home } = this.#local
     const ids = brokerIds(host, home)
     const hasRegistry = plannedRegistryUrl(host, home) !== null
     // With the lock, no tool starts the brokers again.
@@ -309,7 +307,7 @@ export class Mover {
       return true
     })
     if (!hasLeft) {
-      await startHome(this.#context)
+      await startHome(this.#local)
       return false
     }
     const addresses = addressesOf(this.#note)
@@ -327,8 +325,8 @@ export class Mover {
   }
 
   /** The other nodes need the controller for an orderly stop. False while they still run. */
-  async #comeHome({ brokers }: Seen): Promise<boolean> {
-    const { host, home } = this.#context
+  async #comeHome({ brokers }: ClusterState): Promise<boolean> {
+    const { host, home } = this.#local
     const running = brokers.filter((id) => !this.#brokers.includes(id))
     if (running.length > 0) {
       if (!this.#hasAskedToStop)
@@ -336,7 +334,7 @@ export class Mover {
           `Nothing is left on ${named('node', running)}. Stop ${running.length === 1 ? 'it' : 'them'} now.`,
         )
       this.#hasAskedToStop = true
-      this.#report.progress(`waiting for the end of ${named('node', running)}`)
+      this.#report.reporter.progress(`waiting for the end of ${named('node', running)}`)
       await this.#pause()
       return false
     }
@@ -345,7 +343,7 @@ export class Mover {
     await this.#unregister([...ids].filter((id) => !this.#brokers.includes(id)))
     await closeListeners(host, home)
     removeGraduation(host, home)
-    const addresses = (await startHome(this.#context)).map(({ address }) => address).join(',')
+    const addresses = (await startHome(this.#local)).map(({ address }) => address).join(',')
     const hadPorts = Object.values(this.#note.opened).flat().length > 0
     const closed = hadPorts ? ' The ports for other nodes are closed.' : ''
     this.#report.say(`\nThis cluster now runs on ${addresses}.${closed}`)
@@ -363,11 +361,11 @@ export class Mover {
 
   #write(changes: Partial<Graduation>): void {
     this.#note = { ...this.#note, ...changes }
-    writeGraduation(this.#context.host, this.#context.home, this.#note)
+    writeGraduation(this.#local.host, this.#local.home, this.#note)
   }
 
   #pause(): Promise<void> {
-    return pause(this.#context.host.clock, lookAgainMs)
+    return pause(this.#local.host.clock, lookAgainMs)
   }
 }
 

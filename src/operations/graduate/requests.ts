@@ -12,7 +12,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { Result } from '../../client/result.ts'
 import { partitionKey } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import type { Move, Seen } from './steps.ts'
+import type { ClusterState, Move } from './steps.ts'
 
 export async function describeAll(cluster: Cluster): Promise<TopicDescription[]> {
   const names = (await listTopics(cluster)).map(({ name }) => name)
@@ -26,7 +26,7 @@ export async function lookAt(
   cluster: Cluster,
   clusterId: string,
   copiesOf: (topics: readonly TopicDescription[]) => readonly number[],
-): Promise<Seen> {
+): Promise<ClusterState> {
   const described = await describeCluster(cluster)
   if (described.clusterId !== clusterId) {
     const text = `the address of a node belongs to another cluster, ${described.clusterId}`
@@ -99,7 +99,7 @@ export interface Sizes {
 
 export async function measure(
   cluster: Cluster,
-  seen: Seen,
+  seen: ClusterState,
   goal: readonly number[],
 ): Promise<Sizes> {
   const largest = new Map<string, number>()

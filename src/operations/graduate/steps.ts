@@ -17,7 +17,7 @@ export interface SeenPartition extends TopicPartition {
   readonly copies: number
 }
 
-export interface Seen {
+export interface ClusterState {
   /** The brokers that are alive. */
   readonly brokers: readonly number[]
   readonly partitions: readonly SeenPartition[]
@@ -27,7 +27,7 @@ export interface Seen {
 }
 
 /** The nodes on which the cluster ends up. All others leave. */
-export interface Goal {
+export interface TargetState {
   readonly brokers: readonly number[]
   readonly controllers: readonly number[]
   /** So many of the controllers vote. */
@@ -55,7 +55,7 @@ const handedOverAtOnce = 10
 /** A very large cluster takes more at once, so that a step needs no more rounds than this. */
 const roundsMax = 200
 
-export function nextStep(seen: Seen, goal: Goal): Step {
+export function nextStep(seen: ClusterState, goal: TargetState): Step {
   const following = [...seen.voters, ...seen.observers]
   const missing = [
     ...goal.brokers.filter((id) => !seen.brokers.includes(id)),

@@ -6,9 +6,10 @@
  *
  * Other records may begin with a 0, too. Only a registry that knows the id makes the difference.
  */
+
 import { int32At } from '../../base/bytes.ts'
-import type { RecordsOptions } from '../../cli/connect/find-registry.ts'
-import type { Machine } from '../../cli/run/machine.ts'
+import { UserError } from '../../base/user-error.ts'
+import type { Clock } from '../../host/clock.ts'
 import type { CurrentRecord } from '../../protocol/batch/cursor.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import {
@@ -39,23 +40,31 @@ export type Framed = { readonly schema: number | string; readonly data: Uint8Arr
 
 type KnownSchema = { readonly codec: SchemaCodec; readonly name: SchemaName }
 
-/** `report` gets the reasons why records stay as they are. */
-export async function decoderOf(
-  options: RecordsOptions,
-  machine: Machine,
-  report: (reason: string) => void,
-): Promise<RecordDecoder> {
-  const decoder = new SchemaDecoder(options, machine, report)
-  // A wrong address is a wrong command line.
-  if (options.registry !== undefined) await decoder.findRegistry()
-  return decoder
+export interface DecoderOptions {
+  /** Resolves with null if the cluster has no known registry. */
+  findRegistry(limits: { readonly timeoutMs: number }): Promise<SchemaRegistry | null>
+  /** Whether the user specified the registry, and so expects to hear if it is unreachable. */
+  readonly isRegistryNamed: boolean
+  readonly clock: Clock
+  /** Receives the reason why a record was not decoded. */
+  report(reason: string): void
 }
 
-class SchemaDecoder implements RecordDecoder {
+/** A decoder for the registry at `url` that reports nothing. */
+export const createDecoder = (url: string, clock: Clock): RecordDecoder =>
+  new SchemaDecoder({
+    async findRegistry(limits) {
+      const { SchemaRegistry } = await import('./schema-registry.ts')
+      return new SchemaRegistry([{ url }], limits)
+    },
+    isRegistryNamed: true,
+    clock,
+    report() {},
+  })
+
+export class SchemaDecoder implements RecordDecoder {
   readonly mayHaveSchema = mayHaveSchema
-  readonly #options: RecordsOptions
-  readonly #machine: Machine
-  readonly #report: (reason: string) => void
+  readonly #options: DecoderOptions
   /** A text says why the schema cannot be used. */
   readonly #schemas = new Map<Framed['schema'], KnownSchema | string>()
   readonly #reported = new Set<Framed['schema']>()
@@ -66,15 +75,12 @@ class SchemaDecoder implements RecordDecoder {
   #fetchedAt = 0
   #unknown = 0
 
-  constructor(options: RecordsOptions, machine: Machine, report: (reason: string) => void) {
+  constructor(options: DecoderOptions) {
     this.#options = options
-    this.#machine = machine
-    this.#report = report
   }
 
   async findRegistry(): Promise<SchemaRegistry | null> {
-    const { findRegistryOfRecords } = await import('../../cli/connect/find-registry.ts')
-    this.#registry ??= await findRegistryOfRecords(this.#options, this.#machine, { timeoutMs })
+    this.#registry ??= await this.#options.findRegistry({ timeoutMs })
     return this.#registry
   }
 
@@ -87,7 +93,7 @@ class SchemaDecoder implements RecordDecoder {
       if (this.#silence === null) {
         return this.#fetch(missing, record).then(() => this.decode(record))
       }
-      if (this.#machine.clock.monotonic() > this.#retryAt) void this.#fetch(missing, record)
+      if (this.#options.clock.monotonic() > this.#retryAt) void this.#fetch(missing, record)
     }
     const decodedKey = this.#decodePart(key, record)
     const decodedValue = this.#decodePart(value, record)
@@ -129,7 +135,7 @@ class SchemaDecoder implements RecordDecoder {
 
   refresh(): void {
     if (this.#silence !== null) return
-    if (this.#machine.clock.monotonic() - this.#fetchedAt > keptMs) this.#schemas.clear()
+    if (this.#options.clock.monotonic() - this.#fetchedAt > keptMs) this.#schemas.clear()
   }
 
   /** Null if the part has no schema that fits. */
@@ -143,7 +149,7 @@ class SchemaDecoder implements RecordDecoder {
   }
 
   async #fetch({ schema }: Framed, record: RecordView): Promise<void> {
-    const { clock } = this.#machine
+    const { clock } = this.#options
     this.#retryAt = Number.POSITIVE_INFINITY
     try {
       const registry = await this.findRegistry()
@@ -159,13 +165,13 @@ class SchemaDecoder implements RecordDecoder {
       if (isAnswered) {
         this.#schemas.set(schema, message)
         this.#silence = ++this.#unknown < unknownMax ? null : message
-      } else if (name === 'RegistryError' || name === 'ToolError') {
+      } else if (error instanceof UserError) {
         this.#silence = message
         // It may start at another address.
         this.#registry = null
       } else throw error
       // Without a registry, nobody expects more than bytes.
-      if (!isAnswered && this.#options.registry === undefined) return
+      if (!isAnswered && !this.#options.isRegistryNamed) return
       this.#reportOnce(0, record, `stays as bytes: schema ${schema}`, error)
     } finally {
       this.#fetchedAt = clock.monotonic()
@@ -177,7 +183,7 @@ class SchemaDecoder implements RecordDecoder {
     if (this.#reported.has(schema)) return
     this.#reported.add(schema)
     const place = `${record.topic} ${record.partition}:${record.cursor.offset()}`
-    this.#report(`${place} ${what}: ${(error as Error).message}`)
+    this.#options.report(`${place} ${what}: ${(error as Error).message}`)
   }
 }
 

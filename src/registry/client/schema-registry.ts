@@ -1,7 +1,7 @@
 /** A client of a schema registry: that of Jackdaw, or Confluent's. */
 
 import { terminalText } from '../../base/terminal-text.ts'
-import { ToolError } from '../../cli/errors/tool-error.ts'
+import { UserError } from '../../base/user-error.ts'
 import { isTimeout, readBody, requestHttp } from '../../host/http.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
 import type { Metadata, RuleSet, SchemaReference } from '../../schemas/guid.ts'
@@ -55,7 +55,7 @@ export interface Verdict {
 }
 
 /** The message is a sentence for a person, and safe for a terminal. */
-export class RegistryError extends ToolError {
+export class RegistryError extends UserError {
   override name = 'RegistryError'
   /** The registry's own code, such as 40401. Null if there is no answer of a registry. */
   readonly errorCode: number | null

@@ -1,7 +1,9 @@
-/** What the commands of `jackdaw schemas` have in common. */
+/** Looks up the versions of a subject, and describes them. */
+
+import { inParallel } from '../../base/in-parallel.ts'
 import { nearest } from '../../base/nearest.ts'
 import { terminalText } from '../../base/terminal-text.ts'
-import { refused } from '../../cli/errors/tool-error.ts'
+import { UserError } from '../../base/user-error.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
 import {
   RegistryError,
@@ -15,7 +17,7 @@ import {
 export function versionNumber(text: string): number | 'latest' {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text)
   if (text === 'latest') return text
-  throw refused(`a version is a number above 0 or "latest", not "${text}"`)
+  throw new UserError(`a version is a number above 0 or "latest", not "${text}"`)
 }
 
 export const findVersion = (
@@ -50,7 +52,7 @@ export async function withSubjectHint<T>(
     return await run()
   } catch (error) {
     if (!isMissing(error)) throw error
-    throw refused(terminalText(await missingText(registry, subject)), error)
+    throw new UserError(terminalText(await missingText(registry, subject)), { cause: error })
   }
 }
 
@@ -78,4 +80,37 @@ export function ranges(numbers: readonly number[]): string {
     else found.push([number, number])
   }
   return found.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(', ')
+}
+
+interface SubjectSummary {
+  readonly subject: string
+  readonly type: string
+  readonly versions: readonly number[]
+  readonly compatibility: string
+}
+
+export async function summarizeAll(
+  registry: SchemaRegistry,
+  subjects: readonly string[],
+): Promise<SubjectSummary[]> {
+  const found = await inParallel(subjects, (subject) => summarize(registry, subject))
+  return found.filter((each) => each !== null)
+}
+
+/** Null if the subject has just been deleted. */
+export async function summarize(
+  registry: SchemaRegistry,
+  subject: string,
+): Promise<SubjectSummary | null> {
+  try {
+    const [versions, { schemaType }, { compatibilityLevel }] = await Promise.all([
+      registry.listVersions(subject),
+      registry.getVersion(subject, 'latest'),
+      registry.getSettings(subject),
+    ])
+    return { subject, type: schemaType, versions, compatibility: compatibilityLevel }
+  } catch (error) {
+    if (isMissing(error)) return null
+    throw error
+  }
 }

@@ -1,41 +1,17 @@
-/** The registry that belongs to a cluster. */
+/** Finds the registry that stores its schemas in a given cluster, or starts a temporary one. */
 
-import {
-  findRegistryOfRecords,
-  isOfThisMachine,
-  isRegistryNamed,
-  type RecordsOptions,
-} from '../../cli/connect/find-registry.ts'
-import type { Context } from '../../cli/run/context.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { statusOf } from '../../cluster/brokers.ts'
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { runningRegistry } from '../../cluster/registry.ts'
 import { SchemaRegistry } from '../client/schema-registry.ts'
 import { serveRegistry } from './serve.ts'
 
-/**
- * The registry that the options or SCHEMA_REGISTRY_URL name, or else that of the cluster itself if
- * it is on this machine. Null for other clusters.
- */
-export async function withRegistryOf<T>(
-  cluster: Cluster,
-  options: RecordsOptions,
-  context: Context,
-  work: (registry: SchemaRegistry | null) => Promise<T>,
-): Promise<T> {
-  const { machine } = context
-  if (isRegistryNamed(options, machine) || !isOfThisMachine(options)) {
-    return work(await findRegistryOfRecords(options, machine))
-  }
-  const warn = (text: string) => machine.stderr.write(`jackdaw: ${text}\n`)
-  return withOwnRegistry(cluster, context, warn, work)
-}
-
 /** If the cluster has no registry, one runs here for as long as `work` takes. */
 export async function withOwnRegistry<T>(
   cluster: Cluster,
-  { host, home }: Pick<Context, 'host' | 'home'>,
+  { host, home }: LocalCluster,
   warn: (text: string) => void,
   work: (registry: SchemaRegistry) => Promise<T>,
 ): Promise<T> {

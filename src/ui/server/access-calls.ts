@@ -1,10 +1,10 @@
 /** Calls for the users of a cluster and for its ACLs. */
 
-import { refused } from '../../cli/errors/tool-error.ts'
-import type { Context } from '../../cli/run/context.ts'
+import { UserError } from '../../base/user-error.ts'
 import { removeCredentials, setPassword } from '../../client/admin/scram.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { answeringBrokers } from '../../cluster/brokers.ts'
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { keepPassword, newPassword } from '../../cluster/passwords.ts'
 import { securedAddresses } from '../../cluster/secure.ts'
 import { addRules, readRules, readUsers, removeRule } from '../../inspect/access/access.ts'
@@ -13,10 +13,7 @@ import type { AddedUser, AddUserInput } from '../api.ts'
 import type { CallTable } from './console.ts'
 
 /** A local cluster keeps the passwords for `jackdaw client-config`, as with `jackdaw user`. */
-export function accessCalls(
-  cluster: Cluster,
-  local: Pick<Context, 'host' | 'home'> | null,
-): CallTable {
+export function accessCalls(cluster: Cluster, local: LocalCluster | null): CallTable {
   return {
     users: { run: () => readUsers(cluster) },
     addUser: {
@@ -35,7 +32,8 @@ export function accessCalls(
     removeUser: {
       isChange: true,
       async run({ user }: { user: string }) {
-        if (!(await removeCredentials(cluster, user))) throw refused(`there is no user ${user}`)
+        if (!(await removeCredentials(cluster, user)))
+          throw new UserError(`there is no user ${user}`)
         if (local !== null) keepPassword(local.host, local.home, { user, password: null })
       },
     },

@@ -1,7 +1,7 @@
 /** Answers the calls of the page. Checks whether the page may change the cluster. */
 
-import { sentenceOf } from '../../cli/errors/exceptions.ts'
 import { fromWire, toWire } from '../../inspect/wire.ts'
+import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Access } from '../api.ts'
 import type { Calls, Reply } from './web-server.ts'
@@ -50,7 +50,7 @@ export function consoleCalls(table: CallTable, permission: Permission): Calls {
     stringify: toWire,
     parse: fromWire,
     explain: (error) => {
-      const text = sentenceOf(error)
+      const text = describeError(error)
       return `${text[0]?.toUpperCase() ?? ''}${text.slice(1)}`
     },
     async call(name, input, reply) {

@@ -1,14 +1,13 @@
 /** Calls for the schemas of the cluster. Their code is loaded when a page needs it. */
 
-import type { RecordsOptions } from '../../cli/connect/find-registry.ts'
-import type { Machine } from '../../cli/run/machine.ts'
+import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import type { NewSchemaInput, SchemaInput, SubjectsInput, SummariesInput } from '../api.ts'
 import type { CallTable } from './console.ts'
 
-export function schemaCalls(options: RecordsOptions, machine: Machine): CallTable {
+export function schemaCalls(findRegistry: () => Promise<SchemaRegistry | null>): CallTable {
   const schemas = async () => {
     const { openSchemaPages } = await import('./schema-pages.ts')
-    return openSchemaPages(options, machine)
+    return openSchemaPages(await findRegistry())
   }
   return {
     subjects: { run: async (input: SubjectsInput) => (await schemas()).list(input) },

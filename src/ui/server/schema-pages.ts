@@ -2,19 +2,16 @@
 
 import { lineChanges } from '../../base/line-changes.ts'
 import { terminalText } from '../../base/terminal-text.ts'
-import { checkContent, registerContent } from '../../cli/commands/schemas/check.ts'
-import { verdictsOn } from '../../cli/commands/schemas/compare.ts'
-import { summarizeAll } from '../../cli/commands/schemas/list.ts'
-import { findRegistryOfRecords, type RecordsOptions } from '../../cli/connect/find-registry.ts'
-import { refused } from '../../cli/errors/tool-error.ts'
-import type { Machine } from '../../cli/run/machine.ts'
+import { UserError } from '../../base/user-error.ts'
+import { verdictsOn } from '../../registry/client/compare-versions.ts'
+import { checkContent, registerContent } from '../../registry/client/register.ts'
 import {
   RegistryError,
   type SchemaContent,
   type SchemaRegistry,
   type SchemaVersion,
 } from '../../registry/client/schema-registry.ts'
-import { isMissing, linesOf } from '../../registry/client/versions.ts'
+import { isMissing, linesOf, summarizeAll } from '../../registry/client/versions.ts'
 import type {
   Comparison,
   NewSchemaInput,
@@ -33,13 +30,9 @@ const changeWidth = 110
 const schemaMissing = 40403
 
 /** Throws if the cluster has no registry. */
-export async function openSchemaPages(
-  options: RecordsOptions,
-  machine: Machine,
-): Promise<SchemaPages> {
-  const registry = await findRegistryOfRecords(options, machine)
+export function openSchemaPages(registry: SchemaRegistry | null): SchemaPages {
   if (registry !== null) return new SchemaPages(registry)
-  throw refused(
+  throw new UserError(
     'no schema registry is named for this cluster; start "jackdaw ui" with --registry URL',
   )
 }

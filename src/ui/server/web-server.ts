@@ -6,16 +6,8 @@
 import { createHash } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type HttpServer, readBody, serveHttp } from '../../host/http.ts'
-import {
-  browsersPath,
-  callsPath,
-  hostCheck,
-  inUrl,
-  isEverywhere,
-  isSecret,
-  refusalOf,
-  type Secrets,
-} from './guard.ts'
+import { hostCheck, inUrl, isEverywhere } from '../../host/http-hosts.ts'
+import { browsersPath, callsPath, isSecret, refusalOf, type Secrets } from './guard.ts'
 import type { KnownBrowsers } from './known-browsers.ts'
 
 export interface Reply {

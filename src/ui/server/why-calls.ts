@@ -1,7 +1,7 @@
 /** Calls for the answers of `jackdaw why`. Their code is loaded when a page needs it. */
 
-import type { ConnectOptions } from '../../cli/connect/cluster.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import type { ConnectOptions } from '../../inspect/connect-options.ts'
 import type { RecordPlace } from '../api.ts'
 import type { CallTable } from './console.ts'
 
@@ -9,7 +9,7 @@ export function whyCalls(cluster: Cluster, options: ConnectOptions): CallTable {
   return {
     why: {
       async run({ asked }: { asked: string | null }) {
-        const { explainInConsole } = await import('../../cli/commands/why/why.ts')
+        const { explainInConsole } = await import('../../inspect/why/explain.ts')
         return explainInConsole(cluster, asked, options)
       },
     },

@@ -3,11 +3,11 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { findRegistryOfRecords } from '../../../src/cli/connect/find-registry.ts'
+import { openDecoder } from '../../../src/cli/connect/record-decoder.ts'
 import { RecordCursor } from '../../../src/protocol/batch/cursor.ts'
 import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
 import { recordHeaders, recordKey, recordValue } from '../../../src/protocol/batch/reader.ts'
 import type { RecordView } from '../../../src/record-json/record-view.ts'
-import { decoderOf } from '../../../src/registry/client/record-schemas.ts'
 import { formats } from '../../../src/schemas/formats.ts'
 import { LiveRegistry } from '../../schemas/registry/live-registry.ts'
 import { type ServedRegistry, serveRegistry } from '../../schemas/registry/served-registry.ts'
@@ -23,7 +23,7 @@ afterEach(() => served.close())
 async function newDecoder(url = served.url, options = {}) {
   const reasons: string[] = []
   const machine = scriptedMachine({ env: { SCHEMA_REGISTRY_URL: url } })
-  const decoder = await decoderOf(options, machine, (reason) => reasons.push(reason))
+  const decoder = await openDecoder(options, machine, (reason) => reasons.push(reason))
   return { decoder, reasons }
 }
 
@@ -155,7 +155,7 @@ test('a console says why it shows bytes, and asks again while records pass by', 
   const clock = { now: () => 0, monotonic: () => atMs, schedule: () => () => {} }
   let atMs = 0
   const env = { SCHEMA_REGISTRY_URL: 'http://127.0.0.1:1' }
-  const decoder = await decoderOf({}, { ...scriptedMachine({ env }), clock }, () => {})
+  const decoder = await openDecoder({}, { ...scriptedMachine({ env }), clock }, () => {})
   const record = recordOf({ value: framed(id, dataOf(avro, order)) })
   expect(decoder.problemOf(recordOf({ value: Buffer.from('{}') }))).toBe(null)
   expect(await decoder.decode(record)).toBe(record)
@@ -184,7 +184,7 @@ test('a console fetches a schema again, because a new cluster gives its id to an
   const clock = { now: () => 0, monotonic: () => atMs, schedule: () => () => {} }
   let atMs = 0
   const env = { SCHEMA_REGISTRY_URL: served.url }
-  const decoder = await decoderOf({}, { ...scriptedMachine({ env }), clock }, () => {})
+  const decoder = await openDecoder({}, { ...scriptedMachine({ env }), clock }, () => {})
   register(avro)
   const record = recordOf({ value: framed(1, dataOf(avro, order)) })
   expect((await decoder.decode(record)).schema?.title).toBe('Order v1')

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import { openedText, startText } from '../../../src/cli/commands/graduate/report.ts'
 import type { BrokerProcess } from '../../../src/cluster/brokers.ts'
 import type { Graduation } from '../../../src/cluster/graduation.ts'
+import { openedText, startText } from '../../../src/operations/graduate/messages.ts'
 import { stayingNodes } from '../../../src/operations/graduate/staying.ts'
 import {
-  type Goal,
+  type ClusterState,
   nextStep,
-  type Seen,
   type SeenPartition,
+  type TargetState,
 } from '../../../src/operations/graduate/steps.ts'
 
 const voter = (id: number) => ({ id, directoryId: `disk${id}` })
@@ -17,7 +17,7 @@ const partition = (replicas: number[], rest: Partial<SeenPartition> = {}): SeenP
   ...rest,
 })
 
-function stepOf(seen: Partial<Seen>, goal: Partial<Goal> = {}) {
+function stepOf(seen: Partial<ClusterState>, goal: Partial<TargetState> = {}) {
   return nextStep(
     {
       brokers: [1, 2],
@@ -36,7 +36,7 @@ const agreed = { isAgreed: true }
 const bothVote = { voters: [voter(1), voter(2)], observers: [] }
 const back = { brokers: [1], controllers: [1], isAgreed: true }
 
-test.each<[string, Partial<Seen>, Partial<Goal>, object]>([
+test.each<[string, Partial<ClusterState>, Partial<TargetState>, object]>([
   ['the new broker is missing', { brokers: [1] }, {}, { kind: 'join', ids: [2] }],
   ['the new controller is missing', { observers: [] }, {}, { kind: 'join', ids: [2] }],
   [

@@ -1,5 +1,8 @@
 /** Adds brokers to a cluster, and removes them permanently. */
+
+import { join } from 'node:path'
 import { parseProperties } from '../../../base/properties.ts'
+import { shellWord } from '../../../base/shell-word.ts'
 import {
   alterPartitionReassignments,
   describeCluster,
@@ -29,16 +32,11 @@ import { choosePort } from '../../../cluster/ports.ts'
 import { brokersMax, propertiesText, propertiesTextOf } from '../../../cluster/properties.ts'
 import { registryPortIn } from '../../../cluster/registry.ts'
 import { startBrokers, withHome } from '../../../cluster/start.ts'
-import {
-  type Move,
-  mayLoseCopy,
-  moreCopies,
-  planCopies,
-} from '../../../operations/internal-topic-replicas.ts'
+import { type Move, mayLoseCopy, moreCopies } from '../../../operations/internal-topic-replicas.ts'
 import { settleVoters } from '../../../operations/voters.ts'
 import { brokersNamed } from '../../local/ids.ts'
+import { introduction } from '../../local/start.ts'
 import type { Context } from '../../run/context.ts'
-import { introduction } from '../start/start.ts'
 
 /**
  * Adds a broker. It becomes a voter of the metadata quorum if that lets the quorum survive more
@@ -221,4 +219,17 @@ function requireClusterId({ host, home }: Context): string {
   if (brokerProcess === undefined || brokerProcess === null)
     throw new ClusterError('no broker runs')
   return brokerProcess.clusterId
+}
+
+const planFile = 'more-copies.json'
+
+/** Writes the plan and returns a hint for the user. Empty if there is nothing to do. */
+export function planCopies({ host, home, machine }: Context, moves: readonly Move[]): string {
+  if (moves.length === 0) return ''
+  const path = join(home.root, planFile)
+  host.disk.replaceFile(path, Buffer.from(`${JSON.stringify({ version: 1, partitions: moves })}\n`))
+  const names = [...new Set(moves.map(({ topic }) => topic))].join(' and ')
+  const copies = Math.max(...moves.map(({ replicas }) => replicas.length))
+  const command = machine.commands.of('reassign-partitions')
+  return `${names} can have ${copies} copies now: ${command} --execute --reassignment-json-file ${shellWord(path)}\n`
 }

@@ -10,6 +10,7 @@ import { adminConfigs } from '../../../protocol/configs/admin.ts'
 import { consumerConfigs } from '../../../protocol/configs/consumer.ts'
 import { producerConfigs } from '../../../protocol/configs/producer.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
+import { tryCluster } from '../../connect/cluster.ts'
 import { ClientConfigs } from '../../connect/settings/client-configs.ts'
 import { parsePairs, readProperties } from '../../connect/settings/file.ts'
 import {
@@ -21,7 +22,6 @@ import {
   writeClusters,
 } from '../../connect/settings/named-clusters.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
-import { tryCluster } from '../../connect/try-cluster.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { columns } from '../../output/columns.ts'
 import type { Context } from '../../run/context.ts'

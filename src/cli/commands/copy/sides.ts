@@ -3,26 +3,11 @@
 import { plainWord } from '../../../base/shell-word.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { openAdmin } from '../../connect/admin.ts'
+import type { Side } from '../../../operations/copy/sides.ts'
+import { connect, openNamedCluster, tryCluster } from '../../connect/cluster.ts'
 import { clusterNamed, type NamedCluster } from '../../connect/settings/named-clusters.ts'
-import { connect, tryCluster } from '../../connect/try-cluster.ts'
 import { refused } from '../../errors/tool-error.ts'
-import { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
-
-export type Side = {
-  readonly cluster: Cluster
-  /** For messages. */
-  readonly name: string
-  /** Null for the local cluster. */
-  readonly named: NamedCluster | null
-  readonly clusterId: string
-  readonly brokerCount: number
-  /** The option that leads a tool to this cluster, with a blank before it. */
-  readonly option: string
-}
-
-export type Sides = { readonly source: Side; readonly target: Side }
 
 export type SideOptions = {
   readonly home?: string
@@ -60,7 +45,9 @@ export async function withSide<T>(
   { home, machine }: { home: string | undefined; machine: Machine },
   work: (side: Side) => Promise<T>,
 ): Promise<T> {
-  const cluster = await (named === null ? openLocal(home, machine) : openNamed(named, machine))
+  const cluster = await (named === null
+    ? openNamedCluster(machine, home === undefined ? {} : { home })
+    : openNamed(named, machine))
   try {
     const { clusterId, nodes } = await describeCluster(cluster)
     const name = named?.name ?? 'the local cluster'
@@ -68,7 +55,7 @@ export async function withSide<T>(
     return await work({
       cluster,
       name,
-      named,
+      isLocal: named === null,
       clusterId: clusterId ?? name,
       brokerCount: nodes.length,
       option,
@@ -88,9 +75,4 @@ async function openNamed(named: NamedCluster, machine: Machine): Promise<Cluster
   const answer = await tryCluster(named, { machine, limitMs: answerLimitMs })
   if (!answer.ok) throw refused(`${named.name} does not answer: ${answer.error.message}`)
   return connect(named, machine)
-}
-
-function openLocal(home: string | undefined, machine: Machine): Promise<Cluster> {
-  const given = new Map(home === undefined ? [] : [['home', [home]]])
-  return openAdmin(new Options(given, []), { tool: 'copy', server: { kind: 'local' }, machine })
 }

@@ -3,19 +3,20 @@
 import { plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/columns.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import {
   countsText,
   type Deliveries,
   type OffsetRange,
 } from '../../../inspect/groups/deliveries.ts'
 import { countOf, readDeliveries } from '../../../inspect/groups/given-up.ts'
-import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
+import { commandText } from '../../../inspect/why/explain.ts'
+import { withNamedCluster } from '../../connect/cluster.ts'
 import { jsonLine } from '../../output/json.ts'
 import { colours, sheetText } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
 import { withoutStart } from '../../run/without-start.ts'
-import { commandText } from '../why/why.ts'
 
 /** The number of rows of each table at a terminal. */
 const rowsMax = 20

@@ -6,12 +6,13 @@ import { findHome } from '../../../cluster/home.ts'
 import { findOrStartLocal } from '../../../cluster/local.ts'
 import { clusterHost } from '../../../cluster/system-host.ts'
 import type { Address } from '../../../host/net.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
-import type { ConnectOptions } from '../../connect/cluster.ts'
 import { readProperties } from '../../connect/settings/file.ts'
 import { withClientLogin } from '../../connect/settings/login-file.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
+import { causeLines } from '../../output/cause-lines.ts'
 import type { Machine } from '../../run/machine.ts'
 import { examine, type Finding } from './examine.ts'
 
@@ -84,7 +85,7 @@ async function whyLines(
   bootstrap: readonly Address[],
   options: ConnectOptions,
 ): Promise<string[]> {
-  const { causeLines, explain } = await import('../why/why.ts')
+  const { explain } = await import('../../../inspect/why/explain.ts')
   const cluster = new Cluster({ bootstrap, requestTimeoutMs: whyTimeoutMs })
   try {
     const { causes } = await explain(cluster, null, { ...options, patienceMs: 0 })

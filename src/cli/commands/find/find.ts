@@ -6,6 +6,7 @@ import { OutputBuffer } from '../../../base/output-buffer.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { noSuchTopic } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { filterOf } from '../../../inspect/messages/filter-text.ts'
 import { notSearched } from '../../../inspect/messages/not-searched.ts'
 import { recordOf } from '../../../inspect/messages/scan.ts'
@@ -14,8 +15,8 @@ import type { MessageFilter, MessageQuery, SearchResult } from '../../../inspect
 import type { RecordPlace } from '../../../inspect/why/passages.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { ConditionError } from '../../../record-json/where.ts'
-import { decoderOf } from '../../../registry/client/record-schemas.ts'
-import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
+import { withNamedCluster } from '../../connect/cluster.ts'
+import { openDecoder } from '../../connect/record-decoder.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { formatterChoice } from '../../formatters/choice.ts'
 import { Options } from '../../options/options.ts'
@@ -54,7 +55,7 @@ export async function find(
     })
     const status = statusLine(machine)
     const out = new OutputBuffer()
-    const decoder = await decoderOf(options, machine, (reason) => {
+    const decoder = await openDecoder(options, machine, (reason) => {
       status.clear()
       machine.stderr.write(`jackdaw: ${terminalText(reason)}\n`)
     })

@@ -4,6 +4,7 @@ import { plural } from '../../../base/format.ts'
 import { OutputBuffer } from '../../../base/output-buffer.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import {
   forgottenText,
   type OffsetRange,
@@ -19,8 +20,8 @@ import {
 } from '../../../inspect/groups/given-up.ts'
 import { readRecords } from '../../../inspect/messages/records-at.ts'
 import { recordOf } from '../../../inspect/messages/scan.ts'
-import { decoderOf } from '../../../registry/client/record-schemas.ts'
-import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
+import { withNamedCluster } from '../../connect/cluster.ts'
+import { openDecoder } from '../../connect/record-decoder.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { formatterChoice } from '../../formatters/choice.ts'
 import { Options } from '../../options/options.ts'
@@ -106,7 +107,7 @@ async function print({ cluster, machine, group, ranges, options }: Run): Promise
   const formatter = await formatterChoice(form, () => {}).make(machine, () => {})
   const decoder =
     output === 'pretty' || options.registry !== undefined
-      ? await decoderOf(options, machine, (text) =>
+      ? await openDecoder(options, machine, (text) =>
           stderr.write(`jackdaw: ${terminalText(text)}\n`),
         )
       : null

@@ -6,16 +6,17 @@ import { answeringBrokers } from '../../../cluster/brokers.ts'
 import { registryIdsPath } from '../../../cluster/home.ts'
 import { runningRegistry } from '../../../cluster/registry.ts'
 import { authorityPath, securedAddresses, securedIdentity } from '../../../cluster/secure.ts'
-import { portOf } from '../../../host/listen-on.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { Callers, type RegistryLogin } from '../../../registry/server/callers.ts'
 import { idMemory } from '../../../registry/server/id-memory.ts'
 import { serveHandedRegistry, serveRegistry } from '../../../registry/server/serve.ts'
 import { openAdmin } from '../../connect/admin.ts'
-import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
+import { withNamedCluster } from '../../connect/cluster.ts'
+import { javaSettings } from '../../local/client-settings.ts'
 import { Options } from '../../options/options.ts'
+import { parseListenPort } from '../../options/port.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine, type Signal, silent } from '../../run/machine.ts'
-import { javaSettings } from '../client-config/client-config.ts'
 
 export interface RegistryOptions extends ConnectOptions {
   readonly port?: string
@@ -34,7 +35,7 @@ export async function registry(
   { machine, host, home }: Context,
   { port, host: address, readOnly = false, ...options }: RegistryOptions,
 ): Promise<number> {
-  const ports = port === undefined ? usualPorts : [portOf(port)]
+  const ports = port === undefined ? usualPorts : [parseListenPort(port)]
   const isOfHome = options.cluster === undefined && options.bootstrapServer === undefined
   const mayExist = isOfHome && port === undefined && address === undefined && !readOnly
   const ended = new Promise<Signal>((resolve) => machine.onSignal(resolve))

@@ -4,9 +4,9 @@ import { ClusterError } from '../../../cluster/brokers.ts'
 import { makeTemporaryFolder } from '../../../host/private-folder.ts'
 import { type PrivateCluster, startAttachedCluster } from '../../local/attached-cluster.ts'
 import { librdkafkaQueue } from '../../local/librdkafka-queue.ts'
+import { newBrokerIds } from '../../local/start.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine } from '../../run/machine.ts'
-import { newBrokerIds } from '../start/start.ts'
 
 export interface RunOptions {
   readonly brokers?: string
@@ -128,7 +128,7 @@ async function readLogin(
   user: string,
 ): Promise<ClientSettings> {
   const { clientConfigs, javaSettings, loginOf, variablesOf } = await import(
-    '../client-config/client-config.ts'
+    '../../local/client-settings.ts'
   )
   const login = loginOf(at, user)
   const ofSpring = javaSettings(login).map(([name, value]) => [

@@ -2,10 +2,8 @@
 
 import { lineChanges } from '../../../base/line-changes.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
-import { parseContent } from '../../../registry/client/parse-schema.ts'
-import type { SchemaRegistry, SchemaVersion } from '../../../registry/client/schema-registry.ts'
+import { verdictsOn } from '../../../registry/client/compare-versions.ts'
 import { findVersion, linesOf } from '../../../registry/client/versions.ts'
-import { type Difference, SchemaError } from '../../../schemas/format.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
 import type { Machine } from '../../run/machine.ts'
 
@@ -35,45 +33,4 @@ export async function compareSchemas(
           ]),
         ]
   machine.stdout.write(`${lines.map(terminalText).join('\n')}\n`)
-}
-
-export interface ReaderVerdict {
-  /** Whether one version can read the records of the other. */
-  readonly text: string
-  /** Why it cannot, and what would help. */
-  readonly faults: readonly string[]
-}
-
-export async function verdictsOn(
-  registry: SchemaRegistry,
-  older: SchemaVersion,
-  newer: SchemaVersion,
-): Promise<ReaderVerdict[]> {
-  if (older.schemaType !== newer.schemaType) {
-    const text = `version ${older.version} is ${older.schemaType}, version ${newer.version} ${newer.schemaType}`
-    return [{ text, faults: [] }]
-  }
-  const isLenient = (await registry.getSettings(older.subject)).compatibilityPolicy === 'LENIENT'
-  try {
-    const [old, young] = [await parseContent(registry, older), await parseContent(registry, newer)]
-    return [
-      verdict([newer, older], young.differencesFrom(old, { reader: 'new', isLenient })),
-      verdict([older, newer], old.differencesFrom(young, { reader: 'old', isLenient })),
-    ]
-  } catch (error) {
-    if (!(error instanceof SchemaError)) throw error
-    return [{ text: `the schemas cannot be compared: ${error.message}`, faults: [] }]
-  }
-}
-
-function verdict(
-  [reader, writer]: readonly [SchemaVersion, SchemaVersion],
-  differences: readonly Difference[],
-): ReaderVerdict {
-  const faults = differences.flatMap(({ isCompatible, advice }) => (isCompatible ? [] : [advice]))
-  const verb = faults.length === 0 ? 'can' : 'cannot'
-  return {
-    text: `version ${reader.version} ${verb} read records of version ${writer.version}`,
-    faults,
-  }
 }

@@ -3,9 +3,9 @@ import { deferred } from '../../../base/deferred.ts'
 import { ClusterError } from '../../../cluster/brokers.ts'
 import { AttachedCommands } from '../../../library/attached-commands.ts'
 import { type PrivateCluster, startAttachedCluster } from '../../local/attached-cluster.ts'
+import { newBrokerIds } from '../../local/start.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
-import { newBrokerIds } from './start.ts'
 
 export interface AttachedStartOptions {
   readonly brokers?: string
@@ -57,7 +57,7 @@ export async function startAttached(
   )
   try {
     machine.stdout.write(`${JSON.stringify(introduction({ cluster, login }))}\n`)
-    introduced.resolve(new AttachedCommands(cluster, machine))
+    introduced.resolve(new AttachedCommands(cluster))
     const signal = await ended
     return signal === null ? 0 : exitCodeOf[signal]
   } finally {

@@ -1,7 +1,7 @@
 import { brokerIds, isSupervised, statusOf, stopBrokers } from '../../../cluster/brokers.ts'
 import { brokersNamed } from '../../local/ids.ts'
+import { start } from '../../local/start.ts'
 import type { Context } from '../../run/context.ts'
-import { start } from '../start/start.ts'
 
 export async function stop(context: Context, named: readonly string[] = []): Promise<void> {
   const { machine, host, home } = context

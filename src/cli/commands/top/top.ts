@@ -1,13 +1,14 @@
 /** `jackdaw top`: shows a cluster on the whole screen of a terminal. */
 import type { Cluster } from '../../../client/cluster.ts'
 import { type FullScreen, openFullScreen } from '../../../host/full-screen.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { localBrokers } from '../../../inspect/local-brokers.ts'
 import type { ClusterView, LocalBrokers } from '../../../inspect/types.ts'
 import { Watch } from '../../../inspect/watch.ts'
 import type { RecordDecoder } from '../../../record-json/record-view.ts'
-import { decoderOf } from '../../../registry/client/record-schemas.ts'
-import { type ConnectOptions, withNamedCluster } from '../../connect/cluster.ts'
+import { withNamedCluster } from '../../connect/cluster.ts'
 import type { RecordsOptions } from '../../connect/find-registry.ts'
+import { openDecoder } from '../../connect/record-decoder.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine } from '../../run/machine.ts'
 import { withoutStart } from '../../run/without-start.ts'
@@ -41,7 +42,7 @@ export async function top(
       const isScreen = stdin.isTerminal && stdout.isTerminal && env.TERM !== 'dumb'
       if (isScreen) {
         stderr.isOpen = false
-        const decoder = await decoderOf(options, withoutStart(machine), () => {})
+        const decoder = await openDecoder(options, withoutStart(machine), () => {})
         return await showConsole({ machine, cluster, where: options, decoder, watch, local })
       }
       stdout.write(plainTables(await waitForRates(watch)))

@@ -1,8 +1,9 @@
 /** Finds the clusters that the page can show, and answers its calls for one of them. */
+
 import { knownRoots, runningClusters } from '../../../cluster/ports.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { localBrokers } from '../../../inspect/local-brokers.ts'
 import { Watch } from '../../../inspect/watch.ts'
-import { decoderOf } from '../../../registry/client/record-schemas.ts'
 import type { ClusterChoice } from '../../../ui/api.ts'
 import { accessCalls } from '../../../ui/server/access-calls.ts'
 import { clusterCalls } from '../../../ui/server/cluster-calls.ts'
@@ -12,8 +13,10 @@ import { groupCalls } from '../../../ui/server/group-calls.ts'
 import { messageCalls } from '../../../ui/server/message-calls.ts'
 import { schemaCalls } from '../../../ui/server/schema-calls.ts'
 import { whyCalls } from '../../../ui/server/why-calls.ts'
-import { type ConnectOptions, openNamedCluster, withPlainErrors } from '../../connect/cluster.ts'
+import { openNamedCluster, withPlainErrors } from '../../connect/cluster.ts'
 import type { RecordsOptions } from '../../connect/find-registry.ts'
+import { findRegistryOfRecords } from '../../connect/find-registry.ts'
+import { openDecoder } from '../../connect/record-decoder.ts'
 import { readClusters } from '../../connect/settings/named-clusters.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { type Context, context as contextOf } from '../../run/context.ts'
@@ -35,7 +38,7 @@ export async function openCluster(
   const machine = withoutStart(context.machine)
   return withPlainErrors(async () => {
     const cluster = await openNamedCluster(context.machine, options)
-    const decoder = await decoderOf(options, machine, () => {}).catch((error) => {
+    const decoder = await openDecoder(options, machine, () => {}).catch((error) => {
       cluster.close()
       throw error
     })
@@ -47,7 +50,7 @@ export async function openCluster(
       ...clusterCalls({ cluster, watch, local, permission }),
       ...messageCalls(cluster, decoder),
       ...groupCalls(cluster),
-      ...schemaCalls(options, machine),
+      ...schemaCalls(() => findRegistryOfRecords(options, machine)),
       ...accessCalls(cluster, local === null ? null : context),
       ...whyCalls(cluster, options),
     }

@@ -2,15 +2,16 @@
 import { join } from 'node:path'
 import { stateFolder } from '../../../cluster/home.ts'
 import { openBrowser } from '../../../host/browser.ts'
-import { listenOn, portOf } from '../../../host/listen-on.ts'
+import { listenOn } from '../../../host/listen-on.ts'
 import { systemRandom } from '../../../host/random.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { Clusters } from '../../../ui/server/clusters.ts'
 import { browsersFile, KnownBrowsers } from '../../../ui/server/known-browsers.ts'
 import { readPageFiles } from '../../../ui/server/page-files.ts'
 import { startWebServer } from '../../../ui/server/web-server.ts'
-import type { ConnectOptions } from '../../connect/cluster.ts'
 import type { RecordsOptions } from '../../connect/find-registry.ts'
 import { refused } from '../../errors/tool-error.ts'
+import { parseListenPort } from '../../options/port.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'
 import { allClusters, isLocal, openCluster, openOther } from './open-cluster.ts'
@@ -29,7 +30,7 @@ const usualPorts = Array.from({ length: 10 }, (_, index) => 9900 + index)
 /** Runs until Ctrl-C. */
 export async function ui(context: Context, options: UiOptions): Promise<number> {
   const { machine } = context
-  const port = options.port === undefined ? null : portOf(options.port)
+  const port = options.port === undefined ? null : parseListenPort(options.port)
   const ended = new Promise<Signal>((resolve) => machine.onSignal(resolve))
   const isReadOnly = options.readOnly ?? false
   const first = await openCluster(context, options)

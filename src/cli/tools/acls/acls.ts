@@ -7,7 +7,8 @@ import {
   matchesAcl,
   patternTypes,
 } from '../../../protocol/acls.ts'
-import { exceptionText, javaError, ofRequest, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
+import { exceptionText, javaError, ofRequest, textOf } from '../../errors/exceptions.ts'
 import { withHelp } from '../../errors/reports.ts'
 import { ToolError, usageError } from '../../errors/tool-error.ts'
 import { principalsOf } from '../../options/principals.ts'
@@ -45,7 +46,7 @@ const noFileNote = 'Did not load any properties since the property file is not s
 function failure(error: unknown): ToolError {
   const cause = ofRequest(error)
   const stdout = `Error while executing ACL command: ${textOf(cause)}\n${exceptionText(cause)}\n`
-  return new ToolError(sentenceOf(cause), { output: { stdout }, cause })
+  return new ToolError(describeError(cause), { output: { stdout }, cause })
 }
 
 const actions: { readonly [A in Action]: (run: Run) => Promise<void> } = { add, remove, list }

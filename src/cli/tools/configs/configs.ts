@@ -1,12 +1,7 @@
 import type { Cluster } from '../../../client/cluster.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import { unknownConfigHint } from '../../connect/settings/unknown-config.ts'
-import {
-  exceptionOf,
-  exceptionText,
-  illegalArgument,
-  sentenceOf,
-  textOf,
-} from '../../errors/exceptions.ts'
+import { exceptionOf, exceptionText, illegalArgument, textOf } from '../../errors/exceptions.ts'
 import { ToolError, usageError } from '../../errors/tool-error.ts'
 import { refuseTogether } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
@@ -58,7 +53,7 @@ function failure(error: unknown, { argv }: Machine): ToolError {
   const stderr = isArgument
     ? `${textOf(error)}\n`
     : `Error while executing config command with args '${argv.join(' ')}'\n${exceptionText(error)}`
-  const sentence = sentenceOf(error)
+  const sentence = describeError(error)
   return new ToolError(sentence, {
     output: { stderr },
     hint: unknownConfigHint(sentence) ?? undefined,

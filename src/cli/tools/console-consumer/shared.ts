@@ -1,8 +1,9 @@
 /** What the console consumer and the console share consumer have in common. */
 
 import { terminalText } from '../../../base/terminal-text.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import { recordsOptions } from '../../connect/records-options.ts'
-import { isException, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { isException, textOf } from '../../errors/exceptions.ts'
 import { isClosedPipe, refused, ToolError } from '../../errors/tool-error.ts'
 import type { FormatterChoice } from '../../formatters/choice.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
@@ -22,11 +23,11 @@ export function reportsOf(logger: string) {
     failure(error: unknown, { clock }: Machine): ToolError {
       const what = 'Unknown error when running consumer: '
       const stderr = logEvent(clock, 'ERROR', what, { logger, error })
-      return new ToolError(sentenceOf(error), { output: { stderr }, cause: error })
+      return new ToolError(describeError(error), { output: { stderr }, cause: error })
     },
     log(machine: Machine, message: string, error: unknown): void {
       const { stderr, clock } = machine
-      if (isForPerson(machine)) stderr.write(`${sentenceOf(error)}\n`)
+      if (isForPerson(machine)) stderr.write(`${describeError(error)}\n`)
       else stderr.write(logEvent(clock, 'ERROR', message, { logger, error }))
     },
   }
@@ -57,10 +58,10 @@ export async function schemasFor(
   }
   const arePrinted = properties === undefined && (form === 'pretty' || registry !== undefined)
   if (!arePrinted && !options.has('where') && !options.has('grep')) return null
-  const { decoderOf } = await import('../../../registry/client/record-schemas.ts')
+  const { openDecoder } = await import('../../connect/record-decoder.ts')
   const name = commandName(tool, machine)
   const from = { ...recordsOptions(options), ...(properties && { properties }) }
-  const decoder = await decoderOf(from, machine, (reason) =>
+  const decoder = await openDecoder(from, machine, (reason) =>
     machine.stderr.write(`${name}: ${terminalText(reason)}\n`),
   )
   return { decoder, arePrinted }

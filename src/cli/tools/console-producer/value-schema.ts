@@ -1,7 +1,11 @@
 /** `--schema`: writes values with a schema of the registry. */
+
 import { basename } from 'node:path'
+import { UserError } from '../../../base/user-error.ts'
 import type { Input } from '../../../host/stdio.ts'
 import { parseContent } from '../../../registry/client/parse-schema.ts'
+import { registerContent } from '../../../registry/client/register.ts'
+import { readSchema } from '../../../registry/client/schema-file.ts'
 import {
   RegistryError,
   type SchemaRegistry,
@@ -9,9 +13,8 @@ import {
   versionMissing,
 } from '../../../registry/client/schema-registry.ts'
 import { SchemaError } from '../../../schemas/format.ts'
-import { readSchema, registerContent } from '../../commands/schemas/check.ts'
 import { findRegistryOfRecords, type RecordsOptions } from '../../connect/find-registry.ts'
-import { refused, ToolError } from '../../errors/tool-error.ts'
+import { refused } from '../../errors/tool-error.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { CutLines, Cutter } from './reader/parts.ts'
 import { kafkaException } from './reader/reader.ts'
@@ -97,7 +100,7 @@ export async function checkedInput(input: Input, cutter: Cutter): Promise<Input>
       } catch (error) {
         isOver = true
         input.pause()
-        const isFault = error instanceof ToolError
+        const isFault = error instanceof UserError
         reject(isFault ? kafkaException(`${error.message}. Nothing was sent.`) : error)
       }
     }

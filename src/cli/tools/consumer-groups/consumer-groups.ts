@@ -1,7 +1,8 @@
 import { re2 } from '../../../base/re2.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import { withCluster } from '../../connect/admin.ts'
 import { findServer, type Server } from '../../connect/server.ts'
-import { sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { textOf } from '../../errors/exceptions.ts'
 import { uncaught } from '../../errors/reports.ts'
 import { isFinal, ToolError } from '../../errors/tool-error.ts'
 import { type Action, ensureSensible, isLagReport } from '../../groups/checks.ts'
@@ -50,7 +51,7 @@ async function run(machine: Machine): Promise<number> {
 function notKnown(error: unknown): unknown {
   if (isFinal(error)) return error
   const output = { stderr: `${textOf(error)}\n` }
-  return new ToolError(sentenceOf(error), { output, code: 2, cause: error })
+  return new ToolError(describeError(error), { output, code: 2, cause: error })
 }
 
 function validateRegex(options: Options, { stdout }: Machine): void {

@@ -5,8 +5,9 @@ import {
   type UpgradeType,
   updateFeatures,
 } from '../../../client/admin/features.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { javaText, sentenceOf, textOf, wrapErrors } from '../../errors/exceptions.ts'
+import { javaText, textOf, wrapErrors } from '../../errors/exceptions.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import { left } from '../../java/text.ts'
 
@@ -191,7 +192,7 @@ function parserFailure(error: ToolError): ToolError {
   const isServer = /^one of the arguments --bootstrap-server/.test(error.message)
   const missing = 'You must specify either --bootstrap-controller or --bootstrap-server.'
   // If a person gets another sentence than a script, the parser's own error is the cause.
-  const fault = isServer ? missing : sentenceOf(error.cause ?? error)
+  const fault = isServer ? missing : describeError(error.cause ?? error)
   const stderr = `Command line error: ${fault}. ${helpHint}`
   return new ToolError(isServer ? missing : error.message, { output: { stderr }, cause: error })
 }
@@ -199,7 +200,7 @@ function parserFailure(error: ToolError): ToolError {
 function failure(error: unknown): ToolError {
   const isOfController = error instanceof KafkaError && error.error === 'MISMATCHED_ENDPOINT_TYPE'
   const stderr = `${isOfController ? javaText(error) : textOf(error)}\n`
-  return new ToolError(sentenceOf(error), { output: { stderr }, cause: error })
+  return new ToolError(describeError(error), { output: { stderr }, cause: error })
 }
 
 export const featuresTool = commandTool(featuresDeclaration, {

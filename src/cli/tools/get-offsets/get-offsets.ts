@@ -4,8 +4,9 @@ import { listTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { orThrow } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
-import { exceptionOf, javaError, javaText, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { exceptionOf, javaError, javaText, textOf } from '../../errors/exceptions.ts'
 import { traced } from '../../errors/reports.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import { ensureAddresses, requireOptions } from '../../options/checks.ts'
@@ -47,7 +48,7 @@ export const getOffsets = adminTool<Wanted>(getOffsetsDeclaration, {
 
 function inOneLine(error: unknown): ToolError {
   const stderr = `${lead}${textOf(error)}\n`
-  return new ToolError(sentenceOf(error), { output: { stderr }, cause: error })
+  return new ToolError(describeError(error), { output: { stderr }, cause: error })
 }
 
 /** Parses --time: one of Kafka's names, or a time in any other form that people write. */

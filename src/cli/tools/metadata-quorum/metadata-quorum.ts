@@ -1,12 +1,12 @@
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import { addRaftVoter, describeQuorum, removeRaftVoter } from '../../../client/admin/quorum.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import { readProperties } from '../../connect/settings/file.ts'
 import {
   exceptionOf,
   illegalArgument,
   isException,
   ofRequest,
-  sentenceOf,
   textOf,
 } from '../../errors/exceptions.ts'
 import { terse, traced } from '../../errors/reports.ts'
@@ -93,7 +93,7 @@ function directoryOf(text: string): string {
 function failure(error: unknown): unknown {
   if (exceptionOf(error) === 'java.nio.file.NoSuchFileException') {
     return terse(
-      illegalArgument(`Properties file ${textOf(error)} does not exists!`, sentenceOf(error)),
+      illegalArgument(`Properties file ${textOf(error)} does not exists!`, describeError(error)),
     )
   }
   return traced(ofRequest(error))

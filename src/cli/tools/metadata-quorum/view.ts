@@ -1,5 +1,6 @@
 import { zeroUuid } from '../../../base/uuid.ts'
 import type { Endpoint, Quorum, QuorumReplica } from '../../../client/admin/quorum.ts'
+import { prettyTable } from '../../output/columns.ts'
 import type { Shown } from '../../output/show.ts'
 
 export type QuorumStatus = {
@@ -130,15 +131,4 @@ export function shownReplicas(
       aligns: ['right', 'left', 'right', 'right', 'right', 'right', 'left'],
     }),
   }
-}
-
-/**
- * The table of Kafka's newer tools: each column is as wide as its longest value, and a tab follows
- * it.
- */
-export function prettyTable(rows: readonly (readonly string[])[]): string {
-  const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)))
-  return rows
-    .map((row) => `${row.map((cell, i) => `${cell.padEnd(widths[i]!)}\t`).join('')}\n`)
-    .join('')
 }

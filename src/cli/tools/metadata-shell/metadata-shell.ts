@@ -3,7 +3,8 @@ import { terminalText } from '../../../base/terminal-text.ts'
 import { DirectoryLocked, lockDirectory } from '../../../host/directory-lock.ts'
 import { systemDisk } from '../../../host/disk.ts'
 import { fileExists } from '../../../host/files.ts'
-import { exceptionText, javaError, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
+import { exceptionText, javaError, textOf } from '../../errors/exceptions.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import { parseCommand } from '../../options/argparse.ts'
 import { askedHelp } from '../../options/help.ts'
@@ -85,5 +86,5 @@ function ensureUnused(directory: string): void {
 
 function failure(cause: unknown): ToolError {
   const stderr = `Unexpected error: ${textOf(cause) ?? ''}\n${exceptionText(cause)}`
-  return new ToolError(sentenceOf(cause), { output: { stderr }, cause })
+  return new ToolError(describeError(cause), { output: { stderr }, cause })
 }

@@ -1,5 +1,6 @@
+import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { exceptionText, executionError, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { exceptionText, executionError, textOf } from '../../errors/exceptions.ts'
 import { uncaught } from '../../errors/reports.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import { jsonLine } from '../../output/json.ts'
@@ -16,7 +17,7 @@ import { verify } from './verify.ts'
 function failure(cause: unknown): ToolError {
   const error = isOfController(cause) ? executionError(cause) : cause
   const stdout = `Error: ${textOf(error)}\n${exceptionText(error)}\n`
-  return new ToolError(sentenceOf(error), { output: { stdout }, cause: error })
+  return new ToolError(describeError(error), { output: { stdout }, cause: error })
 }
 
 // The first request fails with this error if the address belongs to a controller and the action

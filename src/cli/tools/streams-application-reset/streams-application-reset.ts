@@ -1,4 +1,5 @@
 import { listTopics } from '../../../client/admin/topics.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import {
   exceptionText,
@@ -6,17 +7,16 @@ import {
   illegalArgument,
   javaError,
   javaText,
-  sentenceOf,
   wrapErrors,
 } from '../../errors/exceptions.ts'
 import { withHelp } from '../../errors/reports.ts'
 import { ToolError, usageError } from '../../errors/tool-error.ts'
 import { ensureOneScenario } from '../../groups/checks.ts'
 import { adminOf, type Run } from '../../groups/requests.ts'
+import { deleteInternalTopics, isNamedAsInternal } from '../../groups/streams-topics.ts'
 import type { Options } from '../../options/options.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
-import { deleteInternalTopics, isNamedAsInternal } from '../streams-groups/internal-topics.ts'
 import { streamsApplicationResetDeclaration } from './declaration.ts'
 import { ensureStopped } from './members.ts'
 import { listText, moveOffsets, scenarios, topicsIn } from './offsets.ts'
@@ -46,7 +46,7 @@ export const streamsApplicationReset = adminTool(streamsApplicationResetDeclarat
   },
   failure(error) {
     const output = { stderr: `ERROR: ${javaText(error)}\n${exceptionText(error)}` }
-    return new ToolError(sentenceOf(error), { output, cause: error })
+    return new ToolError(describeError(error), { output, cause: error })
   },
   parserFailure: withHelp,
 })
@@ -90,7 +90,7 @@ async function deleteTopics({ options, admin, machine }: Run, topics: readonly s
   for (const { topic, error } of failures) {
     stderr.write(
       isForPerson(machine)
-        ? `${topic}: ${sentenceOf(error)}\n`
+        ? `${topic}: ${describeError(error)}\n`
         : `ERROR: deleting topic ${topic}\n${exceptionText(executionError(error))}`,
     )
   }

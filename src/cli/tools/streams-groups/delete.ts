@@ -1,18 +1,19 @@
-import { javaText, sentenceOf } from '../../errors/exceptions.ts'
-import { type Deletion, deleteAll, plainDeletions } from '../../groups/delete.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
+import { javaText } from '../../errors/exceptions.ts'
+import { chooseDeletable, type Deletion, deleteAll, plainDeletions } from '../../groups/delete.ts'
 import type { Run } from '../../groups/requests.ts'
+import { deleteInternalTopics } from '../../groups/streams-topics.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { failureCode } from '../../run/machine.ts'
-import { chooseDeletable } from '../share-groups/delete.ts'
-import { deleteInternalTopics, internalTopicsOf } from './internal-topics.ts'
+import { internalTopicsOf } from './internal-topics.ts'
 import { describeGroup } from './requests.ts'
 
 /** `--delete`. */
 export async function deleteGroups(run: Run): Promise<number> {
   const { options, admin, machine } = run
   const form = chosenForm(options, machine)
-  const describe = form === 'table' ? sentenceOf : javaText
+  const describe = form === 'table' ? describeError : javaText
   const say = (text: string) => (form === 'json' ? machine.stderr : machine.stdout).write(text)
   const { refused, left } = await chooseDeletable(run, 'streams', describe)
   // Only the topology names the internal topics, and it is deleted with the group.

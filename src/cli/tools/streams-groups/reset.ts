@@ -1,8 +1,9 @@
 import { describeStreamsGroups } from '../../../client/admin/streams-groups.ts'
 import { done } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
-import { executionError, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { executionError, textOf } from '../../errors/exceptions.ts'
 import { refused, usageError } from '../../errors/tool-error.ts'
 import { selectGroups } from '../../groups/list-by-type.ts'
 import { type Describe, type Run, readCommittedOffsets } from '../../groups/requests.ts'
@@ -11,11 +12,12 @@ import { ensurePartitions, namedPartitions } from '../../groups/reset/partitions
 import { type GroupTarget, plainPlan } from '../../groups/reset/plan.ts'
 import { commit, exportText, planTargets, refuseLive } from '../../groups/reset/reset.ts'
 import { resetTimeOnce } from '../../groups/reset/time.ts'
+import { deleteInternalTopics, isNamedAsInternal } from '../../groups/streams-topics.ts'
 import { plainLines } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { failureCode, isForPerson } from '../../run/machine.ts'
-import { deleteInternalTopics, internalTopicsOf, isNamedAsInternal } from './internal-topics.ts'
+import { internalTopicsOf } from './internal-topics.ts'
 import { describeGroup, inputTopicsOf, readInputOffsets } from './requests.ts'
 
 /** `--reset-offsets`: plans new offsets for each group, and commits them with `--execute`. */
@@ -112,7 +114,7 @@ async function deleteState(group: string, { options, admin, machine }: Run): Pro
   const why =
     error.error === 'UNKNOWN_TOPIC_OR_PARTITION'
       ? 'because the topics do not exist.'
-      : `due to ${isForPerson(machine) ? sentenceOf(error) : textOf(executionError(error))}`
+      : `due to ${isForPerson(machine) ? describeError(error) : textOf(executionError(error))}`
   say(`\nError: Deleting internal topics for group '${group}' failed ${why}\n`)
   return false
 }

@@ -1,5 +1,6 @@
+import { describeError } from '../../../protocol/describe-error.ts'
 import { unknownConfigHint } from '../../connect/settings/unknown-config.ts'
-import { javaError, sentenceOf } from '../../errors/exceptions.ts'
+import { javaError } from '../../errors/exceptions.ts'
 import { executionFailure, traced } from '../../errors/reports.ts'
 import { isFinal, type ToolError } from '../../errors/tool-error.ts'
 import type { Options } from '../../options/options.ts'
@@ -51,7 +52,7 @@ function executing(cause: unknown, { clock }: Machine): ToolError {
     what: 'topic',
     logger: 'org.apache.kafka.tools.TopicCommand',
     clock,
-    hint: unknownConfigHint(sentenceOf(cause)) ?? undefined,
+    hint: unknownConfigHint(describeError(cause)) ?? undefined,
   })
 }
 

@@ -2,10 +2,10 @@ import { KafkaError } from '../../../protocol/errors.ts'
 import { illegalArgument, textOf } from '../../errors/exceptions.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import type { Options } from '../../options/options.ts'
+import { prettyTable } from '../../output/columns.ts'
 import { adminTopicRefusedEvent } from '../../output/log.ts'
 import type { Shown } from '../../output/show.ts'
 import type { Machine } from '../../run/machine.ts'
-import { prettyTable } from '../metadata-quorum/view.ts'
 
 /** One value in all output formats. `none` is the sentence for an empty table. */
 export const shownTable = (

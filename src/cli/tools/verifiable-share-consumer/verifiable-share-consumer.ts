@@ -3,12 +3,13 @@ import { orThrow } from '../../../client/result.ts'
 import type { ShareRun } from '../../../client/share/share-run.ts'
 import type { Acknowledged } from '../../../client/share/share-session.ts'
 import type { ShareConsumer } from '../../../client/share-consumer.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { ensureTopic } from '../../connect/missing-topics.ts'
 import { findServer } from '../../connect/server.ts'
 import { readArgumentFile } from '../../connect/settings/argument-file.ts'
 import { openShareConsumer } from '../../connect/share-consumer.ts'
-import { illegalArgument, isException, sentenceOf, textOf } from '../../errors/exceptions.ts'
+import { illegalArgument, isException, textOf } from '../../errors/exceptions.ts'
 import { uncaught } from '../../errors/reports.ts'
 import { isClosedPipe } from '../../errors/tool-error.ts'
 import { parseCommand, serverMissing } from '../../options/argparse.ts'
@@ -179,7 +180,7 @@ class Run {
     const text = 'Error during processing, terminating share consumer process: '
     machine.stderr.write(
       isForPerson(machine)
-        ? `${declaration.name}: ${sentenceOf(error)}\n`
+        ? `${declaration.name}: ${describeError(error)}\n`
         : logEvent(machine.clock, 'ERROR', text, { logger, error }),
     )
     this.#code ??= failureCode(machine)

@@ -1,7 +1,7 @@
 /** Which requests the server of `jackdaw ui` answers. The tests send them without a browser. */
 import http from 'node:http'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { hostCheck } from '../../../../src/ui/server/guard.ts'
+import { hostCheck } from '../../../../src/host/http-hosts.ts'
 import { KnownBrowsers } from '../../../../src/ui/server/known-browsers.ts'
 import { startWebServer, type WebServer } from '../../../../src/ui/server/web-server.ts'
 

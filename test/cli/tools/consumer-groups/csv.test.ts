@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { sentenceOf } from '../../../../src/cli/errors/exceptions.ts'
 import {
   csvRows,
   csvText,
@@ -7,6 +6,7 @@ import {
   readShort,
   readTable,
 } from '../../../../src/cli/groups/reset/csv.ts'
+import { describeError } from '../../../../src/protocol/describe-error.ts'
 
 test.each([
   { topic: 'orders', text: 'orders,0,5\n', why: 'a plain name' },
@@ -125,7 +125,7 @@ test.each([
   },
 ])('at a terminal, an error has its line number: $says', ({ text, says }) => {
   const error = thrownBy(() => readLong(readTable(text)))
-  expect(sentenceOf(error)).toBe(says)
+  expect(describeError(error)).toBe(says)
 })
 
 function thrownBy(act: () => unknown): unknown {

@@ -1,12 +1,13 @@
 /** Finds the schema that the properties of Confluent's console producers name. */
 import { readTextFile } from '../../../../host/files.ts'
+import { describeError } from '../../../../protocol/describe-error.ts'
 import { parseContent } from '../../../../registry/client/parse-schema.ts'
 import type { SchemaContent, SchemaRegistry } from '../../../../registry/client/schema-registry.ts'
 import { type Schema, SchemaError, type SchemaType } from '../../../../schemas/format.ts'
 import type { SchemaReference } from '../../../../schemas/guid.ts'
 import { registryFailure, serializationError } from '../../../connect/confluent-tools.ts'
 import { readNamed } from '../../../connect/settings/file.ts'
-import { configError, javaError, notNumber, sentenceOf } from '../../../errors/exceptions.ts'
+import { configError, javaError, notNumber } from '../../../errors/exceptions.ts'
 import { isJavaInteger } from '../../../java/numbers.ts'
 import type { Machine } from '../../../run/machine.ts'
 
@@ -73,7 +74,7 @@ function givenText(name: string, properties: ReadonlyMap<string, string>): strin
     return readNamed(file, readTextFile)
   } catch (error) {
     const text = `Error reading schema from ${file}`
-    throw configError(text, `${text}: ${sentenceOf(error)}`)
+    throw configError(text, `${text}: ${describeError(error)}`)
   }
 }
 

@@ -1,6 +1,6 @@
 import { membersOf, withoutBlanks } from '../../../../record-json/json-text.ts'
 import { isRecordJson, readRecordJson } from '../../../../record-json/record-json.ts'
-import { headOf } from '../../../../registry/client/encode-value.ts'
+import { encodeValue, headOf } from '../../../../registry/client/encode-value.ts'
 import { DataError, type SchemaCodec } from '../../../../schemas/format.ts'
 import type { CutLines, Cutter } from './parts.ts'
 import { kafkaException } from './reader.ts'
@@ -86,23 +86,3 @@ const oneLine = (json: string): string => (/[\n\r]/.test(json) ? withoutBlanks(j
 
 const framed = (id: number, data: Uint8Array): string =>
   Buffer.concat([headOf(id), data]).toString('base64')
-
-/**
- * A string may be the value, or its JSON: a value on the command line is a string, and so are those
- * of `jackdaw consume --output jsonl`.
- */
-export function encodeValue(json: string, codec: SchemaCodec): Uint8Array | null {
-  const content = json.startsWith('"') ? (JSON.parse(json) as string) : null
-  if (content === null) return codec.encode(json, 'plain')
-  const [first, second] = /^\s*[[{]/.test(content) ? [content, json] : [json, content]
-  try {
-    return codec.encode(first, 'plain')
-  } catch (error) {
-    if (!(error instanceof DataError)) throw error
-    try {
-      return codec.encode(second, 'plain')
-    } catch {
-      throw error
-    }
-  }
-}

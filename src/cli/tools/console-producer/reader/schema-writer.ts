@@ -3,9 +3,9 @@ import { readVarint } from '../../../../base/varint.ts'
 import type { Header } from '../../../../protocol/batch/headers.ts'
 import { headOf } from '../../../../registry/client/encode-value.ts'
 import { parseContent } from '../../../../registry/client/parse-schema.ts'
+import { registerContent } from '../../../../registry/client/register.ts'
 import { DataError, type Schema } from '../../../../schemas/format.ts'
 import { ValidationError } from '../../../../schemas/json/validate/failure.ts'
-import { registerContent } from '../../../commands/schemas/check.ts'
 import {
   codecOf,
   formatNames,

@@ -1,12 +1,12 @@
-import { replacesListeners } from '../../../cluster/addresses.ts'
-import { type BrokerProcess, brokerIds, ClusterError, statusOf } from '../../../cluster/brokers.ts'
-import { securityPath } from '../../../cluster/home.ts'
-import { isPort, portMax, portNote } from '../../../cluster/ports.ts'
-import { brokersMax } from '../../../cluster/properties.ts'
-import { plannedRegistryUrl, runningRegistry } from '../../../cluster/registry.ts'
-import { startBrokers } from '../../../cluster/start.ts'
-import { brokersNamed } from '../../local/ids.ts'
-import type { Context } from '../../run/context.ts'
+import { replacesListeners } from '../../cluster/addresses.ts'
+import { type BrokerProcess, brokerIds, ClusterError, statusOf } from '../../cluster/brokers.ts'
+import { securityPath } from '../../cluster/home.ts'
+import { isPort, portMax, portNote } from '../../cluster/ports.ts'
+import { brokersMax } from '../../cluster/properties.ts'
+import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
+import { startBrokers } from '../../cluster/start.ts'
+import type { Context } from '../run/context.ts'
+import { brokersNamed } from './ids.ts'
 
 export interface StartOptions {
   readonly override?: readonly string[]
@@ -36,7 +36,7 @@ export async function start(
   const topics =
     apply === undefined
       ? null
-      : (await import('../../../operations/apply/apply.ts')).applyLater({ host }, apply)
+      : (await import('../../operations/apply/apply.ts')).applyLater({ host }, apply)
   const before = new Set(
     statusOf(host, home)
       .filter(({ state }) => state === 'running')
@@ -88,17 +88,14 @@ export async function start(
   for (const line of (await topics?.apply(home, brokerProcesses)) ?? [])
     machine.stdout.write(`${line}\n`)
   if (known.length > 0 && before.size === 0) {
-    await (await import('../../local/old-records.ts')).warnOfOldRecords(
-      { machine },
-      brokerProcesses,
-    )
+    await (await import('./old-records.ts')).warnOfOldRecords({ machine }, brokerProcesses)
   }
 }
 
 /** Loads the code for certificates only if the home has secured listeners. Most homes have none. */
 async function loadSecuredAddresses({ host, home }: Pick<Context, 'host' | 'home'>) {
   if (host.disk.stat(securityPath(home, '')) === null) return []
-  return (await import('../../../cluster/secure.ts')).securedAddresses(host, home)
+  return (await import('../../cluster/secure.ts')).securedAddresses(host, home)
 }
 
 export function newBrokerIds(brokers = '1'): number[] {

@@ -1,51 +1,10 @@
-/** What a person sees of a move. Its stages go to stdout, progress and obstacles to stderr. */
+/** The longer messages of a migration. */
+
 import { relative } from 'node:path'
-import { plainWord } from '../../../base/shell-word.ts'
-import { terminalText } from '../../../base/terminal-text.ts'
-import type { Graduation } from '../../../cluster/graduation.ts'
-import { isLoopback } from '../../../cluster/node-files.ts'
-import { addressText } from '../../../wire/address.ts'
-import type { Machine } from '../../run/machine.ts'
-
-export class Report {
-  readonly #machine: Machine
-  readonly #said = new Set<string>()
-  #obstacle = ''
-  /** The line of progress on the terminal; empty if there is none. */
-  #progress = ''
-
-  constructor(machine: Machine) {
-    this.#machine = machine
-  }
-
-  /** Prints each text once, because a move may come back to a step. */
-  say(text: string): void {
-    if (this.#said.has(text)) return
-    this.#said.add(text)
-    this.clear()
-    this.#machine.stdout.write(`${text.split('\n').map(terminalText).join('\n')}\n`)
-  }
-
-  obstacle(text: string): void {
-    if (text === this.#obstacle) return
-    this.#obstacle = text
-    this.clear()
-    this.#machine.stderr.write(`jackdaw: ${terminalText(text)}\n`)
-  }
-
-  progress(text: string): void {
-    const { stderr } = this.#machine
-    if (!stderr.isTerminal || text === this.#progress) return
-    // A line that wraps could not be erased again.
-    stderr.write(`\r\x1b[K${text.slice(0, Math.max(stderr.columns() - 1, 0))}`)
-    this.#progress = text
-  }
-
-  clear(): void {
-    if (this.#progress !== '') this.#machine.stderr.write('\r\x1b[K')
-    this.#progress = ''
-  }
-}
+import { plainWord } from '../../base/shell-word.ts'
+import type { Graduation } from '../../cluster/graduation.ts'
+import { isLoopback } from '../../cluster/node-files.ts'
+import { addressText } from '../../wire/address.ts'
 
 /** `node 2`, `nodes 4, 5, 6` */
 export const named = (what: string, ids: readonly number[]): string =>

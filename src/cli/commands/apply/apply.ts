@@ -1,0 +1,52 @@
+/** `jackdaw apply` */
+
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import {
+  hasSchemas,
+  keptText,
+  planApply,
+  readFileWithSchemas,
+} from '../../../operations/apply/apply.ts'
+import type { SchemaRegistry } from '../../../registry/client/schema-registry.ts'
+import { connectWords, withNamedCluster } from '../../connect/cluster.ts'
+import { withRegistryOf } from '../../connect/cluster-registry.ts'
+import type { Context } from '../../run/context.ts'
+
+export interface ApplyOptions extends ConnectOptions {
+  /** Show the changes without making them. */
+  readonly plan?: boolean
+  /** The address of the schema registry. */
+  readonly registry?: string
+  readonly prune?: boolean
+  readonly recreate?: boolean
+}
+
+const exitCodes = { done: 0, wouldChange: 2 }
+
+export async function apply(
+  context: Context,
+  path: string,
+  options: ApplyOptions,
+): Promise<number> {
+  const file = readFileWithSchemas(path)
+  const { machine, host, home } = context
+  const { stdout, stderr } = machine
+  return withNamedCluster(machine, options, async (cluster) => {
+    const { plan, prune, recreate } = options
+    const run = async (registry: SchemaRegistry | null) => {
+      const configs = machine.commands.of('configs') + connectWords(options)
+      const at = { host, home, path, registry, prune, recreate, configs }
+      const prepared = await planApply(cluster, file, at)
+      const { lines, kept, notes } = prepared
+      for (const line of lines) stdout.write(`${line}\n`)
+      if (lines.length === 0) stdout.write(`nothing to change for ${path}\n`)
+      if (kept.length > 0) stderr.write(`jackdaw: ${keptText(kept, path)}\n`)
+      for (const note of notes) stderr.write(`jackdaw: ${note}\n`)
+      if (plan) return lines.length === 0 ? exitCodes.done : exitCodes.wouldChange
+      await prepared.execute()
+      if (lines.length > 0) stdout.write(`applied ${path}\n`)
+      return exitCodes.done
+    }
+    return hasSchemas(file) ? withRegistryOf(cluster, options, context, run) : run(null)
+  })
+}

@@ -1,0 +1,128 @@
+/** `jackdaw copy` */
+import {
+  type CopyOptions,
+  type CopyRequest,
+  copyCluster,
+  previewSample,
+} from '../../../operations/copy/copy.ts'
+import type { CopyReporter } from '../../../operations/copy/reporter.ts'
+import { oneTopic } from '../../../operations/copy/topics.ts'
+import type { Interruption } from '../../../operations/copy/transfer.ts'
+import { journalTopic } from '../../../operations/journal-topic.ts'
+import type { RegistryServer } from '../../../registry/client/schema-registry.ts'
+import { registryServers } from '../../connect/find-registry.ts'
+import type { NamedCluster } from '../../connect/settings/named-clusters.ts'
+import { refused } from '../../errors/tool-error.ts'
+import { columns } from '../../output/columns.ts'
+import { Progress } from '../../output/progress.ts'
+import { TerminalReporter } from '../../output/terminal-reporter.ts'
+import type { Context } from '../../run/context.ts'
+import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
+import { clustersOf, type SideOptions, withSide } from './sides.ts'
+import { type SliceOptions, sliceOf } from './slice.ts'
+
+type CommandOptions = CopyOptions &
+  SliceOptions &
+  SideOptions & {
+    readonly all?: boolean
+    /** The topic's name in the target, if it differs. */
+    readonly as?: string
+    readonly fromRegistry?: string
+    readonly toRegistry?: string
+    readonly schemas?: boolean
+  }
+
+class TerminalCopyReporter extends TerminalReporter implements CopyReporter {
+  trackRecords(records: number): Progress | null {
+    return this.machine.stderr.isTerminal ? new Progress(this.machine, { records }) : null
+  }
+
+  table(rows: readonly (readonly string[])[]): void {
+    this.machine.stdout.write(columns(rows))
+  }
+}
+
+export async function copy(
+  context: Context,
+  topic: string | undefined,
+  options: CommandOptions,
+): Promise<number> {
+  const machine: Machine = { ...context.machine, verb: 'copy' }
+  const { clock } = machine
+  const one = chooseTopic(topic, options)
+  const slice = sliceOf(options, clock.now())
+  const { from, to } = clustersOf(options, machine)
+  const isSample = one !== null && to === null
+  const reporter = new TerminalCopyReporter(machine, 'jackdaw copy')
+  const at = { home: options.home, machine }
+  let signal: Signal | null = null
+  const watchInterruption = () => {
+    const interruption: Interruption = { isRequested: false, wake() {} }
+    machine.onSignal((received) => {
+      signal = received
+      interruption.isRequested = true
+      interruption.wake()
+    })
+    return interruption
+  }
+  return withSide(from, at, async (source) => {
+    // Neither a misspelt topic nor a dry run starts the local cluster.
+    const origin = one === null ? null : await oneTopic(source, one.topic)
+    if (origin !== null && isSample && options.dryRun) {
+      reporter.info(await previewSample(source, origin, slice))
+      return 0
+    }
+    return withSide(to, at, async (target) => {
+      const registries =
+        options.schemas === false
+          ? null
+          : {
+              from: await findRegistryServers(from, options.fromRegistry, machine),
+              to: await findRegistryServers(to, options.toRegistry, machine),
+            }
+      const isComplete = await copyCluster(
+        { source, target },
+        {
+          one,
+          isSample,
+          slice,
+          options,
+          registries,
+          local: context,
+          reporter,
+          clock,
+          watchInterruption,
+        },
+      )
+      if (signal !== null) return exitCodeOf[signal]
+      return isComplete ? 0 : 1
+    })
+  })
+}
+
+function chooseTopic(
+  topic: string | undefined,
+  { all = false, as }: CommandOptions,
+): CopyRequest['one'] {
+  if (topic === undefined && !all) throw refused('which topic? Give its name, or --all')
+  if (topic !== undefined && all) throw refused('give a topic or --all, not both')
+  if (all && as !== undefined) throw refused('--as names one topic: it cannot stand beside --all')
+  if ((as ?? topic) === journalTopic) {
+    throw refused(
+      `${journalTopic} notes what has been copied; --as NAME gives the copy another name`,
+    )
+  }
+  return topic === undefined ? null : { topic, name: as ?? topic }
+}
+
+/** Null if no registry is specified. SCHEMA_REGISTRY_URL applies to the local cluster only. */
+async function findRegistryServers(
+  profile: NamedCluster | null,
+  registry: string | undefined,
+  machine: Machine,
+): Promise<RegistryServer[] | null> {
+  if (registry !== undefined) return registryServers({ registry }, machine)
+  if (profile === null) return machine.env.SCHEMA_REGISTRY_URL ? registryServers({}, machine) : null
+  const hasRegistry = profile.settings.has('schema.registry.url')
+  return hasRegistry ? registryServers({ cluster: profile.name }, machine) : null
+}

@@ -1,0 +1,60 @@
+/** `jackdaw export` */
+import { UserError } from '../../../base/user-error.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { type ExportedTopics, exportCluster } from '../../../operations/export/export.ts'
+import { readTopicSchemas, type TopicSchemas } from '../../../operations/export/export-schemas.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { withNamedCluster } from '../../connect/cluster.ts'
+import { withRegistryOf } from '../../connect/cluster-registry.ts'
+import {
+  isOfThisMachine,
+  isRegistryNamed,
+  type RecordsOptions,
+} from '../../connect/find-registry.ts'
+import type { Context } from '../../run/context.ts'
+
+export interface ExportOptions extends ConnectOptions {
+  /** The address of the schema registry. */
+  readonly registry?: string
+  /** With the configurations of brokers and groups, the quotas, the ACLs and the users. */
+  readonly all?: boolean
+}
+
+export async function exportTopics(context: Context, options: ExportOptions): Promise<void> {
+  const { machine } = context
+  await withNamedCluster(machine, options, async (cluster) => {
+    const file = await exportCluster(cluster, {
+      includesSettings: options.all ?? false,
+      readSchemas: (topics) => readSchemas(cluster, { ...topics, options, context }),
+    })
+    machine.stdout.write(file)
+  })
+}
+
+interface Exported extends ExportedTopics {
+  readonly options: RecordsOptions
+  readonly context: Context
+}
+
+/** By topic. Topics without a schema are missing. */
+async function readSchemas(
+  cluster: Cluster,
+  { names, hasOwnSchemas, options, context }: Exported,
+): Promise<ReadonlyMap<string, TopicSchemas>> {
+  const { registry: address } = options
+  const { machine } = context
+  if (!isRegistryNamed(options, machine) && !hasOwnSchemas && isOfThisMachine(options))
+    return new Map()
+  try {
+    return await withRegistryOf(cluster, options, context, async (registry) =>
+      registry === null ? new Map() : readTopicSchemas(registry, names),
+    )
+  } catch (error) {
+    // Only who names a registry relies on it.
+    const isForeseen = error instanceof UserError || error instanceof KafkaError
+    if (address !== undefined || !isForeseen) throw error
+    machine.stderr.write(`jackdaw: exported without schemas: ${error.message}\n`)
+    return new Map()
+  }
+}

@@ -1,0 +1,70 @@
+/** `jackdaw graduate` */
+
+import { ClusterError } from '../../../cluster/brokers.ts'
+import { isPort, portMax } from '../../../cluster/ports.ts'
+import { migrate } from '../../../operations/graduate/graduate.ts'
+import { TerminalReporter } from '../../output/terminal-reporter.ts'
+import type { Context } from '../../run/context.ts'
+import { exitCodeOf, type Signal } from '../../run/machine.ts'
+
+export interface GraduateOptions {
+  readonly to?: readonly string[]
+  readonly from?: boolean
+  readonly back?: boolean
+  readonly host?: string
+  readonly port?: string
+  readonly secure?: boolean
+  readonly throttle?: string
+  readonly replicationFactor?: string
+  readonly yes?: boolean
+}
+
+/** As for `apply --plan`: something would change. */
+const unconfirmedExitCode = 2
+
+export async function graduate(context: Context, options: GraduateOptions): Promise<number> {
+  const { machine } = context
+  if ([options.to, options.from, options.back].filter(Boolean).length > 1) {
+    throw new ClusterError('--to, --from and --back exclude each other')
+  }
+  const migration = { ...options, port: parsePort(options.port), limits: parseLimits(options) }
+  const reporter = new TerminalReporter(machine, 'jackdaw')
+  const interrupted = new Promise<Signal>((resolve) => machine.onSignal(resolve))
+  const outcome = await migrate(context, migration, { reporter, interrupted })
+  if (outcome === 'done') return 0
+  if (outcome === 'unconfirmed') return unconfirmedExitCode
+  reporter.progress(null)
+  // The terminal has echoed ^C.
+  machine.stderr.write('\n')
+  reporter.warn(
+    'the cluster works as it is. "jackdaw graduate" goes on, "jackdaw graduate --back" turns back',
+  )
+  return exitCodeOf[outcome]
+}
+
+const units = ['b', 'kb', 'mb', 'gb']
+
+function parseLimits({ throttle, replicationFactor }: GraduateOptions) {
+  const limits: { throttle?: number; replicationFactor?: number } = {}
+  if (throttle !== undefined) {
+    const [, count, unit = 'b'] =
+      /^(\d{1,12}(?:\.\d+)?) ?([kmg]?b)?$/.exec(throttle.toLowerCase()) ?? []
+    limits.throttle = Math.round(Number(count) * 1000 ** units.indexOf(unit))
+    if (!(limits.throttle >= 1 && Number.isSafeInteger(limits.throttle))) {
+      throw new ClusterError(`--throttle takes a size such as 50MB, not "${throttle}"`)
+    }
+  }
+  if (replicationFactor !== undefined) {
+    if (!/^[1-9]\d*$/.test(replicationFactor)) {
+      throw new ClusterError(`--replication-factor takes a number, not "${replicationFactor}"`)
+    }
+    limits.replicationFactor = Number(replicationFactor)
+  }
+  return limits
+}
+
+function parsePort(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined
+  if (isPort(Number(text))) return Number(text)
+  throw new ClusterError(`--port takes a number from 1 to ${portMax}, not "${text}"`)
+}

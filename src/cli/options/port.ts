@@ -1,0 +1,9 @@
+import { refused } from '../errors/tool-error.ts'
+
+const portMax = 65_535
+
+export function parseListenPort(text: string): number {
+  const port = Number(text)
+  if (/^\d+$/.test(text) && port <= portMax) return port
+  throw refused(`--port takes a number from 0 to ${portMax}, not "${text}"`)
+}

@@ -1,0 +1,45 @@
+import { terminalText } from '../../base/terminal-text.ts'
+import type { Reporter } from '../../operations/reporter.ts'
+import { hasTerminal, type Machine } from '../run/machine.ts'
+import { confirm } from './confirm.ts'
+
+/** Prints results to stdout, and warnings and progress to stderr. */
+export class TerminalReporter implements Reporter {
+  protected readonly machine: Machine
+  readonly #command: string
+  #status: string | null = null
+
+  /** Warnings start with `command`. */
+  constructor(machine: Machine, command: string) {
+    this.machine = machine
+    this.#command = command
+  }
+
+  info(...lines: string[]): void {
+    this.progress(null)
+    this.machine.stdout.write(formatLines(lines))
+  }
+
+  warn(...lines: string[]): void {
+    this.progress(null)
+    this.machine.stderr.write(`${this.#command}: ${formatLines(lines)}`)
+  }
+
+  progress(line: string | null): void {
+    const { stderr } = this.machine
+    if (!stderr.isTerminal || line === this.#status) return
+    this.#status = line
+    // A line that wraps can't be erased.
+    stderr.write(`\r\x1b[K${terminalText(line ?? '').slice(0, Math.max(stderr.columns() - 1, 0))}`)
+  }
+
+  async confirm(question: string): Promise<boolean | null> {
+    const { machine } = this
+    if (!machine.stdin.isTerminal || !hasTerminal(machine)) return null
+    this.progress(null)
+    return confirm(machine, terminalText(question))
+  }
+}
+
+const formatLines = (lines: readonly string[]): string =>
+  lines.map((line) => `${terminalText(line)}\n`).join('')

@@ -1,0 +1,7 @@
+/** How the user selected the cluster. Suggested commands repeat these options. */
+export interface ConnectOptions {
+  readonly home?: string
+  readonly cluster?: string
+  readonly bootstrapServer?: string
+  readonly commandConfig?: string
+}

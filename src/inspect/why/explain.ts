@@ -1,0 +1,86 @@
+/** Diagnoses a topic, a group or a cluster, and suggests commands that fix it. */
+
+import { plainWord } from '../../base/shell-word.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { Cluster } from '../../client/cluster.ts'
+import type { ConnectOptions } from '../connect-options.ts'
+import type { Answer } from './cause.ts'
+import { causesOf, goodNews } from './causes.ts'
+import { readFacts } from './read-facts.ts'
+
+/** Long enough to see two commits of a consumer, if the brokers have no history. */
+const patienceMs = 12_000
+
+/** The one answer of `why`, `doctor`, `top` and `ui`. `options` only shape its commands. */
+export async function explain(
+  cluster: Cluster,
+  asked: string | null,
+  options: ConnectOptions & { readonly patienceMs?: number },
+): Promise<Answer> {
+  const facts = await readFacts(cluster, asked, { patienceMs: options.patienceMs ?? patienceMs })
+  const topic = facts.topics.find(({ isInternal }) => !isInternal)?.name ?? null
+  return {
+    causes: causesOf(facts).map((each) => ({
+      ...each,
+      command: commandText(each.command, options),
+    })),
+    news: goodNews(facts),
+    possible: asked === null ? [] : possibilities(topic, options),
+  }
+}
+
+/** Uses connections of its own, because a fetch of the console that waits would delay it. */
+export async function explainInConsole(
+  { settings }: Cluster,
+  asked: string | null,
+  options: ConnectOptions,
+): Promise<Answer> {
+  const cluster = new Cluster({ ...settings, warn: () => {} })
+  try {
+    return await explain(cluster, asked, options)
+  } finally {
+    cluster.close()
+  }
+}
+
+/** What no broker can see, and the commands that check it. */
+export function possibilities(topic: string | null, options: ConnectOptions): Answer['possible'] {
+  return [
+    {
+      text: 'a producer or a consumer with the address of another cluster',
+      command: 'jackdaw doctor HOST:PORT',
+    },
+    {
+      text: 'a producer that writes to another topic or partition',
+      command: commandText(['top'], options),
+    },
+    ...(topic === null
+      ? []
+      : [
+          {
+            text: 'a handler that drops records; here you see whether they arrive',
+            command: commandText(['consume', topic], options),
+          },
+        ]),
+  ]
+}
+
+/** These verbs do not take the address of a cluster. */
+const localVerbs = ['start', 'resume', 'doctor', 'clusters']
+
+/** A command for the same cluster, ready to paste. */
+export function commandText(words: readonly string[], options: ConnectOptions): string {
+  const { home, cluster, bootstrapServer, commandConfig } = options
+  const isLocal = localVerbs.includes(words[0]!)
+  const where = Object.entries({
+    '--home': home,
+    ...(isLocal
+      ? {}
+      : {
+          '--cluster': cluster,
+          '--bootstrap-server': bootstrapServer,
+          '--command-config': commandConfig,
+        }),
+  }).flatMap(([name, value]) => (value === undefined ? [] : [name, value]))
+  return terminalText(['jackdaw', ...words, ...where].map(plainWord).join(' '))
+}

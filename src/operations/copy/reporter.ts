@@ -1,0 +1,8 @@
+import type { Reporter } from '../reporter.ts'
+
+export interface CopyReporter extends Reporter {
+  /** Starts a progress display. Null if nobody would see it. */
+  trackRecords(total: number): { add(records: number, bytes: number): void; clear(): void } | null
+  /** The first row is the header. */
+  table(rows: readonly (readonly string[])[]): void
+}
