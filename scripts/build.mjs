@@ -27,16 +27,33 @@ const options = {
 
 await import('./ts.mjs')
 const { toolNames } = await import('../src/cli/tools.ts')
+const { confluentTools } = await import('../src/cli/tools/confluent.ts')
 const commands = {
   jackdaw: 'src/cli/main.ts',
   broker: 'src/broker/entry.ts',
-  ...Object.fromEntries(toolNames.map((name) => [name, `src/cli/tools/${name}/main.ts`])),
+  ...Object.fromEntries(toolNames.map((name) => [name, `tool:${name}`])),
   // What `import … from 'jackdaw'` gives; see below.
   library: 'src/library/index.ts',
 }
 
+/** Generates the entry point of each tool. */
+const toolEntries = {
+  name: 'tool-entries',
+  setup(builder) {
+    builder.onResolve({ filter: /^tool:/ }, ({ path }) => ({
+      path: path.slice(5),
+      namespace: 'tool',
+    }))
+    builder.onLoad({ filter: /./, namespace: 'tool' }, ({ path }) => ({
+      contents: `import { runTool } from './run/run-tool.ts'\n${entryText(path)}`,
+      resolveDir: join(root, 'src', 'cli'),
+    }))
+  },
+}
+
 const { outputFiles, metafile } = await build({
   ...options,
+  plugins: [toolEntries],
   absWorkingDir: root,
   entryPoints: commands,
   outdir: dist,
@@ -89,6 +106,14 @@ for (const name of before) {
 }
 console.log(`dist: ${Object.keys(commands).join(', ')}`)
 
+function entryText(name) {
+  if (Object.hasOwn(confluentTools, name)) {
+    return `import { confluentTools } from './tools/confluent.ts'
+      confluentTools['${name}'].loadTool().then((tool) => runTool(tool))`
+  }
+  return `import { tool } from './tools/${name}/${name}.ts'\nrunTool(tool)`
+}
+
 async function packageText(name) {
   const { outputFiles } = await build({
     ...options,
@@ -113,7 +138,7 @@ function chunksOf({ outputs }) {
       bytes,
       isCommand: entryPoint !== undefined && entryPoint === commands[name],
       // Confluent's console tools are Kafka's with other defaults.
-      isVariant: name.includes('-console-'),
+      isVariant: Object.hasOwn(confluentTools, name),
       imports: imported('import-statement'),
       lazyImports: imported('dynamic-import'),
     }

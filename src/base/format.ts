@@ -1,4 +1,4 @@
-/** Formats numbers for the terminal and the page. */
+/** Formats numbers, sizes and times for people. */
 import { durationText } from './duration.ts'
 
 /** Shown for unknown values. */

@@ -1,8 +1,11 @@
 import type { ToolDeclaration } from './options/declare.ts'
+import { type ConfluentName, confluentTools } from './tools/confluent.ts'
 import { toolNames } from './tools.ts'
 
 /** Loads the declaration of a tool without the tool itself. */
 export async function loadDeclaration(name: string): Promise<ToolDeclaration> {
+  if (Object.hasOwn(confluentTools, name))
+    return confluentTools[name as ConfluentName].loadDeclaration()
   const file: object = await import(`./tools/${name}/declaration.ts`)
   const found = Object.values(file).find(isDeclaration)
   if (found === undefined) throw new Error(`${name} declares nothing`)

@@ -5,16 +5,16 @@
 
 import { type Shorthand, short, toolWords } from './program/shorthands.ts'
 import { runTool, systemMachine } from './run/run-tool.ts'
-import { toolNamed } from './tools.ts'
+import { findTool } from './tools.ts'
 
-if (process.argv[2] === 'help' && toolNamed(process.argv[3] ?? '') !== undefined) {
+if (process.argv[2] === 'help' && findTool(process.argv[3] ?? '') !== undefined) {
   // Each tool has its own help.
   process.argv.splice(2, 2, process.argv[3]!, '--help')
 }
 const machine = systemMachine('jackdaw')
 const named = process.argv[2] ?? ''
 const shorthand = Object.hasOwn(short, named) ? short[named] : undefined
-const tool = toolNamed(named)
+const tool = findTool(named)
 if (shorthand !== undefined && ['--help', '-h'].includes(machine.argv[1] ?? '')) {
   void printShorthandHelp(shorthand)
 } else if (shorthand !== undefined) {
@@ -22,7 +22,7 @@ if (shorthand !== undefined && ['--help', '-h'].includes(machine.argv[1] ?? ''))
   void shorthand.load().then((tool) => runTool(tool, named))
 } else if (tool !== undefined) {
   passOn(machine.argv.slice(1))
-  void tool()
+  void tool().then((loaded) => runTool(loaded))
 } else {
   void import('./program/program.ts').then(async ({ runVerb }) =>
     process.exit(await runVerb(machine)),

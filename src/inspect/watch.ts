@@ -3,6 +3,7 @@
  * offsets. In the other order, a lag could be too small. Each round measures everything on the
  * screen and a part of the rest, which limits the load on the brokers.
  */
+
 import { describeAnyAtCoordinator } from '../client/admin/any-groups.ts'
 import { type BrokerDeliveries, sendDescribeDeliveries } from '../client/admin/deliveries.ts'
 import { isShareGroup, sendListGroups } from '../client/admin/list-groups.ts'
@@ -10,34 +11,30 @@ import { recordTimes } from '../client/admin/record-times.ts'
 import { type ShareOffset, shareOffsetsAtCoordinator } from '../client/admin/share-groups.ts'
 import { Cluster } from '../client/cluster.ts'
 import { fetchCommitted } from '../client/committed.ts'
-import type { TopicMetadata } from '../client/metadata-cache.ts'
 import { partitionKey } from '../client/topic-partition.ts'
 import { within } from '../client/within.ts'
 import type { Cancel, Clock } from '../host/clock.ts'
 import { describeLogDirs } from '../protocol/apis/describe-log-dirs.ts'
 import { describeQuorum } from '../protocol/apis/describe-quorum.ts'
-import { listOffsets } from '../protocol/apis/list-offsets.ts'
 import { KafkaError } from '../protocol/errors.ts'
-import { consumer, debuggingConsumer } from '../protocol/replica-ids.ts'
+import { debuggingConsumer } from '../protocol/replica-ids.ts'
 import type { Connection } from '../wire/connection.ts'
 import { Brokers } from './brokers.ts'
+import { buildView } from './build-view.ts'
 import { Events } from './events.ts'
 import { GroupSamples } from './group-samples.ts'
 import { type Position, shareProgressOf } from './groups/positions.ts'
 import { readPast } from './past.ts'
-import { isSilence, outageOf, problemsOf } from './problems.ts'
-import { stepMs } from './series.ts'
-import { isInternalTopic, type OffsetOf, TopicSamples } from './topic-samples.ts'
+import { outageOf } from './problems.ts'
+import { earliest, latest, ledBy, readOffsetsOn, requestTimeoutMs } from './read-offsets.ts'
+import { TopicSamples } from './topic-samples.ts'
 import type {
-  BrokerView,
   ClusterView,
   Focus,
   GroupDetail,
-  GroupView,
   LocalBroker,
   LocalBrokers,
   TopicDetail,
-  TopicView,
 } from './types.ts'
 
 export interface WatchOptions {
@@ -57,7 +54,6 @@ const groupsPerRound = 50
 /** How often to measure sizes and start offsets, which change slowly. */
 const slowMs = 10_000
 const agesTimeoutMs = 1000
-const requestTimeoutMs = 10_000
 /** How often to measure the age of a group's unread records. */
 const agesMs = 3000
 const agedPartitionsMax = 20
@@ -526,79 +522,21 @@ export class Watch {
   }
 
   #build(): ClusterView {
-    const { cache } = this.#cluster
-    const topics = sortedViews<TopicView>(this.#topics.values(), ({ name }) => name)
-    const isSilent = this.#failure !== null && isSilence(this.#failure)
-    const controllerId = isSilent ? null : this.#controllerId
-    const brokers = this.#brokerViews(controllerId)
-    const now = this.#clock.now()
-    this.#events.brokers(now, brokers)
-    this.#events.controller(now, this.#controllerId)
-    return {
-      at: isSilent ? this.#answeredAt : now,
-      isSilent,
-      clusterId: cache.clusterId ?? '',
+    return buildView({
       name: this.#options.name,
-      controllerId,
       isLocal: this.#options.local !== null,
-      brokers,
-      topics,
-      groups: sortedViews<GroupView>(this.#groups.values(), ({ id }) => id),
-      problems: problemsOf({
-        brokers,
-        topics,
-        controllerId,
-        failure: this.#failure,
-        isReady: cache.clusterId !== null,
-      }),
-      events: this.#events.latest,
-      stepMs,
-    }
-  }
-
-  #brokerViews(controllerId: number | null): BrokerView[] {
-    const counts = new Map<number, { leads: number; replicas: number; behind: number }>()
-    const countOf = (id: number) => {
-      let count = counts.get(id)
-      if (count === undefined) {
-        count = { leads: 0, replicas: 0, behind: 0 }
-        counts.set(id, count)
-      }
-      return count
-    }
-    const { brokers } = this.#cluster.cache
-    for (const id of [...brokers.keys(), ...this.#local.map((each) => each.id)]) countOf(id)
-    for (const { metadata } of this.#topics.values()) {
-      if (isInternalTopic(metadata)) continue
-      for (const { leaderId, replicas, isr } of metadata.partitions) {
-        if (leaderId >= 0) countOf(leaderId).leads++
-        for (const id of replicas) {
-          const count = countOf(id)
-          count.replicas++
-          if (!isr.includes(id)) count.behind++
-        }
-      }
-    }
-    return [...counts]
-      .sort(([a], [b]) => a - b)
-      .map(([id, count]): BrokerView => {
-        const known = brokers.get(id)
-        const local = this.#local.find((each) => each.id === id)
-        const [, host = known?.host ?? '', port = known?.port ?? 0] =
-          /^(.*):(\d+)$/.exec(local?.address ?? '') ?? []
-        const isReachable = known !== undefined && this.#brokers.failureOf(id) === null
-        return {
-          id,
-          host,
-          port: Number(port),
-          rack: known?.rack ?? null,
-          state: local?.state ?? (isReachable ? 'running' : 'unreachable'),
-          isController: id === controllerId,
-          ...count,
-          bytes: bytesOf(this.#sizes.get(id)),
-          canSignal: local !== undefined,
-        }
-      })
+      cache: this.#cluster.cache,
+      topics: this.#topics,
+      groups: this.#groups,
+      sizes: this.#sizes,
+      local: this.#local,
+      connections: this.#brokers,
+      events: this.#events,
+      controllerId: this.#controllerId,
+      failure: this.#failure,
+      answeredAt: this.#answeredAt,
+      now: this.#clock.now(),
+    })
   }
 }
 
@@ -609,60 +547,3 @@ type Offsets = { readonly committed: Committed; readonly shared: Shared }
 const none: string[] = []
 
 const metadataTopic = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-
-const latest = -1n
-const earliest = -2n
-
-/** The partitions of these topics that the broker leads. */
-function ledBy(topics: Iterable<TopicSamples>, id: number): Map<string, number[]> {
-  const led = new Map<string, number[]>()
-  for (const { metadata } of topics) {
-    const own = partitionsLedBy(metadata, id)
-    if (own.length > 0) led.set(metadata.name, own)
-  }
-  return led
-}
-
-const partitionsLedBy = ({ partitions }: TopicMetadata, id: number): number[] =>
-  partitions.filter(({ leaderId }) => leaderId === id).map(({ partition }) => partition)
-
-/** Partitions with an error are left out. */
-async function readOffsetsOn(
-  connection: Connection,
-  partitions: ReadonlyMap<string, readonly number[]>,
-  timestamp: bigint,
-  replicaId = consumer,
-): Promise<Map<string, OffsetOf[]>> {
-  if (partitions.size === 0) return new Map()
-  const { topics } = await connection.call(listOffsets, {
-    replicaId,
-    isolationLevel: 0,
-    topics: [...partitions].map(([name, list]) => ({
-      name,
-      partitions: list.map((partitionIndex) => ({ partitionIndex, timestamp })),
-    })),
-    timeoutMs: requestTimeoutMs,
-  })
-  return new Map(
-    topics.map(({ name, partitions: list }) => [
-      name,
-      list.flatMap(({ errorCode, partitionIndex, offset }) =>
-        errorCode === 0 && offset >= 0n ? [{ partition: partitionIndex, offset }] : [],
-      ),
-    ]),
-  )
-}
-
-function sortedViews<V>(samples: Iterable<{ view(): V }>, nameOf: (view: V) => string): V[] {
-  const views = [...samples].map((each) => each.view())
-  return views.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
-}
-
-function bytesOf(
-  sizes: ReadonlyMap<string, ReadonlyMap<number, bigint>> | undefined,
-): bigint | null {
-  if (sizes === undefined) return null
-  let sum = 0n
-  for (const ofTopic of sizes.values()) for (const size of ofTopic.values()) sum += size
-  return sum
-}

@@ -1,4 +1,5 @@
 /** Opens `__cluster_metadata-0`: a partition like the others, but opened before them. */
+
 import { metadataTopicId } from '../base/uuid.ts'
 import { DirectorySyncError, type Disk } from '../host/disk.ts'
 import type { BrokerConfigs } from '../protocol/configs/effective.ts'
@@ -8,7 +9,7 @@ import { cleanShutdownFile } from './directories/directory-files.ts'
 import type { LogDirectory } from './directories/log-directory.ts'
 import { metadataTopic } from './directories/names.ts'
 import type { PartitionFolders } from './directories/partition-folders.ts'
-import { metadataLogConfig } from './metadata-log-config.ts'
+import { type LogConfig, logConfig } from './log-config.ts'
 import type { PartitionLog } from './partition-log.ts'
 
 interface MetadataLogOptions {
@@ -85,5 +86,24 @@ function leaderIn(disk: Disk, path: string): number | null {
     return parseQuorumState(Buffer.from(disk.readFile(path)).toString()).value.leaderId
   } catch {
     return null
+  }
+}
+
+/**
+ * The configuration of the metadata log. It has no retention and no periodic flush: the quorum
+ * deletes records that a snapshot covers, and flushes when the protocol requires it.
+ */
+function metadataLogConfig(settings: BrokerConfigs): LogConfig {
+  return {
+    ...logConfig((name) => settings.topic().get(name)),
+    cleanupPolicies: ['delete'],
+    segmentBytes: settings.get('metadata.log.segment.bytes'),
+    segmentMs: Number(settings.get('metadata.log.segment.ms')),
+    segmentJitterMs: 0,
+    retentionMs: -1,
+    retentionBytes: -1,
+    flushMessages: Number.POSITIVE_INFINITY,
+    flushMs: Number.POSITIVE_INFINITY,
+    compression: 'producer',
   }
 }

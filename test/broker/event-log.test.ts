@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { logGroupEvent } from '../../src/broker/groups/event-log.ts'
-import { silentLogger } from '../../src/broker/logger.ts'
 import type { HistoryEvent } from '../../src/groups/history-events.ts'
+import { silentLogger } from '../support/silent-logger.ts'
 
 const member = { memberId: 'c1', instanceId: null, clientId: 'c', clientHost: '/127.0.0.1' }
 const shares = {

@@ -2,9 +2,9 @@ import { appendFileSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { silentLogger } from '../../src/broker/logger.ts'
 import { type GivenUpNote, GivenUpNotes } from '../../src/broker/share/partitions/given-up-notes.ts'
 import { systemDisk } from '../../src/host/disk.ts'
+import { silentLogger } from '../support/silent-logger.ts'
 
 let folder: string
 let opened: GivenUpNotes | null = null

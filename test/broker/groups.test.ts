@@ -7,7 +7,6 @@ import { deferred } from '../../src/base/deferred.ts'
 import { Settings } from '../../src/broker/configs/settings.ts'
 import type { CoordinatorJournal, JournalRecord } from '../../src/broker/coordinators/journal.ts'
 import { GroupCoordinator } from '../../src/broker/groups/group-coordinator.ts'
-import { silentLogger } from '../../src/broker/logger.ts'
 import type { CommitEvent, HeartbeatEvent } from '../../src/groups/events.ts'
 import type { Clock } from '../../src/host/clock.ts'
 import { emptyDelta } from '../../src/metadata/delta.ts'
@@ -15,6 +14,7 @@ import { emptyImage, type MetadataImage } from '../../src/metadata/image.ts'
 import { KafkaError } from '../../src/protocol/errors.ts'
 import { heartbeatEvent, joinEvent } from '../groups/consumer/consumer-client.ts'
 import { topicId } from '../groups/harness.ts'
+import { silentLogger } from '../support/silent-logger.ts'
 
 /** A journal in memory. With `isManual`, the test completes each write. */
 class Journal implements CoordinatorJournal {

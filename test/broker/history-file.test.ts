@@ -4,9 +4,10 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { History } from '../../src/broker/groups/history.ts'
 import { HistoryFile } from '../../src/broker/groups/history-file.ts'
-import { type Logger, silentLogger } from '../../src/broker/logger.ts'
+import type { Logger } from '../../src/broker/logger.ts'
 import type { HistoryEvent } from '../../src/groups/history-events.ts'
 import { systemDisk } from '../../src/host/disk.ts'
+import { silentLogger } from '../support/silent-logger.ts'
 
 let folder: string
 beforeEach(() => {

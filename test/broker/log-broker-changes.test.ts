@@ -1,8 +1,8 @@
 /** What the active controller logs when brokers are fenced, unfenced or stop. */
 import { expect, test } from 'vitest'
-import { silentLogger } from '../../src/broker/logger.ts'
 import { logBrokerChanges } from '../../src/broker/quorum/log-broker-changes.ts'
 import { type MetadataRecord, record } from '../../src/metadata/records.ts'
+import { silentLogger } from '../support/silent-logger.ts'
 
 function logged(...records: MetadataRecord[]) {
   const lines: [string, object][] = []

@@ -1,13 +1,13 @@
 /** How a broker reaches the coordinators of share partitions. */
 import { expect, test } from 'vitest'
 import { deferred } from '../../src/base/deferred.ts'
-import { silentLogger } from '../../src/broker/logger.ts'
 import type { NodeConnections } from '../../src/broker/network/node-connections.ts'
 import { NetworkPersister } from '../../src/broker/share/state/network-persister.ts'
 import { emptyImage, type TopicImage } from '../../src/metadata/image.ts'
 import { code, type ErrorName, errorName, KafkaError } from '../../src/protocol/errors.ts'
 import { SimClock } from '../sim/clock.ts'
 import { SeededRandom } from '../sim/random.ts'
+import { silentLogger } from '../support/silent-logger.ts'
 
 const topicId = 'topictopictopictopicAA'
 const key = (partition: number, groupId = 'g') => ({ groupId, topicId, partition })

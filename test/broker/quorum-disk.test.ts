@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
 import { uuidFrom } from '../../src/base/uuid.ts'
-import { silentLogger } from '../../src/broker/logger.ts'
 import { MetadataQuorum } from '../../src/broker/quorum/metadata-quorum.ts'
 import { diskFiles } from '../../src/broker/quorum/quorum-files.ts'
 import { systemClock } from '../../src/host/clock.ts'
@@ -16,6 +15,7 @@ import { createTopics } from '../../src/protocol/apis/create-topics.ts'
 import { batches } from '../../src/protocol/batch/layout.ts'
 import { BrokerConfigs } from '../../src/protocol/configs/effective.ts'
 import { makeWritable, samplesFolder as samples } from '../support/sample-directories.ts'
+import { silentLogger } from '../support/silent-logger.ts'
 
 const cleanUp: (() => void | Promise<void>)[] = []
 

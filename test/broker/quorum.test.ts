@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from 'vitest'
 import { uuidFrom } from '../../src/base/uuid.ts'
-import { silentLogger } from '../../src/broker/logger.ts'
 import { staticVoters } from '../../src/broker/quorum/bootstrap-quorum.ts'
 import { metadataBatch, readBatches } from '../../src/broker/quorum/metadata-batches.ts'
 import { MetadataQuorum } from '../../src/broker/quorum/metadata-quorum.ts'
@@ -17,6 +16,7 @@ import { deleteTopics } from '../../src/protocol/apis/delete-topics.ts'
 import { BrokerConfigs } from '../../src/protocol/configs/effective.ts'
 import type { RaftNode } from '../../src/raft/node.ts'
 import { MemoryFiles, MemoryLog } from '../support/memory-quorum.ts'
+import { silentLogger } from '../support/silent-logger.ts'
 
 const clusterId = 'q1Sh-9_ISia_zwGINzRvyQ'
 const open: MetadataQuorum[] = []

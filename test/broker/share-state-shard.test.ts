@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest'
 import { deferred } from '../../src/base/deferred.ts'
 import type { CoordinatorJournal, JournalRecord } from '../../src/broker/coordinators/journal.ts'
-import { silentLogger } from '../../src/broker/logger.ts'
 import { ShareStateShard } from '../../src/broker/share/state/shard.ts'
 import { emptyImage, type TopicImage } from '../../src/metadata/image.ts'
 import { KafkaError } from '../../src/protocol/errors.ts'
 import { SimClock } from '../sim/clock.ts'
+import { silentLogger } from '../support/silent-logger.ts'
 
 const topicId = 'topictopictopictopicAA'
 const settle = () => new Promise<void>((resolve) => setImmediate(resolve))

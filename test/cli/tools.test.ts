@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { jackdawVersion } from '../../src/base/version.ts'
 import { toolOfClass } from '../../src/cli/commands/shims/kafka-home/run-class.ts'
 import { toolGroups } from '../../src/cli/program/help.ts'
-import { toolNames } from '../../src/cli/tools.ts'
+import { toolNames, tools } from '../../src/cli/tools.ts'
 import { projectRoot } from '../support/project.ts'
 
 const read = (path: string) => readFileSync(join(projectRoot, path), 'utf8')
@@ -49,11 +49,6 @@ test('`jackdaw --version` prints the version of the package', () => {
   expect(jackdawVersion).toBe(JSON.parse(read('package.json')).version)
 })
 
-test('each tool is in the folder of its name', () => {
-  const rows = [
-    ...read('src/cli/tools.ts').matchAll(/^ {2}'?([\w-]+)'?: \(\) => import\('(.+)'\),$/gm),
-  ]
-  expect(rows.map(([, name, path]) => [name, path])).toEqual(
-    toolNames.map((name) => [name, `./tools/${name}/main.ts`]),
-  )
+test.each(Object.entries(tools))('the table loads %s under its own name', async (name, load) => {
+  expect((await load()).declaration.name).toBe(name)
 })

@@ -25,8 +25,7 @@ export const short: { readonly [verb: string]: Shorthand } = {
   consume: {
     tool: 'console-consumer',
     summary: 'print the records of a topic, for people or as JSON (--output)',
-    load: async () =>
-      (await import('../tools/console-consumer/console-consumer.ts')).consoleConsumer,
+    load: async () => (await import('../tools/console-consumer/console-consumer.ts')).tool,
     subject: 'topic',
     presets: (words, { stdout }) =>
       has(words, 'output') ? [] : ['--output', stdout.isTerminal ? 'pretty' : 'jsonl'],
@@ -46,8 +45,7 @@ export const short: { readonly [verb: string]: Shorthand } = {
   produce: {
     tool: 'console-producer',
     summary: 'write records: a value, or JSON from standard input (--input plain for text)',
-    load: async () =>
-      (await import('../tools/console-producer/console-producer.ts')).consoleProducer,
+    load: async () => (await import('../tools/console-producer/console-producer.ts')).tool,
     subject: 'topic',
     presets: (words, { stdin }) => {
       if (has(words, 'input')) return []
@@ -73,7 +71,7 @@ export const short: { readonly [verb: string]: Shorthand } = {
   lag: {
     tool: 'consumer-groups',
     summary: 'show how far a group is behind, or all groups',
-    load: async () => (await import('../tools/consumer-groups/consumer-groups.ts')).consumerGroups,
+    load: async () => (await import('../tools/consumer-groups/consumer-groups.ts')).tool,
     subject: 'group',
     presets: (words) => [
       '--describe',

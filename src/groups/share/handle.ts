@@ -1,10 +1,15 @@
 /** Handles the events of share groups, and the requests for them. */
+
+import { named } from '../consumer/describe.ts'
 import { sessionTimer } from '../consumer/timers.ts'
 import type { Step } from '../effects.ts'
+import { reply } from '../effects.ts'
 import type { GroupEvent, GroupRequest, RequestEvent, RequestId } from '../events.ts'
 import { isVacant } from '../group.ts'
+import { notDescribed } from '../refuse.ts'
 import { refuseProtocol } from '../refuse-protocol.ts'
-import { describeShare } from './describe.ts'
+import type { Topics } from '../world.ts'
+import type { DescribeShareOutcome } from './events.ts'
 import { fenceShareMember, startSessions } from './fence.ts'
 import { shareHeartbeat } from './heartbeat.ts'
 import {
@@ -17,6 +22,8 @@ import {
 import { restoreShareGroup } from './restore.ts'
 import { dropDeletedTopics, initialized } from './share-state.ts'
 import type { ShareGroup } from './state.ts'
+import { type ShareMember, shareStateOf } from './state.ts'
+import { assignorName } from './target.ts'
 
 export function handleShare(step: Step, event: GroupEvent): void {
   if ('requestId' in event) return handleRequest(step, event)
@@ -79,4 +86,34 @@ function removeMember(
 ): void {
   const member = group.members.get(memberId)
   if (member !== undefined) fenceShareMember(step, group, member, { kind: 'timed-out', reason })
+}
+
+function describeShare(step: Step, requestId: RequestId<'share-describe'>): void {
+  const { id, share } = step.group
+  if (id === '') return reply(step, requestId, notDescribed('INVALID_GROUP_ID', null))
+  if (share === null) {
+    return reply(step, requestId, notDescribed('GROUP_ID_NOT_FOUND', `Group ${id} not found.`))
+  }
+  const { topics } = step.world
+  reply(step, requestId, {
+    error: 'NONE',
+    message: null,
+    state: shareStateOf(share),
+    epoch: share.epoch,
+    targetEpoch: share.targetEpoch,
+    assignor: assignorName,
+    members: [...share.members.values()].map((member) => described(member, topics)),
+  })
+}
+
+function described(member: ShareMember, topics: Topics): DescribeShareOutcome['members'][number] {
+  return {
+    memberId: member.id,
+    rackId: member.rackId,
+    memberEpoch: member.epoch,
+    clientId: member.clientId,
+    clientHost: member.clientHost,
+    topicNames: member.topicNames,
+    assigned: named(member.assigned, topics),
+  }
 }

@@ -17,15 +17,6 @@ import {
   uuid,
 } from '../schema.ts'
 
-export const controlRecordTypeSchema = message({
-  name: 'ControlRecordTypeSchema',
-  versions: [0, 0],
-  flexible: never,
-  fields: {
-    type: int16,
-  },
-})
-
 export const endTxnMarker = message({
   name: 'EndTxnMarker',
   versions: [0, 0],

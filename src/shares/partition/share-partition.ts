@@ -1,21 +1,3 @@
-/**
- * The records of one partition that a share group works on (KIP-932), as the partition's leader
- * knows them.
- *
- *                 a member gets them                  accepted
- *      available ────────────────────▶ acquired ─────────────────────▶ acknowledged
- *          ▲                             │  │
- *          └── released, lock ended ─────┘  └── rejected, delivered too often ──▶ archived
- *
- * State is kept for ranges of offsets, so its size depends on what members do with the records and
- * not on their number. The ranges cover everything from `start` to `end`, in order and without a
- * gap or an overlap.
- *
- * A member's acknowledgement counts when it is written to the share state. Until then its records
- * are neither available nor acquired: `next` is the state that they will have.
- */
-import { assert } from '../../base/assert.ts'
-
 /** The ids are those of the share state. */
 export const recordStates = { available: 0, acquired: 1, acknowledged: 2, archived: 4 } as const
 export type RecordState = (typeof recordStates)[keyof typeof recordStates]
@@ -220,14 +202,4 @@ function isAlike(one: RecordRange, other: RecordRange): boolean {
   if (!isAvailable(one) || !isAvailable(other)) return false
   // Records that were delivered more often are handed out in the portions that they have now.
   return one.deliveryCount === other.deliveryCount && one.deliveryCount < suspiciousCountMin
-}
-
-/** Throws if the ranges do not cover everything in flight. For tests and the simulation. */
-export function checkRanges({ ranges, start, end }: SharePartition): void {
-  let next = start
-  for (const { first, last } of ranges) {
-    assert(first === next && last >= first, `a range is at ${first}–${last} instead of ${next}`)
-    next = last + 1
-  }
-  assert(next === end, `the ranges end at ${next} instead of ${end}`)
 }

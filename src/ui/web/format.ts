@@ -1,6 +1,3 @@
-/** Times and sentences as the page shows them. `view/format.ts` has the numbers. */
-import { countText } from '../../base/format.ts'
-
 const two = (value: number) => String(value).padStart(2, '0')
 
 /** In the time zone of the browser. */
@@ -16,9 +13,6 @@ export function day(at: number): string {
 }
 
 export const dateTime = (at: number): string => `${day(at)} ${clockTime(at, { withMs: true })}`
-
-export const plural = (value: number | bigint, one: string): string =>
-  `${countText(value)} ${one}${Number(value) === 1 ? '' : 's'}`
 
 /** Begins with a capital letter. */
 export const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`

@@ -9,7 +9,6 @@ import { acknowledge } from '../../../src/shares/partition/acknowledge.ts'
 import { acquire, nextAcquirable } from '../../../src/shares/partition/acquire.ts'
 import { releaseExpired, releaseMember } from '../../../src/shares/partition/release.ts'
 import {
-  checkRanges,
   type ExhaustedRecords,
   openSharePartition,
   type ShareLimits,
@@ -18,6 +17,7 @@ import {
 } from '../../../src/shares/partition/share-partition.ts'
 import { beginWrite, endWrite, type ShareWrite } from '../../../src/shares/partition/write.ts'
 import { SeededRandom } from '../../sim/random.ts'
+import { checkRanges } from './support.ts'
 
 /** What the model knows of a record. */
 interface Entry {

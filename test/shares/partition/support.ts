@@ -1,5 +1,6 @@
 /** Short ways to set up a share partition, and to show what is in it. */
 
+import { assert } from '../../../src/base/assert.ts'
 import { acknowledge } from '../../../src/shares/partition/acknowledge.ts'
 import {
   type AcquireRequest,
@@ -7,7 +8,6 @@ import {
   nextAcquirable,
 } from '../../../src/shares/partition/acquire.ts'
 import {
-  checkRanges,
   openSharePartition,
   type ShareLimits,
   type SharePartition,
@@ -113,3 +113,13 @@ export const opened = (
       deliveryCount,
     })),
   )
+
+/** Throws if the ranges do not cover everything in flight. For tests and the simulation. */
+export function checkRanges({ ranges, start, end }: SharePartition): void {
+  let next = start
+  for (const { first, last } of ranges) {
+    assert(first === next && last >= first, `a range is at ${first}–${last} instead of ${next}`)
+    next = last + 1
+  }
+  assert(next === end, `the ranges end at ${next} instead of ${end}`)
+}

@@ -1,8 +1,8 @@
 /** A broker of the simulated world: the real broker on a simulated machine, disk and network. */
 import { uuidFrom } from '../../../src/base/uuid.ts'
-import { silentLogger } from '../../../src/broker/logger.ts'
 import { BrokerNode } from '../../../src/broker/node.ts'
 import { formatDirectory, isFormatted } from '../../../src/broker/quorum/format.ts'
+import { silentLogger } from '../../support/silent-logger.ts'
 import { SimDisk } from '../disk.ts'
 import { SeededRandom } from '../random.ts'
 import { ensure } from './history.ts'

@@ -21,7 +21,7 @@ import { aclsDeclaration } from './declaration.ts'
 import { anyEntry, entriesOf, patternTypeOf, resourcesOf } from './entries.ts'
 import { entryLines, entryText, inOrder, plainAcls, resourceText, shownAcls } from './show.ts'
 
-export const acls = adminTool<Action>(aclsDeclaration, {
+export const tool = adminTool<Action>(aclsDeclaration, {
   check(options, { needsServer, machine }) {
     const hasBoth = options.has('bootstrap-server') && options.has('bootstrap-controller')
     if (hasBoth || needsServer) {

@@ -31,7 +31,7 @@ async function ensureSomebody(cluster: Cluster): Promise<void> {
   }
 }
 
-export const brokerApiVersions = adminTool(brokerApiVersionsDeclaration, { act, failure })
+export const tool = adminTool(brokerApiVersionsDeclaration, { act, failure })
 
 // Kafka's tool has its own client, which does not wrap errors in the addresses.
 function failure(error: unknown): ToolError {

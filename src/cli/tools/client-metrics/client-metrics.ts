@@ -15,7 +15,7 @@ import { isForPerson, type Machine } from '../../run/machine.ts'
 import { alterResource, listNames, readConfigs } from '../configs/resources.ts'
 import { clientMetricsDeclaration } from './declaration.ts'
 
-export const clientMetrics = adminTool<Action>(clientMetricsDeclaration, {
+export const tool = adminTool<Action>(clientMetricsDeclaration, {
   check(options, { needsServer, machine }) {
     const given = actionNames.filter((name) => options.has(name))
     if (given.length !== 1) {

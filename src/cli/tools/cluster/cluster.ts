@@ -106,7 +106,7 @@ function endpoints({ nodes }: ClusterDescription, type: 'broker' | 'controller')
   }
 }
 
-export const clusterTool = commandTool(clusterDeclaration, {
+export const tool = commandTool(clusterDeclaration, {
   commands: { 'cluster-id': clusterId, unregister, 'list-endpoints': listEndpoints },
   failure: (error) => traced(error),
   helpCode: 1,

@@ -24,7 +24,7 @@ import { type EntityConfigs, headline, plainEntry, shownConfigs, shownQuotas } f
 
 type Wanted = { readonly action: 'alter' | 'describe'; readonly entities: Entities }
 
-export const configs = adminTool<Wanted>(configsDeclaration, {
+export const tool = adminTool<Wanted>(configsDeclaration, {
   async check(options, { needsServer }) {
     return { action: onlyAction(options), entities: await parseEntities(options, { needsServer }) }
   },

@@ -44,7 +44,7 @@ import { tellWait } from './waiting.ts'
 
 const { failure, log } = reportsOf('org.apache.kafka.tools.consumer.ConsoleConsumer')
 
-export const consoleConsumer = consumerWith(consoleConsumerDeclaration)
+export const tool = consumerWith(consoleConsumerDeclaration)
 
 /** The console consumer with another name and other defaults. */
 export function consumerWith(declaration: ToolDeclaration): Tool {

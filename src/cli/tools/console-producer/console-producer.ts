@@ -38,7 +38,7 @@ import { RetentionWarning } from './retention.ts'
 import { ensureSensible, producerProperties, readerProperties, sizedBy } from './settings.ts'
 import { inputOfText, singleRecord } from './single-record.ts'
 
-export const consoleProducer = producerWith(consoleProducerDeclaration)
+export const tool = producerWith(consoleProducerDeclaration)
 
 /** The console producer with another name and other defaults. */
 export function producerWith(declaration: ToolDeclaration): Tool {

@@ -32,7 +32,7 @@ import { tellWait } from './waiting.ts'
 const { name: tool } = declaration
 const { failure, log } = reportsOf('org.apache.kafka.tools.consumer.ConsoleShareConsumer')
 
-export const consoleShareConsumer: Tool = { declaration, run, failure, endsWithReader: true }
+export const tool: Tool = { declaration, run, failure, endsWithReader: true }
 
 async function run(machine: Machine): Promise<number> {
   const options = parse(machine.argv, declaration.options, withHelp)

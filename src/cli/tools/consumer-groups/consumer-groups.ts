@@ -1,4 +1,6 @@
 import { re2 } from '../../../base/re2.ts'
+import { describeGroups } from '../../../client/admin/describe-groups.ts'
+import { readRows, withShareProgress } from '../../../inspect/lag/rows.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { withCluster } from '../../connect/admin.ts'
 import { findServer, type Server } from '../../connect/server.ts'
@@ -8,19 +10,22 @@ import { isFinal, ToolError } from '../../errors/tool-error.ts'
 import { type Action, ensureSensible, isLagReport } from '../../groups/checks.ts'
 import { deleteGroups } from '../../groups/delete.ts'
 import { deleteOffsets } from '../../groups/delete-offsets.ts'
+import { showMembers } from '../../groups/describe/members.ts'
+import { showStates } from '../../groups/describe/states.ts'
 import { failureOf, suggestGroup } from '../../groups/failures.ts'
 import { list } from '../../groups/list.ts'
-import { adminOf, type Run, selectGroups } from '../../groups/requests.ts'
+import { adminOf, describeInOrder, type Run, selectGroups } from '../../groups/requests.ts'
 import { readScenarioValues } from '../../groups/reset/scenarios.ts'
 import type { Options } from '../../options/options.ts'
 import { parse } from '../../options/parse.ts'
 import { printsVersion } from '../../options/version.ts'
+import { chosenForm } from '../../output/form.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
 import type { Tool } from '../../run/tool.ts'
 import { consumerGroupsDeclaration } from './declaration.ts'
-import { describe } from './describe/describe.ts'
+import { showOffsets } from './describe/offsets.ts'
 
-export const consumerGroups: Tool = {
+export const tool: Tool = {
   declaration: consumerGroupsDeclaration,
   run,
   failure: (error, machine) => failureOf('consumer', error, machine),
@@ -106,4 +111,18 @@ const actions: {
     return resetOffsets(run)
   },
   'delete-offsets': deleteOffsets,
+}
+
+/** `--describe`: prints offsets, members or state, one group after the other. */
+async function describe(run: Run): Promise<undefined> {
+  const { options, admin, machine } = run
+  const form = chosenForm(options, machine)
+  const request = options.has('any-type')
+    ? (await import('../../../client/admin/any-groups.ts')).describeAnyGroups
+    : describeGroups
+  const groups = await describeInOrder(admin, await selectGroups(run), request)
+  const how = { verbose: options.has('verbose'), form, machine }
+  if (options.has('members')) await showMembers(groups, how)
+  else if (options.has('state')) await showStates(groups, how)
+  else await showOffsets(await readRows(admin, await withShareProgress(admin, groups)), how)
 }

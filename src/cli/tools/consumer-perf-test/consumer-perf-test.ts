@@ -32,7 +32,7 @@ import {
   timeoutWarning,
 } from './rows.ts'
 
-export const consumerPerfTest: Tool = { declaration, run, failure: (error) => traced(error) }
+export const tool: Tool = { declaration, run, failure: (error) => traced(error) }
 
 async function run(machine: Machine): Promise<number> {
   const { stdout } = machine

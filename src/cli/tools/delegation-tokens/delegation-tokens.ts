@@ -18,7 +18,7 @@ import { type Shown, show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
 import { delegationTokensDeclaration } from './declaration.ts'
 
-export const delegationTokens = adminTool<Action>(delegationTokensDeclaration, {
+export const tool = adminTool<Action>(delegationTokensDeclaration, {
   check(options) {
     const given = actionNames.filter((name) => options.has(name))
     if (given.length !== 1) {

@@ -29,7 +29,7 @@ const act: Act = async ({ options, cluster, machine, form }) => {
   return [...results.values()].some(({ ok }) => !ok) ? failureCode(machine) : 0
 }
 
-export const deleteRecordsTool = adminTool(deleteRecordsDeclaration, {
+export const tool = adminTool(deleteRecordsDeclaration, {
   required: ['offset-json-file'],
   act,
   failure: (error) => traced(error),

@@ -10,17 +10,17 @@ import type { Options } from '../../options/options.ts'
 import { parse } from '../../options/parse.ts'
 import { printsVersion } from '../../options/version.ts'
 import { chosenForm } from '../../output/form.ts'
+import { jsonLine } from '../../output/json.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { Tool } from '../../run/tool.ts'
 import { dumpLogDeclaration } from './declaration.ts'
 import { chosenDecoder, decoderOptions } from './decoders.ts'
 import { dump, type Reading } from './dump.ts'
-import type { Entry, Fault } from './entries.ts'
+import type { ControlEntry, Entry, Fault, Part } from './entries.ts'
 import { faultsText } from './faults.ts'
-import { entryJson } from './json.ts'
 import { bareRecordText, entryText, warningText } from './text.ts'
 
-export const dumpLog: Tool = { declaration: dumpLogDeclaration, run, failure, endsWithReader: true }
+export const tool: Tool = { declaration: dumpLogDeclaration, run, failure, endsWithReader: true }
 
 async function run(machine: Machine): Promise<number> {
   const options = parse(machine.argv, dumpLogDeclaration.options)
@@ -94,4 +94,29 @@ function readingOf(options: Options): Reading {
       messageSizeMax: options.integer('max-message-size')!,
     }),
   }
+}
+
+/**
+ * An entry as one line of JSON. Decoded keys and values are embedded as JSON, and numbers keep all
+ * their digits.
+ */
+function entryJson(entry: Entry): string {
+  if (entry.kind !== 'record') return jsonLine(entry)
+  const { control, content, ...record } = entry
+  const parts: string[] = []
+  if (control !== null) parts.push(`"control":${controlJson(control)}`)
+  if (content !== null) {
+    parts.push(`"key":${partJson(content.key)}`, `"payload":${partJson(content.payload)}`)
+  }
+  const head = jsonLine(record).trimEnd()
+  return parts.length === 0 ? `${head}\n` : `${head.slice(0, -1)},${parts.join(',')}}\n`
+}
+
+function controlJson(control: ControlEntry): string {
+  if (!('message' in control)) return JSON.stringify(control)
+  return `{"type":${JSON.stringify(control.type)},"message":${control.message.json}}`
+}
+
+function partJson(part: Part | null): string {
+  return part === null || typeof part === 'string' ? JSON.stringify(part) : part.json
 }

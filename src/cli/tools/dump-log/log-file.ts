@@ -1,19 +1,26 @@
 /** Reads the batches and records of a segment or a metadata snapshot, even if it is damaged. */
+
 import { int32At } from '../../../base/bytes.ts'
 import { offsetOf } from '../../../log/directories/names.ts'
 import { BatchScan } from '../../../log/segments/batch-scan.ts'
 import type { PooledFile } from '../../../log/segments/open-files.ts'
 import { compressionNames } from '../../../protocol/batch/compression/codecs.ts'
+import { type ControlType, controlTypes } from '../../../protocol/batch/control.ts'
 import { RecordCursor } from '../../../protocol/batch/cursor.ts'
 import { isIntact } from '../../../protocol/batch/integrity.ts'
 import * as layout from '../../../protocol/batch/layout.ts'
 import { legacyHead, legacyMessages } from '../../../protocol/batch/legacy.ts'
 import { recordHeaders, recordKey, recordValue } from '../../../protocol/batch/reader.ts'
 import { incrementSequence, lastSequence } from '../../../protocol/batch/sequence.ts'
+import {
+  decodeControlKey,
+  decodeControlValue,
+  decodeEndTxnMarker,
+} from '../../../protocol/records/control-batch.ts'
 import { illegalArgument, javaError } from '../../errors/exceptions.ts'
-import { controlEntry } from './control-record.ts'
+import { messageJson } from '../../formatters/message-json.ts'
 import type { Decoder } from './decoders.ts'
-import type { BatchEntry, Entry } from './entries.ts'
+import type { BatchEntry, ControlEntry, Entry } from './entries.ts'
 import { type Named, offsetInName } from './named-file.ts'
 
 export type LogReading = {
@@ -208,4 +215,19 @@ function* legacyRecords(
       content: decoder === null ? null : decoder({ offset: message.offset, key, value }),
     }
   }
+}
+
+const nothing = new Uint8Array(0)
+
+/** Decodes a record of a control batch. */
+function controlEntry(key: Uint8Array | null, value: Uint8Array | null): ControlEntry {
+  const id = decodeControlKey(key ?? nothing)
+  const type: ControlType | undefined = controlTypes[id]
+  if (type === 'ABORT' || type === 'COMMIT') {
+    return { type, coordinatorEpoch: decodeEndTxnMarker(value ?? nothing).coordinatorEpoch }
+  }
+  const decoded = type === undefined ? undefined : decodeControlValue(id, value ?? nothing)
+  if (type === undefined || decoded === undefined) return { type: 'UNKNOWN', id }
+  const { schema, version, value: message } = decoded
+  return { type, message: { json: messageJson(schema, version, message) } }
 }

@@ -23,7 +23,7 @@ import type { Tool } from '../../run/tool.ts'
 import { endToEndLatencyDeclaration as declaration } from './declaration.ts'
 import { ensureSensible, parsePositional, positionalWarning } from './settings.ts'
 
-export const endToEndLatency: Tool = { declaration, run, failure: (error) => traced(error) }
+export const tool: Tool = { declaration, run, failure: (error) => traced(error) }
 
 async function run(machine: Machine): Promise<number> {
   const old = parsePositional(machine.argv)

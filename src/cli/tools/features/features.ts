@@ -203,7 +203,7 @@ function failure(error: unknown): ToolError {
   return new ToolError(describeError(error), { output: { stderr }, cause: error })
 }
 
-export const featuresTool = commandTool(featuresDeclaration, {
+export const tool = commandTool(featuresDeclaration, {
   commands: {
     describe,
     upgrade: changeLevels('upgrade'),

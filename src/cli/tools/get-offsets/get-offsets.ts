@@ -22,7 +22,7 @@ import { kafkaTime, malformedTime } from './time.ts'
 
 const lead = 'Error occurred: '
 
-export const getOffsets = adminTool<Wanted>(getOffsetsDeclaration, {
+export const tool = adminTool<Wanted>(getOffsetsDeclaration, {
   check(options, { needsServer, server, machine }) {
     if (needsServer) requireOptions(options, 'bootstrap-server')
     if (server.kind === 'given') ensureAddresses(server.text)

@@ -13,7 +13,7 @@ import { adminTool } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import { groupsDeclaration } from './declaration.ts'
 
-export const groups = adminTool<Filter>(groupsDeclaration, {
+export const tool = adminTool<Filter>(groupsDeclaration, {
   check(options, { needsServer }) {
     if (needsServer) throw usageError('Missing required option(s) [bootstrap-server]')
     if (!options.has('list')) {

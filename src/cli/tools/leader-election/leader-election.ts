@@ -13,7 +13,7 @@ import { adminTool } from '../../run/admin-tool.ts'
 import { leaderElectionDeclaration } from './declaration.ts'
 import { electionRequest, ensureComplete } from './request.ts'
 
-export const leaderElection = adminTool(leaderElectionDeclaration, {
+export const tool = adminTool(leaderElectionDeclaration, {
   check(options, { needsServer }) {
     refuseTogether(options, 'admin.config', ['command-config'])
     ensureComplete(options, { needsServer })

@@ -28,7 +28,7 @@ const act: Act = async ({ options, cluster, machine, form }) => {
   await show(shown(found, topics), { form, machine })
 }
 
-export const logDirs = adminTool(logDirsDeclaration, {
+export const tool = adminTool(logDirsDeclaration, {
   required: ['describe'],
   act,
   failure: (error) => traced(error),

@@ -99,7 +99,7 @@ function failure(error: unknown): unknown {
   return traced(ofRequest(error))
 }
 
-export const metadataQuorum = commandTool(metadataQuorumDeclaration, {
+export const tool = commandTool(metadataQuorumDeclaration, {
   commands: {
     describe,
     'add-controller': addController,

@@ -17,7 +17,7 @@ import { metadataShellDeclaration as declaration } from './declaration.ts'
 import { rootOf } from './nodes.ts'
 import { readMetadata } from './read-metadata.ts'
 
-export const metadataShell: Tool = { declaration, run, failure }
+export const tool: Tool = { declaration, run, failure }
 
 const [{ required: _, ...optionalSnapshot }, ...otherOptions] = declaration.options
 const forPeople = { ...declaration, options: [optionalSnapshot, ...otherOptions] }

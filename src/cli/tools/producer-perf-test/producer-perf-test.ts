@@ -28,7 +28,7 @@ import { StartTimes } from './start-times.ts'
 import { Stats } from './stats.ts'
 import { TimedTransaction } from './timed-transaction.ts'
 
-export const producerPerfTest: Tool = { declaration, run, failure: uncaught }
+export const tool: Tool = { declaration, run, failure: uncaught }
 
 async function run(machine: Machine): Promise<number> {
   const { argv, stdout } = machine

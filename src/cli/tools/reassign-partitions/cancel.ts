@@ -3,7 +3,7 @@ import { keyOf } from '../../../client/topic-partition.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { dirMovesOf, readDirMoveStates, startDirMoves } from './log-dir-moves.ts'
 import { commandFailed, parseTargets, readPlan } from './plan-file.ts'
-import { names, placeOf, plural, startOf } from './run.ts'
+import { names, placeOf, pluralSuffix, startOf } from './run.ts'
 import { clearThrottles } from './throttles.ts'
 
 /** `--cancel`. */
@@ -17,13 +17,13 @@ export async function cancel({ options, cluster, machine: { stdout } }: Run): Pr
     result.ok ? [] : [`${keyOf(target)}: ${result.error.message}`],
   )
   if (faults.length > 0) {
-    const text = `Error cancelling partition reassignment${plural(faults)} for:\n${faults.sort().join('\n')}`
+    const text = `Error cancelling partition reassignment${pluralSuffix(faults)} for:\n${faults.sort().join('\n')}`
     throw commandFailed(text)
   }
   stdout.write(
     moving.length === 0
       ? 'None of the specified partition reassignments are active.\n'
-      : `Successfully cancelled partition reassignment${plural(moving)} for: ${names(moving).join(',')}\n`,
+      : `Successfully cancelled partition reassignment${pluralSuffix(moving)} for: ${names(moving).join(',')}\n`,
   )
   const back = [...(await readDirMoveStates(cluster, dirMovesOf(targets)))].flatMap(
     ([move, state]) => (state.kind === 'active' ? { ...move, path: state.current } : []),

@@ -5,7 +5,7 @@ import type { Run } from '../../run/admin-tool.ts'
 import { dirMovesOf, startDirMoves } from './log-dir-moves.ts'
 import { ensureMovable, parseTargets, readPlan } from './plan-file.ts'
 import { assignmentJson, ensureBrokers, readReplicas } from './replicas.ts'
-import { names, placeOf, plural, startOf } from './run.ts'
+import { names, placeOf, pluralSuffix, startOf } from './run.ts'
 import { setDirThrottle, setThrottle } from './throttles.ts'
 
 const verifyWarning =
@@ -54,7 +54,7 @@ export async function execute({ options, cluster, machine: { stdout } }: Run): P
     throw new ToolError(text, { output: { stdout: `${text}\n` } })
   }
   stdout.write(
-    `Successfully started partition reassignment${plural(targets)} for ${names(targets).join(',')}\n`,
+    `Successfully started partition reassignment${pluralSuffix(targets)} for ${names(targets).join(',')}\n`,
   )
   if (dirMoves.length > 0) await startDirMoves(cluster, dirMoves, start)
   return { before: JSON.parse(before), started: targets.map(placeOf) }

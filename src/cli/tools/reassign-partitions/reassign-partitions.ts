@@ -1,16 +1,18 @@
+import { listPartitionReassignments, type Reassignment } from '../../../client/admin/cluster.ts'
+import { comparePartitions, keyOf } from '../../../client/topic-partition.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { exceptionText, executionError, textOf } from '../../errors/exceptions.ts'
 import { uncaught } from '../../errors/reports.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import { jsonLine } from '../../output/json.ts'
+import { show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
 import { cancel } from './cancel.ts'
 import { type Action, onlyAction } from './checks.ts'
 import { reassignPartitionsDeclaration as declaration } from './declaration.ts'
 import { execute } from './execute.ts'
 import { generate } from './generate.ts'
-import { list } from './list.ts'
 import { verify } from './verify.ts'
 
 /** Like Kafka's tool, this one prints errors to stdout. */
@@ -47,9 +49,41 @@ function withJson(act: (run: Run) => Promise<unknown>): (run: Run) => Promise<vo
   }
 }
 
-export const reassignPartitions = adminTool(declaration, {
+export const tool = adminTool(declaration, {
   check: onlyAction,
   act: ({ wanted: action, ...run }) => perform[action](run),
   failure,
   parserFailure: uncaught,
 })
+
+async function list({ cluster, machine, form }: Run): Promise<void> {
+  const active = (await listPartitionReassignments(cluster)).sort(comparePartitions)
+  await show(
+    {
+      json: () => active,
+      plain: () =>
+        active.length === 0
+          ? 'No partition reassignments found.\n'
+          : `Current partition reassignments:\n${active.map(line).join('')}`,
+      table: () => ({
+        head: ['TOPIC', 'PARTITION', 'REPLICAS', 'ADDING', 'REMOVING'],
+        rows: active.map((each) => [
+          each.topic,
+          String(each.partition),
+          each.replicas.join(','),
+          each.addingReplicas.join(','),
+          each.removingReplicas.join(','),
+        ]),
+        aligns: ['left', 'right', 'left', 'left', 'left'],
+      }),
+    },
+    { form, machine },
+  )
+}
+
+function line(each: Reassignment): string {
+  const side = (word: string, ids: readonly number[]) =>
+    ids.length === 0 ? '' : ` ${word}: ${ids.join(',')}.`
+  const sides = side('adding', each.addingReplicas) + side('removing', each.removingReplicas)
+  return `${keyOf(each)}: replicas: ${each.replicas.join(',')}.${sides}\n`
+}

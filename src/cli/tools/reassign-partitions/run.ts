@@ -10,4 +10,4 @@ export const startOf = (options: Options, stdout: Machine['stdout']) => ({
   write: (text: string) => void stdout.write(text),
 })
 export const names = (targets: readonly Target[]) => [...targets].sort(comparePartitions).map(keyOf)
-export const plural = (items: readonly unknown[]) => (items.length === 1 ? '' : 's')
+export const pluralSuffix = (items: readonly unknown[]) => (items.length === 1 ? '' : 's')

@@ -12,7 +12,7 @@ import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { executionError } from '../../errors/exceptions.ts'
 import type { Target } from './plan-file.ts'
 import { findAlive } from './replicas.ts'
-import { plural } from './run.ts'
+import { pluralSuffix } from './run.ts'
 
 const brokerRates = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
 const ioRate = 'replica.alter.log.dirs.io.max.bytes.per.second'
@@ -116,7 +116,7 @@ export async function clearThrottles(
 ): Promise<void> {
   const { nodes } = await describeCluster(cluster)
   const brokers = sorted(nodes.map(({ id }) => id))
-  write(`Clearing broker-level throttles on broker${plural(brokers)} ${brokers.join(',')}\n`)
+  write(`Clearing broker-level throttles on broker${pluralSuffix(brokers)} ${brokers.join(',')}\n`)
   const remove = (name: string) => ({ operation: 'delete', name }) as const
   await apply(
     cluster,
@@ -128,7 +128,7 @@ export async function clearThrottles(
     ),
   )
   const topics = javaHashMapOrder([...new Set(targets.map(({ topic }) => topic))])
-  write(`Clearing topic-level throttles on topic${plural(topics)} ${topics.join(',')}\n`)
+  write(`Clearing topic-level throttles on topic${pluralSuffix(topics)} ${topics.join(',')}\n`)
   await apply(
     cluster,
     new Map(topics.map((name) => [{ type: 'topic', name }, [leaders, followers].map(remove)])),

@@ -24,7 +24,7 @@ import type { Tool } from '../../run/tool.ts'
 import { compareReplicas, type Fetched } from './compare.ts'
 import { replicaVerificationDeclaration as declaration } from './declaration.ts'
 
-export const replicaVerification: Tool = {
+export const tool: Tool = {
   declaration,
   endsWithReader: true,
   run,

@@ -20,7 +20,7 @@ import type { Tool } from '../../run/tool.ts'
 import { four, megabytes, rate, talkOf, timeoutWarning } from '../consumer-perf-test/rows.ts'
 import { shareConsumerPerfTestDeclaration as declaration } from './declaration.ts'
 
-export const shareConsumerPerfTest: Tool = { declaration, run, failure: (error) => traced(error) }
+export const tool: Tool = { declaration, run, failure: (error) => traced(error) }
 
 /** The highest value of `group.share.max.size`. */
 const membersMax = 1000

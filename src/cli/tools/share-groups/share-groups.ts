@@ -1,17 +1,21 @@
+import { describeError } from '../../../protocol/describe-error.ts'
+import { javaText } from '../../errors/exceptions.ts'
 import { uncaught } from '../../errors/reports.ts'
+import { chooseDeletable, deleteAll, plainDeletions } from '../../groups/delete.ts'
 import { failureOf, suggestGroup } from '../../groups/failures.ts'
 import { list } from '../../groups/list-by-type.ts'
 import { adminOf, type Run } from '../../groups/requests.ts'
+import { chosenForm } from '../../output/form.ts'
+import { jsonLine } from '../../output/json.ts'
 import { adminTool } from '../../run/admin-tool.ts'
-import { isForPerson } from '../../run/machine.ts'
+import { failureCode, isForPerson } from '../../run/machine.ts'
 import { type Action, ensureSensible } from './checks.ts'
 import { shareGroupsDeclaration } from './declaration.ts'
-import { deleteGroups } from './delete.ts'
 import { deleteOffsets } from './delete-offsets.ts'
 import { describe } from './describe.ts'
 import { resetOffsets } from './reset.ts'
 
-export const shareGroups = adminTool<Action>(shareGroupsDeclaration, {
+export const tool = adminTool<Action>(shareGroupsDeclaration, {
   check: ensureSensible,
   async act({ options, cluster, machine, wanted }) {
     const admin = adminOf(cluster, Number(options.long('timeout')))
@@ -32,4 +36,15 @@ const actions: { readonly [A in Action]: (run: Run) => Promise<number | undefine
   delete: deleteGroups,
   'reset-offsets': resetOffsets,
   'delete-offsets': deleteOffsets,
+}
+
+/** `--delete`. */
+async function deleteGroups(run: Run): Promise<number> {
+  const { options, admin, machine } = run
+  const form = chosenForm(options, machine)
+  const describe = form === 'table' ? describeError : javaText
+  const { refused, left } = await chooseDeletable(run, 'share', describe)
+  const deletions = [...refused, ...(await deleteAll(admin, left, describe))]
+  machine.stdout.write(form === 'json' ? jsonLine(deletions) : plainDeletions('share', deletions))
+  return deletions.some(({ fault }) => fault !== null) ? failureCode(machine) : 0
 }

@@ -21,7 +21,7 @@ import { streamsApplicationResetDeclaration } from './declaration.ts'
 import { ensureStopped } from './members.ts'
 import { listText, moveOffsets, scenarios, topicsIn } from './offsets.ts'
 
-export const streamsApplicationReset = adminTool(streamsApplicationResetDeclaration, {
+export const tool = adminTool(streamsApplicationResetDeclaration, {
   check,
   configFile,
   async act({ options, cluster, machine }) {

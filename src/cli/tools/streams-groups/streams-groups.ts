@@ -14,7 +14,7 @@ import { describe } from './describe.ts'
 import { readInputOffsets } from './requests.ts'
 import { resetOffsets } from './reset.ts'
 
-export const streamsGroups = adminTool<Action>(streamsGroupsDeclaration, {
+export const tool = adminTool<Action>(streamsGroupsDeclaration, {
   check: ensureSensible,
   async act({ options, cluster, machine, wanted }) {
     readScenarioValues(options)

@@ -1,3 +1,4 @@
+import { createPartitions, deleteTopics } from '../../../client/admin/topics.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { unknownConfigHint } from '../../connect/settings/unknown-config.ts'
 import { javaError } from '../../errors/exceptions.ts'
@@ -6,15 +7,16 @@ import { isFinal, type ToolError } from '../../errors/tool-error.ts'
 import type { Options } from '../../options/options.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
-import { alter } from './alter.ts'
 import { type Action, ensureSensible, onlyAction } from './checks.ts'
 import { create } from './create.ts'
 import { topicsDeclaration } from './declaration.ts'
-import { remove } from './delete.ts'
 import { describe } from './describe.ts'
 import { list } from './list.ts'
+import { chooseTopicsToChange } from './selection.ts'
+import { describeInKafkasOrder, throwFirst } from './shared.ts'
+import { topicRequest } from './topic-options.ts'
 
-export const topics = adminTool<Action>(topicsDeclaration, {
+export const tool = adminTool<Action>(topicsDeclaration, {
   check(options, { server, machine: { stdout, stderr } }) {
     const action = onlyAction(options)
     if (options.has('delete-config')) stderr.write(deleteConfigWarning)
@@ -62,4 +64,24 @@ const actions: { readonly [A in Action]: (run: Run) => Promise<void> } = {
   describe,
   alter,
   delete: remove,
+}
+
+async function alter(run: Run): Promise<void> {
+  const { options, cluster } = run
+  const { partitions, assignment } = topicRequest(options)
+  const found = await chooseTopicsToChange('alter', run)
+  if (found.length === 0) return
+  const described = await describeInKafkasOrder(cluster, found)
+  const wanted = described.map(({ name, partitions: existing }) => {
+    // The assignment lists all partitions. Only the new ones are sent.
+    const added = assignment?.slice(existing.length)
+    const count = partitions!
+    return [name, added === undefined ? { count } : { count, assignments: added }] as const
+  })
+  throwFirst(await createPartitions(cluster, new Map(wanted)))
+}
+
+async function remove(run: Run): Promise<void> {
+  const found = await chooseTopicsToChange('delete', run)
+  if (found.length > 0) throwFirst(await deleteTopics(run.cluster, found))
 }

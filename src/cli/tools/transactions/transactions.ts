@@ -27,7 +27,7 @@ function failure(error: unknown): unknown {
   return inOneLine(illegalArgument(text, error.message))
 }
 
-export const transactionsTool = commandTool(transactionsDeclaration, {
+export const tool = commandTool(transactionsDeclaration, {
   commands: {
     list,
     describe,

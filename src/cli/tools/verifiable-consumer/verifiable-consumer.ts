@@ -19,7 +19,7 @@ import type { Tool } from '../../run/tool.ts'
 import { verifiableConsumerDeclaration as declaration } from './declaration.ts'
 import { printEvent, recordData } from './events.ts'
 
-export const verifiableConsumer: Tool = {
+export const tool: Tool = {
   declaration,
   run,
   failure: uncaught,

@@ -18,7 +18,7 @@ import type { Tool } from '../../run/tool.ts'
 import { ThroughputThrottle } from '../../time/throughput-throttle.ts'
 import { verifiableProducerDeclaration as declaration } from './declaration.ts'
 
-export const verifiableProducer: Tool = { declaration, run, failure: uncaught }
+export const tool: Tool = { declaration, run, failure: uncaught }
 
 async function run(machine: Machine): Promise<number> {
   const { argv, stdout } = machine

@@ -21,7 +21,7 @@ import type { Tool } from '../../run/tool.ts'
 import { printEvent, recordData } from '../verifiable-consumer/events.ts'
 import { verifiableShareConsumerDeclaration as declaration } from './declaration.ts'
 
-export const verifiableShareConsumer: Tool = {
+export const tool: Tool = {
   declaration,
   run,
   failure: uncaught,

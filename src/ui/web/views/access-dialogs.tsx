@@ -1,5 +1,6 @@
 /** Dialogs that add and remove users and ACLs. Each says what it will do. */
 import { useId, useState } from 'preact/hooks'
+import { plural } from '../../../base/format.ts'
 import {
   operationsOf,
   type Rule,
@@ -10,7 +11,7 @@ import {
   wordsOf,
 } from '../../../inspect/access/rules.ts'
 import type { AddedUser, AddUserInput } from '../../api.ts'
-import { plural, sentence } from '../format.ts'
+import { sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Example, Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'

@@ -1,11 +1,11 @@
 /** The cluster as a drawing: the brokers, and the partitions that each of them leads or follows. */
 import { useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { bytesText, countText, rateText, timeText } from '../../../base/format.ts'
+import { bytesText, countText, plural, rateText, timeText } from '../../../base/format.ts'
 import type { BrokerView } from '../../../inspect/types.ts'
 import type { Place } from '../../api.ts'
 import { addressOf, query } from '../address.ts'
-import { clockTime, plural, sentence } from '../format.ts'
+import { clockTime, sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Facts, Header } from '../parts/parts.tsx'
 import { Plot } from '../parts/plot.tsx'

@@ -1,7 +1,7 @@
+import { plural } from '../../../base/format.ts'
 import { groupColumns } from '../../../inspect/columns.ts'
 import type { GroupView } from '../../../inspect/types.ts'
 import { addressOf, changeQuery, go, query } from '../address.ts'
-import { plural } from '../format.ts'
 import { Empty, Example, FilterField, Header, NameLink } from '../parts/parts.tsx'
 import { SortedTable } from '../parts/table.tsx'
 import { focus, groups } from '../state.ts'

@@ -1,10 +1,10 @@
 /** Dialogs that delete a topic, its records or a group, and one that adds partitions. */
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
+import { plural } from '../../../base/format.ts'
 import type { MorePartitions, RecordsPreview, RecordsRequest } from '../../../inspect/removal.ts'
 import type { GroupView, TopicView } from '../../../inspect/types.ts'
 import { addressOf, go } from '../address.ts'
-import { plural } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { TimeField } from '../parts/time-field.tsx'

@@ -1,11 +1,10 @@
 /** The subjects of the schema registry: all of them, those of a topic, or one with its versions. */
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { countText } from '../../../base/format.ts'
+import { countText, plural } from '../../../base/format.ts'
 import type { Column } from '../../../inspect/columns.ts'
 import type { SubjectsInput, SubjectView, SummariesInput } from '../../api.ts'
 import { addressOf, changeQuery, go, path, query } from '../address.ts'
-import { plural } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Empty, Field, FilterField, Header, NameLink, Tabs } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'

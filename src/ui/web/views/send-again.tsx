@@ -1,9 +1,8 @@
 /** Sends chosen records again, such as dead letters to the topics from which they came. */
 import { useState } from 'preact/hooks'
-import { countText } from '../../../base/format.ts'
+import { countText, plural } from '../../../base/format.ts'
 import type { Positions, ResendRequest, ResendResult } from '../../../inspect/messages/types.ts'
 import { addressOf } from '../address.ts'
-import { plural } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { call } from '../server.ts'

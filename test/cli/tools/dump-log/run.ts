@@ -1,5 +1,5 @@
 import { reportError } from '../../../../src/cli/run/report-error.ts'
-import { dumpLog } from '../../../../src/cli/tools/dump-log/dump-log.ts'
+import { tool as dumpLog } from '../../../../src/cli/tools/dump-log/dump-log.ts'
 import { scriptedMachine } from '../../machine.ts'
 
 /** Runs the tool as a script does. */

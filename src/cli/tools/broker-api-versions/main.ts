@@ -1,4 +1,0 @@
-import { runTool } from '../../run/run-tool.ts'
-import { brokerApiVersions } from './broker-api-versions.ts'
-
-void runTool(brokerApiVersions)

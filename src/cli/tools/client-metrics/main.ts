@@ -1,4 +1,0 @@
-import { runTool } from '../../run/run-tool.ts'
-import { clientMetrics } from './client-metrics.ts'
-
-void runTool(clientMetrics)

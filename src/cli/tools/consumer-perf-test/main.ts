@@ -1,4 +1,0 @@
-import { runTool } from '../../run/run-tool.ts'
-import { consumerPerfTest } from './consumer-perf-test.ts'
-
-void runTool(consumerPerfTest)

@@ -1,4 +1,0 @@
-import { runTool } from '../../run/run-tool.ts'
-import { featuresTool } from './features.ts'
-
-void runTool(featuresTool)

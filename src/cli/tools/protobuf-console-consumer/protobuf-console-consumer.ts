@@ -1,4 +1,0 @@
-import { consumerWith } from '../console-consumer/console-consumer.ts'
-import { protobufConsoleConsumerDeclaration } from './declaration.ts'
-
-export const protobufConsoleConsumer = consumerWith(protobufConsoleConsumerDeclaration)

@@ -1,4 +1,0 @@
-import { runTool } from '../../run/run-tool.ts'
-import { shareConsumerPerfTest } from './share-consumer-perf-test.ts'
-
-void runTool(shareConsumerPerfTest)

@@ -1,4 +1,0 @@
-import { runTool } from '../../run/run-tool.ts'
-import { topics } from './topics.ts'
-
-void runTool(topics)

@@ -1,4 +1,0 @@
-import { runTool } from '../../run/run-tool.ts'
-import { transactionsTool } from './transactions.ts'
-
-void runTool(transactionsTool)
