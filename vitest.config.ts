@@ -9,7 +9,7 @@ class WaitingFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files)
     const isWaiting = ({ moduleId }: TestSpecification) =>
-      /(recorded|transcripts|clients)\.test\.ts$/.test(moduleId)
+      /(transcripts\/(kafka|reference)|clients)\.test\.ts$/.test(moduleId)
     return [...sorted.filter(isWaiting), ...sorted.filter((file) => !isWaiting(file))]
   }
 }
@@ -24,13 +24,11 @@ const thorough = [
   'test/metadata/placement.test.ts',
   'test/protocol/batch/engine-source.test.ts',
   'test/protocol/fuzz.test.ts',
-  'test/recorded.test.ts',
   'test/schemas/**/bad-input.test.ts',
-  'test/schemas/registry/random.test.ts',
-  'test/scripts.test.ts',
+  'test/registry/core/random.test.ts',
   'test/sim/**/*.test.ts',
-  'test/transcripts.test.ts',
-  'test/view/messages/plan.test.ts',
+  'test/transcripts/*.test.ts',
+  'test/inspect/messages/plan.test.ts',
 ]
 
 export default defineConfig({

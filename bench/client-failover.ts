@@ -14,7 +14,7 @@ import { mapped, print, row } from './support/table.ts'
 import { type Contestant, startThree } from './support/three-brokers.ts'
 
 const times = Number(process.env.TIMES ?? 3)
-/** The clients of test/clients with a `writer`. */
+/** The clients of test/client-libraries with a `writer`. */
 const libraries = process.env.CLIENTS?.split(',') ?? [
   'confluent-kafka',
   'java-client-4.3',

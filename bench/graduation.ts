@@ -13,7 +13,7 @@ import { print, row } from './support/table.ts'
 
 const megabytes = Number(process.env.MB ?? 1000)
 const brokers = Number(process.env.BROKERS ?? 1)
-/** The clients of test/clients with a `writer`. */
+/** The clients of test/client-libraries with a `writer`. */
 const libraries = process.env.CLIENTS?.split(',') ?? [
   'confluent-kafka',
   'java-client-4.3',

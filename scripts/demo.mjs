@@ -1,5 +1,5 @@
-// npm run demo: runs the README's example, then sends a large text file through the broker and checks
-// what comes back. It uses a temporary cluster directory, which is removed at the end.
+// npm run demo: runs the README's example, then sends a large text file through the broker and
+// checks what comes back. It uses a temporary cluster directory, which is removed at the end.
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// Writes the pages of docs/ that are generated from the sources: docs/reference/protocol.md, docs/reference/configuration.md,
-// docs/reference/cli/.
+// Writes the pages of docs/ that are generated from the sources: docs/reference/protocol.md,
+// docs/reference/configuration.md, docs/reference/cli/.
 //
 //   npm run docs              writes them
 //   npm run docs -- --check   fails if one is out of date

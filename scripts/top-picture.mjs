@@ -1,5 +1,5 @@
-// Draws docs/images/top.svg from a real screen of `jackdaw top`. Three brokers, programs that write and
-// programs that read run for five minutes, so that the small lines are full.
+// Draws docs/images/top.svg from a real screen of `jackdaw top`. Three brokers, programs that write
+// and programs that read run for five minutes, so that the small lines are full.
 //
 //   node scripts/top-picture.mjs
 import { writeFileSync } from 'node:fs'

@@ -124,7 +124,7 @@ describe('docs/reference/compatibility.md (npm run clients -- --write)', () => {
     .filter((line) => line.startsWith('| ') && !/^\| (client|-+) /.test(line))
     .map((line) => line.split('|').map((cell) => cell.trim()))
 
-  test('has a row for every client of test/clients with its pinned version', () => {
+  test('has a row for every client of test/client-libraries with its pinned version', () => {
     // kcat comes from Debian, so its version depends on the machine.
     const named = (name: string, version: string) => (name === 'kcat' ? name : `${name} ${version}`)
     expect(rows.map(([, name = '', version = '']) => named(name, version))).toEqual(

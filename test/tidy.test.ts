@@ -1,6 +1,6 @@
 /**
- * The rules of docs/internals/architecture.md for every file: the direction of imports, and the folders that
- * may use the clock, the disk and the network.
+ * The rules of docs/internals/architecture.md for every file: the direction of imports, and the
+ * folders that may use the clock, the disk and the network.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
@@ -14,8 +14,11 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const cores = ['raft', 'metadata', 'partition', 'groups', 'transactions', 'shares']
 const lower = ['base', 'host', 'protocol']
 
-/** The other folders that each folder of `src` may import. */
-const allowed: { readonly [folder: string]: readonly string[] } = {
+const clientSide = [...lower, 'wire', 'client', 'record-json']
+const registry = ['schemas', 'registry/core', 'registry/client', 'registry/server']
+
+/** The layers, as directories of `src`, and the other layers that each may import. */
+const allowed: { readonly [layer: string]: readonly string[] } = {
   base: [],
   host: ['base'],
   protocol: ['base'],
@@ -28,31 +31,53 @@ const allowed: { readonly [folder: string]: readonly string[] } = {
   cluster: ['base', 'host', 'security', 'broker'],
   'record-json': ['base', 'protocol'],
   schemas: ['base', 'protocol'],
-  view: [...lower, 'wire', 'client', 'record-json'],
-  library: [...lower, 'client', 'cluster', 'record-json'],
-  page: ['view'],
+  inspect: [...clientSide, 'cluster'],
+  'registry/core': ['base', 'protocol', 'schemas'],
+  'registry/client': [...lower, 'wire', 'record-json', 'schemas', 'registry/core'],
+  'registry/server': [...clientSide, 'cluster', 'inspect', ...registry],
+  operations: [...clientSide, 'cluster', 'inspect', ...registry],
+  library: [...clientSide, 'cluster', 'registry/client'],
+  'ui/server': [...clientSide, 'cluster', 'inspect', 'registry/client', 'ui'],
+  'ui/web': ['base', 'inspect', 'ui'],
+  ui: ['inspect'],
   cli: [
-    ...lower,
-    'metadata',
-    'log',
-    'security',
-    'wire',
-    'client',
-    'cluster',
-    'record-json',
-    'schemas',
-    'view',
-    'library',
-    'page',
+    ...clientSide,
+    ...registry,
+    ...['metadata', 'log', 'security', 'cluster', 'inspect', 'operations', 'library'],
+    ...['ui', 'ui/server'],
   ],
 }
 
-/** Tables of other files. All other imports must name the file itself. */
-const registries = ['src/protocol/apis/index.ts', 'src/broker/handlers/index.ts']
+/** The first layer in the table that contains the path. */
+const findLayer = (path: string): string =>
+  Object.keys(allowed).find((layer) => path.startsWith(`src/${layer}/`)) ?? dirname(path)
+
+/** Commands that are variants of a tool, and the tools that they may import. */
+const variants: { readonly [command: string]: readonly string[] } = {
+  'commands/consume': ['tools/console-consumer'],
+  'commands/produce': ['tools/console-producer'],
+  'commands/lag': ['tools/consumer-groups'],
+  'tools/confluent.ts': ['tools/console-consumer', 'tools/console-producer'],
+  'tools/client-metrics': ['tools/configs'],
+  'tools/console-share-consumer': ['tools/console-consumer'],
+  'tools/share-consumer-perf-test': ['tools/consumer-perf-test'],
+  'tools/verifiable-share-consumer': ['tools/verifiable-consumer'],
+  'tools/streams-groups/declaration.ts': ['tools/consumer-groups', 'tools/share-groups'],
+}
+
+/** The only files outside a command's directory that may import from it. */
+const commandTables = /^src\/cli\/(tools\.ts|declarations\.ts|program\/)/
+
+/** Entry points and tables of other files. All other imports must name the file itself. */
+const registries = [
+  'src/protocol/apis/index.ts',
+  'src/broker/handlers/index.ts',
+  'src/library/index.ts',
+]
 
 /** Packages that only one file, or only one folder, may import. */
 const oneFile = ['@node-rs/crc32', 'snappy', 'lz4-napi', '@toondepauw/node-zstd']
-const cliAlone = ['commander', 'chalk', 'cli-table3', 'ora', 'yaml']
+const cliAlone = ['commander', 'chalk', 'cli-table3', 'ora']
 
 /** Time, randomness, disk and network. Only `src/host` may use them directly. */
 const worldly = [
@@ -92,7 +117,7 @@ function filesUnder(folder: string, ending: RegExp): string[] {
 const sources: Source[] = filesUnder('src', /\.tsx?$/).map((path) => {
   const text = readFileSync(join(root, path), 'utf8')
   const code = withoutComments(text)
-  return { path, folder: path.split('/')[1]!, text, code, imports: importsOf(code) }
+  return { path, folder: findLayer(path), text, code, imports: importsOf(code) }
 })
 
 function withoutComments(text: string): string {
@@ -161,9 +186,42 @@ test('imports point downwards', () => {
   const wrong = complaints((source) =>
     source.imports
       .filter(({ from }) => from.startsWith('.'))
-      .map(({ from }) => target(source, from).split('/')[1]!)
+      .map(({ from }) => findLayer(target(source, from)))
       .filter((folder) => folder !== source.folder && !allowed[source.folder]!.includes(folder))
       .map((folder) => `imports from ${folder}`),
+  )
+  expect(wrong).toEqual([])
+})
+
+test('commands do not import each other, and shared code imports no command', () => {
+  const findCommand = (path: string) => /^src\/cli\/((?:commands|tools)\/[^/]+)/.exec(path)?.[1]
+  const wrong = complaints((source) => {
+    if (commandTables.test(source.path)) return []
+    const own = findCommand(source.path)
+    const extended = variants[own ?? ''] ?? variants[source.path.slice('src/cli/'.length)] ?? []
+    return source.imports
+      .filter(({ from }) => from.startsWith('.'))
+      .flatMap(({ from }) => findCommand(target(source, from)) ?? [])
+      .filter((command) => command !== own && !extended.includes(command))
+      .map((command) => `imports from ${command}`)
+  })
+  expect(wrong).toEqual([])
+})
+
+test('operations, the registry and the web UI work without a terminal', () => {
+  const wrong = complaints(({ path, code }) =>
+    /^src\/(operations|registry|ui|inspect)\//.test(path)
+      ? [...code.matchAll(/\bstd(?:in|out|err)\b|\bconsole\.\w+\(/g)].map(
+          ([word]) => `uses ${word}`,
+        )
+      : [],
+  )
+  expect(wrong).toEqual([])
+})
+
+test('src/cli contains no HTTP server', () => {
+  const wrong = complaints(({ folder, code }) =>
+    folder === 'cli' && /\bserve(Handed)?Http\b|node:https?\b/.test(code) ? ['serves HTTP'] : [],
   )
   expect(wrong).toEqual([])
 })
@@ -194,24 +252,27 @@ describe('code that few need does not load at a start', () => {
     return [...loaded]
   }
 
-  const verbs = (...names: string[]) => names.map((name) => `src/cli/jackdaw/${name}.ts`)
+  const inCli = (...names: string[]) => names.map((name) => `src/cli/${name}.ts`)
   const tools = ['topics', 'console-producer', 'console-consumer', 'consumer-groups']
 
   test.each([
     {
       start: 'a cluster without --secure',
-      paths: ['src/library/kafka.ts', ...verbs('run', 'start', 'start-attached')],
+      paths: [
+        'src/library/kafka.ts',
+        ...inCli('commands/run/run', 'local/start', 'commands/start/start-attached'),
+      ],
       unwanted: /security\/authority/,
     },
     {
       start: 'a broker',
-      paths: ['src/broker/entry.ts', ...verbs('broker')],
+      paths: ['src/broker/entry.ts', ...inCli('commands/broker/broker')],
       unwanted: /^src\/(schemas|shares)\/|groups\/(share|streams)\/handle|^(?!src\/|node:)/,
     },
     {
       start: 'a tool',
-      paths: [...tools.map((name) => `src/cli/tools/${name}/main.ts`), ...verbs('main')],
-      unwanted: /^src\/(schemas|broker\/node)|records\/registry|streams|^(?!src\/|node:)/,
+      paths: [...tools.map((name) => `src/cli/tools/${name}/${name}.ts`), ...inCli('main')],
+      unwanted: /^src\/(schemas|registry|broker\/node)|records\/registry|streams|^(?!src\/|node:)/,
     },
   ])('$start', ({ paths, unwanted }) => {
     const loaded = loadedBy(paths)
@@ -238,7 +299,7 @@ test('only src/host uses time, randomness, disk and network directly', () => {
   const calls = new RegExp(`(?<![\\w.])(?:${worldly.join('|')})\\b`, 'g')
   const wrong = complaints(({ folder, code, imports }) => {
     // The page runs in a browser, whose own clock and network it uses.
-    if (folder === 'host' || folder === 'page') return []
+    if (folder === 'host' || folder === 'ui/web') return []
     const modules = imports
       .filter(({ from, isType }) => !isType && worldlyModules.test(from))
       .map(({ from }) => `imports ${from}`)
@@ -251,7 +312,7 @@ test('only src/host uses time, randomness, disk and network directly', () => {
 test('the cores are pure: they import no module of Node, and never wait', () => {
   const impure = /\bawait\b|\basync\b|\bPromise\b|\bprocess\.|\bconsole\./g
   const wrong = complaints(({ folder, code, imports }) => {
-    if (!cores.includes(folder)) return []
+    if (![...cores, 'registry/core'].includes(folder)) return []
     const modules = imports.filter(({ from }) => !from.startsWith('.'))
     const found = [...code.matchAll(impure)].map(([word]) => `says ${word}`)
     return [...modules.map(({ from }) => `imports ${from}`), ...found]
@@ -284,7 +345,7 @@ describe('packages', () => {
   }
 
   test('package.json declares exactly the imported packages', () => {
-    const used = importedBy(sources.filter(({ folder }) => folder !== 'page'))
+    const used = importedBy(sources.filter(({ folder }) => folder !== 'ui/web'))
     expect(used).toEqual(Object.keys(dependencies!).sort())
   })
 
@@ -299,7 +360,7 @@ describe('packages', () => {
   })
 
   test('the packages of the page are bundled, so that users need not install them', () => {
-    const packages = importedBy(sources.filter(({ folder }) => folder === 'page')).map((name) =>
+    const packages = importedBy(sources.filter(({ folder }) => folder === 'ui/web')).map((name) =>
       name.replace(/^([^@/]+|@[^/]+\/[^/]+)\/.*$/, '$1'),
     )
     expect(packages.filter((name) => !(name in devDependencies!))).toEqual([])

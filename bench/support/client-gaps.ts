@@ -1,6 +1,6 @@
 /**
  * What users of client libraries notice when the leader of a partition fails: the longest time
- * between two acknowledgements, while the `writer` of test/clients writes a record every 10 ms.
+ * between two acknowledgements, while the `writer` of test/client-libraries writes a record every 10 ms.
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import { activeController, alterPartitionReassignments } from '../../src/client/admin/cluster.ts'

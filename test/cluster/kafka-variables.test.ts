@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { variableConfigs } from '../../../src/cluster/kafka-variables.ts'
+import { variableConfigs } from '../../src/cluster/kafka-variables.ts'
 
 const read = (path: string) => `of ${path}\n`
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { replacements } from '../../../src/cli/commands/add-remove-broker/add-remove-broker.ts'
-import type { TopicDescription } from '../../../src/client/admin/describe-topics.ts'
-import type { BrokerStatus } from '../../../src/cluster/brokers.ts'
-import { healthOf } from '../../../src/inspect/health.ts'
-import { moreCopies } from '../../../src/operations/internal-topic-replicas.ts'
+import { replacements } from '../../src/cli/commands/add-remove-broker/add-remove-broker.ts'
+import type { TopicDescription } from '../../src/client/admin/describe-topics.ts'
+import type { BrokerStatus } from '../../src/cluster/brokers.ts'
+import { healthOf } from '../../src/inspect/health.ts'
+import { moreCopies } from '../../src/operations/internal-topic-replicas.ts'
 
 const broker = (id: number, state: BrokerStatus['state'] = 'running'): BrokerStatus => ({
   id,

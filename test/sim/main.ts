@@ -1,4 +1,7 @@
-/** `npm run simulate`: plays seeds, or checks that planted bugs are found (docs/internals/simulation.md). */
+/**
+ * `npm run simulate`: plays seeds, or checks that planted bugs are found
+ * (docs/internals/simulation.md).
+ */
 import { parseArgs } from 'node:util'
 import { bugs } from './bugs.ts'
 import { playAll } from './crew.ts'

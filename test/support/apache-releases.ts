@@ -7,7 +7,9 @@ import { mavenClasspath, oldServerLogging, serverLogging } from './apache-tools.
 import { end, freePorts, type Running, start } from './processes.ts'
 import { type Available, projectRoot, which } from './project.ts'
 
-/** Each has a folder `test/clients/broker-*` that pins a version. Only 2.8 needs ZooKeeper. */
+/**
+ * Each has a folder `test/client-libraries/broker-*` that pins a version. Only 2.8 needs ZooKeeper.
+ */
 export const releaseLines = ['2.8', '3.9', '4.4'] as const
 export type ReleaseLine = (typeof releaseLines)[number]
 
@@ -18,7 +20,7 @@ export type Broker = { bootstrap: string; stop(): Promise<void> }
 export function apacheRelease(line: ReleaseLine): Available<ApacheRelease> {
   if (which('java') === null) return { ok: false, reason: 'no java on the PATH (17 or newer)' }
   const name = `broker-${line}`
-  const classpath = mavenClasspath(join(projectRoot, 'test', 'clients', name), name)
+  const classpath = mavenClasspath(join(projectRoot, 'test', 'client-libraries', name), name)
   if (!classpath.ok) return classpath
   const logging =
     line === '4.4'

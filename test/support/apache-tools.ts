@@ -8,8 +8,8 @@ import { type Command, type Finished, run, type StartOptions } from './processes
 import { type Available, cacheFolder, mayFetch, notFetched, projectRoot, which } from './project.ts'
 
 /**
- * The version of Apache Kafka for transcripts, vectors and tests. test/clients/java/pom.xml names
- * the same version.
+ * The version of Apache Kafka for transcripts, vectors and tests.
+ * test/client-libraries/java/pom.xml names the same version.
  */
 export const apacheVersion = '4.3.1'
 
@@ -76,7 +76,7 @@ export function apache(): Available<string> {
 
 function find(): Available<string> {
   if (which('java') === null) return { ok: false, reason: 'no java on the PATH (17 or newer)' }
-  const folder = join(projectRoot, 'test', 'clients', 'java')
+  const folder = join(projectRoot, 'test', 'client-libraries', 'java')
   return mavenClasspath(folder, `apache-${apacheVersion}`)
 }
 

@@ -1,7 +1,7 @@
 /**
- * The clients of `test/clients`: how to fetch and build each one (with pinned versions, kept under
- * `.cache/`), what it needs on the machine, and the results of its run. `npm test` does not need
- * them.
+ * The clients of `test/client-libraries`: how to fetch and build each one (with pinned versions,
+ * kept under `.cache/`), what it needs on the machine, and the results of its run. `npm test` does
+ * not need them.
  */
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -20,7 +20,7 @@ import {
   which,
 } from './project.ts'
 
-const folder = join(projectRoot, 'test', 'clients')
+const folder = join(projectRoot, 'test', 'client-libraries')
 
 export const steps = [
   ...['create', 'describe', 'none', 'gzip', 'snappy', 'lz4', 'zstd'],

@@ -1,4 +1,7 @@
-/** `npm run clients`: runs every client of `test/clients` against a broker and prints a table. */
+/**
+ * `npm run clients`: runs every client of `test/client-libraries` against a broker and prints a
+ * table.
+ */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'

@@ -1,7 +1,7 @@
 /**
  * A group whose members join and leave while records are sent. The members are programs of
- * `test/clients` that print what they have read. The next member joins or leaves when all records
- * sent so far have been read.
+ * `test/client-libraries` that print what they have read. The next member joins or leaves when all
+ * records sent so far have been read.
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import kafkajs, { type Producer } from 'kafkajs'

@@ -1,4 +1,4 @@
-/** Bundles Jackdaw's consumer as one of the programs of `test/clients`. */
+/** Bundles Jackdaw's consumer as one of the programs of `test/client-libraries`. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'

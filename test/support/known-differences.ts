@@ -1,6 +1,6 @@
 /**
- * The recorded sessions for which docs/reference/differences.md names a difference of Jackdaw's broker, in a
- * row of the form: | `tool/slug` | Jackdaw's broker | why |
+ * The recorded sessions for which docs/reference/differences.md names a difference of Jackdaw's
+ * broker, in a row of the form: | `tool/slug` | Jackdaw's broker | why |
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

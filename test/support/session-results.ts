@@ -5,7 +5,9 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { type Maker, makers } from './tools-and-brokers.ts'
 
-/** `differs`: docs/reference/differences.md names a difference. `–`: a tool or a broker is missing. */
+/**
+ * `differs`: docs/reference/differences.md names a difference. `–`: a tool or a broker is missing.
+ */
 export type Verdict = 'pass' | 'FAIL' | 'differs' | '–'
 
 export type Combination = { readonly tools: Maker; readonly broker: Maker }

@@ -16,7 +16,7 @@ export const streamsApp = 'streams-app'
 /** Null if Java is missing, or if Kafka Streams cannot be fetched. */
 export function apacheStreamsApp(args: readonly string[]): Command | null {
   if (which('java') === null) return null
-  const folder = join(projectRoot, 'test', 'clients', 'streams')
+  const folder = join(projectRoot, 'test', 'client-libraries', 'streams')
   const classpath = mavenClasspath(folder, 'streams')
   if (!classpath.ok) return null
   const program = javaProgram(join(folder, 'CountValues.java'), classpath.value)

@@ -4,10 +4,10 @@
  */
 import { join } from 'node:path'
 import { describe } from 'vitest'
-import { projectRoot } from './support/project.ts'
-import { testScenarios } from './support/scenario-tests.ts'
-import { scenariosIn } from './support/scenarios.ts'
+import { projectRoot } from '../support/project.ts'
+import { testScenarios } from '../support/scenario-tests.ts'
+import { scenariosIn } from '../support/scenarios.ts'
 
 describe('recorded', () => {
-  testScenarios(scenariosIn(join(projectRoot, 'test', 'recorded')))
+  testScenarios(scenariosIn(join(projectRoot, 'test', 'transcripts', 'kafka')))
 })

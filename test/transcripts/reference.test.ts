@@ -3,10 +3,10 @@
  * missing tools are skipped.
  */
 import { describe } from 'vitest'
-import { testScenarios } from './support/scenario-tests.ts'
-import { scenariosIn } from './support/scenarios.ts'
-import { type Combination, Verdicts } from './support/session-results.ts'
-import { transcriptsFolder } from './support/transcripts-main.ts'
+import { testScenarios } from '../support/scenario-tests.ts'
+import { scenariosIn } from '../support/scenarios.ts'
+import { type Combination, Verdicts } from '../support/session-results.ts'
+import { transcriptsFolder } from '../support/transcripts-main.ts'
 
 describe('transcripts', () => {
   const verdicts = new Verdicts()

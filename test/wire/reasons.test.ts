@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { TokenFailure } from '../../../src/security/token-failure.ts'
-import { reasonOf } from '../../../src/wire/reasons.ts'
+import { TokenFailure } from '../../src/security/token-failure.ts'
+import { reasonOf } from '../../src/wire/reasons.ts'
 
 const system = (message: string, fields: object) => Object.assign(new Error(message), fields)
 

@@ -1,7 +1,8 @@
 /**
  * Which of Kafka's configurations this broker supports. It obeys a configuration, refuses to start
- * with it, or accepts it without effect and logs a warning. `docs/reference/configuration.md` is generated from
- * these tables. A test compares them with the list of configurations and with the code.
+ * with it, or accepts it without effect and logs a warning. `docs/reference/configuration.md` is
+ * generated from these tables. A test compares them with the list of configurations and with the
+ * code.
  *
  * A broker configuration that is the default for topics or groups is supported like theirs. It does
  * not have to be in these tables.

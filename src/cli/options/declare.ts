@@ -1,7 +1,7 @@
 /**
- * Declares an option as data. The parser, `--help`, shell completion and the pages in docs/reference/cli
- * use the declaration. Names, types and defaults are those of Apache Kafka 4.3. The descriptions
- * are our own.
+ * Declares an option as data. The parser, `--help`, shell completion and the pages in
+ * docs/reference/cli use the declaration. Names, types and defaults are those of Apache Kafka 4.3.
+ * The descriptions are our own.
  */
 export type OptionDeclaration = {
   /** Without dashes. */

@@ -139,32 +139,6 @@ export async function deleteTopics(
 
 const byName = (name: string) => ({ name, topicId: zeroUuid })
 
-/** Since Kafka 2.8 (KIP-516). */
-export async function deleteTopicsById(
-  cluster: Cluster,
-  ids: readonly string[],
-  { timeoutMs }: TimeoutOption = {},
-): Promise<Map<string, Result<null>>> {
-  const call = { callName: 'deleteTopics', timeoutMs, retriable: controllerErrors }
-  return requestEach(cluster, call, ids, async (left, attempt) => {
-    const connection = await cluster.controller()
-    attempt.begin()
-    if ((connection.version(deleteTopicsApi) ?? 0) < 6) {
-      throw new KafkaError('UNSUPPORTED_VERSION', 'the broker does not delete topics by id')
-    }
-    const response = await connection.call(deleteTopicsApi, {
-      topics: left.map((topicId) => ({ name: null, topicId })),
-      timeoutMs: Math.ceil(attempt.leftMs),
-    })
-    return new Map(
-      response.responses.map((each) => [
-        each.topicId,
-        resultOf(each.errorCode, each.errorMessage, () => null),
-      ]),
-    )
-  })
-}
-
 export type MorePartitions = {
   /** The new number, including the existing partitions. */
   count: number

@@ -99,3 +99,12 @@ export const votersRecord = record({
     }),
   },
 })
+
+export const controlRecordTypeSchema = message({
+  name: 'ControlRecordTypeSchema',
+  versions: [0, 0],
+  flexible: never,
+  fields: {
+    type: int16,
+  },
+})

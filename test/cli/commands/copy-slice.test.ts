@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { type SliceOptions, sliceOf } from '../../../../src/cli/commands/copy/slice.ts'
-import type { Slice } from '../../../../src/operations/copy/plan.ts'
+import { type SliceOptions, sliceOf } from '../../../src/cli/commands/copy/slice.ts'
+import type { Slice } from '../../../src/operations/copy/plan.ts'
 
 const now = Date.UTC(2026, 10, 25, 12)
 const minute = 60_000

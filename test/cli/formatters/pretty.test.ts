@@ -1,9 +1,9 @@
 import { Chalk } from 'chalk'
 import { expect, test } from 'vitest'
-import { OutputBuffer } from '../../../../src/base/output-buffer.ts'
-import { PrettyFormatter } from '../../../../src/cli/formatters/pretty.ts'
-import { RecordCursor } from '../../../../src/protocol/batch/cursor.ts'
-import { encodeBatch, type NewRecord } from '../../../../src/protocol/batch/encode.ts'
+import { OutputBuffer } from '../../../src/base/output-buffer.ts'
+import { PrettyFormatter } from '../../../src/cli/formatters/pretty.ts'
+import { RecordCursor } from '../../../src/protocol/batch/cursor.ts'
+import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
 
 const now = new Date(2026, 10, 25, 12).getTime()
 const at = BigInt(new Date(2026, 10, 25, 9, 41, 7, 123).getTime())

@@ -5,8 +5,8 @@ import {
   readLong,
   readShort,
   readTable,
-} from '../../../../src/cli/groups/reset/csv.ts'
-import { describeError } from '../../../../src/protocol/describe-error.ts'
+} from '../../../src/cli/groups/reset/csv.ts'
+import { describeError } from '../../../src/protocol/describe-error.ts'
 
 test.each([
   { topic: 'orders', text: 'orders,0,5\n', why: 'a plain name' },

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { resetTime } from '../../../../src/cli/groups/reset/time.ts'
-import { parse } from '../../../../src/cli/options/parse.ts'
-import { consumerGroupsDeclaration } from '../../../../src/cli/tools/consumer-groups/declaration.ts'
-import { scriptedMachine } from '../../machine.ts'
+import { resetTime } from '../../../src/cli/groups/reset/time.ts'
+import { parse } from '../../../src/cli/options/parse.ts'
+import { consumerGroupsDeclaration } from '../../../src/cli/tools/consumer-groups/declaration.ts'
+import { scriptedMachine } from '../machine.ts'
 
 const now = Date.UTC(2026, 0, 1)
 

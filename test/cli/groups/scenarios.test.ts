@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { playScenario, type Scene } from '../../../../src/cli/groups/reset/scenarios.ts'
-import { resetTime } from '../../../../src/cli/groups/reset/time.ts'
-import { parseTopicArguments } from '../../../../src/cli/groups/reset/topic-arguments.ts'
-import { parse } from '../../../../src/cli/options/parse.ts'
-import { consumerGroupsDeclaration } from '../../../../src/cli/tools/consumer-groups/declaration.ts'
-import { scriptedMachine } from '../../machine.ts'
+import { playScenario, type Scene } from '../../../src/cli/groups/reset/scenarios.ts'
+import { resetTime } from '../../../src/cli/groups/reset/time.ts'
+import { parseTopicArguments } from '../../../src/cli/groups/reset/topic-arguments.ts'
+import { parse } from '../../../src/cli/options/parse.ts'
+import { consumerGroupsDeclaration } from '../../../src/cli/tools/consumer-groups/declaration.ts'
+import { scriptedMachine } from '../machine.ts'
 
 // The log has the offsets 10 to 19, and 15 is committed. Record 12 is the first one from time 1000
 // on.

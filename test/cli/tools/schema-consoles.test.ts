@@ -13,7 +13,7 @@ import { schemaParts } from '../../../src/cli/tools/console-producer/reader/sche
 import { RecordCursor } from '../../../src/protocol/batch/cursor.ts'
 import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
 import type { SchemaType } from '../../../src/schemas/format.ts'
-import { type ServedRegistry, serveRegistry } from '../../schemas/registry/served-registry.ts'
+import { type ServedRegistry, serveRegistry } from '../../registry/core/served-registry.ts'
 import { projectRoot } from '../../support/project.ts'
 import { scriptedMachine } from '../machine.ts'
 import { recordsOf } from './console-producer/slices.ts'

@@ -3,14 +3,14 @@
  * the changes.
  */
 import { afterEach, describe, expect, test } from 'vitest'
-import { TopConsole } from '../../../../src/cli/top/console.ts'
-import type { InputEvent } from '../../../../src/cli/top/keys.ts'
-import type { Watched } from '../../../../src/cli/top/view.ts'
-import { Cluster } from '../../../../src/client/cluster.ts'
-import type { ClusterView, Focus, LocalBrokers } from '../../../../src/inspect/types.ts'
-import { SimClock } from '../../../sim/clock.ts'
-import { noSchemas } from '../../../support/no-schemas.ts'
-import { type Sample, sampleViews } from '../../../support/sample-views.ts'
+import { TopConsole } from '../../../src/cli/top/console.ts'
+import type { InputEvent } from '../../../src/cli/top/keys.ts'
+import type { Watched } from '../../../src/cli/top/view.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import type { ClusterView, Focus, LocalBrokers } from '../../../src/inspect/types.ts'
+import { SimClock } from '../../sim/clock.ts'
+import { noSchemas } from '../../support/no-schemas.ts'
+import { type Sample, sampleViews } from '../../support/sample-views.ts'
 
 type Given = {
   readonly sample?: Sample

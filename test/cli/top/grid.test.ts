@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { cutEnd, cutMiddle, folded } from '../../../../src/cli/top/characters.ts'
-import { Grid, Painter } from '../../../../src/cli/top/grid.ts'
-import { EmulatedScreen } from '../../../support/emulated-screen.ts'
+import { cutEnd, cutMiddle, folded } from '../../../src/cli/top/characters.ts'
+import { Grid, Painter } from '../../../src/cli/top/grid.ts'
+import { EmulatedScreen } from '../../support/emulated-screen.ts'
 
 test('a wide character takes two cells, and is left out if only one is free', () => {
   const grid = new Grid(6, 1)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type InputEvent, KeyReader } from '../../../../src/cli/top/keys.ts'
+import { type InputEvent, KeyReader } from '../../../src/cli/top/keys.ts'
 
 const keys = (...names: string[]): InputEvent[] => names.map((key) => ({ kind: 'key', key }))
 

@@ -1,13 +1,13 @@
 import { afterEach, expect, test } from 'vitest'
-import { Grid } from '../../../../src/cli/top/grid.ts'
-import { RecordsView } from '../../../../src/cli/top/records-view.ts'
-import type { Console, View } from '../../../../src/cli/top/view.ts'
-import { Cluster } from '../../../../src/client/cluster.ts'
-import { encodeBatch } from '../../../../src/protocol/batch/encode.ts'
-import { type RecordDecoder, withParts } from '../../../../src/record-json/record-view.ts'
-import { endOffset, ScriptedCluster } from '../../../client/support/scripted-cluster.ts'
-import { pass } from '../../../client/support/time.ts'
-import { noSchemas } from '../../../support/no-schemas.ts'
+import { Grid } from '../../../src/cli/top/grid.ts'
+import { RecordsView } from '../../../src/cli/top/records-view.ts'
+import type { Console, View } from '../../../src/cli/top/view.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
+import { type RecordDecoder, withParts } from '../../../src/record-json/record-view.ts'
+import { endOffset, ScriptedCluster } from '../../client/support/scripted-cluster.ts'
+import { pass } from '../../client/support/time.ts'
+import { noSchemas } from '../../support/no-schemas.ts'
 
 const open: { close?(): void }[] = []
 afterEach(() => {

@@ -1,4 +1,4 @@
-"""confluent-kafka with a schema registry, as test/clients/README.md says."""
+"""confluent-kafka with a schema registry, as test/client-libraries/README.md says."""
 import json
 import sys
 from decimal import Decimal

@@ -1,4 +1,4 @@
-"""A member of a group, as test/clients/README.md says."""
+"""A member of a group, as test/client-libraries/README.md says."""
 import faulthandler
 import os
 import signal

@@ -1,4 +1,4 @@
-/** @confluentinc/schemaregistry, as test/clients/README.md says. */
+/** @confluentinc/schemaregistry, as test/client-libraries/README.md says. */
 const { create, createFileRegistry, createMutableRegistry } = require('@bufbuild/protobuf')
 const {
   FieldDescriptorProto_Label: Label,

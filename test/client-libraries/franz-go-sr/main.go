@@ -1,4 +1,4 @@
-// franz-go's package sr, as test/clients/README.md says.
+// franz-go's package sr, as test/client-libraries/README.md says.
 package main
 
 import (

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// A member of a group, as test/clients/README.md says.
+// A member of a group, as test/client-libraries/README.md says.
 func member(bootstrap, topic, group, protocol string) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()

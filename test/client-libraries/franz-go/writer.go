@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Writes a record every 10 ms, as test/clients/README.md says.
+// Writes a record every 10 ms, as test/client-libraries/README.md says.
 func writer(bootstrap, topic string) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	go func() {

@@ -3,7 +3,7 @@ import java.util.Properties;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Sends one record with the settings of a properties file, as test/clients/README.md says. */
+/** Sends one record with the settings of a properties file, as test/client-libraries/README.md says. */
 public class Login {
     public static void main(String[] args) throws Exception {
         Properties properties = new Properties();

@@ -7,7 +7,7 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.WakeupException;
 
-/** A member of a group, as test/clients/README.md says. */
+/** A member of a group, as test/client-libraries/README.md says. */
 public class Member {
     static volatile boolean stopped = false;
     /** What is read and not committed yet: the group may be between two generations when a commit is tried. */

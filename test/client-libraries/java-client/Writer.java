@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Writes a record every 10 ms, as test/clients/README.md says. */
+/** Writes a record every 10 ms, as test/client-libraries/README.md says. */
 public class Writer {
     static final CountDownLatch stopping = new CountDownLatch(1);
     static final CountDownLatch closed = new CountDownLatch(1);

@@ -1,4 +1,4 @@
-"""Sends one record with the settings of another file, as test/clients/README.md says."""
+"""Sends one record with the settings of another file, as test/client-libraries/README.md says."""
 
 import runpy
 import sys

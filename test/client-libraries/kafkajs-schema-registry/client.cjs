@@ -1,4 +1,4 @@
-/** @kafkajs/confluent-schema-registry, as test/clients/README.md says. */
+/** @kafkajs/confluent-schema-registry, as test/client-libraries/README.md says. */
 const { SchemaRegistry, SchemaType } = require('@kafkajs/confluent-schema-registry')
 const { check, failureOf, prefix, run, throughKafka, url } = require('../schema-steps.cjs')
 

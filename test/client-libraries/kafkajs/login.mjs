@@ -1,4 +1,4 @@
-// Sends one record with the client of another module, as test/clients/README.md says.
+// Sends one record with the client of another module, as test/client-libraries/README.md says.
 import { pathToFileURL } from 'node:url'
 
 const [, , config, topic] = process.argv

@@ -1,4 +1,4 @@
-// Writes a record every 10 ms, as test/clients/README.md says.
+// Writes a record every 10 ms, as test/client-libraries/README.md says.
 import kafkajs from 'kafkajs'
 import { writeSync } from 'node:fs'
 

@@ -9,7 +9,7 @@
 # C++ compiler, python3, openssl, Java's keytool, and the headers of OpenSSL, zlib and curl.
 set -euo pipefail
 project=$(cd "$(dirname "$0")/../../.." && pwd)
-"$project/test/clients/needs.sh" c++ make python3 openssl keytool
+"$project/test/client-libraries/needs.sh" c++ make python3 openssl keytool
 
 # Each job has a process group of its own. If this script is interrupted, so is the harness, which then
 # stops its clusters.

@@ -13,8 +13,8 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { run, runChecked } from '../support/processes.ts'
+import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { run, runChecked } from '../../support/processes.ts'
 
 let jackdaw: Jackdaw
 let data: string

@@ -3,18 +3,18 @@
  * records. The broker still appends the other batches of the same request.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { fetch } from '../../src/protocol/apis/fetch.ts'
-import type { Compression } from '../../src/protocol/batch/compression/codecs.ts'
-import { encodeBatch } from '../../src/protocol/batch/encode.ts'
-import * as layout from '../../src/protocol/batch/layout.ts'
-import { records } from '../../src/protocol/batch/reader.ts'
-import { type ErrorName, errorName } from '../../src/protocol/errors.ts'
-import type { Connection } from '../../src/wire/connection.ts'
-import { bomb } from '../support/corrupt-batches.ts'
-import { type Jackdaw, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { connect } from '../support/one-broker.ts'
-import { createTopic, sendBatches } from '../support/send-batches.ts'
-import { vectorLines } from '../support/vectors.ts'
+import { fetch } from '../../../src/protocol/apis/fetch.ts'
+import type { Compression } from '../../../src/protocol/batch/compression/codecs.ts'
+import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
+import * as layout from '../../../src/protocol/batch/layout.ts'
+import { records } from '../../../src/protocol/batch/reader.ts'
+import { type ErrorName, errorName } from '../../../src/protocol/errors.ts'
+import type { Connection } from '../../../src/wire/connection.ts'
+import { bomb } from '../../support/corrupt-batches.ts'
+import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { connect } from '../../support/one-broker.ts'
+import { createTopic, sendBatches } from '../../support/send-batches.ts'
+import { vectorLines } from '../../support/vectors.ts'
 
 let jackdaw: Jackdaw
 let connection: Connection

@@ -3,11 +3,11 @@ import { writeFileSync } from 'node:fs'
 import net from 'node:net'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { knock } from '../../src/cli/commands/doctor/examine.ts'
-import { connect } from '../support/one-broker.ts'
-import { end, freePorts, type Running } from '../support/processes.ts'
-import { createTopic } from '../support/send-batches.ts'
-import { newSession, type Session } from './session.ts'
+import { knock } from '../../../src/cli/commands/doctor/examine.ts'
+import { connect } from '../../support/one-broker.ts'
+import { end, freePorts, type Running } from '../../support/processes.ts'
+import { createTopic } from '../../support/send-batches.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 let running: Running[]

@@ -6,10 +6,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { fetch } from '../../src/protocol/apis/fetch.ts'
-import { records } from '../../src/protocol/batch/reader.ts'
-import { connect, type OneBroker, startOn } from '../support/one-broker.ts'
-import { append, newTopic } from '../support/sample-records.ts'
+import { fetch } from '../../../src/protocol/apis/fetch.ts'
+import { records } from '../../../src/protocol/batch/reader.ts'
+import { connect, type OneBroker, startOn } from '../../support/one-broker.ts'
+import { append, newTopic } from '../../support/sample-records.ts'
 
 const timeoutMs = 120_000
 const size = 700_000

@@ -1,29 +1,29 @@
 /**
  * A broker that gets garbage still serves its other clients. `JACKDAW_FUZZ_MINUTES=10 npx vitest
- * run test/e2e/fuzz.test.ts` continues with new seeds.
+ * run test/e2e/broker/fuzz.test.ts` continues with new seeds.
  */
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { systemClock } from '../../src/host/clock.ts'
-import { systemNet } from '../../src/host/net.ts'
-import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
-import { createTopics } from '../../src/protocol/apis/create-topics.ts'
-import { fetch } from '../../src/protocol/apis/fetch.ts'
-import { apis } from '../../src/protocol/apis/index.ts'
-import { metadata } from '../../src/protocol/apis/metadata.ts'
-import { produce } from '../../src/protocol/apis/produce.ts'
-import { encodeBatch } from '../../src/protocol/batch/encode.ts'
-import * as layout from '../../src/protocol/batch/layout.ts'
-import { records } from '../../src/protocol/batch/reader.ts'
-import { encode } from '../../src/protocol/codec.ts'
-import { errorName } from '../../src/protocol/errors.ts'
-import { Connection } from '../../src/wire/connection.ts'
-import { batchMutations, bomb, sampleBatches } from '../support/corrupt-batches.ts'
-import { fuzzSeeds, fuzzTimeoutMs, mutations, reportCases } from '../support/corrupt-bytes.ts'
-import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { run } from '../support/processes.ts'
+import { systemClock } from '../../../src/host/clock.ts'
+import { systemNet } from '../../../src/host/net.ts'
+import { apiVersions } from '../../../src/protocol/apis/api-versions.ts'
+import { createTopics } from '../../../src/protocol/apis/create-topics.ts'
+import { fetch } from '../../../src/protocol/apis/fetch.ts'
+import { apis } from '../../../src/protocol/apis/index.ts'
+import { metadata } from '../../../src/protocol/apis/metadata.ts'
+import { produce } from '../../../src/protocol/apis/produce.ts'
+import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
+import * as layout from '../../../src/protocol/batch/layout.ts'
+import { records } from '../../../src/protocol/batch/reader.ts'
+import { encode } from '../../../src/protocol/codec.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import { Connection } from '../../../src/wire/connection.ts'
+import { batchMutations, bomb, sampleBatches } from '../../support/corrupt-batches.ts'
+import { fuzzSeeds, fuzzTimeoutMs, mutations, reportCases } from '../../support/corrupt-bytes.ts'
+import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { run } from '../../support/processes.ts'
 import {
   closeAll,
   connect,
@@ -33,8 +33,8 @@ import {
   prefixed,
   send,
   type Target,
-} from '../support/raw-socket.ts'
-import { vectorFiles, vectorLines } from '../support/vectors.ts'
+} from '../../support/raw-socket.ts'
+import { vectorFiles, vectorLines } from '../../support/vectors.ts'
 
 const topic = 'witness'
 let jackdaw: Jackdaw

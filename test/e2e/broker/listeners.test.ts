@@ -1,8 +1,8 @@
 /** Listeners and the limit of connections, changed while the broker runs. */
 import net from 'node:net'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { freePorts } from '../support/processes.ts'
-import { newSession, type Session } from './session.ts'
+import { freePorts } from '../../support/processes.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 let sockets: net.Socket[]

@@ -5,13 +5,13 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { alterReplicaLogDirs } from '../../src/protocol/apis/alter-replica-log-dirs.ts'
-import { errorName } from '../../src/protocol/errors.ts'
-import { apache, runApacheTool } from '../support/apache-tools.ts'
-import { expectValidLogFiles } from '../support/check-log-files.ts'
-import { dataOf, type Kind, type OneBroker, startOn } from '../support/one-broker.ts'
-import { retryUntil } from '../support/retry-until.ts'
-import { newSession, type Said, type Session } from './session.ts'
+import { alterReplicaLogDirs } from '../../../src/protocol/apis/alter-replica-log-dirs.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import { apache, runApacheTool } from '../../support/apache-tools.ts'
+import { expectValidLogFiles } from '../../support/check-log-files.ts'
+import { dataOf, type Kind, type OneBroker, startOn } from '../../support/one-broker.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { newSession, type Said, type Session } from '../session.ts'
 
 const had = apache()
 const missing = had.ok ? '' : ` (skipped: ${had.reason})`

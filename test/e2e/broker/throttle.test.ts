@@ -5,8 +5,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { retryUntil } from '../support/retry-until.ts'
-import { newSession, type Session } from './session.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeEach(() => {

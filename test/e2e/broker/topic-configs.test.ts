@@ -1,25 +1,25 @@
 /**
- * The topic configs for segments, retention, flushing and compaction that
- * docs/reference/configuration.md lists as supported. Each is changed while the topic is in use,
- * and its effect is observed through requests and in the partition's directory. `batches.test.ts`
- * covers the configs for batches.
+ * The topic configurations for segments, retention, flushes and compaction that
+ * docs/reference/configuration.md lists as supported. Each is changed while the topic is in use.
+ * The test observes the effect through requests and in the partition's folder. `batches.test.ts`
+ * has the configurations for batches.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { ensureNone } from '../../src/client/result.ts'
-import { fetch } from '../../src/protocol/apis/fetch.ts'
-import { incrementalAlterConfigs } from '../../src/protocol/apis/incremental-alter-configs.ts'
-import { listOffsets } from '../../src/protocol/apis/list-offsets.ts'
-import { encodeBatch } from '../../src/protocol/batch/encode.ts'
-import * as layout from '../../src/protocol/batch/layout.ts'
-import { records } from '../../src/protocol/batch/reader.ts'
-import { errorName } from '../../src/protocol/errors.ts'
-import type { Connection } from '../../src/wire/connection.ts'
-import { type Jackdaw, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { connect } from '../support/one-broker.ts'
-import { retryUntil } from '../support/retry-until.ts'
-import { createTopic, sendBatches } from '../support/send-batches.ts'
+import { ensureNone } from '../../../src/client/result.ts'
+import { fetch } from '../../../src/protocol/apis/fetch.ts'
+import { incrementalAlterConfigs } from '../../../src/protocol/apis/incremental-alter-configs.ts'
+import { listOffsets } from '../../../src/protocol/apis/list-offsets.ts'
+import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
+import * as layout from '../../../src/protocol/batch/layout.ts'
+import { records } from '../../../src/protocol/batch/reader.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import type { Connection } from '../../../src/wire/connection.ts'
+import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { connect } from '../../support/one-broker.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { createTopic, sendBatches } from '../../support/send-batches.ts'
 
 // Longer than `retryUntil` waits.
 const patient = { timeout: 120_000 }

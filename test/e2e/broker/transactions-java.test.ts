@@ -2,9 +2,9 @@
  * Java producers of three generations: before KIP-890, with its verification, and with its epochs.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { clients, otherProgram } from '../support/client-programs.ts'
-import { type Jackdaw, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { run } from '../support/processes.ts'
+import { clients, otherProgram } from '../../support/client-programs.ts'
+import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { run } from '../../support/processes.ts'
 
 const java = clients.filter(({ name }) => name.startsWith('java-client-'))
 const steps = ['both', 'fenced', 'offsets', 'slow', 'many']

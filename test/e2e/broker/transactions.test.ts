@@ -4,8 +4,8 @@
  */
 import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { runChecked } from '../support/processes.ts'
+import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { runChecked } from '../../support/processes.ts'
 
 let jackdaw: Jackdaw
 let kafka: Kafka

@@ -1,7 +1,7 @@
 /** The commands on the standard input of `jackdaw start --attached`. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { jackdawCommand } from '../support/jackdaw-cluster.ts'
-import { type Running, start } from '../support/processes.ts'
+import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import { type Running, start } from '../../support/processes.ts'
 
 interface Answer {
   readonly [name: string]: unknown

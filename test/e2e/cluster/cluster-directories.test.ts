@@ -5,9 +5,9 @@
 import { chmodSync, chownSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { freePorts } from '../support/processes.ts'
-import { which } from '../support/project.ts'
-import { newSession, type Session } from './session.ts'
+import { freePorts } from '../../support/processes.ts'
+import { which } from '../../support/project.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeEach(() => {

@@ -3,17 +3,17 @@
  * active controller.
  */
 import { afterEach, expect, test } from 'vitest'
-import { activeController } from '../../src/client/admin/cluster.ts'
-import { describeQuorum } from '../../src/client/admin/quorum.ts'
-import { createTopics } from '../../src/client/admin/topics.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { flowing, inSync, judged } from '../chaos/chaos.ts'
-import { readAll } from '../chaos/reading.ts'
-import { Gaps, libraryWriter, pipeWriter } from '../chaos/writers.ts'
-import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { runChecked } from '../support/processes.ts'
-import { retryUntil } from '../support/retry-until.ts'
+import { activeController } from '../../../src/client/admin/cluster.ts'
+import { describeQuorum } from '../../../src/client/admin/quorum.ts'
+import { createTopics } from '../../../src/client/admin/topics.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { flowing, inSync, judged } from '../../chaos/chaos.ts'
+import { readAll } from '../../chaos/reading.ts'
+import { Gaps, libraryWriter, pipeWriter } from '../../chaos/writers.ts'
+import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { runChecked } from '../../support/processes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
 
 const [topic, partitions] = ['kept', 10]
 const writeEveryMs = 5

@@ -6,9 +6,9 @@ import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from 'node:
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { mavenClasspath } from '../support/apache-tools.ts'
-import { type Command, run } from '../support/processes.ts'
-import { type Available, mayFetch, notFetched, projectRoot, which } from '../support/project.ts'
+import { mavenClasspath } from '../../support/apache-tools.ts'
+import { type Command, run } from '../../support/processes.ts'
+import { type Available, mayFetch, notFetched, projectRoot, which } from '../../support/project.ts'
 
 const source = (name: string) => join(projectRoot, 'test', 'fixtures', name)
 const page = readFileSync(join(projectRoot, 'docs/guides/test-fixtures.md'), 'utf8')

@@ -2,11 +2,11 @@
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { toolNames } from '../../src/cli/tools.ts'
-import { gone } from '../support/jackdaw-cluster.ts'
-import { end, freePorts } from '../support/processes.ts'
-import { which } from '../support/project.ts'
-import { newSession, type Session } from './session.ts'
+import { toolNames } from '../../../src/cli/tools.ts'
+import { gone } from '../../support/jackdaw-cluster.ts'
+import { end, freePorts } from '../../support/processes.ts'
+import { which } from '../../support/project.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { newSession } from './session.ts'
+import { newSession } from '../session.ts'
 
 test('a start names the topics that lose all records because the cluster was stopped for too long', async () => {
   const { sh, end } = newSession()

@@ -6,11 +6,11 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { apache, runApacheTool } from '../support/apache-tools.ts'
-import { jackdawCommand } from '../support/jackdaw-cluster.ts'
-import { run } from '../support/processes.ts'
-import { type Kind, QuorumNodes } from '../support/quorum-nodes.ts'
-import { retryUntil } from '../support/retry-until.ts'
+import { apache, runApacheTool } from '../../support/apache-tools.ts'
+import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import { run } from '../../support/processes.ts'
+import { type Kind, QuorumNodes } from '../../support/quorum-nodes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
 
 const kinds = ['apache', 'jackdaw'] as const
 const had = apache()

@@ -6,9 +6,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { apache } from '../support/apache-tools.ts'
-import { type Kind, QuorumNodes } from '../support/quorum-nodes.ts'
-import { retryUntil } from '../support/retry-until.ts'
+import { apache } from '../../support/apache-tools.ts'
+import { type Kind, QuorumNodes } from '../../support/quorum-nodes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
 
 let root: string
 let nodes: QuorumNodes

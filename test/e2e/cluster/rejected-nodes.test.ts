@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { apache } from '../support/apache-tools.ts'
-import { type Kind, QuorumNodes } from '../support/quorum-nodes.ts'
+import { apache } from '../../support/apache-tools.ts'
+import { type Kind, QuorumNodes } from '../../support/quorum-nodes.ts'
 
 let root: string
 let nodes: QuorumNodes

@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { freePorts } from '../support/processes.ts'
-import { which } from '../support/project.ts'
-import { newSession, type Session } from './session.ts'
+import { freePorts } from '../../support/processes.ts'
+import { which } from '../../support/project.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 const name = `jd${process.pid % 100_000}`

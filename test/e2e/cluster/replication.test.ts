@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { newSession, type Session } from './session.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeEach(() => {

@@ -5,9 +5,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { gone } from '../support/jackdaw-cluster.ts'
-import { retryUntil } from '../support/retry-until.ts'
-import { newSession, type Session } from './session.ts'
+import { gone } from '../../support/jackdaw-cluster.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeEach(() => {

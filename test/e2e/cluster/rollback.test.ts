@@ -3,21 +3,21 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import kafkajs from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { describeConfigs, incrementalAlterConfigs } from '../../src/client/admin/configs.ts'
-import { describeTopics } from '../../src/client/admin/describe-topics.ts'
-import { alterGroupOffsets, groupOffsets } from '../../src/client/admin/group-offsets.ts'
-import { deleteRecords } from '../../src/client/admin/offsets.ts'
-import type { Resource } from '../../src/client/admin/resources.ts'
-import { createPartitions, deleteTopics, listTopics } from '../../src/client/admin/topics.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { orThrow } from '../../src/client/result.ts'
-import { startKafka } from '../../src/library/kafka.ts'
-import type { Kafka } from '../../src/library/types.ts'
-import { pythonWith } from '../support/client-programs.ts'
-import { jackdawCommand } from '../support/jackdaw-cluster.ts'
-import { run, start } from '../support/processes.ts'
-import { projectRoot } from '../support/project.ts'
+import { describeConfigs, incrementalAlterConfigs } from '../../../src/client/admin/configs.ts'
+import { describeTopics } from '../../../src/client/admin/describe-topics.ts'
+import { alterGroupOffsets, groupOffsets } from '../../../src/client/admin/group-offsets.ts'
+import { deleteRecords } from '../../../src/client/admin/offsets.ts'
+import type { Resource } from '../../../src/client/admin/resources.ts'
+import { createPartitions, deleteTopics, listTopics } from '../../../src/client/admin/topics.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { orThrow } from '../../../src/client/result.ts'
+import { startKafka } from '../../../src/library/kafka.ts'
+import type { Kafka } from '../../../src/library/types.ts'
+import { pythonWith } from '../../support/client-programs.ts'
+import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import { run, start } from '../../support/processes.ts'
+import { projectRoot } from '../../support/project.ts'
 
 const timeoutMs = 120_000
 const rounds = 20
@@ -155,7 +155,7 @@ describe.each([1, 3])('with %i brokers', (brokers) => {
   test(
     `librdkafka reads each record once over ${rounds} rollbacks`,
     async (ctx) => {
-      const folder = join(projectRoot, 'test', 'clients', 'confluent-kafka')
+      const folder = join(projectRoot, 'test', 'client-libraries', 'confluent-kafka')
       const python = pythonWith(join(folder, 'requirements.txt'), 'confluent-kafka')
       if (!python.ok) return ctx.skip(python.reason)
       await create(['rd'])

@@ -12,12 +12,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Kafka } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
-import { parseProperties } from '../../src/base/properties.ts'
-import { startKafka } from '../../src/library/kafka.ts'
-import type { FailureOptions } from '../../src/library/types.ts'
-import { gone, jackdawCommand, portsOfItsOwn } from '../support/jackdaw-cluster.ts'
-import { run, start } from '../support/processes.ts'
-import { projectRoot } from '../support/project.ts'
+import { parseProperties } from '../../../src/base/properties.ts'
+import { startKafka } from '../../../src/library/kafka.ts'
+import type { FailureOptions } from '../../../src/library/types.ts'
+import { gone, jackdawCommand, portsOfItsOwn } from '../../support/jackdaw-cluster.ts'
+import { run, start } from '../../support/processes.ts'
+import { projectRoot } from '../../support/project.ts'
 
 let folder: string
 beforeAll(() => {

@@ -2,11 +2,11 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { run } from '../support/processes.ts'
-import { projectRoot } from '../support/project.ts'
-import { newSession } from './session.ts'
+import { run } from '../../support/processes.ts'
+import { projectRoot } from '../../support/project.ts'
+import { newSession } from '../session.ts'
 
-const folder = join(projectRoot, 'test', 'released')
+const folder = join(projectRoot, 'test', 'upgrades')
 const releases = readdirSync(folder, { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
   .map(({ name }) => name)

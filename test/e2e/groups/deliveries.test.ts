@@ -3,19 +3,19 @@
  * The tests build on each other.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { describeTopics } from '../../src/client/admin/describe-topics.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { orThrow } from '../../src/client/result.ts'
-import { previewReset, resetOffsets } from '../../src/inspect/groups/reset.ts'
-import type { Connection } from '../../src/wire/connection.ts'
-import { hasBrowser, missingBrowser, startBrowser, visit } from '../support/browser.ts'
-import { runFullScreen } from '../support/full-screen.ts'
-import { connect } from '../support/one-broker.ts'
-import { end } from '../support/processes.ts'
-import { ack, RawShareSession } from '../support/share-session.ts'
-import { hasTerminals } from '../support/terminal.ts'
-import { newSession, type Session } from './session.ts'
+import { describeTopics } from '../../../src/client/admin/describe-topics.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { orThrow } from '../../../src/client/result.ts'
+import { previewReset, resetOffsets } from '../../../src/inspect/groups/reset.ts'
+import type { Connection } from '../../../src/wire/connection.ts'
+import { hasBrowser, missingBrowser, startBrowser, visit } from '../../support/browser.ts'
+import { runFullScreen } from '../../support/full-screen.ts'
+import { connect } from '../../support/one-broker.ts'
+import { end } from '../../support/processes.ts'
+import { ack, RawShareSession } from '../../support/share-session.ts'
+import { hasTerminals } from '../../support/terminal.ts'
+import { newSession, type Session } from '../session.ts'
 
 const { accept, release, reject } = ack
 

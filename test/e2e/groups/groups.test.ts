@@ -4,12 +4,12 @@
  * the members more often, also with three brokers that are killed in turn.
  */
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest'
-import { describeGroups } from '../../src/client/admin/describe-groups.ts'
-import { electLeaders } from '../../src/client/admin/elect-leaders.ts'
-import { groupEvents } from '../../src/client/admin/history.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { clients } from '../support/client-programs.ts'
+import { describeGroups } from '../../../src/client/admin/describe-groups.ts'
+import { electLeaders } from '../../../src/client/admin/elect-leaders.ts'
+import { groupEvents } from '../../../src/client/admin/history.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { clients } from '../../support/client-programs.ts'
 import {
   churn,
   hasMember,
@@ -19,12 +19,12 @@ import {
   type Protocol,
   quickMoves,
   rollingMoves,
-} from '../support/group-churn.ts'
-import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { ownMember } from '../support/jackdaw-member.ts'
-import { type Command, run } from '../support/processes.ts'
-import type { Available } from '../support/project.ts'
-import { retryUntil } from '../support/retry-until.ts'
+} from '../../support/group-churn.ts'
+import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { ownMember } from '../../support/jackdaw-member.ts'
+import { type Command, run } from '../../support/processes.ts'
+import type { Available } from '../../support/project.ts'
+import { retryUntil } from '../../support/retry-until.ts'
 
 const isFull = process.env.JACKDAW_CHURN === 'full'
 const count = isFull ? 100_000 : 12_000

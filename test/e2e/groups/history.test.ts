@@ -2,7 +2,7 @@
  * The history of a group, and offsets of a group with members, in the output of consumer-groups.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { newSession, type Session } from './session.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeAll(async () => {

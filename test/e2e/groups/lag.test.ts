@@ -1,21 +1,21 @@
 /**
- * Our tool and Apache Kafka's show the lag of the same log. This test checks the differences that
- * docs/concepts/lag.md lists.
+ * Our tool and Apache Kafka's show the lag of the same log. docs/concepts/lag.md lists the
+ * differences, and this test checks them.
  */
 import { stripVTControlCharacters } from 'node:util'
 import kafkajs from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { recordTimes } from '../../src/client/admin/record-times.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { orThrow } from '../../src/client/result.ts'
-import { openMetricsFaults } from '../cli/tools/consumer-groups/open-metrics.ts'
-import { startApacheKafka } from '../support/apache-cluster.ts'
-import { apache, runApacheTool } from '../support/apache-tools.ts'
-import { startJackdaw } from '../support/jackdaw-cluster.ts'
-import { which } from '../support/project.ts'
-import { retryUntil } from '../support/retry-until.ts'
-import { newSession, type Session } from './session.ts'
+import { recordTimes } from '../../../src/client/admin/record-times.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { orThrow } from '../../../src/client/result.ts'
+import { openMetricsFaults } from '../../cli/tools/consumer-groups/open-metrics.ts'
+import { startApacheKafka } from '../../support/apache-cluster.ts'
+import { apache, runApacheTool } from '../../support/apache-tools.ts'
+import { startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { which } from '../../support/project.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { newSession, type Session } from '../session.ts'
 
 type Server = { bootstrap: string; socket?: string; stop(): Promise<void> }
 const had = apache()

@@ -1,8 +1,8 @@
 /** Groups that have members: refused resets, fenced members, and commits at Ctrl-C. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { end, type Running } from '../support/processes.ts'
-import { which } from '../support/project.ts'
-import { newSession, type Session } from './session.ts'
+import { end, type Running } from '../../support/processes.ts'
+import { which } from '../../support/project.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeAll(async () => {

@@ -1,15 +1,18 @@
 /** A share group on three real brokers, while its share coordinator and its leader change. */
 import { expect, onTestFinished, test } from 'vitest'
-import { electLeaders } from '../../src/client/admin/elect-leaders.ts'
-import { alterShareGroupOffsets, shareGroupOffsets } from '../../src/client/admin/share-groups.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { coordinatorOf } from '../../src/client/coordinators.ts'
-import { startKafka } from '../../src/library/kafka.ts'
-import { metadata } from '../../src/protocol/apis/metadata.ts'
-import { connect } from '../support/one-broker.ts'
-import { retryUntil } from '../support/retry-until.ts'
-import { ack, RawShareSession } from '../support/share-session.ts'
+import { electLeaders } from '../../../src/client/admin/elect-leaders.ts'
+import {
+  alterShareGroupOffsets,
+  shareGroupOffsets,
+} from '../../../src/client/admin/share-groups.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { coordinatorOf } from '../../../src/client/coordinators.ts'
+import { startKafka } from '../../../src/library/kafka.ts'
+import { metadata } from '../../../src/protocol/apis/metadata.ts'
+import { connect } from '../../support/one-broker.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { ack, RawShareSession } from '../../support/share-session.ts'
 
 const at = { topic: 'jobs', partition: 0 }
 

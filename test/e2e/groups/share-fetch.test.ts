@@ -1,39 +1,39 @@
 /** ShareFetch and ShareAcknowledge at one real broker. Each test has its own topic and group. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { sessionPartitionsMax } from '../../src/broker/share/partitions/session.ts'
-import { createAcls } from '../../src/client/admin/acls.ts'
-import { incrementalAlterConfigs } from '../../src/client/admin/configs.ts'
-import { describeTopics } from '../../src/client/admin/describe-topics.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { coordinatorOf } from '../../src/client/coordinators.ts'
-import { orThrow } from '../../src/client/result.ts'
-import { startKafka } from '../../src/library/kafka.ts'
-import type { Kafka } from '../../src/library/types.ts'
+import { sessionPartitionsMax } from '../../../src/broker/share/partitions/session.ts'
+import { createAcls } from '../../../src/client/admin/acls.ts'
+import { incrementalAlterConfigs } from '../../../src/client/admin/configs.ts'
+import { describeTopics } from '../../../src/client/admin/describe-topics.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { coordinatorOf } from '../../../src/client/coordinators.ts'
+import { orThrow } from '../../../src/client/result.ts'
+import { startKafka } from '../../../src/library/kafka.ts'
+import type { Kafka } from '../../../src/library/types.ts'
 import {
   aclOperations,
   aclPermissions,
   aclResourceTypes,
   patternTypes,
-} from '../../src/protocol/acls.ts'
-import { alterClientQuotas } from '../../src/protocol/apis/alter-client-quotas.ts'
-import { deleteRecords } from '../../src/protocol/apis/delete-records.ts'
-import { deleteTopics } from '../../src/protocol/apis/delete-topics.ts'
-import { initializeShareGroupState } from '../../src/protocol/apis/initialize-share-group-state.ts'
-import { readShareGroupStateSummary } from '../../src/protocol/apis/read-share-group-state-summary.ts'
-import { updateFeatures } from '../../src/protocol/apis/update-features.ts'
-import { encodeBatch } from '../../src/protocol/batch/encode.ts'
-import type { Connection } from '../../src/wire/connection.ts'
-import { connect } from '../support/one-broker.ts'
-import { retryUntil, retryUntilSuccess } from '../support/retry-until.ts'
-import { sendBatches } from '../support/send-batches.ts'
+} from '../../../src/protocol/acls.ts'
+import { alterClientQuotas } from '../../../src/protocol/apis/alter-client-quotas.ts'
+import { deleteRecords } from '../../../src/protocol/apis/delete-records.ts'
+import { deleteTopics } from '../../../src/protocol/apis/delete-topics.ts'
+import { initializeShareGroupState } from '../../../src/protocol/apis/initialize-share-group-state.ts'
+import { readShareGroupStateSummary } from '../../../src/protocol/apis/read-share-group-state-summary.ts'
+import { updateFeatures } from '../../../src/protocol/apis/update-features.ts'
+import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
+import type { Connection } from '../../../src/wire/connection.ts'
+import { connect } from '../../support/one-broker.ts'
+import { retryUntil, retryUntilSuccess } from '../../support/retry-until.ts'
+import { sendBatches } from '../../support/send-batches.ts'
 import {
   type Acknowledgement,
   ack,
   type FetchFields,
   RawShareSession,
-} from '../support/share-session.ts'
-import { TransactionalProducer } from '../support/transactional-producer.ts'
+} from '../../support/share-session.ts'
+import { TransactionalProducer } from '../../support/transactional-producer.ts'
 
 const sessionsMax = 8
 const now = { maxWaitMs: 0 }

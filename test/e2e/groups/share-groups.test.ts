@@ -1,34 +1,34 @@
 /** The group coordinator's side of share groups, on three brokers. */
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
-import { describeTopics } from '../../src/client/admin/describe-topics.ts'
+import { describeTopics } from '../../../src/client/admin/describe-topics.ts'
 import {
   alterGroupOffsets,
   deleteGroups,
   groupOffsets,
-} from '../../src/client/admin/group-offsets.ts'
+} from '../../../src/client/admin/group-offsets.ts'
 import {
   alterShareGroupOffsets,
   describeShareGroups,
   shareGroupOffsets,
-} from '../../src/client/admin/share-groups.ts'
-import { createPartitions, deleteTopics } from '../../src/client/admin/topics.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { coordinatorOf } from '../../src/client/coordinators.ts'
-import { orThrow } from '../../src/client/result.ts'
-import { startKafka } from '../../src/library/kafka.ts'
-import type { Kafka } from '../../src/library/types.ts'
+} from '../../../src/client/admin/share-groups.ts'
+import { createPartitions, deleteTopics } from '../../../src/client/admin/topics.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { coordinatorOf } from '../../../src/client/coordinators.ts'
+import { orThrow } from '../../../src/client/result.ts'
+import { startKafka } from '../../../src/library/kafka.ts'
+import type { Kafka } from '../../../src/library/types.ts'
 import {
   aclOperations,
   aclPermissions,
   aclResourceTypes,
   patternTypes,
-} from '../../src/protocol/acls.ts'
-import { createAcls } from '../../src/protocol/apis/create-acls.ts'
-import { describeShareGroupOffsets } from '../../src/protocol/apis/describe-share-group-offsets.ts'
-import { shareGroupHeartbeat } from '../../src/protocol/apis/share-group-heartbeat.ts'
-import { errorName } from '../../src/protocol/errors.ts'
-import { ack, RawShareSession } from '../support/share-session.ts'
+} from '../../../src/protocol/acls.ts'
+import { createAcls } from '../../../src/protocol/apis/create-acls.ts'
+import { describeShareGroupOffsets } from '../../../src/protocol/apis/describe-share-group-offsets.ts'
+import { shareGroupHeartbeat } from '../../../src/protocol/apis/share-group-heartbeat.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import { ack, RawShareSession } from '../../support/share-session.ts'
 
 const until = <T>(check: () => Promise<T>) => vi.waitFor(check, { timeout: 60_000, interval: 20 })
 

@@ -1,14 +1,14 @@
 /** Java's KafkaShareConsumer in its three ways to acknowledge, across a crash and rollbacks. */
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { incrementalAlterConfigs } from '../../src/client/admin/configs.ts'
-import type { Resource } from '../../src/client/admin/resources.ts'
-import { describeShareGroups, shareGroupOffsets } from '../../src/client/admin/share-groups.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { orThrow } from '../../src/client/result.ts'
-import { startKafka } from '../../src/library/kafka.ts'
-import { clients, otherProgram } from '../support/client-programs.ts'
-import { end, start } from '../support/processes.ts'
+import { incrementalAlterConfigs } from '../../../src/client/admin/configs.ts'
+import type { Resource } from '../../../src/client/admin/resources.ts'
+import { describeShareGroups, shareGroupOffsets } from '../../../src/client/admin/share-groups.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { orThrow } from '../../../src/client/result.ts'
+import { startKafka } from '../../../src/library/kafka.ts'
+import { clients, otherProgram } from '../../support/client-programs.ts'
+import { end, start } from '../../support/processes.ts'
 
 const ways = ['poll', 'commit', 'explicit']
 const until = (check: () => unknown) => vi.waitFor(check, { timeout: 90_000, interval: 50 })

@@ -8,13 +8,13 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { mavenClasspath } from '../support/apache-tools.ts'
-import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { javaProgram } from '../support/java-process.ts'
-import { end, type Running, run, runChecked, start } from '../support/processes.ts'
-import { projectRoot, which } from '../support/project.ts'
+import { mavenClasspath } from '../../support/apache-tools.ts'
+import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { javaProgram } from '../../support/java-process.ts'
+import { end, type Running, run, runChecked, start } from '../../support/processes.ts'
+import { projectRoot, which } from '../../support/project.ts'
 
-const source = join(projectRoot, 'test', 'clients', 'streams')
+const source = join(projectRoot, 'test', 'client-libraries', 'streams')
 const linesPerTurn = 600
 const words = ['jackdaw', 'counts', 'every', 'word']
 const keys = ['a', 'b', 'c', 'nobody']

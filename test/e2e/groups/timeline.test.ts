@@ -3,7 +3,7 @@
  * broker.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { newSession, type Session } from './session.ts'
+import { newSession, type Session } from '../session.ts'
 
 type Told = {
   silentBrokers: number[]

@@ -1,16 +1,16 @@
 /**
  * Our broker gives the answers that Apache Kafka gave. `JACKDAW_FETCH=1 JACKDAW_RECORD=1 npx vitest
- * run test/e2e/answers.test.ts` asks Apache Kafka again and records its answers. A commit that
- * changes a recording says why it changed.
+ * run test/e2e/interop/answers.test.ts` asks Apache Kafka again and records its answers. A commit
+ * that changes a recording says why it changed.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
-import { scenes } from '../answers/index.ts'
-import { type Answers, play } from '../answers/scene.ts'
-import { startApacheKafka } from '../support/apache-cluster.ts'
-import { startJackdaw } from '../support/jackdaw-cluster.ts'
-import { projectRoot } from '../support/project.ts'
+import { scenes } from '../../answers/index.ts'
+import { type Answers, play } from '../../answers/scene.ts'
+import { startApacheKafka } from '../../support/apache-cluster.ts'
+import { startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { projectRoot } from '../../support/project.ts'
 
 const config = { 'num.partitions': 1, 'group.initial.rebalance.delay.ms': 0 }
 const recording = (name: string) => join(projectRoot, 'test', 'answers', `${name}.json`)

@@ -3,11 +3,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type ApacheCluster, startApacheKafka } from '../support/apache-cluster.ts'
-import { apache, runApacheTool } from '../support/apache-tools.ts'
-import { type Jackdaw, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { digestOf, LineDigest, type Lines, writeLines } from '../support/sample-lines.ts'
-import { newSession, type Session } from './session.ts'
+import { type ApacheCluster, startApacheKafka } from '../../support/apache-cluster.ts'
+import { apache, runApacheTool } from '../../support/apache-tools.ts'
+import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { digestOf, LineDigest, type Lines, writeLines } from '../../support/sample-lines.ts'
+import { newSession, type Session } from '../session.ts'
 
 const had = apache()
 /** The Java process that tools share keeps their output in memory, which 100 MB would exceed. */

@@ -3,8 +3,8 @@
  * socket where they can.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { clients, failures, runClient } from '../support/client-programs.ts'
-import { type Jackdaw, startJackdaw } from '../support/jackdaw-cluster.ts'
+import { clients, failures, runClient } from '../../support/client-programs.ts'
+import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
 
 let jackdaw: Jackdaw | undefined
 beforeAll(async () => {

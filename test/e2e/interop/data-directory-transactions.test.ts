@@ -3,17 +3,17 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { describeTransactions } from '../../src/protocol/apis/describe-transactions.ts'
-import { errorName } from '../../src/protocol/errors.ts'
-import { apache } from '../support/apache-tools.ts'
-import { type Kind, type OneBroker, startOn } from '../support/one-broker.ts'
-import { retryUntil } from '../support/retry-until.ts'
+import { describeTransactions } from '../../../src/protocol/apis/describe-transactions.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import { apache } from '../../support/apache-tools.ts'
+import { type Kind, type OneBroker, startOn } from '../../support/one-broker.ts'
+import { retryUntil } from '../../support/retry-until.ts'
 import {
   ends,
   makeTopic,
   readCommitted,
   TransactionalProducer,
-} from '../support/transactional-producer.ts'
+} from '../../support/transactional-producer.ts'
 
 const had = apache()
 const missing = had.ok ? '' : ` (skipped: ${had.reason})`

@@ -3,25 +3,25 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
-import { createAcls } from '../../src/client/admin/acls.ts'
-import { alterUserScramCredentials } from '../../src/client/admin/scram.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
+import { createAcls } from '../../../src/client/admin/acls.ts'
+import { alterUserScramCredentials } from '../../../src/client/admin/scram.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
 import {
   aclOperations,
   aclPermissions,
   aclResourceTypes,
   patternTypes,
-} from '../../src/protocol/acls.ts'
-import { metadata } from '../../src/protocol/apis/metadata.ts'
-import { scram } from '../../src/security/sasl/scram.ts'
-import { logIn } from '../broker/support/secured-server.ts'
-import { type ApacheCluster, startApacheKafka } from '../support/apache-cluster.ts'
-import { apache } from '../support/apache-tools.ts'
-import { type OneBroker, startOn } from '../support/one-broker.ts'
-import { freePorts } from '../support/processes.ts'
-import { retryUntil } from '../support/retry-until.ts'
-import { createTopic } from '../support/send-batches.ts'
+} from '../../../src/protocol/acls.ts'
+import { metadata } from '../../../src/protocol/apis/metadata.ts'
+import { scram } from '../../../src/security/sasl/scram.ts'
+import { logIn } from '../../broker/support/secured-server.ts'
+import { type ApacheCluster, startApacheKafka } from '../../support/apache-cluster.ts'
+import { apache } from '../../support/apache-tools.ts'
+import { type OneBroker, startOn } from '../../support/one-broker.ts'
+import { freePorts } from '../../support/processes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { createTopic } from '../../support/send-batches.ts'
 
 const root = mkdtempSync(join(tmpdir(), 'jackdaw-users-'))
 let ours: OneBroker | undefined

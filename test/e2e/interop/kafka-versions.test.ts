@@ -9,15 +9,15 @@ import {
   type Broker,
   releaseLines,
   startRelease,
-} from '../support/apache-releases.ts'
-import { projectRoot } from '../support/project.ts'
-import { replay } from '../support/replay-transcript.ts'
-import { report, type Scenario, scenariosIn } from '../support/scenarios.ts'
-import { toolsOf } from '../support/tools-and-brokers.ts'
+} from '../../support/apache-releases.ts'
+import { projectRoot } from '../../support/project.ts'
+import { replay } from '../../support/replay-transcript.ts'
+import { report, type Scenario, scenariosIn } from '../../support/scenarios.ts'
+import { toolsOf } from '../../support/tools-and-brokers.ts'
 
 const tools = toolsOf('jackdaw')
-const everyday = scenariosIn(join(projectRoot, 'test', 'scripts'), ['any-kafka'])
-const own = scenariosIn(join(projectRoot, 'test', 'releases'))
+const everyday = scenariosIn(join(projectRoot, 'test', 'transcripts', 'jackdaw'), ['any-kafka'])
+const own = scenariosIn(join(projectRoot, 'test', 'kafka-versions'))
 
 for (const line of releaseLines) {
   const had = apacheRelease(line)

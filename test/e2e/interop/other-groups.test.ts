@@ -1,10 +1,10 @@
 /** Our tools list the share groups of Apache Kafka's cluster as Kafka's tools do. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type ApacheCluster, startApacheKafka } from '../support/apache-cluster.ts'
-import { apache, runApacheTool } from '../support/apache-tools.ts'
-import { jackdawCommand } from '../support/jackdaw-cluster.ts'
-import { run } from '../support/processes.ts'
-import { retryUntil } from '../support/retry-until.ts'
+import { type ApacheCluster, startApacheKafka } from '../../support/apache-cluster.ts'
+import { apache, runApacheTool } from '../../support/apache-tools.ts'
+import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import { run } from '../../support/processes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
 
 const had = apache()
 let kafka: ApacheCluster | undefined

@@ -4,7 +4,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { newSession, type Session } from './session.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeAll(async () => {

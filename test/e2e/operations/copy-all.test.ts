@@ -3,23 +3,30 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
-import { changeFaults, type FaultOptions, faultOf } from '../../src/client/admin/faults.ts'
-import { alterGroupOffsets, groupOffsets } from '../../src/client/admin/group-offsets.ts'
-import { deleteRecords, type IsolationLevel, listOffsets } from '../../src/client/admin/offsets.ts'
-import { alterShareGroupOffsets, shareGroupOffsets } from '../../src/client/admin/share-groups.ts'
-import { createTopics, deleteTopics, listTopics } from '../../src/client/admin/topics.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
-import { Consumer } from '../../src/client/consumer.ts'
-import { Producer } from '../../src/client/producer.ts'
-import { orThrow } from '../../src/client/result.ts'
-import { type ApacheCluster, startApacheKafka } from '../support/apache-cluster.ts'
-import { apache } from '../support/apache-tools.ts'
-import { type Jackdaw, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { end } from '../support/processes.ts'
-import { retryUntil } from '../support/retry-until.ts'
-import { atTerminal, hasTerminals } from '../support/terminal.ts'
-import { newSession, type Session } from './session.ts'
+import { changeFaults, type FaultOptions, faultOf } from '../../../src/client/admin/faults.ts'
+import { alterGroupOffsets, groupOffsets } from '../../../src/client/admin/group-offsets.ts'
+import {
+  deleteRecords,
+  type IsolationLevel,
+  listOffsets,
+} from '../../../src/client/admin/offsets.ts'
+import {
+  alterShareGroupOffsets,
+  shareGroupOffsets,
+} from '../../../src/client/admin/share-groups.ts'
+import { createTopics, deleteTopics, listTopics } from '../../../src/client/admin/topics.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { Consumer } from '../../../src/client/consumer.ts'
+import { Producer } from '../../../src/client/producer.ts'
+import { orThrow } from '../../../src/client/result.ts'
+import { type ApacheCluster, startApacheKafka } from '../../support/apache-cluster.ts'
+import { apache } from '../../support/apache-tools.ts'
+import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { end } from '../../support/processes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { atTerminal, hasTerminals } from '../../support/terminal.ts'
+import { newSession, type Session } from '../session.ts'
 
 const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',

@@ -5,8 +5,8 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { end, type Running } from '../support/processes.ts'
-import { newSession, type Session } from './session.ts'
+import { end, type Running } from '../../support/processes.ts'
+import { newSession, type Session } from '../session.ts'
 
 /** The other cluster, and its registry. */
 let staging: Session

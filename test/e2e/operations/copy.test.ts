@@ -1,10 +1,10 @@
 /** `jackdaw copy` copies a part of a topic from one cluster to another. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Jackdaw, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { connect } from '../support/one-broker.ts'
-import { end } from '../support/processes.ts'
-import { TransactionalProducer } from '../support/transactional-producer.ts'
-import { newSession, type Session } from './session.ts'
+import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { connect } from '../../support/one-broker.ts'
+import { end } from '../../support/processes.ts'
+import { TransactionalProducer } from '../../support/transactional-producer.ts'
+import { newSession, type Session } from '../session.ts'
 
 let remote: Jackdaw
 /** The other cluster's address. */

@@ -6,8 +6,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
-import { parseProperties } from '../../src/base/properties.ts'
-import { apache } from '../support/apache-tools.ts'
+import { parseProperties } from '../../../src/base/properties.ts'
+import { apache } from '../../support/apache-tools.ts'
 import {
   flawless,
   type Kind,
@@ -15,9 +15,9 @@ import {
   Scene,
   smallTopics,
   writeTransactions,
-} from '../support/graduation.ts'
-import { end, type Running } from '../support/processes.ts'
-import { projectRoot } from '../support/project.ts'
+} from '../../support/graduation.ts'
+import { end, type Running } from '../../support/processes.ts'
+import { projectRoot } from '../../support/project.ts'
 
 const had = apache()
 const missing = had.ok ? '' : ` (skipped: ${had.reason})`
@@ -255,7 +255,7 @@ describe('to nodes of Jackdaw', () => {
 
   test('the cluster of an earlier release moves', long, async () => {
     const scene = sceneWith('jackdaw')
-    const archive = join(projectRoot, 'test', 'released', '9a11c6d', 'one-stopped.tgz')
+    const archive = join(projectRoot, 'test', 'upgrades', '9a11c6d', 'one-stopped.tgz')
     await scene.sh(`mkdir home && tar xzf ${archive} -C home --strip-components 1`)
     const path = join(scene.session.home, 'broker-1.properties')
     const text = readFileSync(path, 'utf8').replaceAll('@HOME@', scene.session.home)

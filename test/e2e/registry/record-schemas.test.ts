@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { end, type Running } from '../support/processes.ts'
-import { newSession, type Session } from './session.ts'
+import { end, type Running } from '../../support/processes.ts'
+import { newSession, type Session } from '../session.ts'
 
 const schema = {
   type: 'record',

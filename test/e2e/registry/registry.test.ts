@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { startKafka } from '../../src/library/kafka.ts'
-import type { Kafka } from '../../src/library/types.ts'
-import { jackdawCommand } from '../support/jackdaw-cluster.ts'
-import { end, freePorts, type Running, run, runChecked, start } from '../support/processes.ts'
-import { retryUntil } from '../support/retry-until.ts'
+import { startKafka } from '../../../src/library/kafka.ts'
+import type { Kafka } from '../../../src/library/types.ts'
+import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import { end, freePorts, type Running, run, runChecked, start } from '../../support/processes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
 
 const waitMs = 60_000
 

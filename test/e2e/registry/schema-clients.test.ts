@@ -1,10 +1,10 @@
 /** Serializers of other projects use the registry of a cluster, and a second one beside it. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startKafka } from '../../src/library/kafka.ts'
-import type { Kafka } from '../../src/library/types.ts'
-import { schemaClients, schemaSteps } from '../support/client-programs.ts'
-import { jackdawCommand } from '../support/jackdaw-cluster.ts'
-import { end, type Running, run, start } from '../support/processes.ts'
+import { startKafka } from '../../../src/library/kafka.ts'
+import type { Kafka } from '../../../src/library/types.ts'
+import { schemaClients, schemaSteps } from '../../support/client-programs.ts'
+import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import { end, type Running, run, start } from '../../support/processes.ts'
 
 let kafka: Kafka
 let second: Running

@@ -5,24 +5,24 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { createAcls, describeAcls } from '../../src/client/admin/acls.ts'
-import { parseBootstrap } from '../../src/client/bootstrap.ts'
-import { Cluster } from '../../src/client/cluster.ts'
+import { createAcls, describeAcls } from '../../../src/client/admin/acls.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
 import {
   type Acl,
   aclOperations,
   aclPermissions,
   aclResourceTypes,
   patternTypes,
-} from '../../src/protocol/acls.ts'
-import { metadata } from '../../src/protocol/apis/metadata.ts'
-import { errorName } from '../../src/protocol/errors.ts'
-import { apache } from '../support/apache-tools.ts'
-import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { type Kind, type OneBroker, startOn } from '../support/one-broker.ts'
-import { run } from '../support/processes.ts'
-import { retryUntil } from '../support/retry-until.ts'
-import { createTopic } from '../support/send-batches.ts'
+} from '../../../src/protocol/acls.ts'
+import { metadata } from '../../../src/protocol/apis/metadata.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import { apache } from '../../support/apache-tools.ts'
+import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { type Kind, type OneBroker, startOn } from '../../support/one-broker.ts'
+import { run } from '../../support/processes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { createTopic } from '../../support/send-batches.ts'
 
 const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',

@@ -2,18 +2,18 @@
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Authorizer } from '../../src/metadata/authorizer.ts'
+import { Authorizer } from '../../../src/metadata/authorizer.ts'
 import {
   type Acl,
   aclOperations,
   aclPermissions,
   aclResourceTypes,
   patternTypes,
-} from '../../src/protocol/acls.ts'
-import { anyAcl, anyQuestion, type Question } from '../metadata/random-acls.ts'
-import { apache, toolLogging } from '../support/apache-tools.ts'
-import { runChecked } from '../support/processes.ts'
-import { projectRoot } from '../support/project.ts'
+} from '../../../src/protocol/acls.ts'
+import { anyAcl, anyQuestion, type Question } from '../../metadata/random-acls.ts'
+import { apache, toolLogging } from '../../support/apache-tools.ts'
+import { runChecked } from '../../support/processes.ts'
+import { projectRoot } from '../../support/project.ts'
 
 const classpath = apache()
 
@@ -69,7 +69,7 @@ test.skipIf(!classpath.ok)(
         args: [
           '-XX:TieredStopAtLevel=1',
           `-Dlog4j2.configurationFile=${toolLogging()}`,
-          join(projectRoot, 'test', 'e2e', 'KafkaAuthorizer.java'),
+          join(projectRoot, 'test', 'e2e', 'security', 'KafkaAuthorizer.java'),
         ],
         env: { CLASSPATH: classpath.ok ? classpath.value : '' },
       },

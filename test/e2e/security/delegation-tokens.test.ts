@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
-import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { freePorts, run } from '../support/processes.ts'
+import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { freePorts, run } from '../../support/processes.ts'
 
 let jackdaw: Jackdaw | undefined
 afterEach(() => jackdaw?.stop())

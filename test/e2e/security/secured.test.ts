@@ -14,12 +14,12 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { parseProperties } from '../../src/base/properties.ts'
-import { unsecuredToken } from '../../src/security/unsecured-tokens.ts'
-import { clients, otherProgram, pythonWith } from '../support/client-programs.ts'
-import { jackdawCommand } from '../support/jackdaw-cluster.ts'
-import { type Command, freePorts, run, runChecked } from '../support/processes.ts'
-import { type Available, projectRoot, which } from '../support/project.ts'
+import { parseProperties } from '../../../src/base/properties.ts'
+import { unsecuredToken } from '../../../src/security/unsecured-tokens.ts'
+import { clients, otherProgram, pythonWith } from '../../support/client-programs.ts'
+import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import { type Command, freePorts, run, runChecked } from '../../support/processes.ts'
+import { type Available, projectRoot, which } from '../../support/project.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'jackdaw-secured-'))
 const env: Record<string, string> = { JACKDAW_HOME: home }
@@ -169,7 +169,7 @@ interface Program {
   readonly command: (path: string) => Available<Command>
 }
 
-const clientFolder = join(projectRoot, 'test', 'clients')
+const clientFolder = join(projectRoot, 'test', 'client-libraries')
 const ready = (command: Command): Available<Command> => ({ ok: true, value: command })
 
 const programs: readonly Program[] = [

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, expect, test } from 'vitest'
-import { apache } from '../support/apache-tools.ts'
-import { runChecked } from '../support/processes.ts'
-import { projectRoot } from '../support/project.ts'
-import { expectations, keySetOf, tokenCases, unsecuredCases } from '../support/tokens.ts'
+import { apache } from '../../support/apache-tools.ts'
+import { runChecked } from '../../support/processes.ts'
+import { projectRoot } from '../../support/project.ts'
+import { expectations, keySetOf, tokenCases, unsecuredCases } from '../../support/tokens.ts'
 
 const has = apache()
 const folder = mkdtempSync(join(tmpdir(), 'jackdaw-token-users-'))

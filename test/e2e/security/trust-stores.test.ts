@@ -6,12 +6,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { authoritiesOf } from '../../src/security/key-stores/key-stores.ts'
-import type { SslConfigs } from '../../src/security/ssl-configs.ts'
-import { apache } from '../support/apache-tools.ts'
-import { issue, pkcs12 } from '../support/certificates.ts'
-import { runChecked } from '../support/processes.ts'
-import { projectRoot } from '../support/project.ts'
+import { authoritiesOf } from '../../../src/security/key-stores/key-stores.ts'
+import type { SslConfigs } from '../../../src/security/ssl-configs.ts'
+import { apache } from '../../support/apache-tools.ts'
+import { issue, pkcs12 } from '../../support/certificates.ts'
+import { runChecked } from '../../support/processes.ts'
+import { projectRoot } from '../../support/project.ts'
 
 const has = apache()
 const folder = mkdtempSync(join(tmpdir(), 'jackdaw-trust-stores-'))

@@ -16,8 +16,8 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type Context, createContext, runInContext } from 'node:vm'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { run } from '../support/processes.ts'
-import { projectRoot } from '../support/project.ts'
+import { run } from '../../support/processes.ts'
+import { projectRoot } from '../../support/project.ts'
 
 let folder: string
 let compiled: string

@@ -1,9 +1,9 @@
 /** Tools with `--bootstrap-controller` ask our controllers and those of Apache Kafka. */
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { startApacheKafka } from '../support/apache-cluster.ts'
-import { apache } from '../support/apache-tools.ts'
-import { newSession, type Session } from './session.ts'
+import { startApacheKafka } from '../../support/apache-cluster.ts'
+import { apache } from '../../support/apache-tools.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeEach(() => {

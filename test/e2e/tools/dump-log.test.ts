@@ -6,12 +6,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { encodeBatch, type NewRecord } from '../../src/protocol/batch/encode.ts'
-import { runDumpLog, withoutFrames } from '../cli/tools/dump-log/run.ts'
-import { apache, runApacheTool } from '../support/apache-tools.ts'
-import { broken, brokenFiles } from '../support/corrupt-segments.ts'
-import { samplesFolder } from '../support/sample-directories.ts'
-import { vectorLines } from '../support/vectors.ts'
+import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
+import { runDumpLog, withoutFrames } from '../../cli/tools/dump-log/run.ts'
+import { apache, runApacheTool } from '../../support/apache-tools.ts'
+import { broken, brokenFiles } from '../../support/corrupt-segments.ts'
+import { samplesFolder } from '../../support/sample-directories.ts'
+import { vectorLines } from '../../support/vectors.ts'
 
 type RecordVector = { type: number; part: string; framed: string }
 type BatchVector = { name: string; hex: string }

@@ -1,11 +1,12 @@
 /**
- * Runs the examples of docs/reference/json-output.md: the JSON of the tools has the names and types on that page.
+ * Runs the examples of docs/reference/json-output.md: the JSON of the tools has the names and types
+ * on that page.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { projectRoot } from '../support/project.ts'
-import { newSession, type Session } from './session.ts'
+import { projectRoot } from '../../support/project.ts'
+import { newSession, type Session } from '../session.ts'
 
 type Example = { command: string; values: unknown[] }
 

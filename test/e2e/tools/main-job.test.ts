@@ -4,9 +4,9 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { gone } from '../support/jackdaw-cluster.ts'
-import { digestOf, writeLines } from '../support/sample-lines.ts'
-import { newSession, type Session } from './session.ts'
+import { gone } from '../../support/jackdaw-cluster.ts'
+import { digestOf, writeLines } from '../../support/sample-lines.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeEach(() => {

@@ -1,6 +1,6 @@
 /** What the perf tests print for a script, and how long they take. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { newSession, type Session } from './session.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeAll(() => {

@@ -1,6 +1,6 @@
 /** `jackdaw produce` and `jackdaw consume` write and read records as JSON. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { newSession, type Session } from './session.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeAll(async () => {

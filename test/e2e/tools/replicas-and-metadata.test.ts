@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { updateCrc } from '../../src/protocol/batch/layout.ts'
-import { end } from '../support/processes.ts'
-import { atTerminal, hasTerminals } from '../support/terminal.ts'
-import { newSession } from './session.ts'
+import { updateCrc } from '../../../src/protocol/batch/layout.ts'
+import { end } from '../../support/processes.ts'
+import { atTerminal, hasTerminals } from '../../support/terminal.ts'
+import { newSession } from '../session.ts'
 
 const session = newSession()
 const log = '"$JACKDAW_HOME/data/1/__cluster_metadata-0"'

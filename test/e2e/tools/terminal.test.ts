@@ -1,12 +1,15 @@
-/** Plays the sessions in test/terminal: the output at a terminal, each with a new cluster. */
+/**
+ * Plays the sessions in test/transcripts/terminal: the output at a terminal, each with a new
+ * cluster.
+ */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { projectRoot } from '../support/project.ts'
-import { hasTerminals, playSession } from '../support/terminal.ts'
-import { newSession } from './session.ts'
+import { projectRoot } from '../../support/project.ts'
+import { hasTerminals, playSession } from '../../support/terminal.ts'
+import { newSession } from '../session.ts'
 
-const folder = join(projectRoot, 'test', 'terminal')
+const folder = join(projectRoot, 'test', 'transcripts', 'terminal')
 
 test.skipIf(!hasTerminals).each(readdirSync(folder))(
   'a terminal shows the recorded session %s (needs `script` of util-linux)',

@@ -5,9 +5,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { end } from '../support/processes.ts'
-import { which } from '../support/project.ts'
-import { newSession, type Session } from './session.ts'
+import { end } from '../../support/processes.ts'
+import { which } from '../../support/project.ts'
+import { newSession, type Session } from '../session.ts'
 
 let session: Session
 beforeAll(async () => {

@@ -1,13 +1,13 @@
 /** The tool `transactions` lists, describes and ends transactions, also hanging ones. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { produce } from '../../src/protocol/apis/produce.ts'
-import { encodeBatch } from '../../src/protocol/batch/encode.ts'
-import type { Connection } from '../../src/wire/connection.ts'
-import { type Jackdaw, jackdawCommand, startJackdaw } from '../support/jackdaw-cluster.ts'
-import { connect } from '../support/one-broker.ts'
-import { run } from '../support/processes.ts'
-import { retryUntilSuccess } from '../support/retry-until.ts'
-import { ends, makeTopic, TransactionalProducer } from '../support/transactional-producer.ts'
+import { produce } from '../../../src/protocol/apis/produce.ts'
+import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
+import type { Connection } from '../../../src/wire/connection.ts'
+import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { connect } from '../../support/one-broker.ts'
+import { run } from '../../support/processes.ts'
+import { retryUntilSuccess } from '../../support/retry-until.ts'
+import { ends, makeTopic, TransactionalProducer } from '../../support/transactional-producer.ts'
 
 let jackdaw: Jackdaw
 let connection: Connection

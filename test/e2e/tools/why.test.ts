@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import kafkajs, { type Consumer, type Kafka, type Producer } from 'kafkajs'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { newSession, type Session } from './session.ts'
+import { newSession, type Session } from '../session.ts'
 
 type Answer = {
   causes: {

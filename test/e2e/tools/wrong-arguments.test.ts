@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { jackdawCommand } from '../support/jackdaw-cluster.ts'
-import { run } from '../support/processes.ts'
+import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import { run } from '../../support/processes.ts'
 
 const wrong = ['', 'x', '-1', '99999999999999999999', '§ "']
 

@@ -1,10 +1,10 @@
-/** `jackdaw top` on a pseudo-terminal. test/cli/jackdaw/top compares the screens themselves. */
+/** `jackdaw top` on a pseudo-terminal. test/cli/top compares the screens themselves. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type FullScreenRun, runFullScreen } from '../support/full-screen.ts'
-import { hasTerminals } from '../support/terminal.ts'
-import { newSession, type Session } from './session.ts'
+import { type FullScreenRun, runFullScreen } from '../../support/full-screen.ts'
+import { hasTerminals } from '../../support/terminal.ts'
+import { newSession, type Session } from '../session.ts'
 
 const usualModes = ['7', '25']
 

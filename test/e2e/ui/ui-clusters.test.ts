@@ -8,9 +8,9 @@ import {
   startBrowser,
   type Visitor,
   visit,
-} from '../support/browser.ts'
-import { end, type Running } from '../support/processes.ts'
-import { newSession, type Session } from './session.ts'
+} from '../../support/browser.ts'
+import { end, type Running } from '../../support/processes.ts'
+import { newSession, type Session } from '../session.ts'
 
 const waitMs = 40_000
 const authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'

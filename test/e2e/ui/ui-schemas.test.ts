@@ -9,9 +9,9 @@ import {
   startBrowser,
   type Visitor,
   visit,
-} from '../support/browser.ts'
-import { end, type Running } from '../support/processes.ts'
-import { newSession, type Session } from './session.ts'
+} from '../../support/browser.ts'
+import { end, type Running } from '../../support/processes.ts'
+import { newSession, type Session } from '../session.ts'
 
 const waitMs = 20_000
 const markup = '<img src=x onerror=alert(1)>\u202egnp.exe'

@@ -9,10 +9,10 @@ import {
   startBrowser,
   type Visitor,
   visit,
-} from '../support/browser.ts'
-import { end, type Running } from '../support/processes.ts'
-import { retryUntil } from '../support/retry-until.ts'
-import { newSession, type Session } from './session.ts'
+} from '../../support/browser.ts'
+import { end, type Running } from '../../support/processes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { newSession, type Session } from '../session.ts'
 
 /** The timeout for each element that has to appear. */
 const waitMs = 20_000

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import type { Churn } from '../../src/inspect/groups/churn.ts'
+import type { Churn } from '../../../src/inspect/groups/churn.ts'
 import type {
   GroupDetail,
   GroupPartitionView,
   GroupView,
   MemberView,
   Trend,
-} from '../../src/inspect/types.ts'
-import { whyLag } from '../../src/inspect/why/why-lag.ts'
+} from '../../../src/inspect/types.ts'
+import { whyLag } from '../../../src/inspect/why/why-lag.ts'
 
 type Given = {
   /** The lag of each partition, and the member that owns it. */

@@ -7,8 +7,8 @@ import {
   pairStretches,
   type Run,
   Translation,
-} from '../../../../src/operations/copy/offset-map.ts'
-import { addRange, type Range, without } from '../../../../src/operations/copy/ranges.ts'
+} from '../../../src/operations/copy/offset-map.ts'
+import { addRange, type Range, without } from '../../../src/operations/copy/ranges.ts'
 
 const small = fc.integer({ min: 0, max: 40 })
 const range = fc.tuple(small, small).map(([a, b]) => ({ start: BigInt(a), end: BigInt(b) }))

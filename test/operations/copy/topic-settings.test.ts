@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { ConfigEntry, ConfigSource } from '../../../../src/client/admin/configs.ts'
-import { settingsForCopy } from '../../../../src/operations/copy/topic-settings.ts'
+import type { ConfigEntry, ConfigSource } from '../../../src/client/admin/configs.ts'
+import { settingsForCopy } from '../../../src/operations/copy/topic-settings.ts'
 
 const own = 'DYNAMIC_TOPIC_CONFIG'
 

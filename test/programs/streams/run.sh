@@ -2,7 +2,7 @@
 # Kafka Streams counts words with exactly_once_v2. The application is killed on the way and starts again: every count from 1
 # to the last one must come once, in order.
 . "$(dirname "$0")/../common.sh"
-application=$here/../../clients/streams
+application=$here/../../client-libraries/streams
 use_jars "$application"
 for topic in lines names counts joined; do
   "$jackdaw" topics --create --topic "$topic" --bootstrap-server "$KAFKA_BOOTSTRAP_SERVERS" >> "$log"

@@ -9,10 +9,10 @@ import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.
 import { recordHeaders, recordKey, recordValue } from '../../../src/protocol/batch/reader.ts'
 import type { RecordView } from '../../../src/record-json/record-view.ts'
 import { formats } from '../../../src/schemas/formats.ts'
-import { LiveRegistry } from '../../schemas/registry/live-registry.ts'
-import { type ServedRegistry, serveRegistry } from '../../schemas/registry/served-registry.ts'
+import { scriptedMachine } from '../../cli/machine.ts'
 import { retryUntil } from '../../support/retry-until.ts'
-import { scriptedMachine } from '../machine.ts'
+import { LiveRegistry } from '../core/live-registry.ts'
+import { type ServedRegistry, serveRegistry } from '../core/served-registry.ts'
 
 let served: ServedRegistry
 beforeEach(async () => {

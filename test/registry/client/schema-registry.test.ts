@@ -9,8 +9,8 @@ import { afterEach, describe, expect, test } from 'vitest'
 import { registryServers } from '../../../src/cli/connect/find-registry.ts'
 import { ClientConfigs } from '../../../src/cli/connect/settings/client-configs.ts'
 import { RegistryError, SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
+import { scriptedMachine } from '../../cli/machine.ts'
 import { issue } from '../../support/certificates.ts'
-import { scriptedMachine } from '../machine.ts'
 
 const cleanUps: (() => void)[] = []
 afterEach(() => {

@@ -1,6 +1,6 @@
 /** Confluent's registries read the same JSON, and must come to the same leader. */
 import { expect, test } from 'vitest'
-import { assignmentFor, leaderIn } from '../../../../src/registry/server/leader-election.ts'
+import { assignmentFor, leaderIn } from '../../../src/registry/server/leader-election.ts'
 
 const member = (memberId: string, port: number, more: object = {}) => {
   const identity = { version: 1, host: 'h', port, master_eligibility: true, scheme: 'http' }

@@ -3,12 +3,13 @@
  * topic and creates it again, sometimes while a transaction is open. It checks that a new topic has
  * no offsets, and that acknowledged offsets stay as long as their topic exists.
  */
-import { createTopics, deleteTopicsById, listTopics } from '../../../src/client/admin/topics.ts'
+import { createTopics, listTopics } from '../../../src/client/admin/topics.ts'
 import { pause } from '../../../src/host/clock.ts'
 import { offsetCommit } from '../../../src/protocol/apis/offset-commit.ts'
 import { offsetFetch } from '../../../src/protocol/apis/offset-fetch.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import type { ResponseOf } from '../../../src/protocol/schema.ts'
+import { deleteTopicsById } from '../../support/delete-topics-by-id.ts'
 import { Violation } from './history.ts'
 import { againMs, type ClientOptions, TransactionalClient } from './transactional-client.ts'
 

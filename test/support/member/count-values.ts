@@ -1,6 +1,7 @@
 /**
  * The command `streams-app` of the transcripts without Java. It sends the topology of
- * test/clients/streams/CountValues.java and does its work, as the only member of its group.
+ * test/client-libraries/streams/CountValues.java and does its work, as the only member of its
+ * group.
  */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'

@@ -1,7 +1,7 @@
 /**
- * A group member with Jackdaw's consumer, as test/clients/README.md describes it: ASSIGNORS
- * BOOTSTRAP TOPIC GROUP PROTOCOL. It relies on the consumer's own commits before a rebalance and at
- * the end, so that a missing one is noticed.
+ * A group member with Jackdaw's consumer, as test/client-libraries/README.md describes it:
+ * ASSIGNORS BOOTSTRAP TOPIC GROUP PROTOCOL. It relies on the consumer's own commits before a
+ * rebalance and at the end, so that a missing one is noticed.
  */
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Consumer } from '../../../src/client/consumer.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { Clusters, idleMs } from '../../../../src/ui/server/clusters.ts'
-import { consoleCalls, Permission } from '../../../../src/ui/server/console.ts'
-import { SimClock } from '../../../sim/clock.ts'
+import { Clusters, idleMs } from '../../../src/ui/server/clusters.ts'
+import { consoleCalls, Permission } from '../../../src/ui/server/console.ts'
+import { SimClock } from '../../sim/clock.ts'
 
 function begin() {
   const clock = new SimClock()

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import type { Focus } from '../../../../src/inspect/types.ts'
-import { accessCalls } from '../../../../src/ui/server/access-calls.ts'
-import { clusterCalls } from '../../../../src/ui/server/cluster-calls.ts'
-import { consoleCalls, Permission } from '../../../../src/ui/server/console.ts'
-import { groupCalls } from '../../../../src/ui/server/group-calls.ts'
-import { messageCalls } from '../../../../src/ui/server/message-calls.ts'
-import { Updates } from '../../../../src/ui/server/updates.ts'
-import { whyCalls } from '../../../../src/ui/server/why-calls.ts'
-import { sampleViews } from '../../../support/sample-views.ts'
+import type { Focus } from '../../../src/inspect/types.ts'
+import { accessCalls } from '../../../src/ui/server/access-calls.ts'
+import { clusterCalls } from '../../../src/ui/server/cluster-calls.ts'
+import { consoleCalls, Permission } from '../../../src/ui/server/console.ts'
+import { groupCalls } from '../../../src/ui/server/group-calls.ts'
+import { messageCalls } from '../../../src/ui/server/message-calls.ts'
+import { Updates } from '../../../src/ui/server/updates.ts'
+import { whyCalls } from '../../../src/ui/server/why-calls.ts'
+import { sampleViews } from '../../support/sample-views.ts'
 
 const reply = { signal: new AbortController().signal, send: async () => {} }
 

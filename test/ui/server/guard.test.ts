@@ -1,9 +1,9 @@
 /** Which requests the server of `jackdaw ui` answers. The tests send them without a browser. */
 import http from 'node:http'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { hostCheck } from '../../../../src/host/http-hosts.ts'
-import { KnownBrowsers } from '../../../../src/ui/server/known-browsers.ts'
-import { startWebServer, type WebServer } from '../../../../src/ui/server/web-server.ts'
+import { hostCheck } from '../../../src/host/http-hosts.ts'
+import { KnownBrowsers } from '../../../src/ui/server/known-browsers.ts'
+import { startWebServer, type WebServer } from '../../../src/ui/server/web-server.ts'
 
 type Answer = { status: number; headers: http.IncomingHttpHeaders; body: string }
 type Headers = { [name: string]: string }

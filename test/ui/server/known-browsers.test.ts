@@ -8,7 +8,7 @@ import {
   type BrowsersFile,
   browsersFile,
   KnownBrowsers,
-} from '../../../../src/ui/server/known-browsers.ts'
+} from '../../../src/ui/server/known-browsers.ts'
 
 const dayMs = 24 * 60 * 60 * 1000
 const origin = 'http://127.0.0.1:9900'

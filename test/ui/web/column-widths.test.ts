@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Column } from '../../src/inspect/columns.ts'
-import { layOut, type Widths } from '../../src/ui/web/parts/column-widths.ts'
+import type { Column } from '../../../src/inspect/columns.ts'
+import { layOut, type Widths } from '../../../src/ui/web/parts/column-widths.ts'
 
 type Text = { readonly width: number; readonly rank?: number; readonly isNumber?: boolean }
 

@@ -1,9 +1,9 @@
 /** Parts of the page that run without a browser. */
 import { describe, expect, test } from 'vitest'
-import { hexDump } from '../../src/ui/web/hex.ts'
-import { messageQuery } from '../../src/ui/web/message-query.ts'
-import { plain, plainLines } from '../../src/ui/web/plain.ts'
-import { Tail } from '../../src/ui/web/tail.ts'
+import { hexDump } from '../../../src/ui/web/hex.ts'
+import { messageQuery } from '../../../src/ui/web/message-query.ts'
+import { plain, plainLines } from '../../../src/ui/web/plain.ts'
+import { Tail } from '../../../src/ui/web/tail.ts'
 
 describe('text of the cluster is shown as plain text', () => {
   test.each([

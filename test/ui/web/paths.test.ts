@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { parsePath, pathText } from '../../src/ui/web/paths.ts'
+import { parsePath, pathText } from '../../../src/ui/web/paths.ts'
 
 test.each([
   ['/', '', []],

@@ -1,10 +1,10 @@
 /** The way of an update from the server to the lists of the page. */
 import { expect, test } from 'vitest'
-import type { TopicView } from '../../src/inspect/types.ts'
-import { Updates } from '../../src/ui/server/updates.ts'
-import { changed } from '../../src/ui/web/changed.ts'
-import { linesOf } from '../../src/ui/web/lines.ts'
-import { sampleViews } from '../support/sample-views.ts'
+import type { TopicView } from '../../../src/inspect/types.ts'
+import { Updates } from '../../../src/ui/server/updates.ts'
+import { changed } from '../../../src/ui/web/changed.ts'
+import { linesOf } from '../../../src/ui/web/lines.ts'
+import { sampleViews } from '../../support/sample-views.ts'
 
 test.each([1, 2, 7, 1000])('lines that arrive in chunks of %i bytes stay whole', async (size) => {
   const bytes = new TextEncoder().encode('{"name":"Müller 🐦"}\n\nlast\ncut off')

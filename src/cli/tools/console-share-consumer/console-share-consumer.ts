@@ -29,7 +29,6 @@ import { ShareConsumption } from './consume.ts'
 import { consoleShareConsumerDeclaration as declaration, defaultGroup } from './declaration.ts'
 import { tellWait } from './waiting.ts'
 
-const { name: tool } = declaration
 const { failure, log } = reportsOf('org.apache.kafka.tools.consumer.ConsoleShareConsumer')
 
 export const tool: Tool = { declaration, run, failure, endsWithReader: true }
@@ -43,9 +42,17 @@ async function run(machine: Machine): Promise<number> {
   })
   const timeoutMs = options.integer('timeout-ms') ?? -1
   const topic = options.text('topic')!
-  const consumer = await openShareConsumer({ tool, server, options, machine }, properties, topic)
+  const consumer = await openShareConsumer(
+    { tool: declaration.name, server, options, machine },
+    properties,
+    topic,
+  )
   const create = consumer.settings.allowAutoCreateTopics
-  await ensureTopic(topic, { tool, cluster: consumer.cluster, machine }, { create })
+  await ensureTopic(
+    topic,
+    { tool: declaration.name, cluster: consumer.cluster, machine },
+    { create },
+  )
   if (isForPerson(machine)) consumer.onAcknowledged = (results) => tellFailures(results, machine)
   const messagesMax = limit(options)
   const progress = progressOf(machine, messagesMax)
@@ -102,14 +109,14 @@ async function prepare(options: Options, machine: Machine) {
   const out = (text: string) => machine.stdout.write(text)
   const { merged, groups } = collectProperties(options, 'consumer-config', out)
   const properties = new Map([
-    ['client.id', tool],
+    ['client.id', declaration.name],
     ...merged,
     ['group.id', onlyGroup(groups, 'consumer-config') ?? defaultGroup],
     ['share.acknowledgement.mode', 'explicit'],
   ])
   const choice = formatterChoice(options, out)
   const formatter = await makeFormatter(choice, machine)
-  const schemas = await schemasFor(tool, { options, choice, machine })
+  const schemas = await schemasFor(declaration.name, { options, choice, machine })
   return { server, properties, formatter, schemas }
 }
 
@@ -128,7 +135,7 @@ function tellFailures(results: readonly Acknowledged[], { stderr }: Machine): vo
   for (const { topic, partition, error } of results) {
     if (error === null) continue
     const what = `records of ${topic}-${partition} may come again, because they were not acknowledged`
-    stderr.write(`${tool}: ${what}: ${error.message}\n`)
+    stderr.write(`${declaration.name}: ${what}: ${error.message}\n`)
   }
 }
 
