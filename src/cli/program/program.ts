@@ -1,16 +1,12 @@
 /** Declares the verbs of `jackdaw`, and runs one. Each verb loads its code when it runs. */
 
-import { Command, CommanderError } from 'commander'
-import { UserError } from '../../base/user-error.ts'
-import { ClusterError } from '../../cluster/brokers.ts'
-import { describeError } from '../../protocol/describe-error.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { Command } from 'commander'
 import type { Verb } from '../commands/completion/complete.ts'
-import { isClosedPipe } from '../errors/tool-error.ts'
 import { type Context, context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import { runToEnd } from '../run/run-tool.ts'
 import { firstScreen, helpHead, introduction, toolGroups, versions } from './help.ts'
+import { reportError } from './report-error.ts'
 import { short } from './shorthands.ts'
 
 /** These verbs may print without end, so they end when nobody reads their output. */
@@ -608,19 +604,4 @@ function verbsOf(program: Command): Verb[] {
       argument: command.registeredArguments[0]?.name() ?? null,
       commands: verbsOf(command),
     }))
-}
-
-function reportError(error: unknown, { argv, stderr }: Machine): number {
-  // commander has already printed the error. For its own help it throws as well.
-  if (error instanceof CommanderError) return error.exitCode
-  if (isClosedPipe(error)) return 0
-  const isOurs = [ClusterError, KafkaError, UserError].some((each) => error instanceof each)
-  const known = isOurs || isSystemError(error)
-  if (argv.includes('--debug') && error instanceof Error) stderr.write(`${error.stack}\n`)
-  else stderr.write(`jackdaw: ${describeError(error)}${known ? '' : ' (--debug shows more)'}\n`)
-  return 1
-}
-
-function isSystemError(error: unknown): error is Error {
-  return error instanceof Error && 'syscall' in error
 }

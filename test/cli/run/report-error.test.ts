@@ -10,14 +10,13 @@ import { traced } from '../../../src/cli/errors/reports.ts'
 import { ToolError } from '../../../src/cli/errors/tool-error.ts'
 import { parseUuid } from '../../../src/cli/java/uuid.ts'
 import { reportError } from '../../../src/cli/run/report-error.ts'
-import type { Tool } from '../../../src/cli/run/tool.ts'
 import { parseChanges } from '../../../src/cli/tools/configs/changes.ts'
 import { tool as consoleConsumer } from '../../../src/cli/tools/console-consumer/console-consumer.ts'
 import { offsetInName } from '../../../src/cli/tools/dump-log/named-file.ts'
 import { parseRule } from '../../../src/cli/tools/get-offsets/filter.ts'
 import { parseBrokers } from '../../../src/cli/tools/reassign-partitions/plan-file.ts'
 import { parseTopicConfigs } from '../../../src/cli/tools/topics/topic-options.ts'
-import { toolNames } from '../../../src/cli/tools.ts'
+import { findTool, toolNames } from '../../../src/cli/tools.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import { scriptedMachine } from '../machine.ts'
 
@@ -82,15 +81,8 @@ test.each([
   expect(parse).toThrow(sentence)
 })
 
-async function toolOf(name: string): Promise<Tool> {
-  const module = await import(`../../../src/cli/tools/${name}/${name}.ts`)
-  return Object.values<Partial<Tool>>(module).find(
-    (each) => each.declaration?.name === name,
-  ) as Tool
-}
-
 test.each(toolNames)('%s tells a person what to do about an unknown option', async (name) => {
-  const tool = await toolOf(name)
+  const tool = await findTool(name)!()
   const machine = scriptedMachine({ argv: ['--nonsense'], terminal: true })
   const error = await tool.run(machine).catch((error: unknown) => error)
   expect(reportError(error, { tool, machine })).toBe(1)
@@ -98,7 +90,7 @@ test.each(toolNames)('%s tells a person what to do about an unknown option', asy
 })
 
 test('features tells a script about a wrong number with the words of Kafka’s tool', async () => {
-  const tool = await toolOf('features')
+  const tool = await findTool('features')!()
   const argv = ['describe', '--node-id', 'x']
   const machine = scriptedMachine({ argv })
   const error = await tool.run(machine).catch((error: unknown) => error)
