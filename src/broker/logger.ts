@@ -24,7 +24,7 @@ export function fileLogger(options: {
   const { nodeId, clock, output = standardOutput } = options
   const least = levels.indexOf(options.level)
   if (least < 0) {
-    const why = `${options.level} is none of ${levels.join(', ')}`
+    const why = `${options.level} is not one of ${levels.join(', ')}`
     throw new KafkaError('INVALID_CONFIG', `jackdaw.log.level: ${why}`)
   }
   const at = (level: string) => {

@@ -47,7 +47,7 @@ export async function settlePorts(
   for (const [index, { port }] of after.entries()) {
     const had = before[index]!.port
     if (port !== had) {
-      onMoved(`port ${had} is taken; from now on broker ${id} listens on port ${port}`)
+      onMoved(`port ${had} is in use; broker ${id} now listens on port ${port}`)
     }
   }
   const settled = withProperty(text, 'jackdaw.port.fallback', null).replace(

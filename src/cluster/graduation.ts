@@ -61,7 +61,7 @@ export function readGraduation({ disk }: DiskHost, home: Home): Graduation | nul
   try {
     return JSON.parse(Buffer.from(disk.readFile(path)).toString())
   } catch (error) {
-    throw error instanceof SyntaxError ? new ClusterError(`${path} is damaged`) : error
+    throw error instanceof SyntaxError ? new ClusterError(`${path} is corrupt`) : error
   }
 }
 
@@ -86,11 +86,13 @@ export const addressesOf = ({ nodes }: Graduation): string =>
 export function graduationNote(graduation: Graduation, home: Home): string {
   const addresses = addressesOf(graduation)
   if (graduation.phase === 'gone') {
-    return `the cluster of ${home.root} now runs on ${addresses}: add --bootstrap-server ${addresses}. "jackdaw graduate --from" brings it back, "jackdaw reset" makes room for a new one`
+    return `the cluster of ${home.root} now runs on ${addresses}: add --bootstrap-server ` +
+`${addresses}. Run "jackdaw graduate --from" to migrate it back, or "jackdaw reset" to ` +
+'start a new one'
   }
   const way = graduation.target === 'away' ? 'to' : 'back from'
-  const back = graduation.isTurnedBack ? '' : ', "jackdaw graduate --back" turns back'
-  return `the cluster is moving ${way} ${addresses}: "jackdaw graduate" goes on${back}`
+  const back = graduation.isTurnedBack ? '' : ', or "jackdaw graduate --back" to roll back'
+  return `the cluster is migrating ${way} ${addresses}: run "jackdaw graduate" to resume${back}`
 }
 
 /** The brokers of such a home would wait in vain for their quorum. */

@@ -23,7 +23,8 @@ export function hidePasswords(
   if (![...properties].some(([name, value]) => hasPassword(name, value))) return
   hideFile(path)
   onHidden(
-    `${path} has a password, so only you can read it now; "chmod 640" lets its group read it, too`,
+    `${path} contains a password, so it is now readable only by you; use "chmod 640" to ` +
+'let its group read it too',
   )
 }
 

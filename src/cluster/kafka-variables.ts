@@ -94,7 +94,7 @@ function ensureUnderstood(env: Environment, configs: ReadonlyMap<string, string>
     const found = Object.keys(env).find((name) => variable.test(name))
     const isReplaced = [...configs.keys()].some((name) => config.test(name))
     if (found === undefined || isReplaced || !protocol.test(protocols)) continue
-    throw new ClusterError(`${found} is only for the image of Bitnami; set ${instead}`)
+    throw new ClusterError(`${found} is specific to the Bitnami image; set ${instead}`)
   }
 }
 
@@ -112,7 +112,7 @@ function configName(variable: string): string | null {
     .replace(/_+/g, (underscores) => {
       const sign = signs[underscores]
       if (sign !== undefined) return sign
-      throw new ClusterError(`${variable}: no configuration has a name with ${underscores}`)
+      throw new ClusterError(`${variable}: no config name contains ${underscores}`)
     })
   // Bitnami's image translates the usual names of secured listeners.
   const name = isLong ? text.replace(/\bsasl\.(ssl|plaintext)\b/, 'sasl_$1') : text

@@ -19,7 +19,7 @@ export interface LocalOptions {
   readonly advice?: string
 }
 
-const usualAdvice = 'start one with "jackdaw start", or name a cluster with --bootstrap-server'
+const usualAdvice = 'start one with "jackdaw start", or specify a cluster with --bootstrap-server'
 
 const firstBroker = 1
 
@@ -35,7 +35,7 @@ export async function findOrStartLocal(options: LocalOptions): Promise<Address[]
   if (paused.length > 0) throw allPaused(paused)
   const starting = brokers.some(({ state }) => state === 'starting')
   if (!autoStart && !starting) {
-    throw new ClusterError(`no broker runs in ${home.root}; ${advice}`)
+    throw new ClusterError(`no broker is running in ${home.root}; ${advice}`)
   }
   const known = brokerIds(host, home)
   const all = known.length === 0 ? [firstBroker] : known

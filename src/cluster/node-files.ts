@@ -124,7 +124,7 @@ export function planNodes(
     notes.push(...found.notes)
     const directories = node.properties.get('log.dirs') ?? node.properties.get('log.dir') ?? ''
     if (/(^|,)\/tmp\//.test(directories)) {
-      notes.push(`node ${node.id} keeps its records below /tmp, which many systems empty`)
+      notes.push(`node ${node.id} stores its data under /tmp, which many systems clear`)
     }
   }
   return { nodes, interBrokerListener, hasTls, isRemote, faults, notes }
@@ -144,14 +144,14 @@ function readNode(file: NodeFile, faults: string[]): NewNode | null {
     }
   }
   const id = (properties.get('node.id') ?? properties.get('broker.id') ?? '').trim()
-  if (!/^\d{1,9}$/.test(id)) fault('node.id needs a number that no other node has')
+  if (!/^\d{1,9}$/.test(id)) fault('node.id must be a unique number')
   if (!properties.get('log.dirs') && !properties.get('log.dir')) {
-    fault('log.dirs needs the folder for the records')
+    fault('log.dirs must specify a data directory')
   }
   const roles = properties.has('process.roles') ? listIn(properties, 'process.roles') : null
   const isBroker = roles?.includes('broker') ?? true
   const isController = roles?.includes('controller') ?? true
-  if (!isBroker && !isController) fault('process.roles needs broker, controller or both')
+  if (!isBroker && !isController) fault('process.roles must be broker, controller or both')
   const names = listIn(properties, 'controller.listener.names').join().toUpperCase()
   if (!['', controllerName].includes(names)) {
     fault(`controller.listener.names must be ${controllerName}, as in the local cluster`)
@@ -163,16 +163,17 @@ function readNode(file: NodeFile, faults: string[]): NewNode | null {
   if (isController !== (listenerNamed(listeners, controllerName) !== null)) {
     fault(
       isController
-        ? `listeners needs ${controllerName}://HOST:PORT`
-        : `listeners has ${controllerName}, but process.roles has no controller`,
+        ? `listeners must include ${controllerName}://HOST:PORT`
+        : `listeners includes ${controllerName}, but process.roles does not include controller`,
     )
   }
   if (isBroker && listeners.every((each) => each.name === controllerName)) {
-    fault('listeners needs one for clients, such as PLAINTEXT://HOST:PORT')
+    fault('listeners must include a client listener, such as PLAINTEXT://HOST:PORT')
   }
   for (const each of advertised) {
     if (!['', '0.0.0.0', '::'].includes(each.host) && each.port !== 0) continue
-    fault(`advertised.listeners needs ${each.name}://HOST:PORT, at which others reach the node`)
+    fault(`advertised.listeners must include ${each.name}://HOST:PORT, with an address that ` +
+'others can reach')
   }
   if (faults.length > before) return null
   return { ...file, id: Number(id), isBroker, isController, listeners, advertised }
@@ -239,7 +240,7 @@ function clusterFaults(
     )
     for (const each of [`node.id ${id}`, ...addresses]) {
       const owner = owners.get(each)
-      if (owner !== undefined) faults.push(`${name}: ${each} belongs to ${owner}; take another one`)
+      if (owner !== undefined) faults.push(`${name}: ${each} is already used by ${owner}; choose another one`)
       owners.set(each, name)
     }
     const controller = listenerNamed(advertised, controllerName)
@@ -250,7 +251,8 @@ function clusterFaults(
   const isUnfit = ({ host }: NodeListener) => hasTls || (isRemote && isLoopback(host))
   if (home.controllers.some(isUnfit)) {
     faults.push(
-      `the local brokers have a listener ${controllerName} of their own; remove it from their properties files, and restart them`,
+      `the local brokers already have a listener named ${controllerName}; remove it from ` +
+'their properties files and restart them',
     )
   }
   return faults
@@ -265,7 +267,8 @@ function listenerFaults(
   const notes: string[] = []
   for (const name of [controllerName, interBrokerListener]) {
     if (protocolOn(home, node, name) === 'PLAINTEXT') continue
-    faults.push(`leave ${name} without a security protocol; --secure gives it TLS and certificates`)
+    faults.push(`do not set a security protocol for ${name}; --secure configures TLS and certificates ` +
+'for it')
   }
   // A client only learns of brokers that have a listener with the name of its own.
   for (const { name, port } of node.isBroker ? home.listeners : []) {
@@ -274,9 +277,10 @@ function listenerFaults(
       if (protocolOn(home, node, name) === protocol) continue
       faults.push(`${name} must be ${protocol}, as its clients expect`)
     } else if (isSecured && protocol === 'PLAINTEXT') {
-      notes.push(`clients of port ${port} cannot follow to node ${node.id}, which has no ${name}`)
+      notes.push(`clients on port ${port} cannot switch to node ${node.id}, which has no ${name}`)
     } else
-      faults.push(`listeners needs ${name}://HOST:PORT, or the clients of port ${port} are lost`)
+      faults.push(`listeners must include ${name}://HOST:PORT, or clients on port ${port} will lose the ` +
+'cluster')
   }
   for (const each of isSecured ? node.listeners : []) {
     if ([controllerName, interBrokerListener].includes(each.name)) continue
@@ -285,14 +289,15 @@ function listenerFaults(
     // The node gets no settings of TLS from the home.
     if (demands(home.configs) && !demands(node.properties)) {
       faults.push(
-        `${each.name} would let in clients without a certificate; add ${clientAuthName(each.name)}=required and a trust store`,
+        `${each.name} would accept clients without a certificate; add ` +
+`${clientAuthName(each.name)}=required and a truststore`,
       )
     }
     const atHome = listenerNamed(home.listeners, each.name)
     const isOpenAlready = atHome !== null && !isLoopback(atHome.host)
     if (protocol !== 'PLAINTEXT' || isOpenAlready) continue
     if (isLoopback(each.host)) continue
-    faults.push(`${listenerText(each)} would let other machines into a secured cluster; remove it`)
+    faults.push(`${listenerText(each)} would expose a secured cluster to other machines; remove it`)
   }
   return { faults, notes }
 }

@@ -21,7 +21,7 @@ export async function pauseOrResume(
   signal: 'SIGSTOP' | 'SIGCONT',
 ): Promise<boolean> {
   const brokerProcess = runningProcess(host, home, id)
-  if (brokerProcess === null) throw new ClusterError(`broker ${id} does not run`)
+  if (brokerProcess === null) throw new ClusterError(`broker ${id} is not running`)
   const { processes, clock } = host
   const wanted = signal === 'SIGSTOP'
   const wasSo = processes.isPaused(brokerProcess.pid) === wanted

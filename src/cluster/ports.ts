@@ -22,7 +22,7 @@ export const portMax = 65_535
 export async function choosePort(host: PortHost, home: Home, wanted: number): Promise<number> {
   if (wanted === 0) return 0
   if (!isPort(wanted)) {
-    throw new ClusterError(`JACKDAW_FIRST_PORT takes a number from 1 to ${portMax}`)
+    throw new ClusterError(`JACKDAW_FIRST_PORT must be a number from 1 to ${portMax}`)
   }
   const own = new Set(portsOf(host, home.root))
   for (let port = wanted; port <= portMax; port++) {
@@ -44,7 +44,8 @@ export const chooseRegistryPort = (host: PortHost, home: Home): Promise<number> 
 export function portNote(host: Pick<PortHost, 'disk'>, home: Home): string | null {
   const keeper = keeperOf(host, home, home.firstPort)
   if (keeper === null || keeper === home.root) return null
-  const take = `after "jackdaw stop", "jackdaw start --port ${home.firstPort}" takes it for this one`
+  const take = 'to use it for this cluster, run "jackdaw stop", then "jackdaw start --port ' +
+`${home.firstPort}"`
   return `port ${home.firstPort} belongs to the cluster in ${keeper}; ${take}`
 }
 

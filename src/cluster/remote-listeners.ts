@@ -94,4 +94,4 @@ async function reload(host: ClusterHost, home: Home, before: BrokerProcess): Pro
 }
 
 export const earlierRelease = (id: number): ClusterError =>
-  new ClusterError(`broker ${id} was started by an earlier release; "jackdaw restart" first`)
+  new ClusterError(`broker ${id} was started by an earlier release\nRun "jackdaw restart" first.`)

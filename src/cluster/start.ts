@@ -134,13 +134,15 @@ export function startBrokers(
 const noSpace = /\b(ENOSPC|EDQUOT)\b/
 
 const fullDiskText = ({ root }: Home): string =>
-  `the disk of ${root} is full, and a start needs about 1 MB there. While no broker runs, you may remove ${join(root, 'logs')} and ${join(root, 'history')}, and the folders of topics that you do not need from ${join(root, 'data')}`
+  `the disk of ${root} is full, and starting requires about 1 MB. While no broker is ` +
+`running, you can delete ${join(root, 'logs')} and ${join(root, 'history')}, and the ` +
+`directories of topics that you no longer need from ${join(root, 'data')}`
 
 function assertNoneRuns(host: ClusterHost, home: Home): void {
   const running = brokerIds(host, home).filter((id) => runningProcess(host, home, id) !== null)
   if (running.length === 0) return
   throw new ClusterError(
-    '--port changes the address of brokers that do not run; "jackdaw stop" first',
+    '--port cannot be applied while brokers are running\nRun "jackdaw stop" first.',
   )
 }
 
@@ -195,12 +197,14 @@ export async function prepare(
 ): Promise<Home> {
   if (process.platform === 'win32') {
     throw new ClusterError(
-      'a local cluster does not run on Windows itself: run Jackdaw in WSL 2, or name a cluster with --bootstrap-server',
+      'a local cluster cannot run natively on Windows: run Jackdaw in WSL 2, or specify a ' +
+'cluster with --bootstrap-server',
     )
   }
   if (secure && replacesListeners(overrides)) {
     throw new ClusterError(
-      '--secure adds a listener to the properties file, whose listeners "--override listeners=…" replaces',
+      '--secure cannot be used with "--override listeners=…", which would replace the ' +
+'listener that it adds',
     )
   }
   const { disk } = host
@@ -367,7 +371,8 @@ async function startBroker(
   const there = runningProcess(host, home, id)
   if (there !== null && there.state !== 'stopping' && restart && !isSupervised(host, home, id)) {
     throw new ClusterError(
-      `broker ${id} runs already, without a supervisor; "jackdaw stop ${id}" first, then start it with --restart`,
+      `broker ${id} is already running without a supervisor\n` +
+`Run "jackdaw stop ${id}", then start it with --restart.`,
     )
   }
   if (there?.state === 'running') return there
@@ -429,7 +434,7 @@ async function waitUntilRunning(
         continue
       }
       throw new ClusterError(
-        `broker ${id} did not answer within ${startTimeoutMs / 1000} s; see ${logPath(home, id)}`,
+        `broker ${id} did not respond within ${startTimeoutMs / 1000} s; see ${logPath(home, id)}`,
       )
     }
     await pause(host.clock, pollMs)
@@ -456,7 +461,7 @@ function failure(
   const text = logSince(host, home, { id, logStart }).slice(-logTailCharacters)
   const lines = text.trimEnd().split('\n')
   const told = [...lines].reverse().find((line) => line.startsWith('jackdaw broker:'))
-  return told?.replace('jackdaw broker: ', '') ?? `broker ${id} ended while it started; see ${path}`
+  return told?.replace('jackdaw broker: ', '') ?? `broker ${id} exited during startup; see ${path}`
 }
 
 // V8 counts received frames as old space. A young and small heap may have little of it, so the

@@ -43,7 +43,7 @@ export async function supervise(
       const restart = restartAfter({ code, isWanted: isWanted(), hasRun, ranMs, failures })
       if (restart === null) return
       failures = restart.failures
-      say(`broker ${id} ended with ${signal ?? code}; it is started again in ${restart.delayMs} ms`)
+      say(`broker ${id} exited with ${signal ?? code}; restarting in ${restart.delayMs} ms`)
       // The user may stop or start the broker during the pause.
       const dueAt = clock.monotonic() + restart.delayMs
       while (isWanted() && clock.monotonic() < dueAt) await pause(clock, patienceMs)

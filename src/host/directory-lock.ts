@@ -34,7 +34,7 @@ export class DirectoryLocked extends Error {
 
   constructor(directory: string, pid: number | null, host: string | null = null) {
     const holder = pid === null ? 'another process' : `process ${pid}`
-    const where = host === null ? '' : ` of another container or machine, ${host}`
+    const where = host === null ? '' : ` in another container or on another machine, ${host}`
     super(`${directory} is in use by ${holder}${where} (it holds ${join(directory, '.lock')})`)
     this.pid = pid
   }

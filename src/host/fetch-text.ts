@@ -14,7 +14,7 @@ export class HttpStatusError extends Error {
   readonly status: number
 
   constructor(url: string, status: number) {
-    super(`${url} answers with status ${status}`)
+    super(`${url} returned status ${status}`)
     this.status = status
   }
 }
@@ -32,7 +32,7 @@ export const fetchText: FetchText = async (url, request) => {
   const decoder = new TextDecoder()
   for await (const chunk of response.body ?? []) {
     text += decoder.decode(chunk, { stream: true })
-    if (text.length > charactersMax) throw new Error(`${url} sends more than 1 MiB`)
+    if (text.length > charactersMax) throw new Error(`${url} returned more than 1 MiB`)
   }
   return text + decoder.decode()
 }

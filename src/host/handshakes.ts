@@ -41,7 +41,7 @@ export class Handshakes {
     endOldest(this.#silent, {
       kept: silentMax - 1,
       since: now - patienceMs,
-      reason: `it was the oldest of ${silentMax} clients without a first message`,
+      reason: `it was the oldest of ${silentMax} clients that had sent nothing`,
     })
     this.#silent.set(handshake, now)
     this.#timer ??= setInterval(() => this.#check(), checkMs).unref()
@@ -94,7 +94,7 @@ export class Handshakes {
 
   #check(): void {
     const since = performance.now() - timeoutMs
-    const reason = `it was not finished within ${timeoutMs / 1000} s`
+    const reason = `it did not finish within ${timeoutMs / 1000} s`
     for (const stage of [this.#silent, this.#begun]) endOldest(stage, { kept: 0, since, reason })
     this.#beginNext()
     if (this.#silent.size + this.#queued.size + this.#begun.size > 0) return

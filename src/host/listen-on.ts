@@ -15,8 +15,8 @@ export async function listenOn<T>(
       return listenOn({ address, ports: others }, listen)
     }
     if (code === 'EADDRINUSE')
-      throw new UserError(`port ${port} is in use; --port 0 takes any free one`)
-    if (code === 'EADDRNOTAVAIL') throw new UserError(`this machine has no address ${address}`)
+      throw new UserError(`port ${port} is in use\nUse --port 0 to pick a free port.`)
+    if (code === 'EADDRNOTAVAIL') throw new UserError(`${address} is not an address of this machine`)
     throw error
   }
 }

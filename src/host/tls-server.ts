@@ -225,7 +225,7 @@ class TlsConnection implements Socket, Handshake {
     if (this.#hasFirstMessage) return void this.#raw.pause()
     const received = this.#received
     if (received[0] !== handshakeType) {
-      return this.fail('the client does not speak TLS: it needs another security.protocol')
+      return this.fail('the client does not speak TLS: it needs a different security.protocol')
     }
     if (received.length < recordHeaderBytes) return
     const recordBytes = recordHeaderBytes + received.readUInt16BE(recordHeaderBytes - 2)
@@ -299,5 +299,5 @@ function refusalOf({ authorizationError }: tls.TLSSocket): string | null {
     code === 'UNSPECIFIED'
       ? 'its signature is too weak, such as SHA-1, or its key too short'
       : code.toLowerCase().replaceAll('_', ' ')
-  return `the client's certificate was refused: ${reason}`
+  return `the client's certificate was rejected: ${reason}`
 }

@@ -115,7 +115,8 @@ const withClose = (events: SocketEvents, close: SocketEvents['close']): SocketEv
 export const hungUp = (error: Error): boolean => 'code' in error && error.code === 'ECONNRESET'
 
 const weakSignature =
-  'the certificate of the server, or of its authority, is signed with SHA-1 or MD5; have it signed again with SHA-256'
+  'the certificate of the server or its CA is signed with SHA-1 or MD5; reissue it with ' +
+'SHA-256'
 
 function refused(cause: Error): HandshakeFailed {
   const reason = reasonOf(cause)

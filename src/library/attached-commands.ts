@@ -46,7 +46,7 @@ export class AttachedCommands {
     if (request?.id !== undefined) return this.#answer(request, line)
     this.#last = this.#last.then(() =>
       request === null
-        ? { error: `write checkpoint, rollback or {"command": …}, not "${line}"` }
+        ? { error: `expected checkpoint, rollback or {"command": …}, not "${line}"` }
         : this.#answer(request, line),
     )
     return this.#last
@@ -57,7 +57,7 @@ export class AttachedCommands {
     try {
       if (!Object.hasOwn(this.#commands, command)) {
         const known = Object.keys(this.#commands).join(', ')
-        throw new Error(`there is no command "${command}", but ${known}`)
+        throw new Error(`unknown command "${command}"; expected one of ${known}`)
       }
       return { id, done: command, ...((await this.#commands[command]!(request, json)) as object) }
     } catch (error) {
@@ -131,7 +131,7 @@ function requestIn(line: string): Request | null {
 }
 
 const missing = (name: string, example: string) =>
-  new Error(`the command needs "${name}", such as ${example}`)
+  new Error(`the command requires "${name}", such as ${example}`)
 
 function nameOf(topic: unknown): string {
   if (typeof topic !== 'string') throw missing('topic', '"orders"')

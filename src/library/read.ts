@@ -121,7 +121,7 @@ function tooFew(
 ): Error {
   const wanted = count === undefined ? 'the end' : `${count} record${count === 1 ? '' : 's'}`
   const shown = records.slice(-shownMax).map(({ key, value }) => `${key}: ${value}`)
-  const came = records.length === 0 ? 'none came' : `${records.length} came, the last ones:`
+  const came = records.length === 0 ? 'none arrived' : `${records.length} arrived, ending with:`
   const lines = [`${topic}: ${wanted} not reached within ${timeoutMs} ms; ${came}`, ...shown]
   return new KafkaError('REQUEST_TIMED_OUT', lines.join('\n  '))
 }

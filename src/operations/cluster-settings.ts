@@ -115,7 +115,7 @@ export async function configChange(
   const name = resource.type === 'group' ? `group ${resource.name}` : 'all brokers'
   return {
     lines: [`configure ${name}: ${text}`],
-    subject: `the configurations of ${name}`,
+    subject: `the configs of ${name}`,
     apply: () => alter(false),
   }
 }

@@ -36,14 +36,14 @@ function reasonOfAll(errors: readonly SystemError[]): string | null {
 function reason(error: SystemError, where = placeOf(error)): string | null {
   switch (error.code) {
     case 'ECONNREFUSED':
-      return `nothing listens on ${where}: is the broker running, and is it the right port?`
+      return `nothing is listening on ${where}: is the broker running, and is the port correct?`
     case 'ENOENT':
       return `there is no socket ${where}: is the broker running?`
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
       return `the name ${error.hostname ?? where} cannot be resolved`
     case 'ETIMEDOUT':
-      return `${where} does not answer: is a firewall in between?`
+      return `${where} does not respond: is a firewall blocking it?`
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
       return `there is no route to ${where}`
@@ -51,9 +51,9 @@ function reason(error: SystemError, where = placeOf(error)): string | null {
       return `the socket ${where} belongs to another user`
     case 'ECONNRESET':
       if (/before secure TLS/.test(error.message)) {
-        return `${where === '' ? 'the other side' : where} closed the connection when TLS should begin: does it speak TLS?`
+        return `${where === '' ? 'the peer' : where} closed the connection before the TLS handshake: does it use TLS?`
       }
-      return `${where === '' ? 'the other side' : where} closed the connection: does it speak Kafka, and without TLS?`
+      return `${where === '' ? 'the peer' : where} closed the connection: is it a Kafka listener without TLS?`
     default:
       return null
   }

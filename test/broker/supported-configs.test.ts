@@ -34,15 +34,15 @@ describe('a broker does not start with', () => {
     ['listener.name.plaintext.authorizer.class.name', 'a.B', 'it has one value for all listeners'],
     ['listener.name.plaintext.super.users', 'User:a', 'it has one value for all listeners'],
     ['listener.name.a.delegation.token.secret.key', 'x', 'it has one value for all listeners'],
-    ['create.topic.policy.class.name', 'org.example.Policy', 'policies for topics'],
-    ['alter.config.policy.class.name', 'org.example.Policy', 'policies for topics'],
-    ['client.quota.callback.class', 'org.example.Quotas', 'a class for client quotas'],
-    ['principal.builder.class', 'org.example.Builder', 'classes of Java cannot be loaded'],
-    ['listener.name.x.ssl.engine.factory.class', 'org.example.Tls', 'classes of Java cannot'],
+    ['create.topic.policy.class.name', 'org.example.Policy', 'topic and config policy classes'],
+    ['alter.config.policy.class.name', 'org.example.Policy', 'topic and config policy classes'],
+    ['client.quota.callback.class', 'org.example.Quotas', 'client quota callback classes'],
+    ['principal.builder.class', 'org.example.Builder', 'Java classes cannot be loaded'],
+    ['listener.name.x.ssl.engine.factory.class', 'org.example.Tls', 'Java classes cannot'],
     ['sasl.kerberos.service.name', 'kafka', 'Kerberos is not supported'],
     ['sasl.server.callback.handler.class', 'org.example.Logins', 'a broker only reads listener.n'],
-    ['sasl.oauthbearer.assertion.file', '/a', 'the broker gets tokens for itself only from a file'],
-    ['remote.log.storage.system.enable', 'true', 'there is no tiered storage'],
+    ['sasl.oauthbearer.assertion.file', '/a', 'the broker only obtains its own tokens from a file'],
+    ['remote.log.storage.system.enable', 'true', 'tiered storage is not supported'],
   ])('%s=%s', (name, value, why) => {
     expect(() => checked({ [name]: value })).toThrow(`cannot obey ${name}: ${why}`)
   })

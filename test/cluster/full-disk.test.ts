@@ -24,7 +24,7 @@ test.each(['the start', 'the broker'])(
       }
       const started = startBrokers({ ...clusterHost, processes }, home, { all: [1], ids: [1] })
       await expect(started).rejects.toThrow(
-        `the disk of ${home.root} is full, and a start needs about 1 MB there`,
+        `the disk of ${home.root} is full, and starting requires about 1 MB`,
       )
     } finally {
       rmSync(folder, { recursive: true })

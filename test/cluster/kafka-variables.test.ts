@@ -92,12 +92,12 @@ test.each([
   (listeners, variable, instead) => {
     expect(() =>
       variableConfigs({ KAFKA_CFG_LISTENERS: listeners, [variable]: 'x' }, read),
-    ).toThrow(`${variable} is only for the image of Bitnami; set ${instead}`)
+    ).toThrow(`${variable} is specific to the Bitnami image; set ${instead}`)
   },
 )
 
 test('a variable with four underscores in a row is refused', () => {
   expect(() => variableConfigs({ KAFKA_A____B: 'x' }, read)).toThrow(
-    'KAFKA_A____B: no configuration has a name with ____',
+    'KAFKA_A____B: no config name contains ____',
   )
 })

@@ -46,15 +46,15 @@ function completed(home: HomeFacts, ...texts: string[]) {
 const onlySecure = 'listeners=SECURE://kafka2:9094,CONTROLLER://kafka2:9093'
 
 test.each<[HomeFacts, string, string]>([
-  [usual, 'node.id=', 'node.id needs a number'],
+  [usual, 'node.id=', 'node.id must be a unique number'],
   [usual, 'node.id=1', 'node.id 1 belongs to the local cluster'],
-  [usual, 'log.dirs=', 'log.dirs needs the folder'],
+  [usual, 'log.dirs=', 'log.dirs must specify a data directory'],
   [usual, 'listeners=kafka2:9092', 'is not NAME://host:port'],
-  [usual, 'listeners=PLAINTEXT://kafka2:9092', 'listeners needs CONTROLLER://'],
+  [usual, 'listeners=PLAINTEXT://kafka2:9092', 'listeners must include CONTROLLER://'],
   [
     usual,
     'listeners=PLAINTEXT://:9092,CONTROLLER://kafka2:9093',
-    'advertised.listeners needs PLAINTEXT',
+    'advertised.listeners must include PLAINTEXT',
   ],
   [usual, 'listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093', 'port 9092 belongs'],
   [
@@ -65,41 +65,41 @@ test.each<[HomeFacts, string, string]>([
   [
     usual,
     'listeners=OUTSIDE://kafka2:9092,CONTROLLER://kafka2:9093',
-    'the clients of port 9092 are lost',
+    'clients on port 9092 will lose the cluster',
   ],
   [usual, 'listener.security.protocol.map=PLAINTEXT:SSL', 'PLAINTEXT must be PLAINTEXT'],
-  [usual, 'listener.security.protocol.map=CONTROLLER:SSL', '--secure gives it TLS'],
+  [usual, 'listener.security.protocol.map=CONTROLLER:SSL', '--secure configures TLS'],
   [usual, 'controller.listener.names=QUORUM', 'must be CONTROLLER'],
   [
     usual,
     'process.roles=broker\nlisteners=PLAINTEXT://kafka2:9092',
     'none of the new nodes is a controller',
   ],
-  [secured, '', 'listeners needs SECURE://'],
+  [secured, '', 'listeners must include SECURE://'],
   [
     secured,
     `${onlySecure},PLAINTEXT://kafka2:9092`,
-    'would let other machines into a secured cluster',
+    'would expose a secured cluster to other machines',
   ],
-  [secured, `${onlySecure},OTHER://kafka2:9092`, 'would let other machines into a secured cluster'],
+  [secured, `${onlySecure},OTHER://kafka2:9092`, 'would expose a secured cluster to other machines'],
   [
     secured,
     `${onlySecure},PLAINTEXT://:9\nadvertised.listeners=PLAINTEXT://localhost:9`,
-    'would let other',
+    'would expose a secured cluster',
   ],
   [
     secured,
     `${onlySecure}\nlistener.security.protocol.map=SECURE:PLAINTEXT`,
     'SECURE must be SASL_SSL',
   ],
-  [authorizing, '', 'would let other machines into a secured cluster'],
+  [authorizing, '', 'would expose a secured cluster to other machines'],
 ])('a fault of a file is named (case %#)', (home, text, fault) => {
   expect(planOf(home, text).faults.join('\n')).toContain(fault)
 })
 
 test('two new nodes need different ids', () => {
   expect(planOf(usual, '', 'node.id=2').faults).toEqual([
-    'node3: node.id 2 belongs to node2; take another one',
+    'node3: node.id 2 is already used by node2; choose another one',
   ])
 })
 
@@ -155,7 +155,7 @@ test('the nodes of a secured cluster need certificates, and are super users', ()
     'super.users': 'User:alice;User:bob;User:CN=jackdaw-node;Owner:ANONYMOUS',
   })
   expect(planOf(home, onlySecure).notes).toEqual([
-    'clients of port 9092 cannot follow to node 2, which has no PLAINTEXT',
+    'clients on port 9092 cannot switch to node 2, which has no PLAINTEXT',
   ])
 })
 
@@ -185,7 +185,7 @@ test.each<[string, string, string, boolean]>([
   'a node must demand certificates if the home does (case %#)',
   (protocol, atHome, text, fails) => {
     const configs = parseProperties(`listener.security.protocol.map=SECURE:${protocol}\n${atHome}`)
-    const fault = `node2: SECURE would let in clients without a certificate; add ${own}=required and a trust store`
+    const fault = `node2: SECURE would accept clients without a certificate; add ${own}=required and a truststore`
     const { faults } = planOf({ ...secured, configs }, `${onlySecure}\n${text}`)
     expect(faults).toEqual(fails ? [fault] : [])
   },

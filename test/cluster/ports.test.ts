@@ -91,7 +91,7 @@ test.each([
   {
     taken: [9092, 9093],
     port: 9094,
-    moves: ['port 9092 is taken; from now on broker 1 listens on port 9094'],
+    moves: ['port 9092 is in use; broker 1 now listens on port 9094'],
   },
 ])('a home of an earlier release gets port $port if $taken are in use', async (row) => {
   const home = homeOf('a')
@@ -140,7 +140,7 @@ test('on Windows, the error of a local cluster names the alternatives', async ()
   Object.defineProperty(process, 'platform', { value: 'win32' })
   try {
     await expect(prepare({ ...clusterHost, disk }, homeOf('a'), { all: [1] })).rejects.toThrow(
-      /does not run on Windows itself: run Jackdaw in WSL 2, or name a cluster with --bootstrap-server/,
+      /cannot run natively on Windows: run Jackdaw in WSL 2, or specify a cluster with --bootstrap-server/,
     )
   } finally {
     Object.defineProperty(process, 'platform', platform)

@@ -54,7 +54,7 @@ async function holderElsewhere(): Promise<Running> {
 test('a directory that a process in another container uses is refused', async () => {
   const { child } = await holderElsewhere()
   expect(() => lockDirectory(folder, quick)).toThrow(
-    new RegExp(`in use by process ${child.pid} of another container or machine`),
+    new RegExp(`in use by process ${child.pid} in another container or on another machine`),
   )
 })
 

@@ -69,7 +69,7 @@ test('the oldest of too many silent clients are disconnected, but not within a s
   vi.advanceTimersByTime(1001)
   handshakes.expect(clients[1100]!)
   expect(failures).toHaveLength(101)
-  expect(failures[0]).toBe('0: it was the oldest of 1000 clients without a first message')
+  expect(failures[0]).toBe('0: it was the oldest of 1000 clients that had sent nothing')
 })
 
 test('a handshake may take 30 s, without the time that its connection waits for a limit', () => {
@@ -78,7 +78,7 @@ test('a handshake may take 30 s, without the time that its connection waits for 
   for (const each of clients) handshakes.expect(each)
   handshakes.remove(clients[1]!)
   vi.advanceTimersByTime(31_000)
-  expect(failures).toEqual(['0: it was not finished within 30 s'])
+  expect(failures).toEqual(['0: it did not finish within 30 s'])
   handshakes.expect(clients[1]!)
   vi.advanceTimersByTime(29_000)
   expect(failures).toHaveLength(1)

@@ -198,12 +198,12 @@ test('internal topics lose a replica if there is no other broker', () => {
     { topic: '__consumer_offsets', partition: 0, replicas: [1, 2] },
   ])
   const alone = topic('__consumer_offsets', '3: 3 / 3')
-  expect(() => replacements([alone], { id: 3, others: [] })).toThrow('there is no place for 1')
+  expect(() => replacements([alone], { id: 3, others: [] })).toThrow('there are too few brokers for 1 replicas')
 })
 
 test('a broker cannot be removed if a topic needs a replica on every broker', () => {
   const call = () => replacements([topic('t', '1: 1,2 / 1,2')], { id: 2, others: [1] })
   expect(call).toThrow(
-    't-0 has a replica on every broker: without broker 2 there is no place for 2',
+    't-0 has a replica on every broker: without broker 2, there are too few brokers for 2 replicas',
   )
 })

@@ -112,9 +112,9 @@ test('a token is used until it expires while the identity provider fails', async
 })
 
 test.each([
-  { status: 401, text: 'no', error: 'SASL_AUTHENTICATION_FAILED', says: 'answers with status 401' },
-  { status: 503, text: 'no', error: 'NETWORK_EXCEPTION', says: 'answers with status 503' },
-  { status: 429, text: 'no', error: 'NETWORK_EXCEPTION', says: 'answers with status 429' },
+  { status: 401, text: 'no', error: 'SASL_AUTHENTICATION_FAILED', says: 'returned status 401' },
+  { status: 503, text: 'no', error: 'NETWORK_EXCEPTION', says: 'returned status 503' },
+  { status: 429, text: 'no', error: 'NETWORK_EXCEPTION', says: 'returned status 429' },
   { text: '<html>', error: 'SASL_AUTHENTICATION_FAILED', says: 'has no JSON Web Token' },
   { text: 'null', error: 'SASL_AUTHENTICATION_FAILED', says: 'has no JSON Web Token' },
   {

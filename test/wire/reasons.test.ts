@@ -7,11 +7,11 @@ const system = (message: string, fields: object) => Object.assign(new Error(mess
 test.each([
   {
     error: system('connect', { code: 'ECONNREFUSED', address: '127.0.0.1', port: 9092 }),
-    reason: 'nothing listens on 127.0.0.1:9092: is the broker running, and is it the right port?',
+    reason: 'nothing is listening on 127.0.0.1:9092: is the broker running, and is the port correct?',
   },
   {
     error: system('read', { code: 'ECONNRESET' }),
-    reason: 'the other side closed the connection: does it speak Kafka, and without TLS?',
+    reason: 'the peer closed the connection: is it a Kafka listener without TLS?',
   },
   {
     // Node's TLS error has only the requested host and port.
@@ -23,7 +23,7 @@ test.each([
         port: 9092,
       },
     ),
-    reason: 'broker:9092 closed the connection when TLS should begin: does it speak TLS?',
+    reason: 'broker:9092 closed the connection before the TLS handshake: does it use TLS?',
   },
   {
     error: Object.assign(
@@ -36,7 +36,7 @@ test.each([
       { code: 'ECONNREFUSED' },
     ),
     reason:
-      'nothing listens on [::1]:1 and 127.0.0.1:1: is the broker running, and is it the right port?',
+      'nothing is listening on [::1]:1 and 127.0.0.1:1: is the broker running, and is the port correct?',
   },
   {
     error: Object.assign(
@@ -50,7 +50,7 @@ test.each([
       { code: 'ENETUNREACH' },
     ),
     reason:
-      'there is no route to [fd00::1]:1; nothing listens on 10.0.0.1:1: is the broker running, and is it the right port?',
+      'there is no route to [fd00::1]:1; nothing is listening on 10.0.0.1:1: is the broker running, and is the port correct?',
   },
   {
     // The unreachable address belongs to an identity provider, not to a broker.

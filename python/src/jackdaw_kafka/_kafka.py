@@ -51,7 +51,7 @@ class Record:
 
 @dataclass(frozen=True)
 class Login:
-    """What a client needs for the listeners with TLS and a login."""
+    """Client settings for the listeners with TLS and SASL."""
 
     bootstrap_servers: str
     #: The path of the certificate that the client has to trust, in PEM.
@@ -185,7 +185,7 @@ class Kafka:
         except JackdawError as error:
             if count is None or not _runs_event_loop():
                 raise
-            hint = "The event loop stood still meanwhile. Use: await kafka.aio.records(…)"
+            hint = "This call blocked the event loop. Use: await kafka.aio.records(…)"
             raise type(error)(f"{error}\n{hint}", error.code) from None
         return [_record(each) for each in answer["records"]]
 
@@ -247,7 +247,7 @@ class Kafka:
         self._process.call("start", brokers=[broker])
 
     def pause_broker(self, broker: int) -> None:
-        """Let a broker hang. It keeps its connections, but does not answer."""
+        """Pause a broker. It keeps its connections open, but does not respond."""
         __tracebackhide__ = True
         self._has_failures = True
         self._paused.add(broker)
@@ -267,7 +267,7 @@ class Kafka:
     def rollback(self) -> None:
         """Return to the checkpoint, as often as needed. Clients stay connected.
 
-        All failures on purpose end, and brokers that do not run are started.
+        All injected faults are cleared, and stopped brokers are started.
         """
         __tracebackhide__ = True
         if self._has_failures:

@@ -119,7 +119,7 @@ class ClusterProcess:
         self._stderr.seek(0)
         said = self._stderr.read().decode(errors="replace").strip()
         with self._lock:
-            self._reason_of_end = said.removeprefix("jackdaw: ") or "the cluster has ended"
+            self._reason_of_end = said.removeprefix("jackdaw start: ") or "the cluster has exited"
         for waiting in self._waiting.values():
             waiting.put({"error": self._reason_of_end})
 

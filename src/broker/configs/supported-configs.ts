@@ -30,7 +30,7 @@ interface Reason {
   readonly names: readonly string[]
 }
 
-const noTieredStorage = 'there is no tiered storage'
+const noTieredStorage = 'tiered storage is not supported'
 
 /**
  * Ignoring one of these would be dangerous: the broker would accept clients or requests that it
@@ -39,12 +39,12 @@ const noTieredStorage = 'there is no tiered storage'
 const refused: { readonly [K in ConfigKind]: readonly Reason[] } = {
   broker: [
     {
-      why: 'policies for topics and configurations cannot be loaded',
+      why: 'topic and config policy classes cannot be loaded',
       names: ['create.topic.policy.class.name', 'alter.config.policy.class.name'],
     },
-    { why: 'a class for client quotas cannot be loaded', names: ['client.quota.callback.class'] },
+    { why: 'client quota callback classes cannot be loaded', names: ['client.quota.callback.class'] },
     {
-      why: 'classes of Java cannot be loaded',
+      why: 'Java classes cannot be loaded',
       names: [
         'principal.builder.class',
         'sasl.client.callback.handler.class',
@@ -55,7 +55,7 @@ const refused: { readonly [K in ConfigKind]: readonly Reason[] } = {
     },
     { why: 'Kerberos is not supported', names: ['sasl.kerberos.*'] },
     {
-      why: 'the broker gets tokens for itself only from a file or with client credentials',
+      why: 'the broker only obtains its own tokens from a file or with client credentials',
       names: [
         'sasl.oauthbearer.assertion.*',
         'sasl.oauthbearer.jwt.retriever.class',
@@ -87,7 +87,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
     {
-      why: 'share groups always use the assignor simple and the topic __share_group_state',
+      why: 'share groups always use the simple assignor and the __share_group_state topic',
       names: ['group.share.assignors', 'group.share.persister.class.name'],
     },
     {
@@ -125,7 +125,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
     {
-      why: 'there are no purgatories for waiting requests',
+      why: 'the broker has no request purgatories',
       names: [
         'delete.records.purgatory.purge.interval.requests',
         'fetch.purgatory.purge.interval.requests',
@@ -134,7 +134,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
     {
-      why: 'the coordinators and the quorum write without a delay',
+      why: 'the coordinators and the quorum write without lingering',
       names: [
         'controller.quorum.append.linger.ms',
         'group.coordinator.append.linger.ms',
@@ -142,11 +142,11 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
     {
-      why: 'the listeners of controllers always start first',
+      why: 'controller listeners always start first',
       names: ['early.start.listeners'],
     },
     {
-      why: 'a token is replaced after 80 % of its life, and a request for one may take 10 s',
+      why: 'tokens are refreshed after 80% of their lifetime, and token requests time out after 10 s',
       names: [
         'sasl.login.connect.timeout.ms',
         'sasl.login.read.timeout.ms',
@@ -159,14 +159,14 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
     {
-      why: 'a key set that cannot be read is tried again at the next login',
+      why: 'a failed JWKS request is retried at the next authentication',
       names: [
         'sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms',
         'sasl.oauthbearer.jwks.endpoint.retry.backoff.ms',
       ],
     },
     {
-      why: 'regular expressions are resolved again as soon as topics or ACLs change',
+      why: 'regular expressions are re-evaluated as soon as topics or ACLs change',
       names: ['group.consumer.regex.refresh.interval.ms'],
     },
     {
@@ -188,7 +188,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
     {
-      why: 'a broker always hands over its leaderships before it stops',
+      why: 'a broker always transfers partition leadership before it stops',
       names: ['controlled.shutdown.enable'],
     },
     {
@@ -200,7 +200,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       ],
     },
     {
-      why: 'the controller does not log its performance',
+      why: 'the controller does not log performance statistics',
       names: [
         'controller.performance.always.log.threshold.ms',
         'controller.performance.sample.period.ms',
@@ -208,7 +208,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
     },
   ],
   topic: [
-    { why: 'LZ4 has only one compression level here', names: ['compression.lz4.level'] },
+    { why: 'only one LZ4 compression level is supported', names: ['compression.lz4.level'] },
     { why: 'files are not preallocated', names: ['preallocate'] },
     {
       why: noTieredStorage,

@@ -187,7 +187,7 @@ export class Listeners {
   remoteFault(): string | null {
     for (const { name } of this.#options.broker.settings.remote?.listeners ?? []) {
       if (this.#listeners.some((each) => each.isRemote && each.name === name)) continue
-      return this.#faults.get(name) ?? `it has a listener ${name} already`
+      return this.#faults.get(name) ?? `listener ${name} already exists`
     }
     return null
   }
@@ -363,10 +363,10 @@ export class Listeners {
     if (existing !== null) {
       // A socket has no size, so this is a file.
       if (existing.isDirectory || existing.size > 0) {
-        throw new KafkaError('INVALID_CONFIG', `jackdaw.socket: ${path} is no socket`)
+        throw new KafkaError('INVALID_CONFIG', `jackdaw.socket: ${path} is not a socket`)
       }
       if (!(await isStale(net, { path }))) {
-        throw new KafkaError('INVALID_CONFIG', `jackdaw.socket: another process listens on ${path}`)
+        throw new KafkaError('INVALID_CONFIG', `jackdaw.socket: another process is listening on ${path}`)
       }
       disk.remove(path)
     }
@@ -515,7 +515,8 @@ export function interBrokerPort(properties: Properties, settings: Settings): str
   if (listeners.some(({ name }) => name === protocol)) return protocol
   throw new KafkaError(
     'INVALID_CONFIG',
-    `security.inter.broker.protocol: no listener is called ${protocol}; inter.broker.listener.name can name another one`,
+    `security.inter.broker.protocol: no listener is named ${protocol}; use ` +
+'inter.broker.listener.name to choose another one',
   )
 }
 

@@ -36,6 +36,7 @@ function correction(address: string): string {
   if (/^(\w+:\/\/)?([\w.-]+|\[[\da-f:.%]+\]):?$/i.test(address)) {
     return `the port is missing: ${address.replace(/:$/, '')}:9092`
   }
-  if (/^[^\s;]+$/.test(address) && Number(port) > 65535) return `there is no port ${port}`
-  return `"${address}" is not an address: HOST:PORT, with commas and no blanks between several`
+  if (/^[^\s;]+$/.test(address) && Number(port) > 65535) return `${port} is not a valid port`
+  return `"${address}" is not a valid address: use HOST:PORT, and separate multiple addresses ` +
+'with commas and no spaces'
 }

@@ -78,7 +78,7 @@ export async function withAdmin<T>(
   work: (cluster: Cluster, machine: Machine) => Promise<T>,
 ): Promise<T> {
   try {
-    return await withSpinner(machine, 'asking the cluster', (quiet) => work(cluster, quiet))
+    return await withSpinner(machine, 'waiting for the cluster', (quiet) => work(cluster, quiet))
   } finally {
     cluster.close()
   }

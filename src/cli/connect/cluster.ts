@@ -88,7 +88,7 @@ export async function tryCluster(
   cluster: NamedCluster,
   { machine, limitMs }: { machine: Machine; limitMs: number },
 ): Promise<Result<ClusterDescription>> {
-  const late = `no answer within ${limitMs / 1000} seconds`
+  const late = `no response within ${limitMs / 1000} seconds`
   try {
     // The limit includes the DNS lookup.
     const asked = await within(machine.clock, limitMs, ask(cluster, machine, limitMs))

@@ -49,7 +49,7 @@ export async function ensureTopic(
   const { verb, stdout } = user.machine
   if (verb !== undefined && stdout.isTerminal && missing.meant !== null) {
     throw new ToolError(`there is no topic ${topic}; did you mean ${missing.meant}?`, {
-      hint: `"jackdaw topics --create --topic ${plainWord(topic)}" creates it.`,
+      hint: `To create it, run "jackdaw topics --create --topic ${plainWord(topic)}".`,
     })
   }
   const isCreated = create && (await createTopic(topic, user))

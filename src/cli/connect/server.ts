@@ -51,7 +51,7 @@ async function findNamedServer(name: string, options: Options, machine: Machine)
     options.has(each),
   )
   if (other !== undefined) {
-    throw refused(`--cluster ${name} and --${other} both name a cluster: give only one of them`)
+    throw refused(`--cluster ${name} cannot be used with --${other}`)
   }
   const { clusterNamed } = await import('./settings/named-clusters.ts')
   const { addresses, settings } = clusterNamed(name, machine)

@@ -25,8 +25,8 @@ export function writeRefusal(
   const principal = user === null ? 'User:NAME' : plainWord(`User:${user}`)
   const acls = `${commands.of('acls')} --add --allow-principal ${principal} --operation Write --topic ${plainWord(topic)}`
   return {
-    reason: `${user ?? 'this user'} may not write to ${topic}`,
-    remedy: `an administrator can allow it with: ${acls}`,
+    reason: `${user ?? 'this user'} is not authorized to write to ${topic}`,
+    remedy: `an administrator can grant access with: ${acls}`,
   }
 }
 

@@ -115,7 +115,7 @@ export function ensureDescribable(options: Options): void {
 
 function ensureResettable(options: Options, warn: Warn): void {
   if (options.has('dry-run') || options.has('execute')) requireMode(options)
-  else warn(modeWarning, 'Nothing is changed. --execute sets these offsets.\n')
+  else warn(modeWarning, 'Nothing was changed. Add --execute to apply these offsets.\n')
   requireGroups(options, 'reset-offsets')
   ensureOneScenario(options)
 }
@@ -128,7 +128,7 @@ export function requireMode(options: Options): void {
   if (options.has('dry-run') || options.has('execute')) return
   throw usageError(
     'Option [reset-offsets] takes the option: [execute] or [dry-run]',
-    'add --dry-run to see the new offsets, or --execute to set them',
+    'add --dry-run to preview the new offsets, or --execute to apply them',
   )
 }
 

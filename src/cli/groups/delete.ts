@@ -85,6 +85,6 @@ function refusal(group: string, type: GroupType, listed?: ListedGroup): ToolErro
   return javaError(
     'org.apache.kafka.common.errors.GroupNotEmptyException',
     `${name} group '${group}' is not EMPTY.`,
-    { sentence: 'it has members' },
+    { sentence: 'it has active members' },
   )
 }

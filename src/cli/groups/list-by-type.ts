@@ -28,7 +28,7 @@ export async function list(
       json: () => groups,
       plain: () =>
         hasStates ? plainStates(groups) : groups.map(({ group }) => `${group}\n`).join(''),
-      none: 'There are no such groups.\n',
+      none: 'No matching groups.\n',
       table: () => ({
         head: ['GROUP', 'STATE'],
         rows: groups.map(({ group, state }) => [group, state]),

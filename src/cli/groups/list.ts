@@ -88,7 +88,7 @@ export function shownList(groups: readonly ListedGroup[], { type, state }: ListC
   return {
     json: () => groups,
     plain: () => plainList(groups, { type, state }),
-    none: 'There are no such groups.\n',
+    none: 'No matching groups.\n',
     table: () => ({
       head: ['GROUP', ...(type ? ['TYPE'] : []), ...(state ? ['STATE'] : [])],
       rows: groups.map((each) => [

@@ -37,13 +37,14 @@ export function loginOf({ host, home }: Pick<Context, 'host' | 'home'>, user: st
   const addresses = securedAddresses(host, home)
   if (addresses.length === 0) {
     throw new ClusterError(
-      'no listener asks for a login: "jackdaw stop", then "jackdaw start --secure"',
+      'no listener requires authentication\nRun "jackdaw stop", then "jackdaw start --secure".',
     )
   }
   const password = knownPasswords(host, home).get(user)
   if (password === undefined) {
     throw new ClusterError(
-      `the password of ${user} is not known here; "jackdaw user add ${lastWord(user)}" sets a new one`,
+      `the password of ${user} is not stored here\n` +
+`Run "jackdaw user add ${lastWord(user)}" to set a new one.`,
     )
   }
   const authority = authorityPath(home)
@@ -63,7 +64,7 @@ function java(login: Login): string {
 /** For the serializers of Java, beside the settings for `java`. */
 function registry({ registryUrl, authority, user, password }: Login): string {
   if (registryUrl === null) {
-    throw new ClusterError('the cluster has no schema registry: "jackdaw start --registry" adds it')
+    throw new ClusterError('the cluster has no schema registry\nRun "jackdaw start --registry" to enable it.')
   }
   return formatProperties([
     // The name that is in the certificate.

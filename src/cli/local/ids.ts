@@ -8,7 +8,7 @@ export function brokersNamed(known: readonly number[], named: readonly string[])
     if (known.includes(id)) return id
     const there =
       known.length === 0
-        ? 'there is none'
+        ? 'the cluster has no brokers'
         : `the cluster has ${known.length === 1 ? 'only broker' : 'brokers'} ${known.join(', ')}`
     throw new ClusterError(`no broker ${text}: ${there}`)
   })

@@ -30,7 +30,9 @@ export async function warnOfOldRecords(
       .map((name) => `  ${configs} --alter --topic ${name} --add-config retention.ms=-1\n`)
     const more = names.length > shownMax ? `  and ${names.length - shownMax} more topics\n` : ''
     machine.stderr.write(
-      `jackdaw: all records of these topics are older than retention.ms, and are deleted within a minute. This keeps them:\n${lines.join('')}${more}`,
+      'jackdaw: all records in these topics are older than retention.ms and will be deleted ' +
+'within a minute. To keep them, run:\n' +
+`${lines.join('')}${more}`,
     )
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error

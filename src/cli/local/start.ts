@@ -46,7 +46,9 @@ export async function start(
   const all = known.length === 0 ? newBrokerIds(brokers) : known
   if (brokers !== undefined && all.length !== Number(brokers)) {
     throw new ClusterError(
-      `--brokers ${brokers}: the cluster in ${home.root} has ${all.length} ${all.length === 1 ? 'broker' : 'brokers'}; "jackdaw add-broker" adds one, and another --home gives you a new cluster`,
+      `--brokers ${brokers}: the cluster in ${home.root} has ${all.length} ` +
+`${all.length === 1 ? 'broker' : 'brokers'}\n` +
+'Run "jackdaw add-broker" to add one, or use another --home for a new cluster.',
     )
   }
   const warn = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
@@ -73,16 +75,17 @@ export async function start(
   const planned = schemas === null ? plannedRegistryUrl(host, home) : null
   if (planned !== null) {
     warn(
-      `the schema registry does not get its port: ${planned} is taken; after "jackdaw stop", "jackdaw start --registry" gives it another one`,
+      `the schema registry cannot start: port ${planned} is in use. To pick another port, ` +
+'run "jackdaw stop", then "jackdaw start --registry"',
     )
   }
   if (override.length > 0 && brokerProcesses.every(({ id }) => before.has(id))) {
-    warn('--override counts from the next start of a broker: "jackdaw stop" first')
+    warn('--override only takes effect when a broker starts; run "jackdaw stop" first')
   }
   const secured = replacesListeners(override) ? [] : await loadSecuredAddresses({ host, home })
   if (secured.length > 0) {
     machine.stdout.write(
-      `with TLS and a login on ${secured.join(',')}; "jackdaw user add NAME" makes a user\n`,
+      `with TLS and SASL on ${secured.join(',')}; run "jackdaw user add NAME" to create a user\n`,
     )
   }
   for (const line of (await topics?.apply(home, brokerProcesses)) ?? [])
@@ -102,7 +105,7 @@ export function newBrokerIds(brokers = '1'): number[] {
   const count = Number(brokers)
   if (!Number.isInteger(count) || count < 1 || count > brokersMax) {
     throw new ClusterError(
-      `--brokers takes a whole number from 1 to ${brokersMax}, not "${brokers}"`,
+      `--brokers must be an integer from 1 to ${brokersMax}, not "${brokers}"`,
     )
   }
   return Array.from({ length: count }, (_, index) => index + 1)
@@ -111,7 +114,7 @@ export function newBrokerIds(brokers = '1'): number[] {
 function portOf(text: string, brokers: number): number {
   const port = Number(text)
   if (isPort(port) && isPort(port + brokers - 1)) return port
-  throw new ClusterError(`--port takes a number from 1 to ${portMax}, not "${text}"`)
+  throw new ClusterError(`--port must be a number from 1 to ${portMax}, not "${text}"`)
 }
 
 export function introduction({ id, pid, address, socket }: BrokerProcess, before: boolean): string {

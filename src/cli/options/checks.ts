@@ -49,7 +49,7 @@ const address = /^(?:([\w\-%.]*:\/\/)?\[?[\w\-%.:]*\]?:[0-9]+|\.{0,2}\/.*)$/
 export function ensureAddresses(text: string): void {
   if (text.trim() === '') {
     const message = 'Error while validating the bootstrap address\n'
-    throw withHelp(illegalArgument(message, 'the address of the broker is empty'))
+    throw withHelp(illegalArgument(message, 'the broker address is empty'))
   }
   const addresses = javaSplit(text, ',')
   if (addresses.length === 0 || !addresses.every((each) => address.test(each))) {

@@ -49,25 +49,27 @@ export const ownOptions = [
   {
     name: 'cluster',
     description:
-      'The name of a cluster ("jackdaw clusters"), whose addresses and client settings replace --bootstrap-server.',
+      'Use the addresses and client settings of this cluster profile (see "jackdaw ' +
+'clusters") instead of --bootstrap-server.',
     argument: { type: 'String', name: 'name', completes: 'cluster' },
     ours: true,
   },
   {
     name: 'home',
     description:
-      'Folder of the local cluster to use without --bootstrap-server (also: JACKDAW_HOME).',
+      'Directory of the local cluster, used when there is no --bootstrap-server (or set ' +
+'JACKDAW_HOME).',
     argument: { type: 'String', name: 'folder', completes: 'file' },
     ours: true,
   },
   {
     name: 'no-start',
-    description: 'Do not start the local cluster if it is not running (also: JACKDAW_NO_START=1).',
+    description: 'Do not start the local cluster automatically (or set JACKDAW_NO_START=1).',
     ours: true,
   },
   {
     name: 'debug',
-    description: 'Show the stack trace of errors.',
+    description: 'Print stack traces for errors.',
     ours: true,
   },
 ] as const satisfies Declarations
@@ -75,7 +77,7 @@ export const ownOptions = [
 export const outputOption = [
   {
     name: 'output',
-    description: 'The output format: table, plain (the text of Kafka’s tool) or json.',
+    description: 'Output format: table, plain (the same text as Kafka’s tool) or json.',
     argument: { type: 'String', name: 'form', oneOf: ['table', 'plain', 'json'] },
     ours: true,
   },

@@ -59,10 +59,10 @@ export function formerName(
     const { name } = splitOption(word)
     if (known.includes(name) || !Object.hasOwn(options, name)) continue
     const current = options[name] ?? null
-    if (current === null) return { name: `--${name}`, hint: 'Leave it out' }
+    if (current === null) return { name: `--${name}`, hint: 'Remove it' }
     if (!known.includes(current)) continue
     const value = current === 'bootstrap-server' ? ', with the address of a broker' : ''
-    return { name: `--${name}`, hint: `--${current} has taken its place${value}` }
+    return { name: `--${name}`, hint: `Use --${current} instead${value}` }
   }
   for (const word of normalize(argv, declarations).words) {
     const [, name = '', last = ''] = classOption.exec(word) ?? []

@@ -19,7 +19,7 @@ export function recordForm<O extends keyof typeof forms>(
   const form = forms[option].find((each) => each === (text === 'json' ? 'jsonl' : text))
   if (form === undefined) {
     const names = forms[option].join(', ').replace(/, (\w+)$/, ' or $1')
-    throw refused(`--${option} takes ${names}, not "${text}"`)
+    throw refused(`--${option} must be ${names}, not "${text}"`)
   }
   const other = others.find((each) => options.has(each))
   if (form === 'plain' || other === undefined) return form

@@ -42,7 +42,7 @@ export function refuseStrays({ argv, verb }: Machine, tool: ToolDeclaration): vo
 }
 
 const refused = (word: string, hint: string | null) =>
-  new ToolError(`no option takes ${plainWord(word)}`, { hint: hint ?? tryHelp })
+  new ToolError(`unexpected argument ${plainWord(word)}`, { hint: hint ?? tryHelp })
 
 /** Suggests what the user may have meant by the word at `index`. Null if nothing is likely. */
 function strayHint(
@@ -58,8 +58,8 @@ function strayHint(
   if (values.some((each) => /[“”„‘’«»]/.test(each))) {
     return `A shell knows only the straight quotes " and '`
   }
-  if (word.trim() === '') return 'A backslash continues a line only if nothing follows it'
-  if (word === '#') return 'zsh takes a comment only with: setopt interactive_comments'
+  if (word.trim() === '') return 'A backslash only continues a line if it is the last character'
+  if (word === '#') return 'To use comments in zsh, run: setopt interactive_comments'
   const isGiven = (name: string) =>
     argv.some((each) => looksLikeOption(each) && splitOption(each).name === name)
   if (declarations.some(({ name }) => name === word && !isGiven(name))) {
@@ -89,19 +89,20 @@ function valueHint(option: OptionDeclaration, values: readonly string[]): string
   // The help texts of all lists contain these words.
   const isList = description.includes('separated by commas')
   if (!isList && values.every(fileExists)) {
-    return `A shell puts the names of files in place of *. Quotes prevent that: --${name} '*'`
+    return `The shell expanded * to file names. Quote it: --${name} '*'`
   }
   if (argument?.type !== 'String') return `--${name} takes one value`
   const text = values.join(' ')
   if (isList || /, | ,/.test(text)) {
-    return `A list has commas and no blanks: --${name} ${plainWord(text.replaceAll(/[ ,]+/g, ','))}`
+    return `Separate list items with commas and no spaces: --${name} ` +
+`${plainWord(text.replaceAll(/[ ,]+/g, ','))}`
   }
   if (values.every((value) => /^[\w.-]+=/.test(value))) {
     const options = values.map((value) => `--${name} ${plainWord(value)}`)
-    return `Each one needs the option: ${options.join(' ')}`
+    return `Repeat the option for each value: ${options.join(' ')}`
   }
   if (/^(topic|group)$/.test(argument.completes ?? '')) return `--${name} takes one name`
-  return `A value with blanks needs quotes: --${name} ${shellWord(text)}`
+  return `Quote a value that contains spaces: --${name} ${shellWord(text)}`
 }
 
 type Given = { readonly option: OptionDeclaration; readonly value: string | undefined }
@@ -134,5 +135,5 @@ function nameBehindDash(word: string): string | null {
 
 function dashHint(word: string): string | null {
   const [, dash, rest] = otherDash.exec(word) ?? []
-  return dash === undefined ? null : `"${dash}" is not the dash of an option: --${rest}`
+  return dash === undefined ? null : `"${dash}" is not an ASCII hyphen; type --${rest}`
 }

@@ -18,7 +18,7 @@ export function chosenForm(options: Options, { stdout }: Machine): Form {
   const text = options.text('output')
   if (text === undefined) return stdout.isTerminal ? 'table' : 'plain'
   if (!forms.includes(text)) {
-    throw refused(`--output takes ${forms.join(', ')}, not "${text}"`)
+    throw refused(`--output must be ${forms.join(', ')}, not "${text}"`)
   }
   return text as Form
 }

@@ -54,7 +54,7 @@ function hangUp(cause: unknown, address: Address | undefined): string | null {
   const isLost = cause instanceof KafkaError && / was lost$/.test(cause.message)
   if (!isLost || address === undefined) return null
   const where = addressText(address)
-  return `${where} closed the connection; "jackdaw doctor ${where}" explains why`
+  return `${where} closed the connection; run "jackdaw doctor ${where}" to find out why`
 }
 
 /** Adds the messages that Kafka's admin client logs after a refused login. */

@@ -6,15 +6,31 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { isClosedPipe } from '../errors/tool-error.ts'
 import type { Machine } from '../run/machine.ts'
 
+/**
+ * Prints `jackdaw <command>: <problem>` and returns the exit code. The fix goes on the next line: it
+ * is either the error's hint or the second line of its message.
+ */
 export function reportError(error: unknown, { argv, stderr }: Machine): number {
   // commander has already printed the error. For its own help it throws as well.
   if (error instanceof CommanderError) return error.exitCode
   if (isClosedPipe(error)) return 0
-  const isOurs = [ClusterError, KafkaError, UserError].some((each) => error instanceof each)
-  const known = isOurs || isSystemError(error)
-  if (argv.includes('--debug') && error instanceof Error) stderr.write(`${error.stack}\n`)
-  else stderr.write(`jackdaw: ${describeError(error)}${known ? '' : ' (--debug shows more)'}\n`)
+  if (argv.includes('--debug') && error instanceof Error) {
+    stderr.write(`${error.stack}\n`)
+    return 1
+  }
+  const command = argv.find((word) => !word.startsWith('-'))
+  stderr.write(`jackdaw${command === undefined ? '' : ` ${command}`}: ${describeError(error)}\n`)
+  const hint = findHint(error)
+  if (hint !== null) stderr.write(`${hint}\n`)
   return 1
+}
+
+function findHint(error: unknown): string | null {
+  // A hint that is a function refers to the help of a Kafka tool.
+  if (error instanceof UserError) return typeof error.hint === 'string' ? error.hint : null
+  const isExpected =
+    error instanceof ClusterError || error instanceof KafkaError || isSystemError(error)
+  return isExpected ? null : 'Run the command again with --debug to see the stack trace.'
 }
 
 function isSystemError(error: unknown): error is Error {

@@ -11,6 +11,6 @@ export interface Context extends LocalCluster {
 
 export function context(machine: Machine, { home }: { home?: string | undefined }): Context {
   // An unset variable in a script gives an empty path, which must not mean the current folder.
-  if (home === '') throw new ClusterError('--home takes a folder')
+  if (home === '') throw new ClusterError('--home requires a directory')
   return { machine, host: clusterHost, home: findHome(home, machine.env) }
 }

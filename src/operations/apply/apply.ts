@@ -175,7 +175,8 @@ async function planSchemas(
   if (schemas.size === 0) return null
   if (registry === null) {
     throw new UserError(
-      'the file has schemas: name the registry of the cluster with --registry URL',
+      'the file declares schemas, but the cluster has no known schema registry\n' +
+'Specify one with --registry URL.',
     )
   }
   const plan = new SchemaPlan(registry)
@@ -242,8 +243,8 @@ function newParts(
   const resolved = created.get(name)
   const given = [...configs].filter(([, { value }]) => value !== null)
   return [
-    `partitions ${partitions?.value ?? resolved?.partitions ?? 'as usual'}`,
-    `replicas ${replicas?.value ?? resolved?.replicationFactor ?? 'as usual'}`,
+    `partitions ${partitions?.value ?? resolved?.partitions ?? 'default'}`,
+    `replicas ${replicas?.value ?? resolved?.replicationFactor ?? 'default'}`,
     ...given.map(([config, { value }]) => `${config} ${value}`),
   ]
 }

@@ -130,7 +130,7 @@ async function waitForBrokers(
       if (topics.every((topic) => topic.errorCode === 0 && isRight(topic))) break
       if (clock.monotonic() > deadline) {
         throw new ClusterError(
-          `broker ${id} does not know the changed topics after ${metadataTimeoutMs / 1000} s`,
+          `broker ${id} did not receive the topic changes within ${metadataTimeoutMs / 1000} s`,
         )
       }
       await pause(clock, pollMs)
@@ -164,7 +164,8 @@ async function changeReplicas(
   while ((await listPartitionReassignments(cluster)).some(({ topic }) => wanted.has(topic))) {
     if (clock.monotonic() > deadline) {
       throw new ClusterError(
-        `the cluster still copies replicas after ${copiesTimeoutMs / 1000} s, and continues in the background`,
+        `replica reassignment did not finish within ${copiesTimeoutMs / 1000} s, and continues ` +
+'in the background',
       )
     }
     await pause(clock, pollMs)

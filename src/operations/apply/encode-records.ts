@@ -34,7 +34,7 @@ export function encodeRecords(
         parts[part] = data && Buffer.concat([headOf(schema.id), data])
       } catch (error) {
         if (!(error instanceof DataError)) throw error
-        const message = `the ${part} does not fit the schema of topic ${name}: ${error.message}`
+        const message = `the ${part} does not match the schema of topic ${name}: ${error.message}`
         faults.push({ path: record.path, message })
       }
     }

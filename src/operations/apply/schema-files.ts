@@ -183,7 +183,7 @@ export function parseFileSchema(schema: FileSchema, options: { isNew?: boolean }
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
     const isMissing = schema.schemaType === 'AVRO' && error.message.startsWith('Undefined schema')
-    const hint = isMissing ? '; "references" names the file that defines it' : ''
-    throw new SchemaError(`${schema.title} is no valid schema: ${error.message}${hint}`)
+    const hint = isMissing ? '; list the file that defines it under "references"' : ''
+    throw new SchemaError(`${schema.title} is not a valid schema: ${error.message}${hint}`)
   }
 }

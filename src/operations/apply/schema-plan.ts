@@ -120,7 +120,7 @@ export class SchemaPlan {
     try {
       const schema = parseFileSchema(step.schema, { isNew: true })
       const faults = await this.#findFaults(step, schema, next)
-      const refusal = `${title} cannot become a version of ${subject}`
+      const refusal = `${title} cannot be registered under ${subject}`
       step.faults.push(...faults.map((fault) => ({ path, message: `${refusal}: ${fault}` })))
       this.#next.set(subject, [...next, schema])
     } catch (error) {
@@ -140,7 +140,7 @@ export class SchemaPlan {
       if (error instanceof RegistryError && error.errorCode !== null) return 'READWRITE'
       throw error
     })
-    if (mode !== 'READWRITE') return [`the registry has it in the mode ${mode}`]
+    if (mode !== 'READWRITE') return [`the subject is in ${mode} mode`]
     const broken = await findBrokenVersions(this.#registry, subject, schema, next)
     const content = contentOf(step)
     if (broken.length > 0 || content === null || next.length > 0) return broken

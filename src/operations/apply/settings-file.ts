@@ -66,7 +66,7 @@ export function readSettings(content: Content, faults: Faults): ClusterSettings 
     if (Array.isArray(list) && list.every(isObject)) {
       return list.flatMap((item, index) => read(item, [key, index], faults) ?? [])
     }
-    faults.fault([key], `"${key}" must be a list whose items have keys`)
+    faults.fault([key], `"${key}" must be a list of mappings`)
     return []
   }
   return {
@@ -86,7 +86,7 @@ export function readSettings(content: Content, faults: Faults): ClusterSettings 
 function entriesOf(given: unknown, path: Path, noun: string, { fault }: Faults) {
   if (isObject(given)) return Object.entries(given)
   if (given !== null && given !== undefined)
-    fault(path, `"${path.at(-1)}" must have a key for each ${noun}`)
+    fault(path, `"${path.at(-1)}" must be a mapping with one key per ${noun}`)
   return []
 }
 
@@ -94,7 +94,7 @@ function configsOf(given: unknown, path: Path, faults: Faults): Configs {
   return new Map(
     entriesOf(given, path, 'configuration', faults).map(([name, value]) => {
       if (![value].flat().every(isText)) {
-        faults.fault([...path, name], `${name} must be a text, a number or a list of them`)
+        faults.fault([...path, name], `${name} must be a string, a number or a list of them`)
       }
       return [name, String(value)]
     }),
@@ -105,7 +105,7 @@ function quotaOf(item: Content, path: Path, { fault }: Faults): EntityQuotas | n
   const types = entityTypes.filter((type) => type in item)
   const isEntity = quotaEntities.some((each) => each.join() === types.join())
   if (!isEntity || types.some((type) => item[type] !== null && !isText(item[type]))) {
-    fault(path, 'a quota names a user, a client-id, both, or an ip; null stands for the default')
+    fault(path, 'a quota must specify a user, a client-id, both, or an ip; use null for the default')
     return null
   }
   const quotas = Object.entries(item).filter(([name]) => !(types as string[]).includes(name))
@@ -137,13 +137,13 @@ function aclOf(item: Content, path: Path, { fault, unknownKey }: Faults): Acl | 
   const { prefix = false, host = wildcard } = item
   const operation = String(item.operation).toUpperCase()
   if (!permission?.name.includes(':'))
-    return refuse('an ACL has either allow or deny, with a principal such as User:ann')
+    return refuse('an ACL must have either allow or deny, with a principal such as User:ann')
   if (resource === null)
-    return refuse(`an ACL names one of ${Object.keys(resourceKeys).join(', ')}`)
+    return refuse(`an ACL must specify one of ${Object.keys(resourceKeys).join(', ')}`)
   if (!operations.includes(operation))
     return refuse(`"operation" must be one of ${operations.join(', ')}`)
   if (typeof prefix !== 'boolean') return refuse('"prefix" must be true or false')
-  if (typeof host !== 'string') return refuse('"host" must be a text')
+  if (typeof host !== 'string') return refuse('"host" must be a string')
   return {
     resourceType: resource.code,
     resourceName: resource.name,
@@ -161,7 +161,7 @@ function loginsOf(user: string, given: unknown, { fault }: Faults): Login[] {
   if (mechanisms.every((each) => known.includes(each))) {
     return mechanisms.map((mechanism) => ({ user, mechanism }))
   }
-  fault(['users', user], `a user has a list of ${known.join(' and ')}, and no password`)
+  fault(['users', user], `a user must be a list of mechanisms (${known.join(' and ')}), without a password`)
   return []
 }
 

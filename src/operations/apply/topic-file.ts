@@ -109,7 +109,7 @@ export function parseTopicFile(text: string, name: string): TopicFile {
     const places = faults.map(
       ({ offset, message }) => `${name}:${Math.max(1, lines.linePos(offset).line)}: ${message}`,
     )
-    return new ClusterError(places.join('\njackdaw: '))
+    return new ClusterError(places.join('\n'))
   }
   if (document.errors.length > 0) {
     throw errorAt(document.errors.map(({ pos, message }) => ({ offset: pos[0], message })))
@@ -199,7 +199,7 @@ class Reader {
 
   file(content: unknown): WantedTopic[] {
     if (!isObject(content) || !('topics' in content)) {
-      this.#fault([], 'the file has no key "topics"')
+      this.#fault([], 'the file has no "topics" key')
       return []
     }
     for (const key of Object.keys(content)) {
@@ -213,7 +213,7 @@ class Reader {
         this.#topic(name, given, ['topics', name]),
       )
     }
-    this.#fault(['topics'], '"topics" must be a list of names, or have a key for each topic')
+    this.#fault(['topics'], '"topics" must be a list of names, or a mapping with one key per topic')
     return []
   }
 
@@ -247,7 +247,7 @@ class Reader {
     if (!isObject(given)) {
       this.#fault(
         path,
-        `topic ${name} must be a number of partitions, or have keys such as "partitions"`,
+        `topic ${name} must be a partition count, or a mapping with keys such as "partitions"`,
       )
     }
     const found = new Map<Key, Given<unknown>>()
@@ -293,7 +293,7 @@ class Reader {
     }
     const { subject, references } = content
     if (subject !== undefined && typeof subject !== 'string') {
-      this.#fault([...path, 'subject'], '"subject" must be a text')
+      this.#fault([...path, 'subject'], '"subject" must be a string')
       return null
     }
     const sources = ['file', ...texts].filter((key) => key in content)
@@ -301,12 +301,12 @@ class Reader {
     const text = source === undefined ? null : content[source]
     const isElsewhere = source === undefined && subject !== undefined
     if (!isElsewhere && (sources.length !== 1 || typeof text !== 'string')) {
-      const rule = `a schema is the name of a file, or has one of the keys file, ${texts.join(', ')}`
+      const rule = `a schema must be a file name, or a mapping with one of the keys file, ${texts.join(', ')}`
       this.#fault(path, rule)
       return null
     }
     if (references !== undefined && !isObject(references)) {
-      this.#fault([...path, 'references'], '"references" must have a key for each schema')
+      this.#fault([...path, 'references'], '"references" must be a mapping with one key per schema')
       return null
     }
     const used = Object.entries(references ?? {}).flatMap(([name, each]) => {
@@ -325,21 +325,21 @@ class Reader {
   #count(value: unknown, path: Path, key: string): Given<number> | null {
     const count = isNumber(value) ? Number(value) : Number.NaN
     if (Number.isInteger(count) && count >= 1) return { value: count, path }
-    this.#fault(path, `"${key}" must be a whole number above 0`)
+    this.#fault(path, `"${key}" must be a positive integer`)
     return null
   }
 
   #configs(given: Given<unknown> | undefined): Map<string, Given<string | null>> {
     if (given === undefined) return new Map()
     if (!isObject(given.value)) {
-      this.#fault(given.path, '"config" must have a key for each configuration')
+      this.#fault(given.path, '"config" must be a mapping of config names to values')
       return new Map()
     }
     return new Map(
       Object.entries(given.value).map(([name, value]) => {
         const path = [...given.path, name]
         if (value !== null && ![value].flat().every(isText)) {
-          this.#fault(path, `${name} must be a text, a number or a list of them`)
+          this.#fault(path, `${name} must be a string, a number or a list of them`)
         }
         return [name, { value: value === null ? null : String(value), path }]
       }),
@@ -374,7 +374,7 @@ class Reader {
     const key = String(path.at(-1))
     const meant = nearest(key, known)
     const advice =
-      meant === null ? `possible keys are ${known.join(', ')}` : `did you mean "${meant}"?`
+      meant === null ? `valid keys are ${known.join(', ')}` : `did you mean "${meant}"?`
     this.#fault(path, `unknown key "${key}"; ${advice}`)
   }
 }

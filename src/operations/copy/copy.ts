@@ -102,7 +102,7 @@ function ensureOther({ source, target }: Sides, one: Job['one']): void {
   if (one === null) throw new UserError(`${source.name} and ${target.name} are the same cluster`)
   if (one.name !== one.topic) return
   throw new UserError(
-    `${one.topic} would be copied into itself; --as NAME copies it into another topic`,
+    `${one.topic} would be copied into itself\nUse --as NAME to copy it into another topic.`,
   )
 }
 
@@ -125,7 +125,8 @@ async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
     if (!(error instanceof KafkaError) || error.error !== 'TOPIC_AUTHORIZATION_FAILED') throw error
     journals.source.ignore()
     reporter.warn(
-      `you may not read ${journalTopic} of ${sides.source.name}: records that were copied to there come back`,
+      `not authorized to read ${journalTopic} on ${sides.source.name}: records that were ` +
+'copied to that cluster will be copied back',
     )
   })
   const topicOptions = {
@@ -162,14 +163,15 @@ async function confirmPlan(
   else reporter.info(...describeOverview(sides, overview))
   for (const warning of topics.flatMap(({ warnings }) => warnings))
     reporter.warn(...warning.split('\n'))
-  if (isSample) for (const line of settings.leftOut) reporter.warn(`left out ${line}`)
+  if (isSample) for (const line of settings.leftOut) reporter.warn(`skipped ${line}`)
   if (options.dryRun) return false
   if (isSample || options.yes) return true
   if (!hasChanges(sides, overview)) return false
   const isConfirmed = await reporter.confirm(`Change ${sides.target.name}?`)
   if (isConfirmed === null) {
     throw new UserError(
-      `nothing was copied: this changes ${sides.target.name}; without a terminal, add --yes`,
+      `nothing was copied, because changing ${sides.target.name} requires confirmation\n` +
+'Add --yes to run without a terminal.',
     )
   }
   if (!isConfirmed) reporter.info('nothing was copied')
@@ -194,7 +196,7 @@ async function executePlan(job: Job, overview: Overview): Promise<boolean> {
     if (!interruption.isRequested && !(await applyChange(change, job))) isComplete = false
   }
   if (!interruption.isRequested) return isComplete
-  reporter.warn(`stopped; the same command${again ? ' without --again' : ''} goes on from here`)
+  reporter.warn(`stopped; run the same command${again ? ' without --again' : ''} to resume`)
   return false
 }
 
@@ -204,14 +206,15 @@ async function usesTransactions({ sides: { target }, isSample, options, reporter
   if (refusal === null) return true
   const reason =
     refusal.error === 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'
-      ? `you need WRITE on the transactional ids that begin with ${transactionalIdPrefix}`
+      ? `you need WRITE permission on transactional IDs that start with ${transactionalIdPrefix}`
       : refusal.error === 'REQUEST_TIMED_OUT'
-        ? 'no coordinator answers; has it as many brokers as transaction.state.log.replication.factor?'
+        ? 'no transaction coordinator is available; check that the cluster has at least ' +
+'transaction.state.log.replication.factor brokers'
         : terminalText(refusal.message)
-  const text = `${target.name} refuses transactions (${reason})`
-  const risk = 'records may come twice after a failure, or with two copies at once'
+  const text = `${target.name} rejected the transaction (${reason})`
+  const risk = 'records may be duplicated after a failure, or if two copies run concurrently'
   if (!isSample) {
-    throw new UserError(`${text}, so nothing was copied. With --no-transactions, ${risk}.`, {
+    throw new UserError(`${text}, so nothing was copied\nYou can use --no-transactions, but ${risk}.`, {
       cause: refusal,
     })
   }
@@ -254,7 +257,7 @@ async function applyChange(
     return true
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    reporter.warn(`${sides.target.name} refuses ${subject}: ${error.message}`)
+    reporter.warn(`${sides.target.name} rejected ${subject}: ${error.message}`)
     return false
   }
 }

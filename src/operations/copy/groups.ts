@@ -113,12 +113,14 @@ type Outcome = {
 }
 
 const remarks = {
-  further: ({ target }: Sides) => `has read further in ${target.name}, and stays there`,
+  further: ({ target }: Sides) => `is further ahead in ${target.name}, so its offsets there are kept`,
   held: ({ target }: Sides) =>
-    `stays before records that only ${target.name} has and that it has not read, so it will get some copied records again`,
-  mixed: () => 'will get some records again, because their order is not that of the source',
+    `has not yet read records that exist only in ${target.name}, so it will receive some ` +
+'copied records again',
+  mixed: () => 'will receive some records again, because their order differs from the source',
   ahead: ({ source }: Sides) =>
-    `has read records in ${source.name} that are not copied yet; the next copy moves it on`,
+    `has read records in ${source.name} that have not been copied yet; the next copy will ` +
+'advance its offsets',
 }
 
 /** The groups that a plan promises to move. */
@@ -134,7 +136,7 @@ export async function copyGroups(
   const { sides, journals, interruption, reporter } = options
   // The groups may have gone on during the copy.
   const { groups, ofTarget, problems } = await readGroups(sides, topics)
-  for (const problem of problems) reporter.warn(`left out ${problem}`)
+  for (const problem of problems) reporter.warn(`skipped ${problem}`)
   const byName = new Map(topics.map((topic) => [topic.origin.name, topic]))
   const places = groups.flatMap((group) =>
     group.offsets
@@ -291,7 +293,7 @@ async function firstRecordIn(
   return null
 }
 
-const activeText = 'it has members there. Stop them, and copy again.'
+const activeText = 'it has active members there. Stop them, then copy again.'
 const unplannedText = 'they were not in the plan. Copy again.'
 
 /** Returns why the target has refused, or null. */

@@ -121,7 +121,7 @@ export class Journal {
       if (stable >= end || waiting === null || waiting.isStopped()) return stable
       const waitedMs = clock.monotonic() - startedAt
       if (waitedMs > waitMsMax) {
-        throw new UserError(`a transaction in ${journalTopic} of ${name} does not end`)
+        throw new UserError(`a transaction in ${journalTopic} of ${name} is still open`)
       }
       if (isBlocked || waitedMs < blockedMs) continue
       isBlocked = true
@@ -144,7 +144,8 @@ export class Journal {
       const step = decodeStep(value)
       if (step === null && value.forget !== true) {
         throw new UserError(
-          `offset ${run.offset()} of ${journalTopic} in ${name} is not from this release of jackdaw copy, so it is unknown what has been copied`,
+          `offset ${run.offset()} of ${journalTopic} in ${name} was not written by this release ` +
+'of jackdaw copy, so the progress of earlier copies is unknown',
         )
       }
       visit(text(keyStart, keyEnd), step)

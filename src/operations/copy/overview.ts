@@ -28,9 +28,9 @@ export function describeOverview(sides: Sides, overview: Overview): string[] {
   const changes = changeLines(sides, overview)
   return [
     ...(changes.length === 0
-      ? [`${target.name} has everything: there is nothing to copy`]
+      ? [`${target.name} is up to date: there is nothing to copy`]
       : section(`From ${source.name} to ${target.name}, this will:`, changes)),
-    ...section('It leaves out:', leftOutLines(sides, overview)),
+    ...section('It will skip:', leftOutLines(sides, overview)),
   ]
 }
 
@@ -45,13 +45,13 @@ function changeLines(
   return [
     ...(subjects.length === 0
       ? []
-      : [`register in ${place} what it lacks of ${subjects.join(', ')}`]),
+      : [`register in ${place} the missing versions of ${subjects.join(', ')}`]),
     ...(mayBringMore && hasRecords(topics)
-      ? [`register in ${place} what it lacks of any schemas that the records name`]
+      ? [`register in ${place} any missing schemas that the records use`]
       : []),
     ...topics.flatMap(topicLines),
     ...(createsJournal
-      ? [`create the topic ${journalTopic}, which notes what has been copied`]
+      ? [`create the topic ${journalTopic}, which tracks copy progress`]
       : []),
     ...(groups === null ? [] : groupLines(sides, groups)),
     ...settings.changes.flatMap(({ lines }) => lines),
@@ -74,7 +74,7 @@ function topicLines({ origin, name, records, target, isContinued }: TopicPlan): 
   if (setsRetention) lines.push(`set retention.ms=-1 for ${name}`)
   if (records.ranges.length === 0) return lines
   const text = planText(records, { partitions: origin.partitions.length, isContinued })
-  const after = offsets > 0n && !isContinued ? '; they follow after the records that it has' : ''
+  const after = offsets > 0n && !isContinued ? '; they are appended after its existing records' : ''
   return [...lines, `copy into ${name} ${text}${after}`]
 }
 
@@ -82,9 +82,9 @@ function groupLines({ source }: Sides, groups: Groups): string[] {
   return movable(groups).map(({ id, isShare, isActive, offsets }) => {
     const topics = [...new Set(offsets.map(({ topic }) => topic))].sort().join(', ')
     const more = isActive
-      ? `; it still has members in ${source.name}, so copy again after they stop`
+      ? `; it still has active members in ${source.name}, so copy again after they stop`
       : ''
-    return `let ${isShare ? 'share group' : 'group'} ${id} go on where it is in ${topics}${more}`
+    return `translate the offsets of ${isShare ? 'share group' : 'group'} ${id} for ${topics}${more}`
   })
 }
 
@@ -98,12 +98,12 @@ function leftOutLines(
       ...chosen.omitted.map((each) => `${each.name} of ${name}, which ${each.why}`),
       ...(existing === null || configsText(chosen) === ''
         ? []
-        : [`${configsText(chosen)} of ${name}: a topic that exists keeps its configurations`]),
+        : [`${configsText(chosen)} of ${name}: an existing topic keeps its configs`]),
     ]),
     ...skipped.map(
-      (name) => `the topic ${name}, which looks internal; it can be copied by its name`,
+      (name) => `the topic ${name}, which looks internal; specify it by name to copy it`,
     ),
-    ...active.map(({ id }) => `the offsets of group ${id}, which has members in ${target.name}`),
+    ...active.map(({ id }) => `the offsets of group ${id}, which has active members in ${target.name}`),
     ...(groups?.problems ?? []),
     ...settings.leftOut,
   ]
@@ -116,13 +116,13 @@ export function describePrepared(side: Side, { name, target, isContinued }: Topi
   if (existing !== null) {
     const added = target.partitions - existing.partitions.length
     return [
-      ...(isContinued ? [] : [`${topic} exists; the copied records follow after its own`]),
+      ...(isContinued ? [] : [`${topic} already exists; the copied records are appended to it`]),
       ...(added === 0 ? [] : [`added ${plural(added, 'partition')} to ${topic}`]),
     ]
   }
   const configs = configsText(settings)
   return [
     `created ${topic}${configs === '' ? '' : ` with ${configs}`}`,
-    ...settings.omitted.map((config) => `left out ${config.name}, which ${config.why}`),
+    ...settings.omitted.map((config) => `skipped ${config.name}, which ${config.why}`),
   ]
 }

@@ -94,7 +94,7 @@ export class RecordCopier {
     for (const [partition, range] of this.#reading) {
       const position = min(consumer.position(range) ?? range.start, range.end)
       if (position < range.start) {
-        throw new UserError(`${range.topic}-${partition} has lost records during the copy`)
+        throw new UserError(`${range.topic}-${partition} lost records during the copy`)
       }
       if (position === range.start) continue
       writer.noteRead(partition, { start: range.start, end: position })
@@ -117,7 +117,7 @@ export class RecordCopier {
       const offset = run.offset()
       if (offset >= end) break
       if (offset < start)
-        throw new UserError(`${run.topic}-${partition} has lost records during the copy`)
+        throw new UserError(`${run.topic}-${partition} lost records during the copy`)
       if (taken++ === 0) await writer.prepare(partition)
       if (count === recordsMax || cursor.bytes !== source) {
         this.#handOver(source, count, partition)

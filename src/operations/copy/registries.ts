@@ -93,7 +93,7 @@ export async function withSchemaPlan<T>(
 
 const subjectsOf = (registry: SchemaRegistry): Promise<string[]> =>
   registry.listSubjects().catch((error) => {
-    throw new UserError(`${(error as Error).message}; --no-schemas copies the records alone`, {
+    throw new UserError(`${(error as Error).message}\nUse --no-schemas to copy only the records.`, {
       cause: error,
     })
   })

@@ -59,7 +59,7 @@ class Planner implements SettingsPlan {
   }
 
   async addGroups(groups: SettingsOptions['groups']): Promise<void> {
-    const what = 'the configurations of groups'
+    const what = 'the group configs'
     const { cluster } = this.#target
     const all = await this.#ask(what, this.#source, readGroupConfigs(this.#source.cluster, groups))
     if (!all?.size) return
@@ -71,7 +71,7 @@ class Planner implements SettingsPlan {
         { type: 'group', name },
         { wanted, present: now.get(name) },
       )
-      await this.#add(`the configurations of group ${name}`, change)
+      await this.#add(`the configs of group ${name}`, change)
     }
   }
 
@@ -97,7 +97,7 @@ class Planner implements SettingsPlan {
 
   /** They would also change the target's own topics and clients. */
   async noteBrokers(): Promise<void> {
-    const what = 'the configurations of all brokers'
+    const what = 'the cluster-wide broker configs'
     const all = await this.#ask(what, this.#source, readBrokerConfigs(this.#source.cluster))
     const wanted = withoutUsual(all ?? new Map())
     if (wanted.size === 0) return
@@ -114,7 +114,7 @@ class Planner implements SettingsPlan {
       wanted: wanted ?? [],
       configs,
     })) {
-      this.leftOut.push(`the password of ${user}, which nobody can read. This sets one: ${command}`)
+      this.leftOut.push(`the password of ${user}, which cannot be read. To set one: ${command}`)
     }
   }
 
@@ -129,7 +129,7 @@ class Planner implements SettingsPlan {
       return await answer
     } catch (error) {
       if (!(error instanceof KafkaError) || error.fate !== 'final') throw error
-      this.leftOut.push(`${what}: ${name} answers: ${error.message}`)
+      this.leftOut.push(`${what}: ${name} returned an error: ${error.message}`)
       return undefined
     }
   }

@@ -185,7 +185,7 @@ export class StepWriter {
         count: ranges.reduce((sum, { count }) => sum + count, 0),
       }))
     if (written.some(({ offset }) => offset < 0n)) {
-      throw new KafkaError('DUPLICATE_SEQUENCE_NUMBER', 'the target has not told the new offsets')
+      throw new KafkaError('DUPLICATE_SEQUENCE_NUMBER', 'the target did not return the new offsets')
     }
     const runs = pairStretches(stretches, written)
     return { partition, read, runs, hasMarker: this.#transactionalId !== null }

@@ -84,7 +84,7 @@ async function planNew(
       const alone = await validate({ replicationFactor, configs: { [config]: value } })
       if (alone.ok) continue
       delete configs[config]
-      omitted.push({ name: config, why: `is refused: ${terminalText(alone.error.message)}` })
+      omitted.push({ name: config, why: `was rejected: ${terminalText(alone.error.message)}` })
     }
     result = await validate({ replicationFactor, configs })
   }
@@ -120,7 +120,8 @@ async function planExisting(
   // More partitions would move the keys of the topic's own records.
   if (has < needs && !isLinked && offsets > 0n) {
     throw new UserError(
-      `${topicText(target, name)} has ${has} partitions, and ${needs} are to be copied: --as NAME makes a new topic`,
+      `${topicText(target, name)} has ${has} partitions, but the copy needs ${needs}\n` +
+'Use --as NAME to copy into a new topic.',
     )
   }
   const ownValue = (config: string) => own.find((each) => each.name === config)?.value ?? ''
@@ -143,7 +144,7 @@ export const topicText = (side: Side, name: string): string =>
 
 const creationError = (target: Side, name: string, cause: KafkaError): UserError =>
   new UserError(
-    `${target.name} does not create the topic ${name}: ${terminalText(cause.message)}`,
+    `${target.name} could not create the topic ${name}: ${terminalText(cause.message)}`,
     { cause },
   )
 
@@ -193,6 +194,6 @@ function awaitTopic({ cluster }: Side, name: string, count: number): Promise<Top
     await cluster.metadata([name])
     const cached = cluster.cache.topics.get(name)?.partitions.length ?? 0
     if (Math.min(topic.partitions.length, cached) >= count) return topic
-    throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `${name} has not all its partitions yet`)
+    throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `not all partitions of ${name} are available yet`)
   })
 }

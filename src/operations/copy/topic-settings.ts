@@ -5,17 +5,17 @@ import { type Config, type ConfigValue, parseConfig } from '../../protocol/confi
 
 /** Configurations that are not copied, and the reason for each. */
 const unsuitable: { readonly [name: string]: string } = {
-  'leader.replication.throttled.replicas': 'names brokers of the source',
-  'follower.replication.throttled.replicas': 'names brokers of the source',
-  'remote.storage.enable': 'needs remote storage',
-  'remote.log.copy.disable': 'needs remote storage',
-  'remote.log.delete.on.disable': 'needs remote storage',
-  'local.retention.ms': 'needs remote storage',
-  'local.retention.bytes': 'needs remote storage',
-  'message.timestamp.before.max.ms': 'would refuse old records',
+  'leader.replication.throttled.replicas': 'refers to source brokers',
+  'follower.replication.throttled.replicas': 'refers to source brokers',
+  'remote.storage.enable': 'requires tiered storage',
+  'remote.log.copy.disable': 'requires tiered storage',
+  'remote.log.delete.on.disable': 'requires tiered storage',
+  'local.retention.ms': 'requires tiered storage',
+  'local.retention.bytes': 'requires tiered storage',
+  'message.timestamp.before.max.ms': 'would reject old records',
 }
 
-export const unknownText = 'is not known to the target'
+export const unknownText = 'is not supported by the target'
 
 export type CopiedSettings = {
   readonly configs: Readonly<Record<string, string>>
@@ -51,7 +51,7 @@ function whyUnsuitable(name: string, value: string, replicas: number): string | 
     return `is ${value}, and the copy has ${replicas === 1 ? '1 replica' : `${replicas} replicas`}`
   }
   if (name === 'message.timestamp.type' && value === 'LogAppendTime') {
-    return "would replace the records' times"
+    return 'would overwrite record timestamps'
   }
   return unsuitable[name] ?? null
 }

@@ -78,7 +78,7 @@ export async function oneTopic({ cluster, name }: Side, topic: string): Promise<
   const names = (await listTopics(cluster)).map((each) => each.name)
   const meant = nearest(topic, names)
   const hint = meant === null ? '' : `; did you mean ${meant}?`
-  throw new UserError(`there is no topic ${topic} in ${name}${hint}`)
+  throw new UserError(`topic ${topic} does not exist in ${name}${hint}`)
 }
 
 export const hasRecords = (topics: readonly TopicPlan[]): boolean =>
@@ -134,7 +134,8 @@ export async function planTopic(
     warnings.push(...warningsOfOrder(journals, link, plan, slice))
   } else if (link !== null && journals.target.hasNamesake(link)) {
     warnings.push(
-      `${origin.name} was deleted and created again in ${source.name}: the new records follow after those of the old topic`,
+      `${origin.name} was deleted and recreated in ${source.name}: the new records are ` +
+'appended after those of the old topic',
     )
   }
   return { ...plan, warnings }
@@ -157,7 +158,9 @@ async function ensureNoLoss(
       const reached = offsetsOf(partition).at(-1)?.end ?? 0n
       if (end >= reached) continue
       throw new UserError(
-        `${topic.name}-${partition} of ${side.name} ends at offset ${end}, and an earlier copy had reached ${reached}: it was rolled back, or has lost records. --again copies the topic from its beginning.`,
+        `${topic.name}-${partition} of ${side.name} ends at offset ${end}, but an earlier copy ` +
+`reached ${reached}: it was rolled back or lost records\n` +
+'Use --again to copy the topic from the beginning.',
       )
     }
   }
@@ -176,7 +179,9 @@ function warningsOfOrder(
   )
   if (older > 0n && target.valueOf('cleanup.policy').includes('compact')) {
     throw new UserError(
-      `an earlier copy has brought newer records of ${origin.name}, and compaction would replace them with these older ones: --again copies both, and --as NAME makes a new topic`,
+      `an earlier run copied newer records of ${origin.name}, and compaction would replace ` +
+'them with these older ones\n' +
+'Use --again to copy both, or --as NAME to copy into a new topic.',
     )
   }
   const deleted = offsetsIn(
@@ -187,7 +192,7 @@ function warningsOfOrder(
   )
   const upTo = (count: bigint) => `up to ${plural(count, 'record')} of ${origin.name}`
   const warnings: string[] = []
-  if (older > 0n) warnings.push(`${upTo(older)} will follow after newer ones of an earlier copy`)
+  if (older > 0n) warnings.push(`${upTo(older)} will be appended after newer records from an earlier copy`)
   if (deleted > 0n && from === undefined && last === undefined) {
     warnings.push(
       `since the last copy, the source has deleted ${upTo(deleted)} that were not copied`,
@@ -204,7 +209,8 @@ async function warningsOfTarget(
 ): Promise<string[]> {
   if (ranges.length === 0) return []
   if (target.valueOf('message.timestamp.type') === 'LogAppendTime') {
-    return [`${name} of ${side.name} has LogAppendTime: the records get the time of the copy`]
+    return [`${name} of ${side.name} uses LogAppendTime: the records will be timestamped with the ` +
+'time of the copy']
   }
   const retentionMs = Number(target.valueOf('retention.ms') || -1)
   if (keeps || retentionMs < 0 || !target.valueOf('cleanup.policy').includes('delete')) return []

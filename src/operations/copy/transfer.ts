@@ -62,7 +62,8 @@ export async function transfer(
     try {
       if (topic.target.offsets > 0n && (await writer.followsAbort())) {
         reporter.warn(
-          `${topic.name} has aborted records of an earlier copy: only consumers with isolation.level=read_committed skip them`,
+          `${topic.name} contains aborted records from an earlier copy: only consumers with ` +
+'isolation.level=read_committed skip them',
         )
       }
       await writer.fence()
@@ -153,7 +154,7 @@ async function copyTopic(
     const seconds = ((clock.monotonic() - startedAt) / 1000).toFixed(1)
     if (left.length === 0) reporter.info(`${count}, ${sizeText(size)}, in ${seconds} s`)
     else {
-      reporter.info(`${count}, then stopped; these offsets are left`)
+      reporter.info(`${count}, then stopped; these offsets remain`)
       reporter.table(tabulateRanges(left))
     }
   }
@@ -164,19 +165,20 @@ async function copyTopic(
 function ensureSame({ cluster, name: side }: Side, { name, topicId }: TopicDescription): void {
   const current = cluster.cache.topics.get(name)?.topicId ?? zeroUuid
   if (topicId === null || current === zeroUuid || current === topicId) return
-  throw new UserError(`${name} was deleted and created again in ${side} during the copy`)
+  throw new UserError(`${name} was deleted and recreated in ${side} during the copy`)
 }
 
 const fencedError = ({ name }: ReadyTopic, cause: unknown): UserError =>
   new UserError(
-    `another copy has taken over ${name}, or this one stood still until its transaction timed out. No record was copied twice.`,
+    `another copy took over ${name}, or this one stalled until its transaction timed out. ` +
+'No record was copied twice.',
     { cause },
   )
 
 function refusalText(target: Side, name: string, { error, message }: KafkaError): string {
   const hint =
-    error === 'MESSAGE_TOO_LARGE' ? ' (max.message.bytes of the topic sets the limit)' : ''
-  return `${target.name} refuses records of ${name}: ${terminalText(message)}${hint}`
+    error === 'MESSAGE_TOO_LARGE' ? ' (the limit is the topic config max.message.bytes)' : ''
+  return `${target.name} rejected records for ${name}: ${terminalText(message)}${hint}`
 }
 
 function reportIds(
@@ -187,13 +189,13 @@ function reportIds(
   const parts = (count: number) =>
     count === 1 ? '1 key or value' : `${exactText(count)} keys and values`
   const where = target.isLocal ? 'here' : `in ${target.name}`
-  if (changed > 0) reporter.info(`${parts(changed)} got the id that the schema has ${where}`)
+  if (changed > 0) reporter.info(`${parts(changed)} rewritten with the schema ID used ${where}`)
   if (unknown === 0) return
   const source = target.isLocal ? 'the other cluster' : 'the source'
   const reason = hasRegistry
-    ? `the registry of ${source} has none that fits`
-    : `no registry of ${source} is known (--from-registry URL names one)`
-  reporter.warn(`${parts(unknown)} may have a schema, but ${reason}. They are copied as they are.`)
+    ? `the registry of ${source} has no matching schema`
+    : `the registry of ${source} is unknown (specify it with --from-registry URL)`
+  reporter.warn(`${parts(unknown)} may have a schema, but ${reason}. They are copied unchanged.`)
 }
 
 function tabulateRanges(ranges: readonly CopyRange[]): string[][] {

@@ -89,12 +89,12 @@ export async function begin(
     const secured = await securedConfigsOf(local, plan, faults)
     if (faults.length > 0) {
       const lines = faults.map((each) => `\n  ${terminalText(each)}`).join('')
-      throw new ClusterError(`the cluster cannot move yet:${lines}`)
+      throw new ClusterError(`the cluster cannot be migrated yet:${lines}`)
     }
     const notes = [
       ...plan.notes,
       ...copyNotes(topics, plan),
-      ...hidden.map((name) => `the new nodes do not get ${name}, unless their files have it`),
+      ...hidden.map((name) => `the new nodes will not inherit ${name} unless their properties files set it`),
     ]
     for (const note of notes) beginning.reporter.warn(note)
 
@@ -191,12 +191,12 @@ async function clusterFaults(
   const faults: string[] = []
   const running = await listPartitionReassignments(cluster)
   if (running.length > 0) {
-    faults.push(`wait for the end of the reassignment of ${plural(running.length, 'partition')}`)
+    faults.push(`wait for the reassignment of ${plural(running.length, 'partition')} to finish`)
   }
   const known = [...ids, ...plan.nodes.map(({ id }) => id)]
   const replicas = topics.flatMap(({ partitions }) => partitions.flatMap((each) => each.replicas))
   for (const id of new Set(replicas)) {
-    if (!known.includes(id)) faults.push(`broker ${id} has replicas; add its file to --to`)
+    if (!known.includes(id)) faults.push(`broker ${id} still hosts replicas; add its properties file to --to`)
   }
   return faults
 }
@@ -207,11 +207,11 @@ export async function hostFaults(given: string | undefined, isRemote: boolean): 
   const outer = own.filter((each) => !isLoopback(each) && !each.startsWith('fe80:'))
   const choice = outer.length === 0 ? '' : `, such as ${outer.join(' or ')}`
   if (isRemote && (given === undefined || isLoopback(given))) {
-    return [`--host needs the address at which the new nodes reach this machine${choice}`]
+    return [`--host must be the address at which the new nodes can reach this machine${choice}`]
   }
   if (given === undefined || isLoopback(given)) return []
   const [address = ''] = await lookUpAddresses(given)
-  return outer.includes(address) ? [] : [`--host needs an address of this machine${choice}`]
+  return outer.includes(address) ? [] : [`--host must be an address of this machine${choice}`]
 }
 
 /** By node, the settings of the listener of `jackdaw start --secure`, unless its file has some. */
@@ -223,7 +223,7 @@ async function securedConfigsOf({ host, home }: LocalCluster, plan: NodePlan, fa
     if (listener === null || hasKeys || faults.length > 0) continue
     const { securedConfigs } = await import('../../cluster/secure.ts')
     const configs = securedConfigs(host, home, { id, hosts: [listener.host] })
-    if (configs === null) faults.push(`${name}: ${securedListener} needs a key store`)
+    if (configs === null) faults.push(`${name}: ${securedListener} requires a keystore`)
     else all.set(id, ofListener(securedListener, configs))
   }
   return all

@@ -18,10 +18,13 @@ export function openedText({ opened, hasTls }: Graduation): string | null {
   if (lines.length === 0) return null
   const isOuter = Object.values(opened).some((all) => all.some(({ host }) => !isLoopback(host)))
   if (!isOuter && !hasTls) return `${lines.join('\n')}, for this machine only`
-  const open = isOuter ? 'Other machines can reach these ports until the move ends. ' : ''
+  const open = isOuter ? 'Other machines can reach these ports until the migration ends. ' : ''
   const who = hasTls
-    ? 'They have TLS, and let in only nodes with the certificate in the files of the new nodes.'
-    : 'They have no TLS and no login: whoever reaches them can read and change everything.\nTo prevent that: "jackdaw graduate --back", then begin again with --secure.'
+    ? 'They use TLS, and only accept nodes with the certificate from the properties files of ' +
+'the new nodes.'
+    : 'They have no TLS or authentication: anyone who can reach them can read and change ' +
+'everything.\n' +
+'To prevent that, run "jackdaw graduate --back", then start again with --secure.'
   return `${lines.join('\n')}\n${open}${who}`
 }
 

@@ -117,7 +117,7 @@ export class Mover {
           if (step.kind === 'ask') {
             if (!(await this.#ask(yes))) return false
           } else if (step.kind === 'leave' && mayBeLost) {
-            this.#report.reporter.progress('waiting for the clients to follow')
+            this.#report.reporter.progress('waiting for clients to switch over')
             await this.#pause()
           } else if (step.kind === 'leave') {
             const isAway = this.#note.target === 'away'
@@ -127,7 +127,7 @@ export class Mover {
           if (!(error instanceof KafkaError)) throw error
           if (error.fate === 'final' && !passing.includes(error.error)) throw error
           this.#ledSinceMs = null
-          this.#report.obstacle(`${obstacleOf(error)}; trying again`)
+          this.#report.obstacle(`${obstacleOf(error)}; retrying`)
           await this.#pause()
         }
       }
@@ -201,22 +201,22 @@ export class Mover {
         await reassign(cluster, step.moves)
         return this.#pause()
       case 'lead':
-        report.say(`handing the partitions over to ${this.#destination}`)
+        report.say(`transferring partition leadership to ${this.#destination}`)
         report.reporter.progress(`${plural(step.left, 'partition')} to go`)
         return handOver(cluster, step.moves)
       case 'add-voter': {
         const { id, directoryId } = step.voter
         const endpoints = [this.#staying.endpointOf(id)]
-        report.say(`node ${id} becomes a voter of the metadata quorum`)
+        report.say(`adding node ${id} as a voter of the metadata quorum`)
         return addRaftVoter(cluster, { id, directoryId, endpoints })
       }
       case 'drop':
-        report.say('removing the other replicas')
+        report.say('removing the old replicas')
         report.reporter.progress(`${plural(step.left, 'partition')} to go`)
         await reassign(cluster, step.moves)
         return awaitLeaders(cluster, step.moves)
       case 'remove-voter':
-        report.say(`node ${step.voter.id} leaves the metadata quorum`)
+        report.say(`removing node ${step.voter.id} from the metadata quorum`)
         return removeRaftVoter(cluster, step.voter)
     }
   }
@@ -247,7 +247,9 @@ export class Mover {
     this.#measuredAtMs = now
     if (totalBytes - copiedBytes > usableBytes) {
       throw new ClusterError(
-        `${sizeText(totalBytes - copiedBytes)} are left to copy, but only ${sizeText(usableBytes)} are free on ${this.#destination}. Make room there; then "jackdaw graduate" goes on`,
+        `${sizeText(totalBytes - copiedBytes)} left to copy, but only ${sizeText(usableBytes)} ` +
+`free on ${this.#destination}\n` +
+'Free up disk space there, then run "jackdaw graduate" to resume.',
       )
     }
     const sizes = `${sizeText(copiedBytes)} of ${sizeText(totalBytes)}`
@@ -281,13 +283,14 @@ export class Mover {
     this.#report.say(
       `all partitions are led by ${this.#destination}, and still have their replicas on ${old}`,
     )
-    const question = `Take ${old} out of the cluster, and delete the records there?`
+    const question = `Remove ${old} from the cluster and delete the records stored there?`
     if (yes || (await this.#report.reporter.confirm(question))) {
       this.#write({ phase: 'agreed' })
       return true
     }
     this.#report.say(
-      `Nothing is final yet. "jackdaw graduate --yes" takes ${old} out, "jackdaw graduate --back" turns back.`,
+      `Nothing is final yet. Run "jackdaw graduate --yes" to remove ${old}, or "jackdaw ` +
+'graduate --back" to roll back.',
     )
     return false
   }
@@ -314,7 +317,7 @@ export class Mover {
     this.#report.say(`${named('broker', ids)} stopped`)
     this.#report.say(`\nThis cluster now runs on ${addresses}.`)
     this.#report.say(
-      'Running clients have followed it. Give them this address before their next start.',
+      'Running clients have switched over. Configure this address before you restart them.',
     )
     if (hasRegistry) {
       this.#report.say(
@@ -334,7 +337,7 @@ export class Mover {
           `Nothing is left on ${named('node', running)}. Stop ${running.length === 1 ? 'it' : 'them'} now.`,
         )
       this.#hasAskedToStop = true
-      this.#report.reporter.progress(`waiting for the end of ${named('node', running)}`)
+      this.#report.reporter.progress(`waiting for the shutdown of ${named('node', running)}`)
       await this.#pause()
       return false
     }
@@ -373,5 +376,6 @@ export class Mover {
 export function obstacleOf(error: KafkaError): string {
   if (error.error !== 'REQUEST_TIMED_OUT') return error.message
   const cause = error.cause instanceof KafkaError ? ` (${error.cause.message})` : ''
-  return `the cluster does not answer${cause}. Do all nodes run, and reach each other?`
+  return `the cluster is unreachable${cause}. Check that all nodes are running and can reach ` +
+'each other.'
 }

@@ -29,7 +29,7 @@ export async function lookAt(
 ): Promise<ClusterState> {
   const described = await describeCluster(cluster)
   if (described.clusterId !== clusterId) {
-    const text = `the address of a node belongs to another cluster, ${described.clusterId}`
+    const text = `the address of a node belongs to a different cluster, ${described.clusterId}`
     throw new KafkaError('INCONSISTENT_CLUSTER_ID', text)
   }
   const { voters, observers, leaderId } = await describeQuorum(cluster)

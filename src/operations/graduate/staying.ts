@@ -45,6 +45,7 @@ function neededListener(broker: BrokerProcess, name: string): NodeListener {
   if (listener !== null) return listener
   const fault = broker.remote?.fault ?? 'it is not open'
   throw new ClusterError(
-    `broker ${broker.id} needs its listener ${name}: ${fault}. When it can open the listener, "jackdaw graduate" goes on`,
+    `broker ${broker.id} needs its listener ${name}: ${fault}\n` +
+'Once it can open the listener, run "jackdaw graduate" to resume.',
   )
 }

@@ -16,8 +16,8 @@ test.each<[SliceOptions, Slice, string]>([
 })
 
 test.each([
-  [{ last: 'soon' }, '--last takes a time'],
-  [{ last: '1h', from: '2h' }, '--last goes up to now'],
+  [{ last: 'soon' }, '--last must be a duration'],
+  [{ last: '1h', from: '2h' }, '--last cannot be used with --from'],
   [{ from: 'x' }, '--from takes a time'],
 ])('%j is refused: %s', (options, why) => {
   expect(() => sliceOf(options, now)).toThrow(why)

@@ -29,12 +29,12 @@ describe('doctor recognizes a server that is not a broker', () => {
     {
       who: 'a server that closes the connection',
       server: () => net.createServer((socket) => socket.destroy()),
-      advice: /^it does not answer, or closes the connection/,
+      advice: /^it does not respond, or closes the connection/,
     },
     {
       who: 'a server with another protocol',
       server: () => net.createServer((socket) => socket.end('220 mail ready for you\r\n')),
-      advice: /^it speaks something else/,
+      advice: /^it speaks another protocol/,
     },
   ])('$who', async ({ server, advice }) => {
     const findings = await knock(await listening(server()))
@@ -50,8 +50,8 @@ test('doctor reports an address where nothing listens', async () => {
   expect(await knock(address)).toEqual([
     {
       verdict: 'bad',
-      text: `127.0.0.1:${address.port} cannot be reached`,
-      advice: expect.stringMatching(/^nothing listens on 127\.0\.0\.1:\d+/),
+      text: `127.0.0.1:${address.port} is unreachable`,
+      advice: expect.stringMatching(/^nothing is listening on 127\.0\.0\.1:\d+/),
     },
   ])
 })
@@ -60,12 +60,12 @@ test.each([
   {
     what: 'has expired',
     options: { hasExpired: true },
-    says: /^its certificate for broker has expired on /,
+    says: /^its certificate for broker expired on /,
   },
   {
     what: 'is for another host',
     options: { names: ['kafka.example.com'] },
-    says: /^its certificate for broker is not for 127\.0\.0\.1$/,
+    says: /^its certificate for broker is not valid for 127\.0\.0\.1$/,
   },
 ])('doctor reports a certificate that $what, and stops', async ({ options, says }) => {
   const { certificate: cert, key } = issue('broker', null, options)
@@ -123,8 +123,8 @@ test('doctor reports a host name with two addresses if only one answers', async 
   }
   expect(findings.at(-1)).toEqual({
     verdict: 'bad',
-    text: `localhost is ::1 and 127.0.0.1, but [::1]:${port} cannot be reached`,
+    text: `localhost resolves to ::1 and 127.0.0.1, but [::1]:${port} is unreachable`,
     advice:
-      'a client that tries only that address fails; it can use 127.0.0.1 instead of localhost',
+      'a client that tries only that address will fail; use 127.0.0.1 instead of localhost',
   })
 })

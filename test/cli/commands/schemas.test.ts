@@ -81,7 +81,7 @@ test('schemas of all types are registered, listed and shown', async () => {
     [json, 'views-value'],
   ] as const) {
     const registered = await run((machine) => registerSchema(machine, file, { subject: to }))
-    expect(registered.out).toMatch(new RegExp(`^${to} has it as version 1, with id \\d\\n$`))
+    expect(registered.out).toMatch(new RegExp(`^already registered under ${to} as version 1, with id \\d\\n$`))
   }
   expect((await run((machine) => listSchemas(machine, {}))).out).toBe(`\
 SUBJECT       TYPE      VERSIONS  COMPATIBILITY
@@ -186,7 +186,7 @@ test('delete removes a version or a subject, and with --permanent for good', asy
       deleteSchemas(machine, { subject, ...(version && { version }) }, { permanent }),
     )
   expect((await remove('latest')).out).toBe('deleted version 2 of orders-value\n')
-  await expect(remove('2')).rejects.toThrow('--permanent removes it for good')
+  await expect(remove('2')).rejects.toThrow('use --permanent to delete it permanently')
   expect((await remove('2', true)).out).toBe('deleted version 2 of orders-value\n')
   expect((await remove()).out).toBe('deleted version 1 of orders-value\n')
   expect(registry.send('GET', '/subjects?deleted=true')).toEqual([subject])

@@ -13,7 +13,7 @@ test('the commands for users explain how to start a cluster with logins if none 
   const at = context(scriptedMachine(), { home })
   for (const run of [addUser(at, 'alice', {}), listUsers(at), removeUser(at, 'alice')]) {
     await expect(run).rejects.toThrow(
-      `no broker runs in ${home}; start one with "jackdaw start --secure"`,
+      `no broker is running in ${home}; start one with "jackdaw start --secure"`,
     )
   }
 })

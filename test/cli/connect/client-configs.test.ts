@@ -118,7 +118,7 @@ describe('warnings', () => {
 
   test('settings of another client are listed in one line, because clients may share a file', async () => {
     expect(await said({ 'group.id': 'g', 'fetch.min.bytes': '5' }, true)).toBe(
-      'ignored here, because other clients have these settings: group.id, fetch.min.bytes\n',
+      'ignoring settings that belong to other clients: group.id, fetch.min.bytes\n',
     )
   })
 })

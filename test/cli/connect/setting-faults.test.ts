@@ -18,7 +18,7 @@ test.each([
   },
   {
     given: 'parse.key=yes',
-    faults: ['parse.key takes true or false, not "yes"'],
+    faults: ['parse.key must be true or false, not "yes"'],
     why: 'Java reads this as false',
   },
   { given: 'key.separator=yes', faults: [], why: 'any text can be a separator' },
@@ -44,6 +44,6 @@ test('an unknown configuration gets the most similar name', () => {
   expect(unknownConfigHint('Unknown topic config name: nonsense')).toBeNull()
   expect(unknownConfigHint('The topic is gone')).toBeNull()
   expect(unknownConfigHint('Unknown topic config name: message.format.version')).toBe(
-    'Kafka 4 does not need it: leave it out',
+    'Kafka 4 no longer needs it, so remove it',
   )
 })

@@ -121,7 +121,7 @@ test.each([
   { text: 'g,orders,0,1,2\n', says: 'line 1: there are 5 columns, so "2" is one too many' },
   {
     text: 'g,orders,0,1\n"g,orders,0,1\n',
-    says: 'line 2: a cell that begins with a quote does not end with one',
+    says: 'line 2: a quoted field has no closing quote',
   },
 ])('at a terminal, an error has its line number: $says', ({ text, says }) => {
   const error = thrownBy(() => readLong(readTable(text)))

@@ -9,7 +9,7 @@ import { refuseStrays } from '../../../src/cli/options/strays.ts'
 import { toolNames } from '../../../src/cli/tools.ts'
 import { scriptedMachine } from '../machine.ts'
 
-const commas = 'A list has commas and no blanks'
+const commas = 'Separate list items with commas and no spaces'
 
 test.each([
   {
@@ -25,7 +25,7 @@ test.each([
   {
     line: 'topics --create --topic t --config a=1 b=2',
     word: 'b=2',
-    hint: 'Each one needs the option: --config a=1 --config b=2',
+    hint: 'Repeat the option for each value: --config a=1 --config b=2',
   },
   {
     line: 'topics --create --topic my new orders',
@@ -35,12 +35,12 @@ test.each([
   {
     line: 'console-consumer --topic=t --where $.a > 5',
     word: "'>'",
-    hint: "A value with blanks needs quotes: --where '$.a > 5'",
+    hint: "Quote a value that contains spaces: --where '$.a > 5'",
   },
   {
     line: 'acls --add --topic README.md package.json --operation Read',
     word: 'package.json',
-    hint: "A shell puts the names of files in place of *. Quotes prevent that: --topic '*'",
+    hint: "The shell expanded * to file names. Quote it: --topic '*'",
   },
   {
     line: 'dump-log --files README.md package.json',
@@ -55,17 +55,17 @@ test.each([
   {
     line: 'console-consumer --topic t –from-beginning',
     word: "'–from-beginning'",
-    hint: '"–" is not the dash of an option: --from-beginning',
+    hint: '"–" is not an ASCII hyphen; type --from-beginning',
   },
   {
     line: 'console-consumer —topic t',
     word: "'—topic'",
-    hint: '"—" is not the dash of an option: --topic',
+    hint: '"—" is not an ASCII hyphen; type --topic',
   },
   {
     line: 'consumer-groups --list --state –verbose',
     word: "'–verbose'",
-    hint: '"–" is not the dash of an option: --verbose',
+    hint: '"–" is not an ASCII hyphen; type --verbose',
   },
   {
     line: 'console-consumer --topic t --where “$.a > 5”',
@@ -75,7 +75,7 @@ test.each([
   {
     line: 'topics --list # all',
     word: "'#'",
-    hint: 'zsh takes a comment only with: setopt interactive_comments',
+    hint: 'To use comments in zsh, run: setopt interactive_comments',
   },
   { line: 'topics list', word: 'list', hint: 'Did you mean --list?' },
   { line: 'topics --describe orders', word: 'orders', hint: 'Did you mean --topic orders?' },
@@ -91,7 +91,7 @@ test.each([
     hint: '--from-beginning takes no value',
   },
 ])('`$line` gets a hint at a terminal: $hint', async ({ line, word, hint }) => {
-  await expect(refusalOf(line)).resolves.toMatchObject({ message: `no option takes ${word}`, hint })
+  await expect(refusalOf(line)).resolves.toMatchObject({ message: `unexpected argument ${word}`, hint })
 })
 
 test.each(['console-consumer --topic t --from-beginning=false', 'groups --list=x'])(
@@ -102,7 +102,7 @@ test.each(['console-consumer --topic t --from-beginning=false', 'groups --list=x
   },
 )
 
-const address = '--bootstrap-server has taken its place, with the address of a broker'
+const address = 'Use --bootstrap-server instead, with the address of a broker'
 const formatter = 'org.apache.kafka.tools.consumer.OffsetsMessageFormatter'
 
 test.each([
@@ -113,9 +113,9 @@ test.each([
   {
     line: 'console-consumer --whitelist a.*',
     name: '--whitelist',
-    hint: '--include has taken its place',
+    hint: 'Use --include instead',
   },
-  { line: 'consumer-groups --new-consumer --list', name: '--new-consumer', hint: 'Leave it out' },
+  { line: 'consumer-groups --new-consumer --list', name: '--new-consumer', hint: 'Remove it' },
   {
     line: 'console-consumer --formatter kafka.coordinator.group.GroupMetadataManager$OffsetsMessageFormatter',
     name: 'kafka.coordinator.group.GroupMetadataManager$OffsetsMessageFormatter',
@@ -147,7 +147,7 @@ test.each(withoutWords)('%s refuses a word without an option', async (name) => {
   expect(() => {
     refuseStrays(scriptedMachine({ argv }), declaration)
     parseCommand(argv, declaration)
-  }).toThrow(/no option takes stray|unrecognized .*'stray'/)
+  }).toThrow(/unexpected argument stray|unrecognized .*'stray'/)
 })
 
 test.each([

@@ -12,7 +12,7 @@ test.each([
     what: 'a broker that closes the connection, as a TLS listener does',
     ...{
       cause: lost,
-      says: 'topics: b:9092 closed the connection; "jackdaw doctor b:9092" explains why\n',
+      says: 'topics: b:9092 closed the connection; run "jackdaw doctor b:9092" to find out why\n',
     },
   },
   { what: 'a refused login, which the tool reports itself', cause: refused, says: '' },

@@ -109,7 +109,7 @@ test.each<{ what: string; damage: () => void; says: RegExp }>([
   { timeout: 120_000 },
   async ({ damage, says }) => {
     const { code, text, before, after } = await started(damage)
-    expect(text).toMatch(/^jackdaw: [^\n]*\n$/)
+    expect(text).toMatch(/^jackdaw start: [^\n]*\n$/)
     expect(text.trimEnd()).toMatch(says)
     expect(code).toBe(1)
     expect(after()).toEqual(before)

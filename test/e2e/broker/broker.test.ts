@@ -84,7 +84,7 @@ describe('an error gives one line with its reason, and exit code 1', () => {
     {
       why: 'an override without a value',
       args: '--override num.partitions',
-      says: /^jackdaw broker: --override takes name=value, not "num\.partitions"\n$/,
+      says: /^jackdaw broker: --override must be name=value, not "num\.partitions"\n$/,
     },
     {
       why: 'a directory that cannot be created',
@@ -147,7 +147,7 @@ test('a broker with too many clients refuses the next ones, but serves its owner
   first.close()
   for (const each of clients) each.destroy()
   expect(`${broker.stdout()}${broker.stderr()}`).toContain(
-    'connection refused: 150 files are open and the last 50 of 200 are for the logs',
+    'connection refused: 150 files are open, and the last 50 of 200 are reserved for the logs',
   )
 })
 

@@ -31,7 +31,7 @@ test('a new listener serves clients at once and after a restart, until it is rem
   await sh('jackdaw restart')
   await until(examine, (stdout) => /^ok cluster .*: 1 broker/m.test(stdout))
   expect((await sh(`configs ${brokerOne} --delete-config listeners`)).code).toBe(0)
-  await until(examine, (stdout) => stdout.startsWith(`NO 127.0.0.1:${port} cannot be reached`))
+  await until(examine, (stdout) => stdout.startsWith(`NO 127.0.0.1:${port} is unreachable`))
   expect((await sh(`topics --list --bootstrap-server ${address}`)).stdout).toBe('t\n')
 })
 

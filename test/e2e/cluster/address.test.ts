@@ -53,7 +53,7 @@ test('a start on a port in use names its owner and a solution', async () => {
   expect(refused).toMatchObject({ code: 1, stdout: '' })
   expect(refused.stderr).toMatch(
     new RegExp(
-      `^jackdaw: port ${used} is taken by the Jackdaw cluster in ${a} \\(process \\d+\\): ` +
+      `^jackdaw start: port ${used} is taken by the Jackdaw cluster in ${a} \\(process \\d+\\): ` +
         `"jackdaw stop --home ${a}", or "jackdaw start --port NUMBER" gives this cluster another port for good\n$`,
     ),
   )

@@ -104,7 +104,7 @@ test('requests fail as often as wanted, and brokers stop and start', async () =>
 test('a command that waits in vain says what arrived', async () => {
   await ask({ command: 'produce', topic: 'few', records: [{ value: 'x' }] })
   const { error, code } = await ask({ command: 'records', topic: 'few', count: 2, timeoutMs: 200 })
-  expect(error).toBe('few: 2 records not reached within 200 ms; 1 came, the last ones:\n  null: x')
+  expect(error).toBe('few: 2 records not reached within 200 ms; 1 arrived, ending with:\n  null: x')
   expect(code).toBe('REQUEST_TIMED_OUT')
   expect(await ask({ command: 'records', topic: 'fwe', count: 2, timeoutMs: 50 })).toEqual({
     error: 'there is no topic fwe; did you mean few?',
@@ -113,11 +113,11 @@ test('a command that waits in vain says what arrived', async () => {
 })
 
 test.each([
-  [{ command: 'records' }, 'the command needs "topic", such as "orders"'],
-  [{ command: 'kill' }, 'the command needs "brokers", such as [2]'],
+  [{ command: 'records' }, 'the command requires "topic", such as "orders"'],
+  [{ command: 'kill' }, 'the command requires "brokers", such as [2]'],
   [{ command: 'produce', topic: 'a', records: [{ valeu: 1 }] }, 'a record has no field "valeu"'],
   [{ command: 'hits', failure: 70 }, 'there is no failure 70'],
-  [{ command: 'reset' }, 'there is no command "reset", but checkpoint, rollback, createTopics'],
+  [{ command: 'reset' }, 'unknown command "reset"; expected one of checkpoint, rollback, createTopics'],
 ])('%j gets a reason', async (request, reason) => {
   const { error } = await ask(request)
   expect(error).toContain(reason)

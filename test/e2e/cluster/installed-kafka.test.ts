@@ -207,7 +207,7 @@ KafkaClient { ${login} username="alice" password="secret"; };
   expect(await sh(`${run} kafka.tools.MirrorMaker`)).toEqual({
     code: 1,
     stdout: '',
-    stderr: 'jackdaw: there is no class "kafka.tools.MirrorMaker" here\n',
+    stderr: 'jackdaw kafka-run-class: class "kafka.tools.MirrorMaker" is not supported\n',
   })
 })
 
@@ -222,7 +222,7 @@ test('writing the folder again keeps the files in config, and an installed Kafka
   const { code, stderr } = await sh(`jackdaw shims --kafka-home ${real}`)
   expect({ code, stderr }).toEqual({
     code: 1,
-    stderr: `jackdaw: ${real} has Apache Kafka in it; name another folder\n`,
+    stderr: `jackdaw shims: ${real} contains an Apache Kafka installation\nSpecify another directory.\n`,
   })
   expect(existsSync(join(real, 'bin'))).toBe(false)
 })

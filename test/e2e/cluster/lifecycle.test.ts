@@ -51,7 +51,7 @@ describe('in a home of its own', () => {
     expect(existsSync(first!.socket)).toBe(false)
     expect(await sh('jackdaw stop')).toMatchObject({
       code: 0,
-      stdout: `no broker runs in ${home}\n`,
+      stdout: `no broker is running in ${home}\n`,
     })
     expect((await sh('jackdaw status')).code).toBe(1)
   })
@@ -63,7 +63,7 @@ describe('in a home of its own', () => {
     expect(await sh('jackdaw reset < /dev/null')).toEqual({
       code: 1,
       stdout: '',
-      stderr: 'jackdaw: reset removes all topics and groups; without a terminal, add --yes\n',
+      stderr: 'jackdaw reset: removing all topics and groups requires confirmation\nAdd --yes to run without a terminal.\n',
     })
     expect((await sh('topics --list')).stdout).toBe('t\n')
 
@@ -142,7 +142,7 @@ describe('with one cluster for all tests', () => {
     expect(await sh(`jackdaw doctor ${address}`)).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(
-        /^ok \S+ takes connections\nok \S+ speaks Kafka's protocol\nok cluster \S{22}: 1 broker, controller 1\n$/,
+        /^ok \S+ accepts connections\nok \S+ speaks Kafka's protocol\nok cluster \S{22}: 1 broker, controller 1\n$/,
       ),
     })
     expect((await sh('jackdaw doctor')).code).toBe(0)

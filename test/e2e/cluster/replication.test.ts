@@ -129,10 +129,10 @@ test('a broker can be added and removed, and status shows all of them', async ()
 
   const second = await sh('jackdaw add-broker')
   expect(second.stdout).toMatch(/^broker 2 runs on /)
-  expect(second.stderr).toContain('--broker-list 1,2 makes a plan of it')
+  expect(second.stderr).toContain('--topics-to-move-json-file FILE --broker-list 1,2\n')
   const third = await sh('jackdaw add-broker')
   expect(third.stdout).toMatch(/^broker 3 runs on /)
-  const [, copy] = /^__consumer_offsets can have 3 copies now: (.*)$/m.exec(third.stderr)!
+  const [, copy] = /^__consumer_offsets can now have 3 replicas: (.*)$/m.exec(third.stderr)!
   expect((await sh(copy!)).code).toBe(0)
   const copied = 'topics --describe --topic __consumer_offsets'
   await until(copied, (stdout) => stdout.includes('ReplicationFactor: 3') && allInSync(stdout))
@@ -149,7 +149,7 @@ test('a broker can be added and removed, and status shows all of them', async ()
   expect(new Set(logs.map((line) => JSON.parse(line).node))).toEqual(new Set([3]))
 
   expect((await sh('jackdaw pause 3')).stdout).toBe('broker 3 paused\n')
-  expect((await sh('jackdaw pause 3')).stdout).toBe('broker 3 was paused already\n')
+  expect((await sh('jackdaw pause 3')).stdout).toBe('broker 3 was already paused\n')
   const status = await sh('jackdaw status')
   expect(status.code).toBe(1)
   expect(status.stdout).toContain('broker 3 is paused')

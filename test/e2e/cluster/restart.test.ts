@@ -31,7 +31,7 @@ test('with --restart, a crashed broker is restarted, but not one that was killed
   const second = await retryUntil(pidOf, (pid) => pid !== null && pid !== first)
   await retryUntil(async () => (await sh('jackdaw status')).stdout, running)
   expect((await sh('topics --list --no-start')).stdout).toBe('kept\n')
-  expect((await sh('jackdaw logs')).stdout).toContain('broker 1 ended with SIGKILL')
+  expect((await sh('jackdaw logs')).stdout).toContain('broker 1 exited with SIGKILL')
 
   expect(await sh('jackdaw restart')).toMatchObject({ code: 0 })
   await gone(second!)
@@ -61,7 +61,7 @@ test('the delay before each restart of a crashing broker doubles', async () => {
     expect(performance.now() - crashedAt).toBeGreaterThanOrEqual(delayMs)
     await retryUntil(async () => (await sh('jackdaw status')).stdout, running)
     expect((await sh('jackdaw logs')).stdout).toContain(
-      `broker 1 ended with SIGKILL; it is started again in ${delayMs} ms`,
+      `broker 1 exited with SIGKILL; restarting in ${delayMs} ms`,
     )
   }
 }, 180_000)

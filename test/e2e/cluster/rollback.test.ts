@@ -296,7 +296,7 @@ test(
     expect((await answers(5)).slice(2)).toEqual([
       { done: 'checkpoint' },
       { done: 'rollback' },
-      { error: 'write checkpoint, rollback or {"command": …}, not "other"' },
+      { error: 'expected checkpoint, rollback or {"command": …}, not "other"' },
     ])
     expect(await jackdaw('checkpoint', '--home', home)).toMatchObject({ code: 0 })
     expect(await jackdaw('rollback', '--home', home)).toMatchObject({ code: 0 })
@@ -304,7 +304,7 @@ test(
     expect((await attached.finished).code).toBe(0)
     expect(await jackdaw('rollback', '--home', home)).toEqual({
       code: 1,
-      text: `jackdaw: no broker runs in ${home}\n`,
+      text: `jackdaw rollback: no broker is running in ${home}\n`,
     })
   },
   timeoutMs,

@@ -67,7 +67,7 @@ describe('jackdaw run', () => {
     expect(brokers!.split(',')).toHaveLength(3)
     expect(mine).toBe(`kafka://${brokers}`)
     // These brokers have no listener with a login.
-    expect(ann).toMatch(/^ann can log in once there is a listener for it: .*start --secure"$/)
+    expect(ann).toMatch(/^ann can log in once the cluster has a SASL listener: .*start --secure"$/)
     expect(code).toBe(0)
     expect(readdirSync(folder)).toEqual([])
   })
@@ -111,13 +111,13 @@ describe('jackdaw run', () => {
   })
 
   test.each([
-    { args: ['no-such-command'], code: 127, why: 'no-such-command: there is no such command' },
-    { args: ['--brokers', '0', 'true'], code: 125, why: '--brokers takes a whole number' },
-    { args: ['--env', '=x', 'true'], code: 125, why: '--env takes NAME or NAME=text' },
+    { args: ['no-such-command'], code: 127, why: 'no-such-command: command not found' },
+    { args: ['--brokers', '0', 'true'], code: 125, why: '--brokers must be an integer' },
+    { args: ['--env', '=x', 'true'], code: 125, why: '--env must be NAME or NAME=VALUE' },
     { args: ['--override', 'listeners=x', 'true'], code: 125, why: 'listeners' },
     {
       args: ['--secure', '--override', 'listeners=A://:0', 'true'],
-      ...{ code: 125, why: '--secure adds a listener' },
+      ...{ code: 125, why: '--secure cannot be used with' },
     },
   ])('$args ends with $code', async ({ args, code, why }) => {
     const { stderr, ...ended } = await said('run', ...args)
@@ -341,7 +341,7 @@ describe('startKafka', () => {
     await using kafka = await startKafka({ topics: ['t'] })
     await kafka.produce('t', { key: 'k', value: 'v' })
     await expect(kafka.records('t', { count: 2, timeoutMs: 2000 })).rejects.toThrow(
-      't: 2 records not reached within 2000 ms; 1 came, the last ones:\n  k: v',
+      't: 2 records not reached within 2000 ms; 1 arrived, ending with:\n  k: v',
     )
   })
 

@@ -160,7 +160,7 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
   test.each([
     ['given-up workers --send-to jobs', 'all other groups of jobs get them again'],
     ['given-up workers --send-to nowhere', 'there is no topic nowhere'],
-    ['given-up workers 0:4 --forget', '0:4 is not a given-up record'],
+    ['given-up workers 0:4 --forget', '0:4 is not an archived record'],
     ['deliveries worker', 'there is no group worker; did you mean workers?'],
   ])('jackdaw %s is refused', async (words, text) => {
     const stderr = expect.stringContaining(text)

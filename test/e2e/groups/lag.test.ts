@@ -284,7 +284,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       watch.child.kill('SIGINT')
       const { code } = await watch.finished
       expect(code).toBe(130)
-      expect(String(watch.stdout())).toContain('and 3 more partitions with no more lag\n')
+      expect(String(watch.stdout())).toContain('and 3 more partitions with equal or lower lag\n')
     })
 
     test('--watch refreshes a terminal in place, and keeps within its height and width', async (ctx) => {
@@ -314,7 +314,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
         expect(lines.length).toBeLessThan(rows)
         for (const line of lines) expect(line.length).toBeLessThanOrEqual(columns)
         expect(lines[0]).toMatch(/^g {2}lag \d+/)
-        expect(lines.at(-1)).toMatch(/^and \d more partitions with no more lag$/)
+        expect(lines.at(-1)).toMatch(/^and \d more partitions with equal or lower lag$/)
       }
     })
   })

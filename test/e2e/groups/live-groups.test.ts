@@ -93,7 +93,7 @@ test('at a terminal, a refused reset names the members and their hosts, and what
   expect(lines).toContainEqual(
     expect.stringMatching(/^members of group 'shown': first-\S+ \(first\) from 127\.0\.0\.1$/),
   )
-  expect(lines).toContain('Stop them, or add --wait to wait until they have left.')
+  expect(lines).toContain('Stop them, or add --wait to wait for them to leave.')
   await stopped(consumer)
 })
 

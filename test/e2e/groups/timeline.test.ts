@@ -85,7 +85,7 @@ test('the history of a group survives a change of its coordinator and killed bro
   })
 
   const text = await session.sh('consumer-groups --history --group g')
-  expect(text.stderr).toContain(`Broker ${before} does not answer: the events that it recorded`)
+  expect(text.stderr).toContain(`Broker ${before} is unreachable: the events that it recorded`)
   expect(text.stdout).toMatch(
     new RegExp(`taken over +- +broker ${after} coordinates it now; generation`),
   )

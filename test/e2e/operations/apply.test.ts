@@ -150,8 +150,8 @@ test('apply names the field that breaks a reader, and changes nothing', async ()
   expect(await sh('jackdaw apply shop.yaml')).toEqual({
     code: 1,
     stdout: '',
-    stderr: `jackdaw: shop.yaml:4: order.avsc cannot become a version of shop-value: version 1: Field \`price\` has no default, so old records cannot be read. Add a default.
-jackdaw: shop.yaml:13: the value does not fit the schema of topic later: code: expected a string, got an array
+    stderr: `jackdaw apply: shop.yaml:4: order.avsc cannot be registered under shop-value: version 1: Field \`price\` has no default, so old records cannot be read. Add a default.
+shop.yaml:13: the value does not match the schema of topic later: code: expected a string, got an array
 `,
   })
   expect((await sh('topics --list')).stdout).not.toContain('later')
@@ -224,8 +224,8 @@ test('apply names each error of a file with its line, and changes nothing', asyn
   expect(await sh('jackdaw apply wrong.yaml')).toEqual({
     code: 1,
     stdout: '',
-    stderr: `jackdaw: wrong.yaml:4: topic wide has 3 partitions, and Kafka cannot remove any; --recreate deletes it with its records and creates it with 2
-jackdaw: wrong.yaml:6: topic many cannot have 4 replicas: there are 3 brokers
+    stderr: `jackdaw apply: wrong.yaml:4: topic wide has 3 partitions, and Kafka cannot remove partitions; use --recreate to delete the topic and its records and recreate it with 2
+wrong.yaml:6: topic many cannot have 4 replicas: there are 3 brokers
 `,
   })
   file(
@@ -244,8 +244,8 @@ jackdaw: wrong.yaml:6: topic many cannot have 4 replicas: there are 3 brokers
   expect(code).toBe(1)
   expect(
     stderr,
-  ).toBe(`jackdaw: refused.yaml:5: topic typo: Unknown topic config name: retention.sm; did you mean "retention.ms"?
-jackdaw: refused.yaml:8: topic value: Invalid value soon for configuration retention.ms: Not a number of type LONG
+  ).toBe(`jackdaw apply: refused.yaml:5: topic typo: Unknown topic config name: retention.sm; did you mean "retention.ms"?
+refused.yaml:8: topic value: Invalid value soon for configuration retention.ms: Not a number of type LONG
 `)
   expect((await sh('topics --list')).stdout).not.toContain('fine')
   await sh("sed -i.old 's/  fine:/  fine: { replicas: 9 }/' refused.yaml")
@@ -263,7 +263,7 @@ test('start --apply creates the topics, and starts no broker if the file has an 
   expect(refused).toEqual({
     code: 1,
     stdout: '',
-    stderr: 'jackdaw: fault.yaml:2: "partitions" must be a whole number above 0\n',
+    stderr: 'jackdaw apply: fault.yaml:2: "partitions" must be a positive integer\n',
   })
   expect(existsSync(home)).toBe(false)
   try {
@@ -294,5 +294,5 @@ test('run --apply exits with 125 if the file has an error', async () => {
   file('missing-key.yaml', 'orders: 1')
   const { code, stderr } = await session.sh('jackdaw run --apply missing-key.yaml -- true')
   expect(code).toBe(125)
-  expect(stderr).toBe('jackdaw: missing-key.yaml:1: the file has no key "topics"\n')
+  expect(stderr).toBe('jackdaw start: missing-key.yaml:1: the file has no "topics" key\n')
 })

@@ -220,24 +220,24 @@ describe('a whole cluster', () => {
     const { code, stdout, stderr } = await sh(`jackdaw copy ${all}`)
     expect(stdout.replace(/up to [\d,]+ records? in (.*?), about .*/g, 'records in $1')).toBe(
       `From the local cluster to staging, this will:
-  register in the topic _schemas what it lacks of typed-value
+  register in the topic _schemas the missing versions of typed-value
   create the topic orders: 1 partition, 1 replica, cleanup.policy=compact,delete, min.cleanable.dirty.ratio=0.01, segment.ms=600000
   copy into orders records in 1 partition
   create the topic typed: 1 partition, 1 replica
   copy into typed records in 1 partition
   create the topic wide: 20 partitions, 1 replica
   copy into wide records in 20 partitions
-  create the topic _jackdaw_copies, which notes what has been copied
-  let group billing go on where it is in orders
-  let group slow go on where it is in orders
+  create the topic _jackdaw_copies, which tracks copy progress
+  translate the offsets of group billing for orders
+  translate the offsets of group slow for orders
   configure group billing: consumer.session.timeout.ms=50000
   set the quota of user ann: producer_byte_rate=1000
   add the ACL: allow User:ann READ on topic secret- (prefix)
-It leaves out:
+It will skip:
   min.insync.replicas of wide, which is 2, and the copy has 1 replica
-  the topic __odd, which looks internal; it can be copied by its name
-  the configurations of all brokers: max.connections=900
-  the password of ann, which nobody can read. This sets one: jackdaw configs --cluster staging --alter --user=ann --add-config 'SCRAM-SHA-256=[password=…]'
+  the topic __odd, which looks internal; specify it by name to copy it
+  the cluster-wide broker configs: max.connections=900
+  the password of ann, which cannot be read. To set one: jackdaw configs --cluster staging --alter --user=ann --add-config 'SCRAM-SHA-256=[password=…]'
 `,
     )
     expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('add --yes') })
@@ -280,7 +280,7 @@ It leaves out:
     expect({ code, stderr }).toEqual({
       code: 0,
       stderr:
-        'jackdaw copy: group billing has read further in staging, and stays there (orders-0)\n',
+        'jackdaw copy: group billing is further ahead in staging, so its offsets there are kept (orders-0)\n',
     })
     expect(stdout).toContain('orders: copied 100 records')
     expect(stdout).not.toMatch(/ACL|quota|configure|wide: copied|registered/)
@@ -336,7 +336,7 @@ users:
   }
   expect(await apply('wrong.yaml', text.replace('request_', 'wrong_'))).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(/^jackdaw: wrong.yaml:8: .*wrong_percentage/),
+    stderr: expect.stringMatching(/^jackdaw apply: wrong.yaml:8: .*wrong_percentage/),
   })
   expect(await apply('settings.yaml', text)).toEqual({
     code: 0,
@@ -369,9 +369,9 @@ test('in a topic with other records, no group is moved over one that it has not 
   await setOffset(there, 'through', 'mixed', 5n)
   const { code, stdout, stderr } = await sh('jackdaw copy mixed --to-cluster staging --yes')
   expect(code).toBe(0)
-  expect(stdout).toContain('they follow after the records that it has')
+  expect(stdout).toContain('they are appended after its existing records')
   expect(stderr).toMatch(
-    /^jackdaw copy: group behind stays before records that only staging has.*\n$/,
+    /^jackdaw copy: group behind has not yet read records that exist only in staging.*\n$/,
   )
   expect(await committed(there, 'new')).toMatchObject({ metadata: 'of the application' })
   expect(await read(there, 'mixed', { group: 'new' })).toEqual(numbers(6, 10))
@@ -397,11 +397,11 @@ test('a group with members in the target keeps its offsets until they have stopp
   const { code, stdout, stderr } = await sh('jackdaw copy busy --to-cluster staging --yes')
   await member.close()
   expect(stdout).toContain(
-    'It leaves out:\n  the offsets of group working, which has members in staging',
+    'It will skip:\n  the offsets of group working, which has active members in staging',
   )
   expect({ code, stderr }).toEqual({
     code: 1,
-    stderr: expect.stringContaining('it has members there'),
+    stderr: expect.stringContaining('it has active members there'),
   })
   expect(await committed(there, 'working')).toBeNull()
   await copy('busy --to-cluster staging')
@@ -418,7 +418,7 @@ test('a group that is new in the target skips no record that was written there b
   const { code, stderr } = await sh('jackdaw copy forked --from-cluster staging --groups')
   expect({ code, stderr }).toEqual({
     code: 0,
-    stderr: expect.stringContaining('group abroad stays before records'),
+    stderr: expect.stringContaining('group abroad has not yet read records'),
   })
   expect(await read(here, 'forked', { group: 'abroad' })).toEqual([
     '10',
@@ -443,7 +443,7 @@ test('only the groups of the plan are moved', async () => {
   const held = { api: 'Produce', topic: 'planned', error: 'NOT_ENOUGH_REPLICAS' }
   const { finished } = await withFault(staging, held, async () => {
     const running = session.start(shell('exec jackdaw copy planned --to-cluster staging --yes'))
-    await running.outputs((text) => text.includes('group leaving, which has members'), 60_000)
+    await running.outputs((text) => text.includes('group leaving, which has active members'), 60_000)
     await member.close()
     await setOffset(here, 'late', 'planned', 6n)
     return running
@@ -464,7 +464,7 @@ test('the plan for one topic says that its records may bring schemas', async () 
   await create(here, 'events')
   await write(here, 'events', ['a'])
   expect(await copy('events --to-cluster staging --dry-run')).toContain(
-    '  register in the topic _schemas what it lacks of any schemas that the records name\n',
+    '  register in the topic _schemas any missing schemas that the records use\n',
   )
 })
 
@@ -490,7 +490,7 @@ test('a share group begins at the same record', async () => {
   expect(offsets).toMatchObject([{ topic: 'jobs', startOffset: 2n }])
 })
 
-test('a topic that was deleted and created again is copied from its beginning', async () => {
+test('a topic that was deleted and recreated is copied from its beginning', async () => {
   const remake = async (cluster: Cluster) => {
     orThrow((await deleteTopics(cluster, ['phoenix'])).get('phoenix')!)
     await create(cluster, 'phoenix')
@@ -503,7 +503,7 @@ test('a topic that was deleted and created again is copied from its beginning', 
   await write(client, 'phoenix', numbers(0, 8, 'new'))
   client.close()
   const { stderr } = await sh('jackdaw copy phoenix --from-cluster staging')
-  expect(stderr).toContain('phoenix was deleted and created again in staging')
+  expect(stderr).toContain('phoenix was deleted and recreated in staging')
   expect(await read(here, 'phoenix')).toEqual([...numbers(0, 5, 'old'), ...numbers(0, 8, 'new')])
   await remake(here)
   await copy('phoenix --from-cluster staging')
@@ -516,11 +516,11 @@ test('older records follow after an earlier slice, unless compaction would keep 
   await write(here, 'slices', numbers(0, 6))
   await copy('slices --to-cluster staging --last 2')
   const rest = await sh('jackdaw copy slices --to-cluster staging --yes')
-  expect(rest.stderr).toContain('up to 4 records of slices will follow after newer ones')
+  expect(rest.stderr).toContain('up to 4 records of slices will be appended after newer records')
   expect(await read(there, 'slices')).toEqual(['4', '5', '0', '1', '2', '3'])
   await copy('slices --to-cluster staging --last 2 --as table')
   const refused = await sh('jackdaw copy slices --to-cluster staging --as table --yes')
-  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('--again copies both') })
+  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('--again to copy both') })
   await copy('slices --to-cluster staging --as table --again')
   expect(await read(there, 'table')).toEqual(['4', '5', ...numbers(0, 6)])
 })
@@ -556,7 +556,7 @@ test('a record that the target refuses leaves nothing behind that would come twi
   await sh('configs --cluster staging --alter --topic heavy --delete-config max.message.bytes')
   expect(await sh('jackdaw copy heavy --to-cluster staging --yes')).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining('heavy has aborted records of an earlier copy'),
+    stderr: expect.stringContaining('heavy contains aborted records from an earlier copy'),
   })
   expect(await read(there, 'heavy')).toEqual(values)
 })
@@ -593,7 +593,7 @@ test('no record comes twice after kill -9, or with two copies at once', async ()
   const third = await begin().finished.finally(() => second.child.kill('SIGCONT'))
   expect(third.code, String(third.stderr)).toBe(0)
   expect((await second.finished).code).toBe(1)
-  expect(String(second.stderr())).toContain('another copy has taken over long')
+  expect(String(second.stderr())).toContain('another copy took over long')
   const copied = await read(there, 'long')
   expect(copied.map(Number)).toEqual(values.map(Number))
   expect(await read(there, 'long', { group: 'halfway', count: 1 })).toEqual([values[20_000]])
@@ -629,7 +629,7 @@ test('a topic with very many gaps takes several transactions, also before transa
 test.each([
   ['--to-cluster staging', /which topic\?/],
   ['orders --all --to-cluster staging', /not both/],
-  ['--all --as other --to-cluster staging', /--as names one topic/],
+  ['--all --as other --to-cluster staging', /--as cannot be used with --all/],
   ['--all --from-cluster staging --to-cluster staging', /are the same cluster/],
 ])('copy %s fails with an explanation', async (words, text) => {
   expect(await sh(`jackdaw copy ${words}`)).toMatchObject({

@@ -88,7 +88,7 @@ test('records get the id of their schema here if theirs belongs to another one',
   await apply(staging, 'clash', [id, city, { name: 'y', type: 'int', default: 0 }])
   const { stdout, stderr } = await session.sh(`jackdaw copy clash ${from}`)
   expect(stderr).toBe('')
-  expect(stdout).toContain('1 key or value got the id that the schema has here\n')
+  expect(stdout).toContain('1 key or value rewritten with the schema ID used here\n')
   expect(await valuesOf('clash')).toEqual([{ ...seven, y: 0 }])
 })
 
@@ -105,7 +105,7 @@ test('a record with a guid finds its schema, and one without a schema stays as i
   const { stdout: told, stderr } = await session.sh(`jackdaw copy mixed ${from}`)
   expect(told).toContain('copied 2 records')
   expect(stderr).toBe(
-    'jackdaw copy: 1 key or value may have a schema, but the registry of the other cluster has none that fits. They are copied as they are.\n',
+    'jackdaw copy: 1 key or value may have a schema, but the registry of the other cluster has no matching schema. They are copied unchanged.\n',
   )
   expect(await valuesOf('mixed')).toEqual([seven, 'plain'])
 })
@@ -117,7 +117,7 @@ test('nothing is copied if the named registry does not work', async () => {
   const wrong = `jackdaw copy early ${from} --from-registry http://127.0.0.1:${port}`
   const { code, stderr } = await session.sh(wrong)
   expect(code).toBe(1)
-  expect(stderr).toContain('--no-schemas copies the records alone')
+  expect(stderr).toContain('Use --no-schemas to copy only the records')
   expect((await session.sh('topics --list')).stdout).not.toContain('early')
   expect(await session.sh(`${wrong} --no-schemas`)).toMatchObject({ code: 0, stderr: '' })
   broken.close()

@@ -161,7 +161,7 @@ test('a copy back notices that the target was rolled back', { timeout }, async (
   expect(prepared.code, prepared.stderr).toBe(0)
   expect(await sh('jackdaw copy undone --from-cluster staging')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('ends at offset 1, and an earlier copy had reached 2'),
+    stderr: expect.stringContaining('ends at offset 1, but an earlier copy reached 2'),
   })
   const again = await sh('jackdaw copy undone --from-cluster staging --again')
   expect(again.stdout).toMatch(/^copied 2 records, /m)
@@ -201,12 +201,12 @@ test('a copy that is interrupted prints how far it got, and the next one goes on
 })
 
 test.each([
-  ['jackdaw copy orders', /from which cluster\?/],
+  ['jackdaw copy orders', /^jackdaw copy: no source cluster specified\nPass --from-cluster /],
   ['jackdaw copy ordres --from-cluster staging', /did you mean orders\?/],
   ['jackdaw copy orders --from-cluster stagin', /did you mean staging\?/],
   ['jackdaw copy orders --from-cluster staging --last soon', /10m/],
   ['jackdaw copy orders --from-cluster staging --last 1h --to now', /--last/],
-  ['jackdaw copy orders --from-bootstrap-server 127.0.0.1:1', /nothing listens on 127\.0\.0\.1:1/],
+  ['jackdaw copy orders --from-bootstrap-server 127.0.0.1:1', /nothing is listening on 127\.0\.0\.1:1/],
 ])('%s fails with an explanation', { timeout }, async (line, words) => {
   const { code, stderr } = await session.sh(line)
   expect(code).toBe(1)

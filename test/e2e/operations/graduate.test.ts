@@ -133,7 +133,7 @@ async function secured(kind: Kind): Promise<void> {
   const load = await loaded(scene, home)
 
   const ready = await scene.graduate(scene.describeNodes([2], 'SECURE'))
-  expect(ready).toContain('They have TLS, and let in only nodes')
+  expect(ready).toContain('They use TLS, and only accept nodes')
   // Neither a client without TLS gets in, nor one that trusts the nodes but has no certificate.
   const completed = readFileSync(join(scene.session.folder, 'node2.ready.properties'), 'utf8')
   const ofNodes = completed.match(/(?<=listener\.name\.controller\.)ssl\.(?!client).*/g)!
@@ -167,10 +167,10 @@ async function secured(kind: Kind): Promise<void> {
 
 const stages = [
   'copying the partitions',
-  'handing the partitions over',
-  'becomes a voter',
-  'removing the other replicas',
-  'leaves the metadata quorum',
+  'transferring partition leadership',
+  'as a voter',
+  'removing the old replicas',
+  'from the metadata quorum',
 ]
 
 /** Kills the command, the old broker or the new node in each stage, and starts it again. */
@@ -232,7 +232,7 @@ describe('to nodes of Jackdaw', () => {
       expect(await scene.sh('topics --describe --topic large')).toContain('Isr: 1\t')
       for (const command of ['add-broker', 'checkpoint']) {
         expect((await scene.session.sh(`jackdaw ${command}`)).stderr).toContain(
-          'the cluster is moving',
+          'the cluster is migrating',
         )
       }
 
@@ -299,7 +299,7 @@ describe('to nodes of Jackdaw', () => {
     // The file also lacks SECURE, so no move begins while the broker still opens the listener.
     const command = `jackdaw graduate ${scene.describeNodes([2], 'EXTRA')} 2>&1`
     await scene.session.until(command, (text) =>
-      text.includes('EXTRA would let in clients without a certificate'),
+      text.includes('EXTRA would accept clients without a certificate'),
     )
   })
 
@@ -315,9 +315,9 @@ describe('to nodes of Jackdaw', () => {
     expect(await scene.session.sh('jackdaw graduate --to n.properties')).toEqual({
       code: 1,
       stdout: '',
-      stderr: `jackdaw: the cluster cannot move yet:
-  n.properties: node.id 1 belongs to the local cluster; take another one
-  n.properties: port ${address.split(':')[1]} belongs to the local cluster; take another one
+      stderr: `jackdaw graduate: the cluster cannot be migrated yet:
+  n.properties: node.id 1 is already used by the local cluster; choose another one
+  n.properties: port ${address.split(':')[1]} is already used by the local cluster; choose another one
 `,
     })
     expect((await scene.session.sh('jackdaw graduate --to none')).stderr).toContain('node.id=2')

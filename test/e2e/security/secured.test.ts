@@ -61,12 +61,12 @@ test('the owner creates, lists and removes users, and nobody else can read the p
   await jackdaw('user', 'remove', 'bob')
   expect((await jackdaw('user', 'list')).stdout.toString()).not.toContain('bob')
   const again = await run(jackdawCommand('jackdaw', ['user', 'remove', 'bob'], env)!)
-  expect(again.stderr.toString()).toBe('jackdaw: there is no user bob\n')
+  expect(again.stderr.toString()).toBe('jackdaw user: user bob does not exist\n')
   const nowhere = ['user', 'add', 'bob', '--password-file', '/nonexistent']
   const unread = await run(jackdawCommand('jackdaw', nowhere, env)!)
-  expect(unread.stderr.toString()).toMatch(/^jackdaw: cannot read the password: .*\/nonexistent/)
+  expect(unread.stderr.toString()).toMatch(/^jackdaw user: cannot read the password: .*\/nonexistent/)
   const unnamed = await run(jackdawCommand('jackdaw', ['client-config', 'alice'], env)!)
-  expect(unnamed.stderr.toString()).toMatch(/^jackdaw: --for names the client: java, librdkafka,/)
+  expect(unnamed.stderr.toString()).toMatch(/^jackdaw client-config: --for is required\nSpecify the client: java, librdkafka,/)
   for (const name of ['security', 'data', 'broker-1.properties']) {
     expect(statSync(join(home, name)).mode & 0o77, name).toBe(0)
   }
@@ -107,7 +107,7 @@ describe('doctor', () => {
 ok its certificate for broker 1, from ${/from (.*), is/.exec(text)?.[1]}, is valid until DATE
 ok localhost:PORT speaks Kafka's protocol
 ok localhost:PORT knows SCRAM-SHA-512
-ok the login of alice works
+ok authentication of alice succeeded
 ok the cluster has these brokers: localhost:PORT
 `,
     )
@@ -116,7 +116,7 @@ ok the cluster has these brokers: localhost:PORT
 
   test('finds the local listener if the settings have no address', async () => {
     const { code, text } = await doctor((same) => same.replace(/^bootstrap\.servers.*\n/m, ''))
-    expect(text).toContain('ok the login of alice works')
+    expect(text).toContain('ok authentication of alice succeeded')
     expect(code).toBe(0)
   })
 
@@ -127,29 +127,29 @@ ok the cluster has these brokers: localhost:PORT
     const { text } = await doctor((same) => same.replace(/^sasl\.jaas\.config.*\n/m, ''), {
       KAFKA_OPTS: `-Djava.security.auth.login.config=${file}`,
     })
-    expect(text).toContain('ok the login of alice works')
+    expect(text).toContain('ok authentication of alice succeeded')
   })
 
   test.each([
     {
       what: 'a wrong password',
       change: (text: string) => text.replace('password="', 'password="x'),
-      says: /^NO the login of alice fails\n {4}.*invalid credentials with SASL mechanism SCRAM-SHA-512/m,
+      says: /^NO authentication of alice failed\n {4}.*invalid credentials with SASL mechanism SCRAM-SHA-512/m,
     },
     {
       what: 'a missing trust store',
       change: (text: string) => text.replace(/^ssl\.truststore.*\n/gm, ''),
-      says: /^NO localhost:\d+ does not answer this client\n {4}.*certificate.*ssl\.truststore\.location/m,
+      says: /^NO localhost:\d+ does not respond to this client\n {4}.*certificate.*ssl\.truststore\.location/m,
     },
     {
       what: 'a client without TLS',
       change: (text: string) => text.replace('SASL_SSL', 'SASL_PLAINTEXT'),
-      says: /^NO localhost:\d+ does not answer this client\n {4}.*SASL_SSL/m,
+      says: /^NO localhost:\d+ does not respond to this client\n {4}.*SASL_SSL/m,
     },
     {
       what: 'a client without a login',
       change: (text: string) => text.replace('SASL_SSL', 'SSL'),
-      says: /^NO localhost:\d+ requires a login\n {4}.*security\.protocol=SASL_SSL/m,
+      says: /^NO localhost:\d+ requires authentication\n {4}.*security\.protocol=SASL_SSL/m,
     },
   ])('explains $what', async ({ change, says }) => {
     expect((await doctor(change)).text).toMatch(says)
@@ -337,7 +337,7 @@ test('client-config warns if others can read the file that it writes', async () 
     })
     return stderr.toString()
   }
-  expect(await written('others.env')).toMatch(/^jackdaw: other users can read this file/)
+  expect(await written('others.env')).toMatch(/^jackdaw: this file contains the password and is readable by other users/)
   writeFileSync(join(home, 'own.env'), '', { mode: 0o600 })
   expect(await written('own.env')).toBe('')
 })
@@ -361,9 +361,9 @@ test('a broker starts with the key store in the metadata if the file of its key 
   await jackdaw('stop')
   rmSync(old!)
   const started = await jackdaw('start')
-  expect(started.stdout.toString()).toMatch(/^with TLS and a login on localhost:\d+; /m)
+  expect(started.stdout.toString()).toMatch(/^with TLS and SASL on localhost:\d+; /m)
   const file = join(home, 'after.properties')
   writeFileSync(file, await configFor('java'))
   const doctor = await jackdaw('doctor', '--command-config', file)
-  expect(doctor.stdout.toString()).toContain('ok the login of alice works')
+  expect(doctor.stdout.toString()).toContain('ok authentication of alice succeeded')
 })

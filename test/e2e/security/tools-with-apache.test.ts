@@ -271,11 +271,11 @@ describe.skipIf(!has.ok)('an Apache Kafka that requires logins', () => {
   test.each([
     {
       listener: 'TLS',
-      says: /^NO \S+ does not answer like a Kafka broker\n {4}it speaks TLS \(its certificate is for broker\): a client needs security\.protocol=SSL/m,
+      says: /^NO \S+ does not respond like a Kafka broker\n {4}it speaks TLS \(its certificate is for broker\): clients need security\.protocol=SSL/m,
     },
     {
       listener: 'NAMED',
-      says: /^NO the broker does not describe its cluster\n {4}it closes the connection after a request: .*SASL_PLAINTEXT/m,
+      says: /^NO the broker did not return cluster metadata\n {4}it closes the connection after a request: .*SASL_PLAINTEXT/m,
     },
   ])(
     'doctor names the security that the listener $listener requires',

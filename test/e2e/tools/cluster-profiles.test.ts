@@ -29,7 +29,7 @@ const login = `org.apache.kafka.common.security.plain.PlainLoginModule required 
 
 test('clusters adds a cluster, tries it and forgets it', async () => {
   const { sh, folder } = session
-  expect((await sh('jackdaw clusters')).stdout).toMatch(/^no cluster has a name/)
+  expect((await sh('jackdaw clusters')).stdout).toMatch(/^no cluster profiles/)
   const [closed] = await freePorts(1)
   writeFileSync(
     join(folder, 'client.properties'),
@@ -46,9 +46,9 @@ test('clusters adds a cluster, tries it and forgets it', async () => {
   const began = performance.now()
   const { code, stdout, stderr } = await sh('jackdaw clusters')
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
-  expect(stdout).toMatch(/^closed +127\S+ +SASL_PLAINTEXT +nothing listens on 127/m)
+  expect(stdout).toMatch(/^closed +127\S+ +SASL_PLAINTEXT +nothing is listening on 127/m)
   expect(stdout).toMatch(/^here +127\S+ +PLAINTEXT +answers, 1 broker$/m)
-  expect(stdout).toMatch(/^mute +127\S+ +PLAINTEXT +no answer within 3 seconds$/m)
+  expect(stdout).toMatch(/^mute +127\S+ +PLAINTEXT +no response within 3 seconds$/m)
   expect(performance.now() - began).toBeLessThan(15_000)
 
   const json = await sh('jackdaw clusters --json')
@@ -62,7 +62,7 @@ test('clusters adds a cluster, tries it and forgets it', async () => {
   expect((await sh('jackdaw clusters remove mute && jackdaw clusters remove closed')).code).toBe(0)
   expect(await sh('jackdaw clusters remove hree')).toMatchObject({
     code: 1,
-    stderr: 'jackdaw: no cluster has the name hree; did you mean here?\n',
+    stderr: 'jackdaw clusters: there is no cluster profile named hree; did you mean here?\n',
   })
 })
 
@@ -101,10 +101,10 @@ test('--cluster gives every tool the address and the settings', async () => {
 }, 120_000)
 
 test.each([
-  ['topics --list --cluster near --bootstrap-server 127.0.0.1:1', /both name a cluster/],
+  ['topics --list --cluster near --bootstrap-server 127.0.0.1:1', /--cluster \S+ cannot be used with --/],
   [
     'jackdaw features --cluster near --bootstrap-server 127.0.0.1:1 describe',
-    /both name a cluster/,
+    /--cluster \S+ cannot be used with --/,
   ],
   ['jackdaw consume orders --cluster naer', /did you mean near\?/],
   ['jackdaw clusters add near 127.0.0.1:1', /--replace/],
@@ -131,6 +131,6 @@ test('clusters warns about a file that others can read, and does not quote one t
   writeFileSync(file, `{"near": {"sasl.jaas.config": "${password}`)
   const { code, stderr } = await sh('topics --list --cluster near')
   expect(code).toBe(1)
-  expect(stderr).toContain('it is not JSON')
+  expect(stderr).toContain('it is not valid JSON')
   expect(stderr).not.toContain(password)
 })

@@ -96,9 +96,9 @@ test.each(['jsonl', 'objects'])(
 test.each([
   ['echo hello | jackdaw produce t', /lines of text/],
   [`echo '{"a":1}' | jackdaw produce t`, /"value": \{"a": …\}/],
-  ['jackdaw produce t --key k', /--key also needs --value/],
+  ['jackdaw produce t --key k', /--key requires --value/],
   ['jackdaw produce t two words', /one value, not 2/],
-  ['jackdaw produce t v --header h', /--header takes NAME=VALUE/],
+  ['jackdaw produce t v --header h', /--header must be NAME=VALUE/],
   ['jackdaw produce', /topic/],
   ['jackdaw consume objcts --tail 3', /there is no topic objcts; did you mean objects\?/],
   ['jackdaw consume t --outptu jsonl', /Did you mean --output\?/],

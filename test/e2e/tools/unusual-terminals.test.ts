@@ -122,7 +122,7 @@ describe.skipIf(process.platform !== 'linux' || which('script') === null)(
 
     test('shows a spinner that turns', async () => {
       running = atTerminal()
-      await running.outputs((output) => output.includes('asking the cluster'), 60_000)
+      await running.outputs((output) => output.includes('waiting for the cluster'), 60_000)
       expect(`${running.stdout()}`).not.toMatch(/Error|^\s+at /m)
     })
   },

@@ -64,7 +64,7 @@ test.each([
   {
     text: '{orders: 2}',
     message:
-      'topic orders has 3 partitions, and Kafka cannot remove any; --recreate deletes it with its records and creates it with 2',
+      'topic orders has 3 partitions, and Kafka cannot remove partitions; use --recreate to delete the topic and its records and recreate it with 2',
   },
   {
     text: '{orders: {records: [{key: a, partition: 3}]}}',

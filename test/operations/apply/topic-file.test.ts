@@ -99,33 +99,33 @@ test('records are texts, JSON or bytes, as "jackdaw consume" prints them', () =>
 })
 
 test.each([
-  { text: 'topics:\nbrokers: 3\n', told: ['2: "brokers" must have a key for each configuration'] },
-  { text: 'topics:\nacls: {a: 1}\n', told: ['2: "acls" must be a list whose items have keys'] },
+  { text: 'topics:\nbrokers: 3\n', told: ['2: "brokers" must be a mapping with one key per configuration'] },
+  { text: 'topics:\nacls: {a: 1}\n', told: ['2: "acls" must be a list of mappings'] },
   {
     text: 'topics:\nquotas:\n- {user: a, ip: b}\n- {user: a, producer_byte_rate: much}\n',
     told: [
-      '3: a quota names a user, a client-id, both, or an ip; null stands for the default',
+      '3: a quota must specify a user, a client-id, both, or an ip; use null for the default',
       '4: producer_byte_rate must be a number',
     ],
   },
   {
     text: 'topics:\nacls:\n- {allow: ann}\n- {allow: "User:a", deny: "User:a"}\n- {prefx: true}\n',
     told: [
-      '3: an ACL has either allow or deny, with a principal such as User:ann',
-      '4: an ACL has either allow or deny, with a principal such as User:ann',
+      '3: an ACL must have either allow or deny, with a principal such as User:ann',
+      '4: an ACL must have either allow or deny, with a principal such as User:ann',
       '5: unknown key "prefx"; did you mean "prefix"?',
     ],
   },
   {
     text: 'topics:\nusers: {ann: secret}\n',
-    told: ['2: a user has a list of SCRAM-SHA-256 and SCRAM-SHA-512, and no password'],
+    told: ['2: a user must be a list of mechanisms (SCRAM-SHA-256 and SCRAM-SHA-512), without a password'],
   },
-  { text: '', told: ['1: the file has no key "topics"'] },
-  { text: 'topic:\n  a: 1\n', told: ['1: the file has no key "topics"'] },
+  { text: '', told: ['1: the file has no "topics" key'] },
+  { text: 'topic:\n  a: 1\n', told: ['1: the file has no "topics" key'] },
   {
     text: 'topics: [a]\nother: 1\ntopisc: 1\n',
     told: [
-      '2: unknown key "other"; possible keys are topics, brokers, groups, quotas, acls, users',
+      '2: unknown key "other"; valid keys are topics, brokers, groups, quotas, acls, users',
       '3: unknown key "topisc"; did you mean "topics"?',
     ],
   },
@@ -133,7 +133,7 @@ test.each([
     text: 'topics:\n  a:\n    partition: 1\n  b:\n    replicas: 0\n',
     told: [
       '3: unknown key "partition"; did you mean "partitions"?',
-      '5: "replicas" must be a whole number above 0',
+      '5: "replicas" must be a positive integer',
     ],
   },
   { text: 'topics:\n  a: 1\n  a: 2\n', told: ['3: Map keys must be unique'] },
@@ -151,7 +151,7 @@ test.each([
   {
     text: 'topics:\n  a:\n    config:\n      x: {y: 1}\n    records:\n    - valeu: 1\n    - partition: -1\n',
     told: [
-      '4: x must be a text, a number or a list of them',
+      '4: x must be a string, a number or a list of them',
       '6: unknown key "valeu"; did you mean "value"?',
       '7: "partition" must be a whole number that is not negative',
     ],
@@ -159,17 +159,17 @@ test.each([
   {
     text: 'topics:\n  a: {schema: [x]}\n  b: {schema: {fil: x}}\n  c: {schema: {file: x, references: x}}\n',
     told: [
-      '2: a schema is the name of a file, or has one of the keys file, avro, protobuf, json',
+      '2: a schema must be a file name, or a mapping with one of the keys file, avro, protobuf, json',
       '3: unknown key "fil"; did you mean "file"?',
-      '3: a schema is the name of a file, or has one of the keys file, avro, protobuf, json',
-      '4: "references" must have a key for each schema',
+      '3: a schema must be a file name, or a mapping with one of the keys file, avro, protobuf, json',
+      '4: "references" must be a mapping with one key per schema',
     ],
   },
   {
     text: 'topics: 3',
-    told: ['1: "topics" must be a list of names, or have a key for each topic'],
+    told: ['1: "topics" must be a list of names, or a mapping with one key per topic'],
   },
 ])('$text is refused with its lines', ({ text, told }) => {
   const lines = told.map((line) => `topics.yaml:${line}`)
-  expect(() => parse(text)).toThrow(new ClusterError(lines.join('\njackdaw: ')))
+  expect(() => parse(text)).toThrow(new ClusterError(lines.join('\n')))
 })

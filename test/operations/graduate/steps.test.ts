@@ -148,8 +148,8 @@ const listener = (host: string, port: number) => ({ name: 'CONTROLLER', host, po
 
 test.each([
   ['127.0.0.1', false, /9292, for this machine only$/],
-  ['10.0.0.5', false, /Other machines can reach these ports.*no TLS and no login/],
-  ['10.0.0.5', true, /Other machines can reach these ports.*let in only nodes/],
+  ['10.0.0.5', false, /Other machines can reach these ports.*no TLS or authentication/],
+  ['10.0.0.5', true, /Other machines can reach these ports.*only accept nodes/],
 ])('the user learns who can use a port on %s (TLS: %s)', (host, hasTls, expected) => {
   const note = { opened: { 1: [listener(host, 9292)] }, hasTls } as unknown as Graduation
   expect(openedText(note)).toMatch(expected)

@@ -48,11 +48,11 @@ export async function addBroker(context: Context): Promise<void> {
   const known = brokerIds(host, home)
   const first = known[0]
   if (first === undefined)
-    throw new ClusterError('there is no cluster yet; "jackdaw start" makes one')
+    throw new ClusterError('there is no cluster yet\nRun "jackdaw start" to create one.')
   const id = known.at(-1)! + 1
-  if (id > brokersMax) throw new ClusterError(`a cluster has at most ${brokersMax} brokers`)
+  if (id > brokersMax) throw new ClusterError(`a cluster can have at most ${brokersMax} brokers`)
   if (answeringBrokers(host, home).length === 0) {
-    throw new ClusterError('no broker runs; "jackdaw start" first')
+    throw new ClusterError('no broker is running\nRun "jackdaw start" first.')
   }
   await withHome(host, home, async () => {
     const settings = settingsOf(context, first)
@@ -77,12 +77,14 @@ export async function addBroker(context: Context): Promise<void> {
     const { voters, changed } = await settleVoters(cluster, {
       controllers: controllersOf(context),
     })
-    if (changed) machine.stdout.write(`brokers ${voters.join(', ')} vote in the metadata quorum\n`)
+    if (changed) machine.stdout.write(`brokers ${voters.join(', ')} are the voters of the metadata quorum\n`)
     const { nodes } = await describeCluster(cluster)
     const brokers = nodes.map((node) => node.id)
     machine.stderr.write(
-      `new topics and partitions use broker ${id} at once; what is there stays where it is until it is reassigned:\n` +
-        `${machine.commands.of('reassign-partitions')} --generate --topics-to-move-json-file FILE --broker-list ${brokers.join(',')} makes a plan of it\n`,
+      `new topics and partitions can use broker ${id} immediately; existing partitions stay ` +
+'where they are until you reassign them. To generate a plan, run:\n' +
+`${machine.commands.of('reassign-partitions')} --generate --topics-to-move-json-file ` +
+`FILE --broker-list ${brokers.join(',')}\n`,
     )
     machine.stderr.write(planCopies(context, moreCopies(await describeAll(cluster), brokers)))
   } finally {
@@ -96,7 +98,7 @@ export async function removeBroker(context: Context, named: string): Promise<voi
   assertNotMoving(host, home)
   const [id] = brokersNamed(brokerIds(host, home), [named]) as [number]
   const bootstrap = running(context).filter(({ path }) => path !== processSocket(context, id))
-  if (bootstrap.length === 0) throw new ClusterError('no other broker runs')
+  if (bootstrap.length === 0) throw new ClusterError('no other broker is running')
   const cluster = new Cluster({ bootstrap })
   try {
     const moved = await moveAway(context, cluster, id)
@@ -105,7 +107,7 @@ export async function removeBroker(context: Context, named: string): Promise<voi
       controllers: controllersOf(context),
       leaving: id,
     })
-    if (changed) machine.stdout.write(`brokers ${voters.join(', ')} vote in the metadata quorum\n`)
+    if (changed) machine.stdout.write(`brokers ${voters.join(', ')} are the voters of the metadata quorum\n`)
     await withHome(host, home, () => stopBrokers(host, home, [id]))
     await unregisterBroker(cluster, id)
   } finally {
@@ -170,7 +172,8 @@ export function replacements(
       if (!replicas.includes(id)) return []
       if (leader === null) {
         throw new ClusterError(
-          `${name}-${partition} has no leader, so nothing can copy its records from broker ${id}: start the broker first, or delete the topic`,
+          `${name}-${partition} has no leader, so its records cannot be moved off broker ${id}\n` +
+'Start the broker first, or delete the topic.',
         )
       }
       const free = others.filter((each) => !replicas.includes(each))
@@ -180,7 +183,8 @@ export function replacements(
       }
       if (least === undefined) {
         throw new ClusterError(
-          `${name}-${partition} has a replica on every broker: without broker ${id} there is no place for ${replicas.length}`,
+          `${name}-${partition} has a replica on every broker: without broker ${id}, there are ` +
+`too few brokers for ${replicas.length} replicas`,
         )
       }
       load.set(least, load.get(least)! + 1)
@@ -217,7 +221,7 @@ function requireClusterId({ host, home }: Context): string {
     (each) => each.brokerProcess !== null,
   )?.brokerProcess
   if (brokerProcess === undefined || brokerProcess === null)
-    throw new ClusterError('no broker runs')
+    throw new ClusterError('no broker is running')
   return brokerProcess.clusterId
 }
 
@@ -231,5 +235,6 @@ export function planCopies({ host, home, machine }: Context, moves: readonly Mov
   const names = [...new Set(moves.map(({ topic }) => topic))].join(' and ')
   const copies = Math.max(...moves.map(({ replicas }) => replicas.length))
   const command = machine.commands.of('reassign-partitions')
-  return `${names} can have ${copies} copies now: ${command} --execute --reassignment-json-file ${shellWord(path)}\n`
+  return `${names} can now have ${copies} replicas: ${command} --execute ` +
+`--reassignment-json-file ${shellWord(path)}\n`
 }

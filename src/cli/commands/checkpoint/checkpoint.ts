@@ -6,16 +6,16 @@ import type { Context } from '../../run/context.ts'
 export async function checkpoint({ machine, host, home }: Context): Promise<void> {
   ensureRuns({ host, home })
   await withBrokers(host, home, (brokers) => takeCheckpoint(brokers))
-  machine.stdout.write('Took a checkpoint. "jackdaw rollback" goes back to it.\n')
+  machine.stdout.write('Created a checkpoint. Run "jackdaw rollback" to restore it.\n')
 }
 
 export async function rollback({ machine, host, home }: Context): Promise<void> {
   ensureRuns({ host, home })
   await withBrokers(host, home, (brokers) => rollBack(brokers))
-  machine.stdout.write('The cluster is back at the checkpoint.\n')
+  machine.stdout.write('Rolled back to the checkpoint.\n')
 }
 
 function ensureRuns({ host, home }: Pick<Context, 'host' | 'home'>): void {
   if (answeringBrokers(host, home).length > 0) return
-  throw new ClusterError(`no broker runs in ${home.root}`)
+  throw new ClusterError(`no broker is running in ${home.root}`)
 }

@@ -9,14 +9,15 @@ export function clientConfig(
   { for: client }: { for?: string },
 ): void {
   const known = Object.keys(clientConfigs).join(', ')
-  if (client === undefined) throw new ClusterError(`--for names the client: ${known}`)
+  if (client === undefined) throw new ClusterError(`--for is required\nSpecify the client: ${known}.`)
   if (!Object.hasOwn(clientConfigs, client)) {
-    throw new ClusterError(`--for takes ${known}, not "${client}"`)
+    throw new ClusterError(`--for must be ${known}, not "${client}"`)
   }
   machine.stdout.write(clientConfigs[client]!(loginOf({ host, home }, user)))
   if (machine.stdout.isFile && !isPrivateFile(standardOutput)) {
     machine.stderr.write(
-      'jackdaw: other users can read this file, which has the password: chmod 600 FILE\n',
+      'jackdaw: this file contains the password and is readable by other users; run chmod ' +
+'600 FILE\n',
     )
   }
 }

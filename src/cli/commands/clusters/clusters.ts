@@ -50,7 +50,7 @@ export async function listClusters(
   if (machine.stdout.isTerminal) machine.stdout.write(localClusters({ host, home }))
   if (all.length === 0) {
     machine.stdout.write(
-      'no cluster has a name; "jackdaw clusters add NAME HOST:PORT" gives it one\n',
+      'no cluster profiles; run "jackdaw clusters add NAME HOST:PORT" to add one\n',
     )
     return
   }
@@ -58,7 +58,7 @@ export async function listClusters(
     name,
     addresses,
     securityProtocol,
-    error ?? `answers, ${brokers} ${brokers === 1 ? 'broker' : 'brokers'}`,
+    error ?? `reachable, ${brokers} ${brokers === 1 ? 'broker' : 'brokers'}`,
   ])
   const text = columns([['NAME', 'ADDRESS', 'SECURITY', 'STATE'], ...rows])
   machine.stdout.write(text.split('\n').map(terminalText).join('\n'))
@@ -104,13 +104,14 @@ export function addCluster(
   const { env, stdout } = machine
   if (!/^\w[\w.-]*$/.test(name)) {
     throw refused(
-      `the name of a cluster consists of letters, digits, ".", "_" and "-", not "${name}"`,
+      `a cluster name can only contain letters, digits, ".", "_" and "-", not "${name}"`,
     )
   }
   const clusters = readClusters(machine)
   if (clusters.has(name) && !replace) {
     throw refused(
-      `there is a cluster ${name} already, at ${clusters.get(name)!.addresses}; --replace puts this one in its place`,
+      `cluster ${name} already exists, at ${clusters.get(name)!.addresses}\n` +
+'Use --replace to overwrite it.',
     )
   }
   const settings = new Map([
@@ -120,7 +121,7 @@ export function addCluster(
   const address = addresses ?? settings.get('bootstrap.servers')
   if (address === undefined) {
     throw refused(
-      'where is the cluster? Give its address, HOST:PORT, or a file with bootstrap.servers',
+      'no address specified\nPass HOST:PORT, or a file that sets bootstrap.servers.',
     )
   }
   parseAddresses(address)
@@ -129,7 +130,7 @@ export function addCluster(
   reportUnknown(settings, machine)
   clusters.set(name, { name, addresses: address, settings: withWholePaths(settings) })
   writeClusters(env, clusters.values())
-  stdout.write(`${name} is ${address}; it is kept in ${clustersFile(env)}\n`)
+  stdout.write(`${name} is ${address}; saved in ${clustersFile(env)}\n`)
 }
 
 /**
@@ -141,7 +142,7 @@ function reportUnknown(settings: ReadonlyMap<string, string>, machine: Machine):
   for (const name of configs.unknown()) {
     const meant = nearest(name, Object.keys(known))
     const hint = meant === null ? '' : `; did you mean ${meant}?`
-    machine.stderr.write(`jackdaw: no client of Kafka has a setting ${name}${hint}\n`)
+    machine.stderr.write(`jackdaw: ${name} is not a known Kafka client setting${hint}\n`)
   }
 }
 
@@ -159,6 +160,6 @@ export function removeCluster(machine: Machine, name: string): void {
   if (!clusters.delete(name)) throw unknownCluster(name, clusters)
   writeClusters(machine.env, clusters.values())
   machine.stdout.write(
-    `removed ${name} from ${clustersFile(machine.env)}; the cluster itself stays as it is\n`,
+    `removed ${name} from ${clustersFile(machine.env)}; the cluster itself is unchanged\n`,
   )
 }

@@ -104,12 +104,13 @@ function chooseTopic(
   topic: string | undefined,
   { all = false, as }: CommandOptions,
 ): CopyRequest['one'] {
-  if (topic === undefined && !all) throw refused('which topic? Give its name, or --all')
-  if (topic !== undefined && all) throw refused('give a topic or --all, not both')
-  if (all && as !== undefined) throw refused('--as names one topic: it cannot stand beside --all')
+  if (topic === undefined && !all) throw refused('no topic specified\nPass a topic name, or --all.')
+  if (topic !== undefined && all) throw refused('a topic name cannot be used with --all')
+  if (all && as !== undefined) throw refused('--as cannot be used with --all')
   if ((as ?? topic) === journalTopic) {
     throw refused(
-      `${journalTopic} notes what has been copied; --as NAME gives the copy another name`,
+      `${journalTopic} is reserved for tracking copy progress\n` +
+'Use --as NAME to copy it under another name.',
     )
   }
   return topic === undefined ? null : { topic, name: as ?? topic }

@@ -27,7 +27,7 @@ export function clustersOf(
 ): { from: NamedCluster | null; to: NamedCluster | null } {
   const named = (side: string, name: string | undefined, addresses: string | undefined) => {
     if (name !== undefined && addresses !== undefined) {
-      throw refused(`give only one of --${side}-cluster and --${side}-bootstrap-server`)
+      throw refused(`--${side}-cluster cannot be used with --${side}-bootstrap-server`)
     }
     if (name !== undefined) return clusterNamed(name, machine)
     return addresses === undefined ? null : { name: addresses, addresses, settings: new Map() }
@@ -36,7 +36,9 @@ export function clustersOf(
   const to = named('to', options.toCluster, options.toBootstrapServer)
   if (from !== null || to !== null) return { from, to }
   throw refused(
-    'from which cluster? Give --from-cluster NAME ("jackdaw clusters" lists the names) or --from-bootstrap-server HOST:PORT. --to-cluster NAME copies from the local cluster.',
+    'no source cluster specified\n' +
+'Pass --from-cluster NAME (see "jackdaw clusters") or --from-bootstrap-server ' +
+'HOST:PORT. To copy from the local cluster, pass --to-cluster NAME.',
   )
 }
 
@@ -73,6 +75,6 @@ function optionOf(named: NamedCluster | null, home: string | undefined): string 
 
 async function openNamed(named: NamedCluster, machine: Machine): Promise<Cluster> {
   const answer = await tryCluster(named, { machine, limitMs: answerLimitMs })
-  if (!answer.ok) throw refused(`${named.name} does not answer: ${answer.error.message}`)
+  if (!answer.ok) throw refused(`${named.name} is unreachable: ${answer.error.message}`)
   return connect(named, machine)
 }

@@ -14,11 +14,11 @@ export function sliceOf({ last, from, to }: SliceOptions, now: number): Slice {
   if (last === undefined) return { from: boundary('from', from, now), to: boundary('to', to, now) }
   const other = from === undefined ? to : from
   if (other !== undefined)
-    throw refused('--last goes up to now: it cannot stand beside --from or --to')
+    throw refused('--last cannot be used with --from or --to')
   if (/^\d{1,9}$/.test(last)) return { last: Number(last) }
   const moment = parseMoment(last, now)
   if (moment !== null) return { from: moment }
-  throw refused(`--last takes a time (10m, 2h30m, 1d) or a number of records, not "${last}"`)
+  throw refused(`--last must be a duration (10m, 2h30m, 1d) or a number of records, not "${last}"`)
 }
 
 const boundary = (name: string, text: string | undefined, now: number): number | undefined =>

@@ -35,9 +35,9 @@ export async function deliveries(
   const hint = (text: string, words: string[]) =>
     machine.stderr.write(`${text}: ${commandText(words, options)}\n`)
   for (const text of found.missing) machine.stderr.write(`${text}\n`)
-  if (!found.isKnown) hint('They tell how many records are not done', ['lag', group])
+  if (!found.isKnown) hint('To see how many records are outstanding', ['lag', group])
   else if (!json && found.givenUpCount > 0 && machine.stderr.isTerminal) {
-    hint('To print the given-up records, or send them on with --send-to TOPIC', ['given-up', group])
+    hint('To print the archived records, or send them to a dead-letter topic with --send-to TOPIC', ['given-up', group])
   }
   return found.isKnown ? 0 : 2
 }
@@ -62,7 +62,7 @@ function deliveriesText(group: string, found: Deliveries, machine: Machine): str
     const expendable = columns.filter(({ rank }) => rank > 1).map((column) => column.title)
     const more = total - countOf(shown)
     const rest =
-      more > 0 ? colour.dim(`and ${plural(more, 'more record')}, which --json lists\n`) : ''
+      more > 0 ? colour.dim(`and ${plural(more, 'more record')}; use --json to list all\n`) : ''
     return `\n${colour.bold(title)}\n${sheetText(sheet, machine, { expendable })}${rest}`
   }
   const { inFlight, givenUp, acquiredCount, releasedCount, givenUpCount } = found
@@ -74,7 +74,7 @@ function deliveriesText(group: string, found: Deliveries, machine: Machine): str
       rows: inFlight,
       total: acquiredCount + releasedCount,
     }),
-    table('Given up', { columns: givenUpColumns, rows: givenUp, total: givenUpCount }),
+    table('Archived', { columns: givenUpColumns, rows: givenUp, total: givenUpCount }),
   ].join('')
 }
 

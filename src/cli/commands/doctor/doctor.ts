@@ -120,7 +120,9 @@ async function findLocalLogins(machine: Machine, home: string | undefined): Prom
   const addresses = securedAddresses(clusterHost, findHome(home, machine.env))
   if (addresses.length > 0) return parseBootstrap(addresses.join(','))
   throw new ClusterError(
-    'which address? "jackdaw doctor HOST:PORT --command-config FILE", or bootstrap.servers in the file',
+    'no address specified\n' +
+'Run "jackdaw doctor HOST:PORT --command-config FILE", or set bootstrap.servers in the ' +
+'file.',
   )
 }
 
@@ -132,7 +134,7 @@ async function findLocalAddresses(machine: Machine, home: string | undefined): P
     home,
     autoStart: false,
     onStarting: () => {},
-    advice: 'start one with "jackdaw start", or name an address: "jackdaw doctor HOST:PORT"',
+    advice: 'start one with "jackdaw start", or specify an address: "jackdaw doctor HOST:PORT"',
   })
   const brokers = answeringBrokers(clusterHost, findHome(home, machine.env))
   const others = brokers.map(({ address }) => address).filter((address) => address !== '')

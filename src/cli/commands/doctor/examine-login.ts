@@ -50,7 +50,7 @@ export async function* examineLogin(
     })
   const opened = await attempt(() => open())
   if (!opened.ok) {
-    yield bad(`${where} does not answer this client`, opened.why, adviceFor(opened.why, protocol))
+    yield bad(`${where} does not respond to this client`, opened.why, adviceFor(opened.why, protocol))
     return
   }
   yield good(`${where} speaks Kafka's protocol`)
@@ -60,7 +60,7 @@ export async function* examineLogin(
   const mechanisms = asked.ok ? asked.value.mechanisms : []
   if (!isSasl && mechanisms.length > 0) {
     yield bad(
-      `${where} requires a login`,
+      `${where} requires authentication`,
       `the client needs security.protocol=SASL_${isTls ? 'SSL' : 'PLAINTEXT'}`,
     )
     return
@@ -69,8 +69,8 @@ export async function* examineLogin(
     if (!mechanisms.includes(mechanism)) {
       const offered = mechanisms.join(', ')
       yield offered === ''
-        ? bad(`${where} requires no login`, 'the client needs another security.protocol')
-        : bad(`${where} does not know ${mechanism}`, `sasl.mechanism can be ${offered}`)
+        ? bad(`${where} does not require authentication`, 'the client needs a different security.protocol')
+        : bad(`${where} does not support ${mechanism}`, `set sasl.mechanism to ${offered}`)
       return
     }
     yield good(`${where} knows ${mechanism}`)
@@ -78,16 +78,16 @@ export async function* examineLogin(
     const loggedIn = await attempt(() => open({ authenticate: protection.authenticate! }))
     if (!loggedIn.ok) {
       yield bad(
-        `the login${user} fails`,
+        `authentication${user} failed`,
         loggedIn.why,
         loggedIn.error instanceof TokenFailure
           ? undefined
-          : 'the reason is only in the log of the broker: "jackdaw logs"',
+          : 'only the broker log has the reason: run "jackdaw logs"',
       )
       return
     }
     loggedIn.value.close()
-    yield good(`the login${user} works`)
+    yield good(`authentication${user} succeeded`)
   }
   yield await examineCluster(address, protection)
 }
@@ -95,7 +95,7 @@ export async function* examineLogin(
 async function examineCertificate(address: TcpAddress, now: number): Promise<Finding[]> {
   const where = addressText(address)
   const reached = await attempt(() => readTlsPeer(address, timeoutMs))
-  if (!reached.ok) return [bad(`${where} cannot be reached`, reached.why)]
+  if (!reached.ok) return [bad(`${where} is unreachable`, reached.why)]
   const peer = reached.value
   if (peer === null) {
     const advice = 'the client needs security.protocol=PLAINTEXT or SASL_PLAINTEXT, or another port'
@@ -107,28 +107,28 @@ async function examineCertificate(address: TcpAddress, now: number): Promise<Fin
   const speaks = good(`${where} speaks ${protocol}`)
   const its = `its certificate for ${name}`
   if (Date.parse(validTo) < now) {
-    return [speaks, bad(`${its} has expired on ${validTo}`, 'the broker needs a new one')]
+    return [speaks, bad(`${its} expired on ${validTo}`, 'the broker needs a new certificate')]
   }
   if (Date.parse(validFrom) > now) {
-    const advice = 'the clock of this machine or that of the issuer is wrong'
+    const advice = 'check the clocks of this machine and of the issuer'
     return [speaks, bad(`${its} is not valid before ${validFrom}`, advice)]
   }
-  if (nameFault !== null) return [speaks, bad(`${its} is not for ${address.host}`, nameFault)]
+  if (nameFault !== null) return [speaks, bad(`${its} is not valid for ${address.host}`, nameFault)]
   return [speaks, good(`${its}, from ${issuer}, is valid until ${validTo}`)]
 }
 
 /** Explains what a failed connection means for clients with this security protocol. */
 function adviceFor(why: string, protocol: string): string | undefined {
   if (/certificate required|did not return a certificate/.test(why)) {
-    return 'the broker wants a certificate of the client: set ssl.keystore.location'
+    return 'the broker requires a client certificate: set ssl.keystore.location'
   }
   if (/certificate/.test(why)) {
-    return 'ssl.truststore.location must name the certificate of the authority that signed it'
+    return 'ssl.truststore.location must contain the certificate of the CA that signed it'
   }
   if (protocol.endsWith('SSL')) {
-    return 'the broker may have refused the certificate of this client; its log has the reason'
+    return 'the broker may have rejected the client certificate; check its log for the reason'
   }
-  return 'the broker may speak TLS: the client then needs security.protocol=SSL or SASL_SSL'
+  return 'the broker may require TLS: if so, set security.protocol=SSL or SASL_SSL'
 }
 
 async function examineCluster(
@@ -141,7 +141,7 @@ async function examineCluster(
     const all = nodes.map(({ host, port }) => addressText({ host, port })).join(', ')
     return good(`the cluster has these brokers: ${all}`)
   } catch (error) {
-    return bad('the broker does not describe its cluster', (error as Error).message)
+    return bad('the broker did not return cluster metadata', (error as Error).message)
   } finally {
     client.close()
   }

@@ -52,8 +52,9 @@ async function* findDeadEnds(
     if (connected?.verdict === 'good') continue
     yield {
       verdict: 'bad',
-      text: `${host} is ${all.join(' and ')}, but ${its} cannot be reached`,
-      advice: `a client that tries only that address fails; it can use ${all.find((other) => other !== each)} instead of ${host}`,
+      text: `${host} resolves to ${all.join(' and ')}, but ${its} is unreachable`,
+      advice: 'a client that tries only that address will fail; use ' +
+`${all.find((other) => other !== each)} instead of ${host}`,
     }
   }
 }
@@ -63,7 +64,7 @@ export async function knock(address: Address): Promise<Finding[]> {
   const where = addressText(address)
   try {
     const answer = await exchange(address, question, timeoutMs)
-    const connected: Finding = { verdict: 'good', text: `${where} takes connections` }
+    const connected: Finding = { verdict: 'good', text: `${where} accepts connections` }
     if (answer.kind === 'bytes' && isKafka(answer.bytes)) {
       return [connected, { verdict: 'good', text: `${where} speaks Kafka's protocol` }]
     }
@@ -75,7 +76,7 @@ export async function knock(address: Address): Promise<Finding[]> {
     return [
       {
         verdict: 'bad',
-        text: `${where} cannot be reached`,
+        text: `${where} is unreachable`,
         advice: reasonOf(error) ?? (error as Error).message,
       },
     ]
@@ -91,12 +92,12 @@ function isKafka(bytes: Uint8Array): boolean {
 
 async function identifyStranger(address: Address, bytes: Uint8Array | null): Promise<Finding> {
   const where = addressText(address)
-  const text = `${where} does not answer like a Kafka broker`
+  const text = `${where} does not respond like a Kafka broker`
   if (isHttp(bytes ?? (await askOverHttp(address)))) {
     return {
       verdict: 'bad',
       text,
-      advice: 'it speaks HTTP: is this the port of a user interface or of a REST proxy?',
+      advice: 'it speaks HTTP: is this the port of a web UI or a REST proxy?',
     }
   }
   const name = await readTlsName(address, timeoutMs)
@@ -105,7 +106,8 @@ async function identifyStranger(address: Address, bytes: Uint8Array | null): Pro
     return {
       verdict: 'bad',
       text,
-      advice: `it speaks TLS${of}: a client needs security.protocol=SSL, or SASL_SSL; is there a listener without TLS? --command-config tries the settings of a client`,
+      advice: `it speaks TLS${of}: clients need security.protocol=SSL or SASL_SSL, or a listener ` +
+'without TLS. Use --command-config to test your client settings',
     }
   }
   return {
@@ -113,8 +115,9 @@ async function identifyStranger(address: Address, bytes: Uint8Array | null): Pro
     text,
     advice:
       bytes === null
-        ? 'it does not answer, or closes the connection: is this the port of a controller, or of something else?'
-        : 'it speaks something else: is it the right port?',
+        ? 'it does not respond, or closes the connection: is this the port of a controller or ' +
+'another service?'
+        : 'it speaks another protocol: is this the right port?',
   }
 }
 
@@ -147,7 +150,7 @@ async function* cluster(address: Address, known: ReadonlySet<string>): AsyncGene
         yield {
           verdict: 'bad',
           text: `broker ${id} is fenced`,
-          advice: 'it is known, but does not run, or cannot reach the controller',
+          advice: 'it is registered, but is not running or cannot reach the controller',
         }
         continue
       }
@@ -158,9 +161,10 @@ async function* cluster(address: Address, known: ReadonlySet<string>): AsyncGene
   } catch (error) {
     yield {
       verdict: 'bad',
-      text: 'the broker does not describe its cluster',
+      text: 'the broker did not return cluster metadata',
       advice: isHangUp(error)
-        ? 'it closes the connection after a request: it may require a login (security.protocol=SASL_PLAINTEXT)'
+        ? 'it closes the connection after a request: it may require authentication ' +
+'(security.protocol=SASL_PLAINTEXT)'
         : (error as Error).message,
     }
   } finally {
@@ -177,7 +181,7 @@ async function* examineAdvertised(id: number, address: Address): AsyncGenerator<
   const where = addressText(address)
   const bad = (await knock(address)).find(({ verdict }) => verdict === 'bad')
   if (bad === undefined) {
-    yield { verdict: 'good', text: `broker ${id} advertises ${where}, which answers` }
+    yield { verdict: 'good', text: `broker ${id} advertises ${where}, which is reachable` }
     return
   }
   yield {

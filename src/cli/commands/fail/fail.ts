@@ -34,7 +34,7 @@ interface Wanted {
 export async function fail(context: Context, options: FailOptions): Promise<void> {
   const { machine, host, home } = context
   const sockets = answeringBrokers(host, home).map(({ socket }) => socket)
-  if (sockets.length === 0) throw new ClusterError(`no broker runs in ${home.root}`)
+  if (sockets.length === 0) throw new ClusterError(`no broker is running in ${home.root}`)
   if (options.end === true) {
     for (const socket of sockets) {
       const hits = await changeFaults(socket, {})
@@ -53,15 +53,15 @@ export async function fail(context: Context, options: FailOptions): Promise<void
 function requestFailure({ host }: Context, options: FailOptions): Wanted {
   const { api, error, times = '1', delay, topic, client } = options
   if (api === undefined) {
-    throw new ClusterError('name an API and an error: jackdaw fail Produce NOT_ENOUGH_REPLICAS')
+    throw new ClusterError('no API and error specified\nFor example: jackdaw fail Produce NOT_ENOUGH_REPLICAS')
   }
   if (!/^[1-9]\d{0,8}$/.test(times)) {
-    throw new ClusterError(`--times takes a whole number above 0, not "${times}"`)
+    throw new ClusterError(`--times must be a positive integer, not "${times}"`)
   }
   const delayMs = delay === undefined ? 0 : durationMs(delay, 'delay')
   const id = uuidFrom(host.random)
   const fault = faultOf(id, { api, error, times: Number(times), delayMs, topic, client })
-  const what = [error, delay && `an answer ${delay} later`].filter(Boolean).join(' and ')
+  const what = [error, delay && `a response delayed by ${delay}`].filter(Boolean).join(' and ')
   const count = times === '1' ? 'The next' : `The next ${times}`
   const requests = `${api} request${times === '1' ? '' : 's'}`
   return { changes: { added: [fault] }, text: `${count} ${requests} to each broker: ${what}` }
@@ -70,10 +70,10 @@ function requestFailure({ host }: Context, options: FailOptions): Wanted {
 function networkFailure({ host, home }: Context, options: FailOptions): Wanted {
   const { api, cutOff, from = 'brokers', slow, broker, for: duration } = options
   if (api !== undefined || (cutOff !== undefined && slow !== undefined)) {
-    throw new ClusterError('ask for one failure at a time: an API, --cut-off or --slow')
+    throw new ClusterError('specify one fault at a time: an API, --cut-off or --slow')
   }
   if (from !== 'brokers' && from !== 'everybody') {
-    throw new ClusterError(`--from takes brokers or everybody, not "${from}"`)
+    throw new ClusterError(`--from must be brokers or everybody, not "${from}"`)
   }
   const known = brokerIds(host, home)
   const idOf = (text: string | undefined) =>
@@ -88,7 +88,7 @@ function networkFailure({ host, home }: Context, options: FailOptions): Wanted {
   const whom = from === 'brokers' ? 'the other brokers' : 'everybody'
   const what =
     cutOff === undefined
-      ? `What ${broker === undefined ? 'the brokers send' : `broker ${broker} sends`} arrives ${slow} later`
+      ? `Traffic from ${broker === undefined ? 'the brokers' : `broker ${broker}`} is delayed by ${slow}`
       : `Broker ${cutOff} is cut off from ${whom}`
   const end = duration === undefined ? 'until "jackdaw fail --end"' : `for ${duration}`
   return { changes: { network: [fault] }, text: `${what}, ${end}` }

@@ -57,7 +57,7 @@ export async function find(
     const out = new OutputBuffer()
     const decoder = await openDecoder(options, machine, (reason) => {
       status.clear()
-      machine.stderr.write(`jackdaw: ${terminalText(reason)}\n`)
+      machine.stderr.write(`jackdaw find: ${terminalText(reason)}\n`)
     })
     const arePrintedDecoded = output === 'pretty' || options.registry !== undefined
     let first: RecordPlace | undefined
@@ -80,7 +80,7 @@ export async function find(
     })
     status.clear()
     if (machine.stderr.isTerminal) machine.stderr.write(`${summary(result, options)}\n`)
-    for (const reason of notSearched(result.progress)) machine.stderr.write(`jackdaw: ${reason}\n`)
+    for (const reason of notSearched(result.progress)) machine.stderr.write(`jackdaw find: ${reason}\n`)
     if (signal !== null) return exitCodeOf[signal as Signal]
     if (first !== undefined && machine.stdout.isTerminal && machine.stderr.isTerminal) {
       const lines = await readersOf(cluster, first, result.progress.found)
@@ -106,7 +106,7 @@ async function readersOf(cluster: Cluster, place: RecordPlace, found: number): P
   )
   if (passages.length === 0) return []
   const isAll = found === 1 && passages.length <= groupsShownMax
-  const more = isAll ? '' : ` ("jackdaw why ${place.topic} PARTITION:OFFSET" tells all of a record)`
+  const more = isAll ? '' : ` (for details, run "jackdaw why ${place.topic} PARTITION:OFFSET")`
   return [
     `where ${place.partition}:${place.offset} went${more}:`,
     ...passageLines(passages.slice(0, groupsShownMax), place.offset).map((line) => `  ${line}`),
@@ -127,7 +127,7 @@ function queryOf(
   { key, allPartitions = false, where = [], from, to, limit, oldest = false }: FindOptions,
   now: number,
 ): MessageQuery {
-  if (!/^[1-9]\d{0,8}$/.test(limit)) throw refused(`--limit takes a number above 0, not "${limit}"`)
+  if (!/^[1-9]\d{0,8}$/.test(limit)) throw refused(`--limit must be a positive integer, not "${limit}"`)
   const given: MessageFilter = text === undefined ? {} : filterOf(text)
   const filter: MessageFilter = {
     ...given,
@@ -159,11 +159,12 @@ function summary({ why, progress, partitionOfKey }: SearchResult, options: FindO
     why === 'end' && notSearched(progress).length === 0
       ? `all ${records} searched`
       : `${records} searched${reachedText(reached, options)}`
-  const more = why === 'limit' ? `; --limit finds more than ${options.limit}` : ''
+  const more = why === 'limit' ? `; raise --limit to find more than ${options.limit}` : ''
   const place =
     partitionOfKey === null
       ? ''
-      : `; only in partition ${partitionOfKey}, where Kafka's hash puts this key (--all-partitions searches all)`
+      : `; only in partition ${partitionOfKey}, which this key hashes to (use --all-partitions ` +
+'to search all)'
   return `${found === 0 ? 'nothing' : exactText(found)} found, ${searched}${more}${place}`
 }
 

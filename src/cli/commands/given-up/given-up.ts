@@ -55,10 +55,10 @@ export async function givenUp(
   options: GivenUpOptions,
 ): Promise<number> {
   const { sendTo, forget = false, sameTopic = false, output } = options
-  if (sendTo !== undefined && forget) throw refused('--send-to forgets the records by itself')
-  if (sendTo === undefined && sameTopic) throw refused('--same-topic goes with --send-to')
+  if (sendTo !== undefined && forget) throw refused('--forget cannot be used with --send-to, which already forgets the records it sends')
+  if (sendTo === undefined && sameTopic) throw refused('--same-topic requires --send-to')
   if ((sendTo !== undefined || forget) && output !== undefined) {
-    throw refused('--output is for printed records; --json prints the result as JSON')
+    throw refused('--output only applies to printed records\nUse --json to print the result as JSON.')
   }
   const wanted = places.map(placeOf)
   return withNamedCluster(withoutStart(machine), options, async (cluster) => {
@@ -66,7 +66,7 @@ export async function givenUp(
     const run = { cluster, machine, group, options, ranges: chosen(all, wanted, options) }
     const act = sendTo !== undefined ? send : forget ? forgetAll : print
     const problems = new Set([...missing, ...(await act(run))])
-    for (const text of problems) machine.stderr.write(`jackdaw: ${terminalText(text)}\n`)
+    for (const text of problems) machine.stderr.write(`jackdaw given-up: ${terminalText(text)}\n`)
     return problems.size === 0 ? 0 : 1
   })
 }
@@ -75,7 +75,7 @@ type Place = { readonly partition: number; readonly offset: bigint }
 
 function placeOf(text: string): Place {
   const found = /^(\d{1,9}):(\d{1,18})$/.exec(text)
-  if (found === null) throw refused(`a record is PARTITION:OFFSET, such as 0:17, not "${text}"`)
+  if (found === null) throw refused(`a record must be PARTITION:OFFSET, such as 0:17, not "${text}"`)
   return { partition: Number(found[1]), offset: BigInt(found[2]!) }
 }
 
@@ -93,9 +93,9 @@ function chosen(
         each.offset <= offset &&
         offset < each.offset + BigInt(each.count),
     )
-    if (found === undefined) throw refused(`${partition}:${offset} is not a given-up record`)
+    if (found === undefined) throw refused(`${partition}:${offset} is not an archived record`)
     if (other !== undefined)
-      throw refused(`several topics have ${partition}:${offset}: add --topic`)
+      throw refused(`${partition}:${offset} matches records in several topics\nAdd --topic to choose one.`)
     return { ...found, offset, count: 1 }
   })
 }
@@ -108,7 +108,7 @@ async function print({ cluster, machine, group, ranges, options }: Run): Promise
   const decoder =
     output === 'pretty' || options.registry !== undefined
       ? await openDecoder(options, machine, (text) =>
-          stderr.write(`jackdaw: ${terminalText(text)}\n`),
+          stderr.write(`jackdaw given-up: ${terminalText(text)}\n`),
         )
       : null
   const out = new OutputBuffer()
@@ -125,9 +125,9 @@ async function print({ cluster, machine, group, ranges, options }: Run): Promise
     })
   }
   const gone = countOf(ranges) - printed
-  if (gone > 0) stderr.write(`${plural(gone, 'offset')} had no record any more.\n`)
+  if (gone > 0) stderr.write(`${plural(gone, 'offset')} no longer had a record.\n`)
   if (ranges.length === 0 && stderr.isTerminal) {
-    stderr.write(`No record of ${terminalText(group)} is listed as given up.\n`)
+    stderr.write(`Share group ${terminalText(group)} has no archived records.\n`)
   }
   return []
 }
@@ -135,7 +135,7 @@ async function print({ cluster, machine, group, ranges, options }: Run): Promise
 async function send({ cluster, machine, group, ranges, options }: Run): Promise<readonly string[]> {
   const { sendTo: to = '', sameTopic: allowsSameTopic = false } = options
   if (!allowsSameTopic && ranges.some(({ topic }) => topic === to)) {
-    throw refused(`${sameTopicText(to)} Name another topic, or add --same-topic.`)
+    throw refused(`${sameTopicText(to)}\nSpecify another topic, or add --same-topic.`)
   }
   const result = await sendGivenUp(cluster, { group, ranges, to, allowsSameTopic })
   machine.stdout.write(

@@ -25,7 +25,7 @@ const unconfirmedExitCode = 2
 export async function graduate(context: Context, options: GraduateOptions): Promise<number> {
   const { machine } = context
   if ([options.to, options.from, options.back].filter(Boolean).length > 1) {
-    throw new ClusterError('--to, --from and --back exclude each other')
+    throw new ClusterError('use only one of --to, --from and --back')
   }
   const migration = { ...options, port: parsePort(options.port), limits: parseLimits(options) }
   const reporter = new TerminalReporter(machine, 'jackdaw')
@@ -37,7 +37,8 @@ export async function graduate(context: Context, options: GraduateOptions): Prom
   // The terminal has echoed ^C.
   machine.stderr.write('\n')
   reporter.warn(
-    'the cluster works as it is. "jackdaw graduate" goes on, "jackdaw graduate --back" turns back',
+    'the cluster is still usable. Run "jackdaw graduate" to resume, or "jackdaw graduate ' +
+'--back" to roll back',
   )
   return exitCodeOf[outcome]
 }
@@ -51,12 +52,12 @@ function parseLimits({ throttle, replicationFactor }: GraduateOptions) {
       /^(\d{1,12}(?:\.\d+)?) ?([kmg]?b)?$/.exec(throttle.toLowerCase()) ?? []
     limits.throttle = Math.round(Number(count) * 1000 ** units.indexOf(unit))
     if (!(limits.throttle >= 1 && Number.isSafeInteger(limits.throttle))) {
-      throw new ClusterError(`--throttle takes a size such as 50MB, not "${throttle}"`)
+      throw new ClusterError(`--throttle must be a size such as 50MB, not "${throttle}"`)
     }
   }
   if (replicationFactor !== undefined) {
     if (!/^[1-9]\d*$/.test(replicationFactor)) {
-      throw new ClusterError(`--replication-factor takes a number, not "${replicationFactor}"`)
+      throw new ClusterError(`--replication-factor must be a number, not "${replicationFactor}"`)
     }
     limits.replicationFactor = Number(replicationFactor)
   }
@@ -66,5 +67,5 @@ function parseLimits({ throttle, replicationFactor }: GraduateOptions) {
 function parsePort(text: string | undefined): number | undefined {
   if (text === undefined) return undefined
   if (isPort(Number(text))) return Number(text)
-  throw new ClusterError(`--port takes a number from 1 to ${portMax}, not "${text}"`)
+  throw new ClusterError(`--port must be a number from 1 to ${portMax}, not "${text}"`)
 }

@@ -24,7 +24,7 @@ export async function logs(
 ): Promise<number> {
   const known = brokerIds(host, home)
   if (known.length === 0) {
-    throw new ClusterError(`no cluster in ${home.root}; "jackdaw start" makes one`)
+    throw new ClusterError(`there is no cluster in ${home.root}\nRun "jackdaw start" to create one.`)
   }
   const ids = brokersNamed(known, named)
   const colour = colours(machine)

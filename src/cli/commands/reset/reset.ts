@@ -18,7 +18,7 @@ export async function reset(
     return
   }
   if (brokerIds(host, home).length === 0) {
-    throw new ClusterError(`${home.root} has no brokers of Jackdaw; nothing was removed`)
+    throw new ClusterError(`${home.root} is not a Jackdaw cluster directory; nothing was removed`)
   }
   if (!yes && !(await confirmReset(machine, home.root))) {
     machine.stdout.write('nothing was removed\n')
@@ -44,7 +44,7 @@ export async function reset(
 
 async function confirmReset(machine: Context['machine'], root: string): Promise<boolean> {
   if (!machine.stdin.isTerminal || !isForPerson(machine)) {
-    throw new ClusterError('reset removes all topics and groups; without a terminal, add --yes')
+    throw new ClusterError('removing all topics and groups requires confirmation\nAdd --yes to run without a terminal.')
   }
   return confirm(machine, `Remove all topics, groups and records in ${root}?`)
 }

@@ -47,7 +47,7 @@ export async function run(
     started = await startAttachedCluster({ host }, options)
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
-    stderr.write(`jackdaw: ${error.message}\n`)
+    stderr.write(`jackdaw run: ${error.message}\n`)
     return exitCodes.noCluster
   }
   const { cluster, login } = started
@@ -87,8 +87,8 @@ async function runCommand(
     return { code: outcome, hasRun: true }
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
-    const why = isMissing ? 'there is no such command' : (error as Error).message
-    machine.stderr.write(`jackdaw: ${file}: ${why}\n`)
+    const why = isMissing ? 'command not found' : (error as Error).message
+    machine.stderr.write(`jackdaw run: ${file}: ${why}\n`)
     return { code: isMissing ? exitCodes.notFound : exitCodes.notExecutable, hasRun: false }
   }
 }
@@ -164,7 +164,7 @@ function addressVariables(address: string, more: readonly Variable[]): { [name: 
 function parseVariable(given: string): Variable {
   const [, name, text = '{address}'] = /^([^=]+)(?:=(.*))?$/s.exec(given) ?? []
   if (name !== undefined) return { name, text }
-  throw new ClusterError(`--env takes NAME or NAME=text, not "${given}"`)
+  throw new ClusterError(`--env must be NAME or NAME=VALUE, not "${given}"`)
 }
 
 /** Moves the logs out of the cluster's folder, which is deleted. */

@@ -26,7 +26,7 @@ export async function registerSchema(
     return 1
   }
   const { id, version } = registered
-  machine.stdout.write(terminalText(`${subject} has it as version ${version}, with id ${id}`))
+  machine.stdout.write(terminalText(`already registered under ${subject} as version ${version}, with id ${id}`))
   machine.stdout.write('\n')
   return 0
 }
@@ -48,7 +48,7 @@ export async function checkSchema(
   const text =
     summary === null
       ? `${basename(file)} is a valid schema, but ${await missingText(registry, subject)}`
-      : `${basename(file)} fits ${subject} (${summary.compatibility})`
+      : `${basename(file)} is compatible with ${subject} (${summary.compatibility})`
   machine.stdout.write(`${terminalText(text)}\n`)
   return 0
 }
@@ -59,7 +59,7 @@ function reportFaults(
   faults: readonly string[],
 ): void {
   const lines = [
-    `${basename(file)} cannot become a version of ${subject}:`,
+    `${basename(file)} cannot be registered under ${subject}:`,
     ...faults.map((each) => `  ${each}`),
   ]
   stdout.write(`${lines.map(terminalText).join('\n')}\n`)

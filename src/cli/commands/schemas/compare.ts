@@ -24,7 +24,7 @@ export async function compareSchemas(
   const changes = lineChanges(linesOf(older, width), linesOf(newer, width))
   const lines =
     changes.length === 0
-      ? ['both versions have the same text']
+      ? ['the two versions are identical']
       : [
           ...changes,
           ...(await verdictsOn(registry, older, newer)).flatMap(({ text, faults }) => [

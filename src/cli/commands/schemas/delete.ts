@@ -18,7 +18,7 @@ export async function deleteSchemas(
     run(registry, subject, version),
   ).catch((error) => {
     if (!wasDeleted(error)) throw error
-    throw refused('it was deleted before; --permanent removes it for good', error)
+    throw refused('it is already soft-deleted; use --permanent to delete it permanently', error)
   })
   const text = `deleted version${deleted.length === 1 ? '' : 's'} ${ranges(deleted)} of ${subject}`
   machine.stdout.write(`${terminalText(text)}\n`)

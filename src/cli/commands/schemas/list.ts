@@ -16,7 +16,8 @@ export async function listSchemas(
   if (json) return machine.stdout.write(jsonLine(subjects))
   if (subjects.length === 0) {
     machine.stdout.write(
-      'the registry has no schemas; "jackdaw schemas register FILE --subject NAME" adds one\n',
+      'the registry has no schemas; run "jackdaw schemas register FILE --subject NAME" to ' +
+'add one\n',
     )
     return
   }

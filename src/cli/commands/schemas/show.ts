@@ -20,7 +20,7 @@ export async function showSchema(
     const others = references.map(
       (each) => `${each.name} (${each.subject}, version ${each.version})`,
     )
-    const needs = others.length === 0 ? '' : `; refers to ${others.join(', ')}`
+    const needs = others.length === 0 ? '' : `; references ${others.join(', ')}`
     const text = `${subject}, version ${found.version}, id ${id}, ${schemaType}${needs}`
     stderr.write(`${terminalText(text)}\n`)
   }

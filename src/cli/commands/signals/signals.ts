@@ -14,7 +14,7 @@ export async function kill(
   for (const id of stopped) machine.stdout.write(`broker ${id} ${hard ? 'killed' : 'stopped'}\n`)
   if (!machine.stderr.isTerminal) return
   for (const id of ids.filter((id) => !stopped.includes(id))) {
-    machine.stderr.write(`broker ${id} does not run\n`)
+    machine.stderr.write(`broker ${id} is not running\n`)
   }
 }
 
@@ -31,7 +31,7 @@ export function resumeBrokers(context: Context, named: readonly string[]): Promi
 }
 
 const words = {
-  SIGSTOP: { done: 'paused', wasSo: 'was paused already' },
+  SIGSTOP: { done: 'paused', wasSo: 'was already paused' },
   SIGCONT: { done: 'resumed', wasSo: 'was not paused' },
 }
 

@@ -40,7 +40,7 @@ export async function startAttached(
   ids: readonly string[],
 ): Promise<number> {
   if (ids.length > 0 || port !== undefined || restart) {
-    throw new ClusterError('--attached takes no ids, no --port and no --restart')
+    throw new ClusterError('--attached cannot be used with broker IDs, --port or --restart')
   }
   const introduced = deferred<AttachedCommands>()
   const ended = answerLines(machine, async (line) => (await introduced.promise).run(line))

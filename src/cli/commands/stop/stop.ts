@@ -8,7 +8,7 @@ export async function stop(context: Context, named: readonly string[] = []): Pro
   const stopped = await stopBrokers(host, home, brokersNamed(brokerIds(host, home), named))
   machine.stdout.write(
     stopped.length === 0
-      ? `no broker runs in ${home.root}\n`
+      ? `no broker is running in ${home.root}\n`
       : stopped.map((id) => `broker ${id} stopped\n`).join(''),
   )
 }

@@ -29,9 +29,9 @@ export async function addUser(
   { password: given, passwordFile }: AddUserOptions,
 ): Promise<void> {
   const { machine, host } = context
-  if (name === '') throw new ClusterError('a user needs a name')
+  if (name === '') throw new ClusterError('the user name is empty')
   if (given !== undefined && passwordFile !== undefined) {
-    throw new ClusterError('--password and --password-file exclude each other')
+    throw new ClusterError('--password cannot be used with --password-file')
   }
   const chosen = passwordFile === undefined ? given : passwordIn(passwordFile)
   if (chosen === '') throw new ClusterError('the password is empty')
@@ -40,8 +40,8 @@ export async function addUser(
   const made = chosen === undefined ? ` with the password ${password}` : ''
   const next =
     securedAddresses(host, context.home).length === 0
-      ? ' once there is a listener for it: "jackdaw stop", then "jackdaw start --secure"'
-      : `; "jackdaw client-config --for java ${lastWord(name)}" prints the settings of a client`
+      ? ' once the cluster has a SASL listener: run "jackdaw stop", then "jackdaw start --secure"'
+      : `; run "jackdaw client-config --for java ${lastWord(name)}" to print the client settings`
   machine.stdout.write(`${name} can log in${made}${next}\n`)
 }
 
@@ -67,7 +67,7 @@ export async function listUsers(context: Context): Promise<void> {
   )
   const { stdout } = context.machine
   if (users.length === 0) {
-    stdout.write('no user; "jackdaw user add NAME" makes one\n')
+    stdout.write('no users; run "jackdaw user add NAME" to create one\n')
     return
   }
   const rows = users.map(({ user, result }) => [
@@ -83,9 +83,9 @@ export async function listUsers(context: Context): Promise<void> {
 /** Removes a user. Open connections of this user stay open. */
 export async function removeUser(context: Context, name: string): Promise<void> {
   const existed = await withLocalCluster(context, (cluster) => removeCredentials(cluster, name))
-  if (!existed) throw new ClusterError(`there is no user ${name}`)
+  if (!existed) throw new ClusterError(`user ${name} does not exist`)
   keepPassword(context.host, context.home, { user: name, password: null })
-  context.machine.stdout.write(`${name} cannot log in any more\n`)
+  context.machine.stdout.write(`${name} can no longer log in\n`)
 }
 
 async function withLocalCluster<T>(

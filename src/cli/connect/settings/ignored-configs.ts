@@ -44,7 +44,7 @@ export async function warnOfIgnoredConfigs(
     }
     if (foreign.length > 0) {
       machine.stderr.write(
-        `ignored here, because other clients have these settings: ${foreign.join(', ')}\n`,
+        `ignoring settings that belong to other clients: ${foreign.join(', ')}\n`,
       )
     }
   }

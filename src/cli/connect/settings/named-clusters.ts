@@ -41,7 +41,8 @@ export function readClusters({
   if (systemDisk.stat(file) === null) return new Map()
   if (!isPrivateFile(file)) {
     stderr.write(
-      `jackdaw: other users can read ${file}, which may contain passwords: chmod 600 ${file}\n`,
+      `jackdaw: ${file} may contain passwords and is readable by other users; run chmod 600 ` +
+`${file}\n`,
     )
   }
   return new Map(clustersIn(readTextFile(file), file).map((each) => [each.name, each]))
@@ -54,7 +55,7 @@ function clustersIn(text: string, file: string): NamedCluster[] {
     parsed = JSON.parse(text)
   } catch {
     // The parser's message would quote the text, which may contain a password.
-    throw wrong('it is not JSON')
+    throw wrong('it is not valid JSON')
   }
   return Object.entries(objectOr(parsed, () => wrong('it is not an object'))).map(
     ([name, value]) => {
@@ -103,8 +104,8 @@ export function unknownCluster(
 ): ToolError {
   const meant = nearest(name, clusters.keys())
   const hint =
-    meant === null ? `"jackdaw clusters add ${name} HOST:PORT" adds it` : `did you mean ${meant}?`
-  return refused(`no cluster has the name ${name}; ${hint}`)
+    meant === null ? `add it with "jackdaw clusters add ${name} HOST:PORT"` : `did you mean ${meant}?`
+  return refused(`there is no cluster profile named ${name}; ${hint}`)
 }
 
 export function ensureLogin(settings: ReadonlyMap<string, string>, place: string): void {
@@ -116,6 +117,6 @@ export function ensureLogin(settings: ReadonlyMap<string, string>, place: string
   } catch (error) {
     if (!(error instanceof JaasError)) throw error
     const expected = 'MODULE required username="NAME" password="PASSWORD";'
-    throw refused(`${place}: sasl.jaas.config is not written as ${expected} (${error.reason})`)
+    throw refused(`${place}: sasl.jaas.config must have the form ${expected} (${error.reason})`)
   }
 }

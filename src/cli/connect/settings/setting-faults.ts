@@ -11,7 +11,7 @@ export function settingFaults(given: ReadonlyMap<string, string>, known: KnownSe
   return [...given].flatMap(([name, value]) => {
     if (!Object.hasOwn(known, name)) return [noSuchSetting(name, Object.keys(known))]
     const isWrong = known[name] === 'boolean' && !/^\s*(true|false)\s*$/i.test(value)
-    return isWrong ? [`${name} takes true or false, not "${value}"`] : []
+    return isWrong ? [`${name} must be true or false, not "${value}"`] : []
   })
 }
 
@@ -23,7 +23,7 @@ export function noSuchSetting(name: string, known: readonly string[]): string {
 
 const escapes = new Map([
   ['\\t', 'tab'],
-  ['\\n', 'line end'],
+  ['\\n', 'newline'],
 ])
 
 /**

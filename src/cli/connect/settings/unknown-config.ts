@@ -4,9 +4,9 @@ import { topicConfigs } from '../../../protocol/configs/topic.ts'
 
 /** Configurations that Kafka has removed, and their replacements. */
 const former: { readonly [name: string]: string } = {
-  'message.format.version': 'Kafka 4 does not need it: leave it out',
+  'message.format.version': 'Kafka 4 no longer needs it, so remove it',
   'message.timestamp.difference.max.ms':
-    'message.timestamp.before.max.ms and message.timestamp.after.max.ms have taken its place',
+    'Use message.timestamp.before.max.ms and message.timestamp.after.max.ms instead',
 }
 
 const tables = { topic: topicConfigs, group: groupConfigs }

@@ -56,7 +56,7 @@ async function look(
 
 /** Tells a person which members have to stop before the offsets can be reset. */
 export function whoIsThere(view: GroupView): string {
-  return `${membersOf(view)}\nStop them, or add --wait to wait until they have left.\n`
+  return `${membersOf(view)}\nStop them, or add --wait to wait for them to leave.\n`
 }
 
 function membersOf({ group, members }: GroupView): string {
@@ -64,6 +64,6 @@ function membersOf({ group, members }: GroupView): string {
     const instance = instanceId === null ? '' : `, instance ${instanceId}`
     return `${consumerId} (${clientId}${instance}) from ${host.replace(/^\//, '')}`
   })
-  const who = each.length === 0 ? 'nobody yet' : each.join('; ')
+  const who = each.length === 0 ? 'none yet' : each.join('; ')
   return `members of group '${group}': ${who}`
 }

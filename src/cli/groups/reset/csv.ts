@@ -198,7 +198,7 @@ export function csvRows(text: string, separator: Separator = ','): Table {
         fault: at(
           line,
           quoteFault(text.slice(start)),
-          'a cell that begins with a quote does not end with one',
+          'a quoted field has no closing quote',
         ),
       }
     }

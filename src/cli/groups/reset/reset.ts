@@ -69,7 +69,8 @@ export async function resetOffsets(run: Run): Promise<number> {
   }
   if (options.has('from-file') && plan.offsets.length > 0 && machine.stderr.isTerminal) {
     machine.stderr.write(
-      'Offsets from another cluster do not fit to copied records, and may skip some: "jackdaw copy" translates them.\n',
+      'Offsets from another cluster do not match copied records, and may skip some. Use ' +
+'"jackdaw copy" to translate them.\n',
     )
   }
   return plan.isRefused ? failureCode(machine) : 0
@@ -210,7 +211,7 @@ function planIn(
   const isBlank = table.rows.length === 0 && table.fault === null
   const short = isBlank ? nothingToRead() : readShort(table, group)
   if (table.form === 'short') {
-    if (!isOnly) throw illegalArgument('there are several groups, but no column "group"')
+    if (!isOnly) throw illegalArgument('there are several groups, but no "group" column')
     if (short instanceof ToolError) throw runtimeError(short)
   }
   if (!(short instanceof ToolError)) return isOnly ? short : readLong(table)

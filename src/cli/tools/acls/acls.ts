@@ -82,7 +82,7 @@ async function add({ options, cluster, machine, form }: Run): Promise<void> {
     added.push(...missing)
   }
   if (form === 'plain') return
-  await show(shownAcls(added, 'These ACLs exist already.\n'), { form, machine })
+  await show(shownAcls(added, 'These ACLs already exist.\n'), { form, machine })
 }
 
 async function list({ options, cluster, machine, form }: Run): Promise<void> {
@@ -103,7 +103,7 @@ async function list({ options, cluster, machine, form }: Run): Promise<void> {
     return
   }
   const isWanted = ({ principal }: Acl) => principals.length === 0 || principals.includes(principal)
-  await show(shownAcls(all.filter(isWanted), 'There are no such ACLs.\n'), { form, machine })
+  await show(shownAcls(all.filter(isWanted), 'No matching ACLs.\n'), { form, machine })
 }
 
 const anyResource = {
@@ -152,7 +152,7 @@ async function removeForPerson(
   if (isAsked) {
     const described = await Promise.all(filters.map((each) => describeAcls(cluster, each)))
     const found = described.flat()
-    const none = 'There are no such ACLs.\n'
+    const none = 'No matching ACLs.\n'
     await show(shownAcls(found, none), { form: 'table', machine: towards(machine) })
     if (found.length === 0) return
     if (!machine.stdin.isTerminal) {

@@ -61,7 +61,7 @@ function ensureAlterable(options: Options, machine: Machine): void {
     )
   }
   if (isForPerson(machine) && settingNames.every((name) => !options.has(name))) {
-    throw refused('say what to set: --metrics, --interval or --match')
+    throw refused('specify what to set: --metrics, --interval or --match')
   }
 }
 
@@ -92,7 +92,7 @@ async function alter({ options, cluster, machine }: Run): Promise<void> {
   await alterResource(cluster, { type: 'client-metrics', name, changes })
   machine.stdout.write(`Altered client metrics config for ${name}.\n`)
   if (isForPerson(machine) && !(await hasReceiver(cluster))) {
-    machine.stderr.write('The brokers have no receiver for metrics, so clients send none.\n')
+    machine.stderr.write('The brokers have no metrics receiver, so clients will not send metrics.\n')
   }
 }
 
@@ -149,7 +149,7 @@ type Subscription = {
   readonly settings: readonly (readonly [name: string, value: string])[]
 }
 
-const none = 'There are no subscriptions to client metrics.\n'
+const none = 'There are no client metrics subscriptions.\n'
 
 function shown(subscriptions: readonly Subscription[]): Shown {
   return {

@@ -35,7 +35,7 @@ export function shownConfigs(
       ),
       aligns: ['left', 'left', 'left', 'left'],
     }),
-    none: 'Nothing is set; --all shows the defaults, too.\n',
+    none: 'Nothing is set; use --all to include the defaults.\n',
   }
 }
 

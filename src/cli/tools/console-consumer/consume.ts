@@ -184,6 +184,6 @@ export class Consumption {
 
 export function timedOut(): ToolError {
   return javaError('org.apache.kafka.common.errors.TimeoutException', null, {
-    sentence: 'No record came in time.',
+    sentence: 'No records arrived before the timeout.',
   })
 }

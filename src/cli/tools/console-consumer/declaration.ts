@@ -135,50 +135,50 @@ export const consoleConsumerDeclaration = {
     {
       name: 'registry',
       description:
-        'The schema registry (also: SCHEMA_REGISTRY_URL). Then jsonl and objects print the decoded records, too, as pretty always does.',
+        'Schema registry URL (or set SCHEMA_REGISTRY_URL). With it, --output jsonl and objects also decode records, as pretty always does.',
       argument: { type: 'String', name: 'url' },
       ours: true,
     },
     {
       name: 'from',
       description:
-        'Begin with records of this time: 2026-11-25T09:00, yesterday, or how long ago, 15m, 2h30m, 1d. Reads without a group, up to the current end.',
+        'Start at this time: 2026-11-25T09:00, yesterday, or a duration ago (15m, 2h30m, 1d). Reads up to the current end, without a consumer group.',
       argument: { type: 'String', name: 'time' },
       ours: true,
     },
     {
       name: 'to',
-      description: 'Only records before this time, written as with --from.',
+      description: 'Only print records before this time: 2026-11-25T09:00, yesterday, or a duration ago (15m).',
       argument: { type: 'String', name: 'time' },
       ours: true,
     },
     {
       name: 'tail',
-      description: 'Read this number of records from the end of each partition, without a group.',
+      description: 'Read this many records from the end of each partition, without a consumer group.',
       argument: { type: 'Integer', name: 'records' },
       ours: true,
     },
     {
       name: 'follow',
-      description: 'With --from or --tail: continue with new records.',
+      description: 'Keep waiting for new records when using --from or --tail.',
       ours: true,
     },
     {
       name: 'grep',
-      description: 'Only records whose value or key matches this regular expression.',
+      description: 'Only print records whose key or value matches this regular expression.',
       argument: { type: 'String', name: 'regex' },
       ours: true,
     },
     {
       name: 'where',
       description:
-        'Only records that meet this condition: key=a, header.trace!=b, value~^E, $.user.age>=18. May be repeated; all conditions must be met.',
+        'Only print records that match this condition: key=a, header.trace!=b, value~^E, $.user.age>=18. Repeatable; all conditions must match.',
       argument: { type: 'String', name: 'condition' },
       ours: true,
     },
     {
       name: 'sample',
-      description: 'A random sample of these records: 0.01, or 1%.',
+      description: 'Print a random sample of the records, such as 0.01 or 1%.',
       argument: { type: 'String', name: 'share' },
       ours: true,
     },

@@ -54,7 +54,7 @@ export async function schemasFor(
   const { schemaProperties: properties } = choice
   if (form === 'plain' && properties === undefined) {
     if (registry === undefined) return null
-    throw refused('--registry also needs --output pretty, jsonl or objects')
+    throw refused('--registry requires --output pretty, jsonl or objects')
   }
   const arePrinted = properties === undefined && (form === 'pretty' || registry !== undefined)
   if (!arePrinted && !options.has('where') && !options.has('grep')) return null

@@ -37,9 +37,9 @@ export function tellWait(
 }
 
 export function waitText(older: number, group: string | undefined): string {
-  if (older === 0) return 'waiting for the first record; Ctrl-C ends'
-  const them = older === 1 ? 'the one that is there' : `the ${older} that are there`
+  if (older === 0) return 'waiting for the first record; press Ctrl-C to stop'
+  const them = older === 1 ? 'the existing record' : `the ${older} existing records`
   return group === undefined
-    ? `waiting for new records; --from-beginning prints ${them}`
-    : `waiting for new records; group ${group} is past ${them}`
+    ? `waiting for new records; use --from-beginning to read ${them}`
+    : `waiting for new records; group ${group} is already past ${them}`
 }

@@ -113,7 +113,7 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
     machine: { ...machine, stdin },
   })
   if (machine.verb !== undefined && stdin.isTerminal && stderr.isTerminal && single === null) {
-    stderr.write(`each line is a record${isJson ? ' as JSON' : ''}; Ctrl-D ends\n`)
+    stderr.write(`each line is a record${isJson ? ' as JSON' : ''}; press Ctrl-D to finish\n`)
   }
   const signal = await feed.run().finally(() => failures.tellRest())
   return signal === null ? failures.exitCode : exitCodeOf[signal satisfies Signal]
@@ -133,10 +133,10 @@ async function withSchema(
   const name = options.text('schema')
   if (name === undefined) {
     const needsSchema = typeOfClass(options.text('line-reader')!, 'Reader') === undefined
-    if (options.has('registry') && needsSchema) throw refused('--registry also needs --schema')
+    if (options.has('registry') && needsSchema) throw refused('--registry requires --schema')
     return given
   }
-  if (!isJson) throw refused('--schema needs records as JSON: --input jsonl')
+  if (!isJson) throw refused('--schema requires JSON records: use --input jsonl')
   const [{ checkedInput, findValueSchema }, { SchemaCutter }] = await Promise.all([
     import('./value-schema.ts'),
     import('./reader/schema-cutter.ts'),

@@ -145,7 +145,7 @@ export const consoleProducerDeclaration = {
     {
       name: 'input',
       description:
-        'The format of standard input: plain (lines for the reader), or jsonl (records as "console-consumer --output jsonl" prints them, with key, headers, timestamp and partition). With jsonl the records may also be an array, or have several lines; values may be JSON, and headers an object.',
+        'Input format: plain (one record per line) or jsonl (records as "console-consumer --output jsonl" prints them, with key, headers, timestamp and partition). With jsonl the records may also be an array, or have several lines; values may be JSON, and headers an object.',
       argument: { type: 'String', name: 'form', oneOf: ['plain', 'json', 'jsonl'] },
       ours: true,
     },
@@ -158,31 +158,31 @@ export const consoleProducerDeclaration = {
     {
       name: 'no-value',
       description:
-        'Write one record without a value. In a compacted topic it deletes the records of its key.',
+        'Write one record with a null value: a tombstone, which deletes its key from a compacted topic.',
       ours: true,
     },
     {
       name: 'key',
-      description: 'The key of that record.',
+      description: 'Key of the record written with --value or --no-value.',
       argument: { type: 'String', name: 'text' },
       ours: true,
     },
     {
       name: 'header',
-      description: 'A header of that record, name=value; may be repeated.',
+      description: 'Header (name=value) of the record written with --value or --no-value. Repeatable.',
       argument: { type: 'String', name: 'header' },
       ours: true,
     },
     {
       name: 'schema',
       description:
-        'Write values with this schema: a file (.avsc, .proto or .json), which is registered for the topic, or latest for the newest one that the topic has. The input must be JSON.',
+        'Serialize JSON input with this schema: a file (.avsc, .proto or .json) to register for the topic, or "latest" for the topic’s latest version.',
       argument: { type: 'String', name: 'file', completes: 'file' },
       ours: true,
     },
     {
       name: 'registry',
-      description: 'With --schema: the schema registry (also: SCHEMA_REGISTRY_URL).',
+      description: 'Schema registry URL for --schema (or set SCHEMA_REGISTRY_URL).',
       argument: { type: 'String', name: 'url' },
       ours: true,
     },

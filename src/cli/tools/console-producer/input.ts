@@ -40,11 +40,12 @@ export function inputOf(
     onUtf16() {
       onUtf16()
       warn(
-        'the input is read as UTF-16, because it begins with its byte-order mark (--input-encoding bytes keeps the bytes unchanged)',
+        'reading the input as UTF-16, because it starts with a byte-order mark (use ' +
+'--input-encoding bytes to keep the bytes unchanged)',
       )
     },
   })
-  if (input === null) throw refused(`--input-encoding takes ${known}, not "${encoding}"`)
+  if (input === null) throw refused(`--input-encoding must be ${known}, not "${encoding}"`)
   if (isJson) return { input, cutter: new JsonCutter() }
   if (encoding === 'bytes') return { input, cutter: new LineCutter({ replaces: false }) }
   const onReplaced = (line: number) =>

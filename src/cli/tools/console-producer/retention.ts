@@ -53,8 +53,11 @@ export class RetentionWarning {
     if (this.#isWarned || machine.clock.now() - this.#oldest <= retentionMs) return
     this.#isWarned = true
     machine.stderr.write(
-      `${commandName(tool, machine)}: the topic ${topic} deletes records after ${durationText(retentionMs)} (retention.ms), and some of these are from ${momentText(this.#oldest)}. This keeps them:\n` +
-        `  ${machine.commands.of('configs')} ${clusterOptions}--alter --topic ${topic} --add-config retention.ms=-1\n`,
+      `${commandName(tool, machine)}: the topic ${topic} deletes records after ` +
+`${durationText(retentionMs)} (retention.ms), and some of these are from ` +
+`${momentText(this.#oldest)}. To keep them, run:\n` +
+`  ${machine.commands.of('configs')} ${clusterOptions}--alter --topic ${topic} ` +
+'--add-config retention.ms=-1\n',
     )
   }
 }

@@ -16,17 +16,18 @@ export function singleRecord(options: Options, machine: Machine): string | null 
   if (values.length === 0 && !isEmpty) {
     if (lonely === undefined) return null
     throw refused(
-      `--${lonely} also needs --value TEXT or --no-value; records from standard input have keys and headers of their own`,
+      `--${lonely} requires --value TEXT or --no-value; records from standard input have ` +
+'their own keys and headers',
     )
   }
-  if (isEmpty && values.length > 0) throw refused('a record with --no-value takes no value')
+  if (isEmpty && values.length > 0) throw refused('--no-value cannot be used with a value')
   if (values.length > 1) {
-    throw refused(`a record has one value, not ${values.length}; a value with blanks needs quotes`)
+    throw refused(`a record has one value, not ${values.length}; quote a value that contains spaces`)
   }
   if (values[0] === 'null' && isForPerson(machine)) {
     const name = commandName('console-producer', machine)
     machine.stderr.write(
-      `${name}: the value is the text "null"; --no-value writes a record without a value\n`,
+      `${name}: the value is the string "null"; use --no-value to write a tombstone\n`,
     )
   }
   return JSON.stringify({
@@ -38,7 +39,7 @@ export function singleRecord(options: Options, machine: Machine): string | null 
 
 function headerOf(text: string): { key: string; value: string } {
   const equals = text.indexOf('=')
-  if (equals < 0) throw refused(`--header takes NAME=VALUE, not "${text}"`)
+  if (equals < 0) throw refused(`--header must be NAME=VALUE, not "${text}"`)
   return { key: text.slice(0, equals), value: text.slice(equals + 1) }
 }
 

@@ -134,7 +134,7 @@ function tellEnding(ending: Ending, machine: Machine): number {
 function tellFailures(results: readonly Acknowledged[], { stderr }: Machine): void {
   for (const { topic, partition, error } of results) {
     if (error === null) continue
-    const what = `records of ${topic}-${partition} may come again, because they were not acknowledged`
+    const what = `records of ${topic}-${partition} may be redelivered, because they were not acknowledged`
     stderr.write(`${declaration.name}: ${what}: ${error.message}\n`)
   }
 }

@@ -30,10 +30,10 @@ export function tellWait(waiting: Waiting, machine: Machine): Cancel {
       throw error
     })
     if (skipped === null || hasRecords()) return
-    if (skipped === 0n) return stderr.write('waiting for records; Ctrl-C ends\n')
-    const them = skipped === 1n ? 'the one that is there' : `the ${skipped} that are there`
+    if (skipped === 0n) return stderr.write('waiting for records; press Ctrl-C to stop\n')
+    const them = skipped === 1n ? 'the existing record' : `the ${skipped} existing records`
     const command = rewindCommand({ group: consumer.settings.groupId, topic }, options, machine)
-    stderr.write(`waiting for new records; for ${them}, end with Ctrl-C and run:\n  ${command}\n`)
+    stderr.write(`waiting for new records; to read ${them}, press Ctrl-C and run:\n  ${command}\n`)
   }
   return clock.schedule(noticeMs, () => void look())
 }

@@ -10,13 +10,13 @@ import type { Declarations, ToolDeclaration } from '../../options/declare.ts'
 const lagOptions = [
   {
     name: 'watch',
-    description: 'Describe lag repeatedly, with rates and the time until it is gone, until Ctrl-C.',
+    description: 'Refresh the lag until Ctrl-C, with rates and the estimated time to catch up.',
     availableIf: ['describe'],
     ours: true,
   },
   {
     name: 'interval',
-    description: 'How often --watch and --until-lag read the lag: 500ms, 2s, 1m.',
+    description: 'Polling interval for --watch and --until-lag, such as 500ms, 2s or 1m.',
     argument: { type: 'String', name: 'duration' },
     default: '1s',
     availableIf: ['watch', 'until-lag'],
@@ -24,7 +24,7 @@ const lagOptions = [
   },
   {
     name: 'top',
-    description: 'The number of partitions that --watch shows. Those with the most lag come first.',
+    description: 'Number of partitions that --watch shows, highest lag first.',
     argument: { type: 'Integer', name: 'count' },
     default: '20',
     availableIf: ['watch'],
@@ -33,21 +33,21 @@ const lagOptions = [
   {
     name: 'until-lag',
     description:
-      'Wait until the total lag of every group is this or less: exit code 0, or 1 when --timeout is over.',
+      'Wait until the total lag of every group is at most this. Exits with code 1 if --timeout expires first.',
     argument: { type: 'Long', name: 'records' },
     availableIf: ['describe'],
     ours: true,
   },
   {
     name: 'max-lag',
-    description: 'Exit code 1 if a group has more lag than this, summed over its partitions.',
+    description: 'Exit with code 1 if the total lag of any group exceeds this.',
     argument: { type: 'Long', name: 'records' },
     availableIf: ['describe'],
     ours: true,
   },
   {
     name: 'max-time-lag',
-    description: 'Exit code 1 if the oldest unread record of a group is older: 500ms, 30s, 5m, 2h.',
+    description: 'Exit with code 1 if a group has an unread record older than this, such as 30s or 5m.',
     argument: { type: 'String', name: 'duration' },
     availableIf: ['describe'],
     ours: true,
@@ -55,7 +55,7 @@ const lagOptions = [
   {
     name: 'since',
     description:
-      'With --describe: the lag over this time (5m, 1h). With --history: the events of this time. Only Jackdaw’s brokers record them, for about an hour.',
+      'Show the lag (or, with --history, the events) over this period, such as 5m or 1h. Requires Jackdaw brokers, which keep about an hour.',
     argument: { type: 'String', name: 'duration' },
     availableIf: ['describe', 'history'],
     ours: true,
@@ -63,19 +63,19 @@ const lagOptions = [
   {
     name: 'history',
     description:
-      'The events of the group: which members joined, left, timed out or were fenced, and when and why partitions moved. Only Jackdaw’s brokers record them.',
+      'Show the group’s events: which members joined, left, timed out or were fenced, and when and why partitions moved. Requires Jackdaw brokers.',
     ours: true,
   },
   {
     name: 'any-type',
     description:
-      'Describe share groups and streams groups, too. The other options about lag and history always do.',
+      'Also describe share groups and streams groups. The other lag and history options imply this.',
     availableIf: ['describe'],
     ours: true,
   },
   {
     name: 'wait',
-    description: 'With --reset-offsets: wait until the group’s members have left.',
+    description: 'Wait for the group’s members to leave before --reset-offsets resets it.',
     availableIf: ['reset-offsets'],
     ours: true,
   },

@@ -166,7 +166,7 @@ function shown(tokens: readonly DelegationToken[]): Shown {
         endsAt: new Date(token.maxAt).toISOString(),
       })),
     plain: () => [head, ...rows].map(line).join(''),
-    none: 'There are no such tokens.\n',
+    none: 'No matching tokens.\n',
     table: () => ({ head, rows, aligns: head.map(() => 'left' as const) }),
   }
 }

@@ -79,7 +79,7 @@ export const dumpLogDeclaration = {
     },
     ...helpAndVersion,
     ...outputOption,
-    { name: 'debug', description: 'Show the stack trace of errors.', ours: true },
+    { name: 'debug', description: 'Print stack traces for errors.', ours: true },
   ],
   examples: [
     {

@@ -76,13 +76,13 @@ function shown(type: ElectionType, results: readonly Elected[]): Shown {
             `Error completing leader election (${type}) for partition: ${keyOf(each)}: ${reason(each)}\n`,
         )
         .join(''),
-    none: 'Every partition has the leader it should have.\n',
+    none: 'No partition needs a leader election.\n',
     table: () => ({
       head: ['TOPIC', 'PARTITION', 'OUTCOME', ''],
       rows: results.map((each) => [
         each.topic,
         String(each.partition),
-        outcome(each) === 'valid' ? 'leads already' : outcome(each),
+        outcome(each) === 'valid' ? 'already the leader' : outcome(each),
         each.result.ok || outcome(each) === 'valid' ? '' : each.result.error.message,
       ]),
       aligns: ['left', 'right', 'left', 'left'],

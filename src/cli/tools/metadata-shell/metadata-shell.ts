@@ -67,7 +67,7 @@ async function localMetadataLog(options: Options, { env }: Machine): Promise<str
     .find(fileExists)
   if (found !== undefined) return found
   throw new ToolError(`there is no local cluster in ${home.root}`, {
-    hint: 'Name a file or the folder of a metadata log with --snapshot',
+    hint: 'Specify a metadata log file or directory with --snapshot',
   })
 }
 

@@ -9,7 +9,7 @@ import { findNodes, namesIn } from './paths.ts'
 export async function runPrompt(shell: Shell, machine: Machine): Promise<void> {
   machine.stdout.write(
     isForPerson(machine)
-      ? 'Try "ls /image" or "help". Tab completes, Ctrl-D ends.\n'
+      ? 'Try "ls /image" or "help". Press Tab to complete, Ctrl-D to exit.\n'
       : 'Loading...\nStarting...\n[ Kafka Metadata Shell ]\n',
   )
   shell.history = []

@@ -26,7 +26,7 @@ export async function generate(run: Run): Promise<void> {
       plain: () =>
         `Current partition replica assignment\n${now}\n\nProposed partition reassignment configuration\n${then}\n`,
       table: () => sheet(current, proposed),
-      none: 'There are no topics in the file, and so nothing to move.\n',
+      none: 'The file lists no topics, so there is nothing to move.\n',
     },
     { form, machine },
   )

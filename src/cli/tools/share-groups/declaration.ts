@@ -65,7 +65,7 @@ export const shareGroupsDeclaration = {
     { name: 'to-latest', description: 'Begin after the last record.' },
     {
       name: 'wait',
-      description: 'With --reset-offsets: wait until the group’s members have left.',
+      description: 'Wait for the group’s members to leave before --reset-offsets resets it.',
       availableIf: ['reset-offsets'],
       ours: true,
     },

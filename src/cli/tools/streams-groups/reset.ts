@@ -141,6 +141,6 @@ function tellAboutState({ options, machine }: Run): void {
   machine.stderr.write(
     isDeleted
       ? 'Delete the application’s state.dir, too, before it starts again.\n'
-      : 'The application keeps its state. --delete-all-internal-topics lets it begin anew.\n',
+      : 'The application keeps its state. Use --delete-all-internal-topics to start from scratch.\n',
   )
 }

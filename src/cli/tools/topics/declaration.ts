@@ -98,7 +98,7 @@ export const topicsDeclaration = {
     {
       name: 'yes',
       description:
-        'Do not ask before --alter or --delete changes the topics that an expression matches.',
+        'Skip the confirmation when --alter or --delete matches topics by regular expression.',
       ours: true,
     },
     ...ownOptions,

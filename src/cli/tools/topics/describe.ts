@@ -137,7 +137,7 @@ async function topicsTable(
   const colour = output.colours(machine)
   const isReport = !showsHeaders(report)
   const shown = isReport ? topics.filter(({ partitions }) => partitions.length > 0) : topics
-  if (isReport && shown.length === 0) return 'There are no such partitions.\n'
+  if (isReport && shown.length === 0) return 'No matching partitions.\n'
   return shown
     .map((topic) => {
       const { name, partitions, replicationFactor, topicId } = topic

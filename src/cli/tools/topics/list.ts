@@ -6,7 +6,7 @@ import { findTopics } from './selection.ts'
 
 export async function list({ options, cluster, machine, form }: Run): Promise<void> {
   const found = await findTopics(options, cluster)
-  const none = options.has('topic') ? 'There are no such topics.' : 'There is no topic yet.'
+  const none = options.has('topic') ? 'No matching topics.' : 'There are no topics yet.'
   await showNames(found, { form, machine, none })
 }
 

@@ -143,5 +143,5 @@ function shownHanging(found: readonly Hanging[], now: number): Shown {
     String(each.lastTimestamp),
     String(Math.floor((now - Number(each.lastTimestamp)) / minuteMs)),
   ])
-  return shownTable(() => found, head, rows, 'No transaction hangs.\n')
+  return shownTable(() => found, head, rows, 'No hanging transactions.\n')
 }

@@ -48,6 +48,6 @@ function shownListings(found: readonly TransactionListing[]): Shown {
     () => found,
     ['TransactionalId', 'Coordinator', 'ProducerId', 'TransactionState'],
     rows,
-    'There are no such transactions.\n',
+    'No matching transactions.\n',
   )
 }

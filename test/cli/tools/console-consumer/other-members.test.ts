@@ -3,7 +3,7 @@ import { waitingText } from '../../../../src/cli/tools/console-consumer/other-me
 
 test.each([
   [1, null],
-  [2, 'group g has another member. One that was killed keeps its partitions until'],
+  [2, 'group g has another member. A member that was killed keeps its partitions until'],
   [3, 'group g has 2 other members.'],
 ])('a consumer without partitions in a group of %i members explains why', (count, text) => {
   const how = { groupId: 'g', sessionTimeoutMs: 45_000 }

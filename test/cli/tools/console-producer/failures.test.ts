@@ -54,8 +54,8 @@ test.each(['CLUSTER_AUTHORIZATION_FAILED', 'TOPIC_AUTHORIZATION_FAILED'] as cons
   (error) => {
     const { text } = taken(failed(error, 0, 1), { isKafkas: false })
     expect(text).toBe(
-      'lines 1 to 2 were not delivered: ann may not write to t\n' +
-        'an administrator can allow it with: acls --add --allow-principal User:ann --operation Write --topic t\n',
+      'lines 1 to 2 were not delivered: ann is not authorized to write to t\n' +
+        'an administrator can grant access with: acls --add --allow-principal User:ann --operation Write --topic t\n',
     )
   },
 )

@@ -54,21 +54,21 @@ test.each([
 test.each([
   {
     input: '[{"value":"a"}\n{"value":"b"}]',
-    says: 'Line 2 is no record: a comma stands between two records, and here is "{"',
+    says: 'Line 2 is not a valid record: expected a comma between records, but found "{"',
   },
   {
     input: '[{"value":"a"},]',
-    says: 'Line 1 is no record: a record is an object, and here is "]"',
+    says: 'Line 1 is not a valid record: a record is an object, but found "]"',
   },
   {
     input: '[{"value":"a"},\n7]',
-    says: 'Line 2 is no record: a record is an object, and here is "7"',
+    says: 'Line 2 is not a valid record: a record is an object, but found "7"',
   },
-  { input: '[{"value":"a"},\n{"value":"b}\n]', says: 'Line 2 is no record: a string does not end' },
-  { input: '[{"value":"a"},\n', says: 'The array that begins in line 1 does not end' },
+  { input: '[{"value":"a"},\n{"value":"b}\n]', says: 'Line 2 is not a valid record: unterminated string' },
+  { input: '[{"value":"a"},\n', says: 'The array that starts on line 1 is not terminated' },
   {
     input: '[{"value":"a"},\n{"value":"b"\n',
-    says: 'The record that begins in line 2 does not end',
+    says: 'The record that starts on line 2 is not terminated',
   },
 ])('$says, and the records before it are read', ({ input, says }) => {
   expect(cut([input])).toEqual({ records: [{ text: '{"value":"a"}', line: 1 }], fault: says })

@@ -101,7 +101,7 @@ test.each([
 ])('%s is refused, and nothing after it is read', (line) => {
   const { slices, fault } = take(['{"value":"before"}', line])
   expect(slices.count).toBe(1)
-  expect((fault as Error).message).toMatch(/^Line 2 is no record: ./)
+  expect((fault as Error).message).toMatch(/^Line 2 is not a valid record: ./)
 })
 
 test('the fast parser reads a record of console-consumer', () => {

@@ -16,7 +16,7 @@ test('--no-value writes null, and the text "null" gets a hint to this option', (
   expect(none).toEqual({ record: { key: 'ann', value: null, headers: [] }, said: '' })
   const text = written('--key', 'ann', 'null')
   expect(text.record).toEqual({ key: 'ann', value: 'null', headers: [] })
-  expect(text.said).toContain('--no-value writes a record without a value')
+  expect(text.said).toContain('use --no-value to write a tombstone')
 })
 
 test('a record needs either a value or --no-value', () => {

@@ -75,7 +75,7 @@ test.each([
   },
   { text: '[{"value":{"id":5}},\n{"value":{}}]', reason: 'Line 2 does not fit order.avsc: id: ' },
   { text: '{"value":{"id":5}}\n{"id":"x"}', reason: 'Line 2 does not fit order.avsc: id: ' },
-  { text: '{"value":{"id":5}}\n{"id":5', reason: 'Line 2 is no record: ' },
+  { text: '{"value":{"id":5}}\n{"id":5', reason: 'Line 2 is not a valid record: ' },
 ])('a fault anywhere refuses the whole input: $reason', async ({ text, reason }) => {
   const refusal = await encode(text).catch((error) => error.message)
   expect(refusal).toContain(reason)

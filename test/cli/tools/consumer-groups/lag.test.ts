@@ -239,7 +239,7 @@ test('of 10,000 partitions, those with the most lag are shown and the others are
     'g      t           9999  9999     10s      0/s   0/s  steady           -',
     'g      t           9998  9998     10s      0/s   0/s  steady           -',
     'g      t           9997  9997     10s      0/s   0/s  steady           -',
-    'and 9997 more partitions with no more lag',
+    'and 9997 more partitions with equal or lower lag',
     '',
   ])
 })
@@ -285,7 +285,7 @@ test.each([
   const shown = lines.filter((line) => /\b99\d\d +99\d\d\b/.test(line.replaceAll('│', ' ')))
   expect(shown).toHaveLength(tableLines)
   if (tableLines > 1)
-    expect(lines.at(-1)).toBe(`and ${10_000 - tableLines} more partitions with no more lag`)
+    expect(lines.at(-1)).toBe(`and ${10_000 - tableLines} more partitions with equal or lower lag`)
 })
 
 test('of many groups, those with the most lag are shown and the others are counted', () => {
@@ -294,7 +294,7 @@ test('of many groups, those with the most lag are shown and the others are count
   const taken = sample(0, rows)
   const text = lagText(rated([taken]), { sample: taken, top: 2, machine: scriptedMachine() })
   expect(text).toMatch(
-    /^d {2}lag 3.*\nc {2}lag 2.*\nand 2 more groups with no more lag; 6 records unread in all 4\n/,
+    /^d {2}lag 3.*\nc {2}lag 2.*\nand 2 more groups with equal or lower lag; 6 records unread in all 4\n/,
   )
 })
 
@@ -304,8 +304,8 @@ test('the report counts records behind an open transaction, and partitions that 
   ]
   const samples = [sample(0, rows)]
   const text = lagText(rated(samples), { sample: samples[0]!, top: 3, machine: scriptedMachine() })
-  expect(text).toContain('3 records wait for the end of a transaction\n')
-  expect(text).toContain('retention deletes records of 1 partitions before they are read\n')
+  expect(text).toContain('3 records are waiting for an open transaction\n')
+  expect(text).toContain('retention will delete records in 1 partitions before they are read\n')
 })
 
 test.each([

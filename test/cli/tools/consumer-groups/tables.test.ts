@@ -150,7 +150,7 @@ test('the table of states has one row for each group', async () => {
 })
 
 test.each([
-  { groups: [], text: 'There are no such groups.\n' },
+  { groups: [], text: 'No matching groups.\n' },
   {
     groups: [{ group: 'billing', type: 'Classic', state: 'Empty' }],
     text: 'GROUP    STATE\nbilling  Empty\n',

@@ -58,7 +58,7 @@ export async function runClass(at: KafkaHome, given: readonly string[]): Promise
   if (tool !== undefined) return runTool(at, tool, args)
   const meant = nearest(simpleName, Object.keys(toolOfClass))
   const advice = meant === null ? '' : `; did you mean ${meant}?`
-  throw new ClusterError(`there is no class "${name}" here${advice}`)
+  throw new ClusterError(`class "${name}" is not supported${advice}`)
 }
 
 /** Removes the options of Kafka's script, which precede the class. */

@@ -76,7 +76,7 @@ function appendLog(at: KafkaHome, text: string): void {
     file.write(Buffer.from(text), file.size())
     file.close()
   } catch (error) {
-    at.machine.stderr.write(`jackdaw: server.log not written: ${(error as Error).message}\n`)
+    at.machine.stderr.write(`jackdaw: could not write server.log: ${(error as Error).message}\n`)
   }
 }
 

@@ -18,7 +18,7 @@ export async function storage(
   }
   if (command !== 'format') {
     throw new ClusterError(
-      `kafka-storage knows random-uuid and format here, not "${command ?? ''}"`,
+      `kafka-storage supports only random-uuid and format, not "${command ?? ''}"`,
     )
   }
   const options = parseFormat(others)
@@ -26,7 +26,8 @@ export async function storage(
     (name) => options[name] !== undefined,
   )
   if (unused.length > 0) {
-    stderr.write(`jackdaw: without effect here: ${unused.map((name) => `--${name}`).join(', ')}\n`)
+    stderr.write('jackdaw: ignoring options that have no effect: ' +
+`${unused.map((name) => `--${name}`).join(', ')}\n`)
   }
   const formatted = await formatStorage(host, {
     config: options.config!,

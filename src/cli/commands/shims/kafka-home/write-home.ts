@@ -15,7 +15,7 @@ export function writeKafkaHome({ machine, host: { disk } }: Context, folder: str
   const libraries = join(home, 'libs')
   const isKafka =
     disk.stat(libraries) !== null && disk.names(libraries).some((name) => name.endsWith('.jar'))
-  if (isKafka) throw new ClusterError(`${home} has Apache Kafka in it; name another folder`)
+  if (isKafka) throw new ClusterError(`${home} contains an Apache Kafka installation\nSpecify another directory.`)
 
   const command = thisCommand().map(shellWord).join(' ')
   const runClass = `${command} kafka-run-class --kafka-home ${shellWord(home)}`
@@ -39,5 +39,5 @@ export function writeKafkaHome({ machine, host: { disk } }: Context, folder: str
   }
   disk.makeDirectory(libraries)
   disk.writeFile(join(libraries, 'README'), Buffer.from('Jackdaw has no Java libraries.\n'))
-  machine.stdout.write(`wrote ${home} with the commands and files of an installed Kafka\n`)
+  machine.stdout.write(`wrote ${home} with the scripts and config files of a Kafka installation\n`)
 }

@@ -65,7 +65,7 @@ function sample(text: string, random: () => number): Condition {
   const [, percent] = /^(\d+(?:\.\d+)?)%$/.exec(text) ?? []
   const share = percent === undefined ? Number(text) : Number(percent) / 100
   if (!(share > 0 && share <= 1)) {
-    throw refused(`--sample takes a share of the records, 0.01 or 1%, not "${text}"`)
+    throw refused(`--sample must be a fraction such as 0.01 or 1%, not "${text}"`)
   }
   return () => random() < share
 }

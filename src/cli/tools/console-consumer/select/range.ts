@@ -43,7 +43,7 @@ export function rangeWish(
   if (options.has('follow') && options.has('to')) throw together('follow', 'to')
   const tail = options.integer('tail')
   if (tail !== undefined && tail < 0) {
-    throw refused(`--tail takes a number of records, not "${tail}"`)
+    throw refused(`--tail must be a number of records, not "${tail}"`)
   }
   return {
     topic: options.text('topic')!,

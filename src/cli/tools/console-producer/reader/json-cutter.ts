@@ -121,10 +121,10 @@ class ValueCutter implements Cutter {
 
   finish(): null {
     if (this.#depth > 0) {
-      throw kafkaException(`The record that begins in line ${this.#recordLine} does not end`)
+      throw kafkaException(`The record that starts on line ${this.#recordLine} is not terminated`)
     }
     if (this.#arrayLine > 0) {
-      throw kafkaException(`The array that begins in line ${this.#arrayLine} does not end`)
+      throw kafkaException(`The array that starts on line ${this.#arrayLine} is not terminated`)
     }
     return null
   }
@@ -183,8 +183,8 @@ class ValueCutter implements Cutter {
 
   #unexpected(byte: number, isWanted: boolean) {
     const found = byte > 0x20 && byte < 0x7f ? `"${String.fromCharCode(byte)}"` : `byte ${byte}`
-    const wanted = isWanted ? 'a record is an object' : 'a comma stands between two records'
-    return kafkaException(`Line ${this.#line} is no record: ${wanted}, and here is ${found}`)
+    const wanted = isWanted ? 'expected an object' : 'expected a comma between records'
+    return kafkaException(`Line ${this.#line} is not a valid record: ${wanted}, but found ${found}`)
   }
 
   /** Reads on until the end of the record or of the chunk, and returns that position. */
@@ -196,7 +196,7 @@ class ValueCutter implements Cutter {
         else if (byte === backslash) this.#isEscaped = true
         else if (byte === quote) this.#isText = false
         else if (byte === newline) {
-          throw kafkaException(`Line ${this.#line} is no record: a string does not end`)
+          throw kafkaException(`Line ${this.#line} is not a valid record: unterminated string`)
         }
       } else if (byte === quote) this.#isText = true
       else if (byte === newline) this.#line++
@@ -233,7 +233,7 @@ class ValueCutter implements Cutter {
     this.#restBytes += piece.length
     if (this.#restBytes > recordBytesMax) {
       throw kafkaException(
-        `The record that begins in line ${this.#recordLine} does not end within ${recordBytesMax} bytes`,
+        `The record that starts on line ${this.#recordLine} is longer than ${recordBytesMax} bytes`,
       )
     }
     this.#rest.push(new Uint8Array(piece))

@@ -85,7 +85,7 @@ function writeParts(
 }
 
 function noRecord(lineNumber: number, reason: string) {
-  return kafkaException(`Line ${lineNumber} is no record: ${reason}`)
+  return kafkaException(`Line ${lineNumber} is not a valid record: ${reason}`)
 }
 
 export function noSuchPartition(line: number, partition: number) {

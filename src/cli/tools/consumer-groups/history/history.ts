@@ -30,8 +30,10 @@ export async function history(run: Run): Promise<number> {
 
 const unreachableText = (brokers: readonly number[]): string =>
   brokers.length === 1
-    ? `Broker ${brokers[0]} does not answer: the events that it recorded for these groups are missing.`
-    : `Brokers ${brokers.join(', ')} do not answer: the events that they recorded for these groups are missing.`
+    ? `Broker ${brokers[0]} is unreachable: the events that it recorded for these groups are ` +
+'missing.'
+    : `Brokers ${brokers.join(', ')} are unreachable: the events that they recorded for ` +
+'these groups are missing.'
 
 const assignments = new Set(['assigned', 'taken-over'])
 
@@ -84,7 +86,7 @@ function whoOf({ memberId, groupInstanceId, clientHost }: HistoryEvent): string 
 
 function whatOf(event: HistoryEvent): string {
   const { kind, reason, generation, protocol, assigned, brokerId } = event
-  if (kind === 'emptied') return `generation ${generation}: nobody is left`
+  if (kind === 'emptied') return `generation ${generation}: no members left`
   if (!assignments.has(kind)) return reason ?? ''
   const shares = assigned.map(({ memberId, partitions }) => `${memberId} has ${partitions}`)
   const by = kind === 'taken-over' ? `broker ${brokerId} coordinates it now; ` : ''

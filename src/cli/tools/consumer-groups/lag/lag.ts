@@ -44,7 +44,7 @@ function limitsOf(options: Options): Limits {
 function notNegative(options: Options, name: string): bigint | undefined {
   const value = options.long(name)
   if (value !== undefined && value < 0n) {
-    throw refused(`--${name} takes a whole number from 0 on, not "${value}"`)
+    throw refused(`--${name} must be a non-negative integer, not "${value}"`)
   }
   return value
 }
@@ -72,7 +72,7 @@ const isInPlace = (options: Options, machine: Machine): boolean =>
 function positive(options: Options, name: string): number {
   const value = options.integer(name)!
   if (value > 0) return value
-  throw refused(`--${name} takes a whole number above 0, not "${value}"`)
+  throw refused(`--${name} must be a positive integer, not "${value}"`)
 }
 
 /** Rates are averages over this many samples. */
@@ -93,7 +93,7 @@ async function watch(request: Lag, take: () => Promise<LagSample>): Promise<numb
       if (samples.length > samplesMax) samples.shift()
       // One write for the whole screen prevents flicker.
       stdout.write(drawn(shown(samples, request)))
-    } else stderr.write(`${look.why}; trying again\n`)
+    } else stderr.write(`${look.why}; retrying\n`)
     const signal = await Promise.race([pause(clock, intervalMs), stopped])
     if (signal !== undefined) return exitCodeOf[signal]
   }
@@ -103,7 +103,7 @@ function intervalOf(options: Options): number {
   const text = options.text('interval')!
   const ms = durationMs(text, 'interval')
   if (ms > 0) return ms
-  throw refused(`--interval takes a duration above 0, not "${text}"`)
+  throw refused(`--interval must be a positive duration, not "${text}"`)
 }
 
 function waitForSignal({ onSignal }: Machine): Promise<Signal> {

@@ -20,19 +20,20 @@ export function lagText(rows: readonly RatedRow[], { sample, top, machine }: Sho
   const summaries = groups.slice(0, top).map((each) => summary(each, rows, machine))
   if (groups.length > top) {
     const all = groups.reduce((sum, { lag }) => sum + lag, 0n)
-    const others = `and ${groups.length - top} more groups with no more lag; ${all} records unread in all ${groups.length}\n`
+    const others = `and ${groups.length - top} more groups with equal or lower lag; ${all} records unread ` +
+`in all ${groups.length}\n`
     summaries.push(colour.dim(others))
   }
   const more = rows.length - shown.length
-  const rest = more > 0 ? colour.dim(`and ${more} more partitions with no more lag\n`) : ''
+  const rest = more > 0 ? colour.dim(`and ${more} more partitions with equal or lower lag\n`) : ''
   const endangered = rows.filter(({ isEndangered }) => isEndangered).length
   const warning =
     endangered > 0
-      ? colour.red(`retention deletes records of ${endangered} partitions before they are read\n`)
+      ? colour.red(`retention will delete records in ${endangered} partitions before they are read\n`)
       : ''
   const held = rows.reduce((sum, row) => sum + heldBack(row), 0n)
   const waiting =
-    held > 0n ? colour.yellow(`${held} records wait for the end of a transaction\n`) : ''
+    held > 0n ? colour.yellow(`${held} records are waiting for an open transaction\n`) : ''
   const untold = [...new Set(groups.flatMap(({ deliveries }) => deliveries?.missing ?? []))]
   const notes = untold.map((text) => colour.dim(`${text}\n`)).join('')
   return `${summaries.join('')}${notes}${warning}${waiting}${table(shown, machine)}${rest}`
@@ -121,7 +122,7 @@ function table(rows: readonly RatedRow[], machine: Machine): string {
     ['BEHIND', 'right', ({ timeLagMs }) => orNone(timeLagMs, durationText)],
     ['WRITTEN', 'right', ({ produced }) => orNone(produced, rateText)],
     ['READ', 'right', ({ consumed }) => orNone(consumed, rateText)],
-    ['TREND', 'left', (row) => (row.isEndangered ? colour.red('in danger') : (row.trend ?? none))],
+    ['TREND', 'left', (row) => (row.isEndangered ? colour.red('at risk') : (row.trend ?? none))],
     ['DRAINED IN', 'right', ({ drainedInMs }) => orNone(drainedInMs, durationText)],
   ])
   const expendable = ['WRITTEN', 'READ', 'TREND']
