@@ -172,7 +172,8 @@ function readProperties(args: readonly string[]): Map<string, string> {
   }
   for (const each of values.override ?? []) {
     const at = each.indexOf('=')
-    if (at < 1) throw new KafkaError('INVALID_CONFIG', `--override must be name=value, not "${each}"`)
+    if (at < 1)
+      throw new KafkaError('INVALID_CONFIG', `--override must be name=value, not "${each}"`)
     properties.set(each.slice(0, at).trim(), each.slice(at + 1).trim())
   }
   return properties

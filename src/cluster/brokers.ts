@@ -139,6 +139,8 @@ export function isSupervised(host: ClusterHost, home: Home, id: number): boolean
 
 function stillThere(brokerProcesses: readonly BrokerProcess[]): string {
   const names = brokerProcesses.map(({ id, pid }) => `broker ${id} (process ${pid})`).join(', ')
-  return `${names} did not stop within ${stopTimeoutMs / 1000} s\n` +
-'Run "jackdaw kill --hard" to force it.'
+  return (
+    `${names} did not stop within ${stopTimeoutMs / 1000} s\n` +
+    'Run "jackdaw kill --hard" to force it.'
+  )
 }

@@ -86,9 +86,11 @@ export const addressesOf = ({ nodes }: Graduation): string =>
 export function graduationNote(graduation: Graduation, home: Home): string {
   const addresses = addressesOf(graduation)
   if (graduation.phase === 'gone') {
-    return `the cluster of ${home.root} now runs on ${addresses}: add --bootstrap-server ` +
-`${addresses}. Run "jackdaw graduate --from" to migrate it back, or "jackdaw reset" to ` +
-'start a new one'
+    return (
+      `the cluster of ${home.root} now runs on ${addresses}: add --bootstrap-server ` +
+      `${addresses}. Run "jackdaw graduate --from" to migrate it back, or "jackdaw reset" to ` +
+      'start a new one'
+    )
   }
   const way = graduation.target === 'away' ? 'to' : 'back from'
   const back = graduation.isTurnedBack ? '' : ', or "jackdaw graduate --back" to roll back'

@@ -24,7 +24,7 @@ export function hidePasswords(
   hideFile(path)
   onHidden(
     `${path} contains a password, so it is now readable only by you; use "chmod 640" to ` +
-'let its group read it too',
+      'let its group read it too',
   )
 }
 

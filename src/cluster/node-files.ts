@@ -172,8 +172,10 @@ function readNode(file: NodeFile, faults: string[]): NewNode | null {
   }
   for (const each of advertised) {
     if (!['', '0.0.0.0', '::'].includes(each.host) && each.port !== 0) continue
-    fault(`advertised.listeners must include ${each.name}://HOST:PORT, with an address that ` +
-'others can reach')
+    fault(
+      `advertised.listeners must include ${each.name}://HOST:PORT, with an address that ` +
+        'others can reach',
+    )
   }
   if (faults.length > before) return null
   return { ...file, id: Number(id), isBroker, isController, listeners, advertised }
@@ -240,7 +242,8 @@ function clusterFaults(
     )
     for (const each of [`node.id ${id}`, ...addresses]) {
       const owner = owners.get(each)
-      if (owner !== undefined) faults.push(`${name}: ${each} is already used by ${owner}; choose another one`)
+      if (owner !== undefined)
+        faults.push(`${name}: ${each} is already used by ${owner}; choose another one`)
       owners.set(each, name)
     }
     const controller = listenerNamed(advertised, controllerName)
@@ -252,7 +255,7 @@ function clusterFaults(
   if (home.controllers.some(isUnfit)) {
     faults.push(
       `the local brokers already have a listener named ${controllerName}; remove it from ` +
-'their properties files and restart them',
+        'their properties files and restart them',
     )
   }
   return faults
@@ -267,8 +270,10 @@ function listenerFaults(
   const notes: string[] = []
   for (const name of [controllerName, interBrokerListener]) {
     if (protocolOn(home, node, name) === 'PLAINTEXT') continue
-    faults.push(`do not set a security protocol for ${name}; --secure configures TLS and certificates ` +
-'for it')
+    faults.push(
+      `do not set a security protocol for ${name}; --secure configures TLS and certificates ` +
+        'for it',
+    )
   }
   // A client only learns of brokers that have a listener with the name of its own.
   for (const { name, port } of node.isBroker ? home.listeners : []) {
@@ -279,8 +284,10 @@ function listenerFaults(
     } else if (isSecured && protocol === 'PLAINTEXT') {
       notes.push(`clients on port ${port} cannot switch to node ${node.id}, which has no ${name}`)
     } else
-      faults.push(`listeners must include ${name}://HOST:PORT, or clients on port ${port} will lose the ` +
-'cluster')
+      faults.push(
+        `listeners must include ${name}://HOST:PORT, or clients on port ${port} will lose the ` +
+          'cluster',
+      )
   }
   for (const each of isSecured ? node.listeners : []) {
     if ([controllerName, interBrokerListener].includes(each.name)) continue
@@ -290,7 +297,7 @@ function listenerFaults(
     if (demands(home.configs) && !demands(node.properties)) {
       faults.push(
         `${each.name} would accept clients without a certificate; add ` +
-`${clientAuthName(each.name)}=required and a truststore`,
+          `${clientAuthName(each.name)}=required and a truststore`,
       )
     }
     const atHome = listenerNamed(home.listeners, each.name)

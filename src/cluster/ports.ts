@@ -44,8 +44,9 @@ export const chooseRegistryPort = (host: PortHost, home: Home): Promise<number> 
 export function portNote(host: Pick<PortHost, 'disk'>, home: Home): string | null {
   const keeper = keeperOf(host, home, home.firstPort)
   if (keeper === null || keeper === home.root) return null
-  const take = 'to use it for this cluster, run "jackdaw stop", then "jackdaw start --port ' +
-`${home.firstPort}"`
+  const take =
+    'to use it for this cluster, run "jackdaw stop", then "jackdaw start --port ' +
+    `${home.firstPort}"`
   return `port ${home.firstPort} belongs to the cluster in ${keeper}; ${take}`
 }
 

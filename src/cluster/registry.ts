@@ -66,7 +66,9 @@ export async function changeRegistry(
   const changed = texts.filter((_, index) => (ports[index] ?? null) !== port)
   if (changed.some(({ id }) => runningProcess(host, home, id) !== null)) {
     const option = isWanted ? '--registry' : '--no-registry'
-    throw new ClusterError(`${option} cannot be applied while brokers are running\nRun "jackdaw stop" first.`)
+    throw new ClusterError(
+      `${option} cannot be applied while brokers are running\nRun "jackdaw stop" first.`,
+    )
   }
   for (const { id, text } of changed) {
     host.disk.replaceFile(

@@ -48,7 +48,9 @@ export async function secureBrokers(
 ): Promise<void> {
   const open = ids.filter((id) => !isSecured(host, home, id))
   if (open.some((id) => runningProcess(host, home, id) !== null)) {
-    throw new ClusterError('--secure cannot be applied while brokers are running\nRun "jackdaw stop" first.')
+    throw new ClusterError(
+      '--secure cannot be applied while brokers are running\nRun "jackdaw stop" first.',
+    )
   }
   for (const id of open) {
     writeCertificate(host, home, id)

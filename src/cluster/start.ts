@@ -135,8 +135,8 @@ const noSpace = /\b(ENOSPC|EDQUOT)\b/
 
 const fullDiskText = ({ root }: Home): string =>
   `the disk of ${root} is full, and starting requires about 1 MB. While no broker is ` +
-`running, you can delete ${join(root, 'logs')} and ${join(root, 'history')}, and the ` +
-`directories of topics that you no longer need from ${join(root, 'data')}`
+  `running, you can delete ${join(root, 'logs')} and ${join(root, 'history')}, and the ` +
+  `directories of topics that you no longer need from ${join(root, 'data')}`
 
 function assertNoneRuns(host: ClusterHost, home: Home): void {
   const running = brokerIds(host, home).filter((id) => runningProcess(host, home, id) !== null)
@@ -198,13 +198,13 @@ export async function prepare(
   if (process.platform === 'win32') {
     throw new ClusterError(
       'a local cluster cannot run natively on Windows: run Jackdaw in WSL 2, or specify a ' +
-'cluster with --bootstrap-server',
+        'cluster with --bootstrap-server',
     )
   }
   if (secure && replacesListeners(overrides)) {
     throw new ClusterError(
       '--secure cannot be used with "--override listeners=…", which would replace the ' +
-'listener that it adds',
+        'listener that it adds',
     )
   }
   const { disk } = host
@@ -372,7 +372,7 @@ async function startBroker(
   if (there !== null && there.state !== 'stopping' && restart && !isSupervised(host, home, id)) {
     throw new ClusterError(
       `broker ${id} is already running without a supervisor\n` +
-`Run "jackdaw stop ${id}", then start it with --restart.`,
+        `Run "jackdaw stop ${id}", then start it with --restart.`,
     )
   }
   if (there?.state === 'running') return there

@@ -16,7 +16,8 @@ export async function listenOn<T>(
     }
     if (code === 'EADDRINUSE')
       throw new UserError(`port ${port} is in use\nUse --port 0 to pick a free port.`)
-    if (code === 'EADDRNOTAVAIL') throw new UserError(`${address} is not an address of this machine`)
+    if (code === 'EADDRNOTAVAIL')
+      throw new UserError(`${address} is not an address of this machine`)
     throw error
   }
 }

@@ -37,8 +37,10 @@ export function openFilesFault(socket: net.Socket): string | null {
   if (max === Number.POSITIVE_INFINITY) return null
   const forLogs = Math.max(Math.ceil(max * logsShare), logsLeast)
   if (fd < max - forLogs) return null
-  return `${fd} files are open, and the last ${forLogs} of ${max} are reserved for the logs: ` +
-'raise the open file limit (ulimit -n)'
+  return (
+    `${fd} files are open, and the last ${forLogs} of ${max} are reserved for the logs: ` +
+    'raise the open file limit (ulimit -n)'
+  )
 }
 
 /** Whether the logs have to close other files when one of them gets this descriptor. */

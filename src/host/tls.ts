@@ -116,7 +116,7 @@ export const hungUp = (error: Error): boolean => 'code' in error && error.code =
 
 const weakSignature =
   'the certificate of the server or its CA is signed with SHA-1 or MD5; reissue it with ' +
-'SHA-256'
+  'SHA-256'
 
 function refused(cause: Error): HandshakeFailed {
   const reason = reasonOf(cause)

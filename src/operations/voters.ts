@@ -57,7 +57,9 @@ export async function makeDynamic(cluster: Cluster): Promise<void> {
 function keyOf({ voters, observers }: Quorum, id: number): { id: number; directoryId: string } {
   const found = [...voters, ...observers].find((each) => each.id === id)
   if (found === undefined) {
-    throw new ClusterError(`broker ${id} has not caught up with the metadata quorum yet\nTry again in a moment.`)
+    throw new ClusterError(
+      `broker ${id} has not caught up with the metadata quorum yet\nTry again in a moment.`,
+    )
   }
   return { id, directoryId: found.directoryId }
 }

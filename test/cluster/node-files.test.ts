@@ -81,7 +81,11 @@ test.each<[HomeFacts, string, string]>([
     `${onlySecure},PLAINTEXT://kafka2:9092`,
     'would expose a secured cluster to other machines',
   ],
-  [secured, `${onlySecure},OTHER://kafka2:9092`, 'would expose a secured cluster to other machines'],
+  [
+    secured,
+    `${onlySecure},OTHER://kafka2:9092`,
+    'would expose a secured cluster to other machines',
+  ],
   [
     secured,
     `${onlySecure},PLAINTEXT://:9\nadvertised.listeners=PLAINTEXT://localhost:9`,

@@ -198,7 +198,9 @@ test('internal topics lose a replica if there is no other broker', () => {
     { topic: '__consumer_offsets', partition: 0, replicas: [1, 2] },
   ])
   const alone = topic('__consumer_offsets', '3: 3 / 3')
-  expect(() => replacements([alone], { id: 3, others: [] })).toThrow('there are too few brokers for 1 replicas')
+  expect(() => replacements([alone], { id: 3, others: [] })).toThrow(
+    'there are too few brokers for 1 replicas',
+  )
 })
 
 test('a broker cannot be removed if a topic needs a replica on every broker', () => {

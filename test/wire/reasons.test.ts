@@ -7,7 +7,8 @@ const system = (message: string, fields: object) => Object.assign(new Error(mess
 test.each([
   {
     error: system('connect', { code: 'ECONNREFUSED', address: '127.0.0.1', port: 9092 }),
-    reason: 'nothing is listening on 127.0.0.1:9092: is the broker running, and is the port correct?',
+    reason:
+      'nothing is listening on 127.0.0.1:9092: is the broker running, and is the port correct?',
   },
   {
     error: system('read', { code: 'ECONNRESET' }),

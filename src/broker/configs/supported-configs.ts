@@ -42,7 +42,10 @@ const refused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       why: 'topic and config policy classes cannot be loaded',
       names: ['create.topic.policy.class.name', 'alter.config.policy.class.name'],
     },
-    { why: 'client quota callback classes cannot be loaded', names: ['client.quota.callback.class'] },
+    {
+      why: 'client quota callback classes cannot be loaded',
+      names: ['client.quota.callback.class'],
+    },
     {
       why: 'Java classes cannot be loaded',
       names: [

@@ -366,7 +366,10 @@ export class Listeners {
         throw new KafkaError('INVALID_CONFIG', `jackdaw.socket: ${path} is not a socket`)
       }
       if (!(await isStale(net, { path }))) {
-        throw new KafkaError('INVALID_CONFIG', `jackdaw.socket: another process is listening on ${path}`)
+        throw new KafkaError(
+          'INVALID_CONFIG',
+          `jackdaw.socket: another process is listening on ${path}`,
+        )
       }
       disk.remove(path)
     }
@@ -516,7 +519,7 @@ export function interBrokerPort(properties: Properties, settings: Settings): str
   throw new KafkaError(
     'INVALID_CONFIG',
     `security.inter.broker.protocol: no listener is named ${protocol}; use ` +
-'inter.broker.listener.name to choose another one',
+      'inter.broker.listener.name to choose another one',
   )
 }
 

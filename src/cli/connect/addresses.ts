@@ -37,6 +37,8 @@ function correction(address: string): string {
     return `the port is missing: ${address.replace(/:$/, '')}:9092`
   }
   if (/^[^\s;]+$/.test(address) && Number(port) > 65535) return `${port} is not a valid port`
-  return `"${address}" is not a valid address: use HOST:PORT, and separate multiple addresses ` +
-'with commas and no spaces'
+  return (
+    `"${address}" is not a valid address: use HOST:PORT, and separate multiple addresses ` +
+    'with commas and no spaces'
+  )
 }

@@ -44,7 +44,7 @@ export function loginOf({ host, home }: Pick<Context, 'host' | 'home'>, user: st
   if (password === undefined) {
     throw new ClusterError(
       `the password of ${user} is not stored here\n` +
-`Run "jackdaw user add ${lastWord(user)}" to set a new one.`,
+        `Run "jackdaw user add ${lastWord(user)}" to set a new one.`,
     )
   }
   const authority = authorityPath(home)
@@ -64,7 +64,9 @@ function java(login: Login): string {
 /** For the serializers of Java, beside the settings for `java`. */
 function registry({ registryUrl, authority, user, password }: Login): string {
   if (registryUrl === null) {
-    throw new ClusterError('the cluster has no schema registry\nRun "jackdaw start --registry" to enable it.')
+    throw new ClusterError(
+      'the cluster has no schema registry\nRun "jackdaw start --registry" to enable it.',
+    )
   }
   return formatProperties([
     // The name that is in the certificate.

@@ -31,8 +31,8 @@ export async function warnOfOldRecords(
     const more = names.length > shownMax ? `  and ${names.length - shownMax} more topics\n` : ''
     machine.stderr.write(
       'jackdaw: all records in these topics are older than retention.ms and will be deleted ' +
-'within a minute. To keep them, run:\n' +
-`${lines.join('')}${more}`,
+        'within a minute. To keep them, run:\n' +
+        `${lines.join('')}${more}`,
     )
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error

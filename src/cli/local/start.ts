@@ -47,8 +47,8 @@ export async function start(
   if (brokers !== undefined && all.length !== Number(brokers)) {
     throw new ClusterError(
       `--brokers ${brokers}: the cluster in ${home.root} has ${all.length} ` +
-`${all.length === 1 ? 'broker' : 'brokers'}\n` +
-'Run "jackdaw add-broker" to add one, or use another --home for a new cluster.',
+        `${all.length === 1 ? 'broker' : 'brokers'}\n` +
+        'Run "jackdaw add-broker" to add one, or use another --home for a new cluster.',
     )
   }
   const warn = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)
@@ -76,7 +76,7 @@ export async function start(
   if (planned !== null) {
     warn(
       `the schema registry cannot start: port ${planned} is in use. To pick another port, ` +
-'run "jackdaw stop", then "jackdaw start --registry"',
+        'run "jackdaw stop", then "jackdaw start --registry"',
     )
   }
   if (override.length > 0 && brokerProcesses.every(({ id }) => before.has(id))) {
@@ -104,9 +104,7 @@ async function loadSecuredAddresses({ host, home }: Pick<Context, 'host' | 'home
 export function newBrokerIds(brokers = '1'): number[] {
   const count = Number(brokers)
   if (!Number.isInteger(count) || count < 1 || count > brokersMax) {
-    throw new ClusterError(
-      `--brokers must be an integer from 1 to ${brokersMax}, not "${brokers}"`,
-    )
+    throw new ClusterError(`--brokers must be an integer from 1 to ${brokersMax}, not "${brokers}"`)
   }
   return Array.from({ length: count }, (_, index) => index + 1)
 }

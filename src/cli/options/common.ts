@@ -50,7 +50,7 @@ export const ownOptions = [
     name: 'cluster',
     description:
       'Use the addresses and client settings of this cluster profile (see "jackdaw ' +
-'clusters") instead of --bootstrap-server.',
+      'clusters") instead of --bootstrap-server.',
     argument: { type: 'String', name: 'name', completes: 'cluster' },
     ours: true,
   },
@@ -58,7 +58,7 @@ export const ownOptions = [
     name: 'home',
     description:
       'Directory of the local cluster, used when there is no --bootstrap-server (or set ' +
-'JACKDAW_HOME).',
+      'JACKDAW_HOME).',
     argument: { type: 'String', name: 'folder', completes: 'file' },
     ours: true,
   },

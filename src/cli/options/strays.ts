@@ -94,8 +94,10 @@ function valueHint(option: OptionDeclaration, values: readonly string[]): string
   if (argument?.type !== 'String') return `--${name} takes one value`
   const text = values.join(' ')
   if (isList || /, | ,/.test(text)) {
-    return `Separate list items with commas and no spaces: --${name} ` +
-`${plainWord(text.replaceAll(/[ ,]+/g, ','))}`
+    return (
+      `Separate list items with commas and no spaces: --${name} ` +
+      `${plainWord(text.replaceAll(/[ ,]+/g, ','))}`
+    )
   }
   if (values.every((value) => /^[\w.-]+=/.test(value))) {
     const options = values.map((value) => `--${name} ${plainWord(value)}`)

@@ -176,7 +176,7 @@ async function planSchemas(
   if (registry === null) {
     throw new UserError(
       'the file declares schemas, but the cluster has no known schema registry\n' +
-'Specify one with --registry URL.',
+        'Specify one with --registry URL.',
     )
   }
   const plan = new SchemaPlan(registry)

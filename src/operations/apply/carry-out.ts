@@ -165,7 +165,7 @@ async function changeReplicas(
     if (clock.monotonic() > deadline) {
       throw new ClusterError(
         `replica reassignment did not finish within ${copiesTimeoutMs / 1000} s, and continues ` +
-'in the background',
+          'in the background',
       )
     }
     await pause(clock, pollMs)

@@ -104,9 +104,10 @@ function faultsOf(
     faults.push({ path: replicas.path, message })
   }
   if (now !== undefined && partitions !== null && partitions.value < now.partitions && !recreate) {
-    const message = `topic ${name} has ${now.partitions} partitions, and Kafka cannot remove partitions; ` +
-'use --recreate to delete the topic and its records and recreate it with ' +
-`${partitions.value}`
+    const message =
+      `topic ${name} has ${now.partitions} partitions, and Kafka cannot remove partitions; ` +
+      'use --recreate to delete the topic and its records and recreate it with ' +
+      `${partitions.value}`
     faults.push({ path: partitions.path, message })
   }
   const policy = 'cleanup.policy'

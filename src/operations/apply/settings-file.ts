@@ -105,7 +105,10 @@ function quotaOf(item: Content, path: Path, { fault }: Faults): EntityQuotas | n
   const types = entityTypes.filter((type) => type in item)
   const isEntity = quotaEntities.some((each) => each.join() === types.join())
   if (!isEntity || types.some((type) => item[type] !== null && !isText(item[type]))) {
-    fault(path, 'a quota must specify a user, a client-id, both, or an ip; use null for the default')
+    fault(
+      path,
+      'a quota must specify a user, a client-id, both, or an ip; use null for the default',
+    )
     return null
   }
   const quotas = Object.entries(item).filter(([name]) => !(types as string[]).includes(name))
@@ -161,7 +164,10 @@ function loginsOf(user: string, given: unknown, { fault }: Faults): Login[] {
   if (mechanisms.every((each) => known.includes(each))) {
     return mechanisms.map((mechanism) => ({ user, mechanism }))
   }
-  fault(['users', user], `a user must be a list of mechanisms (${known.join(' and ')}), without a password`)
+  fault(
+    ['users', user],
+    `a user must be a list of mechanisms (${known.join(' and ')}), without a password`,
+  )
   return []
 }
 

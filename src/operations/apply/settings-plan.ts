@@ -51,7 +51,10 @@ export async function planSettings(
   // ACLs come last, because they may take rights from the user.
   const presentAcls = acls.length === 0 ? [] : await readAcls(cluster)
   if (presentAcls === null) {
-    faults.push({ path: ['acls'], message: 'the cluster has no authorizer, so it does not support ACLs' })
+    faults.push({
+      path: ['acls'],
+      message: 'the cluster has no authorizer, so it does not support ACLs',
+    })
   }
   const change = presentAcls && aclChange(cluster, { wanted: acls, present: presentAcls })
   if (change) changes.push(change)

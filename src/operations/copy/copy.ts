@@ -126,7 +126,7 @@ async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
     journals.source.ignore()
     reporter.warn(
       `not authorized to read ${journalTopic} on ${sides.source.name}: records that were ` +
-'copied to that cluster will be copied back',
+        'copied to that cluster will be copied back',
     )
   })
   const topicOptions = {
@@ -171,7 +171,7 @@ async function confirmPlan(
   if (isConfirmed === null) {
     throw new UserError(
       `nothing was copied, because changing ${sides.target.name} requires confirmation\n` +
-'Add --yes to run without a terminal.',
+        'Add --yes to run without a terminal.',
     )
   }
   if (!isConfirmed) reporter.info('nothing was copied')
@@ -209,14 +209,17 @@ async function usesTransactions({ sides: { target }, isSample, options, reporter
       ? `you need WRITE permission on transactional IDs that start with ${transactionalIdPrefix}`
       : refusal.error === 'REQUEST_TIMED_OUT'
         ? 'no transaction coordinator is available; check that the cluster has at least ' +
-'transaction.state.log.replication.factor brokers'
+          'transaction.state.log.replication.factor brokers'
         : terminalText(refusal.message)
   const text = `${target.name} rejected the transaction (${reason})`
   const risk = 'records may be duplicated after a failure, or if two copies run concurrently'
   if (!isSample) {
-    throw new UserError(`${text}, so nothing was copied\nYou can use --no-transactions, but ${risk}.`, {
-      cause: refusal,
-    })
+    throw new UserError(
+      `${text}, so nothing was copied\nYou can use --no-transactions, but ${risk}.`,
+      {
+        cause: refusal,
+      },
+    )
   }
   reporter.warn(`${text}: ${risk}`)
   return false

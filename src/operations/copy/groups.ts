@@ -113,14 +113,15 @@ type Outcome = {
 }
 
 const remarks = {
-  further: ({ target }: Sides) => `is further ahead in ${target.name}, so its offsets there are kept`,
+  further: ({ target }: Sides) =>
+    `is further ahead in ${target.name}, so its offsets there are kept`,
   held: ({ target }: Sides) =>
     `has not yet read records that exist only in ${target.name}, so it will receive some ` +
-'copied records again',
+    'copied records again',
   mixed: () => 'will receive some records again, because their order differs from the source',
   ahead: ({ source }: Sides) =>
     `has read records in ${source.name} that have not been copied yet; the next copy will ` +
-'advance its offsets',
+    'advance its offsets',
 }
 
 /** The groups that a plan promises to move. */

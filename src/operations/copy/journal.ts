@@ -145,7 +145,7 @@ export class Journal {
       if (step === null && value.forget !== true) {
         throw new UserError(
           `offset ${run.offset()} of ${journalTopic} in ${name} was not written by this release ` +
-'of jackdaw copy, so the progress of earlier copies is unknown',
+            'of jackdaw copy, so the progress of earlier copies is unknown',
         )
       }
       visit(text(keyStart, keyEnd), step)

@@ -50,9 +50,7 @@ function changeLines(
       ? [`register in ${place} any missing schemas that the records use`]
       : []),
     ...topics.flatMap(topicLines),
-    ...(createsJournal
-      ? [`create the topic ${journalTopic}, which tracks copy progress`]
-      : []),
+    ...(createsJournal ? [`create the topic ${journalTopic}, which tracks copy progress`] : []),
     ...(groups === null ? [] : groupLines(sides, groups)),
     ...settings.changes.flatMap(({ lines }) => lines),
   ]
@@ -103,7 +101,9 @@ function leftOutLines(
     ...skipped.map(
       (name) => `the topic ${name}, which looks internal; specify it by name to copy it`,
     ),
-    ...active.map(({ id }) => `the offsets of group ${id}, which has active members in ${target.name}`),
+    ...active.map(
+      ({ id }) => `the offsets of group ${id}, which has active members in ${target.name}`,
+    ),
     ...(groups?.problems ?? []),
     ...settings.leftOut,
   ]

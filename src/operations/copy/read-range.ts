@@ -31,7 +31,10 @@ export function consumerOf(cluster: Cluster): Consumer {
 }
 
 export const silenceError = (topic: string): KafkaError =>
-  new KafkaError('REQUEST_TIMED_OUT', `received no records from ${topic} for ${silenceMsMax / 1000} s`)
+  new KafkaError(
+    'REQUEST_TIMED_OUT',
+    `received no records from ${topic} for ${silenceMsMax / 1000} s`,
+  )
 
 /** Calls `visit` at each record, until it returns false. */
 export async function readRange(

@@ -121,7 +121,7 @@ async function planExisting(
   if (has < needs && !isLinked && offsets > 0n) {
     throw new UserError(
       `${topicText(target, name)} has ${has} partitions, but the copy needs ${needs}\n` +
-'Use --as NAME to copy into a new topic.',
+        'Use --as NAME to copy into a new topic.',
     )
   }
   const ownValue = (config: string) => own.find((each) => each.name === config)?.value ?? ''
@@ -194,6 +194,9 @@ function awaitTopic({ cluster }: Side, name: string, count: number): Promise<Top
     await cluster.metadata([name])
     const cached = cluster.cache.topics.get(name)?.partitions.length ?? 0
     if (Math.min(topic.partitions.length, cached) >= count) return topic
-    throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `not all partitions of ${name} are available yet`)
+    throw new KafkaError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+      `not all partitions of ${name} are available yet`,
+    )
   })
 }

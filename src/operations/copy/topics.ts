@@ -135,7 +135,7 @@ export async function planTopic(
   } else if (link !== null && journals.target.hasNamesake(link)) {
     warnings.push(
       `${origin.name} was deleted and recreated in ${source.name}: the new records are ` +
-'appended after those of the old topic',
+        'appended after those of the old topic',
     )
   }
   return { ...plan, warnings }
@@ -159,8 +159,8 @@ async function ensureNoLoss(
       if (end >= reached) continue
       throw new UserError(
         `${topic.name}-${partition} of ${side.name} ends at offset ${end}, but an earlier copy ` +
-`reached ${reached}: it was rolled back or lost records\n` +
-'Use --again to copy the topic from the beginning.',
+          `reached ${reached}: it was rolled back or lost records\n` +
+          'Use --again to copy the topic from the beginning.',
       )
     }
   }
@@ -180,8 +180,8 @@ function warningsOfOrder(
   if (older > 0n && target.valueOf('cleanup.policy').includes('compact')) {
     throw new UserError(
       `an earlier run copied newer records of ${origin.name}, and compaction would replace ` +
-'them with these older ones\n' +
-'Use --again to copy both, or --as NAME to copy into a new topic.',
+        'them with these older ones\n' +
+        'Use --again to copy both, or --as NAME to copy into a new topic.',
     )
   }
   const deleted = offsetsIn(
@@ -192,7 +192,8 @@ function warningsOfOrder(
   )
   const upTo = (count: bigint) => `up to ${plural(count, 'record')} of ${origin.name}`
   const warnings: string[] = []
-  if (older > 0n) warnings.push(`${upTo(older)} will be appended after newer records from an earlier copy`)
+  if (older > 0n)
+    warnings.push(`${upTo(older)} will be appended after newer records from an earlier copy`)
   if (deleted > 0n && from === undefined && last === undefined) {
     warnings.push(
       `since the last copy, the source has deleted ${upTo(deleted)} that were not copied`,
@@ -209,8 +210,10 @@ async function warningsOfTarget(
 ): Promise<string[]> {
   if (ranges.length === 0) return []
   if (target.valueOf('message.timestamp.type') === 'LogAppendTime') {
-    return [`${name} of ${side.name} uses LogAppendTime: the records will be timestamped with the ` +
-'time of the copy']
+    return [
+      `${name} of ${side.name} uses LogAppendTime: the records will be timestamped with the ` +
+        'time of the copy',
+    ]
   }
   const retentionMs = Number(target.valueOf('retention.ms') || -1)
   if (keeps || retentionMs < 0 || !target.valueOf('cleanup.policy').includes('delete')) return []

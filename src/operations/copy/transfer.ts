@@ -63,7 +63,7 @@ export async function transfer(
       if (topic.target.offsets > 0n && (await writer.followsAbort())) {
         reporter.warn(
           `${topic.name} contains aborted records from an earlier copy: only consumers with ` +
-'isolation.level=read_committed skip them',
+            'isolation.level=read_committed skip them',
         )
       }
       await writer.fence()
@@ -171,7 +171,7 @@ function ensureSame({ cluster, name: side }: Side, { name, topicId }: TopicDescr
 const fencedError = ({ name }: ReadyTopic, cause: unknown): UserError =>
   new UserError(
     `another copy took over ${name}, or this one stalled until its transaction timed out. ` +
-'No record was copied twice.',
+      'No record was copied twice.',
     { cause },
   )
 

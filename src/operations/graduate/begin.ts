@@ -94,7 +94,9 @@ export async function begin(
     const notes = [
       ...plan.notes,
       ...copyNotes(topics, plan),
-      ...hidden.map((name) => `the new nodes will not inherit ${name} unless their properties files set it`),
+      ...hidden.map(
+        (name) => `the new nodes will not inherit ${name} unless their properties files set it`,
+      ),
     ]
     for (const note of notes) beginning.reporter.warn(note)
 
@@ -196,7 +198,8 @@ async function clusterFaults(
   const known = [...ids, ...plan.nodes.map(({ id }) => id)]
   const replicas = topics.flatMap(({ partitions }) => partitions.flatMap((each) => each.replicas))
   for (const id of new Set(replicas)) {
-    if (!known.includes(id)) faults.push(`broker ${id} still hosts replicas; add its properties file to --to`)
+    if (!known.includes(id))
+      faults.push(`broker ${id} still hosts replicas; add its properties file to --to`)
   }
   return faults
 }

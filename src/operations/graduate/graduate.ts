@@ -49,7 +49,9 @@ export async function migrate<Interruption>(
 ): Promise<'done' | 'unconfirmed' | Interruption> {
   const { host, home } = local
   if (brokerIds(host, home).length === 0) {
-    throw new ClusterError(`there is no cluster in ${home.root}\nRun "jackdaw start" to create one.`)
+    throw new ClusterError(
+      `there is no cluster in ${home.root}\nRun "jackdaw start" to create one.`,
+    )
   }
   const lock = lockMove(local)
   try {
@@ -66,7 +68,9 @@ function lockMove({ host, home }: LocalCluster) {
     return host.disk.lock(graduationPath(home))
   } catch (error) {
     if (!(error instanceof DirectoryLocked)) throw error
-    throw new ClusterError(`another "jackdaw graduate" is already migrating the cluster in ${home.root}`)
+    throw new ClusterError(
+      `another "jackdaw graduate" is already migrating the cluster in ${home.root}`,
+    )
   }
 }
 
@@ -128,12 +132,17 @@ async function noteFor(
         reporter,
       })
     }
-    const first = from || back ? 'the cluster is local, and no migration is in progress' : 'specify the new nodes'
+    const first =
+      from || back
+        ? 'the cluster is local, and no migration is in progress'
+        : 'specify the new nodes'
     throw new ClusterError(`${first}: jackdaw graduate --to FILE…\n${sampleFile}`)
   }
   if (!from) assertNotGone(host, home)
   if (secure && !note.hasTls) {
-    throw new ClusterError('--secure can only be set when a migration starts\nRun "jackdaw graduate --back" first.')
+    throw new ClusterError(
+      '--secure can only be set when a migration starts\nRun "jackdaw graduate --back" first.',
+    )
   }
   if (to !== undefined) assertSameFiles(local, note, to)
   if (note.phase === 'gone') {
@@ -169,7 +178,7 @@ function assertSameFiles(
   if (files.length === nodes.length && files.every(isKnown)) return
   throw new ClusterError(
     'the migration was started with different files, or they have changed since\n' +
-'Run "jackdaw graduate" to resume it, or "jackdaw graduate --back" to start over.',
+      'Run "jackdaw graduate" to resume it, or "jackdaw graduate --back" to start over.',
   )
 }
 
@@ -178,7 +187,9 @@ async function assertAnswers(local: LocalCluster, note: Graduation): Promise<voi
   try {
     const { clusterId } = await describeCluster(cluster)
     if (clusterId === note.clusterId) return
-    throw new ClusterError(`a different cluster (${clusterId}) is now running on ${addressesOf(note)}`)
+    throw new ClusterError(
+      `a different cluster (${clusterId}) is now running on ${addressesOf(note)}`,
+    )
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     throw new ClusterError(`the cluster on ${addressesOf(note)} is unreachable\nStart it first.`)

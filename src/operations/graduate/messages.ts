@@ -21,10 +21,10 @@ export function openedText({ opened, hasTls }: Graduation): string | null {
   const open = isOuter ? 'Other machines can reach these ports until the migration ends. ' : ''
   const who = hasTls
     ? 'They use TLS, and only accept nodes with the certificate from the properties files of ' +
-'the new nodes.'
+      'the new nodes.'
     : 'They have no TLS or authentication: anyone who can reach them can read and change ' +
-'everything.\n' +
-'To prevent that, run "jackdaw graduate --back", then start again with --secure.'
+      'everything.\n' +
+      'To prevent that, run "jackdaw graduate --back", then start again with --secure.'
   return `${lines.join('\n')}\n${open}${who}`
 }
 

@@ -248,8 +248,8 @@ export class Mover {
     if (totalBytes - copiedBytes > usableBytes) {
       throw new ClusterError(
         `${sizeText(totalBytes - copiedBytes)} left to copy, but only ${sizeText(usableBytes)} ` +
-`free on ${this.#destination}\n` +
-'Free up disk space there, then run "jackdaw graduate" to resume.',
+          `free on ${this.#destination}\n` +
+          'Free up disk space there, then run "jackdaw graduate" to resume.',
       )
     }
     const sizes = `${sizeText(copiedBytes)} of ${sizeText(totalBytes)}`
@@ -290,7 +290,7 @@ export class Mover {
     }
     this.#report.say(
       `Nothing is final yet. Run "jackdaw graduate --yes" to remove ${old}, or "jackdaw ` +
-'graduate --back" to roll back.',
+        'graduate --back" to roll back.',
     )
     return false
   }
@@ -376,6 +376,8 @@ export class Mover {
 export function obstacleOf(error: KafkaError): string {
   if (error.error !== 'REQUEST_TIMED_OUT') return error.message
   const cause = error.cause instanceof KafkaError ? ` (${error.cause.message})` : ''
-  return `the cluster is unreachable${cause}. Check that all nodes are running and can reach ` +
-'each other.'
+  return (
+    `the cluster is unreachable${cause}. Check that all nodes are running and can reach ` +
+    'each other.'
+  )
 }

@@ -46,6 +46,6 @@ function neededListener(broker: BrokerProcess, name: string): NodeListener {
   const fault = broker.remote?.fault ?? 'it is not open'
   throw new ClusterError(
     `broker ${broker.id} needs its listener ${name}: ${fault}\n` +
-'Once it can open the listener, run "jackdaw graduate" to resume.',
+      'Once it can open the listener, run "jackdaw graduate" to resume.',
   )
 }

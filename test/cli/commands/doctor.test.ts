@@ -124,7 +124,6 @@ test('doctor reports a host name with two addresses if only one answers', async 
   expect(findings.at(-1)).toEqual({
     verdict: 'bad',
     text: `localhost resolves to ::1 and 127.0.0.1, but [::1]:${port} is unreachable`,
-    advice:
-      'a client that tries only that address will fail; use 127.0.0.1 instead of localhost',
+    advice: 'a client that tries only that address will fail; use 127.0.0.1 instead of localhost',
   })
 })

@@ -81,7 +81,9 @@ test('schemas of all types are registered, listed and shown', async () => {
     [json, 'views-value'],
   ] as const) {
     const registered = await run((machine) => registerSchema(machine, file, { subject: to }))
-    expect(registered.out).toMatch(new RegExp(`^already registered under ${to} as version 1, with id \\d\\n$`))
+    expect(registered.out).toMatch(
+      new RegExp(`^already registered under ${to} as version 1, with id \\d\\n$`),
+    )
   }
   expect((await run((machine) => listSchemas(machine, {}))).out).toBe(`\
 SUBJECT       TYPE      VERSIONS  COMPATIBILITY

@@ -7,6 +7,8 @@ test.each([{ port: '9092' }, { restart: true }])(
   'start --attached refuses %j, which it does not support',
   async (options) => {
     const at = context(scriptedMachine(), {})
-    await expect(startAttached(at, options, [])).rejects.toThrow(/^--attached cannot be used with broker IDs, /)
+    await expect(startAttached(at, options, [])).rejects.toThrow(
+      /^--attached cannot be used with broker IDs, /,
+    )
   },
 )

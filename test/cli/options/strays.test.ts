@@ -91,7 +91,10 @@ test.each([
     hint: '--from-beginning takes no value',
   },
 ])('`$line` gets a hint at a terminal: $hint', async ({ line, word, hint }) => {
-  await expect(refusalOf(line)).resolves.toMatchObject({ message: `unexpected argument ${word}`, hint })
+  await expect(refusalOf(line)).resolves.toMatchObject({
+    message: `unexpected argument ${word}`,
+    hint,
+  })
 })
 
 test.each(['console-consumer --topic t --from-beginning=false', 'groups --list=x'])(

@@ -117,7 +117,10 @@ test.each([
   [{ command: 'kill' }, 'the command requires "brokers", such as [2]'],
   [{ command: 'produce', topic: 'a', records: [{ valeu: 1 }] }, 'a record has no field "valeu"'],
   [{ command: 'hits', failure: 70 }, 'there is no failure 70'],
-  [{ command: 'reset' }, 'unknown command "reset"; expected one of checkpoint, rollback, createTopics'],
+  [
+    { command: 'reset' },
+    'unknown command "reset"; expected one of checkpoint, rollback, createTopics',
+  ],
 ])('%j gets a reason', async (request, reason) => {
   const { error } = await ask(request)
   expect(error).toContain(reason)

@@ -63,7 +63,8 @@ describe('in a home of its own', () => {
     expect(await sh('jackdaw reset < /dev/null')).toEqual({
       code: 1,
       stdout: '',
-      stderr: 'jackdaw reset: removing all topics and groups requires confirmation\nAdd --yes to run without a terminal.\n',
+      stderr:
+        'jackdaw reset: removing all topics and groups requires confirmation\nAdd --yes to run without a terminal.\n',
     })
     expect((await sh('topics --list')).stdout).toBe('t\n')
 

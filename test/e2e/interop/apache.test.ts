@@ -80,7 +80,9 @@ describe.skipIf(!had.ok)(`with Apache Kafka${missing}`, () => {
       }
       writeFileSync(file, JSON.stringify({ topics: more }))
       const refused = await sh(`jackdaw apply ${file} ${server}`)
-      expect(refused.stderr).toBe(`jackdaw apply: ${file}:1: topic wrong: Unknown topic config name: x\n`)
+      expect(refused.stderr).toBe(
+        `jackdaw apply: ${file}:1: topic wrong: Unknown topic config name: x\n`,
+      )
       writeFileSync(file, JSON.stringify({ topics: { filed: more.filed } }))
       const pruned = await sh(`jackdaw apply ${file} --prune ${server}`)
       expect(pruned.stdout).toBe(

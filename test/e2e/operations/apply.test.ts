@@ -294,5 +294,5 @@ test('run --apply exits with 125 if the file has an error', async () => {
   file('missing-key.yaml', 'orders: 1')
   const { code, stderr } = await session.sh('jackdaw run --apply missing-key.yaml -- true')
   expect(code).toBe(125)
-  expect(stderr).toBe('jackdaw start: missing-key.yaml:1: the file has no "topics" key\n')
+  expect(stderr).toBe('jackdaw run: missing-key.yaml:1: the file has no "topics" key\n')
 })

@@ -443,7 +443,10 @@ test('only the groups of the plan are moved', async () => {
   const held = { api: 'Produce', topic: 'planned', error: 'NOT_ENOUGH_REPLICAS' }
   const { finished } = await withFault(staging, held, async () => {
     const running = session.start(shell('exec jackdaw copy planned --to-cluster staging --yes'))
-    await running.outputs((text) => text.includes('group leaving, which has active members'), 60_000)
+    await running.outputs(
+      (text) => text.includes('group leaving, which has active members'),
+      60_000,
+    )
     await member.close()
     await setOffset(here, 'late', 'planned', 6n)
     return running
@@ -520,7 +523,10 @@ test('older records follow after an earlier slice, unless compaction would keep 
   expect(await read(there, 'slices')).toEqual(['4', '5', '0', '1', '2', '3'])
   await copy('slices --to-cluster staging --last 2 --as table')
   const refused = await sh('jackdaw copy slices --to-cluster staging --as table --yes')
-  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('--again to copy both') })
+  expect(refused).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('--again to copy both'),
+  })
   await copy('slices --to-cluster staging --as table --again')
   expect(await read(there, 'table')).toEqual(['4', '5', ...numbers(0, 6)])
 })

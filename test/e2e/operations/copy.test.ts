@@ -206,7 +206,10 @@ test.each([
   ['jackdaw copy orders --from-cluster stagin', /did you mean staging\?/],
   ['jackdaw copy orders --from-cluster staging --last soon', /10m/],
   ['jackdaw copy orders --from-cluster staging --last 1h --to now', /--last/],
-  ['jackdaw copy orders --from-bootstrap-server 127.0.0.1:1', /nothing is listening on 127\.0\.0\.1:1/],
+  [
+    'jackdaw copy orders --from-bootstrap-server 127.0.0.1:1',
+    /nothing is listening on 127\.0\.0\.1:1/,
+  ],
 ])('%s fails with an explanation', { timeout }, async (line, words) => {
   const { code, stderr } = await session.sh(line)
   expect(code).toBe(1)

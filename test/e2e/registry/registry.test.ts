@@ -186,7 +186,9 @@ test('jackdaw schemas registers a file, and refuses one that breaks readers', as
       write('broken.avsc', { ...order, fields: [...order.fields, price] }),
     ]
     const registered = await schemas('register', first, ...subject, '--registry', url)
-    expect(registered.stdout.toString()).toMatch(/^already registered under files-value as version 1, with id \d+\n$/)
+    expect(registered.stdout.toString()).toMatch(
+      /^already registered under files-value as version 1, with id \d+\n$/,
+    )
     const checked = await schemas('--registry', url, 'check', broken, ...subject)
     expect(checked.code).toBe(1)
     expect(checked.stdout.toString()).toContain('version 1: Field `price` has no default')

@@ -64,9 +64,13 @@ test('the owner creates, lists and removes users, and nobody else can read the p
   expect(again.stderr.toString()).toBe('jackdaw user: user bob does not exist\n')
   const nowhere = ['user', 'add', 'bob', '--password-file', '/nonexistent']
   const unread = await run(jackdawCommand('jackdaw', nowhere, env)!)
-  expect(unread.stderr.toString()).toMatch(/^jackdaw user: cannot read the password: .*\/nonexistent/)
+  expect(unread.stderr.toString()).toMatch(
+    /^jackdaw user: cannot read the password: .*\/nonexistent/,
+  )
   const unnamed = await run(jackdawCommand('jackdaw', ['client-config', 'alice'], env)!)
-  expect(unnamed.stderr.toString()).toMatch(/^jackdaw client-config: --for is required\nSpecify the client: java, librdkafka,/)
+  expect(unnamed.stderr.toString()).toMatch(
+    /^jackdaw client-config: --for is required\nSpecify the client: java, librdkafka,/,
+  )
   for (const name of ['security', 'data', 'broker-1.properties']) {
     expect(statSync(join(home, name)).mode & 0o77, name).toBe(0)
   }
@@ -337,7 +341,9 @@ test('client-config warns if others can read the file that it writes', async () 
     })
     return stderr.toString()
   }
-  expect(await written('others.env')).toMatch(/^jackdaw: this file contains the password and is readable by other users/)
+  expect(await written('others.env')).toMatch(
+    /^jackdaw: this file contains the password and is readable by other users/,
+  )
   writeFileSync(join(home, 'own.env'), '', { mode: 0o600 })
   expect(await written('own.env')).toBe('')
 })

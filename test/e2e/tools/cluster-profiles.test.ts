@@ -101,7 +101,10 @@ test('--cluster gives every tool the address and the settings', async () => {
 }, 120_000)
 
 test.each([
-  ['topics --list --cluster near --bootstrap-server 127.0.0.1:1', /--cluster \S+ cannot be used with --/],
+  [
+    'topics --list --cluster near --bootstrap-server 127.0.0.1:1',
+    /--cluster \S+ cannot be used with --/,
+  ],
   [
     'jackdaw features --cluster near --bootstrap-server 127.0.0.1:1 describe',
     /--cluster \S+ cannot be used with --/,

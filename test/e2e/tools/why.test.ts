@@ -323,7 +323,9 @@ describe('three brokers', () => {
     const sent = producer.send({ topic: 'closed', messages: [{ value: 'a' }] })
     await expect(sent).rejects.toThrow()
     const { text, command } = await firstCause('closed', 'refused')
-    expect(text).toBe('The broker refuses shop: User:ANONYMOUS is not authorized to write to closed.')
+    expect(text).toBe(
+      'The broker refuses shop: User:ANONYMOUS is not authorized to write to closed.',
+    )
     expect(command).toBe(
       'jackdaw acls --add --allow-principal User:ANONYMOUS --operation write --topic closed',
     )

@@ -99,7 +99,10 @@ test('records are texts, JSON or bytes, as "jackdaw consume" prints them', () =>
 })
 
 test.each([
-  { text: 'topics:\nbrokers: 3\n', told: ['2: "brokers" must be a mapping with one key per configuration'] },
+  {
+    text: 'topics:\nbrokers: 3\n',
+    told: ['2: "brokers" must be a mapping with one key per configuration'],
+  },
   { text: 'topics:\nacls: {a: 1}\n', told: ['2: "acls" must be a list of mappings'] },
   {
     text: 'topics:\nquotas:\n- {user: a, ip: b}\n- {user: a, producer_byte_rate: much}\n',
@@ -118,7 +121,9 @@ test.each([
   },
   {
     text: 'topics:\nusers: {ann: secret}\n',
-    told: ['2: a user must be a list of mechanisms (SCRAM-SHA-256 and SCRAM-SHA-512), without a password'],
+    told: [
+      '2: a user must be a list of mechanisms (SCRAM-SHA-256 and SCRAM-SHA-512), without a password',
+    ],
   },
   { text: '', told: ['1: the file has no "topics" key'] },
   { text: 'topic:\n  a: 1\n', told: ['1: the file has no "topics" key'] },

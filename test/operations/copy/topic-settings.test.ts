@@ -10,7 +10,7 @@ test.each([
   ['retention.ms', '604800000', 'STATIC_BROKER_CONFIG', false, "Kafka's default"],
   ['segment.bytes', '1', 'DEFAULT_CONFIG', false, 'a default of that release'],
   ['min.insync.replicas', '2', own, false, 'more replicas than there are brokers here'],
-  ['message.timestamp.type', 'LogAppendTime', own, false, "it would overwrite record timestamps"],
+  ['message.timestamp.type', 'LogAppendTime', own, false, 'it would overwrite record timestamps'],
   ['message.timestamp.before.max.ms', '1000', own, false, 'it would reject old records'],
   ['confluent.tier.enable', 'true', own, false, 'another distribution has it'],
 ] as [string, string, ConfigSource, boolean, string][])(

@@ -77,14 +77,15 @@ export async function addBroker(context: Context): Promise<void> {
     const { voters, changed } = await settleVoters(cluster, {
       controllers: controllersOf(context),
     })
-    if (changed) machine.stdout.write(`brokers ${voters.join(', ')} are the voters of the metadata quorum\n`)
+    if (changed)
+      machine.stdout.write(`brokers ${voters.join(', ')} are the voters of the metadata quorum\n`)
     const { nodes } = await describeCluster(cluster)
     const brokers = nodes.map((node) => node.id)
     machine.stderr.write(
       `new topics and partitions can use broker ${id} immediately; existing partitions stay ` +
-'where they are until you reassign them. To generate a plan, run:\n' +
-`${machine.commands.of('reassign-partitions')} --generate --topics-to-move-json-file ` +
-`FILE --broker-list ${brokers.join(',')}\n`,
+        'where they are until you reassign them. To generate a plan, run:\n' +
+        `${machine.commands.of('reassign-partitions')} --generate --topics-to-move-json-file ` +
+        `FILE --broker-list ${brokers.join(',')}\n`,
     )
     machine.stderr.write(planCopies(context, moreCopies(await describeAll(cluster), brokers)))
   } finally {
@@ -107,7 +108,8 @@ export async function removeBroker(context: Context, named: string): Promise<voi
       controllers: controllersOf(context),
       leaving: id,
     })
-    if (changed) machine.stdout.write(`brokers ${voters.join(', ')} are the voters of the metadata quorum\n`)
+    if (changed)
+      machine.stdout.write(`brokers ${voters.join(', ')} are the voters of the metadata quorum\n`)
     await withHome(host, home, () => stopBrokers(host, home, [id]))
     await unregisterBroker(cluster, id)
   } finally {
@@ -173,7 +175,7 @@ export function replacements(
       if (leader === null) {
         throw new ClusterError(
           `${name}-${partition} has no leader, so its records cannot be moved off broker ${id}\n` +
-'Start the broker first, or delete the topic.',
+            'Start the broker first, or delete the topic.',
         )
       }
       const free = others.filter((each) => !replicas.includes(each))
@@ -184,7 +186,7 @@ export function replacements(
       if (least === undefined) {
         throw new ClusterError(
           `${name}-${partition} has a replica on every broker: without broker ${id}, there are ` +
-`too few brokers for ${replicas.length} replicas`,
+            `too few brokers for ${replicas.length} replicas`,
         )
       }
       load.set(least, load.get(least)! + 1)
@@ -235,6 +237,8 @@ export function planCopies({ host, home, machine }: Context, moves: readonly Mov
   const names = [...new Set(moves.map(({ topic }) => topic))].join(' and ')
   const copies = Math.max(...moves.map(({ replicas }) => replicas.length))
   const command = machine.commands.of('reassign-partitions')
-  return `${names} can now have ${copies} replicas: ${command} --execute ` +
-`--reassignment-json-file ${shellWord(path)}\n`
+  return (
+    `${names} can now have ${copies} replicas: ${command} --execute ` +
+    `--reassignment-json-file ${shellWord(path)}\n`
+  )
 }

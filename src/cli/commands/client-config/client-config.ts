@@ -9,7 +9,8 @@ export function clientConfig(
   { for: client }: { for?: string },
 ): void {
   const known = Object.keys(clientConfigs).join(', ')
-  if (client === undefined) throw new ClusterError(`--for is required\nSpecify the client: ${known}.`)
+  if (client === undefined)
+    throw new ClusterError(`--for is required\nSpecify the client: ${known}.`)
   if (!Object.hasOwn(clientConfigs, client)) {
     throw new ClusterError(`--for must be ${known}, not "${client}"`)
   }
@@ -17,7 +18,7 @@ export function clientConfig(
   if (machine.stdout.isFile && !isPrivateFile(standardOutput)) {
     machine.stderr.write(
       'jackdaw: this file contains the password and is readable by other users; run chmod ' +
-'600 FILE\n',
+        '600 FILE\n',
     )
   }
 }

@@ -111,7 +111,7 @@ export function addCluster(
   if (clusters.has(name) && !replace) {
     throw refused(
       `cluster ${name} already exists, at ${clusters.get(name)!.addresses}\n` +
-'Use --replace to overwrite it.',
+        'Use --replace to overwrite it.',
     )
   }
   const settings = new Map([
@@ -120,9 +120,7 @@ export function addCluster(
   ])
   const address = addresses ?? settings.get('bootstrap.servers')
   if (address === undefined) {
-    throw refused(
-      'no address specified\nPass HOST:PORT, or a file that sets bootstrap.servers.',
-    )
+    throw refused('no address specified\nPass HOST:PORT, or a file that sets bootstrap.servers.')
   }
   parseAddresses(address)
   settings.delete('bootstrap.servers')

@@ -110,7 +110,7 @@ function chooseTopic(
   if ((as ?? topic) === journalTopic) {
     throw refused(
       `${journalTopic} is reserved for tracking copy progress\n` +
-'Use --as NAME to copy it under another name.',
+        'Use --as NAME to copy it under another name.',
     )
   }
   return topic === undefined ? null : { topic, name: as ?? topic }

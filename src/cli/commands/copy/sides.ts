@@ -37,8 +37,8 @@ export function clustersOf(
   if (from !== null || to !== null) return { from, to }
   throw refused(
     'no source cluster specified\n' +
-'Pass --from-cluster NAME (see "jackdaw clusters") or --from-bootstrap-server ' +
-'HOST:PORT. To copy from the local cluster, pass --to-cluster NAME.',
+      'Pass --from-cluster NAME (see "jackdaw clusters") or --from-bootstrap-server ' +
+      'HOST:PORT. To copy from the local cluster, pass --to-cluster NAME.',
   )
 }
 

@@ -13,8 +13,7 @@ export type SliceOptions = {
 export function sliceOf({ last, from, to }: SliceOptions, now: number): Slice {
   if (last === undefined) return { from: boundary('from', from, now), to: boundary('to', to, now) }
   const other = from === undefined ? to : from
-  if (other !== undefined)
-    throw refused('--last cannot be used with --from or --to')
+  if (other !== undefined) throw refused('--last cannot be used with --from or --to')
   if (/^\d{1,9}$/.test(last)) return { last: Number(last) }
   const moment = parseMoment(last, now)
   if (moment !== null) return { from: moment }

@@ -37,7 +37,10 @@ export async function deliveries(
   for (const text of found.missing) machine.stderr.write(`${text}\n`)
   if (!found.isKnown) hint('To see how many records are outstanding', ['lag', group])
   else if (!json && found.givenUpCount > 0 && machine.stderr.isTerminal) {
-    hint('To print the archived records, or send them to a dead-letter topic with --send-to TOPIC', ['given-up', group])
+    hint(
+      'To print the archived records, or send them to a dead-letter topic with --send-to TOPIC',
+      ['given-up', group],
+    )
   }
   return found.isKnown ? 0 : 2
 }

@@ -121,8 +121,8 @@ async function findLocalLogins(machine: Machine, home: string | undefined): Prom
   if (addresses.length > 0) return parseBootstrap(addresses.join(','))
   throw new ClusterError(
     'no address specified\n' +
-'Run "jackdaw doctor HOST:PORT --command-config FILE", or set bootstrap.servers in the ' +
-'file.',
+      'Run "jackdaw doctor HOST:PORT --command-config FILE", or set bootstrap.servers in the ' +
+      'file.',
   )
 }
 

@@ -50,7 +50,11 @@ export async function* examineLogin(
     })
   const opened = await attempt(() => open())
   if (!opened.ok) {
-    yield bad(`${where} does not respond to this client`, opened.why, adviceFor(opened.why, protocol))
+    yield bad(
+      `${where} does not respond to this client`,
+      opened.why,
+      adviceFor(opened.why, protocol),
+    )
     return
   }
   yield good(`${where} speaks Kafka's protocol`)
@@ -69,7 +73,10 @@ export async function* examineLogin(
     if (!mechanisms.includes(mechanism)) {
       const offered = mechanisms.join(', ')
       yield offered === ''
-        ? bad(`${where} does not require authentication`, 'the client needs a different security.protocol')
+        ? bad(
+            `${where} does not require authentication`,
+            'the client needs a different security.protocol',
+          )
         : bad(`${where} does not support ${mechanism}`, `set sasl.mechanism to ${offered}`)
       return
     }

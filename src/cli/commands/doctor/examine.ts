@@ -53,8 +53,9 @@ async function* findDeadEnds(
     yield {
       verdict: 'bad',
       text: `${host} resolves to ${all.join(' and ')}, but ${its} is unreachable`,
-      advice: 'a client that tries only that address will fail; use ' +
-`${all.find((other) => other !== each)} instead of ${host}`,
+      advice:
+        'a client that tries only that address will fail; use ' +
+        `${all.find((other) => other !== each)} instead of ${host}`,
     }
   }
 }
@@ -106,8 +107,9 @@ async function identifyStranger(address: Address, bytes: Uint8Array | null): Pro
     return {
       verdict: 'bad',
       text,
-      advice: `it speaks TLS${of}: clients need security.protocol=SSL or SASL_SSL, or a listener ` +
-'without TLS. Use --command-config to test your client settings',
+      advice:
+        `it speaks TLS${of}: clients need security.protocol=SSL or SASL_SSL, or a listener ` +
+        'without TLS. Use --command-config to test your client settings',
     }
   }
   return {
@@ -116,7 +118,7 @@ async function identifyStranger(address: Address, bytes: Uint8Array | null): Pro
     advice:
       bytes === null
         ? 'it does not respond, or closes the connection: is this the port of a controller or ' +
-'another service?'
+          'another service?'
         : 'it speaks another protocol: is this the right port?',
   }
 }
@@ -164,7 +166,7 @@ async function* cluster(address: Address, known: ReadonlySet<string>): AsyncGene
       text: 'the broker did not return cluster metadata',
       advice: isHangUp(error)
         ? 'it closes the connection after a request: it may require authentication ' +
-'(security.protocol=SASL_PLAINTEXT)'
+          '(security.protocol=SASL_PLAINTEXT)'
         : (error as Error).message,
     }
   } finally {

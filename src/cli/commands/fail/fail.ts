@@ -53,7 +53,9 @@ export async function fail(context: Context, options: FailOptions): Promise<void
 function requestFailure({ host }: Context, options: FailOptions): Wanted {
   const { api, error, times = '1', delay, topic, client } = options
   if (api === undefined) {
-    throw new ClusterError('no API and error specified\nFor example: jackdaw fail Produce NOT_ENOUGH_REPLICAS')
+    throw new ClusterError(
+      'no API and error specified\nFor example: jackdaw fail Produce NOT_ENOUGH_REPLICAS',
+    )
   }
   if (!/^[1-9]\d{0,8}$/.test(times)) {
     throw new ClusterError(`--times must be a positive integer, not "${times}"`)

@@ -80,7 +80,8 @@ export async function find(
     })
     status.clear()
     if (machine.stderr.isTerminal) machine.stderr.write(`${summary(result, options)}\n`)
-    for (const reason of notSearched(result.progress)) machine.stderr.write(`jackdaw find: ${reason}\n`)
+    for (const reason of notSearched(result.progress))
+      machine.stderr.write(`jackdaw find: ${reason}\n`)
     if (signal !== null) return exitCodeOf[signal as Signal]
     if (first !== undefined && machine.stdout.isTerminal && machine.stderr.isTerminal) {
       const lines = await readersOf(cluster, first, result.progress.found)
@@ -127,7 +128,8 @@ function queryOf(
   { key, allPartitions = false, where = [], from, to, limit, oldest = false }: FindOptions,
   now: number,
 ): MessageQuery {
-  if (!/^[1-9]\d{0,8}$/.test(limit)) throw refused(`--limit must be a positive integer, not "${limit}"`)
+  if (!/^[1-9]\d{0,8}$/.test(limit))
+    throw refused(`--limit must be a positive integer, not "${limit}"`)
   const given: MessageFilter = text === undefined ? {} : filterOf(text)
   const filter: MessageFilter = {
     ...given,
@@ -164,7 +166,7 @@ function summary({ why, progress, partitionOfKey }: SearchResult, options: FindO
     partitionOfKey === null
       ? ''
       : `; only in partition ${partitionOfKey}, which this key hashes to (use --all-partitions ` +
-'to search all)'
+        'to search all)'
   return `${found === 0 ? 'nothing' : exactText(found)} found, ${searched}${more}${place}`
 }
 

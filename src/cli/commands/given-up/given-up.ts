@@ -55,10 +55,15 @@ export async function givenUp(
   options: GivenUpOptions,
 ): Promise<number> {
   const { sendTo, forget = false, sameTopic = false, output } = options
-  if (sendTo !== undefined && forget) throw refused('--forget cannot be used with --send-to, which already forgets the records it sends')
+  if (sendTo !== undefined && forget)
+    throw refused(
+      '--forget cannot be used with --send-to, which already forgets the records it sends',
+    )
   if (sendTo === undefined && sameTopic) throw refused('--same-topic requires --send-to')
   if ((sendTo !== undefined || forget) && output !== undefined) {
-    throw refused('--output only applies to printed records\nUse --json to print the result as JSON.')
+    throw refused(
+      '--output only applies to printed records\nUse --json to print the result as JSON.',
+    )
   }
   const wanted = places.map(placeOf)
   return withNamedCluster(withoutStart(machine), options, async (cluster) => {
@@ -75,7 +80,8 @@ type Place = { readonly partition: number; readonly offset: bigint }
 
 function placeOf(text: string): Place {
   const found = /^(\d{1,9}):(\d{1,18})$/.exec(text)
-  if (found === null) throw refused(`a record must be PARTITION:OFFSET, such as 0:17, not "${text}"`)
+  if (found === null)
+    throw refused(`a record must be PARTITION:OFFSET, such as 0:17, not "${text}"`)
   return { partition: Number(found[1]), offset: BigInt(found[2]!) }
 }
 
@@ -95,7 +101,9 @@ function chosen(
     )
     if (found === undefined) throw refused(`${partition}:${offset} is not an archived record`)
     if (other !== undefined)
-      throw refused(`${partition}:${offset} matches records in several topics\nAdd --topic to choose one.`)
+      throw refused(
+        `${partition}:${offset} matches records in several topics\nAdd --topic to choose one.`,
+      )
     return { ...found, offset, count: 1 }
   })
 }

@@ -38,7 +38,7 @@ export async function graduate(context: Context, options: GraduateOptions): Prom
   machine.stderr.write('\n')
   reporter.warn(
     'the cluster is still usable. Run "jackdaw graduate" to resume, or "jackdaw graduate ' +
-'--back" to roll back',
+      '--back" to roll back',
   )
   return exitCodeOf[outcome]
 }

@@ -24,7 +24,9 @@ export async function logs(
 ): Promise<number> {
   const known = brokerIds(host, home)
   if (known.length === 0) {
-    throw new ClusterError(`there is no cluster in ${home.root}\nRun "jackdaw start" to create one.`)
+    throw new ClusterError(
+      `there is no cluster in ${home.root}\nRun "jackdaw start" to create one.`,
+    )
   }
   const ids = brokersNamed(known, named)
   const colour = colours(machine)

@@ -42,7 +42,9 @@ export async function registry(
   return withNamedCluster(machine, options, async (cluster) => {
     const existing = mayExist ? runningRegistry(host, home) : null
     if (existing !== null) {
-      machine.stderr.write('the cluster already has a schema registry; use --port 0 to start another one\n')
+      machine.stderr.write(
+        'the cluster already has a schema registry; use --port 0 to start another one\n',
+      )
       machine.stdout.write(`${existing.url}\n`)
       return 0
     }

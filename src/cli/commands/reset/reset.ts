@@ -44,7 +44,9 @@ export async function reset(
 
 async function confirmReset(machine: Context['machine'], root: string): Promise<boolean> {
   if (!machine.stdin.isTerminal || !isForPerson(machine)) {
-    throw new ClusterError('removing all topics and groups requires confirmation\nAdd --yes to run without a terminal.')
+    throw new ClusterError(
+      'removing all topics and groups requires confirmation\nAdd --yes to run without a terminal.',
+    )
   }
   return confirm(machine, `Remove all topics, groups and records in ${root}?`)
 }

@@ -26,7 +26,9 @@ export async function registerSchema(
     return 1
   }
   const { id, version } = registered
-  machine.stdout.write(terminalText(`already registered under ${subject} as version ${version}, with id ${id}`))
+  machine.stdout.write(
+    terminalText(`already registered under ${subject} as version ${version}, with id ${id}`),
+  )
   machine.stdout.write('\n')
   return 0
 }

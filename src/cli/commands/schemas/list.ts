@@ -17,7 +17,7 @@ export async function listSchemas(
   if (subjects.length === 0) {
     machine.stdout.write(
       'the registry has no schemas; run "jackdaw schemas register FILE --subject NAME" to ' +
-'add one\n',
+        'add one\n',
     )
     return
   }

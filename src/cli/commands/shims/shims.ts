@@ -33,5 +33,7 @@ export function shims(
     : toolNames.flatMap((tool) =>
         [`kafka-${tool}`, `kafka-${tool}.sh`].map((name) => write(name, `${command} ${tool}`)),
       )
-  machine.stdout.write(`wrote ${names.length} commands to ${target}; add it to the front of your PATH\n`)
+  machine.stdout.write(
+    `wrote ${names.length} commands to ${target}; add it to the front of your PATH\n`,
+  )
 }

@@ -42,7 +42,7 @@ export function readClusters({
   if (!isPrivateFile(file)) {
     stderr.write(
       `jackdaw: ${file} may contain passwords and is readable by other users; run chmod 600 ` +
-`${file}\n`,
+        `${file}\n`,
     )
   }
   return new Map(clustersIn(readTextFile(file), file).map((each) => [each.name, each]))
@@ -104,7 +104,9 @@ export function unknownCluster(
 ): ToolError {
   const meant = nearest(name, clusters.keys())
   const hint =
-    meant === null ? `add it with "jackdaw clusters add ${name} HOST:PORT"` : `did you mean ${meant}?`
+    meant === null
+      ? `add it with "jackdaw clusters add ${name} HOST:PORT"`
+      : `did you mean ${meant}?`
   return refused(`there is no cluster profile named ${name}; ${hint}`)
 }
 

@@ -195,11 +195,7 @@ export function csvRows(text: string, separator: Separator = ','): Table {
     if (match === null) {
       return {
         rows,
-        fault: at(
-          line,
-          quoteFault(text.slice(start)),
-          'a quoted field has no closing quote',
-        ),
+        fault: at(line, quoteFault(text.slice(start)), 'a quoted field has no closing quote'),
       }
     }
     const [all, protectedText, plain = '', ending] = match

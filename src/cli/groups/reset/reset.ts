@@ -70,7 +70,7 @@ export async function resetOffsets(run: Run): Promise<number> {
   if (options.has('from-file') && plan.offsets.length > 0 && machine.stderr.isTerminal) {
     machine.stderr.write(
       'Offsets from another cluster do not match copied records, and may skip some. Use ' +
-'"jackdaw copy" to translate them.\n',
+        '"jackdaw copy" to translate them.\n',
     )
   }
   return plan.isRefused ? failureCode(machine) : 0

@@ -92,7 +92,9 @@ async function alter({ options, cluster, machine }: Run): Promise<void> {
   await alterResource(cluster, { type: 'client-metrics', name, changes })
   machine.stdout.write(`Altered client metrics config for ${name}.\n`)
   if (isForPerson(machine) && !(await hasReceiver(cluster))) {
-    machine.stderr.write('The brokers have no metrics receiver, so clients will not send metrics.\n')
+    machine.stderr.write(
+      'The brokers have no metrics receiver, so clients will not send metrics.\n',
+    )
   }
 }
 

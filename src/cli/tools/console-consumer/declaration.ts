@@ -124,7 +124,7 @@ export const consoleConsumerDeclaration = {
     {
       name: 'output',
       description:
-        'How records are printed: plain (by the formatter), jsonl (complete records, one JSON object on each line), objects (the same, but JSON in keys and values stays JSON instead of a string), or pretty (for people).',
+        'Output format: plain (uses the formatter), jsonl (one JSON object per record), objects (like jsonl, but JSON keys and values stay JSON) or pretty (human-readable).',
       argument: {
         type: 'String',
         name: 'form',
@@ -148,13 +148,15 @@ export const consoleConsumerDeclaration = {
     },
     {
       name: 'to',
-      description: 'Only print records before this time: 2026-11-25T09:00, yesterday, or a duration ago (15m).',
+      description:
+        'Only print records before this time: 2026-11-25T09:00, yesterday, or a duration ago (15m).',
       argument: { type: 'String', name: 'time' },
       ours: true,
     },
     {
       name: 'tail',
-      description: 'Read this many records from the end of each partition, without a consumer group.',
+      description:
+        'Read this many records from the end of each partition, without a consumer group.',
       argument: { type: 'Integer', name: 'records' },
       ours: true,
     },

@@ -34,6 +34,8 @@ export function waitingText(
   if (others < 1) return null
   const who = others === 1 ? 'another member' : `${others} other members`
   const until = `until its session times out, usually after ${sessionTimeoutMs / 1000} s`
-  return `waiting for partitions: group ${groupId} has ${who}. A member that was killed keeps ` +
-`its partitions ${until}.`
+  return (
+    `waiting for partitions: group ${groupId} has ${who}. A member that was killed keeps ` +
+    `its partitions ${until}.`
+  )
 }

@@ -145,7 +145,7 @@ export const consoleProducerDeclaration = {
     {
       name: 'input',
       description:
-        'Input format: plain (one record per line) or jsonl (records as "console-consumer --output jsonl" prints them, with key, headers, timestamp and partition). With jsonl the records may also be an array, or have several lines; values may be JSON, and headers an object.',
+        'Input format: plain (one record per line) or jsonl (records as "console-consumer --output jsonl" prints them, with key, headers, timestamp and partition). jsonl also accepts an array of records, multi-line records, JSON values, and headers as an object.',
       argument: { type: 'String', name: 'form', oneOf: ['plain', 'json', 'jsonl'] },
       ours: true,
     },
@@ -169,7 +169,8 @@ export const consoleProducerDeclaration = {
     },
     {
       name: 'header',
-      description: 'Header (name=value) of the record written with --value or --no-value. Repeatable.',
+      description:
+        'Header (name=value) of the record written with --value or --no-value. Repeatable.',
       argument: { type: 'String', name: 'header' },
       ours: true,
     },
@@ -189,7 +190,7 @@ export const consoleProducerDeclaration = {
     {
       name: 'input-encoding',
       description:
-        'The encoding of standard input. By default UTF-8, or UTF-16 if the input begins with its byte-order mark. With bytes, every byte stays unchanged. Names of other encodings are possible, too.',
+        'Encoding of standard input, or "bytes" to pass it through unchanged. Defaults to UTF-8, or UTF-16 if the input starts with a byte-order mark.',
       argument: {
         type: 'String',
         name: 'encoding',

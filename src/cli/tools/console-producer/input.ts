@@ -41,7 +41,7 @@ export function inputOf(
       onUtf16()
       warn(
         'reading the input as UTF-16, because it starts with a byte-order mark (use ' +
-'--input-encoding bytes to keep the bytes unchanged)',
+          '--input-encoding bytes to keep the bytes unchanged)',
       )
     },
   })

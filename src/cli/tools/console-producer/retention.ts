@@ -54,10 +54,10 @@ export class RetentionWarning {
     this.#isWarned = true
     machine.stderr.write(
       `${commandName(tool, machine)}: the topic ${topic} deletes records after ` +
-`${durationText(retentionMs)} (retention.ms), and some of these are from ` +
-`${momentText(this.#oldest)}. To keep them, run:\n` +
-`  ${machine.commands.of('configs')} ${clusterOptions}--alter --topic ${topic} ` +
-'--add-config retention.ms=-1\n',
+        `${durationText(retentionMs)} (retention.ms), and some of these are from ` +
+        `${momentText(this.#oldest)}. To keep them, run:\n` +
+        `  ${machine.commands.of('configs')} ${clusterOptions}--alter --topic ${topic} ` +
+        '--add-config retention.ms=-1\n',
     )
   }
 }

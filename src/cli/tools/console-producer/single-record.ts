@@ -17,12 +17,14 @@ export function singleRecord(options: Options, machine: Machine): string | null 
     if (lonely === undefined) return null
     throw refused(
       `--${lonely} requires --value TEXT or --no-value; records from standard input have ` +
-'their own keys and headers',
+        'their own keys and headers',
     )
   }
   if (isEmpty && values.length > 0) throw refused('--no-value cannot be used with a value')
   if (values.length > 1) {
-    throw refused(`a record has one value, not ${values.length}; quote a value that contains spaces`)
+    throw refused(
+      `a record has one value, not ${values.length}; quote a value that contains spaces`,
+    )
   }
   if (values[0] === 'null' && isForPerson(machine)) {
     const name = commandName('console-producer', machine)

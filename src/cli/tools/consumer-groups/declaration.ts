@@ -47,7 +47,8 @@ const lagOptions = [
   },
   {
     name: 'max-time-lag',
-    description: 'Exit with code 1 if a group has an unread record older than this, such as 30s or 5m.',
+    description:
+      'Exit with code 1 if a group has an unread record older than this, such as 30s or 5m.',
     argument: { type: 'String', name: 'duration' },
     availableIf: ['describe'],
     ours: true,

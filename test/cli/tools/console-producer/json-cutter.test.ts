@@ -58,13 +58,16 @@ test.each([
   },
   {
     input: '[{"value":"a"},]',
-    says: 'Line 1 is not a valid record: a record is an object, but found "]"',
+    says: 'Line 1 is not a valid record: expected an object, but found "]"',
   },
   {
     input: '[{"value":"a"},\n7]',
-    says: 'Line 2 is not a valid record: a record is an object, but found "7"',
+    says: 'Line 2 is not a valid record: expected an object, but found "7"',
   },
-  { input: '[{"value":"a"},\n{"value":"b}\n]', says: 'Line 2 is not a valid record: unterminated string' },
+  {
+    input: '[{"value":"a"},\n{"value":"b}\n]',
+    says: 'Line 2 is not a valid record: unterminated string',
+  },
   { input: '[{"value":"a"},\n', says: 'The array that starts on line 1 is not terminated' },
   {
     input: '[{"value":"a"},\n{"value":"b"\n',

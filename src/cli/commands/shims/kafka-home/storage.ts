@@ -26,8 +26,10 @@ export async function storage(
     (name) => options[name] !== undefined,
   )
   if (unused.length > 0) {
-    stderr.write('jackdaw: ignoring options that have no effect: ' +
-`${unused.map((name) => `--${name}`).join(', ')}\n`)
+    stderr.write(
+      'jackdaw: ignoring options that have no effect: ' +
+        `${unused.map((name) => `--${name}`).join(', ')}\n`,
+    )
   }
   const formatted = await formatStorage(host, {
     config: options.config!,

@@ -15,7 +15,10 @@ export function writeKafkaHome({ machine, host: { disk } }: Context, folder: str
   const libraries = join(home, 'libs')
   const isKafka =
     disk.stat(libraries) !== null && disk.names(libraries).some((name) => name.endsWith('.jar'))
-  if (isKafka) throw new ClusterError(`${home} contains an Apache Kafka installation\nSpecify another directory.`)
+  if (isKafka)
+    throw new ClusterError(
+      `${home} contains an Apache Kafka installation\nSpecify another directory.`,
+    )
 
   const command = thisCommand().map(shellWord).join(' ')
   const runClass = `${command} kafka-run-class --kafka-home ${shellWord(home)}`

@@ -31,9 +31,9 @@ export async function history(run: Run): Promise<number> {
 const unreachableText = (brokers: readonly number[]): string =>
   brokers.length === 1
     ? `Broker ${brokers[0]} is unreachable: the events that it recorded for these groups are ` +
-'missing.'
+      'missing.'
     : `Brokers ${brokers.join(', ')} are unreachable: the events that they recorded for ` +
-'these groups are missing.'
+      'these groups are missing.'
 
 const assignments = new Set(['assigned', 'taken-over'])
 

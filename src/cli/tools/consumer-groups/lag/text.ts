@@ -20,8 +20,9 @@ export function lagText(rows: readonly RatedRow[], { sample, top, machine }: Sho
   const summaries = groups.slice(0, top).map((each) => summary(each, rows, machine))
   if (groups.length > top) {
     const all = groups.reduce((sum, { lag }) => sum + lag, 0n)
-    const others = `and ${groups.length - top} more groups with equal or lower lag; ${all} records unread ` +
-`in all ${groups.length}\n`
+    const others =
+      `and ${groups.length - top} more groups with equal or lower lag; ${all} records unread ` +
+      `in all ${groups.length}\n`
     summaries.push(colour.dim(others))
   }
   const more = rows.length - shown.length
@@ -29,7 +30,9 @@ export function lagText(rows: readonly RatedRow[], { sample, top, machine }: Sho
   const endangered = rows.filter(({ isEndangered }) => isEndangered).length
   const warning =
     endangered > 0
-      ? colour.red(`retention will delete records in ${endangered} partitions before they are read\n`)
+      ? colour.red(
+          `retention will delete records in ${endangered} partitions before they are read\n`,
+        )
       : ''
   const held = rows.reduce((sum, row) => sum + heldBack(row), 0n)
   const waiting =
