@@ -54,7 +54,7 @@ export interface Broker {
   readonly fetchSessions: FetchSessions
   readonly faults: Faults
   readonly refusals: Refusals
-  /** Null: every client may do everything. */
+  /** Null: every client has full access. */
   readonly authorizer: ClusterAuthorizer | null
   readonly quotas: ClientQuotas
   readonly network: Pick<FaultyNet, 'add' | 'remove' | 'ids'>

@@ -614,5 +614,5 @@ function nodeId(properties: Properties): number {
   const text = properties.get('node.id') ?? ''
   const id = Number(text)
   if (text !== '' && Number.isInteger(id) && id >= 0) return id
-  throw new KafkaError('INVALID_CONFIG', `node.id: ${text} is not a whole number from 0 on`)
+  throw new KafkaError('INVALID_CONFIG', `node.id: ${text} is not a non-negative integer`)
 }

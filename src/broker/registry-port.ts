@@ -76,7 +76,7 @@ export class RegistryPort {
       // Without the file, nobody would find the registry.
       void server?.close()
       if (!this.#hasWarned) {
-        logger.warn({ port, reason: String(error) }, 'the schema registry does not get its port')
+        logger.warn({ port, reason: String(error) }, 'the schema registry cannot bind its port')
       }
       this.#hasWarned = true
       return null

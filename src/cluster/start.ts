@@ -394,7 +394,7 @@ async function startBroker(
   }
   const broker = await waitUntilRunning(host, home, { id, child, logStart })
   const warning =
-    /"(unknown configuration: .*?|without effect here: [^"]*\((?:every client|every listener) .*?)"/g
+    /"(unknown configuration: .*?|ignored configs: [^"]*\((?:every client|every listener) .*?)"/g
   for (const [, message] of logSince(host, home, { id, logStart }).matchAll(warning)) {
     onWarning(`broker ${id}: ${message}`)
   }

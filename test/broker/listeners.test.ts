@@ -143,7 +143,7 @@ test('a broker whose port is taken names the process that has it', async () => {
   await listen(`PLAINTEXT://127.0.0.1:${port}`)
   await expect(listen(`PLAINTEXT://127.0.0.1:${port}`)).rejects.toThrow(
     new RegExp(
-      `^port ${port} is taken by process ${process.pid} \\(.+\\): end that process, or name`,
+      `^port ${port} is in use by process ${process.pid} \\(.+\\): stop that process, or set`,
     ),
   )
 })

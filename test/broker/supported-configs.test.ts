@@ -44,7 +44,7 @@ describe('a broker does not start with', () => {
     ['sasl.oauthbearer.assertion.file', '/a', 'the broker only obtains its own tokens from a file'],
     ['remote.log.storage.system.enable', 'true', 'tiered storage is not supported'],
   ])('%s=%s', (name, value, why) => {
-    expect(() => checked({ [name]: value })).toThrow(`cannot obey ${name}: ${why}`)
+    expect(() => checked({ [name]: value })).toThrow(`unsupported config ${name}: ${why}`)
   })
 
   test('several such configurations, and names them without their values', () => {
@@ -53,7 +53,7 @@ describe('a broker does not start with', () => {
       'sasl.oauthbearer.assertion.private.key.passphrase': 'geheim',
     }
     const expected =
-      'cannot obey sasl.oauthbearer.assertion.private.key.file, sasl.oauthbearer.assertion.private.key.passphrase: '
+      'unsupported config sasl.oauthbearer.assertion.private.key.file, sasl.oauthbearer.assertion.private.key.passphrase: '
     expect(() => checked(secrets)).toThrow(expected)
     expect(() => checked(secrets)).not.toThrow('geheim')
   })
@@ -73,7 +73,7 @@ test.each([
 test('as in Kafka, super users without an authorizer restrict nobody: a broker warns', () => {
   const given = { 'super.users': 'User:admin', 'allow.everyone.if.no.acl.found': 'false' }
   expect(checked(given)).toEqual([
-    'without effect here: super.users, allow.everyone.if.no.acl.found (every client may do everything; see authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer)',
+    'ignored configs: super.users, allow.everyone.if.no.acl.found (every client has full access; see authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer)',
   ])
 })
 
@@ -130,7 +130,7 @@ describe('settings of TLS or SASL', () => {
 
   test('are reported if every listener is PLAINTEXT', () => {
     expect(checked({ ...keyStore, 'ssl.client.auth': 'required' })).toEqual([
-      'without effect here: listener.name.secure.ssl.keystore.location, ssl.client.auth (every listener is PLAINTEXT; see listener.security.protocol.map)',
+      'ignored configs: listener.name.secure.ssl.keystore.location, ssl.client.auth (every listener is PLAINTEXT; see listener.security.protocol.map)',
     ])
   })
 
@@ -153,9 +153,9 @@ describe('settings of TLS or SASL', () => {
     ],
     [
       'listener.name.SSL.ssl.client.auth',
-      'listener.name.SSL.ssl.client.auth is for no listener; it can begin with listener.name.plaintext. or listener.name.ssl.',
+      'listener.name.SSL.ssl.client.auth matches no listener; it must start with listener.name.plaintext. or listener.name.ssl.',
     ],
-    ['listener.name.tls.ssl.client.auth', 'is for no listener'],
+    ['listener.name.tls.ssl.client.auth', 'matches no listener'],
   ])('stop the start if they are misspelt as %s', (name, says) => {
     expect(() => checked({ ...listeners, [name]: 'required' })).toThrow(says)
     expect(() => checked({ ...listeners, [name]: 'required' })).not.toThrow('required')
@@ -201,10 +201,10 @@ test('a broker warns about configurations without effect, with the reason', () =
   }
   expect(checked(given)).toEqual([
     'unknown configuration: no.such.config',
-    'without effect here: num.io.threads, num.network.threads (the broker has no thread pools)',
-    'without effect here: log.preallocate (files are not preallocated)',
-    'without effect here: listener.name.internal.fetch.max.bytes (it has one value for all listeners)',
-    'without effect here: sasl.jaas.config (a broker only reads listener.name.LISTENER.MECHANISM.sasl.jaas.config)',
+    'ignored configs: num.io.threads, num.network.threads (the broker has no thread pools)',
+    'ignored configs: log.preallocate (files are not preallocated)',
+    'ignored configs: listener.name.internal.fetch.max.bytes (it has one value for all listeners)',
+    'ignored configs: sasl.jaas.config (a broker only reads listener.name.LISTENER.MECHANISM.sasl.jaas.config)',
   ])
 })
 

@@ -25,7 +25,7 @@ test('a start makes a file with a password unreadable for others, and reports it
   expect(await start(0o644)).toEqual({ messages: [], permissions: 0o644 })
   appendFileSync(propertiesPath(home, 1), 'listener.name.secure.ssl.key.password=secret\n')
   expect(await start(0o644)).toEqual({
-    messages: [expect.stringContaining(`${propertiesPath(home, 1)} has a password`)],
+    messages: [expect.stringContaining(`${propertiesPath(home, 1)} contains a password`)],
     permissions: 0o600,
   })
   expect(await start(0o600)).toEqual({ messages: [], permissions: 0o600 })

@@ -47,7 +47,7 @@ const onlySecure = 'listeners=SECURE://kafka2:9094,CONTROLLER://kafka2:9093'
 
 test.each<[HomeFacts, string, string]>([
   [usual, 'node.id=', 'node.id must be a unique number'],
-  [usual, 'node.id=1', 'node.id 1 belongs to the local cluster'],
+  [usual, 'node.id=1', 'node.id 1 is already used by the local cluster'],
   [usual, 'log.dirs=', 'log.dirs must specify a data directory'],
   [usual, 'listeners=kafka2:9092', 'is not NAME://host:port'],
   [usual, 'listeners=PLAINTEXT://kafka2:9092', 'listeners must include CONTROLLER://'],
@@ -56,7 +56,7 @@ test.each<[HomeFacts, string, string]>([
     'listeners=PLAINTEXT://:9092,CONTROLLER://kafka2:9093',
     'advertised.listeners must include PLAINTEXT',
   ],
-  [usual, 'listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093', 'port 9092 belongs'],
+  [usual, 'listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093', 'port 9092 is already used'],
   [
     usual,
     'listeners=PLAINTEXT://kafka2:9092,CONTROLLER://localhost:9093',

@@ -30,8 +30,8 @@ export function authorizerWarnings(properties: Properties): string[] {
       : ['allow.everyone.if.no.acl.found']),
   ]
   if (unused.length === 0) return []
-  const why = `every client may do everything; see authorizer.class.name=${standardAuthorizer}`
-  return [`without effect here: ${unused.join(', ')} (${why})`]
+  const why = `every client has full access; see authorizer.class.name=${standardAuthorizer}`
+  return [`ignored configs: ${unused.join(', ')} (${why})`]
 }
 
 /** As in Java, everything but `true` is false. */

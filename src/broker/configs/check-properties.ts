@@ -55,7 +55,7 @@ export function checkProperties(properties: Properties): string[] {
     ...authorizerWarnings(properties),
     ...securityWarnings(configs, properties),
     ...unknown.map(unknownConfig),
-    ...[...unused].map(([why, names]) => `without effect here: ${names.join(', ')} (${why})`),
+    ...[...unused].map(([why, names]) => `ignored configs: ${names.join(', ')} (${why})`),
     ...(contradiction === null ? [] : [`Apache Kafka would not start with this: ${contradiction}`]),
   ]
 }
@@ -81,7 +81,7 @@ function securityWarnings(configs: BrokerConfigs, properties: Properties): strin
     return []
   }
   const why = 'every listener is PLAINTEXT; see listener.security.protocol.map'
-  return [`without effect here: ${names.join(', ')} (${why})`]
+  return [`ignored configs: ${names.join(', ')} (${why})`]
 }
 
 /** Throws INVALID_CONFIG if one of these names has the prefix of a listener that there is not. */
@@ -106,12 +106,12 @@ function checkPrefixes(
   const prefixes = listeners.map((name) => `listener.name.${name.toLowerCase()}.`).join(' or ')
   throw new KafkaError(
     'INVALID_CONFIG',
-    `${stray} is for no listener; it can begin with ${prefixes}`,
+    `${stray} matches no listener; it must start with ${prefixes}`,
   )
 }
 
 const refusal = (refused: ReadonlyMap<string, readonly string[]>): string =>
-  [...refused].map(([why, names]) => `cannot obey ${names.join(', ')}: ${why}`).join('; ')
+  [...refused].map(([why, names]) => `unsupported config ${names.join(', ')}: ${why}`).join('; ')
 
 /** The name may have a listener's prefix. Null: the name is unknown. */
 export function supportOfName(name: string): Support | null {

@@ -67,7 +67,7 @@ export class ConfigWarnings {
     const resource = `${kind} ${name === '' ? 'default' : name}`
     this.#warn(
       resource,
-      reasons.length === 0 ? '' : `${resource}: without effect here: ${reasons.join(', ')}`,
+      reasons.length === 0 ? '' : `${resource}: ignored configs: ${reasons.join(', ')}`,
     )
   }
 

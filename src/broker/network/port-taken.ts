@@ -7,11 +7,11 @@ export function portTakenText(
   { isLocalCluster }: { isLocalCluster: boolean },
 ): string {
   const home = holder === null ? null : homeOf(holder)
-  const stop = home === null ? 'end that process' : `"jackdaw stop --home ${home}"`
+  const stop = home === null ? 'stop that process' : `run "jackdaw stop --home ${home}"`
   const move = isLocalCluster
-    ? '"jackdaw start --port NUMBER" gives this cluster another port for good'
-    : 'name another port in listeners'
-  return `port ${port} is taken by ${nameOf(holder, home)}: ${stop}, or ${move}`
+    ? 'move this cluster to another port with "jackdaw start --port NUMBER"'
+    : 'set another port in listeners'
+  return `port ${port} is in use by ${nameOf(holder, home)}: ${stop}, or ${move}`
 }
 
 function nameOf(holder: PortHolder | null, home: string | null): string {

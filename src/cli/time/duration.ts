@@ -5,5 +5,5 @@ import { refused } from '../errors/tool-error.ts'
 export function durationMs(text: string, option: string): number {
   const ms = readDuration(text)
   if (ms !== null && ms >= 0) return ms
-  throw refused(`--${option} takes a duration such as 500ms, 30s, 5m, 2h30m or 1d, not "${text}"`)
+  throw refused(`--${option} must be a duration such as 500ms, 30s, 5m, 2h30m or 1d, not "${text}"`)
 }

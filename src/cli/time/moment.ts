@@ -6,7 +6,7 @@ import { hasTerminal, type Machine } from '../run/machine.ts'
 export function momentOf(text: string, option: string, now: number): number {
   const moment = parseMoment(text, now)
   if (moment !== null) return moment
-  throw refused(`--${option} takes ${momentForms}; not "${text}"`)
+  throw refused(`--${option} must be ${momentForms}; not "${text}"`)
 }
 
 /**

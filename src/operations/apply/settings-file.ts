@@ -92,7 +92,7 @@ function entriesOf(given: unknown, path: Path, noun: string, { fault }: Faults) 
 
 function configsOf(given: unknown, path: Path, faults: Faults): Configs {
   return new Map(
-    entriesOf(given, path, 'configuration', faults).map(([name, value]) => {
+    entriesOf(given, path, 'config', faults).map(([name, value]) => {
       if (![value].flat().every(isText)) {
         faults.fault([...path, name], `${name} must be a string, a number or a list of them`)
       }

@@ -18,7 +18,7 @@ test.each<[SliceOptions, Slice, string]>([
 test.each([
   [{ last: 'soon' }, '--last must be a duration'],
   [{ last: '1h', from: '2h' }, '--last cannot be used with --from'],
-  [{ from: 'x' }, '--from takes a time'],
+  [{ from: 'x' }, '--from must be a time'],
 ])('%j is refused: %s', (options, why) => {
   expect(() => sliceOf(options, now)).toThrow(why)
 })

@@ -106,7 +106,7 @@ describe('check', () => {
     await register(order(id))
     expect(await check('good.avsc', order(id, city))).toMatchObject({
       code: 0,
-      out: 'good.avsc fits orders-value (BACKWARD)\n',
+      out: 'good.avsc is compatible with orders-value (BACKWARD)\n',
     })
     const broken = await check('order.avsc', order(id, price))
     expect(broken).toMatchObject({

@@ -91,7 +91,7 @@ describe('the certificates that a client trusts', () => {
 
 test('a client reports that the certificate of the broker is signed with SHA-1', async () => {
   await expect(connect(outdated.port(), trusting(root.certificate))).rejects.toThrow(
-    'is signed with SHA-1 or MD5; have it signed again with SHA-256',
+    'is signed with SHA-1 or MD5; reissue it with SHA-256',
   )
 })
 

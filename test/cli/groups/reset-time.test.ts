@@ -35,6 +35,6 @@ test.each([
 test('at a terminal, the error explains the format of the option', () => {
   expect(() => timeOf('--to-datetime soon', true)).toThrow(/^--to-datetime takes a time \(/)
   expect(() => timeOf('--by-duration soon', true)).toThrow(
-    /^--by-duration takes a duration such as/,
+    /^--by-duration must be a duration such as/,
   )
 })

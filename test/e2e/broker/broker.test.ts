@@ -127,7 +127,7 @@ test('a port in use is reported, and its owner is not disturbed', async () => {
     `jackdaw broker --config ${properties({ 'log.dirs': join(session.folder, 'other') })}`,
   )
   expect(second.code).toBe(1)
-  expect(second.stderr).toContain(`port ${address.split(':')[1]} is taken by process `)
+  expect(second.stderr).toContain(`port ${address.split(':')[1]} is in use by process `)
   expect((await session.sh(`topics --bootstrap-server ${address} --list`)).code).toBe(0)
 })
 

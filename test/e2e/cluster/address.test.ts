@@ -53,8 +53,8 @@ test('a start on a port in use names its owner and a solution', async () => {
   expect(refused).toMatchObject({ code: 1, stdout: '' })
   expect(refused.stderr).toMatch(
     new RegExp(
-      `^jackdaw start: port ${used} is taken by the Jackdaw cluster in ${a} \\(process \\d+\\): ` +
-        `"jackdaw stop --home ${a}", or "jackdaw start --port NUMBER" gives this cluster another port for good\n$`,
+      `^jackdaw start: port ${used} is in use by the Jackdaw cluster in ${a} \\(process \\d+\\): ` +
+        `run "jackdaw stop --home ${a}", or move this cluster to another port with "jackdaw start --port NUMBER"\n$`,
     ),
   )
   const [free] = await freePorts(1)
@@ -75,7 +75,7 @@ test('a program that has the port is named with its process id', async () => {
     const { code, stderr } = await sh('topics --list --home a')
     expect(code).toBe(1)
     expect(stderr).toMatch(
-      new RegExp(`port ${kept} is taken by process ${process.pid} \\(.+\\): end that process, or`),
+      new RegExp(`port ${kept} is in use by process ${process.pid} \\(.+\\): stop that process, or`),
     )
   } finally {
     await new Promise((resolve) => server.close(resolve))

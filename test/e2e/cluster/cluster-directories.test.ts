@@ -35,7 +35,7 @@ test('a copy of a running home is an independent cluster', async () => {
     const refused = await sh('topics --list --home copy')
     const [free] = await freePorts(1)
     expect(refused.code).toBe(1)
-    expect(refused.stderr).toContain(`is taken by the Jackdaw cluster in ${home} `)
+    expect(refused.stderr).toContain(`is in use by the Jackdaw cluster in ${home} `)
     expect(await sh(`jackdaw start --home copy --port ${free}`)).toMatchObject({ code: 0 })
     await sh('topics --create --topic other --home copy')
     expect((await sh('topics --list --home copy')).stdout).toBe('both\nother\n')

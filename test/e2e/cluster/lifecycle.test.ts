@@ -111,7 +111,7 @@ describe('in a home of its own', () => {
     const { code, stderr } = await session.sh('jackdaw start --override super.users=User:admin')
     expect(code).toBe(0)
     expect(stderr).toContain(
-      'jackdaw: broker 1: without effect here: super.users (every client may do everything; see ',
+      'jackdaw: broker 1: ignored configs: super.users (every client has full access; see ',
     )
   })
 

@@ -101,7 +101,7 @@ test('records are texts, JSON or bytes, as "jackdaw consume" prints them', () =>
 test.each([
   {
     text: 'topics:\nbrokers: 3\n',
-    told: ['2: "brokers" must be a mapping with one key per configuration'],
+    told: ['2: "brokers" must be a mapping with one key per config'],
   },
   { text: 'topics:\nacls: {a: 1}\n', told: ['2: "acls" must be a list of mappings'] },
   {

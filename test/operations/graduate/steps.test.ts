@@ -176,7 +176,7 @@ const failed = { remote: { fault: 'the port is taken' } }
 test('the way home stops if a broker lacks the listener between brokers', () => {
   const running = [atHome(1), atHome(2, { ...failed, addresses: {} })]
   expect(() => stayingNodes(homeward, running)).toThrow(
-    'broker 2 needs its listener REPLICATION: the port is taken.',
+    'broker 2 needs its listener REPLICATION: the port is taken\n',
   )
 })
 
@@ -186,6 +186,6 @@ test('a local controller without its listener stays, but cannot become a voter',
   expect(staying).toMatchObject({ brokers: [1, 2], controllers: [2, 1] })
   expect(staying.endpointOf(2)).toEqual(listener('laptop', 9292))
   expect(() => staying.endpointOf(1)).toThrow(
-    'broker 1 needs its listener CONTROLLER: the port is taken.',
+    'broker 1 needs its listener CONTROLLER: the port is taken\n',
   )
 })

@@ -72,7 +72,7 @@ function deliveriesText(group: string, found: Deliveries, machine: Machine): str
   const limit = `at most ${found.deliveryCountMax} deliveries`
   return [
     `${colour.bold(terminalText(group))}  ${countsText(found)}, ${limit}\n`,
-    table('In work', {
+    table('In flight', {
       columns: inFlightColumns,
       rows: inFlight,
       total: acquiredCount + releasedCount,

@@ -152,7 +152,7 @@ const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
 const NoAuthorizer = () => (
   <div class="possible">
-    <p>The cluster has no authorizer, so every client may do everything.</p>
+    <p>The cluster has no authorizer, so every client has full access.</p>
     <Example lead="After this, a client may only do what an ACL allows:">
       {`jackdaw stop && jackdaw start --override authorizer.class.name=${authorizer}`}
     </Example>

@@ -20,7 +20,7 @@ test('--no-value writes null, and the text "null" gets a hint to this option', (
 })
 
 test('a record needs either a value or --no-value', () => {
-  expect(() => written('--no-value', 'x')).toThrow('takes no value')
+  expect(() => written('--no-value', 'x')).toThrow('cannot be used with a value')
   expect(() => written('--key', 'ann')).toThrow('--no-value')
   expect(written().record).toBeNull()
 })

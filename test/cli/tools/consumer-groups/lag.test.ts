@@ -319,7 +319,7 @@ test.each([
 })
 
 test('durations are formatted with at most two units', () => {
-  expect(() => durationMs('soon', 'interval')).toThrow('--interval takes a duration such as')
+  expect(() => durationMs('soon', 'interval')).toThrow('--interval must be a duration such as')
   expect([0, 999, 1000, 61_000, 3_600_000, 90_061_000].map(durationText)).toEqual([
     ...['0ms', '999ms', '1s', '1m 1s', '1h', '1d 1h'],
   ])
