@@ -36,7 +36,7 @@ test('messages below the level are left out', () => {
   log.info({}, 'one')
   log.warn({}, 'two')
   expect(lines.map((line) => JSON.parse(line).msg)).toEqual(['two'])
-  expect(() => logger('loud')).toThrow('jackdaw.log.level: loud is none of trace, debug, info')
+  expect(() => logger('loud')).toThrow('jackdaw.log.level: loud is not one of trace, debug, info')
 })
 
 test('a log that cannot be written does not end the broker', () => {

@@ -56,7 +56,11 @@ test.each<[HomeFacts, string, string]>([
     'listeners=PLAINTEXT://:9092,CONTROLLER://kafka2:9093',
     'advertised.listeners must include PLAINTEXT',
   ],
-  [usual, 'listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093', 'port 9092 is already used'],
+  [
+    usual,
+    'listeners=PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093',
+    'port 9092 is already used',
+  ],
   [
     usual,
     'listeners=PLAINTEXT://kafka2:9092,CONTROLLER://localhost:9093',

@@ -39,7 +39,9 @@ test.each([
       signal: () => true,
     }
     const host = { ...clusterHost, clock: fastClock, processes }
-    await expect(startBrokers(host, home, { all: [1], ids: [1] })).rejects.toThrow('did not respond')
+    await expect(startBrokers(host, home, { all: [1], ids: [1] })).rejects.toThrow(
+      'did not respond',
+    )
     expect(fastClock.monotonic() - startedAt).toBeGreaterThan(row.givesUpAfterMs)
   } finally {
     rmSync(folder, { recursive: true })

@@ -75,7 +75,9 @@ test('a program that has the port is named with its process id', async () => {
     const { code, stderr } = await sh('topics --list --home a')
     expect(code).toBe(1)
     expect(stderr).toMatch(
-      new RegExp(`port ${kept} is in use by process ${process.pid} \\(.+\\): stop that process, or`),
+      new RegExp(
+        `port ${kept} is in use by process ${process.pid} \\(.+\\): stop that process, or`,
+      ),
     )
   } finally {
     await new Promise((resolve) => server.close(resolve))

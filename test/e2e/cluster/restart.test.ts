@@ -71,7 +71,7 @@ test('start --restart reports a broker that cannot start, and is refused for one
   expect(await sh('jackdaw start')).toMatchObject({ code: 0 })
   expect(await sh('jackdaw start --restart')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('"jackdaw stop 1" first'),
+    stderr: expect.stringContaining('Run "jackdaw stop 1", then start it with --restart.'),
   })
   await sh('jackdaw stop')
   writeFileSync(join(home, 'broker-1.properties'), 'node.id=1\nnum.partitions=none\n')

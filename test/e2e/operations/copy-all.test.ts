@@ -240,7 +240,7 @@ It will skip:
   the password of ann, which cannot be read. To set one: jackdaw configs --cluster staging --alter --user=ann --add-config 'SCRAM-SHA-256=[password=…]'
 `,
     )
-    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('add --yes') })
+    expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('Add --yes') })
     expect(await listTopics(there)).toEqual([])
   })
 
@@ -539,7 +539,7 @@ test('a target that refuses transactions gets nothing, unless the copy goes with
   const { code, stderr } = await sh('jackdaw copy plain --to-cluster staging --yes')
   expect({ code, stderr }).toEqual({
     code: 1,
-    stderr: expect.stringMatching(/WRITE on.*--no-transactions/),
+    stderr: expect.stringMatching(/WRITE permission on.*\n.*--no-transactions/),
   })
   expect((await listTopics(there)).map(({ name }) => name)).not.toContain('plain')
   await copy('plain --to-cluster staging --no-transactions')
@@ -633,8 +633,8 @@ test('a topic with very many gaps takes several transactions, also before transa
 })
 
 test.each([
-  ['--to-cluster staging', /which topic\?/],
-  ['orders --all --to-cluster staging', /not both/],
+  ['--to-cluster staging', /no topic specified/],
+  ['orders --all --to-cluster staging', /a topic name cannot be used with --all/],
   ['--all --as other --to-cluster staging', /--as cannot be used with --all/],
   ['--all --from-cluster staging --to-cluster staging', /are the same cluster/],
 ])('copy %s fails with an explanation', async (words, text) => {

@@ -111,7 +111,7 @@ test.each([
   ],
   ['jackdaw consume orders --cluster naer', /did you mean near\?/],
   ['jackdaw clusters add near 127.0.0.1:1', /--replace/],
-  ['jackdaw clusters add other', /where is the cluster/],
+  ['jackdaw clusters add other', /no address specified/],
   ['jackdaw clusters add other nowhere', /nowhere/],
   ['jackdaw clusters add typo 127.0.0.1:1 --property security.protcol=SSL', /security\.protocol\?/],
   [

@@ -48,7 +48,9 @@ export class SchemaCutter implements Cutter {
       } catch (error) {
         const { message } = error as Error
         const what =
-          error instanceof DataError ? `does not fit ${this.#schema.title}` : 'is not a valid record'
+          error instanceof DataError
+            ? `does not fit ${this.#schema.title}`
+            : 'is not a valid record'
         fault = kafkaException(`Line ${numbers?.[i] ?? i + 1} ${what}: ${message}`)
       }
     }
