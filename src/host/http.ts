@@ -7,6 +7,7 @@ import http, {
 import https from 'node:https'
 import { systemClock } from './clock.ts'
 import { takeSockets } from './handed-sockets.ts'
+import { contextOptions, type TlsOptions } from './tls.ts'
 
 export interface HttpServer {
   readonly port: number
@@ -100,18 +101,24 @@ export function requestHttp(
   {
     body,
     timeoutMs,
+    tls,
     ...options
   }: {
     readonly method: string
     readonly headers: OutgoingHttpHeaders
     readonly body: string
     readonly timeoutMs: number
+    readonly tls?: TlsOptions | undefined
   },
 ): Promise<IncomingMessage> {
   const signal = AbortSignal.timeout(timeoutMs)
   const { request } = url.startsWith('https:') ? https : http
+  const security = tls && {
+    ...contextOptions(tls),
+    ...(!tls.checksHost && { checkServerIdentity: () => undefined }),
+  }
   return new Promise((resolve, reject) => {
-    request(url, { ...options, signal }, (response) => {
+    request(url, { ...options, ...security, signal }, (response) => {
       // Otherwise the body ends as if the server had closed the connection.
       signal.addEventListener('abort', () => response.destroy(signal.reason))
       resolve(response)

@@ -18,7 +18,8 @@ const appended = piece(',"timestampType":"LogAppendTime","key":')
 const valueName = piece(',"value":')
 const headersName = piece(',"headers":[')
 const headerStart = piece('{"key":')
-const lineEnd = piece(']}\n')
+const lineEnd = piece('}\n')
+const closingBracket = 0x5d
 const nullWord = piece('null')
 const comma = 0x2c
 const quote = 0x22
@@ -32,8 +33,7 @@ const escapes: readonly (Uint8Array | null)[] = Array.from({ length: 128 }, (_, 
 })
 
 export class RecordJsonWriter {
-  /** Writes a key, a value, or the value of a header. */
-  readonly #part: WritePart
+  readonly #embedsJson: boolean
   #topic = ''
   #partition = -1
   #leaderEpoch = -1
@@ -50,7 +50,7 @@ export class RecordJsonWriter {
    * a string.
    */
   constructor({ embedsJson = false } = {}) {
-    this.#part = embedsJson ? writeJsonPart : writePart
+    this.#embedsJson = embedsJson
   }
 
   write(record: RecordView, out: OutputBuffer): void {
@@ -62,12 +62,36 @@ export class RecordJsonWriter {
     out.all(this.#middle)
     out.integer(cursor.timestamp())
     out.all(cursor.appendTime === null ? created : appended)
-    this.#part(out, cursor.bytes, cursor.keyStart, cursor.keyEnd)
+    const keyText = this.#part(out, cursor.bytes, cursor.keyStart, cursor.keyEnd)
     out.all(valueName)
-    this.#part(out, cursor.bytes, cursor.valueStart, cursor.valueEnd)
+    const valueText = this.#part(out, cursor.bytes, cursor.valueStart, cursor.valueEnd)
     out.all(headersName)
     if (cursor.headerCount > 0) this.#headers(record, out)
+    out.byte(closingBracket)
+    if (keyText !== null) out.text(`,"keyText":${JSON.stringify(keyText)}`)
+    if (valueText !== null) out.text(`,"valueText":${JSON.stringify(valueText)}`)
+    const { origins } = record
+    if (origins?.key) out.text(`,"keySchema":${origins.key()}`)
+    if (origins?.value) out.text(`,"valueSchema":${origins.value()}`)
     out.all(lineEnd)
+  }
+
+  /** Writes a key or a value. Returns its text if embedding it has dropped whitespace. */
+  #part(out: OutputBuffer, bytes: Uint8Array, start: number, end: number): string | null {
+    const json = this.#findEmbeddable(bytes, start, end)
+    if (json === null) {
+      writePart(out, bytes, start, end)
+      return null
+    }
+    out.text(/[\n\r]/.test(json) ? withoutBlanks(json) : json)
+    return losesWhitespace(json) ? json : null
+  }
+
+  /** An object such as `{"base64": "…"}` stays a string, because a reader would decode it. */
+  #findEmbeddable(bytes: Uint8Array, start: number, end: number): string | null {
+    if (!this.#embedsJson || start < 0) return null
+    const json = containerText(bytes.subarray(start, end))
+    return json === null || base64In(json.trimStart()) !== null ? null : json
   }
 
   #headers({ cursor }: RecordView, out: OutputBuffer): void {
@@ -87,7 +111,10 @@ export class RecordJsonWriter {
       out.all(valueName)
       const size = readVarint(place)
       const valueStart = size < 0 ? -1 : place.position
-      this.#part(out, bytes, valueStart, valueStart + size)
+      const json = this.#findEmbeddable(bytes, valueStart, valueStart + size)
+      if (json === null || losesWhitespace(json))
+        writePart(out, bytes, valueStart, valueStart + size)
+      else out.text(json)
       if (size > 0) place.position += size
       out.byte(closingBrace)
     }
@@ -106,23 +133,8 @@ export class RecordJsonWriter {
   }
 }
 
-type WritePart = (out: OutputBuffer, bytes: Uint8Array, start: number, end: number) => void
-
-function writeJsonPart(out: OutputBuffer, bytes: Uint8Array, start: number, end: number): void {
-  const json = start < 0 ? null : embeddableJson(bytes.subarray(start, end))
-  if (json === null) writePart(out, bytes, start, end)
-  else out.text(json)
-}
-
-/**
- * The bytes as JSON on one line, if they are an object or an array. Otherwise null. An object such
- * as `{"base64": "…"}` stays a string, because a reader would decode it.
- */
-function embeddableJson(part: Uint8Array): string | null {
-  const json = containerText(part)
-  if (json === null || base64In(json) !== null) return null
-  return /[\n\r]/.test(json) ? withoutBlanks(json) : json
-}
+/** A line of JSON can't keep line breaks in an embedded value, or whitespace around it. */
+const losesWhitespace = (json: string): boolean => /[\n\r]/.test(json) || json.trim() !== json
 
 function writePart(out: OutputBuffer, bytes: Uint8Array, start: number, end: number): void {
   if (start < 0) out.all(nullWord)

@@ -12,6 +12,7 @@
  */
 import { nearest } from '../base/nearest.ts'
 import type { Header } from '../protocol/batch/headers.ts'
+import { containerText } from './json-container.ts'
 import { elementsOf, membersOf, withoutBlanks } from './json-text.ts'
 
 /** The fields that a producer can set. The broker sets offset, leader epoch and timestamp type. */
@@ -35,7 +36,13 @@ const fields = new Set([
   'key',
   'value',
   'headers',
+  // The exact text of embedded JSON that had line breaks, or whitespace around it.
+  'keyText',
+  'valueText',
 ])
+
+/** Only a producer that has a schema registry can write a record with these. */
+const schemaFields = new Set(['keySchema', 'valueSchema'])
 
 /**
  * Parses a line of `RecordJsonWriter`. Missing fields are null. Throws an Error that describes the
@@ -46,13 +53,14 @@ export function readRecordJson(text: string): WrittenRecord {
   // Like JSON.parse, takes the last one of duplicate members.
   const record = new Map(membersOf(text).map((member) => [member.name, member.text]))
   for (const name of record.keys()) {
+    if (schemaFields.has(name)) throw decodedRecord(name)
     if (!fields.has(name)) throw unknownField(name)
   }
   const timestamp = record.get('timestamp')
   const isTimeless = timestamp !== undefined && JSON.parse(timestamp) === -1
   return {
-    key: partOf(record.get('key'), 'key'),
-    value: partOf(record.get('value'), 'value'),
+    key: readExactPart(record, 'key'),
+    value: readExactPart(record, 'value'),
     headers: headersOf(record.get('headers')),
     timestamp: isTimeless ? null : wholeOf(timestamp, 'timestamp'),
     partition: wholeOf(record.get('partition'), 'partition'),
@@ -64,7 +72,10 @@ export function isRecordJson(text: string): boolean {
   const json = parseLine(text)
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return false
   const names = Object.keys(json)
-  return names.every((name) => fields.has(name)) && ('key' in json || 'value' in json)
+  return (
+    names.every((name) => fields.has(name) || schemaFields.has(name)) &&
+    ('key' in json || 'value' in json)
+  )
 }
 
 /**
@@ -75,6 +86,23 @@ function unknownField(name: string): Error {
   const isMisspelt = nearest(name, fields) !== null
   const hint = `; JSON of your own goes into "value", as in {"value": {"${name}": …}}`
   return new Error(`a record has no field "${name}"${isMisspelt ? '' : hint}`)
+}
+
+function decodedRecord(name: string): Error {
+  return new Error(
+    `it was decoded with a schema; add --schema latest to encode it again, or remove "${name}" to write the JSON as text`,
+  )
+}
+
+/** Prefers `keyText` or `valueText`, unless someone has edited the JSON beside it. */
+function readExactPart(record: ReadonlyMap<string, string>, name: string): Uint8Array | null {
+  const text = record.get(name)
+  const exact = record.get(`${name}Text`)
+  if (text === undefined || exact === undefined) return partOf(text, name)
+  const bytes = partOf(exact, `${name}Text`)
+  const json = bytes && containerText(bytes)
+  if (json === null) throw new Error(`"${name}Text" must be the text of a JSON object or array`)
+  return withoutBlanks(json) === withoutBlanks(text) ? bytes : partOf(text, name)
 }
 
 const notRecord = 'a record is an object, such as {"value": "…"}; --input plain takes lines of text'

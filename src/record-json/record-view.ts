@@ -14,7 +14,12 @@ export type RecordView = {
   readonly schema?: SchemaName | undefined
   /** Set if the key was decoded. */
   readonly keySchema?: SchemaName | undefined
+  /** Set if the key or the value was decoded. */
+  readonly origins?: Origins | undefined
 }
+
+/** For each decoded part, returns the JSON with which a producer can restore its bytes. */
+export type Origins = { readonly [part in 'key' | 'value']: (() => string) | undefined }
 
 export interface SchemaName {
   /** The short name and the version, such as `Order v3`. */
@@ -62,12 +67,13 @@ type Parts = {
   readonly value: Part
   readonly schema: SchemaName | undefined
   readonly keySchema: SchemaName | undefined
+  readonly origins?: Origins | undefined
 }
 
 /** The same record with another key and value. */
 export function withParts(
   { topic, partition, leaderEpoch, cursor }: RecordView,
-  { key, value, schema, keySchema }: Parts,
+  { key, value, schema, keySchema, origins }: Parts,
 ): RecordView {
   const keySize = sizeOf(key)
   const headersStart = keySize + sizeOf(value)
@@ -82,6 +88,7 @@ export function withParts(
     leaderEpoch,
     schema,
     keySchema,
+    origins,
     cursor: new OwnRecord(cursor, bytes, {
       keyEnd: key === null ? -1 : keySize,
       valueStart: value === null ? -1 : keySize,

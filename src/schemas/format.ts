@@ -88,6 +88,8 @@ export interface SchemaCodec {
    * first one. Throws a DataError if the JSON does not fit.
    */
   encode(json: string, form: JsonForm, message?: string): Uint8Array | null
+  /** Whether the schema describes this member of a value, rather than merely allowing it. */
+  declares(member: string, message?: string): boolean
   /** Protobuf only: the full names of the messages that a record can be, the default one first. */
   listMessages?(): readonly string[]
   /** Protobuf only: the full name of the message in this data. Call it after a plain `decode`. */

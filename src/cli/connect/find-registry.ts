@@ -1,11 +1,14 @@
 /** Finds the schema registry that a command uses. */
 
+import { terminalText } from '../../base/terminal-text.ts'
 import { type RegistryServer, SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { refused } from '../errors/tool-error.ts'
 import { ownOptions } from '../options/common.ts'
 import { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'
+import { parseServers, type Settings, secureServers, usualRegistry } from './registry-settings.ts'
 import { findAddresses, mayStart } from './server.ts'
+import { parsePairs, readProperties } from './settings/file.ts'
 import { clusterNamed } from './settings/named-clusters.ts'
 import { resolveVariables } from './settings/providers.ts'
 
@@ -16,9 +19,6 @@ export interface RegistryOptions {
   readonly home?: string
 }
 
-/** Where `jackdaw registry` listens. */
-const usualRegistry = 'http://127.0.0.1:8081'
-
 export const findRegistry = async (
   options: RegistryOptions,
   machine: Machine,
@@ -26,6 +26,9 @@ export const findRegistry = async (
 
 export interface RecordsOptions extends RegistryOptions {
   readonly bootstrapServer?: string
+  /** The file and the properties of the Kafka client, which can name the registry. */
+  readonly commandConfig?: string
+  readonly commandProperties?: readonly string[]
   /** The properties of a reader or formatter, which can name the registry. */
   readonly properties?: ReadonlyMap<string, string>
 }
@@ -39,21 +42,64 @@ export async function findRegistryOfRecords(
   machine: Machine,
   limits: { readonly timeoutMs?: number } = {},
 ): Promise<SchemaRegistry | null> {
-  const { registry, cluster, properties } = options
-  const given = properties === undefined ? null : serversNamed(properties, 'schema.registry.url')
-  if (given !== null) return new SchemaRegistry(given, limits)
-  const isNamed = isRegistryNamed(options, machine)
-  const ofCluster =
-    cluster === undefined || registry !== undefined ? null : serversOf(cluster, machine)
-  if (ofCluster !== null) return new SchemaRegistry(ofCluster, limits)
-  if (!isNamed && !isOfThisMachine(options)) return null
-  const { cluster: _, ...others } = options
-  const servers = await registryServers(others, machine)
-  return new SchemaRegistry(servers, limits)
+  const { cluster, ...others } = options
+  const { properties = new Map<string, string>() } = options
+  const named = findNamed(options, machine)
+  if (named === null && !machine.env.SCHEMA_REGISTRY_URL && !isOfThisMachine(options)) return null
+  const servers = named?.servers ?? (await registryServers(others, machine))
+  const settings = new Map([
+    ...(named?.settings ?? readClientSettings(options, machine)),
+    ...properties,
+  ])
+  return new SchemaRegistry(await secureServers(servers, settings, warnOn(machine)), limits)
 }
 
-export const isRegistryNamed = ({ registry }: RecordsOptions, { env }: Machine): boolean =>
-  registry !== undefined || !!env.SCHEMA_REGISTRY_URL
+const urlSetting = 'schema.registry.url'
+
+/** The registry that the command line, a config file or a named cluster specifies. */
+function findNamed(
+  options: RecordsOptions,
+  machine: Machine,
+): { servers: RegistryServer[]; settings: Settings } | null {
+  const { registry, cluster, properties } = options
+  const client = readClientSettings(options, machine)
+  const clientUrls = client.get(urlSetting)
+  const propertyUrls = properties?.get(urlSetting)
+  const urls = propertyUrls ?? registry ?? clientUrls
+  if (urls !== undefined) {
+    const place = propertyUrls === undefined && registry !== undefined ? '--registry' : urlSetting
+    // Never send the credentials for one registry to another.
+    const settings = (clientUrls ?? urls) === urls ? client : new Map()
+    return { servers: parseServers(urls, place), settings }
+  }
+  if (cluster === undefined) return null
+  const settings = resolveVariables(clusterNamed(cluster, machine).settings, machine)
+  const clusterUrls = settings.get(urlSetting)
+  if (clusterUrls === undefined) return null
+  const servers = parseServers(clusterUrls, `${urlSetting} of ${cluster}`)
+  return { servers, settings: new Map([...settings, ...client]) }
+}
+
+function readClientSettings(
+  { commandConfig, commandProperties = [] }: RecordsOptions,
+  machine: Machine,
+): Settings {
+  const inFile = commandConfig === undefined ? [] : readProperties(commandConfig)
+  const all = new Map([...inFile, ...parsePairs(commandProperties)])
+  const isRelevant = [...all.keys()].some((name) =>
+    /^(schema\.registry|basic\.auth|bearer\.auth)\./.test(name),
+  )
+  return isRelevant ? resolveVariables(all, machine) : new Map()
+}
+
+const warnOn =
+  ({ stderr }: Machine) =>
+  (text: string) =>
+    stderr.write(`jackdaw: ${terminalText(text)}\n`)
+
+/** Whether the user specified a registry, rather than relying on that of the local cluster. */
+export const isRegistryNamed = (options: RecordsOptions, machine: Machine): boolean =>
+  !!machine.env.SCHEMA_REGISTRY_URL || findNamed(options, machine) !== null
 
 export const isOfThisMachine = ({ cluster, bootstrapServer }: RecordsOptions): boolean =>
   cluster === undefined && localAddress.test(bootstrapServer ?? 'localhost')
@@ -68,17 +114,19 @@ export async function registryServers(
   if (registry !== undefined && cluster !== undefined) {
     throw refused('--registry and --cluster both name a registry: give only one of them')
   }
-  if (registry !== undefined) return serversIn(registry, '--registry')
+  if (registry !== undefined) return parseServers(registry, '--registry')
   if (cluster !== undefined) {
-    const servers = serversOf(cluster, machine)
-    if (servers !== null) return servers
+    const named = findNamed({ cluster }, machine)
+    if (named !== null) return secureServers(named.servers, named.settings, warnOn(machine))
     throw refused(
       `${cluster} has no schema.registry.url: name its registry with --registry, or start one ` +
         `with "jackdaw registry --cluster ${cluster}"`,
     )
   }
   const { SCHEMA_REGISTRY_URL: url } = machine.env
-  return url ? serversIn(url, 'SCHEMA_REGISTRY_URL') : [{ url: await findLocal(options, machine) }]
+  return url
+    ? parseServers(url, 'SCHEMA_REGISTRY_URL')
+    : [{ url: await findLocal(options, machine) }]
 }
 
 /**
@@ -111,44 +159,3 @@ async function findLocal(
 }
 
 const portOf = (address: string): string => address.slice(address.lastIndexOf(':') + 1).trim()
-
-function serversOf(cluster: string, machine: Machine): RegistryServer[] | null {
-  const settings = resolveVariables(clusterNamed(cluster, machine).settings, machine)
-  return serversNamed(settings, `schema.registry.url of ${cluster}`)
-}
-
-/** The settings have the names that they have in Confluent's clients. */
-function serversNamed(
-  settings: ReadonlyMap<string, string>,
-  place: string,
-): RegistryServer[] | null {
-  const urls = settings.get('schema.registry.url')
-  if (urls === undefined) return null
-  const login =
-    settings.get('schema.registry.basic.auth.user.info') ?? settings.get('basic.auth.user.info')
-  const servers = serversIn(urls, place)
-  return login === undefined ? servers : servers.map(({ url }) => ({ url, login }))
-}
-
-function serversIn(urls: string, place: string): RegistryServer[] {
-  return urls.split(',').map((text) => {
-    const trimmed = text.trim()
-    const address = /^[a-z]+:\/\//i.test(trimmed) ? trimmed : `http://${trimmed}`
-    if (!/^https?:/i.test(address) || !URL.canParse(address)) {
-      // The text may have a password.
-      throw refused(`${place} takes an address such as ${usualRegistry}`)
-    }
-    const { origin, pathname, username, password } = new URL(address)
-    const login = username === '' ? undefined : `${decoded(username)}:${decoded(password)}`
-    return { url: origin + pathname.replace(/\/+$/, ''), login }
-  })
-}
-
-/** A percent sign that encodes nothing stands for itself. */
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text)
-  } catch {
-    return text
-  }
-}

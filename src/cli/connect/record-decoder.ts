@@ -9,17 +9,20 @@ export async function openDecoder(
   machine: Machine,
   report: (reason: string) => void,
 ): Promise<RecordDecoder> {
-  const isRegistryNamed = options.registry !== undefined
+  const loadFinder = () => import('./find-registry.ts')
   const decoder = new SchemaDecoder({
     async findRegistry(limits) {
-      const { findRegistryOfRecords } = await import('./find-registry.ts')
-      return findRegistryOfRecords(options, machine, limits)
+      return (await loadFinder()).findRegistryOfRecords(options, machine, limits)
     },
-    isRegistryNamed,
+    // A malformed address counts: that error is the one to report.
+    isRegistryNamed: () =>
+      loadFinder()
+        .then(({ isRegistryNamed }) => isRegistryNamed(options, machine))
+        .catch(() => true),
     clock: machine.clock,
     report,
   })
   // Reject a malformed address before the first record.
-  if (isRegistryNamed) await decoder.findRegistry()
+  if (options.registry !== undefined) await decoder.findRegistry()
   return decoder
 }

@@ -7,7 +7,12 @@ export function recordsOptions(options: Options): RecordsOptions {
   const cluster = options.text('cluster')
   const bootstrapServer = options.text('bootstrap-server')
   const home = options.text('home')
+  const configOptions = ['command-config', 'consumer.config', 'producer.config', 'consumer-config']
+  const [commandConfig] = configOptions.flatMap((name) => options.all(name))
+  const propertyOptions = ['command-property', 'consumer-property', 'producer-property']
   return {
+    ...(commandConfig !== undefined && { commandConfig }),
+    commandProperties: propertyOptions.flatMap((name) => options.all(name)),
     ...(registry !== undefined && { registry }),
     ...(cluster !== undefined && { cluster }),
     ...(bootstrapServer !== undefined && { bootstrapServer }),

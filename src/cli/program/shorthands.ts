@@ -56,7 +56,7 @@ export const short: { readonly [verb: string]: Shorthand } = {
     help: {
       usage: 'TOPIC [VALUE] [options]',
       options: [
-        ...['key', 'header', 'no-value', 'schema', 'input'],
+        ...['key', 'header', 'no-value', 'schema', 'key-schema', 'message', 'key-message', 'input'],
         ...['registry', 'cluster', 'bootstrap-server'],
       ],
       examples: [

@@ -2,7 +2,8 @@
 
 import { membersOf } from '../../record-json/json-text.ts'
 import { base64In } from '../../record-json/record-json.ts'
-import { encodeValue, headOf } from '../../registry/client/encode-value.ts'
+import { encodeValue, resolveMessage } from '../../registry/client/encode-value.ts'
+import { headOf } from '../../registry/client/frames.ts'
 import { DataError, type SchemaCodec } from '../../schemas/format.ts'
 import {
   type Fault,
@@ -17,7 +18,7 @@ export type PartSchemas = {
 }
 
 export function encodeRecords(
-  { name, records }: WantedTopic,
+  { name, records, schemas: wanted }: WantedTopic,
   schemas: PartSchemas,
 ): { readonly records: readonly WantedRecord[]; readonly faults: readonly Fault[] } {
   const faults: Fault[] = []
@@ -30,7 +31,8 @@ export function encodeRecords(
       // Bytes are what `jackdaw consume` has printed, and have their schema already.
       if (schema === undefined || json === 'null' || base64In(json) !== null) continue
       try {
-        const data = encodeValue(json, schema.codec)
+        const message = resolveMessage(schema.codec, wanted[part]?.message, '"message"')
+        const data = encodeValue(json, schema.codec, message)
         parts[part] = data && Buffer.concat([headOf(schema.id), data])
       } catch (error) {
         if (!(error instanceof DataError)) throw error

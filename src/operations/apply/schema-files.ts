@@ -1,14 +1,14 @@
 /** Reads the schemas that a file of topics names, and those that they refer to. */
 
-import { basename, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { UserError } from '../../base/user-error.ts'
-import { fileExists } from '../../host/files.ts'
-import { readSchema } from '../../registry/client/schema-file.ts'
-import { type ReferencedSchema, type Schema, SchemaError } from '../../schemas/format.ts'
-import { formats } from '../../schemas/formats.ts'
-import { knownFile } from '../../schemas/protobuf/known/known-files.ts'
-import { importsOf } from '../../schemas/protobuf/names.ts'
-import { parseProtoFile } from '../../schemas/protobuf/syntax/parse-file.ts'
+import { resolveMessage } from '../../registry/client/encode-value.ts'
+import {
+  type LocalSchema,
+  parseLocalSchema,
+  readSchemaFile,
+} from '../../registry/client/schema-file.ts'
+import { type Schema, SchemaError } from '../../schemas/format.ts'
 import {
   type Fault,
   type Path,
@@ -18,15 +18,9 @@ import {
   type WantedTopic,
 } from './topic-file.ts'
 
-export interface FileSchema {
+export interface FileSchema extends LocalSchema {
   /** The place in the file of topics. */
   readonly path: Path
-  /** Names the schema in messages. */
-  readonly title: string
-  readonly subject: string
-  readonly schemaType: string
-  readonly schema: string
-  /** By the names that the schema has for them. */
   readonly references: ReadonlyMap<string, FileSchema>
 }
 
@@ -50,7 +44,7 @@ export function readSchemaFiles(topics: readonly WantedTopic[], folder: string):
       if (wanted === undefined) continue
       try {
         const schema = reader.wanted(wanted, `${name}-${part}`)
-        parseFileSchema(schema)
+        resolveMessage(parseFileSchema(schema).codec, wanted.message, '"message"')
         ofTopic[part] = schema
       } catch (error) {
         if (!(error instanceof UserError || error instanceof SchemaError)) throw error
@@ -62,22 +56,14 @@ export function readSchemaFiles(topics: readonly WantedTopic[], folder: string):
   return { topics: found, faults }
 }
 
-interface Place {
-  readonly path: Path
-  /** The folder that the imports of Protobuf are relative to. */
-  readonly root: string
-  /** The files that need this one. */
-  readonly users: readonly string[]
-}
-
 class Reader {
   readonly #folder: string
   /** By subject. */
   readonly #wanted = new Map<string, WantedSchema>()
   /** Null while the schema is read. */
   readonly #read = new Map<WantedSchema, FileSchema | null>()
-  /** Files that others name by their paths. Many may need the same one. */
-  readonly #used = new Map<string, FileSchema>()
+  /** A file can be imported by several others. */
+  readonly #placed = new Map<LocalSchema, FileSchema>()
 
   constructor(folder: string, topics: readonly WantedTopic[]) {
     this.#folder = folder
@@ -117,69 +103,42 @@ class Reader {
     const used = new Map([...references].map(([name, each]) => [name, this.wanted(each, name)]))
     if (typeof source !== 'string') {
       const { schemaType, text: schema } = source
-      return { path, title: 'the given schema', subject, schemaType, schema, references: used }
+      const title = 'the given schema'
+      return {
+        path,
+        title,
+        subject,
+        schemaType,
+        schema,
+        references: used,
+        registered: [],
+        missing: [],
+      }
     }
-    const file = join(this.#folder, source)
-    return this.#file(file, subject, used, { path, root: dirname(file), users: [] })
+    for (const listed of used.values()) this.#placed.set(listed, listed)
+    return this.#place(
+      readSchemaFile(join(this.#folder, source), subject, { references: used }),
+      path,
+    )
   }
 
-  #file(
-    file: string,
-    subject: string,
-    listed: FileSchema['references'],
-    { path, root, users }: Place,
-  ): FileSchema {
-    const content = readSchema(file)
-    const references = new Map(listed)
-    for (const name of pathsIn(content)) {
-      const used = join(content.schemaType === 'PROTOBUF' ? root : dirname(file), name)
-      if (references.has(name) || used === file || !fileExists(used)) continue
-      if (users.includes(used)) throw new SchemaError(`${used} refers to itself`)
-      const known = this.#used.get(`${name} ${used}`)
-      const place = { path, root, users: [...users, file] }
-      const schema = known ?? this.#file(used, name, new Map(), place)
-      this.#used.set(`${name} ${used}`, schema)
-      references.set(name, schema)
-    }
-    return { path, title: basename(file), subject, ...content, references }
-  }
-}
-
-/**
- * Protobuf and JSON Schema name other schemas by their paths, so these need not be listed. Empty
- * for a text that is no schema.
- */
-function pathsIn({ schema, schemaType }: { schema: string; schemaType: string }): string[] {
-  try {
-    if (schemaType === 'PROTOBUF') {
-      return importsOf(parseProtoFile(schema)).filter((path) => knownFile(path) === undefined)
-    }
-    const paths = new Set<string>()
-    if (schemaType !== 'JSON') return []
-    JSON.parse(schema, (key, value) => {
-      const [path] = key === '$ref' && typeof value === 'string' ? value.split('#') : []
-      if (path) paths.add(path)
-    })
-    return [...paths]
-  } catch {
-    return []
+  /** Faults in an import are reported at the schema that imports it. */
+  #place(local: LocalSchema, path: Path): FileSchema {
+    const known = this.#placed.get(local)
+    if (known !== undefined) return known
+    const references = new Map(
+      [...local.references].map(([name, used]) => [name, this.#place(used, path)]),
+    )
+    const placed = { ...local, path, references }
+    this.#placed.set(local, placed)
+    return placed
   }
 }
 
 /** Throws a SchemaError. */
 export function parseFileSchema(schema: FileSchema, options: { isNew?: boolean } = {}): Schema {
-  const texts = new Map<string, ReferencedSchema>()
-  const collect = ({ references }: FileSchema) => {
-    for (const [name, used] of references) {
-      if (texts.has(name)) continue
-      collect(used)
-      texts.set(name, { name, text: used.schema })
-    }
-  }
-  collect(schema)
   try {
-    const references = [...texts.values()]
-    return formats.get(schema.schemaType)!.parse(schema.schema, { references, ...options })
+    return parseLocalSchema(schema, options)
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
     const isMissing = schema.schemaType === 'AVRO' && error.message.startsWith('Undefined schema')

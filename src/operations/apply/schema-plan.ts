@@ -2,14 +2,15 @@
 import { groupBy } from '../../base/group-by.ts'
 import { inParallel } from '../../base/in-parallel.ts'
 import { findBrokenVersions } from '../../registry/client/find-faults.ts'
-import { RegistryError, type SchemaRegistry } from '../../registry/client/schema-registry.ts'
+import {
+  RegistryError,
+  type SchemaRegistry,
+  schemaMissing,
+} from '../../registry/client/schema-registry.ts'
 import { isMissing, versionsOf } from '../../registry/client/versions.ts'
 import { type Schema, SchemaError } from '../../schemas/format.ts'
 import { type FileSchema, parseFileSchema } from './schema-files.ts'
 import type { Fault } from './topic-file.ts'
-
-/** What the registry answers if the subject has other schemas. */
-const schemaMissing = 40403
 
 interface Registered {
   readonly id: number

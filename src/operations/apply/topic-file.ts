@@ -60,6 +60,8 @@ export interface WantedSchema {
   readonly source: string | { readonly schemaType: SchemaType; readonly text: string } | null
   /** By default, that of the topic, or the name of the reference. */
   readonly subject: string | undefined
+  /** The Protobuf message of the topic's records. By default it is the first one. */
+  readonly message?: string | undefined
   /** The schemas that this one uses, by the names that it has for them. */
   readonly references: ReadonlyMap<string, WantedSchema>
 }
@@ -286,12 +288,16 @@ class Reader {
       return { path, source: given, subject: undefined, references: new Map() }
     }
     const texts = Object.keys(schemaKeys)
-    const known = ['file', ...texts, 'subject', 'references']
+    const known = ['file', ...texts, 'subject', 'references', 'message']
     const content = isObject(given) ? given : {}
     for (const key of Object.keys(content)) {
       if (!known.includes(key)) this.#unknownKey([...path, key], known)
     }
-    const { subject, references } = content
+    const { subject, references, message } = content
+    if (message !== undefined && typeof message !== 'string') {
+      this.#fault([...path, 'message'], '"message" must be the name of a Protobuf message')
+      return null
+    }
     if (subject !== undefined && typeof subject !== 'string') {
       this.#fault([...path, 'subject'], '"subject" must be a string')
       return null
@@ -318,6 +324,7 @@ class Reader {
       path,
       source: schemaType === undefined ? (text as string | null) : { schemaType, text: `${text}` },
       subject,
+      message,
       references: new Map(used),
     }
   }

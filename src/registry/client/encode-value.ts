@@ -1,28 +1,44 @@
+import { UserError } from '../../base/user-error.ts'
 import { DataError, type SchemaCodec } from '../../schemas/format.ts'
-
-/** What Confluent's serializers write before the data: a zero, and the id of the schema. */
-export function headOf(id: number): Uint8Array {
-  const head = Buffer.alloc(5)
-  head.writeInt32BE(id, 1)
-  return head
-}
 
 /**
  * A string may be the value, or its JSON: a value on the command line is a string, and so are those
  * of `jackdaw consume --output jsonl`.
  */
-export function encodeValue(json: string, codec: SchemaCodec): Uint8Array | null {
+export function encodeValue(json: string, codec: SchemaCodec, message?: string): Uint8Array | null {
   const content = json.startsWith('"') ? (JSON.parse(json) as string) : null
-  if (content === null) return codec.encode(json, 'plain')
+  if (content === null) return codec.encode(json, 'plain', message)
   const [first, second] = /^\s*[[{]/.test(content) ? [content, json] : [json, content]
   try {
-    return codec.encode(first, 'plain')
+    return codec.encode(first, 'plain', message)
   } catch (error) {
     if (!(error instanceof DataError)) throw error
     try {
-      return codec.encode(second, 'plain')
+      return codec.encode(second, 'plain', message)
     } catch {
       throw error
     }
   }
+}
+
+const messagesShown = 20
+
+/**
+ * The full name of the Protobuf message that the user means. The package may be left out. `option`
+ * is where they wrote the name.
+ */
+export function resolveMessage(
+  codec: SchemaCodec,
+  name: string | undefined,
+  option: string,
+): string | undefined {
+  if (name === undefined) return undefined
+  const messages = codec.listMessages?.()
+  if (messages === undefined) throw new UserError(`${option} requires a Protobuf schema`)
+  if (messages.includes(name)) return name
+  const matches = messages.filter((message) => message.endsWith(`.${name}`))
+  if (matches.length === 1) return matches[0]
+  const shown = (matches.length > 1 ? matches : messages).slice(0, messagesShown).join(', ')
+  const problem = matches.length > 1 ? 'has several messages named' : 'has no message'
+  throw new UserError(`the schema ${problem} ${name}; ${option} takes one of ${shown}`)
 }

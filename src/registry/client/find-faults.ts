@@ -20,7 +20,7 @@ export async function findFaults(
     // A schema that the file refers to is missing.
     if (isMissing(error)) return []
     if (!(error instanceof SchemaError)) throw error
-    return [error.message]
+    return [error.advice === undefined ? error.message : `${error.message}. ${error.advice}`]
   }
 }
 

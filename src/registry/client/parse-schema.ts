@@ -1,7 +1,7 @@
 /** Parses schemas of a registry here, with all schemas that they refer to. */
 import { type ReferencedSchema, type Schema, SchemaError } from '../../schemas/format.ts'
 import { formats } from '../../schemas/formats.ts'
-import type { SchemaReference } from '../../schemas/guid.ts'
+import { type SchemaReference, schemaGuid } from '../../schemas/guid.ts'
 import { subjectBeside } from '../core/subject-name.ts'
 import type { SchemaContent, SchemaRegistry } from './schema-registry.ts'
 
@@ -11,15 +11,41 @@ const referencedMax = 1000
 /** Throws a SchemaError if the text is no schema. */
 export async function parseContent(
   registry: SchemaRegistry,
-  { subject, schema, schemaType, references }: SchemaContent & { readonly subject: string },
+  content: SchemaContent & { readonly subject: string },
   options: { readonly isNew?: boolean } = {},
 ): Promise<Schema> {
-  const format = formats.get(schemaType)
-  if (format === undefined) throw new SchemaError(`Schemas of type ${schemaType} are unknown here`)
+  return (await prepareContent(registry, content))(options)
+}
+
+/** Fetches the references now, and returns a function that parses the schema. */
+export async function prepareContent(
+  registry: SchemaRegistry,
+  { subject, schema, schemaType, references }: SchemaContent & { readonly subject: string },
+): Promise<(options?: { readonly isNew?: boolean }) => Schema> {
+  const texts = await fetchReferences(registry, subject, references)
+  return (options) => {
+    const format = formats.get(schemaType)
+    if (format === undefined)
+      throw new SchemaError(`Schemas of type ${schemaType} are unknown here`)
+    return format.parse(schema, { references: texts, ...options })
+  }
+}
+
+/** Registries before 8.0 don't send the guid. */
+export function findGuid(content: SchemaContent & { readonly guid?: string }): string {
+  const { guid, schema: canonical, references, metadata = null, ruleSet = null } = content
+  return guid ?? schemaGuid({ canonical, references, metadata, ruleSet })
+}
+
+export async function fetchReferences(
+  registry: SchemaRegistry,
+  subject: string,
+  references: readonly SchemaReference[],
+): Promise<ReferencedSchema[]> {
   const texts = new Map<string, ReferencedSchema>()
   const visited = new Set<string>()
   await collect(subject, references)
-  return format.parse(schema, { references: [...texts.values()], ...options })
+  return [...texts.values()]
 
   /** A schema comes after those that it needs. */
   async function collect(user: string, needed: readonly SchemaReference[]): Promise<void> {

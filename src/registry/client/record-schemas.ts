@@ -1,13 +1,8 @@
 /**
- * Decodes records in the format of Confluent's serializers. A record names its schema in the first
- * bytes of the key and the value, or in headers:
- *
- *   | 0 | id (int32) | data |        __value_schema_id: | 1 | guid (16 bytes) | message indexes |
- *
- * Other records may begin with a 0, too. Only a registry that knows the id makes the difference.
+ * Decodes records in the format of Confluent's serializers. Other records may begin with a 0 too,
+ * so only a registry that knows the id can tell them apart.
  */
 
-import { int32At } from '../../base/bytes.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { CurrentRecord } from '../../protocol/batch/cursor.ts'
@@ -19,7 +14,9 @@ import {
   type SchemaName,
   withParts,
 } from '../../record-json/record-view.ts'
-import type { Schema, SchemaCodec } from '../../schemas/format.ts'
+import { DataError, type Schema } from '../../schemas/format.ts'
+import { type Framed, readIdHeader, readPrefix, type Side } from './frames.ts'
+import { decodeText, describeOrigin } from './origin.ts'
 import type { RegistryError, SchemaRegistry } from './schema-registry.ts'
 
 /** No record waits longer for the registry. */
@@ -31,20 +28,23 @@ const keptMs = 10_000
 /** Bytes that only look like ids must not cause a request for each record. */
 const unknownMax = 100
 
-const frameSize = 5
-const guidSize = 16
 const headerMark = '_schema_id'
 
-/** The data of a key or value, and the id or the guid of its schema. */
-export type Framed = { readonly schema: number | string; readonly data: Uint8Array }
+interface KnownSchema extends FetchedSchema {
+  readonly name: SchemaName
+}
 
-type KnownSchema = { readonly codec: SchemaCodec; readonly name: SchemaName }
+interface DecodedPart {
+  readonly text: string
+  readonly name: SchemaName
+  readonly describeOrigin: () => string
+}
 
 export interface DecoderOptions {
   /** Resolves with null if the cluster has no known registry. */
   findRegistry(limits: { readonly timeoutMs: number }): Promise<SchemaRegistry | null>
   /** Whether the user specified the registry, and so expects to hear if it is unreachable. */
-  readonly isRegistryNamed: boolean
+  isRegistryNamed(): Promise<boolean>
   readonly clock: Clock
   /** Receives the reason why a record was not decoded. */
   report(reason: string): void
@@ -57,7 +57,7 @@ export const createDecoder = (url: string, clock: Clock): RecordDecoder =>
       const { SchemaRegistry } = await import('./schema-registry.ts')
       return new SchemaRegistry([{ url }], limits)
     },
-    isRegistryNamed: true,
+    isRegistryNamed: async () => true,
     clock,
     report() {},
   })
@@ -99,20 +99,16 @@ export class SchemaDecoder implements RecordDecoder {
     const decodedValue = this.#decodePart(value, record)
     if (decodedKey === null && decodedValue === null) return record
     return withParts(record, {
-      key: decodedKey ?? recordKey(record.cursor),
-      value: decodedValue ?? recordValue(record.cursor),
-      schema: decodedValue === null ? undefined : this.#nameOf(value!),
-      keySchema: decodedKey === null ? undefined : this.#nameOf(key!),
+      key: decodedKey?.text ?? recordKey(record.cursor),
+      value: decodedValue?.text ?? recordValue(record.cursor),
+      schema: decodedValue?.name,
+      keySchema: decodedKey?.name,
+      origins: { key: decodedKey?.describeOrigin, value: decodedValue?.describeOrigin },
     })
   }
 
   #isMissing(part: Framed | null): boolean {
     return part !== null && !this.#schemas.has(part.schema)
-  }
-
-  #nameOf({ schema }: Framed): SchemaName | undefined {
-    const known = this.#schemas.get(schema)
-    return typeof known === 'object' ? known.name : undefined
   }
 
   problemOf(record: RecordView): string | null {
@@ -125,10 +121,8 @@ export class SchemaDecoder implements RecordDecoder {
         const reason = known ?? this.#silence
         return reason && `The ${name} stays as bytes. Schema ${part.schema}: ${reason}`
       }
-      const decoded = dataOf(part, known)
-      if (decoded instanceof Error) {
-        return `The ${name} does not fit ${known.name.title}: ${decoded.message}`
-      }
+      const { error } = decodeData(part.data, known.parsed)
+      if (error) return `The ${name} does not fit ${known.name.title}: ${error.message}`
     }
     return null
   }
@@ -138,14 +132,23 @@ export class SchemaDecoder implements RecordDecoder {
     if (this.#options.clock.monotonic() - this.#fetchedAt > keptMs) this.#schemas.clear()
   }
 
-  /** Null if the part has no schema that fits. */
-  #decodePart(part: Framed | null, record: RecordView): string | null {
-    const known = part === null ? null : this.#schemas.get(part.schema)
-    if (!part || typeof known !== 'object' || known === null) return null
-    const decoded = dataOf(part, known)
-    if (!(decoded instanceof Error)) return decoded
-    this.#reportOnce(part.schema, record, `does not fit ${known.name.title}`, decoded)
-    return null
+  /** Null if the part has no schema, or can't be read with it. */
+  #decodePart(part: Framed | null, record: RecordView): DecodedPart | null {
+    const known = part === null ? undefined : this.#schemas.get(part.schema)
+    if (!part || typeof known !== 'object') return null
+    const { data } = part
+    const { parsed, id, version, guid } = known
+    const { text, error } = decodeData(data, parsed)
+    if (error) this.#reportOnce(part.schema, record, `does not fit ${known.name.title}`, error)
+    if (text === undefined) return null
+    const message = parsed.codec.findMessage?.(data)
+    return {
+      text,
+      name:
+        message === undefined || message === parsed.name ? known.name : nameSchema(message, known),
+      describeOrigin: () =>
+        describeOrigin({ id, version, guid, message }, parsed.codec, { data, text }),
+    }
   }
 
   async #fetch({ schema }: Framed, record: RecordView): Promise<void> {
@@ -171,7 +174,7 @@ export class SchemaDecoder implements RecordDecoder {
         this.#registry = null
       } else throw error
       // Without a registry, nobody expects more than bytes.
-      if (!isAnswered && !this.#options.isRegistryNamed) return
+      if (!isAnswered && !(await this.#options.isRegistryNamed())) return
       this.#reportOnce(0, record, `stays as bytes: schema ${schema}`, error)
     } finally {
       this.#fetchedAt = clock.monotonic()
@@ -190,15 +193,21 @@ export class SchemaDecoder implements RecordDecoder {
 const noRegistry =
   'no schema registry is named for this cluster; --registry or SCHEMA_REGISTRY_URL names one'
 
-/** Returns the error if the data does not fit the schema. */
-function dataOf({ data }: Framed, { codec }: KnownSchema): string | Error {
-  try {
-    const json = codec.decode(data, 'plain')
-    return json.startsWith('"') ? (JSON.parse(json) as string) : json
-  } catch (error) {
-    if ((error as Error).name !== 'DataError') throw error
-    return error as Error
+/** JSON that violates its JSON Schema has both a text and an error. */
+function decodeData(
+  data: Uint8Array,
+  { codec, uncheckedCodec }: Schema,
+): { text?: string; error?: DataError } {
+  let firstError: DataError | undefined
+  for (const tried of uncheckedCodec === undefined ? [codec] : [codec, uncheckedCodec]) {
+    try {
+      return { text: decodeText(tried, data), ...(firstError && { error: firstError }) }
+    } catch (error) {
+      if (!(error instanceof DataError)) throw error
+      firstError ??= error
+    }
   }
+  return { error: firstError! }
 }
 
 async function fetchSchema(
@@ -206,15 +215,19 @@ async function fetchSchema(
   schema: Framed['schema'],
   topic: string,
 ): Promise<KnownSchema> {
-  const { parsed, subject, version } = await fetchParsed(registry, schema, topic)
-  const { codec, name } = parsed
-  const shortName = name?.slice(name.lastIndexOf('.') + 1) || subject
-  const title = shortName + (version === undefined ? '' : ` v${version}`)
-  return { codec, name: { title, subject, version } }
+  const fetched = await fetchParsed(registry, schema, topic)
+  return { ...fetched, name: nameSchema(fetched.parsed.name, fetched) }
+}
+
+function nameSchema(fullName: string | undefined, { subject, version }: FetchedSchema): SchemaName {
+  const shortName = fullName?.slice(fullName.lastIndexOf('.') + 1) || subject
+  return { title: shortName + (version === undefined ? '' : ` v${version}`), subject, version }
 }
 
 interface FetchedSchema {
   readonly parsed: Schema
+  readonly id: number
+  readonly guid: string
   readonly subject: string
   readonly version: number | undefined
 }
@@ -224,12 +237,18 @@ export async function fetchParsed(
   schema: Framed['schema'],
   topic: string,
 ): Promise<FetchedSchema> {
-  const { parseContent } = await import('./parse-schema.ts')
+  const { findGuid, parseContent } = await import('./parse-schema.ts')
   const subject = `${topic}-value`
   const { id, context } = await findId(registry, schema)
   const given = await registry.getSchema(id, `${context}${subject}`)
   const parsed = await parseContent(registry, { subject, ...given })
-  return { parsed, subject: given.subject ?? subject, version: given.version }
+  return {
+    parsed,
+    id,
+    guid: findGuid(given),
+    subject: given.subject ?? subject,
+    version: given.version,
+  }
 }
 
 async function findId(registry: SchemaRegistry, schema: Framed['schema']) {
@@ -243,8 +262,8 @@ async function findId(registry: SchemaRegistry, schema: Framed['schema']) {
 /** Null for a record that names no schema. */
 function framedParts({ cursor }: RecordView) {
   const { bytes, keyStart, keyEnd, valueStart, valueEnd, headersStart, headersEnd } = cursor
-  let key = framedPart(bytes, keyStart, keyEnd)
-  let value = framedPart(bytes, valueStart, valueEnd)
+  let key = readPrefix(bytes, keyStart, keyEnd)
+  let value = readPrefix(bytes, valueStart, valueEnd)
   if (cursor.headerCount > 0) {
     const headers = Buffer.from(
       bytes.buffer,
@@ -252,35 +271,17 @@ function framedParts({ cursor }: RecordView) {
       headersEnd - headersStart,
     )
     if (headers.includes(headerMark)) {
-      key = partWithHeader(cursor, '__key_schema_id', recordKey(cursor)) ?? key
-      value = partWithHeader(cursor, '__value_schema_id', recordValue(cursor)) ?? value
+      key = readIdHeader(recordHeaders(cursor), 'key', recordKey(cursor)) ?? key
+      value = readIdHeader(recordHeaders(cursor), 'value', recordValue(cursor)) ?? value
     }
   }
   return key === null && value === null ? null : { key, value }
 }
 
 /** Null if the part names no schema. */
-export function framedPartOf(cursor: CurrentRecord, side: 'key' | 'value'): Framed | null {
+export function framedPartOf(cursor: CurrentRecord, side: Side): Framed | null {
   const { bytes, keyStart, keyEnd, valueStart, valueEnd } = cursor
   const [start, end] = side === 'key' ? [keyStart, keyEnd] : [valueStart, valueEnd]
   const part = start < 0 ? null : bytes.subarray(start, end)
-  return partWithHeader(cursor, `__${side}_schema_id`, part) ?? framedPart(bytes, start, end)
-}
-
-function framedPart(bytes: Uint8Array, start: number, end: number): Framed | null {
-  if (start < 0 || end - start < frameSize || bytes[start] !== 0) return null
-  const id = int32At(bytes, start + 1)
-  return id > 0 ? { schema: id, data: bytes.subarray(start + frameSize, end) } : null
-}
-
-function partWithHeader(
-  cursor: RecordView['cursor'],
-  name: string,
-  part: Uint8Array | null,
-): Framed | null {
-  const header = recordHeaders(cursor).findLast(({ key }) => key === name)?.value
-  if (part === null || !header || header[0] !== 1 || header.length <= guidSize) return null
-  const guid = Buffer.from(header.subarray(1, 1 + guidSize)).toString('hex')
-  // The message indexes of Protobuf belong to the data.
-  return { schema: guid, data: Buffer.concat([header.subarray(1 + guidSize), part]) }
+  return readIdHeader(recordHeaders(cursor), side, part) ?? readPrefix(bytes, start, end)
 }

@@ -3,6 +3,7 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { isTimeout, readBody, requestHttp } from '../../host/http.ts'
+import type { TlsOptions } from '../../host/tls.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
 import type { Metadata, RuleSet, SchemaReference } from '../../schemas/guid.ts'
 import { reasonOf } from '../../wire/reasons.ts'
@@ -12,6 +13,9 @@ export interface RegistryServer {
   readonly url: string
   /** `USER:PASSWORD` */
   readonly login?: string | undefined
+  /** A bearer token. It takes precedence over the login. */
+  readonly token?: string | undefined
+  readonly tls?: TlsOptions | undefined
 }
 
 export interface SchemaContent {
@@ -75,6 +79,8 @@ export class RegistryError extends UserError {
 
 export const subjectMissing = 40401
 export const versionMissing = 40402
+/** The subject exists, but has other schemas. */
+export const schemaMissing = 40403
 
 const usualTimeoutMs = 10_000
 /** More than the largest schema with each character escaped. */
@@ -222,7 +228,7 @@ export class SchemaRegistry {
   }
 
   async #sendTo<T>(
-    { url, login }: RegistryServer,
+    { url, login, token, tls }: RegistryServer,
     { method, path, text }: { method: string; path: string; text: string },
     isExpected: (answer: unknown) => answer is T,
   ): Promise<T> {
@@ -235,7 +241,9 @@ export class SchemaRegistry {
         ...(login !== undefined && {
           authorization: `Basic ${Buffer.from(login).toString('base64')}`,
         }),
+        ...(token !== undefined && { authorization: `Bearer ${token}` }),
       },
+      tls,
       body: text,
       timeoutMs: this.#timeoutMs,
     })
@@ -246,7 +254,7 @@ export class SchemaRegistry {
       const message = terminalText(answer.message.slice(0, messageMax))
       throw new RegistryError(`the registry refuses: ${message}`, answer.error_code)
     }
-    throw new RegistryError(strangeAnswer(url, status, login !== undefined), null)
+    throw new RegistryError(strangeAnswer(url, status, (login ?? token) !== undefined), null)
   }
 }
 

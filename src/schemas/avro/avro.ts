@@ -109,6 +109,15 @@ class AvroCodec implements SchemaCodec {
     })
   }
 
+  declares(member: string): boolean {
+    const root = this.#root
+    return (root.kind === 'union' ? root.branches : [root]).some(
+      (type) =>
+        type.kind === 'map' ||
+        (type.kind === 'record' && type.fields.some(({ name }) => name === member)),
+    )
+  }
+
   #reader(form: JsonForm): ReadJson {
     let read = this.#readers.get(form)
     if (read === undefined) {

@@ -47,6 +47,21 @@ export class JsonCodec implements SchemaCodec {
     })
   }
 
+  declares(member: string): boolean {
+    const nodes = new Set([this.#root])
+    // The loop also visits the nodes that it adds.
+    for (const node of nodes) {
+      if (node.kind === 'reference') nodes.add(node.target)
+      if (node.kind === 'combined') for (const inner of node.schemas) nodes.add(inner)
+      if (node.kind !== 'object') continue
+      const { properties, required, patterns, otherProperties } = node
+      if (properties.has(member) || required.has(member) || typeof otherProperties === 'object')
+        return true
+      if (patterns.some(([pattern]) => pattern.occursIn(member))) return true
+    }
+    return false
+  }
+
   #check(value: JsonValue, length: number): readonly MissingMember[] {
     return this.#options.isChecked ? validate(this.#root, value, length) : []
   }

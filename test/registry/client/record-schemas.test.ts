@@ -143,7 +143,10 @@ test('a registry that does not answer is asked once', async () => {
     const record = recordOf({ value: framed(id, Buffer.of(1)) })
     expect(await decoder.decode(record)).toBe(record)
   }
-  expect({ connections, reasons }).toEqual({ connections: 1, reasons: [] })
+  expect({ connections, reasons }).toEqual({
+    connections: 1,
+    reasons: [expect.stringContaining('closed the connection')],
+  })
   const asked = await newDecoder('', { registry: url })
   await asked.decoder.decode(recordOf({ value: framed(1, Buffer.of(1)) }))
   expect(asked.reasons).toHaveLength(1)

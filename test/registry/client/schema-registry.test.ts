@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer as createNetServer, type Server
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
-import { registryServers } from '../../../src/cli/connect/find-registry.ts'
+import { findRegistryOfRecords, registryServers } from '../../../src/cli/connect/find-registry.ts'
 import { ClientConfigs } from '../../../src/cli/connect/settings/client-configs.ts'
 import { RegistryError, SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
 import { scriptedMachine } from '../../cli/machine.ts'
@@ -174,4 +174,18 @@ describe('the registry that a command uses', () => {
       env: { ...env, XDG_CONFIG_HOME: folder, JACKDAW_HOME: folder, JACKDAW_NO_START: '1' },
     })
   }
+})
+
+test('a bearer token is sent only to the registry that its config file names', async () => {
+  const sent: (string | undefined)[] = []
+  const handle: RequestListener = (request, response) => {
+    sent.push(request.headers.authorization)
+    response.end('[]')
+  }
+  const [named, other] = [await serve(handle), await serve(handle)]
+  const commandProperties = [`schema.registry.url=${named}`, 'bearer.auth.token=secret']
+  for (const options of [{ commandProperties }, { commandProperties, registry: other }]) {
+    await (await findRegistryOfRecords(options, scriptedMachine({})))!.listSubjects()
+  }
+  expect(sent).toEqual(['Bearer secret', undefined])
 })

@@ -2,8 +2,8 @@
 
 import { basename } from 'node:path'
 import { terminalText } from '../../../base/terminal-text.ts'
-import { checkContent, registerContent } from '../../../registry/client/register.ts'
-import { readSchema } from '../../../registry/client/schema-file.ts'
+import { checkFile, registerFile } from '../../../registry/client/register.ts'
+import { parseReference, readSchemaFile } from '../../../registry/client/schema-file.ts'
 import { missingText, summarize } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -16,11 +16,11 @@ interface FileOptions extends RegistryOptions {
 export async function registerSchema(
   machine: Machine,
   file: string,
-  { subject, reference, ...options }: FileOptions,
+  { subject, reference = [], ...options }: FileOptions,
 ): Promise<number> {
-  const content = readSchema(file, reference)
+  const local = readSchemaFile(file, subject, { registered: reference.map(parseReference) })
   const registry = await findRegistry(options, machine)
-  const registered = await registerContent(registry, subject, content)
+  const registered = await registerFile(registry, local)
   if ('faults' in registered) {
     reportFaults(machine, { file, subject }, registered.faults)
     return 1
@@ -37,11 +37,11 @@ export async function registerSchema(
 export async function checkSchema(
   machine: Machine,
   file: string,
-  { subject, reference, ...options }: FileOptions,
+  { subject, reference = [], ...options }: FileOptions,
 ): Promise<number> {
-  const content = readSchema(file, reference)
+  const local = readSchemaFile(file, subject, { registered: reference.map(parseReference) })
   const registry = await findRegistry(options, machine)
-  const faults = await checkContent(registry, subject, content)
+  const faults = await checkFile(registry, local)
   if (faults.length > 0) {
     reportFaults(machine, { file, subject }, faults)
     return 1

@@ -3,12 +3,16 @@ import { readBinaryFile, readTextFile } from '../../../host/files.ts'
 import { illegalArgument, isException, javaError, noSuchFile } from '../../errors/exceptions.ts'
 import type { ToolError } from '../../errors/tool-error.ts'
 
+/** A pipe such as `<(…)` can be read only once, but the registry's client needs the file too. */
+const piped = new Map<string, Uint8Array>()
+
 /**
  * Reads a .properties file that the command line names. Throws Java's exception if it cannot be
  * read.
  */
 export function readProperties(path: string): Map<string, string> {
-  const bytes = readNamed(path, readBinaryFile)
+  const bytes = piped.get(path) ?? readNamed(path, readBinaryFile)
+  if (/^\/(dev\/(fd\/|stdin)|proc\/)/.test(path)) piped.set(path, bytes)
   try {
     return parseProperties(decodeProperties(bytes, path))
   } catch (cause) {

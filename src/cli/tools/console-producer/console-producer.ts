@@ -78,7 +78,11 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
           onUtf16: () => progress?.forgetTotal(),
         })
       : { input: stdin, cutter: new JsonCutter() }
-  const { input, cutter } = await withSchema(given, options, { isJson, machine })
+  const { input, cutter } = await withSchema(given, options, {
+    isJson,
+    isSingle: single !== null,
+    machine,
+  })
   const { producer, configs } = await openProducer(
     { tool, server, options, machine },
     producerProperties(options, server),
@@ -122,28 +126,45 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
 type Source = { readonly input: Input; readonly cutter: Cutter }
 
 /**
- * With --schema, encodes the values. Nothing is sent before the whole input fits, except from a
+ * Encodes keys and values with schemas. Nothing is sent before the whole input fits, except from a
  * terminal and with --sync, which send each record at once.
  */
 async function withSchema(
   given: Source,
   options: Options,
-  { isJson, machine }: { isJson: boolean; machine: Machine },
+  { isJson, isSingle, machine }: { isJson: boolean; isSingle: boolean; machine: Machine },
 ): Promise<Source> {
-  const name = options.text('schema')
-  if (name === undefined) {
+  const value = { schema: options.text('schema'), message: options.text('message') }
+  const key = { schema: options.text('key-schema'), message: options.text('key-message') }
+  if (value.message !== undefined && value.schema === undefined)
+    throw refused('--message requires --schema')
+  if (key.message !== undefined && key.schema === undefined)
+    throw refused('--key-message requires --key-schema')
+  const option = ['schema', 'key-schema'].find((name) => options.has(name))
+  if (option === undefined) {
     const needsSchema = typeOfClass(options.text('line-reader')!, 'Reader') === undefined
     if (options.has('registry') && needsSchema) throw refused('--registry requires --schema')
     return given
   }
-  if (!isJson) throw refused('--schema requires JSON records: use --input jsonl')
-  const [{ checkedInput, findValueSchema }, { SchemaCutter }] = await Promise.all([
-    import('./value-schema.ts'),
+  if (!isJson) throw refused(`--${option} requires JSON records: use --input jsonl`)
+  const [
+    { findRegistryOfRecords },
+    { findTargets },
+    { RecordEncoder },
+    { SchemaCutter },
+    { checkedInput },
+  ] = await Promise.all([
+    import('../../connect/find-registry.ts'),
+    import('../../../registry/client/targets.ts'),
+    import('../../../registry/client/encode-record.ts'),
     import('./reader/schema-cutter.ts'),
+    import('./checked-input.ts'),
   ])
+  const registry = await findRegistryOfRecords(recordsOptions(options), machine)
+  if (registry === null) throw refused(`--${option} requires a schema registry: add --registry URL`)
   const topic = options.text('topic')!
-  const schema = await findValueSchema(name, topic, recordsOptions(options), machine)
-  const cutter = new SchemaCutter(given.cutter, schema)
+  const targets = await findTargets(registry, topic, { key, value }, { needsHistory: !isSingle })
+  const cutter = new SchemaCutter(given.cutter, new RecordEncoder(targets))
   if (given.input.isTerminal || options.has('sync')) return { input: given.input, cutter }
   return { input: await checkedInput(given.input, cutter), cutter: new JsonCutter() }
 }

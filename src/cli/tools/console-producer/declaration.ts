@@ -182,6 +182,26 @@ export const consoleProducerDeclaration = {
       ours: true,
     },
     {
+      name: 'key-schema',
+      description:
+        'Write keys with this schema: a file, which is registered as TOPIC-key, or latest. With --schema, the default is latest if that subject exists.',
+      argument: { type: 'String', name: 'file', completes: 'file' },
+      ours: true,
+    },
+    {
+      name: 'message',
+      description:
+        'The Protobuf message of the values. The default is the first one in the schema.',
+      argument: { type: 'String', name: 'name' },
+      ours: true,
+    },
+    {
+      name: 'key-message',
+      description: 'The Protobuf message of the keys. The default is the first one in the schema.',
+      argument: { type: 'String', name: 'name' },
+      ours: true,
+    },
+    {
       name: 'registry',
       description: 'Schema registry URL for --schema (or set SCHEMA_REGISTRY_URL).',
       argument: { type: 'String', name: 'url' },

@@ -5,7 +5,17 @@ import type { OptionDeclaration, ToolDeclaration } from '../../options/declare.t
 import { consoleProducerDeclaration } from './declaration.ts'
 
 /** `jackdaw produce` has these, for complete records. */
-const omitted = ['input', 'value', 'no-value', 'key', 'header', 'schema']
+const omitted = [
+  'input',
+  'value',
+  'no-value',
+  'key',
+  'header',
+  'schema',
+  'key-schema',
+  'message',
+  'key-message',
+]
 
 const changed: { readonly [option: string]: Partial<OptionDeclaration> } = {
   'reader-property': {

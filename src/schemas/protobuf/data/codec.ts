@@ -51,6 +51,10 @@ export class ProtobufCodec implements SchemaCodec {
     })
   }
 
+  declares(member: string, message = this.firstMessage ?? ''): boolean {
+    return this.#types.plain.find(message)?.byName.has(member) ?? false
+  }
+
   listMessages(): string[] {
     const { types, packageName } = this.#names.recordFile
     return listMessageNames(types, packageName)

@@ -1,7 +1,7 @@
 /** Writes keys or values as Confluent's serializers do. */
 import { readVarint } from '../../../../base/varint.ts'
 import type { Header } from '../../../../protocol/batch/headers.ts'
-import { headOf } from '../../../../registry/client/encode-value.ts'
+import { headOf } from '../../../../registry/client/frames.ts'
 import { parseContent } from '../../../../registry/client/parse-schema.ts'
 import { registerContent } from '../../../../registry/client/register.ts'
 import { DataError, type Schema } from '../../../../schemas/format.ts'

@@ -1,9 +1,10 @@
 /** `--schema`: JSON values become those of Confluent's serializers. */
 import { describe, expect, test } from 'vitest'
+import { checkedInput } from '../../../../src/cli/tools/console-producer/checked-input.ts'
 import { JsonCutter } from '../../../../src/cli/tools/console-producer/reader/json-cutter.ts'
 import { SchemaCutter } from '../../../../src/cli/tools/console-producer/reader/schema-cutter.ts'
 import { inputOfText } from '../../../../src/cli/tools/console-producer/single-record.ts'
-import { checkedInput } from '../../../../src/cli/tools/console-producer/value-schema.ts'
+import { RecordEncoder } from '../../../../src/registry/client/encode-record.ts'
 import { formats } from '../../../../src/schemas/formats.ts'
 
 const order = {
@@ -15,13 +16,19 @@ const order = {
   ],
 }
 
-const codecOf = (type: string, schema: object) =>
-  formats.get(type)!.parse(JSON.stringify(schema)).codec
+const parseSchema = (type: string, schema: object) =>
+  formats.get(type)!.parse(JSON.stringify(schema))
 
 /** Returns the lines for the producer. */
-async function encode(text: string, codec = codecOf('AVRO', order)): Promise<string> {
-  const cutter = new SchemaCutter(new JsonCutter(), { id: 258, codec, title: 'order.avsc' })
-  const input = await checkedInput(inputOfText(text), cutter)
+async function encode(text: string | Buffer, parsed = parseSchema('AVRO', order)): Promise<string> {
+  const schema = { id: 258, guid: '', title: 'order.avsc', parsed }
+  const none = { versions: [], message: undefined }
+  const encoder = new RecordEncoder({
+    key: { ...none, subject: 'orders-key', choice: 'implied', schema: undefined },
+    value: { ...none, subject: 'orders-value', choice: 'file', schema },
+  })
+  const cutter = new SchemaCutter(new JsonCutter(), encoder)
+  const input = await checkedInput(inputOfText(text as string), cutter)
   const chunks: Uint8Array[] = []
   input.start({ chunk: (bytes) => chunks.push(bytes), end() {} })
   return Buffer.concat(chunks).toString()
@@ -47,7 +54,7 @@ describe('the value', () => {
   test('can be the whole line, or an element of an array', async () => {
     expect(await encode('{"id":5,"customer":"anna"}')).toBe(`{"value":${anna}}\n`)
     expect(await encode('[{"id":5,"customer":"anna"}]')).toBe(`{"value":${anna}}\n`)
-    const likeRecord = codecOf('AVRO', {
+    const likeRecord = parseSchema('AVRO', {
       ...{ type: 'record', name: 'Setting' },
       fields: ['name', 'value'].map((name) => ({ name, type: 'string' })),
     })
@@ -56,7 +63,7 @@ describe('the value', () => {
   })
 
   test('can be a string that looks like JSON', async () => {
-    const string = codecOf('AVRO', { type: 'string' })
+    const string = parseSchema('AVRO', { type: 'string' })
     const bytes = base64(4, ...Buffer.from('{}'))
     expect(await encode('{"value":"{}"}', string)).toBe(`{"value":${bytes}}\n`)
   })
@@ -80,4 +87,52 @@ test.each([
   const refusal = await encode(text).catch((error) => error.message)
   expect(refusal).toContain(reason)
   expect(refusal).toMatch(/\. Nothing was sent\.$/)
+})
+
+test('a line that is not UTF-8 is refused instead of being changed', async () => {
+  const line = Buffer.from('{"id":5,"customer":"Jörg"}', 'latin1')
+  await expect(encode(line)).rejects.toThrow(
+    'Line 1 is not a valid record: its bytes are not UTF-8',
+  )
+})
+
+describe('a line that has only the members of a record', () => {
+  const withFields = (fields: object) =>
+    parseSchema('AVRO', {
+      type: 'record',
+      name: 'R',
+      fields: Object.entries(fields).map(([name, type]) => ({ name, type })),
+    })
+  const setting = withFields({ key: 'string', value: ['null', 'string'] })
+  const reading = withFields({ timestamp: 'long', value: 'int' })
+
+  test('is the value if only that reading fits', async () => {
+    expect(await encode('{"timestamp":1,"value":3}', reading)).toBe(`{"value":${base64(2, 6)}}\n`)
+  })
+
+  test('is refused if both readings fit, and either can be chosen', async () => {
+    await expect(encode('{"key":"a","value":null}', setting)).rejects.toThrow(
+      /Line 1 is ambiguous: .* \{"value": …\}.* "headers": \[\]/,
+    )
+    expect(await encode('{"value":{"key":"a","value":null}}', setting)).toBe(
+      `{"value":${base64(2, 97, 0)}}\n`,
+    )
+    const tombstone = '{"key":"a","value":null,"headers":[]}'
+    expect(await encode(tombstone, setting)).toBe(`${tombstone}\n`)
+  })
+
+  test('has both reasons if neither reading fits', async () => {
+    await expect(encode('{"timestamp":1,"value":"x"}', reading)).rejects.toThrow(
+      'value: expected an int, got "x"',
+    )
+  })
+
+  test('is a record if a JSON Schema merely allows those members', async () => {
+    const open = parseSchema('JSON', { properties: { id: { type: 'integer' } } })
+    await expect(encode('{"key":"a","value":{"id":"x"}}', open)).rejects.toThrow('does not fit')
+    const bytes = base64(...Buffer.from('{"id":1}'))
+    expect(await encode('{"key":"a","value":{"id":1}}', open)).toBe(
+      `{"key":"a","value":${bytes}}\n`,
+    )
+  })
 })

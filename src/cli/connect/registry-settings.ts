@@ -1,0 +1,86 @@
+/** The addresses, credentials and TLS settings of a registry, named as in Confluent's clients. */
+import { readBinaryFile } from '../../host/files.ts'
+import type { TlsOptions } from '../../host/tls.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { RegistryServer } from '../../registry/client/schema-registry.ts'
+import type { SslConfigs } from '../../security/ssl-configs.ts'
+import { refused } from '../errors/tool-error.ts'
+import { readNamed } from './settings/file.ts'
+
+export type Settings = ReadonlyMap<string, string>
+
+/** Where `jackdaw registry` listens. */
+export const usualRegistry = 'http://127.0.0.1:8081'
+
+const prefix = 'schema.registry.'
+
+/** `place` is where the user wrote the addresses. */
+export function parseServers(urls: string, place: string): RegistryServer[] {
+  return urls.split(',').map((text) => {
+    const trimmed = text.trim()
+    const address = /^[a-z]+:\/\//i.test(trimmed) ? trimmed : `http://${trimmed}`
+    // One of these characters would end the host name in the middle of a password.
+    const hasBrokenLogin = /^[a-z]+:\/\/[^/?#]*:[^/?#]*[/?#].*@/i.test(address)
+    if (hasBrokenLogin || !/^https?:/i.test(address) || !URL.canParse(address)) {
+      // Don't repeat the text, which may have a password.
+      const hint = /[/?#,].*@/.test(urls.replace(/[a-z]+:\/\//gi, ''))
+        ? '; in a user name or password, write / as %2F, ? as %3F, # as %23 and a comma as %2C'
+        : ''
+      throw refused(`${place} takes an address such as ${usualRegistry}${hint}`)
+    }
+    const { origin, pathname, username, password } = new URL(address)
+    const login =
+      username === '' ? undefined : `${decodePercents(username)}:${decodePercents(password)}`
+    return { url: origin + pathname.replace(/\/+$/, ''), login }
+  })
+}
+
+/** A percent sign that encodes nothing stands for itself. */
+function decodePercents(text: string): string {
+  try {
+    return decodeURIComponent(text)
+  } catch {
+    return text
+  }
+}
+
+/** Adds the credentials and certificates of the settings. `warn` hears of those without effect. */
+export async function secureServers(
+  servers: readonly RegistryServer[],
+  settings: Settings,
+  warn: (text: string) => void,
+): Promise<RegistryServer[]> {
+  const read = (name: string) => settings.get(prefix + name) ?? settings.get(name)
+  const login = read('basic.auth.user.info')
+  const token = read('bearer.auth.token')
+  const supported = [
+    ['basic.auth.credentials.source', /^(URL|USER_INFO)$/, 'basic.auth.user.info'],
+    ['bearer.auth.credentials.source', /^STATIC_TOKEN$/, 'bearer.auth.token'],
+  ] as const
+  for (const [name, values, instead] of supported) {
+    const value = read(name)?.trim()
+    if (value && !values.test(value))
+      warn(`${name}=${value} is not supported; set ${instead} instead`)
+  }
+  const tls = servers.some(({ url }) => url.startsWith('https:'))
+    ? await readTls(settings)
+    : undefined
+  return servers.map((server) => ({ ...server, login: login ?? server.login, token, tls }))
+}
+
+async function readTls(settings: Settings): Promise<TlsOptions | undefined> {
+  if (![...settings.keys()].some((name) => name.startsWith(`${prefix}ssl.`))) return undefined
+  const { authoritiesOf, identityOf } = await import('../../security/key-stores/key-stores.ts')
+  const configs = { get: (name: string) => settings.get(prefix + name) ?? null } as SslConfigs
+  const readFile = (path: string) => readNamed(path, readBinaryFile)
+  try {
+    return {
+      authorities: authoritiesOf(configs, readFile),
+      identity: identityOf(configs, readFile),
+      checksHost: configs.get('ssl.endpoint.identification.algorithm') !== '',
+    }
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    throw refused(error.message.replace(/(^|[ (])ssl\./g, `$1${prefix}ssl.`))
+  }
+}

@@ -1,0 +1,289 @@
+/**
+ * Replaces the keys and values of JSON records with the bytes of Confluent's serializers:
+ *
+ *   {"key":"k","value":{"id":5}}   becomes   {"key":"k","value":{"base64":"AAAAAAEK"}}
+ *   {"id":5}                       becomes   {"value":{"base64":"AAAAAAEK"}}
+ *
+ * A record that `jackdaw consume` decoded gets its original bytes back, or is rejected.
+ */
+import { readVarint } from '../../base/varint.ts'
+import type { Header } from '../../protocol/batch/headers.ts'
+import { membersOf, withoutBlanks } from '../../record-json/json-text.ts'
+import { base64In, isRecordJson, readRecordJson } from '../../record-json/record-json.ts'
+import { DataError, type Schema } from '../../schemas/format.ts'
+import { valueKey } from '../../schemas/json/value-text.ts'
+import { JsonError, parseJson } from '../../schemas/json-value.ts'
+import { encodeValue } from './encode-value.ts'
+import { findIdHeader, guidEnd, headOf, readIdHeader, readPrefix, type Side } from './frames.ts'
+import { decodeText, type Origin, parseOrigin } from './origin.ts'
+
+export interface RegisteredSchema {
+  readonly id: number
+  readonly guid: string
+  /** Names the schema in messages. */
+  readonly title: string
+  readonly parsed: Schema
+}
+
+/** How to encode the keys, or the values, of a topic. */
+export interface Target {
+  readonly subject: string
+  /**
+   * `file` converts everything to `schema`. With `latest`, a decoded record keeps its own version.
+   * `implied` is `latest` without the user having asked, so what had no schema stays as it is.
+   */
+  readonly choice: 'file' | 'latest' | 'implied'
+  /** For input that names no schema. Undefined: it stays as it is. */
+  readonly schema: RegisteredSchema | undefined
+  readonly versions: readonly RegisteredSchema[]
+  /** The full name of the Protobuf message that the user chose. */
+  readonly message: string | undefined
+}
+
+export const schemaOptions = { key: '--key-schema', value: '--schema' } as const
+export const messageOptions = { key: '--key-message', value: '--message' } as const
+
+/** The message continues a sentence that begins with "Line 3". */
+export class RecordError extends Error {}
+
+/** The members of a record, each as JSON. */
+type Members = Map<string, string>
+
+interface Part {
+  readonly side: Side
+  readonly json: string
+  readonly bytes: Uint8Array
+  readonly headers: readonly Header[]
+  readonly origin: Origin | undefined
+  /** Whether the record was read from a topic. */
+  readonly isConsumed: boolean
+}
+
+const sides = ['key', 'value'] as const
+
+export class RecordEncoder {
+  readonly #targets: { readonly [side in Side]: Target }
+  #hasRestored = false
+  /** The side on which a consumed record without a schema has been given one. */
+  #converted: Side | undefined
+
+  constructor(targets: { readonly [side in Side]: Target }) {
+    this.#targets = targets
+  }
+
+  /** Returns the record on one line. A line that isn't a record is the value of one. */
+  encode(line: string): string {
+    const asValue = () => this.#encodeRecord(new Map([['value', line]]))
+    if (!isRecordJson(line)) return asValue()
+    const members: Members = new Map(membersOf(line).map(({ name, text }) => [name, text]))
+    const { schema, message } = this.#targets.value
+    const codec = schema?.parsed.codec
+    // A map declares any member, but what `jackdaw consume` prints is always a record.
+    const mayBeValue =
+      !members.has('timestampType') &&
+      codec !== undefined &&
+      [...members.keys()].every((name) => codec.declares(name, message))
+    if (!mayBeValue || !succeeds(() => codec.encode(line, 'plain', message))) {
+      return this.#encodeRecord(members, mayBeValue ? line : undefined)
+    }
+    if (!succeeds(() => this.#encodeRecord(members))) return asValue()
+    throw new RecordError(
+      `is ambiguous: it fits ${schema!.title} both as a value and as a whole record. Wrap a value in {"value": …}, or add "headers": [] to a record`,
+    )
+  }
+
+  /** `line` is given if it could also have been meant as the value. */
+  #encodeRecord(given: Members, line?: string): string {
+    const members = new Map(given).set('value', given.get('value') ?? 'null')
+    const [keyOrigin, valueOrigin] = sides.map((side) => takeOrigin(members, `${side}Schema`))
+    const origins = { key: keyOrigin, value: valueOrigin }
+    const isDecoded = keyOrigin !== undefined || valueOrigin !== undefined
+    this.#hasRestored ||= isDecoded
+    const record = readRecordJson(joinMembers(members))
+    const headers = [...record.headers]
+    const isConsumed = isDecoded || members.has('offset')
+    for (const side of sides) {
+      const bytes = record[side]
+      if (bytes === null) continue
+      const json = members.get(side)!
+      const part = { side, json, bytes, headers, origin: origins[side], isConsumed }
+      const schema = this.#chooseSchema(part)
+      if (schema === undefined) continue
+      const data = this.#encodePart(part, schema, line)
+      members.set(side, formatBytes(data && frame(data, schema, side, headers)))
+      members.delete(`${side}Text`)
+    }
+    if (this.#hasRestored && this.#converted !== undefined) throw mixedInput(this.#converted)
+    if (headers.some((header, at) => header !== record.headers[at])) {
+      const texts = headers.map(
+        ({ key, value }) => `{"key":${JSON.stringify(key)},"value":${formatBytes(value)}}`,
+      )
+      members.set('headers', `[${texts.join(',')}]`)
+    }
+    return joinMembers(members)
+  }
+
+  /** Undefined: the part stays as it is. */
+  #chooseSchema(part: Part): RegisteredSchema | undefined {
+    const { side, json, origin, isConsumed } = part
+    const { subject, choice, schema, versions } = this.#targets[side]
+    if (origin !== undefined) {
+      const found = choice === 'file' ? schema : versions.find(({ guid }) => guid === origin.guid)
+      if (found !== undefined) return found
+      throw new RecordError(
+        `has a ${side} of schema ${origin.id}, which is not a version of ${subject}. Register that schema there, or convert the records with ${schemaOptions[side]} FILE`,
+      )
+    }
+    if (schema === undefined || (isConsumed && this.#isEncoded(part))) return undefined
+    if (choice === 'implied' && (base64In(json) !== null || (isConsumed && this.#hasRestored))) {
+      return undefined
+    }
+    if (isConsumed && choice !== 'file') this.#converted = side
+    if (this.#hasRestored && this.#converted !== undefined) throw mixedInput(this.#converted)
+    return schema
+  }
+
+  /** Whether the bytes have a schema of the subject already. Throws if they have another one. */
+  #isEncoded({ side, bytes, headers }: Part): boolean {
+    const { subject, choice, versions } = this.#targets[side]
+    const inHeader = readIdHeader(headers, side, bytes)
+    if (inHeader !== null) {
+      const named = versions.find(({ guid }) => guid.replaceAll('-', '') === inHeader.schema)
+      // The header stays on a record whose value has been replaced with JSON.
+      return (
+        named !== undefined && succeeds(() => named.parsed.codec.decode(inHeader.data, 'plain'))
+      )
+    }
+    const id = readPrefix(bytes, 0, bytes.length)?.schema
+    if (id === undefined) return false
+    if (versions.some((version) => version.id === id)) return true
+    const wanted =
+      choice === 'file' ? `the file of ${schemaOptions[side]}` : `a version of ${subject}`
+    throw new RecordError(
+      `has a ${side} that is already encoded with schema ${id}, which is not ${wanted}. Omit the schema options to copy the bytes, or consume with --registry to decode them`,
+    )
+  }
+
+  #encodePart(part: Part, schema: RegisteredSchema, line: string | undefined): Uint8Array | null {
+    const { side, json, origin } = part
+    const { choice, message: chosen } = this.#targets[side]
+    const isSameSchema = origin?.guid === schema.guid
+    const message = chosen ?? origin?.message
+    if (
+      origin?.message !== undefined &&
+      origin.message !== message &&
+      (isSameSchema || choice !== 'file')
+    ) {
+      throw new RecordError(
+        `has a ${side} of the message ${origin.message}, but ${messageOptions[side]} names ${message}`,
+      )
+    }
+    const { codec } = schema.parsed
+    try {
+      const original = isSameSchema ? findOriginal(part, schema.parsed) : undefined
+      return original ?? encodeValue(json, codec, message)
+    } catch (error) {
+      if (!(error instanceof DataError)) throw error
+      const messages = message === undefined ? (codec.listMessages?.() ?? []) : []
+      const notes = [
+        error.message,
+        ...(messages.length > 1
+          ? [`${messageOptions[side]} chooses another message than ${messages[0]}`]
+          : []),
+        ...(line === undefined ? [] : this.#explainAsValue(line)),
+      ]
+      const subject = side === 'key' ? 'has a key that does' : 'does'
+      throw new RecordError(`${subject} not fit ${schema.title}: ${notes.join('; ')}`)
+    }
+  }
+
+  /** Why a line doesn't fit as a value either, if the schema has all of its members. */
+  #explainAsValue(line: string): string[] {
+    const { schema, message } = this.#targets.value
+    try {
+      schema!.parsed.codec.encode(line, 'plain', message)
+    } catch (error) {
+      if (!(error instanceof DataError)) throw error
+      return [`as a whole, the line isn't a valid value either: ${error.message}`]
+    }
+    return []
+  }
+}
+
+function mixedInput(side: Side): RecordError {
+  return new RecordError(
+    `makes the input a mix of ${side}s with and without a schema. Consume without --registry and omit the schema options to copy the bytes, or convert all records with ${schemaOptions[side]} FILE`,
+  )
+}
+
+function takeOrigin(members: Members, name: string): Origin | undefined {
+  const json = members.get(name) ?? 'null'
+  members.delete(name)
+  return json === 'null' ? undefined : parseOrigin(json, name)
+}
+
+/** The data that the origin carries, unless someone has edited the JSON since it was decoded. */
+function findOriginal({ origin, bytes }: Part, schema: Schema): Uint8Array | undefined {
+  if (origin?.base64 === undefined) return undefined
+  const data = Buffer.from(origin.base64, 'base64')
+  const decoded = Buffer.from(decodeText(schema.uncheckedCodec ?? schema.codec, data))
+  if (decoded.equals(bytes)) return data
+  // A tool such as jq changes whitespace, escapes and the notation of numbers.
+  const [before, after] = [decoded.toString(), Buffer.from(bytes).toString()]
+  try {
+    const isSame =
+      /^[[{]/.test(before) && valueKey(parseJson(before)) === valueKey(parseJson(after))
+    return isSame ? data : undefined
+  } catch (error) {
+    if (error instanceof JsonError) return undefined
+    throw error
+  }
+}
+
+/** Deserializers prefer a schema id in a header, so a record that has one gets it updated there. */
+function frame(
+  data: Uint8Array,
+  schema: RegisteredSchema,
+  side: Side,
+  headers: Header[],
+): Uint8Array {
+  const at = findIdHeader(headers, side)
+  if (at < 0) return Buffer.concat([headOf(schema.id), data])
+  const { key, value } = headers[at]!
+  const head = Buffer.from(`01${schema.guid.replaceAll('-', '')}`, 'hex')
+  const indexes = value!.subarray(guidEnd)
+  if (
+    head.equals(value!.subarray(0, guidEnd)) &&
+    Buffer.compare(data.subarray(0, indexes.length), indexes) === 0
+  ) {
+    return data.subarray(indexes.length)
+  }
+  const start = schema.parsed.type === 'PROTOBUF' ? measureIndexes(data) : 0
+  headers[at] = { key, value: Buffer.concat([head, data.subarray(0, start)]) }
+  return data.subarray(start)
+}
+
+function measureIndexes(data: Uint8Array): number {
+  const place = { bytes: data, position: 0, end: data.length }
+  for (let left = readVarint(place); left > 0; left--) readVarint(place)
+  return place.position
+}
+
+function succeeds(attempt: () => unknown): boolean {
+  try {
+    attempt()
+    return true
+  } catch {
+    return false
+  }
+}
+
+const formatBytes = (bytes: Uint8Array | null): string =>
+  bytes === null ? 'null' : `{"base64":"${Buffer.from(bytes).toString('base64')}"}`
+
+function joinMembers(members: Members): string {
+  const texts = [...members].map(
+    ([name, json]) => `${JSON.stringify(name)}:${/[\n\r]/.test(json) ? withoutBlanks(json) : json}`,
+  )
+  return `{${texts.join(',')}}`
+}
