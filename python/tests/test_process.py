@@ -96,16 +96,16 @@ def test_calls_after_the_end_fail_at_once() -> None:
     kafka = jackdaw_kafka.start_kafka()
     kafka.close()
     kafka.close()
-    with pytest.raises(JackdawError, match="has ended"):
+    with pytest.raises(JackdawError, match="has exited"):
         kafka.records("orders")
 
 
 def test_calls_end_when_the_cluster_dies() -> None:
     kafka = jackdaw_kafka.start_kafka()
     threading.Timer(0.5, kafka._process._process.kill).start()
-    with pytest.raises(JackdawError, match="has ended"):
+    with pytest.raises(JackdawError, match="has exited"):
         kafka.records("orders", count=1, timeout=60)
-    with pytest.raises(JackdawError, match="has ended"):
+    with pytest.raises(JackdawError, match="has exited"):
         kafka.rollback()
     wait_until_gone(kafka.home)
     kafka.close()

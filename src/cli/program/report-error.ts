@@ -7,8 +7,8 @@ import { isClosedPipe } from '../errors/tool-error.ts'
 import type { Machine } from '../run/machine.ts'
 
 /**
- * Prints `jackdaw <command>: <problem>` and returns the exit code. The fix goes on the next line: it
- * is either the error's hint or the second line of its message.
+ * Prints `jackdaw <command>: <problem>` and returns the exit code. The fix goes on the next line:
+ * it is either the error's hint or the second line of its message.
  */
 export function reportError(error: unknown, { argv, stderr }: Machine): number {
   // commander has already printed the error. For its own help it throws as well.
