@@ -263,7 +263,7 @@ test('start --apply creates the topics, and starts no broker if the file has an 
   expect(refused).toEqual({
     code: 1,
     stdout: '',
-    stderr: 'jackdaw apply: fault.yaml:2: "partitions" must be a positive integer\n',
+    stderr: 'jackdaw start: fault.yaml:2: "partitions" must be a positive integer\n',
   })
   expect(existsSync(home)).toBe(false)
   try {

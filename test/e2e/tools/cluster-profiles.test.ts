@@ -47,7 +47,7 @@ test('clusters adds a cluster, tries it and forgets it', async () => {
   const { code, stdout, stderr } = await sh('jackdaw clusters')
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
   expect(stdout).toMatch(/^closed +127\S+ +SASL_PLAINTEXT +nothing is listening on 127/m)
-  expect(stdout).toMatch(/^here +127\S+ +PLAINTEXT +answers, 1 broker$/m)
+  expect(stdout).toMatch(/^here +127\S+ +PLAINTEXT +reachable, 1 broker$/m)
   expect(stdout).toMatch(/^mute +127\S+ +PLAINTEXT +no response within 3 seconds$/m)
   expect(performance.now() - began).toBeLessThan(15_000)
 
