@@ -33,7 +33,7 @@ test.each([
 })
 
 test('at a terminal, the error explains the format of the option', () => {
-  expect(() => timeOf('--to-datetime soon', true)).toThrow(/^--to-datetime takes a time \(/)
+  expect(() => timeOf('--to-datetime soon', true)).toThrow(/^--to-datetime must be a time \(/)
   expect(() => timeOf('--by-duration soon', true)).toThrow(
     /^--by-duration must be a duration such as/,
   )
