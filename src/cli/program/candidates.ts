@@ -1,5 +1,5 @@
 /** Completes a command line. The caller looks up topics and groups. */
-import type { OptionDeclaration, ToolDeclaration } from '../../options/declare.ts'
+import type { OptionDeclaration, ToolDeclaration } from '../options/declare.ts'
 
 export type Candidate = { readonly text: string; readonly description?: string }
 

@@ -1,7 +1,7 @@
 /** Declares the verbs of `jackdaw`, and runs one. Each verb loads its code when it runs. */
 
 import { Command } from 'commander'
-import type { Verb } from '../commands/completion/complete.ts'
+import type { Verb } from './complete.ts'
 import { type Context, context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import { runToEnd } from '../run/run-tool.ts'
@@ -582,7 +582,7 @@ A share group gives up a record that a member rejects, or that was delivered too
       (await import('../../cluster/pause.ts')).watchPaused(at({}).host, JSON.parse(processes)),
     )
   program.command('complete [words...]', { hidden: true }).action(async (words) => {
-    const { complete } = await import('../commands/completion/complete.ts')
+    const { complete } = await import('./complete.ts')
     await complete(machine, words, verbsOf(program))
   })
   return program

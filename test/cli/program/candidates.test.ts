@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { candidatesOf, fitting } from '../../../src/cli/commands/completion/candidates.ts'
+import { candidatesOf, fitting } from '../../../src/cli/program/candidates.ts'
 import { loadDeclaration } from '../../../src/cli/declarations.ts'
 import type { ToolDeclaration } from '../../../src/cli/options/declare.ts'
 
