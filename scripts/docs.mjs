@@ -10,12 +10,12 @@ import { fileURLToPath } from 'node:url'
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 await import('./ts.mjs')
 const { protocolPage, configsPage } = await import('./pages.ts')
-const { toolPages } = await import('./tool-pages.ts')
+const { cliPages } = await import('./cli-pages.ts')
 
 const pages = {
   'docs/reference/protocol.md': protocolPage(),
   'docs/reference/configuration.md': configsPage(),
-  ...(await toolPages()),
+  ...(await cliPages()),
 }
 for (const [path, text] of Object.entries(pages)) {
   const file = join(root, path)

@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
+import { cliPages } from '../scripts/cli-pages.ts'
 import { configsPage, protocolPage } from '../scripts/pages.ts'
-import { toolPages } from '../scripts/tool-pages.ts'
 import { supportOf } from '../src/broker/configs/supported-configs.ts'
 import { servedOn } from '../src/broker/handlers/index.ts'
 import { toolNames } from '../src/cli/tools.ts'
@@ -29,7 +29,7 @@ const isCommandPage = (page: string) => /^docs\/reference\/cli\/(?!README)/.test
 test.each<[string, () => string]>([
   ['docs/reference/protocol.md', protocolPage],
   ['docs/reference/configuration.md', configsPage],
-  ...Object.entries(await toolPages()).map(
+  ...Object.entries(await cliPages()).map(
     ([path, text]) => [path, () => text] as [string, () => string],
   ),
 ])('%s is up to date (npm run docs)', (path, page) => {
@@ -101,8 +101,7 @@ test('examples write "jackdaw topics", because the bare names only work after "j
     const blocks = readPage(page).match(/^ *```(?:sh|console)$[\s\S]*?```$/gm) ?? []
     return blocks.flatMap((block) => block.match(bare) ?? []).map((line) => `${page}: ${line}`)
   }
-  // The examples on a command's page are generated from its declaration.
-  expect(allPages.filter((page) => !isCommandPage(page)).flatMap(findBareCommands)).toEqual([])
+  expect(allPages.flatMap(findBareCommands)).toEqual([])
 })
 
 /** The anchors of the headings in a Markdown page. */

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { jackdawVersion } from '../../src/base/version.ts'
 import { toolOfClass } from '../../src/cli/commands/shims/kafka-home/run-class.ts'
-import { toolGroups } from '../../src/cli/program/help.ts'
+import { toolGroups } from '../../src/cli/program/tool-summaries.ts'
 import { toolNames, tools } from '../../src/cli/tools.ts'
 import { projectRoot } from '../support/project.ts'
 

@@ -11,7 +11,7 @@ for tool in "$bin"/*; do
   case $name in jackdaw | *.*) continue ;; esac
   "$tool" --help 2>&1 | options "$name"
 done
-"$bin/jackdaw" --help 2>&1 | awk '/^  [a-z]/ { print $1 }' | sort -u | while read -r verb; do
+"$bin/jackdaw" help --all | awk '/^  [a-z]/ { print $1 }' | sort -u | while read -r verb; do
   echo "jackdaw $verb"
   "$bin/jackdaw" "$verb" --help < /dev/null 2>&1 | options "jackdaw $verb"
 done | sort -u

@@ -13,37 +13,26 @@ import { connect } from '../connect/cluster.ts'
 import { registryServers } from '../connect/find-registry.ts'
 import { clusterNamed, readClusters } from '../connect/settings/named-clusters.ts'
 import { loadDeclaration } from '../declarations.ts'
-import { beginsWithName, short } from './shorthands.ts'
+import { type Command, type Completion, isShorthand, optionName } from '../options/command.ts'
+import { beginsWithName } from '../options/words.ts'
 import { context } from '../run/context.ts'
 import { type Machine, silent } from '../run/machine.ts'
 import { toolNames } from '../tools.ts'
 import { type Candidate, candidatesOf, fitting } from './candidates.ts'
-import { shells } from '../commands/completion/scripts.ts'
+import { commands } from './commands.ts'
+import { listOptions } from './parse-command.ts'
+import { findShorthand } from './shorthands.ts'
+import { toolGroups } from './tool-summaries.ts'
 
 // The user is waiting for the completion, so requests have a short timeout.
 const timeoutMs = 1500
 
-/** A verb of `jackdaw`, as far as completion needs it. */
-export type Verb = {
-  readonly name: string
-  readonly description: string
-  readonly options: readonly Candidate[]
-  /** The name of the first argument. Null if there is none. */
-  readonly argument: string | null
-  /** Those of a verb such as `jackdaw clusters add`. */
-  readonly commands: readonly Verb[]
-}
-
 /**
  * Prints a line for each candidate: the word, a tab and its description. Errors are not reported.
  */
-export async function complete(
-  machine: Machine,
-  words: readonly string[],
-  verbs: readonly Verb[],
-): Promise<void> {
+export async function complete(machine: Machine, words: readonly string[]): Promise<void> {
   const [command = '', ...rest] = words
-  const found = await candidates(machine, named(command, rest), verbs)
+  const found = await candidates(machine, named(command, rest))
   if (found === 'file') {
     machine.stdout.write(':file\n')
     return
@@ -63,7 +52,7 @@ function named(command: string, rest: readonly string[]): Line {
   const name = command.replace(/^.*\//, '').replace(/\.sh$/, '')
   if (name === 'jackdaw') {
     const [first = '', ...others] = rest
-    const shorthand = Object.hasOwn(short, first) ? short[first] : undefined
+    const shorthand = findShorthand(first)
     if (shorthand !== undefined && others.length > 0) {
       const isNamed = others.length === 1 ? !others[0]!.startsWith('-') : beginsWithName(others)
       return {
@@ -79,12 +68,8 @@ function named(command: string, rest: readonly string[]): Line {
   return { tool: toolNames.includes(tool) ? tool : null, words: rest }
 }
 
-async function candidates(
-  machine: Machine,
-  { tool, words }: Line,
-  verbs: readonly Verb[],
-): Promise<readonly Candidate[] | 'file'> {
-  if (tool === null) return verbCandidates(machine, words, verbs)
+async function candidates(machine: Machine, { tool, words }: Line): Promise<Found> {
+  if (tool === null) return completeOwn(machine, words)
   const wanted = candidatesOf(await loadDeclaration(tool), words)
   switch (wanted.kind) {
     case 'words':
@@ -98,48 +83,85 @@ async function candidates(
   }
 }
 
-const fileOptions = ['--home', '--config', '--command-config', '--apply', '--password-file']
+type Found = readonly Candidate[] | 'file'
 
-function verbCandidates(
+function completeOwn(machine: Machine, words: readonly string[]): Found | Promise<Found> {
+  if (words.length <= 1 || (words.length === 2 && words[0] === 'help')) return listCommands()
+  const command = commands.find(({ name }) => name === words[0])
+  if (command === undefined || isShorthand(command)) return []
+  return completeCommand(machine, command, words.slice(1))
+}
+
+function listCommands(): Candidate[] {
+  const own = commands.filter(({ group }) => group !== undefined)
+  const tools = Object.values(toolGroups).flatMap((summaries) => Object.entries(summaries))
+  return [
+    ...own.map(({ name, summary }) => ({ text: name, description: summary })),
+    ...tools.map(([text, description]) => ({ text, description })),
+    { text: 'help', description: 'Print the help of a command' },
+  ]
+}
+
+/** `words` follow the command's name. The last one is being typed. */
+async function completeCommand(
   machine: Machine,
+  command: Command,
   words: readonly string[],
-  verbs: readonly Verb[],
-): readonly Candidate[] | 'file' | Promise<readonly Candidate[]> {
-  if (words.length <= 1) return namesOf(verbs)
-  const verb = verbs.find(({ name }) => name === words[0])
-  if (verb === undefined) return []
-  const option = words.at(-2)!
-  if (fileOptions.includes(option)) return 'file'
-  if (['--cluster', '--from-cluster', '--to-cluster'].includes(option)) return clusterNames(machine)
-  if (option === '--subject') return subjects(machine, words)
-  if (verb.commands.length > 0) {
-    if (words.length === 2) return [...namesOf(verb.commands), ...verb.options]
-    if (verb.name === 'clusters' && words[1] === 'remove') return clusterNames(machine)
-    return verbCandidates(machine, words.slice(1), verb.commands)
+): Promise<Found> {
+  const { subcommands = [], arguments: args = [] } = command
+  const subcommand = subcommands.find(({ name }) => name === words[0])
+  if (subcommand !== undefined && words.length > 1)
+    return completeCommand(machine, subcommand, words.slice(1))
+  const options = listOptions(command)
+  const findOptionWithValue = (word = '') =>
+    options.find(
+      (option) =>
+        option.flags.includes('<') &&
+        [optionName(option), ...(option.aliases ?? [])].includes(word),
+    )
+  const pending = findOptionWithValue(words.at(-2))
+  if (pending !== undefined) return completeValue(machine, pending.completes ?? [], words)
+  const flags = options.map((option) => ({
+    text: optionName(option),
+    description: option.description,
+  }))
+  if (words.at(-1)!.startsWith('-')) return flags
+  if (words.length === 1 && subcommands.length > 0) {
+    return [
+      ...subcommands.map(({ name, summary }) => ({ text: name, description: summary })),
+      ...flags,
+    ]
   }
-  if (words.at(-1)!.startsWith('-')) return verb.options
-  switch (verb.argument) {
-    case 'shell':
-      return shells.map((text) => ({ text }))
-    case 'folder':
+  const given = words
+    .slice(0, -1)
+    .filter((word, at) => !word.startsWith('-') && !findOptionWithValue(words[at - 1]))
+  const argument = args[given.length] ?? args.find(({ syntax }) => syntax.includes('...'))
+  if (argument?.completes === undefined) return flags
+  if (argument.completes === 'broker') return [...idsOf(machine, words), ...flags]
+  return completeValue(machine, argument.completes, words)
+}
+
+function completeValue(
+  machine: Machine,
+  kind: Completion,
+  words: readonly string[],
+): Found | Promise<Found> {
+  switch (kind) {
     case 'file':
       return 'file'
-    case 'id':
-    case 'ids':
-      return [...idsOf(machine, words), ...verb.options]
+    case 'broker':
+      return idsOf(machine, words)
+    case 'cluster':
+      return clusterNames(machine)
     case 'subject':
-      return words.length === 2 ? subjects(machine, words) : verb.options
+      return subjects(machine, words)
     case 'topic':
-      // The topics of "jackdaw copy" are those of another cluster.
-      return verb.name === 'find' && words.length === 2
-        ? names(machine, 'topic', { words, prefix: '' })
-        : verb.options
     case 'group':
-      return words.length === 2 ? names(machine, 'group', { words, prefix: '' }) : verb.options
+      return names(machine, kind, { words, prefix: '' })
     case 'topic-or-group':
-      return words.length === 2 ? topicsAndGroups(machine, words) : verb.options
+      return topicsAndGroups(machine, words)
     default:
-      return verb.options
+      return kind.map((text) => ({ text }))
   }
 }
 
@@ -147,9 +169,6 @@ async function topicsAndGroups(machine: Machine, words: readonly string[]): Prom
   const at = { words, prefix: '' }
   return [...(await names(machine, 'topic', at)), ...(await names(machine, 'group', at))]
 }
-
-const namesOf = (verbs: readonly Verb[]): Candidate[] =>
-  verbs.map(({ name, description }) => ({ text: name, description }))
 
 /** The ids of the local cluster's brokers. Empty if there is no cluster. */
 function idsOf(machine: Machine, words: readonly string[]): Candidate[] {

@@ -1,4 +1,3 @@
-import { CommanderError } from 'commander'
 import { UserError } from '../../base/user-error.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { describeError } from '../../protocol/describe-error.ts'
@@ -10,15 +9,16 @@ import type { Machine } from '../run/machine.ts'
  * Prints `jackdaw <command>: <problem>` and returns the exit code. The fix goes on the next line:
  * it is either the error's hint or the second line of its message.
  */
-export function reportError(error: unknown, { argv, stderr }: Machine): number {
-  // commander has already printed the error. For its own help it throws as well.
-  if (error instanceof CommanderError) return error.exitCode
+export function reportError(
+  error: unknown,
+  { argv, stderr }: Machine,
+  command: string | undefined,
+): number {
   if (isClosedPipe(error)) return 0
   if (argv.includes('--debug') && error instanceof Error) {
     stderr.write(`${error.stack}\n`)
     return 1
   }
-  const command = argv.find((word) => !word.startsWith('-'))
   stderr.write(`jackdaw${command === undefined ? '' : ` ${command}`}: ${describeError(error)}\n`)
   const hint = findHint(error)
   if (hint !== null) stderr.write(`${hint}\n`)

@@ -1,6 +1,7 @@
 import type { Clock } from '../../host/clock.ts'
 import type { Input, Output } from '../../host/stdio.ts'
 import type { Options } from '../options/options.ts'
+import type { Spellings } from '../options/words.ts'
 import type { CommandNames } from './command-names.ts'
 
 /** The environment of a tool. Tests replace it. */
@@ -14,6 +15,8 @@ export interface Machine {
   /** The verb of `jackdaw` that runs the tool, such as `produce`. */
   readonly verb?: string
   readonly commands: CommandNames
+  /** The aliases that the user typed, so that errors can use the same names. */
+  readonly spellings?: Spellings
   /**
    * `take` is called once, for the first Ctrl-C, SIGTERM or closed terminal. A second signal ends
    * the process immediately.

@@ -3,6 +3,7 @@ import { exceptionText } from '../errors/exceptions.ts'
 import { isClosedPipe, isFinal, ToolError } from '../errors/tool-error.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { askedHelp, helpText } from '../options/help.ts'
+import { respell } from '../options/words.ts'
 import { commandName, isForPerson, type Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
 
@@ -65,7 +66,10 @@ function printForPerson(error: unknown, { declaration }: Tool, machine: Machine)
     output.write(askedHelp(declaration, machine, sentence))
     return wasAsked ? 0 : 1
   }
-  if (sentence !== '') stderr.write(`${commandName(declaration.name, machine)}: ${sentence}\n`)
+  if (sentence !== '')
+    stderr.write(
+      `${commandName(declaration.name, machine)}: ${respell(sentence, machine.spellings)}\n`,
+    )
   if (!(error instanceof ToolError)) return 1
   const { hint, output, code } = error
   if (hint !== null) stderr.write(`${typeof hint === 'string' ? hint : hint(commands)}\n`)

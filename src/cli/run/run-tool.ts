@@ -8,18 +8,22 @@ import { reportError } from './report-error.ts'
 import type { Tool } from './tool.ts'
 
 /**
- * Runs a tool and ends the process with its exit code, even if sockets are open. `verb` is the verb
- * of `jackdaw` that stands for the tool.
+ * Runs a tool and exits with its exit code, even if sockets are open. `translate` rewrites the
+ * command line first; its errors are reported like the tool's own.
  */
-export async function runTool(tool: Tool, verb?: string): Promise<never> {
-  const own = systemMachine(tool.declaration.name)
-  const machine = verb === undefined ? own : { ...own, verb }
-  const run = async (machine: Machine) => {
+export async function runTool(
+  tool: Tool,
+  machine: Machine = systemMachine(tool.declaration.name),
+  translate: () => Partial<Machine> = () => ({}),
+): Promise<never> {
+  const run = async (given: Machine) => {
+    let translated = given
     try {
-      if (isForPerson(machine)) refuseStrays(machine, tool.declaration)
-      return await tool.run(machine)
+      translated = { ...given, ...translate() }
+      if (isForPerson(translated)) refuseStrays(translated, tool.declaration)
+      return await tool.run(translated)
     } catch (error) {
-      return reportError(error, { tool, machine })
+      return reportError(error, { tool, machine: translated })
     }
   }
   if (tool.endsWithReader) process.exit(await run(machine))

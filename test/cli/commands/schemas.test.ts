@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { lineChanges } from '../../../src/base/line-changes.ts'
-import { complete } from '../../../src/cli/program/complete.ts'
 import { checkSchema, registerSchema } from '../../../src/cli/commands/schemas/check.ts'
 import { compareSchemas } from '../../../src/cli/commands/schemas/compare.ts'
 import { deleteSchemas } from '../../../src/cli/commands/schemas/delete.ts'
 import { listSchemas } from '../../../src/cli/commands/schemas/list.ts'
 import { showSchema } from '../../../src/cli/commands/schemas/show.ts'
+import { complete } from '../../../src/cli/program/complete.ts'
 import type { HttpServer } from '../../../src/host/http.ts'
 import { startRegistryServer } from '../../../src/registry/server/http-server.ts'
 import { LiveRegistry } from '../../registry/core/live-registry.ts'
@@ -229,22 +229,16 @@ test('texts of strangers cannot change the terminal', async () => {
 
 test('completion knows commands, files and subjects that a shell can take', async () => {
   for (const name of [subject, '$(reboot)', '--permanent']) await register(order(id), name)
-  const verb = { description: '', options: [], commands: [] }
-  const commands = [
-    { ...verb, name: 'show', argument: 'subject' },
-    { ...verb, name: 'check', argument: 'file', options: [{ text: '--subject' }] },
-  ]
   const completed = async (...words: string[]) => {
-    const verbs = [{ ...verb, name: 'schemas', argument: null, commands }]
-    const { out } = await run((machine) =>
-      complete(machine, ['jackdaw', 'schemas', ...words], verbs),
-    )
+    const { out } = await run((machine) => complete(machine, ['jackdaw', 'schemas', ...words]))
     return out
   }
-  expect(await completed('')).toBe('check\nshow\n')
+  expect(await completed('')).toMatch(
+    /^check\t.*\ncompare\t.*\ndelete\t.*\nregister\t.*\nshow\t.*\n$/m,
+  )
   expect(await completed('show', '')).toBe('orders-value\n')
   expect(await completed('check', '')).toBe(':file\n')
-  expect(await completed('check', '--')).toBe('--subject\n')
+  expect(await completed('check', '--s')).toMatch(/^--subject\t.*\n$/)
   expect(await completed('check', 'a.avsc', '--subject', 'or')).toBe('orders-value\n')
 })
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { short, toolWords } from '../../../src/cli/program/shorthands.ts'
+import { findShorthand, translateShorthand } from '../../../src/cli/program/shorthands.ts'
 import { scriptedMachine } from '../machine.ts'
 
 test.each([
@@ -14,11 +14,41 @@ test.each([
   ['consume orders -output=plain', true, '--topic orders -output=plain', 'a single dash is enough'],
   ['consume --include o.*', false, '--output jsonl --include o.*', 'there is no topic'],
   ['lag billing --watch', true, '--describe --any-type --group billing --watch', 'one group'],
-  ['lag --json', false, '--describe --any-type --all-groups --json', 'all groups'],
+  ['lag --json', false, '--describe --any-type --all-groups --output=json', 'all groups'],
+  [
+    'consume -t orders -n 2 --json',
+    true,
+    '--topic orders --max-messages 2 --output=jsonl',
+    'aliases',
+  ],
+  [
+    'consume orders --grep -n',
+    false,
+    '--output jsonl --topic orders --grep -n',
+    'a value is never an alias',
+  ],
+  [
+    'consume --since=5m orders',
+    false,
+    '--output jsonl --topic orders --from=5m',
+    'the topic may follow options',
+  ],
   ['produce orders', true, '--input plain --topic orders', 'a person types text'],
   ['produce orders', false, '--input jsonl --topic orders', 'a program writes JSON'],
   ['produce orders v', true, '--input jsonl --topic orders v', 'a value after the topic'],
-])('jackdaw %s (terminal: %s) runs the tool with %s: %s', (line, terminal, expected) => {
-  const [verb, ...words] = line.split(' ')
-  expect(toolWords(short[verb!]!, words, scriptedMachine({ terminal })).join(' ')).toBe(expected)
+])('jackdaw %s (terminal: %s) runs the tool with %s: %s', async (line, terminal, expected) => {
+  expect((await translate(line, terminal)).argv.join(' ')).toBe(expected)
 })
+
+test('lag rejects an option of consumer-groups without mentioning --describe', async () => {
+  await expect(translate('lag billing --reset-offsets', false)).rejects.toThrow(
+    /^--reset-offsets doesn't apply to this command$/,
+  )
+})
+
+async function translate(line: string, terminal: boolean) {
+  const [name, ...argv] = line.split(' ')
+  const shorthand = findShorthand(name!)!
+  const { declaration } = await shorthand.load()
+  return translateShorthand(shorthand, declaration, scriptedMachine({ argv, terminal }))
+}

@@ -36,6 +36,8 @@ describe.each(releases)('release %s', (release) => {
     const then = readFileSync(join(folder, release, 'surface.txt'), 'utf8')
       .trim()
       .split('\n')
+      // These came from the examples in the text that `jackdaw help` printed. They aren't options.
+      .filter((line) => !line.startsWith('jackdaw help'))
     expect(then.length).toBeGreaterThan(300)
     expect(then.filter((line) => !now.has(line))).toEqual([])
   })

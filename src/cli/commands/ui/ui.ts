@@ -21,7 +21,7 @@ export interface UiOptions extends ConnectOptions, RecordsOptions {
   readonly host?: string
   readonly readOnly?: boolean
   /** False with `--no-open`. */
-  readonly open: boolean
+  readonly open?: boolean
 }
 
 /** The first free one of these, so that bookmarks work with the next start, too. */
@@ -67,7 +67,7 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
       startWebServer({ ...serving, port }),
     )
     machine.stdout.write(`${server.url}\n`)
-    if (options.open && (await openBrowser(server.urlForBrowser, machine.env))) {
+    if (options.open !== false && (await openBrowser(server.urlForBrowser, machine.env))) {
       machine.stderr.write('The page opens in your browser. Ctrl-C ends it.\n')
     } else {
       machine.stderr.write('Open this address in a browser on this machine. Ctrl-C ends it.\n')

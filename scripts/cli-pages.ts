@@ -1,0 +1,165 @@
+/** The pages of docs/reference/cli/, generated from the declarations of the commands. */
+
+import { loadDeclarations } from '../src/cli/declarations.ts'
+import {
+  type Command,
+  commandGroups,
+  isShorthand,
+  type Shorthand,
+} from '../src/cli/options/command.ts'
+import type { OptionDeclaration, ToolDeclaration } from '../src/cli/options/declare.ts'
+import { synopsis } from '../src/cli/options/help.ts'
+import { type CommandHelp, describeCommand } from '../src/cli/program/command-help.ts'
+import { commands } from '../src/cli/program/commands.ts'
+import { toolGroups } from '../src/cli/program/tool-summaries.ts'
+import { toolNames } from '../src/cli/tools.ts'
+import { generated, table } from './markdown.ts'
+
+/** The text of each page by its path in the project. */
+export async function cliPages(): Promise<Record<string, string>> {
+  const tools = await loadDeclarations()
+  const listed = commands.filter(({ group }) => group !== undefined)
+  const pages = [
+    ['README', formatIndex(tools)],
+    ...(await Promise.all(
+      listed.map(async (command) => [command.name, await formatCommandPage(command)]),
+    )),
+    ...tools.map((tool) => [tool.name, formatToolPage(tool)]),
+  ]
+  return Object.fromEntries(pages.map(([name, text]) => [`docs/reference/cli/${name}.md`, text!]))
+}
+
+const joinBlocks = (blocks: readonly string[]): string =>
+  `${blocks.map((block) => block.trimEnd()).join('\n\n')}\n`
+
+function formatIndex(tools: readonly ToolDeclaration[]): string {
+  const link = (name: string) => `[${name}](${name}.md)`
+  const own = commandGroups.flatMap((group) => [
+    `### ${group}`,
+    table(
+      ['Command', 'Description'],
+      commands
+        .filter((command) => command.group === group)
+        .map(({ name, summary }) => [link(name), cell(summary)]),
+    ),
+  ])
+  const mirrored = Object.entries(toolGroups).flatMap(([heading, summaries]) => [
+    `### ${heading}`,
+    table(
+      ['Command', 'Mirrors', 'Description'],
+      Object.entries(summaries).map(([name, summary]) => [
+        link(name),
+        quoted(scriptOf(tools.find((tool) => tool.name === name)!)),
+        cell(summary),
+      ]),
+    ),
+  ])
+  return joinBlocks([
+    '# CLI reference',
+    generated,
+    'Run any of these as `jackdaw <command>`. `jackdaw help <command>` prints the same information in your terminal.',
+    "## Jackdaw's commands",
+    ...own,
+    '## Kafka tools',
+    `In scripts, these have the same options, output and exit codes as the Apache Kafka and Confluent tools that they mirror. At a
+terminal, they add tables, colour and hints. Each one is also installed as \`jackdaw-<command>\`, and [\`jackdaw shims\`](shims.md)
+provides Kafka's own script names.`,
+    ...mirrored,
+  ])
+}
+
+async function formatCommandPage(command: Command | Shorthand): Promise<string> {
+  const title = `jackdaw ${command.name}`
+  const blocks = [
+    `# ${title}`,
+    generated,
+    ...formatHelp(await describeCommand(command, title), '##'),
+  ]
+  for (const subcommand of isShorthand(command) ? [] : (command.subcommands ?? [])) {
+    const help = await describeCommand(subcommand, `${title} ${subcommand.name}`)
+    blocks.push(`## ${help.title}`, ...formatHelp(help, '###'))
+  }
+  return joinBlocks(blocks)
+}
+
+function formatHelp(
+  { paragraphs, usage, examples, sections, lists }: CommandHelp,
+  level: string,
+): string[] {
+  const withCode = (text: string) => text.replaceAll(/"(jackdaw [^"]+)"/g, '`$1`')
+  return [
+    ...paragraphs.map(withCode),
+    `\`\`\`text\n${usage}\n\`\`\``,
+    `${level} Examples`,
+    code(examples),
+    ...sections.flatMap(({ heading, rows }) => [
+      `${level} ${heading}`,
+      table(
+        ['Name', 'Description'],
+        rows.map(([term, description]) => [quoted(cell(term)), cell(withCode(description))]),
+      ),
+    ]),
+    ...lists.map(({ heading, names }) => `${withCode(heading)}: ${names.map(quoted).join(', ')}.`),
+  ]
+}
+
+/** The examples of the tools use bare names, which only work after `jackdaw shims --short`. */
+const toolInCommand = new RegExp(`(?<=^|[|&] )(?:${toolNames.join('|')})(?= |$)`, 'g')
+
+const scriptOf = ({ kafkaName, isConfluents }: ToolDeclaration): string =>
+  isConfluents ? kafkaName : `${kafkaName}.sh`
+
+function formatToolPage(tool: ToolDeclaration): string {
+  const { name, summary, helpSummary, examples, options } = tool
+  const [maker, product] = tool.isConfluents
+    ? ['Confluent', 'Confluent Platform']
+    : ['Apache Kafka', 'Apache Kafka']
+  const current = options.filter(({ deprecated, ours }) => deprecated === undefined && !ours)
+  const old = options.filter(({ deprecated }) => deprecated !== undefined)
+  const ours = options.filter((option) => option.ours && option.deprecated === undefined)
+  const prefixed = examples.map(({ does, command }) => ({
+    does,
+    command: command.replace(toolInCommand, 'jackdaw $&'),
+  }))
+  return joinBlocks([
+    `# jackdaw ${name}`,
+    generated,
+    helpSummary ?? summary,
+    `This command mirrors \`${scriptOf(tool)}\` from ${product}.`,
+    ...(examples.length === 0 ? [] : ['## Examples', code(prefixed)]),
+    `## ${maker}'s options`,
+    optionTable(current),
+    ...(ours.length === 0 ? [] : ['## Options added by Jackdaw', optionTable(ours)]),
+    ...(old.length === 0 ? [] : ['## Deprecated options', optionTable(old)]),
+    '## Exit codes',
+    `As with ${maker}'s tool, the exit code is 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C.`,
+  ])
+}
+
+function code(examples: ToolDeclaration['examples']): string {
+  const lines = examples.map(({ does, command }) => `# ${does}\n${command}`)
+  return `\`\`\`sh\n${lines.join('\n\n')}\n\`\`\``
+}
+
+function optionTable(options: readonly OptionDeclaration[]): string {
+  const rows = [...options]
+    .sort((a, b) => (a.name < b.name ? -1 : 1))
+    .map((option) => [`\`${cell(synopsis(option))}\``, cell(explained(option))])
+  return table(['Option', 'Description'], rows)
+}
+
+function explained(option: OptionDeclaration): string {
+  const { description, argument, deprecated, required } = option
+  const preset = option.default
+  return [
+    ...(required ? ['**Required.**'] : []),
+    ...(typeof deprecated === 'string' ? [`Use \`--${deprecated}\`.`] : []),
+    description,
+    ...(argument?.oneOf === undefined ? [] : [`One of ${argument.oneOf.map(quoted).join(', ')}.`]),
+    ...(preset === undefined || preset === '' ? [] : [`Default: \`${preset}\`.`]),
+  ].join(' ')
+}
+
+const quoted = (text: string): string => `\`${text}\``
+
+const cell = (text: string): string => text.replaceAll('|', '\\|').replace(/\s+/g, ' ')

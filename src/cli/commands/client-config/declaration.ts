@@ -1,0 +1,35 @@
+import type { Command } from '../../options/command.ts'
+import { localOptions } from '../../options/shared-options.ts'
+
+export const clientConfigCommand: Command = {
+  name: 'client-config',
+  group: 'Setup',
+  summary: 'Print client settings for a user',
+  arguments: [{ syntax: '<user>', description: 'User to authenticate as' }],
+  options: [
+    {
+      flags: '--for <client>',
+      description:
+        'Format: java, librdkafka, kafkajs, python, confluent-kafka, go, env or registry',
+      completes: [
+        'java',
+        'librdkafka',
+        'kafkajs',
+        'python',
+        'confluent-kafka',
+        'go',
+        'env',
+        'registry',
+      ],
+    },
+  ],
+  shared: localOptions,
+  examples: [
+    {
+      does: 'Write a properties file for a Java client',
+      command: 'jackdaw client-config alice --for java > client.properties',
+    },
+  ],
+  run: async (context, values) =>
+    (await import('./client-config.ts')).clientConfig(context, values.user, values),
+}

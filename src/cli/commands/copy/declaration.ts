@@ -1,0 +1,81 @@
+import type { Command } from '../../options/command.ts'
+import { localOptions, timeRangeOptions } from '../../options/shared-options.ts'
+
+export const copyCommand: Command = {
+  name: 'copy',
+  group: 'Migration',
+  summary: 'Copy a topic or a whole cluster to another cluster',
+  details: ['Run the same command again to resume a copy, or to copy new records.'],
+  arguments: [{ syntax: '[topic]', description: 'Topic to copy' }],
+  options: [
+    {
+      flags: '--all',
+      description: 'Copy all topics, along with group offsets, ACLs, quotas and schemas',
+    },
+    {
+      flags: '--from-cluster <name>',
+      description: 'Profile of the source, from "jackdaw clusters"',
+      default: 'the local cluster',
+      completes: 'cluster',
+    },
+    { flags: '--from-bootstrap-server <addresses>', description: 'Brokers of the source' },
+    {
+      flags: '--to-cluster <name>',
+      description: 'Profile of the target',
+      default: 'the local cluster',
+      completes: 'cluster',
+    },
+    { flags: '--to-bootstrap-server <addresses>', description: 'Brokers of the target' },
+    {
+      flags: '--last <time or count>',
+      description: 'Only recent records: a duration such as 10m, or a count per partition',
+    },
+    ...timeRangeOptions,
+    { flags: '--as <name>', description: 'Name of the topic in the target' },
+    {
+      flags: '--keep',
+      description: 'Set retention.ms=-1 in the target, so that old records are kept',
+    },
+    { flags: '--again', description: 'Also copy records that an earlier run has already copied' },
+    {
+      flags: '--groups',
+      description: 'Copy group offsets, even when copying one topic into the local cluster',
+    },
+    { flags: '--no-groups', description: 'Skip group offsets and group configs' },
+    { flags: '--no-acls', description: 'Skip ACLs' },
+    { flags: '--no-quotas', description: 'Skip quotas' },
+    {
+      flags: '--from-registry <url>',
+      description: 'Schema registry of the source',
+      conflicts: ['--no-schemas'],
+    },
+    {
+      flags: '--to-registry <url>',
+      description: 'Schema registry of the target',
+      conflicts: ['--no-schemas'],
+    },
+    {
+      flags: '--no-schemas',
+      description: 'Skip schemas, and leave schema IDs in records unchanged',
+    },
+    {
+      flags: '--no-transactions',
+      description:
+        'Write without transactions, for a target that rejects them. A failure can then cause duplicates.',
+    },
+    { flags: '--dry-run', description: 'Only print what would be copied', aliases: ['--plan'] },
+    { flags: '--yes', description: "Don't ask for confirmation", aliases: ['-y'] },
+  ],
+  shared: localOptions,
+  examples: [
+    {
+      does: 'Copy the last 10 minutes of a topic into the local cluster',
+      command: 'jackdaw copy orders --from-cluster staging --last 10m',
+    },
+    {
+      does: 'Preview a copy of the whole local cluster',
+      command: 'jackdaw copy --all --to-cluster production --dry-run',
+    },
+  ],
+  run: async (context, values) => (await import('./copy.ts')).copy(context, values.topic, values),
+}

@@ -1,0 +1,31 @@
+import type { Command } from '../../options/command.ts'
+import { localOptions } from '../../options/shared-options.ts'
+
+export const doctorCommand: Command = {
+  name: 'doctor',
+  group: 'Setup',
+  summary: 'Check whether clients can connect to a cluster',
+  arguments: [
+    {
+      syntax: '[address]',
+      description: 'Broker to check, as HOST:PORT (default: the local cluster)',
+    },
+  ],
+  options: [
+    {
+      flags: '--command-config <file>',
+      description: 'Properties file with the credentials and certificates to test',
+      completes: 'file',
+    },
+  ],
+  shared: localOptions,
+  examples: [
+    { does: 'Check the local cluster', command: 'jackdaw doctor' },
+    {
+      does: 'Check another cluster, including TLS and authentication',
+      command: 'jackdaw doctor kafka.staging:9093 --command-config staging.properties',
+    },
+  ],
+  run: async (context, values) =>
+    (await import('./doctor.ts')).doctor(context.machine, values.address, values),
+}

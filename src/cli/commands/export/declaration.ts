@@ -1,0 +1,27 @@
+import type { Command } from '../../options/command.ts'
+import { connectOptions } from '../../options/shared-options.ts'
+
+export const exportCommand: Command = {
+  name: 'export',
+  group: 'Data',
+  summary: 'Export topics as a file for "jackdaw apply"',
+  options: [
+    {
+      flags: '--all',
+      description: 'Also export broker and group configs, quotas, ACLs and user names',
+    },
+    {
+      flags: '--registry <url>',
+      description: 'URL of the schema registry',
+      default: "the cluster's own registry",
+    },
+  ],
+  shared: connectOptions,
+  examples: [
+    {
+      does: 'Save the topics, their configs and their schemas',
+      command: 'jackdaw export > topics.yaml',
+    },
+  ],
+  run: async (context, values) => (await import('./export.ts')).exportTopics(context, values),
+}

@@ -1,0 +1,75 @@
+import type { Command } from '../../options/command.ts'
+import { localOptions } from '../../options/shared-options.ts'
+
+export const failCommand: Command = {
+  name: 'fail',
+  group: 'Testing',
+  summary: 'Inject errors, delays and network partitions',
+  arguments: [
+    { syntax: '[api]', description: 'Request type, such as Produce or Fetch' },
+    { syntax: '[error]', description: 'Kafka error code to return' },
+  ],
+  options: [
+    {
+      flags: '--times <count>',
+      description: 'Number of requests to fail on each broker',
+      default: '1',
+      conflicts: ['--cut-off', '--slow', '--end'],
+    },
+    {
+      flags: '--delay <duration>',
+      description: 'Delay the responses, for example by 2s',
+      conflicts: ['--cut-off', '--slow', '--end'],
+    },
+    {
+      flags: '--topic <name>',
+      description: 'Only affect requests for this topic',
+      completes: 'topic',
+      conflicts: ['--cut-off', '--slow', '--end'],
+    },
+    {
+      flags: '--client <id>',
+      description: 'Only affect requests with this client.id',
+      conflicts: ['--cut-off', '--slow', '--end'],
+    },
+    {
+      flags: '--cut-off <broker>',
+      description: 'Disconnect this broker from the network',
+      completes: 'broker',
+    },
+    {
+      flags: '--from <peers>',
+      description: 'What --cut-off disconnects it from: brokers or everybody',
+      default: 'brokers',
+      completes: ['brokers', 'everybody'],
+      needs: ['--cut-off'],
+    },
+    {
+      flags: '--slow <duration>',
+      description: 'Delay everything that the brokers send, for example by 100ms',
+    },
+    {
+      flags: '--broker <id>',
+      description: 'Apply --slow to this broker only',
+      completes: 'broker',
+      needs: ['--slow'],
+    },
+    {
+      flags: '--for <duration>',
+      description: 'How long --cut-off or --slow lasts',
+      default: 'until --end',
+      needs: ['--cut-off', '--slow'],
+    },
+    { flags: '--end', description: 'Remove all faults', conflicts: ['--cut-off', '--slow', 'api'] },
+  ],
+  shared: localOptions,
+  examples: [
+    {
+      does: 'Fail the next three produce requests',
+      command: 'jackdaw fail Produce NOT_ENOUGH_REPLICAS --times 3 --topic orders',
+    },
+    { does: 'Isolate broker 2 for 10 seconds', command: 'jackdaw fail --cut-off 2 --for 10s' },
+    { does: 'Remove all faults', command: 'jackdaw fail --end' },
+  ],
+  run: async (context, values) => (await import('./fail.ts')).fail(context, values),
+}

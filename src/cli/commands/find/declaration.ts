@@ -1,0 +1,64 @@
+import type { Command } from '../../options/command.ts'
+import {
+  connectOptions,
+  decodingRegistryOption,
+  recordFormatOption,
+  timeRangeOptions,
+} from '../../options/shared-options.ts'
+
+export const findCommand: Command = {
+  name: 'find',
+  group: 'Data',
+  summary: 'Search the records of a topic',
+  details: ['The search starts at the newest record. The exit code is 1 if nothing matches.'],
+  endsWithReader: true,
+  arguments: [
+    { syntax: '<topic>', description: 'Topic to search', completes: 'topic' },
+    { syntax: '[text]', description: 'A string to look for, or a condition like those of --where' },
+  ],
+  options: [
+    { flags: '--key <key>', description: 'Only records with exactly this key' },
+    {
+      flags: '--all-partitions',
+      description: 'Look for the key in every partition, not just the one that it hashes to',
+    },
+    {
+      flags: '--where <condition>',
+      description: 'Only records that meet this condition',
+      repeatable: true,
+    },
+    ...timeRangeOptions,
+    { flags: '--oldest', description: 'Start at the oldest record' },
+    {
+      flags: '--limit <count>',
+      description: 'Stop after this many matches',
+      default: '20',
+      aliases: ['--max-messages', '-n'],
+    },
+    recordFormatOption,
+    {
+      flags: '--json',
+      description: 'Print JSON Lines, like --output jsonl',
+      conflicts: ['--output'],
+    },
+    decodingRegistryOption,
+  ],
+  shared: connectOptions,
+  examples: [
+    {
+      does: 'Search keys, values and headers for a string',
+      command: 'jackdaw find orders order-17',
+    },
+    { does: 'Search by a JSON field', command: "jackdaw find orders '$.total>=100'" },
+    {
+      does: "Find a key's records of the last day",
+      command: 'jackdaw find orders key=anna --from 1d',
+    },
+  ],
+  run: async (context, values) =>
+    (await import('./find.ts')).find(context, values, {
+      limit: '20',
+      ...(values.json && { output: 'jsonl' }),
+      ...values,
+    }),
+}

@@ -1,0 +1,51 @@
+import type { Shorthand } from '../../options/command.ts'
+import { beginsWithName, hasOption } from '../../options/words.ts'
+
+export const produceCommand: Shorthand = {
+  name: 'produce',
+  group: 'Data',
+  summary: 'Write records to a topic',
+  usage: '<topic> [value] [options]',
+  tool: 'console-producer',
+  load: async () => (await import('../../tools/console-producer/console-producer.ts')).tool,
+  subject: 'topic',
+  presets(words, { stdin }) {
+    if (hasOption(words, 'input')) return []
+    // Records that are typed at a prompt are plain text.
+    const isTyped = stdin.isTerminal && words.length === 1 && beginsWithName(words)
+    return ['--input', isTyped ? 'plain' : 'jsonl']
+  },
+  featured: [
+    'key',
+    'header',
+    'no-value',
+    'schema',
+    'key-schema',
+    'message',
+    'key-message',
+    'input',
+    'registry',
+    'cluster',
+    'bootstrap-server',
+  ],
+  aliases: { '-k': '--key', '-H': '--header', '-z': '--compression-codec' },
+  examples: [
+    { does: 'Write one record', command: 'jackdaw produce orders hello' },
+    {
+      does: 'Write a record with a key',
+      command: 'jackdaw produce orders --key anna \'{"total": 7}\'',
+    },
+    {
+      does: 'Write each line of a file as a record',
+      command: 'jackdaw produce orders --input plain < access.log',
+    },
+    {
+      does: 'Restore what "jackdaw consume --output jsonl" printed',
+      command: 'jackdaw produce orders < records.jsonl',
+    },
+    {
+      does: 'Copy a topic, stopping after 3 seconds without new records',
+      command: 'jackdaw consume old --from-beginning --timeout-ms 3000 | jackdaw produce new',
+    },
+  ],
+}

@@ -1,0 +1,47 @@
+import type { Command } from '../../options/command.ts'
+import { debugOption, overrideOption } from '../../options/shared-options.ts'
+
+export const runCommand: Command = {
+  name: 'run',
+  group: 'Testing',
+  summary: 'Run a command against a temporary cluster',
+  details: [
+    "The command finds the cluster's address in KAFKA_BOOTSTRAP_SERVERS, and the cluster is deleted when the command exits. The exit code is the command's, or 125 if the cluster can't start.",
+  ],
+  usage: '[options] -- <command> [arguments...]',
+  passesThrough: true,
+  arguments: [
+    { syntax: '<command>', description: 'Program to run' },
+    { syntax: '[arguments...]', description: 'Its arguments' },
+  ],
+  options: [
+    { flags: '--brokers <count>', description: 'Number of brokers', default: '1' },
+    overrideOption,
+    {
+      flags: '--env <name[=text]>',
+      description:
+        'Set another environment variable to the address, or to the text with {address} replaced',
+      repeatable: true,
+    },
+    {
+      flags: '--apply <file>',
+      description: 'Create the topics in this file before the command starts',
+      completes: 'file',
+    },
+    {
+      flags: '--secure',
+      description: 'Require TLS and SASL, and pass the credentials in environment variables',
+    },
+    { flags: '--no-registry', description: 'Disable the schema registry' },
+  ],
+  shared: [debugOption],
+  examples: [
+    { does: 'Run your tests', command: 'jackdaw run -- npm test' },
+    {
+      does: 'Use three brokers, and create topics first',
+      command: 'jackdaw run --brokers 3 --apply topics.yaml -- ./gradlew test',
+    },
+  ],
+  run: async (context, values) =>
+    (await import('./run.ts')).run(context, [values.command, ...values.arguments], values),
+}

@@ -1,0 +1,71 @@
+import type { Command } from '../../options/command.ts'
+import { localOptions, overrideOption } from '../../options/shared-options.ts'
+
+export const startCommand: Command = {
+  name: 'start',
+  group: 'Cluster',
+  summary: 'Start the local cluster in the background',
+  arguments: [
+    { syntax: '[ids...]', description: 'Brokers to start (default: all)', completes: 'broker' },
+  ],
+  options: [
+    { flags: '--brokers <count>', description: 'Number of brokers in a new cluster', default: '1' },
+    {
+      flags: '--port <number>',
+      description: 'Port of the first broker (persists across restarts)',
+      default: '9092, or the next free port',
+      conflicts: ['--attached'],
+    },
+    {
+      flags: '--secure',
+      description: 'Add a listener with TLS and SASL authentication (persists across restarts)',
+    },
+    {
+      flags: '--registry',
+      description:
+        'Enable the schema registry, as new clusters do by default (persists across restarts)',
+    },
+    {
+      flags: '--no-registry',
+      description: 'Disable the schema registry (persists across restarts)',
+    },
+    {
+      flags: '--restart',
+      description: 'Restart brokers that crash, but not those that you stop or kill',
+      conflicts: ['--attached'],
+    },
+    overrideOption,
+    {
+      flags: '--apply <file>',
+      description: 'Create the topics in this file, as "jackdaw apply" does',
+      completes: 'file',
+    },
+    {
+      flags: '--attached',
+      description:
+        'Start a temporary cluster for another program: print its addresses as JSON, and stop it when stdin closes',
+    },
+  ],
+  shared: localOptions,
+  examples: [
+    { does: 'Start a three-broker cluster', command: 'jackdaw start --brokers 3' },
+    { does: 'Restart a broker that you stopped', command: 'jackdaw start 2' },
+    { does: 'Add TLS and SASL authentication', command: 'jackdaw start --secure' },
+  ],
+  async run(context, { ids, ...options }) {
+    if (options.attached)
+      return (await import('./start-attached.ts')).startAttached(context, options, ids)
+    return (await import('../../local/start.ts')).start(context, options, ids)
+  },
+}
+
+export const superviseCommand: Command = {
+  name: 'supervise',
+  summary: 'Restart a broker when it crashes',
+  arguments: [{ syntax: '<id>', description: 'Broker ID' }],
+  options: [overrideOption],
+  shared: localOptions,
+  examples: [],
+  run: async (context, values) =>
+    (await import('./supervise.ts')).superviseBroker(context, values.id, values),
+}

@@ -1,0 +1,31 @@
+import type { Command } from '../../options/command.ts'
+import { connectOptions, jsonOptions } from '../../options/shared-options.ts'
+
+export const whyCommand: Command = {
+  name: 'why',
+  group: 'Monitoring',
+  summary: "Diagnose why records aren't arriving",
+  details: ['The exit code is 0 if nothing is wrong, and 1 if a cause was found.'],
+  arguments: [
+    {
+      syntax: '[topic-or-group]',
+      description: 'Topic or group to check (default: the whole cluster)',
+      key: 'name',
+      completes: 'topic-or-group',
+    },
+    { syntax: '[partition:offset]', description: 'A record of the topic', key: 'place' },
+  ],
+  options: [...jsonOptions],
+  shared: connectOptions,
+  examples: [
+    { does: 'Check a topic and the groups that consume it', command: 'jackdaw why orders' },
+    {
+      does: 'Show which groups have consumed offset 17 of partition 0',
+      command: 'jackdaw why orders 0:17',
+    },
+  ],
+  async run(context, { name, place, ...options }) {
+    if (place === undefined) return (await import('./why.ts')).why(context, name, options)
+    return (await import('./record.ts')).whyRecord(context, { name, place }, options)
+  },
+}

@@ -1,0 +1,104 @@
+/**
+ * Declares one of Jackdaw's own commands as data. The parser, `--help`, shell completion and the
+ * pages in docs/reference/cli are all generated from it.
+ */
+import type { Context } from '../run/context.ts'
+import type { Machine } from '../run/machine.ts'
+import type { Tool } from '../run/tool.ts'
+import type { Example } from './declare.ts'
+
+export const commandGroups = [
+  'Cluster',
+  'Data',
+  'Monitoring',
+  'Testing',
+  'Migration',
+  'Setup',
+] as const
+
+interface Described {
+  readonly name: string
+  /** One line without a full stop, short enough for `jackdaw help --all`. */
+  readonly summary: string
+  /** Paragraphs that follow the summary in the help. */
+  readonly details?: readonly string[]
+  /** Internal commands have no group, and aren't listed anywhere. */
+  readonly group?: (typeof commandGroups)[number]
+  readonly examples: readonly Example[]
+}
+
+/** A command that commander parses. */
+export interface Command extends Described {
+  /** Replaces the usage that is derived from the arguments. */
+  readonly usage?: string
+  readonly arguments?: readonly CommandArgument[]
+  readonly options?: readonly CommandOption[]
+  /** Options that many commands have. The help lists them last. */
+  readonly shared?: readonly CommandOption[]
+  readonly subcommands?: readonly Command[]
+  /** Options after the first argument belong to another program. */
+  readonly passesThrough?: true
+  /** The command may print indefinitely, so it exits when its stdout is closed. */
+  readonly endsWithReader?: true
+  /**
+   * Imports the command's code and runs it. Resolves with the exit code, or with nothing for 0.
+   * `values` has the arguments and options by their names in camel case.
+   */
+  readonly run?: (context: Context, values: Values) => Promise<unknown>
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: commander doesn't type what it parses
+export type Values = any
+
+/** What the shell offers for a value: names to look up, or a fixed list. */
+export type Completion =
+  | ('file' | 'topic' | 'group' | 'topic-or-group' | 'cluster' | 'subject' | 'broker')
+  | readonly string[]
+
+export interface CommandArgument {
+  /** As commander writes it: `<topic>`, `[ids...]`. */
+  readonly syntax: string
+  /** Its name in `values`, if that differs from the name in the syntax. */
+  readonly key?: string
+  readonly description: string
+  readonly completes?: Completion
+}
+
+export interface CommandOption {
+  /** As commander writes them: `--port <number>`, `-f, --follow`, `--no-registry`. */
+  readonly flags: string
+  readonly description: string
+  /** Only for the help. The command applies the default itself. */
+  readonly default?: string
+  /** Other names of the option. */
+  readonly aliases?: readonly string[]
+  readonly repeatable?: true
+  readonly required?: true
+  readonly completes?: Completion
+  /** The option is rejected without one of these options, because it would have no effect. */
+  readonly needs?: readonly string[]
+  /** The option is rejected together with any of these options. */
+  readonly conflicts?: readonly string[]
+}
+
+/** A command that runs a Kafka tool with other defaults, such as `jackdaw consume`. */
+export interface Shorthand extends Described {
+  readonly usage: string
+  readonly tool: string
+  readonly load: () => Promise<Tool>
+  /** The tool's option that receives the first argument. */
+  readonly subject: 'topic' | 'group'
+  /** The tool's options that this command implies. */
+  readonly presets: (words: readonly string[], machine: Machine) => string[]
+  /** The tool's options that the help describes. It only lists the others. */
+  readonly featured: readonly string[]
+  /** The tool's options that make no sense for this command, and are rejected. */
+  readonly inapplicable?: readonly string[]
+  /** Other names of the tool's options. A replacement such as `--to=end` includes the value. */
+  readonly aliases?: { readonly [alias: string]: string }
+}
+
+export const isShorthand = (command: Command | Shorthand): command is Shorthand => 'tool' in command
+
+/** The long name with its dashes, such as `--follow` or `--no-registry`. */
+export const optionName = ({ flags }: CommandOption): string => /--[\w-]+/.exec(flags)![0]

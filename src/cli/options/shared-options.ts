@@ -1,0 +1,78 @@
+/** Options that several of Jackdaw's own commands have. */
+import type { CommandOption } from './command.ts'
+
+export const debugOption: CommandOption = {
+  flags: '--debug',
+  description: 'Print the stack trace of errors',
+}
+
+const homeOption: CommandOption = {
+  flags: '--home <directory>',
+  description: 'Directory of the local cluster',
+  default: '$JACKDAW_HOME, or ~/.local/share/jackdaw',
+  completes: 'file',
+}
+
+/** For commands that only work with the local cluster. */
+export const localOptions: readonly CommandOption[] = [homeOption, debugOption]
+
+/** For commands that work with any cluster. */
+export const connectOptions: readonly CommandOption[] = [
+  {
+    flags: '--bootstrap-server <addresses>',
+    aliases: ['-b'],
+    description: 'Connect to these brokers instead of the local cluster',
+  },
+  {
+    flags: '--cluster <name>',
+    description: 'Connect with a profile from "jackdaw clusters"',
+    completes: 'cluster',
+    conflicts: ['--bootstrap-server', '--home'],
+  },
+  {
+    flags: '--command-config <file>',
+    description: 'Properties file with client settings, such as credentials',
+    completes: 'file',
+  },
+  ...localOptions,
+]
+
+/** `program.ts` reduces both to the value `json`. */
+export const jsonOptions: readonly CommandOption[] = [
+  { flags: '--json', description: 'Print JSON' },
+  {
+    flags: '--output <format>',
+    description: 'Output format: text or json',
+    default: 'text',
+    completes: ['text', 'json'],
+    conflicts: ['--json'],
+  },
+]
+
+export const recordFormatOption: CommandOption = {
+  flags: '--output <format>',
+  description: 'Record format: pretty, jsonl or objects',
+  default: 'pretty at a terminal, otherwise jsonl',
+  completes: ['pretty', 'jsonl', 'objects'],
+}
+
+export const decodingRegistryOption: CommandOption = {
+  flags: '--registry <url>',
+  description:
+    'Schema registry to decode records with. Without it, jsonl and objects print the raw bytes.',
+}
+
+export const overrideOption: CommandOption = {
+  flags: '--override <name=value>',
+  description: 'Override a broker config until the broker stops',
+  repeatable: true,
+}
+
+export const timeRangeOptions: readonly CommandOption[] = [
+  {
+    flags: '--from <time>',
+    aliases: ['--since'],
+    description: 'Only records at or after this time, such as 2026-11-25T09:00 or 15m (ago)',
+  },
+  { flags: '--to <time>', aliases: ['--until'], description: 'Only records before this time' },
+]

@@ -1,0 +1,171 @@
+/** Rules that hold for every command, checked against the declarations. */
+import { describe, expect, test } from 'vitest'
+import { loadDeclarations } from '../../../src/cli/declarations.ts'
+import { parseCommand as parseArgparse } from '../../../src/cli/options/argparse.ts'
+import { isShorthand, optionName } from '../../../src/cli/options/command.ts'
+import { parse } from '../../../src/cli/options/parse.ts'
+import { commands } from '../../../src/cli/program/commands.ts'
+import { listOptions, parseCommand } from '../../../src/cli/program/parse-command.ts'
+import { runProgram } from '../../../src/cli/program/program.ts'
+import { translateShorthand } from '../../../src/cli/program/shorthands.ts'
+import { destructiveCommands, suggestCommand } from '../../../src/cli/program/suggest.ts'
+import { toolNames } from '../../../src/cli/tools.ts'
+import { scriptedMachine } from '../machine.ts'
+
+const listed = commands.filter(({ group }) => group !== undefined)
+const all = listed.flatMap((command) => [
+  { path: command.name, command },
+  ...(isShorthand(command) ? [] : (command.subcommands ?? [])).map((subcommand) => ({
+    path: `${command.name} ${subcommand.name}`,
+    command: subcommand,
+  })),
+])
+const tools = await loadDeclarations()
+
+async function run(line: string) {
+  const machine = scriptedMachine({ argv: line.split(' ') })
+  return { code: await runProgram(machine), out: machine.out(), err: machine.err() }
+}
+
+const findWideLines = (text: string) => text.split('\n').filter((line) => line.length > 80)
+
+test('jackdaw --help fits 80 × 24 and names every command of its own', async () => {
+  const { out } = await run('--help')
+  expect(findWideLines(out)).toEqual([])
+  // The last line is the prompt's.
+  expect(out.split('\n').length).toBeLessThanOrEqual(24)
+  expect(out.split(/[\s,]+/)).toEqual(expect.arrayContaining(listed.map(({ name }) => name)))
+})
+
+test('jackdaw help --all lists every command on a line of its own', async () => {
+  const { out } = await run('help --all')
+  const indented = out.split('\n').filter((line) => line.startsWith(' '))
+  expect(findWideLines(out)).toEqual([])
+  expect(indented.map((line) => /^ {2}(\S+)/.exec(line)?.[1]).sort()).toEqual(
+    [...listed.map(({ name }) => name), ...toolNames].sort(),
+  )
+})
+
+describe.each(all)('jackdaw $path', ({ path, command }) => {
+  test('has help that fits 80 columns, with examples before all options', async () => {
+    const { code, out } = await run(`help ${path}`)
+    expect(code).toBe(0)
+    expect(findWideLines(out)).toEqual([])
+    expect(out).toMatch(/\nExamples:\n {2}# .+\n[\s\S]*ptions:\n/)
+    const names = isShorthand(command)
+      ? (await command.load()).declaration.options.map(({ name }) => `--${name}`)
+      : listOptions(command).flatMap((option) => [optionName(option), ...(option.aliases ?? [])])
+    expect(out.split(/[\s,()]+/)).toEqual(expect.arrayContaining(names))
+  })
+
+  test.each(command.examples)('accepts the example $command', async ({ command: line }) => {
+    const calls = splitCalls(line.replace(/^eval "\$\((.*)\)"$/, '$1')).filter(
+      ([program]) => program === 'jackdaw',
+    )
+    expect(calls.some((words) => words.slice(1).join(' ').startsWith(path))).toBe(true)
+    for (const [, name, ...argv] of calls) {
+      const called = commands.find((candidate) => candidate.name === name)!
+      if (isShorthand(called)) {
+        const { declaration } = await called.load()
+        const translated = translateShorthand(called, declaration, scriptedMachine({ argv }))
+        expect(parse(translated.argv, declaration.options).isEmpty).toBe(false)
+      } else expect(parseCommand(called, argv).command.run).toBeDefined()
+    }
+  })
+})
+
+describe.each(tools)('jackdaw $name', (tool) => {
+  test.each(tool.examples)('accepts the example $command', ({ command: line }) => {
+    const calls = splitCalls(line).filter(([program]) => program === tool.name)
+    expect(calls).not.toEqual([])
+    for (const [, ...argv] of calls) {
+      if (tool.commands === undefined && !tool.options.some(({ short }) => short))
+        expect(parse(argv, tool.options).operands.filter((word) => word.startsWith('-'))).toEqual(
+          [],
+        )
+      else expect(parseArgparse(argv, tool)).toBeDefined()
+    }
+  })
+})
+
+/** The words of each command in a pipeline, without quotes and redirections. */
+function splitCalls(line: string): string[][] {
+  const calls: string[][] = [[]]
+  for (const [word] of line.matchAll(/[<>] \S+|(?:'[^']*'|"[^"]*"|[^\s'"])+/g)) {
+    if (word === '|' || word === '&&') calls.push([])
+    else if (!/^[<>] /.test(word))
+      calls.at(-1)!.push(word.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2'))
+  }
+  return calls
+}
+
+test.each([
+  ['deliveries', 'missing argument <group>'],
+  ['status --jsno', 'unknown option --jsno'],
+  ['start --brokers', '--brokers requires a value'],
+  ['status now', 'unexpected argument "now"'],
+  ['clusters show', 'unknown command "show"'],
+  ['status --output yaml', '--output must be text or json, not "yaml"'],
+  ['schemas check a.avsc', 'missing option --subject <name>'],
+  ['schemas --json show a', 'unknown option --json'],
+  ['fail --slow 1s --times 2', "--times can't be used with --slow"],
+  ['fail Produce --end', `--end can't be used with the argument "Produce"`],
+  ['fail Produce X --for 1s', '--for requires --cut-off or --slow'],
+  ['top -b x --cluster y', "--cluster can't be used with -b"],
+])('jackdaw %s is rejected: %s', (line, message) => {
+  const [name, ...words] = line.split(' ')
+  const command = commands.find((candidate) => candidate.name === name)!
+  expect(() => !isShorthand(command) && parseCommand(command, words)).toThrow(message)
+})
+
+test.each([
+  ['status --output json', { json: true }],
+  ['status --output table', { json: false }],
+  ['apply f --dry-run', { file: 'f', plan: true }],
+  ['find t --since 5m --where a --where b', { topic: 't', from: '5m', where: ['a', 'b'] }],
+  ['graduate --to a b --yes', { to: ['a', 'b'], yes: true }],
+  ['start --registry --no-registry 1 2', { registry: false, ids: ['1', '2'] }],
+  ['schemas --registry show show s', { registry: 'show', subject: 's' }],
+  [
+    'run --brokers 3 npm test --secure',
+    { brokers: '3', command: 'npm', arguments: ['test', '--secure'] },
+  ],
+])('jackdaw %s passes %j to the command', (line, expected) => {
+  const [name, ...words] = line.split(' ')
+  const command = commands.find((candidate) => candidate.name === name)!
+  expect(!isShorthand(command) && parseCommand(command, words).values).toMatchObject(expected)
+})
+
+test('an error names an option the way the user typed it', async () => {
+  const { err } = await run('find orders --since never')
+  expect(err).toContain('--since')
+  expect(err).not.toContain('--from')
+})
+
+test.each([
+  ['create', 'topics create'],
+  ['test', 'run'],
+  ['tail', 'consume'],
+  ['send', 'produce'],
+  ['up', 'start'],
+  ['stauts', 'status'],
+  ['consumer-group', 'consumer-groups'],
+  ['xyzzy', null],
+])('jackdaw %s suggests %s', (typed, meant) => {
+  expect(suggestCommand(typed)).toBe(meant)
+})
+
+test('no typo leads to a destructive command', () => {
+  const typos = destructiveCommands.flatMap((name) =>
+    [...name].flatMap((_, at) => [
+      name.slice(0, at) + name.slice(at + 1),
+      `${name.slice(0, at)}x${name.slice(at)}`,
+    ]),
+  )
+  expect(listed.map(({ name }) => name).concat(toolNames)).toEqual(
+    expect.arrayContaining(destructiveCommands),
+  )
+  expect(typos.filter((typo) => destructiveCommands.includes(suggestCommand(typo) ?? ''))).toEqual(
+    [],
+  )
+})
