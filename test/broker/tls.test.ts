@@ -236,12 +236,12 @@ describe('the log says why a connection has failed', () => {
     {
       why: 'with a certificate of another authority',
       parts: { as: stranger },
-      says: /refused: depth zero self signed/,
+      says: /rejected: depth zero self signed/,
     },
     {
       why: 'with an expired certificate',
       parts: { as: expired },
-      says: /refused: cert has expired/,
+      says: /rejected: cert has expired/,
     },
   ])('of a client $why', async ({ parts, says }) => {
     const at = await serve({ properties: { ...inline(broker), 'ssl.client.auth': 'required' } })

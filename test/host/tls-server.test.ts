@@ -103,9 +103,9 @@ test.each([
 })
 
 test.each([
-  { clientAuth: 'requested', who: stranger, why: /refused: depth zero self signed cert/ },
-  { clientAuth: 'required', who: stranger, why: /refused: depth zero self signed cert/ },
-  { clientAuth: 'required', who: old, why: /refused: its signature is too weak, such as SHA-1/ },
+  { clientAuth: 'requested', who: stranger, why: /rejected: depth zero self signed cert/ },
+  { clientAuth: 'required', who: stranger, why: /rejected: depth zero self signed cert/ },
+  { clientAuth: 'required', who: old, why: /rejected: its signature is too weak, such as SHA-1/ },
   { clientAuth: 'required', who: null, why: /peer did not return a certificate/ },
 ] as const)('with ssl.client.auth=$clientAuth a connection ends because of $why', async (row) => {
   const { port, ended } = await serve({ clientAuth: row.clientAuth })
@@ -207,7 +207,7 @@ test('a client that resumes its TLS session keeps its name, and a refused client
   }
   expect(await resumes(client)).toBe(true)
   await resumes(stranger)
-  expect(await ended(2)).toEqual(Array(2).fill(expect.stringContaining('refused: depth zero')))
+  expect(await ended(2)).toEqual(Array(2).fill(expect.stringContaining('rejected: depth zero')))
   expect(new Set(subjects)).toEqual(new Set(['CN=client']))
 })
 
@@ -226,7 +226,7 @@ test.each([
   {
     why: 'the server does not trust the client',
     from: trusting(stranger),
-    says: /refused: depth zero self signed cert/,
+    says: /rejected: depth zero self signed cert/,
   },
   {
     why: 'they have no version in common',

@@ -111,7 +111,7 @@ describe('check', () => {
     const broken = await check('order.avsc', order(id, price))
     expect(broken).toMatchObject({
       code: 1,
-      out: `order.avsc cannot become a version of orders-value:
+      out: `order.avsc cannot be registered under orders-value:
   version 1: Field \`price\` has no default, so old records cannot be read. Add a default.
 `,
     })
