@@ -45,7 +45,7 @@ try {
   const { page } = await visit(browser, /http\S+/.exec(ui.stdout().toString())[0])
   await page.getByRole('button', { name: 'Kill broker 2' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Kill' }).click()
-  await page.getByText('in place of broker 2').first().waitFor()
+  await page.getByText('from broker 2').first().waitFor()
   await pause(3000)
   await page.screenshot({ path: join(root, 'docs/images/ui.png') })
 } finally {

@@ -61,7 +61,7 @@ export class Brokers {
     const asked = this.#cluster.any().then(request)
     const { ended } = await within(clock, firstPatienceMs, asked)
     if (ended) return asked
-    throw new KafkaError('REQUEST_TIMED_OUT', `no answer within ${firstPatienceMs / 1000} s`)
+    throw new KafkaError('REQUEST_TIMED_OUT', `no response within ${firstPatienceMs / 1000} s`)
   }
 
   /**
@@ -121,7 +121,7 @@ export class Brokers {
 }
 
 const hangError = (id: number) =>
-  new KafkaError('REQUEST_TIMED_OUT', `broker ${id} accepts connections, but does not answer`)
+  new KafkaError('REQUEST_TIMED_OUT', `broker ${id} accepts connections but isn't responding`)
 
 const isUsable = ({ isBusy, failure }: Health) => !isBusy && failure === null
 

@@ -61,28 +61,28 @@ const sumOf = (values: readonly (number | null)[]) =>
 
 export const topicColumns: readonly Column<TopicView>[] = [
   text('TOPIC', ({ name }) => name, {
-    help: 'The name. Programs write records to a topic and read them from it.',
+    help: "The topic's name.",
     rank: 0,
     tone: ({ isInternal }) => (isInternal ? 'dim' : 'plain'),
   }),
   number('RECORDS', ({ records }) => records, {
-    help: 'The number of records in the topic. Old ones are deleted after a while.',
+    help: 'The number of records in the topic.',
     rank: 1,
   }),
   number('SIZE', ({ bytes }) => bytes, {
-    help: 'The disk space of the topic, with all its replicas.',
+    help: "The topic's size on disk, including all replicas.",
     text: ({ bytes }) => bytesText(bytes),
     rank: 3,
   }),
   number('WRITTEN', ({ recordsPerSecond }) => recordsPerSecond, {
-    help: 'The records that are written per second.',
+    help: 'Records produced per second.',
     text: ({ recordsPerSecond }) => rateText(recordsPerSecond),
     tone: ({ recordsPerSecond }) => (recordsPerSecond ? 'good' : 'dim'),
     rank: 1,
   }),
   {
     title: 'LAST 5 MIN',
-    help: 'How fast records were written in the last five minutes; the right end is now.',
+    help: 'The produce rate over the last five minutes, newest on the right.',
     text: () => '',
     value: ({ rates }) => sumOf(rates),
     isNumber: true,
@@ -90,15 +90,15 @@ export const topicColumns: readonly Column<TopicView>[] = [
     rank: 4,
   },
   number('PARTITIONS', ({ partitions }) => partitions, {
-    help: 'A topic is split into partitions. Each is an ordered log, and one member of a group reads it.',
+    help: 'The number of partitions. Each is an ordered log that one member of a group consumes.',
     rank: 5,
   }),
   number('REPLICAS', ({ replicationFactor }) => replicationFactor, {
-    help: 'The number of brokers that store each partition (replication factor).',
+    help: 'The replication factor: how many brokers store each partition.',
     rank: 7,
   }),
   text('STATE', ({ offline, underReplicated }) => stateOf(offline, underReplicated), {
-    help: 'Whether each partition has a leader and all its replicas are up to date.',
+    help: 'Whether every partition has a leader and all replicas are in sync.',
     value: ({ offline, underReplicated }) => offline * 1_000_000 + underReplicated,
     isNumber: false,
     tone: ({ offline, underReplicated }) =>
@@ -106,7 +106,7 @@ export const topicColumns: readonly Column<TopicView>[] = [
     rank: 2,
   }),
   number('GROUPS', ({ groups }) => groups.length, {
-    help: 'How many groups have read from it.',
+    help: 'The number of groups that consume the topic.',
     rank: 6,
   }),
 ]
@@ -124,32 +124,32 @@ const lagTone = ({ lag }: Pick<GroupView, 'lag'>): Tone =>
 
 export const groupColumns: readonly Column<GroupView>[] = [
   text('GROUP', ({ id }) => id, {
-    help: 'Programs that share the work of reading some topics (group.id).',
+    help: "The group's ID (group.id).",
     rank: 0,
   }),
   number('LAG', ({ lag }) => lag, {
-    help: 'The number of records that the group has not read yet.',
+    help: "The number of records that the group hasn't consumed yet.",
     tone: lagTone,
     rank: 0,
   }),
   number('BEHIND', ({ timeLagMs }) => timeLagMs, {
-    help: 'The age of the oldest record that the group has not read.',
+    help: 'Time lag: the age of the oldest unconsumed record.',
     text: ({ timeLagMs }) => timeText(timeLagMs),
     rank: 1,
   }),
   text('TREND', ({ trend }) => trend, {
-    help: 'growing: written faster than read. draining: the group catches up. drained: all is read.',
+    help: 'growing: producers outpace the group. draining: the group is catching up. drained: no lag.',
     tone: trendTone,
     rank: 1,
   }),
   number('DRAINED IN', ({ drainedInMs }) => drainedInMs, {
-    help: 'When everything will be read, if the rates stay as they are.',
+    help: 'The estimated time to catch up at the current rates.',
     text: ({ drainedInMs, trend }) => (trend === 'draining' ? timeText(drainedInMs) : unknown),
     rank: 3,
   }),
   {
     title: 'LAST 5 MIN',
-    help: 'The lag in the last five minutes; the right end is now.',
+    help: 'The lag over the last five minutes, newest on the right.',
     text: () => '',
     value: ({ lags }) => sumOf(lags),
     isNumber: true,
@@ -157,22 +157,22 @@ export const groupColumns: readonly Column<GroupView>[] = [
     rank: 4,
   },
   number('MEMBERS', ({ members }) => members, {
-    help: 'How many programs read for this group now.',
+    help: 'The number of active members.',
     tone: ({ members, lag }) => (members === 0 && lag !== 0n ? 'warning' : 'plain'),
     rank: 2,
   }),
   text('STATE', ({ state }) => state, {
-    help: 'Stable: its members read. Empty: it has no member. Other words: partitions are being distributed.',
+    help: 'Stable: partitions are assigned. Empty: no active members. Most other states indicate a rebalance.',
     tone: ({ state }) => (state === 'Stable' || state === 'Empty' ? 'dim' : 'warning'),
     rank: 5,
   }),
   text('TOPICS', ({ topics }) => topics.join(', '), {
-    help: 'The topics that it reads.',
+    help: 'The topics that the group consumes.',
     tone: () => 'dim',
     rank: 6,
   }),
   text('TYPE', ({ type }) => type || null, {
-    help: 'classic, consumer: one member reads each partition. share: each record goes to one member. streams: Kafka Streams.',
+    help: 'classic, consumer: each partition goes to one member. share: each record goes to one member. streams: Kafka Streams.',
     tone: () => 'dim',
     rank: 7,
   }),
@@ -187,40 +187,40 @@ const brokerTones = {
 
 export const brokerColumns: readonly Column<BrokerView>[] = [
   number('BROKER', ({ id }) => id, {
-    help: 'The id of the server.',
+    help: "The broker's ID.",
     rank: 0,
     text: ({ id }) => String(id),
     isId: true,
   }),
   text('STATE', ({ state }) => state, {
-    help: 'paused: the process is suspended. unreachable: it does not answer.',
+    help: "paused: the process is suspended. unreachable: the broker isn't responding.",
     tone: ({ state }) => brokerTones[state],
     rank: 0,
   }),
   number('LEADS', ({ leads }) => leads, {
-    help: 'The partitions that it leads, without internal ones: clients write and read their records here.',
+    help: 'The number of partitions that the broker leads, excluding internal topics.',
     rank: 0,
   }),
   number('REPLICAS', ({ replicas }) => replicas, {
-    help: 'The partitions that are stored on it, also those that it leads.',
+    help: 'The number of replicas on the broker, including leaders.',
     rank: 2,
   }),
   number('BEHIND', ({ behind }) => behind, {
-    help: 'The replicas on it that lack records (not in sync).',
+    help: 'The number of out-of-sync replicas on the broker.',
     tone: ({ behind }) => (behind > 0 ? 'warning' : 'dim'),
     rank: 1,
   }),
   number('SIZE', ({ bytes }) => bytes, {
-    help: 'The disk space of its partitions.',
+    help: "The size of the broker's partitions on disk.",
     text: ({ bytes }) => bytesText(bytes),
     rank: 3,
   }),
   text('ROLE', ({ isController }) => (isController ? 'controller' : ''), {
-    help: 'The controller decides who leads each partition.',
+    help: 'The active controller elects partition leaders.',
     rank: 1,
   }),
   text('ADDRESS', ({ host, port }) => (host === '' ? unknown : `${host}:${port}`), {
-    help: 'The address for clients.',
+    help: 'The address that clients connect to.',
     tone: () => 'dim',
     rank: 4,
   }),
@@ -230,44 +230,44 @@ const outOfSync = ({ replicas, isr }: PartitionView) => replicas.filter((id) => 
 
 export const partitionColumns: readonly Column<PartitionView>[] = [
   number('PARTITION', ({ partition }) => partition, {
-    help: 'Its number in the topic, from 0.',
+    help: 'The partition number.',
     text: ({ partition }) => String(partition),
     isId: true,
     rank: 0,
   }),
   number('LEADER', ({ leader }) => leader, {
-    help: 'The broker on which clients write and read its records.',
+    help: 'The broker that handles produce and fetch requests for the partition.',
     text: ({ leader }) => (leader === null ? 'none' : String(leader)),
     tone: ({ leader }) => (leader === null ? 'bad' : 'plain'),
     rank: 0,
   }),
   text('IN SYNC', ({ isr }) => isr.join(' '), {
-    help: 'The brokers whose replicas are up to date. One of them can become the leader.',
+    help: 'The in-sync replicas (ISR), which are eligible to become leader.',
     rank: 0,
   }),
   text('BEHIND', (row) => behindText(row), {
-    help: 'The brokers whose replicas lack records, and how many.',
+    help: 'The out-of-sync replicas, and how many records each is behind.',
     tone: (row) => (outOfSync(row).length > 0 ? 'warning' : 'dim'),
     rank: 1,
   }),
   number('FIRST', ({ start }) => start, {
-    help: 'The offset (number) of its oldest record.',
+    help: 'The log start offset: the offset of the oldest record.',
     text: ({ start }) => exactText(start),
     rank: 3,
   }),
   number('END', ({ end }) => end, {
-    help: 'The offset that the next record will get.',
+    help: 'The log end offset: the offset that the next record will get.',
     text: ({ end }) => exactText(end),
     rank: 1,
   }),
   number('WRITTEN', ({ recordsPerSecond }) => recordsPerSecond, {
-    help: 'The records that are written per second.',
+    help: 'Records produced per second.',
     text: ({ recordsPerSecond }) => rateText(recordsPerSecond),
     tone: ({ recordsPerSecond }) => (recordsPerSecond ? 'good' : 'dim'),
     rank: 2,
   }),
   number('SIZE', ({ bytes }) => bytes, {
-    help: 'The disk space of its largest replica.',
+    help: 'The size of the largest replica on disk.',
     text: ({ bytes }) => bytesText(bytes),
     rank: 2,
   }),
@@ -278,56 +278,56 @@ function behindText(row: PartitionView): string {
   return outOfSync(row)
     .map((id) => {
       const lag = lags.get(id)
-      return lag === undefined ? String(id) : `${id} (lacks ${countText(lag)})`
+      return lag === undefined ? String(id) : `${id} (${countText(lag)} behind)`
     })
     .join(' ')
 }
 
 export const groupPartitionColumns: readonly Column<GroupPartitionView>[] = [
-  text('TOPIC', ({ topic }) => topic, { help: 'The topic.', rank: 0 }),
+  text('TOPIC', ({ topic }) => topic, { help: "The topic's name.", rank: 0 }),
   number('PARTITION', ({ partition }) => partition, {
-    help: 'The number of the partition.',
+    help: 'The partition number.',
     text: ({ partition }) => String(partition),
     isId: true,
     rank: 0,
   }),
   number('LAG', ({ lag }) => lag, {
-    help: 'The number of its records that the group has not read yet.',
+    help: "The number of records that the group hasn't consumed yet.",
     tone: lagTone,
     rank: 0,
   }),
   number('BEHIND', ({ timeLagMs }) => timeLagMs, {
-    help: 'The age of the oldest record that the group has not read.',
+    help: 'Time lag: the age of the oldest unconsumed record.',
     text: ({ timeLagMs }) => timeText(timeLagMs),
     rank: 2,
   }),
   number('WRITTEN', ({ written }) => written, {
-    help: 'Records that are written to it, per second.',
+    help: 'Records produced per second.',
     text: ({ written }) => rateText(written),
     rank: 1,
   }),
   number('READ', ({ read }) => read, {
-    help: 'Records that the group reads from it, per second.',
+    help: 'Records consumed per second.',
     text: ({ read }) => rateText(read),
     rank: 1,
   }),
   text('TREND', ({ trend }) => trend, {
-    help: 'growing: written faster than read. draining: the group catches up. drained: all is read.',
+    help: 'growing: producers outpace the group. draining: the group is catching up. drained: no lag.',
     tone: trendTone,
     rank: 3,
   }),
-  text('READER', ({ clientId }) => clientId ?? 'nobody', {
-    help: 'The program that reads the partition, by its client.id.',
+  text('CONSUMER', ({ clientId }) => clientId ?? 'none', {
+    help: 'The client.id of the consumer that the partition is assigned to.',
     tone: ({ clientId, lag }) => (clientId === null ? (lag === 0n ? 'dim' : 'warning') : 'plain'),
     rank: 2,
   }),
   number('COMMITTED', ({ committed }) => committed, {
-    help: 'The offset at which the group continues to read.',
+    help: 'The committed offset, where the group resumes consuming.',
     text: ({ committed }) => exactText(committed),
     rank: 4,
   }),
   number('END', ({ end }) => end, {
-    help: 'The offset that the next record will get.',
+    help: 'The log end offset: the offset that the next record will get.',
     text: ({ end }) => exactText(end),
     rank: 5,
   }),
@@ -338,39 +338,39 @@ const ofGroups = (...titles: string[]) =>
 
 export const sharePartitionColumns: readonly Column<GroupPartitionView>[] = [
   ...ofGroups('TOPIC', 'PARTITION', 'LAG', 'BEHIND', 'WRITTEN', 'READ'),
-  number('IN WORK', ({ shared }) => shared?.acquiredCount ?? null, {
-    help: 'The records that members have got and not acknowledged yet.',
+  number('ACQUIRED', ({ shared }) => shared?.acquiredCount ?? null, {
+    help: 'Records that consumers have acquired but not acknowledged yet.',
     rank: 1,
   }),
-  number('GIVEN UP', ({ shared }) => shared?.givenUpCount ?? null, {
-    help: 'The records that a member has rejected, or that were delivered too often.',
+  number('ARCHIVED', ({ shared }) => shared?.givenUpCount ?? null, {
+    help: 'Records that were rejected or reached the delivery limit.',
     tone: ({ shared }) => (shared?.givenUpCount ? 'bad' : 'dim'),
     rank: 1,
   }),
   ...ofGroups('TREND'),
-  number('READERS', ({ shared }) => shared?.memberCount ?? null, {
-    help: 'How many members get records of the partition.',
+  number('CONSUMERS', ({ shared }) => shared?.memberCount ?? null, {
+    help: 'The number of share consumers assigned to the partition.',
     rank: 4,
   }),
   ...ofGroups('END'),
 ]
 
 const deliveredColumns: readonly Column<InFlight | GivenUp>[] = [
-  text('TOPIC', ({ topic }) => topic, { help: 'The topic.', rank: 0 }),
+  text('TOPIC', ({ topic }) => topic, { help: "The topic's name.", rank: 0 }),
   number('PARTITION', ({ partition }) => partition, {
-    help: 'The number of the partition.',
+    help: 'The partition number.',
     text: ({ partition }) => String(partition),
     isId: true,
     rank: 0,
   }),
   number('OFFSET', ({ offset }) => offset, {
-    help: 'The offset of the record, or the first and the last one of records in a row.',
+    help: "The record's offset, or a range of consecutive offsets.",
     text: offsetsText,
     isId: true,
     rank: 0,
   }),
   number('DELIVERIES', ({ deliveryCount }) => deliveryCount, {
-    help: 'How often a member has got the records.',
+    help: 'The delivery count: how many times the records have been delivered.',
     tone: ({ deliveryCount }) => (deliveryCount > 1 ? 'warning' : 'plain'),
     rank: 1,
   }),
@@ -383,21 +383,21 @@ const spanText = (ms: number | null) =>
 export const inFlightColumns: readonly Column<InFlight>[] = [
   ...deliveredColumns,
   text<InFlight>(
-    'WORKER',
-    (row) => (row.heldMs === null ? 'waits for the next' : workerText(row)),
+    'CONSUMER',
+    (row) => (row.heldMs === null ? 'awaiting redelivery' : workerText(row)),
     {
-      help: 'The member that has the records: its client.id and the beginning of its member id.',
+      help: 'The share consumer that holds the records: its client.id and the start of its member ID.',
       tone: ({ heldMs }) => (heldMs === null ? 'dim' : 'plain'),
       rank: 1,
     },
   ),
   number<InFlight>('SINCE', ({ heldMs }) => heldMs, {
-    help: 'For how long the member has had the records.',
+    help: 'How long the consumer has held the records.',
     text: ({ heldMs }) => spanText(heldMs),
     rank: 1,
   }),
   number<InFlight>('LOCK LEFT', ({ lockLeftMs }) => lockLeftMs, {
-    help: 'After this time without an acknowledgement, another member may get the records.',
+    help: 'The time until the acquisition lock expires and the records can be redelivered.',
     text: ({ lockLeftMs }) => spanText(lockLeftMs),
     rank: 3,
   }),
@@ -405,31 +405,35 @@ export const inFlightColumns: readonly Column<InFlight>[] = [
 
 export const givenUpColumns: readonly Column<GivenUp>[] = [
   ...deliveredColumns,
-  text<GivenUp>('WHY', reasonText, {
-    help: 'A member has rejected the record, or it has reached share.delivery.count.limit.',
+  text<GivenUp>('REASON', reasonText, {
+    help: 'Either a consumer rejected the record, or it reached share.delivery.count.limit.',
     rank: 1,
   }),
   number<GivenUp>('AGO', ({ agoMs }) => agoMs, {
-    help: 'How long ago it was given up.',
+    help: 'How long ago the record was archived.',
     text: ({ agoMs }) => spanText(agoMs),
     isId: true,
     rank: 1,
   }),
-  text<GivenUp>('LAST WORKER', workerText, {
-    help: 'The member that had it last: its client.id and the beginning of its member id.',
+  text<GivenUp>('LAST CONSUMER', workerText, {
+    help: 'The share consumer that last held the record: its client.id and the start of its member ID.',
     rank: 3,
   }),
 ]
 
 export const memberColumns: readonly Column<MemberView>[] = [
-  text('READER', ({ clientId }) => clientId, { help: 'The client.id of the program.', rank: 0 }),
+  text('CONSUMER', ({ clientId }) => clientId, { help: "The consumer's client.id.", rank: 0 }),
   number('PARTITIONS', ({ assigned }) => assigned.length, {
-    help: 'How many partitions it reads.',
+    help: 'The number of partitions assigned to the member.',
     tone: ({ assigned }) => (assigned.length === 0 ? 'warning' : 'plain'),
     rank: 0,
   }),
-  text('HOST', ({ host }) => host, { help: 'The address of its machine.', rank: 1 }),
-  text('MEMBER ID', ({ id }) => id, { help: 'Its id in the group.', rank: 2, tone: () => 'dim' }),
+  text('HOST', ({ host }) => host, { help: 'The host that the member connects from.', rank: 1 }),
+  text('MEMBER ID', ({ id }) => id, {
+    help: 'The ID that identifies the member in the group.',
+    rank: 2,
+    tone: () => 'dim',
+  }),
 ]
 
 export interface Sorting<Row> {

@@ -11,10 +11,10 @@ import type { BrokerState, ClusterEvent } from './types.ts'
 const eventsMax = 200
 
 const stateTexts = {
-  running: 'runs again',
+  running: 'is running again',
   paused: 'is paused',
   stopped: 'is stopped',
-  unreachable: 'does not answer',
+  unreachable: 'is unreachable',
 } as const satisfies Record<BrokerState, string>
 
 /** The number of changed partitions for each broker. */
@@ -41,7 +41,7 @@ export class Events {
       if (before === undefined || before === state) continue
       // The process exists, but does not answer yet.
       const isStarting = before === 'stopped' && state === 'unreachable'
-      this.#note(at, 'broker', `broker ${id} ${isStarting ? 'starts' : stateTexts[state]}`)
+      this.#note(at, 'broker', `broker ${id} ${isStarting ? 'is starting' : stateTexts[state]}`)
     }
   }
 
@@ -49,7 +49,7 @@ export class Events {
     const before = this.#controllerId
     if (id !== null) this.#controllerId = id
     if (id === null || before === undefined || before === null || before === id) return
-    this.#note(at, 'controller', `broker ${id} is the controller, in place of broker ${before}`)
+    this.#note(at, 'controller', `broker ${id} took over as controller from broker ${before}`)
   }
 
   /** Compares the metadata of all topics with the previous metadata. */
@@ -76,10 +76,10 @@ export class Events {
       if (!after.has(name)) this.#note(at, 'topic', `topic ${name} was deleted`)
     }
     for (const [id, count, what] of named(own.lost, internal.lost)) {
-      this.#note(at, 'in-sync', `broker ${id} is behind with ${plural(count, what)}`)
+      this.#note(at, 'in-sync', `broker ${id} fell out of sync on ${plural(count, what)}`)
     }
     for (const [id, count, what] of named(own.gained, internal.gained)) {
-      this.#note(at, 'in-sync', `broker ${id} is in sync again with ${plural(count, what)}`)
+      this.#note(at, 'in-sync', `broker ${id} is back in sync on ${plural(count, what)}`)
     }
     for (const [from, targets, what] of named(own.moves, internal.moves)) {
       this.#note(at, 'leaders', movesText(from, targets, what))
@@ -131,8 +131,8 @@ const add = (counts: Counts, id: number) => void counts.set(id, (counts.get(id) 
 
 function movesText(from: number, targets: Counts, what: string): string {
   const total = [...targets.values()].reduce((sum, each) => sum + each, 0)
-  const place = (id: number) => (id === nobody ? 'nobody' : `broker ${id}`)
-  const lead = from === nobody ? '' : ` in place of broker ${from}`
+  const place = (id: number) => (id === nobody ? 'no broker' : `broker ${id}`)
+  const lead = from === nobody ? '' : `, taking over from broker ${from}`
   if (targets.size === 1) {
     const [id] = targets.keys()
     return `${place(id!)} leads ${plural(total, what)}${lead}`

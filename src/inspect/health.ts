@@ -132,11 +132,11 @@ export function healthOf(
     ...statuses
       .filter(({ state }) => state !== 'running')
       .map(({ id, state }) => `broker ${id} is ${state}`),
-    ...fullDisks.map((path) => `the disk of ${path} is full`),
+    ...fullDisks.map((path) => `the disk that holds ${path} is full`),
   ]
   if (answers === null) {
     const isAnyUp = statuses.some(({ state }) => state === 'running')
-    const problems = isAnyUp ? [...obvious, 'no broker answers'] : obvious
+    const problems = isAnyUp ? [...obvious, 'no broker is reachable'] : obvious
     return { verdict: 'down', problems, controllerId: null, partitions: null, brokers: [] }
   }
   const { controllerId, topics } = answers

@@ -4,7 +4,7 @@ import type { BrokerView, ClusterView, GroupDetail, LocalBroker, TopicView } fro
 const stateText = {
   paused: 'is paused',
   stopped: 'is stopped',
-  unreachable: 'does not answer',
+  unreachable: 'is unreachable',
 } as const
 
 /**
@@ -34,8 +34,8 @@ export function oldGroup(
 ): string | null {
   const broker = brokers.find(({ id }) => id === coordinator)
   if (isSilent || broker === undefined || broker.state === 'running') return null
-  const reason = `Broker ${broker.id}, which coordinates the group, ${stateText[broker.state]}`
-  return `${reason}. Everything here was measured before.`
+  const reason = `The group's coordinator, broker ${broker.id}, ${stateText[broker.state]}`
+  return `${reason}. The data shown here is stale.`
 }
 
 /** Describes the problems of a cluster, with a sentence for each. The worst comes first. */
@@ -57,12 +57,12 @@ export function problemsOf({
   if (failure !== null && isSilence(failure)) {
     const isLocal = brokers.some(({ canSignal }) => canSignal)
     const reason = isLocal ? '' : `: ${failure.message}`
-    return [outageOf(brokers) ?? `no broker answers${reason}`]
+    return [outageOf(brokers) ?? `no broker is reachable${reason}`]
   }
   const problems: string[] = failure === null ? [] : [failure.message]
   if (!isReady) return problems
   const offline = countOf(topics, (topic) => topic.offline)
-  if (offline !== null) problems.push(`${offline} without a leader`)
+  if (offline !== null) problems.push(`${offline} offline`)
   if (controllerId === null) problems.push('the metadata quorum has no leader')
   for (const { id, state } of brokers) {
     if (state !== 'running') problems.push(`broker ${id} ${stateText[state]}`)

@@ -31,11 +31,11 @@ test('the events of a failover are listed with the newest first', () => {
   events.brokers(5, [{ id: 2, state: 'running' }])
   events.topics(6, orders([1], [1, 3]), orders([1], all))
   expect(events.latest.map(({ at, text }) => `${at} ${text}`)).toEqual([
-    '6 broker 2 is in sync again with 1 partition',
-    '5 broker 2 runs again',
-    '4 broker 1 is the controller, in place of broker 2',
-    '2 broker 1 leads 1, broker 3 leads 2 partitions in place of broker 2',
-    '2 broker 2 is behind with 4 partitions',
+    '6 broker 2 is back in sync on 1 partition',
+    '5 broker 2 is running again',
+    '4 broker 1 took over as controller from broker 2',
+    '2 broker 1 leads 1, broker 3 leads 2 partitions, taking over from broker 2',
+    '2 broker 2 fell out of sync on 4 partitions',
     '1 broker 2 is stopped',
   ])
 })
@@ -48,6 +48,6 @@ test('the events name a partition without a leader, and a topic that is created 
   expect(events.latest.map(({ text }) => text)).toEqual([
     'topic orders was deleted',
     'topic orders was created',
-    'nobody leads 1 partition in place of broker 1',
+    'no broker leads 1 partition, taking over from broker 1',
   ])
 })

@@ -78,7 +78,7 @@ test.each([
     brokers: [broker(1)],
     answers: null,
     verdict: 'down',
-    problems: ['no broker answers'],
+    problems: ['no broker is reachable'],
   },
   {
     why: 'no broker runs',
@@ -169,7 +169,7 @@ test('a cluster without room for more records is not healthy', () => {
   const heard = { controllerId: 1, topics: [], ends: new Map(), quorum: null }
   expect(healthOf([broker(1)], heard, ['/data'])).toMatchObject({
     verdict: 'degraded',
-    problems: ['the disk of /data is full'],
+    problems: ['the disk that holds /data is full'],
   })
 })
 

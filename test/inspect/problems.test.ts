@@ -28,6 +28,6 @@ test('a group whose coordinator is paused is said to be old', () => {
   )
   expect(oldGroup({ brokers, isSilent: false }, { coordinator: 1 })).toBe(null)
   expect(oldGroup({ brokers, isSilent: false }, { coordinator: 2 })).toBe(
-    'Broker 2, which coordinates the group, is paused. Everything here was measured before.',
+    "The group's coordinator, broker 2, is paused. The data shown here is stale.",
   )
 })

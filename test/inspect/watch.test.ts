@@ -77,7 +77,7 @@ test('a broker that does not answer is reported, and the others are still measur
   await pass(scripted.cluster.clock, 4000)
   scripted.ends.set('orders', [500n, 500n])
   await pass(scripted.cluster.clock, 4000)
-  expect(watched.view.problems).toEqual(['broker 2 does not answer'])
+  expect(watched.view.problems).toEqual(['broker 2 is unreachable'])
   expect(topicOf(watched, 'orders').records).toBe(501n)
 })
 

@@ -23,8 +23,8 @@ export function createTopicForm({ cluster }: Console): FormOptions {
     title: 'Create a topic',
     fields: [
       { name: 'name', label: 'Name' },
-      { name: 'partitions', label: 'Partitions', hint: "the broker's default" },
-      { name: 'replicas', label: 'Replicas', hint: "the broker's default" },
+      { name: 'partitions', label: 'Partitions', hint: 'broker default' },
+      { name: 'replicas', label: 'Replicas', hint: 'broker default' },
     ],
     async submit({ name = '', partitions = '', replicas = '' }) {
       const topic = {
@@ -34,7 +34,7 @@ export function createTopicForm({ cluster }: Console): FormOptions {
       }
       const results = await createTopics(cluster, [topic], { timeoutMs: 10_000 })
       orThrow(results.get(topic.name)!)
-      return `Topic ${topic.name} was created.`
+      return `Created topic ${topic.name}.`
     },
   }
 }
@@ -45,15 +45,16 @@ export function addPartitionsForm(
 ): FormOptions {
   return {
     title: `Add partitions to ${name}`,
-    fields: [{ name: 'count', label: 'Partitions', hint: `now ${partitions}` }],
+    fields: [{ name: 'count', label: 'Partitions', hint: `currently ${partitions}` }],
     async preview() {
-      return ['New records of a key may go to another partition. No topic can lose partitions.']
+      return ["Existing keys may map to a different partition. You can't remove partitions later."]
     },
     async submit({ count = '' }) {
       const wanted = countOf(count, 'Partitions')
-      if (wanted <= partitions) throw refused(`The topic has ${partitions} partitions already.`)
+      if (wanted <= partitions)
+        throw refused(`The topic already has ${partitions} partitions. Enter a higher number.`)
       await addPartitions(cluster, { topic: name, count: wanted })
-      return `${name} has ${wanted} partitions.`
+      return `${name} now has ${wanted} partitions.`
     },
   }
 }
@@ -62,21 +63,21 @@ export function addPartitionsForm(
 export function emptyForm({ cluster, clock }: Console, topic: string): FormOptions {
   let seen: { readonly asked: string; readonly preview: RecordsPreview } | null = null
   return {
-    title: `Delete records of ${topic}`,
+    title: `Delete records from ${topic}`,
     fields: [{ name: 'time', label: 'Older than', hint: 'all, or 10m, 2h, 2026-12-01T09:00' }],
     async preview({ time = '' }) {
       seen = null
-      if (time.trim() === '') return ['Write all, or a time.']
+      if (time.trim() === '') return ['Enter "all" or a time.']
       const olderThan = time.trim() === 'all' ? null : parseMoment(time.trim(), clock.now())
       if (olderThan === null && time.trim() !== 'all') return [`all, or ${momentForms}`]
       const preview = await previewRecords(cluster, { topic, olderThan })
       seen = { asked: time, preview }
-      return [`${plural(preview.records, 'record')} will be deleted. Nothing brings them back.`]
+      return [`${plural(preview.records, 'record')} will be deleted. This can't be undone.`]
     },
     async submit({ time = '' }) {
       if (seen === null || seen.asked !== time) throw refused('Wait for the preview.')
       await removeRecords(cluster, seen.preview)
-      return `${plural(seen.preview.records, 'record')} of ${topic} were deleted.`
+      return `Deleted ${plural(seen.preview.records, 'record')} from ${topic}.`
     },
   }
 }
@@ -85,7 +86,7 @@ export function emptyForm({ cluster, clock }: Console, topic: string): FormOptio
 function countOf(text: string, label: string): number {
   if (text.trim() === '') return -1
   if (/^[1-9]\d{0,5}$/.test(text.trim())) return Number(text)
-  throw refused(`${label} takes a number above 0, not "${text}"`)
+  throw refused(`${label} must be a positive integer, not "${text}"`)
 }
 
 type WrittenTo = {
@@ -102,9 +103,11 @@ export function produceForm({ cluster }: Console, { topic, like }: WrittenTo): F
     value: textOf(like?.value) ?? '',
     headers: headersText(like?.headers ?? []) ?? '',
   }
-  const headersHint = like?.headers.length ? `the ${like.headers.length} of the record` : null
+  const headersHint = like?.headers.length
+    ? `${like.headers.length} from the original record`
+    : null
   return {
-    title: `Write a record to ${topic}`,
+    title: `Produce a record to ${topic}`,
     fields: [
       { name: 'key', label: 'Key', text: texts.key, hint: hintOf(like?.key) ?? 'none' },
       { name: 'value', label: 'Value', text: texts.value, hint: hintOf(like?.value) ?? valueHint },
@@ -112,13 +115,13 @@ export function produceForm({ cluster }: Console, { topic, like }: WrittenTo): F
         name: 'headers',
         label: 'Headers',
         text: texts.headers,
-        hint: headersHint ?? 'name=text, name=text',
+        hint: headersHint ?? 'name=value, name=value',
       },
     ],
     async submit({ key = '', value = '', headers = '' }) {
       const old = like === undefined ? null : await readMessage(cluster, like)
       if (like !== undefined && old === null) {
-        throw refused('The record does not exist any more.')
+        throw refused('The record no longer exists.')
       }
       const { partition, offset } = await produceMessage(cluster, {
         topic,
@@ -126,7 +129,7 @@ export function produceForm({ cluster }: Console, { topic, like }: WrittenTo): F
         value: old !== null && value === texts.value ? old.value : Buffer.from(value),
         headers: old !== null && headers === texts.headers ? old.headers : headersOf(headers),
       })
-      return `Written to partition ${partition}${offset === null ? '' : `, offset ${offset}`}.`
+      return `Produced to partition ${partition}${offset === null ? '' : `, offset ${offset}`}.`
     },
   }
 }
@@ -148,7 +151,9 @@ function textOf(part: PartView | null | undefined): string | null {
 /** Describes the value that an empty field keeps. Null if an empty field means no value. */
 function hintOf(part: PartView | null | undefined): string | null {
   if (part === undefined || textOf(part) !== null) return null
-  return part === null ? 'null, as in the record' : `the ${bytesText(part.size)} of the record`
+  return part === null
+    ? 'null, as in the original record'
+    : `${bytesText(part.size)} from the original record`
 }
 
 function headersText(headers: MessageView['headers']): string | null {
@@ -163,21 +168,21 @@ function headersOf(text: string): Header[] {
     const equals = part.indexOf('=')
     if (equals > 0)
       return { key: part.slice(0, equals).trim(), value: Buffer.from(part.slice(equals + 1)) }
-    throw refused(`a header is name=text, not "${part}"`)
+    throw refused(`a header must be name=value, not "${part}"`)
   })
 }
 
 export function goToForm({ clock }: Console, goTo: (time: number) => void): FormOptions {
   return {
-    title: 'Go to a time',
+    title: 'Jump to a time',
     fields: [{ name: 'time', label: 'Time', hint: '10m, 2h, 2026-12-01T09:00' }],
     async submit({ time = '' }) {
       const moment = parseMoment(time.trim(), clock.now())
       if (moment === null) {
-        throw refused(`Time takes ${momentForms}`)
+        throw refused(`Time must be ${momentForms}`)
       }
       goTo(moment)
-      return `Records from ${momentText(moment)} on. G goes to the newest.`
+      return `Showing records since ${momentText(moment)}. Press G for the newest.`
     },
   }
 }

@@ -17,7 +17,7 @@ export class BrokersView extends ListView<BrokerView> {
         ...brokerColumns.slice(0, 3),
         {
           title: 'SHARE',
-          help: 'Its part of all partitions that have a leader.',
+          help: "The broker's share of all partition leaders.",
           text: () => '',
           value: ({ leads }) => leads,
           isNumber: true,
@@ -37,9 +37,9 @@ export class BrokersView extends ListView<BrokerView> {
       console.local === null
         ? []
         : [
-            { keys: 'x', short: 'kill', help: 'kill the broker, as a crash would' },
-            { keys: 'p', short: 'pause', help: 'pause the broker, or resume a paused one' },
-            { keys: 'r', short: 'run', help: 'start or resume the broker' },
+            { keys: 'x', short: 'kill', help: 'kill the broker to simulate a crash' },
+            { keys: 'p', short: 'pause', help: 'pause or resume the broker' },
+            { keys: 'r', short: 'start', help: 'start or resume the broker' },
           ]
   }
 
@@ -54,12 +54,12 @@ export class BrokersView extends ListView<BrokerView> {
     }
     if (problems.length > 0) y++
     if (y >= end - 1) return
-    grid.put(area.x, y++, 'WHAT HAPPENED', { isBold: true, tone: 'dim' })
+    grid.put(area.x, y++, 'EVENTS', { isBold: true, tone: 'dim' })
     if (events.length === 0) {
       const text =
         this.console.local === null
-          ? 'Nothing since this console was started.'
-          : 'Nothing yet. x kills the selected broker: watch who leads its partitions then.'
+          ? 'No events since top started.'
+          : 'No events yet. Press x to kill the selected broker and watch the failover.'
       grid.put(area.x, y, text, { tone: 'dim' }, area.width)
     }
     for (const event of events.slice(0, end - y)) {
@@ -82,30 +82,30 @@ export class BrokersView extends ListView<BrokerView> {
     const { id, state } = broker
     const isPaused = state === 'paused'
     if (key === 'x' && state !== 'stopped') {
-      this.console.ask(`Kill broker ${id}, as a crash would?`, async () => {
+      this.console.ask(`Kill broker ${id} to simulate a crash?`, async () => {
         await local.kill(id)
-        return `Broker ${id} was killed. r starts it again.`
+        return `Killed broker ${id}. Press r to restart it.`
       })
     } else if (key === 'p' && !isPaused && state !== 'stopped') {
-      this.console.ask(`Pause broker ${id}? It will not answer until it is resumed.`, async () => {
+      this.console.ask(`Pause broker ${id}? It won't respond until you resume it.`, async () => {
         await local.pause(id)
-        return `Broker ${id} is paused. r resumes it.`
+        return `Paused broker ${id}. Press r to resume it.`
       })
     } else if ((key === 'r' || key === 'p') && isPaused) {
       this.console.ask(`Resume broker ${id}?`, async () => {
         await local.resume(id)
-        return `Broker ${id} runs again.`
+        return `Resumed broker ${id}.`
       })
     } else if (key === 'r' && this.console.watch.view.isSilent) {
       // A single broker could not elect a controller.
-      this.console.ask('Start all brokers of the cluster?', async () => {
+      this.console.ask('Start all brokers in the cluster?', async () => {
         await local.startAll()
-        return 'The cluster runs.'
+        return 'Started the cluster.'
       })
     } else if (key === 'r' && state === 'stopped') {
       this.console.ask(`Start broker ${id}?`, async () => {
         await local.start(id)
-        return `Broker ${id} runs.`
+        return `Started broker ${id}.`
       })
     } else return false
     return true

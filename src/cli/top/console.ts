@@ -209,7 +209,7 @@ export class TopConsole implements Console {
     if (/^(q|quit|exit|wq|x|q!)$/.test(text)) return this.#quit()
     const root = ['topics', 'groups', 'brokers'].findIndex((each) => each.startsWith(text))
     if (root >= 0) return this.#showRoot(root)
-    this.say(`There is no view "${text}": topics, groups, brokers, q`, 'warning')
+    this.say(`Unknown view "${text}". Use topics, groups, brokers or q.`, 'warning')
   }
 
   #pressInPrompt(prompt: Prompt, key: string): void {
@@ -390,7 +390,7 @@ function drawWaiting(grid: Grid, { x, y, width }: Area, { name, problems }: Clus
   const lines = problems.flatMap((each) => folded(each, width - 4))
   for (const [i, line] of lines.entries()) grid.put(x + 2, y + 1 + i, line, { tone: 'bad' })
   if (lines.length === 0) return
-  const help = `Is ${name} the right cluster, and is it running? The console tries again by itself.`
+  const help = `Check that ${name} is the right cluster and that it's running. Retrying automatically.`
   for (const [i, line] of folded(help, width - 4).entries()) {
     grid.put(x + 2, y + 2 + lines.length + i, line)
   }

@@ -27,7 +27,7 @@ import type { Console, FormOptions, KeyHelp, Tabs } from './view.ts'
 
 type Of = { readonly id: string; readonly tabs: Tabs }
 
-const tabKey: KeyHelp = { keys: 'Tab', short: 'next view', help: 'the next view of this group' }
+const tabKey: KeyHelp = { keys: 'Tab', short: 'next view', help: "switch to the group's next tab" }
 const openKey: KeyHelp = { keys: 'Enter', short: 'record', help: 'show the record' }
 
 abstract class DeliveryView<Row extends OffsetRange> extends ListView<Row> {
@@ -52,7 +52,7 @@ abstract class DeliveryView<Row extends OffsetRange> extends ListView<Row> {
     if (deliveries === null) return
     const shown = countOf(this.rows())
     const isCut = shown > 0 && shown < this.total(deliveries)
-    const counts = `${countsText(deliveries)}.${isCut ? ` The list has ${plural(shown, 'record')}.` : ''}`
+    const counts = `${countsText(deliveries)}.${isCut ? ` Showing ${plural(shown, 'record')}.` : ''}`
     const texts = [...(deliveries.isKnown ? [counts] : []), ...deliveries.missing]
     const lines = texts.flatMap((text) => folded(text, area.width))
     const tone = deliveries.missing.length > 0 ? 'warning' : 'plain'
@@ -73,7 +73,7 @@ abstract class DeliveryView<Row extends OffsetRange> extends ListView<Row> {
     const { console } = this
     try {
       const found = await readDecoded(console.cluster, place, console.decoder)
-      if (found === null) console.say('The record does not exist any more.', 'warning')
+      if (found === null) console.say('The record no longer exists.', 'warning')
       else
         console.open(
           new RecordView(console, {
@@ -108,7 +108,7 @@ export class InWorkView extends DeliveryView<InFlight> {
   }
 
   protected whenEmpty() {
-    return ['No member has a record now.']
+    return ['No records are currently acquired.']
   }
 }
 
@@ -117,10 +117,14 @@ const recordsMax = 1000
 export class GivenUpView extends DeliveryView<GivenUp> {
   readonly keys: readonly KeyHelp[] = [
     openKey,
-    { keys: 'w', short: 'send', help: 'send the record to a topic' },
-    { keys: 'W', short: 'send all', help: 'send all given-up records to a topic' },
-    { keys: 'd', short: 'forget', help: 'take the record off this list, after a question' },
-    { keys: 'D', short: 'forget all', help: 'empty this list, after a question' },
+    { keys: 'w', short: 'send', help: 'send the record to a dead-letter topic' },
+    { keys: 'W', short: 'send all', help: 'send all archived records to a dead-letter topic' },
+    {
+      keys: 'd',
+      short: 'forget',
+      help: 'remove the record from this list (asks for confirmation)',
+    },
+    { keys: 'D', short: 'forget all', help: 'clear this list (asks for confirmation)' },
     tabKey,
   ]
 
@@ -138,8 +142,8 @@ export class GivenUpView extends DeliveryView<GivenUp> {
 
   protected whenEmpty() {
     return [
-      'No record is listed as given up.',
-      'A group gives up a record that a member rejects, or that was delivered too often.',
+      'No archived records.',
+      'A record is archived when a consumer rejects it or it hits the delivery limit.',
     ]
   }
 
@@ -156,7 +160,7 @@ export class GivenUpView extends DeliveryView<GivenUp> {
       const topics = sources.map(({ topic }) => topic)
       console.showForm(sendForm(console, choice, { what, topics }))
     } else if (key === 'd' || key === 'D') {
-      console.ask(`Take ${what} off this list?`, async () => {
+      console.ask(`Remove ${what} from this list?`, async () => {
         const result = await forgetGivenUp(console.cluster, choice)
         return [forgottenText(result), ...result.problems].join(' ')
       })
@@ -174,15 +178,15 @@ function sendForm(
   let confirmed: string | null = null
   return {
     title: `Send ${what}`,
-    fields: [{ name: 'to', label: 'To the topic', hint: 'one that exists' }],
+    fields: [{ name: 'to', label: 'Target topic', hint: 'an existing topic' }],
     async preview() {
-      return ['Keys, values and headers stay as they are. What is sent leaves this list.']
+      return ['Keys, values and headers are unchanged. Sent records are removed from this list.']
     },
     async submit(texts) {
       const to = (texts.to ?? '').trim()
       if (topics.includes(to) && confirmed !== to) {
         confirmed = to
-        throw refused(`${sameTopicText(to)} Enter sends them anyway.`)
+        throw refused(`${sameTopicText(to)} Press Enter to send them anyway.`)
       }
       const result = await sendGivenUp(cluster, {
         ...choice,

@@ -116,7 +116,9 @@ export class Form {
       grid.put(inner.x, below + 1 + i, line, {}, inner.width)
     }
     if (this.#error === null) {
-      const keys = this.#isSubmitting ? 'working …' : 'Enter: do it   Tab: next field   Esc: cancel'
+      const keys = this.#isSubmitting
+        ? 'working …'
+        : 'Enter: confirm   Tab: next field   Esc: cancel'
       grid.put(inner.x, last, keys, { tone: 'dim' }, inner.width)
     } else {
       const area = { ...inner, y: below, height: last - below + 1 }

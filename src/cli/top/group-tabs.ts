@@ -19,7 +19,7 @@ import { resetForm } from './reset-form.ts'
 import type { Console, KeyHelp, Tabs, View } from './view.ts'
 
 const commonTitles = ['Partitions', 'Members', 'History'] as const
-const shareTitles = ['Partitions', 'In work', 'Given up', 'Members', 'History'] as const
+const shareTitles = ['Partitions', 'Acquired', 'Archived', 'Members', 'History'] as const
 
 const isShareGroup = ({ watch }: Console, id: string): boolean =>
   watch.view.groups.find((group) => group.id === id)?.type === 'share'
@@ -32,8 +32,8 @@ function viewOf(console: Console, id: string, active: number): View {
   const choose = (index: number) => console.replace(viewOf(console, id, index))
   const titles = isShareGroup(console, id) ? shareTitles : commonTitles
   const of: Of = { id, tabs: { titles, active, choose } }
-  if (titles[active] === 'In work') return new InWorkView(console, of)
-  if (titles[active] === 'Given up') return new GivenUpView(console, of)
+  if (titles[active] === 'Acquired') return new InWorkView(console, of)
+  if (titles[active] === 'Archived') return new GivenUpView(console, of)
   if (titles[active] === 'Members') return new MembersView(console, of)
   if (titles[active] === 'History') return new HistoryView(console, of)
   return new GroupPartitionsView(console, of)
@@ -42,11 +42,15 @@ function viewOf(console: Console, id: string, active: number): View {
 type Of = { readonly id: string; readonly tabs: Tabs }
 
 const keys: readonly KeyHelp[] = [
-  { keys: 'Tab', short: 'members, history', help: 'who reads for this group, and what happened' },
+  {
+    keys: 'Tab',
+    short: 'members, history',
+    help: "show the group's members and rebalance history",
+  },
   {
     keys: 'r',
     short: 'reset',
-    help: 'move the offsets of the group, after a preview',
+    help: "reset the group's offsets (shows a preview first)",
   },
   { keys: 's', short: 'sort', help: 'sort by the next column' },
 ]
@@ -114,7 +118,7 @@ class GroupPartitionsView extends GroupListView<GroupPartitionView> {
   }
 
   protected whenEmpty(): readonly string[] {
-    return [`The group ${this.title} has no offsets and no members.`]
+    return [`Group ${this.title} has no committed offsets and no members.`]
   }
 }
 
@@ -128,7 +132,7 @@ class MembersView extends GroupListView<MemberView> {
   }
 
   protected whenEmpty(): readonly string[] {
-    return ['The group has no member: no program with this group.id runs.']
+    return ['The group has no active members.']
   }
 }
 
@@ -173,13 +177,13 @@ class HistoryView implements View {
     if (this.#error !== null) {
       return folded(this.#error, width).map((text) => [{ text, style: { tone: 'bad' } }])
     }
-    if (this.#timeline === null) return [[{ text: 'reading …', style: { tone: 'dim' } }]]
+    if (this.#timeline === null) return [[{ text: 'loading …', style: { tone: 'dim' } }]]
     const { events, missing } = this.#timeline
     const lines: Line[] = folded(missing ?? '', width)
       .filter((text) => text !== '')
       .map((text) => [{ text, style: { tone: 'warning' } }])
     if (events.length === 0 && missing === null) {
-      lines.push([{ text: 'Nothing has happened in this group yet.' }])
+      lines.push([{ text: 'No events have been recorded for this group yet.' }])
     }
     const now = this.#console.clock.now()
     const times = events.map(({ at }) => dayTime(at, now))

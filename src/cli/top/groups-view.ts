@@ -10,10 +10,14 @@ import type { Console, KeyHelp, Tabs } from './view.ts'
 export class GroupsView extends ListView<GroupView> {
   readonly title: string
   readonly keys: readonly KeyHelp[] = [
-    { keys: 'Enter', short: 'why', help: 'why it lags, and who reads which partition' },
-    { keys: '/', short: 'filter', help: 'only groups whose name contains a text' },
+    { keys: 'Enter', short: 'why', help: "show the group's assignments and why it lags" },
+    { keys: '/', short: 'filter', help: 'filter groups by name' },
     { keys: 's', short: 'sort', help: 'sort by the next column' },
-    { keys: 'd', short: 'delete', help: 'delete the group with its offsets, after a question' },
+    {
+      keys: 'd',
+      short: 'delete',
+      help: 'delete the group and its offsets (asks for confirmation)',
+    },
   ]
   readonly tabs?: Tabs
   readonly #topic: string | null
@@ -35,16 +39,16 @@ export class GroupsView extends ListView<GroupView> {
     const topic = this.#topic ?? 'TOPIC'
     const lines = [
       this.#topic === null
-        ? 'No consumer group has read anything yet.'
-        : `No consumer group has read ${this.#topic} yet.`,
+        ? 'No consumer groups yet.'
+        : `No consumer group has consumed ${this.#topic} yet.`,
       '',
     ]
-    const lead = 'A group appears as soon as a program reads with a group.id'
+    const lead = 'A group appears when a consumer with a group.id connects'
     // The command would use the local cluster, so it does not help here.
     if (!this.console.watch.view.isLocal) return [...lines, `${lead}.`]
     return [
       ...lines,
-      `${lead}, for instance:`,
+      `${lead}, for example:`,
       `jackdaw console-consumer --topic ${topic} --group GROUP --from-beginning`,
     ]
   }
@@ -61,9 +65,9 @@ export class GroupsView extends ListView<GroupView> {
     if (members > 0) {
       return this.console.say(`${id} has ${plural(members, 'member')}. Stop them first.`, 'warning')
     }
-    this.console.ask(`Delete the group ${id} with its offsets?`, async () => {
+    this.console.ask(`Delete group ${id} and its offsets?`, async () => {
       await removeGroup(this.console.cluster, id)
-      return `Group ${id} was deleted.`
+      return `Deleted group ${id}.`
     })
   }
 

@@ -6,18 +6,18 @@ import type { Console, KeyHelp, View } from './view.ts'
 /** The keys that work in every view. */
 const everywhere: readonly (readonly [keys: string, help: string])[] = [
   ['Enter, l, →', 'open the selected row'],
-  ['Esc, h, ←', 'back; ends a search first'],
+  ['Esc, h, ←', 'clear the search, or go back'],
   ['j k, ↓ ↑', 'next and previous row'],
   ['g G, Home End', 'first and last row'],
-  ['Ctrl-F Ctrl-B', 'a page down and up; also Space, PgDn, PgUp'],
+  ['Ctrl-F Ctrl-B', 'page down and up (also Space, PgDn, PgUp)'],
   ['s S', 'sort by the next column; reverse the order'],
   ['/', 'search'],
-  ['y', 'why nothing arrives in this topic or group, or in the cluster'],
-  ['Tab', 'the next view of the same thing'],
-  ['1 2 3', 'topics, groups, brokers; also :topics and so on'],
-  ['q, Ctrl-C', 'back or quit; quit at once'],
-  ['Ctrl-Z', 'suspend; "fg" in the shell continues'],
-  ['mouse', 'click a row, a heading or a tab; the wheel scrolls. Shift selects text'],
+  ['y', "diagnose why records aren't arriving"],
+  ['Tab', 'switch to the next tab'],
+  ['1 2 3', 'topics, groups, brokers (or type :topics and so on)'],
+  ['q, Ctrl-C', 'go back or quit; quit immediately'],
+  ['Ctrl-Z', 'suspend (resume with "fg" in the shell)'],
+  ['mouse', 'click a row, header or tab; scroll with the wheel; hold Shift to select text'],
 ]
 
 /** The keys and columns of a view. */
@@ -36,7 +36,7 @@ export class HelpView implements View {
     const own = keys.map((each) => [each.keys, each.help] as const)
     const sections: [string, readonly (readonly [string, string])[]][] = [
       ['Keys in this view', own],
-      ['Keys everywhere', everywhere],
+      ['Global keys', everywhere],
       ['Columns', columns.map((each) => [each.title, each.help] as const)],
     ]
     const lines = sections

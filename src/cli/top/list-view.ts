@@ -54,7 +54,7 @@ export abstract class ListView<Row> implements View {
     }
     if (list.filter === '') return list.draw(grid, area)
     list.draw(grid, { ...area, height: area.height - 1 })
-    const text = `"${list.filter}": ${list.rows.length} of ${list.total}. Esc shows all.`
+    const text = `"${list.filter}": ${list.rows.length} of ${list.total}. Press Esc to show all.`
     grid.put(area.x, area.y + area.height - 1, text, { tone: 'warning' }, area.width)
   }
 

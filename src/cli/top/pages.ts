@@ -32,7 +32,7 @@ export class Pages {
     }
     if (!isLonger) return
     const last = this.#top + this.#height
-    const text = last === lines.length ? 'end' : `line ${last} of ${lines.length}, j continues`
+    const text = last === lines.length ? 'end' : `line ${last} of ${lines.length}, press j for more`
     grid.put(x, y + height - 1, text, { tone: 'dim' }, width)
   }
 }

@@ -24,12 +24,12 @@ type Of = {
 }
 
 const stepKeys: readonly KeyHelp[] = [
-  { keys: 'n', short: 'next', help: 'the next record' },
-  { keys: 'N', short: 'previous', help: 'the record before' },
+  { keys: 'n', short: 'next', help: 'show the next record' },
+  { keys: 'N', short: 'previous', help: 'show the previous record' },
 ]
 const recordKeys: readonly KeyHelp[] = [
-  { keys: 'r', short: 'read by', help: 'which groups have read past this record, and when' },
-  { keys: 'w', short: 'write again', help: 'write a record like this one' },
+  { keys: 'r', short: 'read by', help: 'show which groups have consumed this record, and when' },
+  { keys: 'w', short: 'produce copy', help: 'produce a copy of this record' },
 ]
 
 export class RecordView implements View {
@@ -165,7 +165,7 @@ function linesOf(
       return fact(i === 0 ? 'Headers' : '', [`${header.key}: ${first}`, ...others])
     }),
     ...fact('Value', [
-      value === null ? 'null: a tombstone, which deletes the key' : kindText(value),
+      value === null ? 'null (a tombstone, which deletes the key)' : kindText(value),
     ]),
     ...(problem === null ? [] : fact('Schema', [problem])),
     ...fact('Read by', passages),
@@ -179,7 +179,7 @@ function linesOf(
 const kinds = { json: 'JSON', text: 'text', binary: 'binary' } as const
 
 const kindText = ({ kind, size, isCut, schema }: PartView) =>
-  `${schema ?? kinds[kind]}, ${bytesText(size)}${isCut ? '; only the beginning is shown' : ''}`
+  `${schema ?? kinds[kind]}, ${bytesText(size)}${isCut ? '; truncated' : ''}`
 
 const member = /^(\s*)("(?:\\.|[^"\\])*": )(.*)$/
 

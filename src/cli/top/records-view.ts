@@ -44,12 +44,12 @@ type Of = { readonly topic: string; readonly partition?: number; readonly tabs?:
 export class RecordsView implements View {
   readonly title: string
   readonly keys: readonly KeyHelp[] = [
-    { keys: 'Enter', short: 'open', help: 'the whole record with its headers' },
-    { keys: '/', short: 'search', help: 'search all records for a text, the newest first' },
-    { keys: 'G', short: 'newest', help: 'the newest records, and new ones as they come' },
-    { keys: 'g', short: 'oldest', help: 'the first records of the topic' },
-    { keys: 't', short: 'time', help: 'go to a time, such as 10m ago or 12:30' },
-    { keys: 'w', short: 'write', help: 'write a record' },
+    { keys: 'Enter', short: 'open', help: 'show the full record and its headers' },
+    { keys: '/', short: 'search', help: 'search all records, newest first' },
+    { keys: 'G', short: 'newest', help: 'jump to the newest records and follow new ones' },
+    { keys: 'g', short: 'oldest', help: 'jump to the oldest records' },
+    { keys: 't', short: 'time', help: 'jump to a time, such as 10m (ago) or 12:30' },
+    { keys: 'w', short: 'produce', help: 'produce a record' },
   ]
   readonly tabs?: Tabs
   readonly #console: Console
@@ -392,19 +392,18 @@ export class RecordsView implements View {
 
   #stateText({ isWhole }: { isWhole: boolean }): [string, Tone] {
     if (this.#text !== '') return [this.#searchText(), 'warning']
-    if (this.#state === 'reading') return ['reading …', 'dim']
+    if (this.#state === 'reading') return ['loading …', 'dim']
     if (this.#messages.length === 0) {
       const what = this.#of.partition === undefined ? 'The topic' : 'The partition'
-      if (this.#older !== null) return ['No record is as new as that. k shows older ones', 'dim']
-      if (!isWhole) return ['No record is here', 'dim']
-      return [`${what} is empty. New records appear here; w writes one.`, 'dim']
+      if (this.#older !== null) return ['No records since that time. Press k for older ones', 'dim']
+      if (!isWhole) return ['No records here', 'dim']
+      return [`${what} is empty. New records appear here; press w to produce one.`, 'dim']
     }
     if (this.#state !== 'following' || !this.#isAtEnd) {
-      return ['G goes back to the newest records', 'dim']
+      return ['Press G to return to the newest records', 'dim']
     }
-    const more =
-      this.#skipped > 0 ? `, of which ${exactText(this.#skipped)} came too fast to show` : ''
-    return [`live: new records appear here${more}`, 'good']
+    const more = this.#skipped > 0 ? `, ${exactText(this.#skipped)} skipped to keep up` : ''
+    return [`live: following new records${more}`, 'good']
   }
 
   #searchText(): string {
@@ -415,9 +414,9 @@ export class RecordsView implements View {
     const found = this.#messages.length
     if (this.#state === 'reading') {
       const percent = Math.floor(share * 100)
-      return `${text}: ${found} found in ${exactText(tested)} records${back} (${percent} %). Esc stops`
+      return `${text}: ${found} found in ${exactText(tested)} records${back} (${percent}%). Esc stops`
     }
-    if (found === 0) return `${text} is in none of the ${exactText(tested)} records. Esc shows all`
+    if (found === 0) return `${text}: no matches in ${exactText(tested)} records. Esc shows all`
     if (this.#older === null) return `${text}: ${found} found, all records searched. Esc shows all`
     return `${text}: ${found} found${back}. g finds the oldest, Esc shows all`
   }

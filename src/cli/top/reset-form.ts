@@ -13,10 +13,15 @@ export function resetForm({ cluster, clock }: Console, group: string): FormOptio
   let seen: { readonly asked: string; readonly preview: ResetPreview } | null = null
   let previews = 0
   return {
-    title: `Move the offsets of ${group}`,
+    title: `Reset offsets for ${group}`,
     fields: [
-      { name: 'to', label: 'From', text: 'earliest', hint: 'latest, 10m, 09:00, an offset, -100' },
-      { name: 'topic', label: 'Topic', hint: 'all topics of the group' },
+      {
+        name: 'to',
+        label: 'Reset to',
+        text: 'earliest',
+        hint: 'latest, 10m, 09:00, an offset, -100',
+      },
+      { name: 'topic', label: 'Topic', hint: "all of the group's topics" },
     ],
     async preview(texts) {
       const { to = '', topic = '' } = texts
@@ -31,7 +36,7 @@ export function resetForm({ cluster, clock }: Console, group: string): FormOptio
       )
       const refusal = preview.refusal === null ? [] : [preview.refusal]
       const all = [...refusal, ...preview.problems, ...rows]
-      return all.length === 0 ? ['The group has no offsets. Name a topic.'] : all
+      return all.length === 0 ? ['The group has no committed offsets. Enter a topic.'] : all
     },
     async submit(texts) {
       // Throws if the text is invalid.
@@ -43,7 +48,7 @@ export function resetForm({ cluster, clock }: Console, group: string): FormOptio
         throw refused('There is nothing to reset.')
       }
       await resetOffsets(cluster, seen.preview)
-      return `${group} continues at the new offsets.`
+      return `Reset the offsets of ${group}.`
     },
   }
 }

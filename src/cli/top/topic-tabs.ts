@@ -27,7 +27,7 @@ function viewOf(console: Console, topic: string, title: Title): View {
 class PartitionsView extends ListView<PartitionView> {
   readonly title: string
   readonly keys: readonly KeyHelp[] = [
-    { keys: 'Enter', short: 'records', help: 'the records of this partition alone' },
+    { keys: 'Enter', short: 'records', help: 'show the records in this partition' },
     { keys: 's', short: 'sort', help: 'sort by the next column' },
   ]
   readonly tabs: Tabs
@@ -43,7 +43,7 @@ class PartitionsView extends ListView<PartitionView> {
   }
 
   protected whenEmpty(): readonly string[] {
-    return [`The topic ${this.title} does not exist any more.`]
+    return [`Topic ${this.title} no longer exists.`]
   }
 
   protected override act(key: string, selected: PartitionView | null): boolean {

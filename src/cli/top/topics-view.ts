@@ -10,21 +10,21 @@ import type { Console, KeyHelp } from './view.ts'
 export class TopicsView extends ListView<TopicView> {
   readonly title = 'Topics'
   readonly keys: readonly KeyHelp[] = [
-    { keys: 'Enter', short: 'records', help: 'show the newest records, and new ones as they come' },
-    { keys: 'y', short: 'why', help: 'why nothing arrives in the selected topic' },
-    { keys: '/', short: 'filter', help: 'only topics whose name contains a text' },
+    { keys: 'Enter', short: 'records', help: 'show the newest records and follow new ones' },
+    { keys: 'y', short: 'why', help: "diagnose why records aren't arriving in the selected topic" },
+    { keys: '/', short: 'filter', help: 'filter topics by name' },
     { keys: 's', short: 'sort', help: 'sort by the next column' },
     {
       keys: 'p',
       short: 'partitions',
-      help: 'who leads the partitions, and which replicas are behind',
+      help: 'show partition leaders and out-of-sync replicas',
     },
     { keys: 'c', short: 'create', help: 'create a topic' },
-    { keys: 'w', short: 'write', help: 'write a record to the selected topic' },
-    { keys: 'd', short: 'delete', help: 'delete the selected topic, after a question' },
-    { keys: 'e', short: 'empty', help: 'delete all records of the topic, or old ones' },
-    { keys: 'a', short: 'add partitions', help: 'give the topic more partitions' },
-    { keys: 'i', short: 'internal', help: "show or hide Kafka's own topics" },
+    { keys: 'w', short: 'produce', help: 'produce a record to the selected topic' },
+    { keys: 'd', short: 'delete', help: 'delete the selected topic (asks for confirmation)' },
+    { keys: 'e', short: 'empty', help: "delete all of the topic's records, or only old ones" },
+    { keys: 'a', short: 'add partitions', help: 'add partitions to the topic' },
+    { keys: 'i', short: 'internal', help: 'show or hide internal topics' },
   ]
   #showsInternal = false
 
@@ -39,9 +39,9 @@ export class TopicsView extends ListView<TopicView> {
 
   protected whenEmpty(): readonly string[] {
     return [
-      'There is no topic yet.',
+      'No topics yet.',
       '',
-      'c creates one. A program that writes to a topic also creates it.',
+      'Press c to create one, or produce to a topic to create it automatically.',
     ]
   }
 
@@ -52,7 +52,7 @@ export class TopicsView extends ListView<TopicView> {
     else if (key === 'enter') openTopic(this.console, topic.name, 'Records')
     else if (key === 'p') openTopic(this.console, topic.name, 'Partitions')
     else if (topic.isInternal && 'dea'.includes(key)) {
-      this.console.say("This is one of Kafka's own topics.", 'warning')
+      this.console.say('This is an internal topic.', 'warning')
     } else if (key === 'd') this.#askToDelete(topic)
     else if (key === 'e') this.console.showForm(emptyForm(this.console, topic.name))
     else if (key === 'a') this.console.showForm(addPartitionsForm(this.console, topic))
@@ -63,9 +63,9 @@ export class TopicsView extends ListView<TopicView> {
 
   #askToDelete({ name, records }: TopicView): void {
     const lost = records === null ? 'its records' : plural(records, 'record')
-    this.console.ask(`Delete ${name} with ${lost}, for ever?`, async () => {
+    this.console.ask(`Permanently delete ${name} and ${lost}?`, async () => {
       await removeTopic(this.console.cluster, name)
-      return `Topic ${name} was deleted.`
+      return `Deleted topic ${name}.`
     })
   }
 

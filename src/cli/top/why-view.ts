@@ -8,8 +8,10 @@ import { type Line, Pages } from './pages.ts'
 import type { Console, KeyHelp, View } from './view.ts'
 
 export class WhyView implements View {
-  readonly title = 'Why does nothing arrive?'
-  readonly keys: readonly KeyHelp[] = [{ keys: 'y', short: 'ask again', help: 'ask again' }]
+  readonly title = 'Diagnosis'
+  readonly keys: readonly KeyHelp[] = [
+    { keys: 'y', short: 'refresh', help: 'run the diagnosis again' },
+  ]
   readonly #console: Console
   readonly #asked: string | null
   readonly #pages = new Pages()
@@ -43,7 +45,7 @@ export class WhyView implements View {
     const about = this.#asked ?? 'the whole cluster'
     if (answer === null || typeof answer === 'string') {
       const tone = answer === null ? 'dim' : 'bad'
-      return this.#pages.draw(grid, area, text(answer ?? `Looking at ${about} …`, { tone }))
+      return this.#pages.draw(grid, area, text(answer ?? `Checking ${about} …`, { tone }))
     }
     const age = timeText(Math.max(1000, this.#console.clock.now() - this.#at))
     const command = (given: string) => text(given, { tone: 'good' }, '   ')
@@ -56,7 +58,7 @@ export class WhyView implements View {
         ...command(cause.command),
         [],
       ]),
-      ...(answer.possible.length === 0 ? [] : text('What no broker can see:')),
+      ...(answer.possible.length === 0 ? [] : text("Causes that a broker can't detect:")),
       ...answer.possible.flatMap((each) => [
         ...text(each.text, {}, '   '),
         ...command(`  ${each.command}`),

@@ -58,26 +58,26 @@ export const operationsOf = (type: AclResourceType): Operation[] => [
 export const wordsOf = (name: string): string => name.toLowerCase().replaceAll('_', ' ')
 
 const verbs: { readonly [operation in Operation]?: string } = {
-  ALL: 'do anything with',
+  ALL: 'perform any operation on',
   WRITE: 'write to',
-  CLUSTER_ACTION: 'act as a broker of',
-  DESCRIBE_CONFIGS: 'see the configuration of',
-  ALTER_CONFIGS: 'change the configuration of',
+  CLUSTER_ACTION: 'perform inter-broker operations on',
+  DESCRIBE_CONFIGS: 'describe the configs of',
+  ALTER_CONFIGS: 'alter the configs of',
   IDEMPOTENT_WRITE: 'write idempotently to',
   CREATE_TOKENS: 'create tokens for',
-  DESCRIBE_TOKENS: 'see the tokens of',
-  TWO_PHASE_COMMIT: 'commit in two phases with',
+  DESCRIBE_TOKENS: 'describe the tokens of',
+  TWO_PHASE_COMMIT: 'use two-phase commit with',
 }
 
 export function resourceText({ type, name, isPrefix }: Rule): string {
   if (type === 'CLUSTER') return 'the cluster'
-  if (isPrefix) return `every ${wordsOf(type)} that begins with "${name}"`
-  return name === wildcard ? `every ${wordsOf(type)}` : `${wordsOf(type)} ${name}`
+  if (isPrefix) return `any ${wordsOf(type)} with the prefix "${name}"`
+  return name === wildcard ? `any ${wordsOf(type)}` : `${wordsOf(type)} ${name}`
 }
 
 export function ruleText(rule: Rule): string {
   const { principal, host, isAllowed, operation } = rule
-  const who = principal === everyUser ? 'Users' : principal
+  const who = principal === everyUser ? 'All users' : principal
   const from = host === wildcard ? '' : ` from ${host}`
   const verb = verbs[operation] ?? wordsOf(operation)
   return `${who}${from} ${isAllowed ? 'may' : 'may not'} ${verb} ${resourceText(rule)}.`

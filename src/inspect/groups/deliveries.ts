@@ -65,7 +65,7 @@ export interface Deliveries extends DeliveryCounts {
 export type DeliveryAnswers = ReadonlyMap<number, ReadonlyMap<string, BrokerDeliveries> | null>
 
 const notTold =
-  'These brokers do not tell which records are in work or were given up. Local brokers of Jackdaw do, on this machine.'
+  "These brokers don't report acquired or archived records. Only local Jackdaw brokers do, to clients on the same machine."
 
 /** `own` are the partitions that the group has. Notes on others are from before a deletion. */
 export function deliveriesOf(
@@ -116,11 +116,9 @@ const notRead = {
 
 function missingTexts(silent: readonly number[], told: readonly BrokerDeliveries[]): string[] {
   return [
-    ...silent.map(
-      (id) => `Broker ${id} does not answer: the records that it knows of are missing.`,
-    ),
+    ...silent.map((id) => `Broker ${id} is unreachable, so its records aren't listed.`),
     ...(told.some(({ isFull }) => isFull)
-      ? ['A broker keeps no more notes of given-up records, and has dropped the oldest ones.']
+      ? ['A broker reached its limit for tracking archived records and dropped the oldest entries.']
       : []),
   ]
 }
@@ -167,7 +165,7 @@ export const workerText = ({ clientId, memberId }: Delivered): string | null =>
   memberId === null ? null : `${clientId ?? ''} ${memberId.slice(0, 4)}`.trim()
 
 export const reasonText = ({ reason }: GivenUp): string =>
-  reason === 'delivery-limit' ? 'delivered too often' : reason
+  reason === 'delivery-limit' ? 'over the delivery limit' : reason
 
 /** For JSON. Null if the brokers do not tell. */
 export function deliveryCounts(deliveries: Deliveries): DeliveryCounts | null {
@@ -178,9 +176,9 @@ export function deliveryCounts(deliveries: Deliveries): DeliveryCounts | null {
 /** Such as `3 in work, 1 to be delivered again, 2 given up`. */
 export function countsText({ acquiredCount, releasedCount, givenUpCount }: DeliveryCounts): string {
   return [
-    `${exactText(acquiredCount)} in work`,
-    ...(releasedCount > 0 ? [`${exactText(releasedCount)} to be delivered again`] : []),
-    `${exactText(givenUpCount)} given up`,
+    `${exactText(acquiredCount)} acquired`,
+    ...(releasedCount > 0 ? [`${exactText(releasedCount)} awaiting redelivery`] : []),
+    `${exactText(givenUpCount)} archived`,
   ].join(', ')
 }
 
@@ -195,14 +193,16 @@ export interface SentGivenUp {
 }
 
 export const sameTopicText = (topic: string): string =>
-  `These records are in ${topic}. If they are sent there, all other groups of ${topic} get them again, too.`
+  `These records came from ${topic}. If you send them there, every other group that consumes ${topic} also receives them again.`
 
 /** The sentences that tell a person the result. */
 export function sentTexts(to: string, { sentCount, goneCount, leftCount }: SentGivenUp): string[] {
   return [
-    `${plural(sentCount, 'record')} written to ${to}.`,
-    ...(goneCount > 0 ? [`${plural(goneCount, 'offset')} had no record any more.`] : []),
-    ...(leftCount > 0 ? [`${plural(leftCount, 'record')} still listed as given up.`] : []),
+    `Sent ${plural(sentCount, 'record')} to ${to}.`,
+    ...(goneCount > 0
+      ? [`Skipped ${plural(goneCount, 'offset')} whose record no longer exists.`]
+      : []),
+    ...(leftCount > 0 ? [`${plural(leftCount, 'record')} still listed as archived.`] : []),
   ]
 }
 
@@ -212,4 +212,4 @@ export interface ForgottenGivenUp {
 }
 
 export const forgottenText = ({ forgottenCount }: ForgottenGivenUp): string =>
-  `${plural(forgottenCount, 'record')} no longer listed as given up.`
+  `Removed ${plural(forgottenCount, 'record')} from the list of archived records.`

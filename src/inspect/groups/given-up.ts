@@ -38,11 +38,11 @@ export async function readDeliveries(cluster: Cluster, group: string): Promise<D
       groups.map(({ groupId }) => groupId),
     )
     const hint = meant === null ? '' : `; did you mean ${meant}?`
-    throw new KafkaError('GROUP_ID_NOT_FOUND', `there is no group ${group}${hint}`)
+    throw new KafkaError('GROUP_ID_NOT_FOUND', `group ${group} does not exist${hint}`)
   }
   const { type } = orThrow(described)
   if (type !== 'share') {
-    const text = `${group} is a ${type} group: only a share group acknowledges single records`
+    const text = `${group} is a ${type} group; only share groups acknowledge individual records`
     throw new KafkaError('INVALID_REQUEST', text)
   }
   const progress = await readShareProgress(cluster, [group], { rangesMax: wholeListMax })
@@ -80,7 +80,7 @@ export async function sendGivenUp(
   cluster: Cluster,
   { to, allowsSameTopic = false, ...choice }: SendGivenUpRequest,
 ): Promise<SentGivenUp> {
-  if (to === '') throw new KafkaError('INVALID_REQUEST', 'name the topic that gets the records')
+  if (to === '') throw new KafkaError('INVALID_REQUEST', 'specify the topic to send the records to')
   const { ranges, missing } = await chooseGivenUp(cluster, choice)
   if (!allowsSameTopic && ranges.some(({ topic }) => topic === to)) {
     throw new KafkaError('INVALID_REQUEST', sameTopicText(to))
@@ -127,7 +127,7 @@ async function forget(
   ranges: readonly OffsetRange[],
 ): Promise<string[]> {
   const silent = await forgetGivenUpRecords(cluster, { groupId, ranges })
-  return silent.map((id) => `Broker ${id} may list some of the records again when it is back.`)
+  return silent.map((id) => `Broker ${id} may list some of these records again when it comes back.`)
 }
 
 export const countOf = (ranges: readonly OffsetRange[]): number =>

@@ -72,7 +72,7 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
     const present = committed.get(keyOf(at)) ?? null
     const sought = offsetOf(target, { start, end, present, atTime: times?.get(keyOf(at)) })
     if (sought === null) {
-      problems.push(`${at.topic} ${at.partition} has no offset that could be shifted.`)
+      problems.push(`${at.topic} ${at.partition} has no committed offset to shift.`)
       return []
     }
     const offset = sought < start ? start : sought > end ? end : sought
@@ -97,7 +97,7 @@ export async function resetOffsets(
   // The position of a share group is computed from two requests, so it varies while others write.
   const committed = isShared ? null : await readCommitted(cluster, group)
   if (committed && rows.some((row) => (committed.get(keyOf(row)) ?? null) !== row.committed)) {
-    const text = `The offsets of ${group} have changed since the preview. Nothing was reset.`
+    const text = `The offsets of ${group} changed after the preview, so nothing was reset. Try again.`
     throw new KafkaError('INVALID_REQUEST', text)
   }
   const changed = rows.filter(({ committed: present, offset }) => present !== offset)
@@ -141,7 +141,7 @@ function refusalOf(description: GroupDescription | null): string | null {
   const names = members.slice(0, namesMax).map(nameOf)
   const more = members.length > namesMax ? ` and ${members.length - namesMax} more` : ''
   return members.length === 0
-    ? `The group is ${state}. Its offsets can be changed when it has no members.`
+    ? `The group is ${state}. You can reset its offsets only when it has no active members.`
     : `Stop its members first: ${names.join(', ')}${more}.`
 }
 
@@ -189,11 +189,11 @@ function offsetOf(
 /** Counts offsets that still exist. Some may have no record, after compaction or transactions. */
 export function changeText({ present, offset, start, end }: Log & { offset: bigint }): string {
   if (present === offset) return 'stays'
-  if (present === null) return `begins with ${records(end - offset)} to read`
+  if (present === null) return `starts with ${records(end - offset)} to consume`
   const reachable = present < start ? start : present > end ? end : present
-  if (offset < reachable) return `reads ${records(reachable - offset)} again`
+  if (offset < reachable) return `replays ${records(reachable - offset)}`
   if (offset > reachable) return `skips ${records(offset - reachable)}`
-  return 'stays at the same records, with a valid offset'
+  return 'moves to a valid offset without skipping or replaying records'
 }
 
 const records = (count: bigint) => `${exactText(count)} ${count === 1n ? 'record' : 'records'}`

@@ -35,12 +35,12 @@ export async function readTimeline(
     const missing =
       unreachable.length === 0
         ? null
-        : `The events that broker ${unreachable.join(' and ')} recorded are missing, because it does not answer.`
+        : `Events recorded by broker ${unreachable.join(' and ')} are missing because it is unreachable.`
     return { events: timelineOf(events.get(group)!), missing }
   } catch (error) {
     if (!(error instanceof KafkaError) || error.error !== 'UNSUPPORTED_VERSION') throw error
     const missing =
-      'These brokers keep no history of groups. Local brokers of Jackdaw do, and show it on this machine.'
+      "These brokers don't record group history. Only local Jackdaw brokers do, for clients on the same machine."
     return { events: [], missing }
   }
 }
@@ -96,17 +96,17 @@ function describeError(event: HistoryEvent, { nameOf, tookMs }: Naming): string 
     case 'timed-out':
       return `${who} was removed${why}`
     case 'fenced':
-      return `${who} was shut out${why}`
+      return `${who} was fenced${why}`
     case 'rebalance-began':
-      return `the partitions are distributed again${why}`
+      return `rebalance started${why}`
     case 'assigned': {
       const took = tookMs === null ? '' : ` after ${durationText(tookMs)}`
-      return `the partitions are distributed${took}: ${sharesOf(event, nameOf)}`
+      return `rebalance completed${took}: ${sharesOf(event, nameOf)}`
     }
     case 'taken-over':
-      return `broker ${brokerId} coordinates the group now: ${sharesOf(event, nameOf)}`
+      return `broker ${brokerId} became the group coordinator: ${sharesOf(event, nameOf)}`
     case 'emptied':
-      return 'the group has no members any more'
+      return 'the group became empty'
     default:
       return `${kind.replaceAll('-', ' ')}${why}`
   }
@@ -123,7 +123,7 @@ function reasonOf({ reason }: HistoryEvent, nameOf: (memberId: string) => string
 }
 
 function sharesOf({ assigned }: HistoryEvent, nameOf: (memberId: string) => string): string {
-  if (assigned.length === 0) return 'nobody has one'
+  if (assigned.length === 0) return 'no partitions assigned'
   return assigned
     .map(({ memberId, partitions }) => `${nameOf(memberId)} has ${partitions}`)
     .join(', ')

@@ -43,7 +43,7 @@ export function excesses(lags: readonly GroupLag[], { lag, timeLagMs }: Limits):
     if (each.unknown > 0) found.push(`${name}: ${each.unknown} partitions have no leader`)
     if (lag !== undefined && each.lag > lag) found.push(`${name} has a lag of ${each.lag}`)
     if (timeLagMs !== undefined && each.timeLagMs === null) {
-      found.push(`${name}: the age of its oldest unread record is not known`)
+      found.push(`${name}: the age of its oldest unconsumed record is unknown`)
     } else if (timeLagMs !== undefined && each.timeLagMs! > timeLagMs) {
       found.push(`${name} is ${each.timeLagMs} ms behind`)
     }

@@ -9,7 +9,7 @@ export async function findExistingTopic(cluster: Cluster, name: string): Promise
   const known = cluster.cache.topics.get(name)
   const error = known?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
   if (known === undefined || error === 'UNKNOWN_TOPIC_OR_PARTITION') {
-    throw new KafkaError(error, `there is no topic ${name}`)
+    throw new KafkaError(error, `topic ${name} does not exist`)
   }
   if (error !== 'NONE') throw new KafkaError(error)
   return known

@@ -73,12 +73,12 @@ export async function ensureWritable(
 ): Promise<void> {
   const { isInternal, partitions } = await findExistingTopic(cluster, topic)
   if (isInternal) {
-    throw new KafkaError('INVALID_TOPIC_EXCEPTION', `${topic} is a topic of Kafka itself`)
+    throw new KafkaError('INVALID_TOPIC_EXCEPTION', `${topic} is an internal topic`)
   }
   const count = partitions.length
   if (partition === null || (partition >= 0 && partition < count)) return
   throw new KafkaError(
     'UNKNOWN_TOPIC_OR_PARTITION',
-    `${topic} has no partition ${partition}, only 0 to ${count - 1}`,
+    `${topic} has no partition ${partition}; its partitions are 0 to ${count - 1}`,
   )
 }

@@ -169,7 +169,7 @@ export class TopicReader {
     const known = this.#cluster.cache.topics.get(this.#topic)?.error
     const isCertain = this.#isForgotten || now - this.#failingSince > deletedAfterMs
     if (known === 'UNKNOWN_TOPIC_OR_PARTITION' && isCertain) {
-      throw new KafkaError(known, `the topic ${this.#topic} was deleted`)
+      throw new KafkaError(known, `topic ${this.#topic} was deleted`)
     }
   }
 }

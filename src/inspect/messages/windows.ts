@@ -199,7 +199,7 @@ export function nextOffset(bytes: Uint8Array): bigint {
   for (const at of layout.batches(bytes)) last = at
   // Since version 3 of Fetch, a broker sends at least the first batch completely, even if it is
   // larger than the limit.
-  if (last < 0) throw new KafkaError('CORRUPT_MESSAGE', 'the broker has not sent a complete batch')
+  if (last < 0) throw new KafkaError('CORRUPT_MESSAGE', 'the broker returned an incomplete batch')
   const isOld = layout.magicOf(bytes, last) < 2
   return (isOld ? layout.baseOffsetOf(bytes, last) : layout.lastOffsetOf(bytes, last)) + 1n
 }

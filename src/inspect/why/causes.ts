@@ -32,7 +32,7 @@ export function causesOf(facts: Facts): Cause[] {
         kind: 'no-coordinator',
         topic: null,
         group,
-        text: `Group ${group} has no coordinator that answers, so its members cannot read.`,
+        text: `The coordinator of group ${group} is unavailable, so its members can't consume.`,
         evidence: [],
         command: ['topics', '--describe', '--topic', '__consumer_offsets'],
       }),
@@ -57,12 +57,12 @@ function missing({ asked, similar, topics, groups, silentGroups, refusals }: Fac
       kind: 'missing',
       topic: null,
       group: null,
-      text: `There is no topic and no group ${asked}${similar === null ? '' : `; did you mean ${similar}?`}`,
+      text: `No topic or group is named ${asked}${similar === null ? '' : `; did you mean ${similar}?`}`,
       evidence: [
         ...(clients.length > 0
-          ? [`${[...new Set(clients)].join(', ')} asked for a topic with this name.`]
+          ? [`${[...new Set(clients)].join(', ')} requested a topic with this name.`]
           : []),
-        'A group exists as soon as a consumer with this group.id has joined this cluster.',
+        'A group is created when the first consumer with that group.id joins it.',
       ],
       command: similar === null ? ['topics', '--list'] : ['why', similar],
     },
@@ -84,7 +84,7 @@ function topicCauses(topic: TopicFacts, { brokers, now }: Facts): Cause[] {
     down.length === 0
       ? []
       : [
-          `Broker ${down.join(' and ')}, which ${down.length === 1 ? 'has' : 'have'} a replica, does not run.`,
+          `Broker ${down.join(' and ')}, which ${down.length === 1 ? 'has' : 'have'} a replica, ${down.length === 1 ? 'is' : 'are'} not running.`,
         ]
   const causes: Cause[] = []
   const leaderless = partitions.filter(({ leader }) => leader === null)
@@ -93,7 +93,7 @@ function topicCauses(topic: TopicFacts, { brokers, now }: Facts): Cause[] {
     causes.push({
       ...about,
       kind: 'no-leader',
-      text: `${at(leaderless)} ${leaderless.length === 1 ? 'has' : 'have'} no leader: nobody can write or read there.`,
+      text: `${at(leaderless)} ${leaderless.length === 1 ? 'has' : 'have'} no leader, so clients can't produce or consume there.`,
       evidence: stoppedText(down),
       command: mend(down),
     })
@@ -106,7 +106,7 @@ function topicCauses(topic: TopicFacts, { brokers, now }: Facts): Cause[] {
     causes.push({
       ...about,
       kind: 'too-few-in-sync',
-      text: `${at(few)} ${few.length === 1 ? 'has' : 'have'} too few replicas in sync: producers with acks=all are refused.`,
+      text: `${at(few)} ${few.length === 1 ? 'has' : 'have'} too few in-sync replicas, so writes with acks=all are rejected.`,
       evidence: [
         `${first!.isr.length} of ${first!.replicas.length} replicas ${first!.isr.length === 1 ? 'is' : 'are'} in sync, and min.insync.replicas is ${inSyncMin}.`,
         ...stoppedText(down),
@@ -125,9 +125,9 @@ function topicCauses(topic: TopicFacts, { brokers, now }: Facts): Cause[] {
     causes.push({
       ...about,
       kind: 'open-transaction',
-      text: `A transaction of ${who} is open: consumers with read_committed get nothing from ${namesOf(long)} after it.`,
+      text: `An open transaction from ${who} is blocking read_committed consumers on ${namesOf(long)}.`,
       evidence: [
-        `${waitText((end ?? firstOffset) - firstOffset)} in ${name} ${partition} from offset ${firstOffset} on. The producer wrote there ${timeText(roundedMs(now - writtenAt))} ago.`,
+        `${waitText((end ?? firstOffset) - firstOffset)} in ${name} ${partition}, starting at offset ${firstOffset}. The producer last wrote there ${timeText(roundedMs(now - writtenAt))} ago.`,
       ],
       command:
         transactionalId === null
@@ -145,7 +145,7 @@ const fullDisks = ({ brokers }: Facts): Cause[] =>
       kind: 'disk-full',
       topic: null,
       group: null,
-      text: `The disk of broker ${id} is full or has failed: it takes no records.`,
+      text: `The disk of broker ${id} is full or has failed, so the broker is rejecting writes.`,
       evidence: [`Its data is in ${fullDirectories.join(', ')}.`],
       command: ['log-dirs', '--describe', '--broker-list', String(id)],
     }))
@@ -163,10 +163,13 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       : isOfConsumers(group)
         ? ['consumer-groups', '--describe', '--group', group.id, '--members']
         : ['lag', group.id, '--members']
-  const named = (text: string) => `Group ${group.id}: ${text[0]!.toLowerCase()}${text.slice(1)}`
+  const named = (text: string) =>
+    text.startsWith('It ')
+      ? `Group ${group.id}${text.slice('It'.length)}`
+      : `Group ${group.id}: ${text[0]!.toLowerCase()}${text.slice(1)}`
   if (group.state === 'NotReady') {
     const text = named(lagReasons(group, detail)[0]!.text)
-    const evidence = ['The log of the application names the topic.']
+    const evidence = ["Check the application's log for the name of the topic."]
     return [{ ...about, kind: 'no-partition', text, evidence, command: ['topics', '--describe'] }]
   }
   const isShared = group.type === 'share'
@@ -178,7 +181,7 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
     causes.push({
       ...about,
       kind: 'started-at-end',
-      text: `Group ${group.id} has started at the end of ${namesOf(skipped)}: the ${recordsOf(skipped)} from before do not arrive.`,
+      text: `Group ${group.id} started at the end of ${namesOf(skipped)} and skipped the ${recordsOf(skipped)} already there.`,
       evidence: [startEvidence(group)],
       command: resetToEarliest(group, skipped[0]!.topic),
     })
@@ -186,7 +189,7 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
     causes.push({
       ...about,
       kind: 'started-at-end',
-      text: `Nothing was written since group ${group.id} has started. If it started at the end, the ${recordsOf(held)} from before do not arrive.`,
+      text: `Nothing has been produced since group ${group.id} started. If it started at the end, it skipped the ${recordsOf(held)} already there.`,
       evidence: [startEvidence(group)],
       command: resetToEarliest(group, held[0]!.topic),
     })
@@ -228,8 +231,8 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       causes.push({
         ...about,
         kind: 'stuck',
-        text: `Group ${group.id} acknowledges nothing in ${first.topic} ${first.partition}: its members hang, or take long for their records.`,
-        evidence: [`${countText(first.lag)} records wait.`, ...(detail.deliveries?.missing ?? [])],
+        text: `Group ${group.id} isn't acknowledging records in ${first.topic} ${first.partition}: its consumers are stuck or slow.`,
+        evidence: [`${waitText(first.lag)}.`, ...(detail.deliveries?.missing ?? [])],
         command: detail.deliveries?.isKnown ? ['deliveries', group.id] : history,
       })
     }
@@ -240,12 +243,12 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
     causes.push({
       ...about,
       kind: 'fails-on-record',
-      text: `Group ${group.id} does not get past offset ${offset} of ${first.topic} ${first.partition}: its handler fails on this record again and again, or hangs.`,
+      text: `Group ${group.id} is stuck at offset ${offset} of ${first.topic} ${first.partition}: its handler keeps failing on this record, or hangs.`,
       evidence: [
         returning === null
-          ? `${member} holds the partition and has committed nothing new${sinceText}. ${waitText(first.lag)}.`
-          : `${returning} leaves the group, comes back and has committed nothing new${sinceText}. ${waitText(first.lag)}.`,
-        'The command prints the record. The log of the consumer has the reason.',
+          ? `${member} owns the partition but hasn't committed a new offset${sinceText}. ${waitText(first.lag)}.`
+          : `${returning} keeps leaving and rejoining the group, and hasn't committed a new offset${sinceText}. ${waitText(first.lag)}.`,
+        "Check the consumer's log for the error. This command prints the record:",
       ],
       command: [
         'consume',
@@ -271,8 +274,8 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
     causes.push({
       ...about,
       kind: 'rebalances',
-      text: named('Its partitions are being distributed among its members (rebalance).'),
-      evidence: ['It reads nothing until all members have joined again, or have timed out.'],
+      text: named('It is rebalancing.'),
+      evidence: ['Consumption resumes once every member has rejoined or timed out.'],
       command: history,
     })
   }
@@ -291,18 +294,18 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
     causes.push({
       ...about,
       kind: 'no-member',
-      text: `Nobody reads as group ${group.id}: no program with this group.id runs.`,
+      text: `Group ${group.id} has no active members.`,
       evidence: [
         ...(view.lag === null || view.lag === 0n
           ? []
-          : [`${waitText(view.lag, ` of ${group.topics.join(', ')}`)}.`]),
+          : [`${waitText(view.lag, ` in ${group.topics.join(', ')}`)}.`]),
         ...(last === undefined
           ? []
           : [`The last member, ${last.name}, left ${timeText(roundedMs(now - last.at))} ago.`]),
         ...(others.length === 0
           ? []
           : [
-              `These groups have members and read the same: ${others.map(({ id }) => id).join(', ')}.`,
+              `Other active groups consume the same topics: ${others.map(({ id }) => id).join(', ')}.`,
             ]),
       ],
       command: history,
@@ -318,10 +321,10 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       kind: 'no-partition',
       text:
         busy.length === 0
-          ? `The members of group ${group.id} got no partition: the topic that they read does not exist${isShared ? ', or they wait for their second heartbeat' : ''}.`
-          : `${idle.map(({ clientId }) => clientId).join(', ')} gets nothing: other members of group ${group.id} have all partitions.`,
+          ? `The members of group ${group.id} have no partitions assigned: the topic they subscribe to doesn't exist${isShared ? ', or they are waiting for their second heartbeat' : ''}.`
+          : `No partitions are assigned to ${idle.map(({ clientId }) => clientId).join(', ')}: other members of group ${group.id} own them all.`,
       evidence: busy.map(
-        ({ clientId, host, assigned }) => `${clientId} on ${host} has ${namesOf(assigned)}.`,
+        ({ clientId, host, assigned }) => `${clientId} on ${host} owns ${namesOf(assigned)}.`,
       ),
       command:
         busy.length === 0
@@ -345,7 +348,7 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       ...about,
       kind: 'behind',
       text: named(textsOf('catches-up')[0]!),
-      evidence: ['New records arrive after the older ones.', ...textsOf('skewed')],
+      evidence: ['New records are delivered after the backlog.', ...textsOf('skewed')],
       command: ['consumer-groups', '--describe', '--group', group.id, '--watch'],
     })
   }
@@ -355,7 +358,9 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
       ...about,
       kind: 'deleted',
       text: named(text!),
-      evidence: ['They cannot arrive any more. A longer retention.ms keeps records until then.'],
+      evidence: [
+        "Those records can't be recovered. Increase retention.ms to give the group more time.",
+      ],
       command: ['configs', '--describe', '--all', '--topic', group.topics[0] ?? ''],
     })
   }
@@ -363,7 +368,7 @@ function groupCauses(facts: GroupFacts, all: Facts): Cause[] {
 }
 
 const waitText = (count: bigint | null, of = ''): string =>
-  count === 1n ? `1 record${of} waits` : `${countText(count)} records${of} wait`
+  count === 1n ? `1 record${of} is waiting` : `${countText(count)} records${of} are waiting`
 
 const isDistributing = ({ state }: GroupView) =>
   ['PreparingRebalance', 'CompletingRebalance', 'Assigning'].includes(state)
@@ -386,8 +391,8 @@ const isOfConsumers = ({ type }: GroupView) => type !== 'share' && type !== 'str
 
 const startEvidence = ({ type }: GroupView) =>
   type === 'share'
-    ? 'A new share group starts at the end (share.auto.offset.reset=latest). To read them, stop its members first:'
-    : 'A group without committed offsets starts at the end (auto.offset.reset=latest). To read them, stop its members first:'
+    ? 'A new share group starts at the end (share.auto.offset.reset=latest). To consume the earlier records, stop its members and run:'
+    : 'A group without committed offsets starts at the end (auto.offset.reset=latest). To consume the earlier records, stop its members and run:'
 
 function recordsOf(partitions: readonly GroupPartitionView[]): string {
   const count = partitions.reduce((sum, { start, end }) => sum + (end ?? 0n) - (start ?? 0n), 0n)
@@ -441,8 +446,8 @@ function quiet({ asked, topics, groups, now }: Facts, isExplained: boolean): Cau
         {
           ...about,
           kind: 'never-written',
-          text: `Nothing was ever written to ${name}.`,
-          evidence: ['The producer may use another topic or another cluster.'],
+          text: `No records have ever been produced to ${name}.`,
+          evidence: ['The producer may be using a different topic or cluster.'],
           command: ['top'],
         },
       ]
@@ -453,9 +458,9 @@ function quiet({ asked, topics, groups, now }: Facts, isExplained: boolean): Cau
       {
         ...about,
         kind: 'not-written',
-        text: `Nothing new is written to ${name}: the last record is ${timeText(roundedMs(now - newest))} old.`,
+        text: `Nothing is being produced to ${name}: the newest record is ${timeText(roundedMs(now - newest))} old.`,
         evidence: [
-          'A consumer without a committed offset starts at the end, and does not get older records.',
+          'By default, a consumer without a committed offset starts at the end and skips older records.',
         ],
         command: check,
       },
@@ -467,8 +472,8 @@ function quiet({ asked, topics, groups, now }: Facts, isExplained: boolean): Cau
       kind: 'no-group',
       topic: asked,
       group: null,
-      text: `No consumer group reads ${asked}.`,
-      evidence: ['Consumers without a group.id are not visible to a broker.'],
+      text: `No consumer group is consuming ${asked}.`,
+      evidence: ["Brokers don't track consumers that have no group.id."],
       command: ['consumer-groups', '--list'],
     })
   }
@@ -492,11 +497,11 @@ const resetToEarliest = (group: GroupView, topic: string): string[] => [
 export function goodNews({ asked, topics, groups }: Facts): string {
   const shown = topics.filter(({ isInternal }) => !isInternal)
   if (asked === null) {
-    return `Nothing is wrong with ${plural(shown.length, 'topic')} and ${plural(groups.length, 'group')}.`
+    return `No problems found in ${plural(shown.length, 'topic')} and ${plural(groups.length, 'group')}.`
   }
   const written = groups.flatMap(({ detail }) => detail.partitions.map((each) => each.written ?? 0))
   const rate = written.reduce((sum, each) => sum + each, 0)
   const names = groups.map(({ group }) => group.id).join(', ')
-  const rates = rate > 0 ? ` ${rateText(rate)} are written.` : ''
-  return `Nothing is wrong: ${shown.map(({ name }) => name).join(', ')} gets records, and ${names} reads them.${rates}`
+  const rates = rate > 0 ? ` The produce rate is ${rateText(rate)}.` : ''
+  return `No problems found: records are arriving in ${shown.map(({ name }) => name).join(', ')} and being consumed by ${names}.${rates}`
 }

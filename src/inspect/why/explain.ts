@@ -47,18 +47,18 @@ export async function explainInConsole(
 export function possibilities(topic: string | null, options: ConnectOptions): Answer['possible'] {
   return [
     {
-      text: 'a producer or a consumer with the address of another cluster',
+      text: 'a producer or consumer that is connected to a different cluster',
       command: 'jackdaw doctor HOST:PORT',
     },
     {
-      text: 'a producer that writes to another topic or partition',
+      text: 'a producer that writes to a different topic or partition',
       command: commandText(['top'], options),
     },
     ...(topic === null
       ? []
       : [
           {
-            text: 'a handler that drops records; here you see whether they arrive',
+            text: 'a handler that drops records; check whether they reach the topic',
             command: commandText(['consume', topic], options),
           },
         ]),

@@ -12,12 +12,12 @@ export function passageText(
   if (delivery !== undefined) return `${delivery}.`
   if (!hasPassed) {
     const before = offset - committed
-    const others = before === 1n ? '1 other comes' : `${exactText(before)} others come`
-    return `has not read it yet: ${before === 0n ? 'it is the next one' : `${others} first`}.`
+    const others = before === 1n ? '1 record is' : `${exactText(before)} records are`
+    return `hasn't consumed it yet: ${before === 0n ? 'it is next' : `${others} ahead of it`}.`
   }
-  if (at === null) return 'has read past it. The history does not say when.'
+  if (at === null) return "has consumed it, but the history doesn't show when."
   const who = members.length === 0 ? '' : `: ${members.join(' or ')}`
-  return `has committed past it at ${timeText(at)}${who}`
+  return `committed past it at ${timeText(at)}${who}`
 }
 
 /** A line for each group, with times in UTC. */

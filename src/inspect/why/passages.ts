@@ -81,17 +81,22 @@ export function sharePassage(
   if (inFlight !== undefined) {
     const delivery =
       inFlight.heldMs === null
-        ? `will deliver it again, after delivery ${deliveryCount}`
-        : `works on it in delivery ${deliveryCount}: ${workerText(inFlight)}`
+        ? `will redeliver it after delivery attempt ${deliveryCount}`
+        : `has acquired it (delivery attempt ${deliveryCount}): ${workerText(inFlight)}`
     return { ...open, at: null, members, delivery }
   }
   if (givenUp !== undefined) {
-    return { ...open, at: givenUp.at, members, delivery: `has given it up: ${reasonText(givenUp)}` }
+    return { ...open, at: givenUp.at, members, delivery: `has archived it: ${reasonText(givenUp)}` }
   }
   // The records up to the last one in flight are done, unless they are in flight themselves.
   const { acquiredCount = 0, releasedCount = 0 } = deliveries.partitions.find(isThere) ?? {}
   const hasPassed = offset < committed + BigInt(acquiredCount + releasedCount)
-  return { ...open, ...unknown, hasPassed, ...(hasPassed && { delivery: 'is done with it' }) }
+  return {
+    ...open,
+    ...unknown,
+    hasPassed,
+    ...(hasPassed && { delivery: 'has finished processing it' }),
+  }
 }
 
 const unknown = { at: null, members: [] }

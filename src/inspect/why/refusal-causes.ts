@@ -49,9 +49,9 @@ function refused(
     kind: 'refused',
     topic: refusal.topic || null,
     group: refusal.group || null,
-    text: `The broker refuses ${clientId || 'a client'}: ${explained.why}.`,
+    text: `The broker is rejecting requests from ${clientId || 'a client'}: ${explained.why}.`,
     evidence: [
-      `${plural(count, `${api} request`)} from ${clientHost} got ${error}, the last one ${timeText(roundedMs(now - at))} ago.`,
+      `${plural(count, `${api} request`)} from ${clientHost} failed with ${error}, most recently ${timeText(roundedMs(now - at))} ago.`,
     ],
     command: explained.command,
   }
@@ -64,61 +64,61 @@ function explain(refusal: Refusal, facts: TopicFacts | undefined): Explained | n
   const allow = (...what: string[]) => ['acls', '--add', '--allow-principal', principal, ...what]
   switch (error) {
     case 'TOPIC_AUTHORIZATION_FAILED': {
-      const may = { Produce: 'write to', Fetch: 'read' }[api] ?? 'see'
+      const may = { Produce: 'write to', Fetch: 'read' }[api] ?? 'describe'
       const operation = { Produce: 'write', Fetch: 'read' }[api] ?? 'describe'
       return {
-        why: `${principal} may not ${may} ${topic}`,
+        why: `${principal} isn't authorized to ${may} ${topic}`,
         command: allow('--operation', operation, '--topic', topic),
       }
     }
     case 'GROUP_AUTHORIZATION_FAILED':
       return {
-        why: `${principal} may not join group ${group}`,
+        why: `${principal} isn't authorized to join group ${group}`,
         command: allow('--operation', 'read', '--group', group),
       }
     case 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED':
     case 'CLUSTER_AUTHORIZATION_FAILED':
       return {
-        why: `${principal} may not begin to write`,
+        why: `${principal} isn't authorized to initialize a producer`,
         command: ['acls', '--list', '--principal', principal],
       }
     case 'MESSAGE_TOO_LARGE':
     case 'RECORD_LIST_TOO_LARGE': {
       const limit = facts?.bytesMax ?? 1 << 20
       return {
-        why: `its records are larger than ${topic} accepts (max.message.bytes is ${bytesText(limit)})`,
+        why: `its records are too large for ${topic} (max.message.bytes is ${bytesText(limit)})`,
         command: alterTopic(topic, `max.message.bytes=${limit * 10}`),
       }
     }
     case 'NOT_ENOUGH_REPLICAS':
     case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND':
       return {
-        why: `${topic} has too few replicas in sync for acks=all`,
+        why: `${topic} has too few in-sync replicas for acks=all`,
         command: describe,
         passes: true,
       }
     case 'KAFKA_STORAGE_ERROR':
       return {
-        why: `the disk with ${topic} is full or has failed`,
+        why: `the disk that holds ${topic} is full or has failed`,
         command: ['log-dirs', '--describe'],
         passes: true,
       }
     case 'INVALID_RECORD':
       return {
-        why: `${topic} does not accept its records. A compacted topic needs a key in each`,
+        why: `its records are invalid for ${topic}. A compacted topic requires a key on every record`,
         command: ['configs', '--describe', '--entity-type', 'topics', '--entity-name', topic],
       }
     case 'INVALID_PRODUCER_EPOCH':
     case 'PRODUCER_FENCED':
       return {
-        why: 'another producer uses the same transactional.id',
+        why: 'it was fenced by another producer with the same transactional.id',
         command: ['transactions', 'list'],
       }
     case 'INVALID_TIMESTAMP':
     case 'CORRUPT_MESSAGE':
     case 'UNSUPPORTED_COMPRESSION_TYPE':
     case 'INVALID_REQUIRED_ACKS':
-      return isProducer ? { why: `${topic} does not accept its records`, command: describe } : null
+      return isProducer ? { why: `its records are invalid for ${topic}`, command: describe } : null
     // The others are part of normal work, such as a new leader.
     default:
       return null
@@ -133,9 +133,9 @@ function throttled(refusal: Refusal, { quotas, now }: Facts): Cause | null {
     kind: 'throttled',
     topic: topic || null,
     group: null,
-    text: `A quota slows down ${clientId || 'a client'}${topic === '' ? '' : ` with ${topic}`}.`,
+    text: `A quota is throttling ${clientId || 'a client'}${topic === '' ? '' : ` on ${topic}`}.`,
     evidence: [
-      `${plural(count, 'request')} had to wait for ${timeText(Number(throttledMs))} altogether, within ${timeText(Math.max(1000, Number(lastAt - firstAt)))}.`,
+      `The broker delayed ${plural(count, 'request')} by a total of ${timeText(Number(throttledMs))} over ${timeText(Math.max(1000, Number(lastAt - firstAt)))}.`,
     ],
     command:
       quota === undefined

@@ -26,7 +26,7 @@ export function shareCauses({ group, detail }: GroupFacts, { asked }: Facts): Ca
     causes.push({
       ...about,
       kind: 'fails-on-record',
-      text: `Group ${group.id} does not get done with some records: its handler fails on them, or takes long.`,
+      text: `Group ${group.id} can't finish processing some records: its handler is failing on them or is slow.`,
       evidence,
       command: ['deliveries', group.id],
     })
@@ -37,10 +37,10 @@ export function shareCauses({ group, detail }: GroupFacts, { asked }: Facts): Ca
     causes.push({
       ...about,
       kind: 'given-up',
-      text: `Group ${group.id} has given up ${plural(givenUpCount, 'record')}, which no member gets again.`,
+      text: `Group ${group.id} has archived ${plural(givenUpCount, 'record')}, which won't be delivered again.`,
       evidence: [
-        `The last one, ${last.topic} ${last.partition}:${last.offset + BigInt(last.count - 1)}, was ${reasonText(last)} ${timeText(roundedMs(last.agoMs))} ago${worker === null ? '' : ` (${worker})`}.`,
-        'The command prints the records. With --send-to TOPIC it sends them there.',
+        `The most recent, ${last.topic} ${last.partition}:${last.offset + BigInt(last.count - 1)}, was archived ${timeText(roundedMs(last.agoMs))} ago: ${reasonText(last)}${worker === null ? '' : ` (${worker})`}.`,
+        'This command prints the records. Add --send-to TOPIC to send them to a dead-letter topic.',
       ],
       command: ['given-up', group.id],
     })

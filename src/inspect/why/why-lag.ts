@@ -49,7 +49,7 @@ export function lagReasons(group: GroupView, detail: GroupDetail): LagReason[] {
 }
 
 const notReadyText =
-  'It gets no tasks: a topic of its topology is missing, or has the wrong number of partitions.'
+  'It has no tasks: a topic in its topology is missing or has the wrong number of partitions.'
 
 /** A member that has a record for longer than this is named. */
 const heldLongMs = 10_000
@@ -65,21 +65,21 @@ function deliveryReasons(deliveries: Deliveries): LagReason[] {
     const blocked =
       full.length === 0
         ? ''
-        : ` No member gets new records of ${namesOf(full)} until the oldest ones are done (share.partition.max.record.locks).`
+        : ` No new records from ${namesOf(full)} are delivered until the oldest ones are acknowledged (share.partition.max.record.locks).`
     reasons.push({
       kind: 'held',
-      text: `The member ${workerText(longest)} has had ${placeOf(longest)} for ${time}.${blocked}`,
+      text: `Member ${workerText(longest)} has held ${placeOf(longest)} for ${time}.${blocked}`,
     })
   }
   const [most] = inFlight
   if (most !== undefined && most.deliveryCount > 1) {
     reasons.push({
       kind: 'redelivered',
-      text: `Records come back: ${placeOf(most)} had ${most.deliveryCount} of ${deliveryCountMax} deliveries.`,
+      text: `Records are being redelivered: ${placeOf(most)} has used ${most.deliveryCount} of ${deliveryCountMax} delivery attempts.`,
     })
   }
   if (givenUpCount > 0) {
-    reasons.push({ kind: 'given-up', text: `It has given up ${plural(givenUpCount, 'record')}.` })
+    reasons.push({ kind: 'given-up', text: `It has archived ${plural(givenUpCount, 'record')}.` })
   }
   return reasons
 }
@@ -90,10 +90,10 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   const isShared = group.type === 'share'
   const only = (kind: LagReason['kind'], text: string) => [{ kind, text }]
   if (partitions.length === 0 && members.length === 0) {
-    return only('nothing-read', 'It has read nothing yet.')
+    return only('nothing-read', "It hasn't consumed anything yet.")
   }
-  if (lag === null) return only('unknown', 'Its lag is not known yet.')
-  if (lag === 0n) return only('no-lag', 'It has read everything.')
+  if (lag === null) return only('unknown', "Its lag isn't known yet.")
+  if (lag === 0n) return only('no-lag', 'It is caught up.')
   const reasons: LagReason[] = []
   const add = (kind: LagReason['kind'], text: string) => void reasons.push({ kind, text })
   const written = sumOf(partitions, (each) => each.written)
@@ -104,7 +104,7 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   if (trend === 'steady' && read > 0 && Number(lag) <= written * commitIntervalSeconds) {
     add(
       'keeps-up',
-      `It keeps up: ${rateText(written)} are written, and it reads them within seconds.`,
+      `It is keeping up: records arrive at ${rateText(written)} and are consumed within seconds.`,
     )
     return reasons
   }
@@ -115,61 +115,68 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   const unowned = waiting.filter(({ memberId }) => memberId === null)
   const held = members.reduce((sum, { assigned }) => sum + assigned.length, 0)
   if (members.length === 0) {
-    add('no-members', 'Nobody reads: no program with this group.id runs.')
+    add('no-members', 'It has no active members.')
   } else if (held === 0) {
-    add('rebalancing', 'Its partitions are being distributed among its members (rebalance).')
+    add('rebalancing', 'It is rebalancing.')
   } else if (unowned.length > 0) {
-    add('unowned', `No member reads ${namesOf(unowned)}.`)
+    add('unowned', `No member is assigned to ${namesOf(unowned)}.`)
   }
   const stuck = waiting.filter((each) => each.memberId !== null && each.read === 0)
   if (stuck.length > 0 && read === 0) {
     add(
       'stuck',
       isShared
-        ? 'Its members acknowledge nothing: they hang, or take long for their records.'
-        : `Its members hold their partitions and commit nothing: they hang, or take long for one batch (${stuck[0]!.clientId}).`,
+        ? "Its members aren't acknowledging records: they are stuck or slow."
+        : `Its members own partitions but aren't committing: they are stuck, or slow to process a batch (${stuck[0]!.clientId}).`,
     )
   } else if (trend === 'growing' && members.length > 0 && isReadKnown) {
-    add('too-slow', `It reads ${rateText(read)}, but ${rateText(written)} are written.`)
-    if (isShared) add('too-slow', 'More members would help: several can share a partition.')
+    add(
+      'too-slow',
+      `It is consuming ${rateText(read)}, but producers are writing ${rateText(written)}.`,
+    )
+    if (isShared)
+      add('too-slow', 'Adding consumers would help, because they can share a partition.')
     else if (!isSkewed && churn === null) {
       add(
         'too-slow',
         members.length < partitions.length
-          ? `More members would help: ${plural(members.length, 'member')} for ${plural(partitions.length, 'partition')}.`
-          : 'More members would not help: each partition has one already. More partitions or faster work would.',
+          ? `Adding consumers would help: it has ${plural(members.length, 'member')} for ${plural(partitions.length, 'partition')}.`
+          : "Adding consumers won't help, because every partition already has its own. Add partitions or speed up processing.",
       )
     }
   } else if (trend === 'draining') {
-    const rates = isReadKnown ? `: ${rateText(read)} read, ${rateText(written)} written` : ''
+    const rates = isReadKnown ? `: ${rateText(read)} consumed, ${rateText(written)} produced` : ''
     // Nobody can tell how long it takes while the members change.
-    const rest = churn === null ? ` It needs ${timeText(drainedInMs)} more.` : ''
-    add('catches-up', `It catches up${rates}.${rest}`)
+    const rest = churn === null ? ` Estimated time remaining: ${timeText(drainedInMs)}.` : ''
+    add('catches-up', `It is catching up${rates}.${rest}`)
   } else if (trend === 'steady' && read > 0) {
     add(
       'too-slow',
-      `It reads as fast as records are written (${rateText(read)}), but does not catch up.`,
+      `It is consuming at the produce rate (${rateText(read)}), so the lag isn't shrinking.`,
     )
   }
   const lost = partitions.filter(
     ({ committed, start }) => (start ?? 0n) > (committed ?? start ?? 0n),
   )
   if (lost.length > 0) {
-    add('deleted', `Retention has deleted records of ${namesOf(lost)} before they were read.`)
+    add('deleted', `Retention deleted records from ${namesOf(lost)} before they were consumed.`)
   }
   if (isSkewed) {
     const share = Math.round((100 * Number(worst!.lag)) / Number(lag))
     add(
       'skewed',
-      `${share} % of the lag is in ${worst!.topic} ${worst!.partition}, which one member reads alone. Records with the same key are in one partition.`,
+      `${share}% of the lag is in ${worst!.topic} ${worst!.partition}, which only one member can consume. Check for a hot key: records with the same key go to the same partition.`,
     )
   }
   const idle = members.filter(({ assigned }) => assigned.length === 0).length
   if (idle > 0 && held > 0) {
-    add('idle-members', `${plural(idle, 'member')} of ${members.length} got no partition.`)
+    add(
+      'idle-members',
+      `No partitions are assigned to ${plural(idle, 'member')} out of ${members.length}.`,
+    )
   }
   return reasons.length === 0
-    ? only('unknown', 'How fast it reads will be known in a few seconds.')
+    ? only('unknown', 'Its consume rate will be available in a few seconds.')
     : reasons
 }
 
@@ -194,11 +201,11 @@ function presentPace(
 
 export function churnText({ rebalances, overMs, pausedShare, left }: Churn): string {
   const paused = Math.round(100 * pausedShare)
-  const pause = paused > 0 ? `, and read nothing for ${paused} % of that time` : ''
+  const pause = paused > 0 ? `, and was paused for ${paused}% of that time` : ''
   const names = left.slice(0, namesMax).join(', ')
   const more = left.length > namesMax ? ` and ${left.length - namesMax} more` : ''
   const times = rebalances === 1 ? 'once' : `${rebalances} times`
-  return `It rebalanced ${times} in the last ${timeText(Math.round(overMs / 1000) * 1000)}${pause}: members come and go (${names}${more}).`
+  return `It rebalanced ${times} in the last ${timeText(Math.round(overMs / 1000) * 1000)}${pause}: members keep joining and leaving (${names}${more}).`
 }
 
 function sumOf(

@@ -33,7 +33,7 @@ export function accessCalls(cluster: Cluster, local: LocalCluster | null): CallT
       isChange: true,
       async run({ user }: { user: string }) {
         if (!(await removeCredentials(cluster, user)))
-          throw new UserError(`there is no user ${user}`)
+          throw new UserError(`user ${user} does not exist`)
         if (local !== null) keepPassword(local.host, local.home, { user, password: null })
       },
     },

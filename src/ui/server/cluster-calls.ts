@@ -45,7 +45,8 @@ export function clusterCalls(options: ClusterCallsOptions): CallTable {
     broker: {
       isChange: true,
       async run({ id, action }: BrokerInput) {
-        if (local === null) throw new KafkaError('INVALID_REQUEST', 'this broker is elsewhere')
+        if (local === null)
+          throw new KafkaError('INVALID_REQUEST', "this broker isn't part of a local cluster")
         await local[action](id)
         watch.refresh()
       },

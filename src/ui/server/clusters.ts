@@ -90,6 +90,6 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
-    throw new KafkaError('INVALID_REQUEST', 'this is not the name of a cluster')
+    throw new KafkaError('INVALID_REQUEST', 'invalid cluster name')
   }
 }

@@ -40,8 +40,8 @@ export class Permission {
 }
 
 const refusals = {
-  'read-only': 'This console is read-only: "jackdaw ui" was started with --read-only.',
-  locked: 'Changes of this cluster are locked. "Unlock" in the page allows them.',
+  'read-only': 'The web UI is read-only. Restart "jackdaw ui" without --read-only to make changes.',
+  locked: 'This cluster is locked against changes. Click "Unlock" in the web UI to allow them.',
 }
 
 export function consoleCalls(table: CallTable, permission: Permission): Calls {
@@ -55,7 +55,7 @@ export function consoleCalls(table: CallTable, permission: Permission): Calls {
     },
     async call(name, input, reply) {
       const found = Object.hasOwn(all, name) ? all[name] : undefined
-      if (found === undefined) throw new KafkaError('INVALID_REQUEST', `there is no call ${name}`)
+      if (found === undefined) throw new KafkaError('INVALID_REQUEST', `unknown API call ${name}`)
       const { access } = permission
       if (found.isChange && access !== 'full') {
         throw new KafkaError('CLUSTER_AUTHORIZATION_FAILED', refusals[access])

@@ -37,29 +37,33 @@ export function refusalOf(
   { isOwnHost, cookie }: Secrets,
 ): Refusal | null {
   const { host = '', origin } = headers
-  if (!isOwnHost(host)) return refusal(403, 'This server does not have that host name.')
+  if (!isOwnHost(host))
+    return refusal(403, 'Unrecognized host name. Use the URL that "jackdaw ui" printed.')
   if (origin !== undefined && origin !== `http://${host}`) {
-    return refusal(403, 'Another web site sent this request.')
+    return refusal(403, "Cross-site requests aren't allowed.")
   }
   const isFromElsewhere = !['same-origin', 'none', undefined].includes(siteOf(headers))
   const needsCookie = path.startsWith(callsPath)
   if (!needsCookie && !path.startsWith(browsersPath)) {
-    if (method !== 'GET' && method !== 'HEAD') return refusal(405, 'Files can only be read.')
+    if (method !== 'GET' && method !== 'HEAD') return refusal(405, 'Static files are read-only.')
     // A link from another site may lead here, but no other site may use the files.
     if (isFromElsewhere && headers['sec-fetch-mode'] !== 'navigate') {
-      return refusal(403, 'Another web site sent this request.')
+      return refusal(403, "Cross-site requests aren't allowed.")
     }
     return null
   }
-  if (method !== 'POST') return refusal(405, 'Calls are POST requests.')
+  if (method !== 'POST') return refusal(405, 'API calls must use POST.')
   if (origin === undefined || isFromElsewhere) {
-    return refusal(403, 'Only the page of this server can send calls.')
+    return refusal(403, "API calls must come from the web UI's own origin.")
   }
   if (headers['content-type'] !== 'application/json') {
-    return refusal(415, 'Calls have the type application/json.')
+    return refusal(415, 'API calls must have the content type application/json.')
   }
   if (needsCookie && !hasCookie(headers.cookie ?? '', cookie)) {
-    return refusal(401, 'Open the address that "jackdaw ui" has printed: it holds a token.')
+    return refusal(
+      401,
+      'Authentication required. Open the URL that "jackdaw ui" printed, which contains the access token.',
+    )
   }
   return null
 }

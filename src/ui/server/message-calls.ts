@@ -117,7 +117,10 @@ function stepsOf(paths: readonly string[]): string[][] {
   return paths.map((path) => {
     const steps = pathSteps(path)
     if (steps !== null) return steps
-    throw new KafkaError('INVALID_REQUEST', `a field is written as $.customer.city, not "${path}"`)
+    throw new KafkaError(
+      'INVALID_REQUEST',
+      `a field must be a path such as $.customer.city, not "${path}"`,
+    )
   })
 }
 
@@ -199,7 +202,7 @@ async function readFullRecord(
 ): Promise<FullRecord> {
   const found = await readDecoded(cluster, place, decoder)
   if (found === null) {
-    const text = `there is no record at offset ${place.offset} of partition ${place.partition}; it may have been deleted`
+    const text = `no record at offset ${place.offset} of partition ${place.partition}; it may have been deleted`
     throw new KafkaError('OFFSET_OUT_OF_RANGE', text)
   }
   const { message, decoded, problem } = found
@@ -223,5 +226,5 @@ function bytesOf(written: Written | null): Uint8Array | null {
   if (!isHex) return Buffer.from(text)
   const digits = text.replaceAll(/\s/g, '')
   if (/^([\da-f]{2})*$/i.test(digits)) return Buffer.from(digits, 'hex')
-  throw new KafkaError('INVALID_REQUEST', 'bytes are written as pairs of hexadecimal digits')
+  throw new KafkaError('INVALID_REQUEST', 'bytes must be pairs of hexadecimal digits')
 }

@@ -33,7 +33,7 @@ const schemaMissing = 40403
 export function openSchemaPages(registry: SchemaRegistry | null): SchemaPages {
   if (registry !== null) return new SchemaPages(registry)
   throw new UserError(
-    'no schema registry is named for this cluster; start "jackdaw ui" with --registry URL',
+    'no schema registry is configured for this cluster; start "jackdaw ui" with --registry URL',
   )
 }
 

@@ -147,7 +147,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
       return sendText(
         response,
         403,
-        'This token was used before, or is from an earlier "jackdaw ui". Open the address that the current one has printed.',
+        'This token has already been used, or belongs to an earlier "jackdaw ui". Open the URL that the running one printed.',
       )
     }
     parameters.delete('token')
@@ -189,7 +189,12 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     } catch {
       // What is no key or no signature is refused, too.
     }
-    if (!isAllowed) return sendText(response, 401, 'This server does not know this browser.')
+    if (!isAllowed)
+      return sendText(
+        response,
+        401,
+        'This browser isn\'t authenticated. Open the URL that "jackdaw ui" printed.',
+      )
     response.writeHead(204, { 'cache-control': 'no-store' })
     response.end()
   }
@@ -217,7 +222,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     }
     try {
       const body = await readBody(request, bodyBytesMax)
-      if (body === null) return sendText(response, 413, 'This request is too large.')
+      if (body === null) return sendText(response, 413, 'The request is too large.')
       response.writeHead(200, {
         'content-type': 'application/x-ndjson',
         'cache-control': 'no-store',

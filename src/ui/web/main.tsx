@@ -32,7 +32,7 @@ function App() {
   return (
     <>
       <a class="skip" href="#main" target="_self">
-        Skip to the content
+        Skip to content
       </a>
       <Navigation open={kind ?? ''} />
       <main id="main" tabIndex={-1}>
@@ -53,17 +53,17 @@ function View({ kind, name }: { kind: string | undefined; name: string | undefin
   return (
     <div class="empty">
       <p>
-        <strong>There is no such view.</strong>
+        <strong>Page not found.</strong>
       </p>
       <p>
-        <a href={addressOf([])}>Go to the cluster</a>
+        <a href={addressOf([])}>Go to the cluster overview</a>
       </p>
     </div>
   )
 }
 
 function Connecting() {
-  return trouble.value === null ? <p class="connecting">Asking the cluster …</p> : null
+  return trouble.value === null ? <p class="connecting">Connecting to the cluster …</p> : null
 }
 
 /** Stands above every view while its data is old. */
@@ -80,7 +80,7 @@ function Trouble() {
       <p>
         <span role="alert">{message}</span>
         {isKnown && <Age at={shown.at} />}
-        {trouble.value !== null && !isSignedOut && ' Trying again.'}
+        {trouble.value !== null && !isSignedOut && ' Retrying.'}
       </p>
       {trouble.value === null && shown!.isLocal && mayChange.value && <StartCluster />}
     </div>
@@ -98,7 +98,7 @@ function Age({ at }: { at: number }) {
     return () => clearInterval(timer)
   }, [])
   const age = Math.max(secondMs, now.value - at)
-  return <span> Everything below is {timeText(age)} old.</span>
+  return <span> The data below is {timeText(age)} old.</span>
 }
 
 function StartCluster() {
@@ -150,12 +150,12 @@ function Navigation({ open }: { open: string }) {
         Users and ACLs
       </Link>
       <Link path="why" open={open}>
-        Why?
+        Diagnose
       </Link>
       <div class="foot">
         <Lock />
         <button type="button" onClick={switchTheme}>
-          Colours: {theme.value}
+          Theme: {theme.value}
         </button>
       </div>
     </nav>
@@ -173,7 +173,7 @@ function ChooseCluster({ open }: { open: string }) {
   return (
     <select
       class="cluster"
-      aria-label="Shown cluster"
+      aria-label="Current cluster"
       value={clusterId}
       onFocus={askAgain}
       onChange={({ currentTarget }) => {
@@ -220,7 +220,7 @@ function Lock() {
   if (access.value === 'read-only') return <p>Read-only</p>
   return (
     <p>
-      Changes are locked, because this is not the local cluster.{' '}
+      Changes are locked because this isn't the local cluster.{' '}
       <button type="button" onClick={() => void call('unlock')}>
         Unlock
       </button>

@@ -60,5 +60,5 @@ export const messageOf = (error: unknown): string =>
   error instanceof CallError
     ? error.message
     : error instanceof TypeError
-      ? 'The server does not answer. Does "jackdaw ui" still run?'
+      ? 'The server is unreachable. Check that "jackdaw ui" is still running.'
       : String(error)

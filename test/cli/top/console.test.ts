@@ -96,13 +96,13 @@ const failover = ({ brokers }: ClusterView): Partial<ClusterView> => ({
   ),
   problems: ['broker 2 is stopped', '71 of 71 partitions are under-replicated'],
   events: [
-    { at: 2000, kind: 'in-sync', text: 'broker 2 is behind with 71 partitions' },
+    { at: 2000, kind: 'in-sync', text: 'broker 2 fell out of sync on 71 partitions' },
     {
       at: 2000,
       kind: 'leaders',
-      text: 'broker 1 leads 12, broker 3 leads 12 partitions in place of broker 2',
+      text: 'broker 1 leads 12, broker 3 leads 12 partitions, taking over from broker 2',
     },
-    { at: 1500, kind: 'controller', text: 'broker 3 is the controller, in place of broker 2' },
+    { at: 1500, kind: 'controller', text: 'broker 3 took over as controller from broker 2' },
     { at: 1000, kind: 'broker', text: 'broker 2 is stopped' },
   ],
 })
@@ -119,7 +119,7 @@ const stopped = ({ brokers }: ClusterView): Partial<ClusterView> => ({
 
 const unreachable = (): Partial<ClusterView> => ({
   ...{ clusterId: '', controllerId: null, brokers: [], topics: [], groups: [] },
-  problems: ['no broker answers: connecting to localhost:9092 failed: connect ECONNREFUSED'],
+  problems: ['no broker is reachable: connecting to localhost:9092 failed: connect ECONNREFUSED'],
 })
 
 test.each<[string, Given, string[]]>([
@@ -173,7 +173,7 @@ describe('keys', () => {
   test('r starts all brokers of a stopped cluster', () => {
     const { press, lines, done } = begin({ change: stopped })
     press('3', 'r')
-    expect(lines().at(-1)).toContain('Start all brokers of the cluster?')
+    expect(lines().at(-1)).toContain('Start all brokers in the cluster?')
     press('y')
     expect(done).toEqual(['start all'])
   })

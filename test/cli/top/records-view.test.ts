@@ -129,7 +129,7 @@ test('a search finds old records, and Esc shows all records again', async () => 
   expect(records.lines().at(-1)).toBe('"value-7": 11 found, all records searched. Esc shows all')
   records.view.search.apply('missing')
   await records.pass(500)
-  expect(records.lines().at(-1)).toBe('"missing" is in none of the 250 records. Esc shows all')
+  expect(records.lines().at(-1)).toBe('"missing": no matches in 250 records. Esc shows all')
   records.view.search.apply('$.x~(')
   await records.pass(500)
   expect(records.lines().at(-1)).toContain('regular expression')

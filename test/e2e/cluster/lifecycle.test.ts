@@ -20,7 +20,7 @@ describe('in a home of its own', () => {
     const { sh, home } = session
     expect(await sh('jackdaw status')).toMatchObject({
       code: 1,
-      stdout: `no cluster in ${home}; "jackdaw start" makes one\n`,
+      stdout: `no cluster in ${home}; run "jackdaw start" to create one\n`,
     })
     expect((await sh('jackdaw start')).stdout).toMatch(
       /^broker 1 runs on 127\.0\.0\.1:\d+ and \S+\/1\.sock \(process \d+\); schemas on http:\S+\n$/,

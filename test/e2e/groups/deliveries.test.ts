@@ -107,8 +107,8 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     })
     expect(told.inFlight[0].heldMs + told.inFlight[0].lockLeftMs).toBeCloseTo(3_600_000, -1)
     const text = await run('jackdaw deliveries workers')
-    expect(text).toContain('workers  2 in work, 1 to be delivered again, 4 given up')
-    expect(text).toMatch(/^jobs +0 +3 +2 +delivered too often +\S+ +ben ben-$/m)
+    expect(text).toContain('workers  2 acquired, 1 awaiting redelivery, 4 archived')
+    expect(text).toMatch(/^jobs +0 +3 +2 +over the delivery limit +\S+ +ben ben-$/m)
   })
 
   test('the reports about lag have the group, and Kafka’s own report does not', async () => {
@@ -137,10 +137,10 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     )
     const { stdout } = await session.sh('for at in 0 3 4 9; do jackdaw why jobs 0:$at; done')
     expect(stdout.split('\n').filter((line) => line.startsWith('workers'))).toEqual([
-      'workers works on it in delivery 1: anna anna.',
-      'workers has given it up: delivered too often.',
-      'workers is done with it.',
-      'workers has not read it yet: 4 others come first.',
+      'workers has acquired it (delivery attempt 1): anna anna.',
+      'workers has archived it: over the delivery limit.',
+      'workers has finished processing it.',
+      "workers hasn't consumed it yet: 4 records are ahead of it.",
     ])
   })
 
@@ -149,19 +149,22 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     const lag = await json(`jackdaw lag workers --max-lag 5 --output json ${remote}`)
     expect(lag.groups).toMatchObject([{ lag: 5, deliveries: null }])
     const said = await session.sh(`jackdaw deliveries workers --json ${remote}`)
-    expect(said).toMatchObject({ code: 2, stderr: expect.stringContaining('do not tell') })
+    expect(said).toMatchObject({ code: 2, stderr: expect.stringContaining("don't report") })
     expect(JSON.parse(said.stdout)).toMatchObject({ givenUpCount: null, inFlight: null })
     expect(await session.sh(`jackdaw given-up workers ${remote}`)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('do not tell'),
+      stderr: expect.stringContaining("don't report"),
     })
   })
 
   test.each([
-    ['given-up workers --send-to jobs', 'all other groups of jobs get them again'],
-    ['given-up workers --send-to nowhere', 'there is no topic nowhere'],
+    [
+      'given-up workers --send-to jobs',
+      'every other group that consumes jobs also receives them again',
+    ],
+    ['given-up workers --send-to nowhere', 'topic nowhere does not exist'],
     ['given-up workers 0:4 --forget', '0:4 is not an archived record'],
-    ['deliveries worker', 'there is no group worker; did you mean workers?'],
+    ['deliveries worker', 'group worker does not exist; did you mean workers?'],
   ])('jackdaw %s is refused', async (words, text) => {
     const stderr = expect.stringContaining(text)
     expect(await session.sh(`jackdaw ${words}`)).toMatchObject({ code: 1, stdout: '', stderr })
@@ -182,20 +185,20 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
       top.type('2')
       await top.until('workers')
       top.type('\r')
-      await top.until('It has given up 3 records.')
+      await top.until('It has archived 3 records.')
       top.type('\t')
       await top.until(/jobs +0 +7 +1 +anna anna/)
       top.type('\t')
-      await top.until(/jobs +0 +3 +2 +delivered too often/)
+      await top.until(/jobs +0 +3 +2 +over the delivery limit/)
       top.type('\r')
       await top.until('job-3')
       top.type('h')
       top.type('w')
       await top.until('Send jobs 0:3')
       top.type('jobs\r')
-      await top.until('all other groups')
+      await top.until('These records came from jobs')
       top.type('\x7f\x7f\x7f\x7ffailed\r')
-      await top.until('1 record written to failed.')
+      await top.until('Sent 1 record to failed.')
     } finally {
       top.type('\x03')
       await top.finished
@@ -208,7 +211,9 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     const { id } = await leader()
     await run(`jackdaw kill --hard ${id}`)
     const partial = await session.until('jackdaw deliveries workers --json', (text) => text !== '')
-    expect(JSON.parse(partial).missing).toEqual([expect.stringContaining(`Broker ${id} does not`)])
+    expect(JSON.parse(partial).missing).toEqual([
+      expect.stringContaining(`Broker ${id} is unreachable`),
+    ])
     await run(`jackdaw start ${id}`)
     await session.until('jackdaw status', (text) => text.includes('healthy'))
     await run('jackdaw checkpoint')
@@ -230,12 +235,12 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
       await page.getByLabel('Select offset 5').check()
       await page.getByRole('button', { name: 'Send 1 to a topic' }).click()
       const send = page.getByRole('button', { name: 'Send', exact: true })
-      await page.getByLabel('To the topic').fill('jobs')
-      await page.getByText('all other groups of jobs').waitFor()
+      await page.getByLabel('Target topic').fill('jobs')
+      await page.getByText('every other group that consumes jobs').waitFor()
       expect(await send.isDisabled()).toBe(true)
-      await page.getByLabel('To the topic').fill('failed')
+      await page.getByLabel('Target topic').fill('failed')
       await send.click()
-      await page.getByText('1 record written to failed.').waitFor()
+      await page.getByText('Sent 1 record to failed.').waitFor()
       await page.getByRole('button', { name: 'Close' }).click()
       await page.getByLabel('Select offset 5').waitFor({ state: 'detached' })
       await page.getByRole('gridcell', { name: 'rejected' }).click()
@@ -255,7 +260,7 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     await run('jackdaw given-up workers 0:1 --forget')
     expect(await givenUpValues()).toContain('job-0')
     const preview = await previewReset(cluster, { group: 'workers', target: { to: 'earliest' } })
-    expect(preview.rows).toMatchObject([{ offset: 0n, text: 'reads 6 records again' }])
+    expect(preview.rows).toMatchObject([{ offset: 0n, text: 'replays 6 records' }])
     await resetOffsets(cluster, preview)
     expect((await (await worker('emil')).fetch()).acquired).toEqual(['0-9 #1'])
     expect(await givenUpValues()).not.toContain('job-0')

@@ -179,7 +179,7 @@ test('the views show a streams group like any other, and say why one is not read
   expect(refusal).toBe('Stop its members first: test on 127.0.0.1.')
   await heartbeat('unready', topology({ 0: { reads: ['absent'] } }))
   const causes = causesOf(await readFacts(admin, 'unready', { patienceMs: 0 }))
-  expect(causes[0]!.text).toMatch(/^Group unready: it gets no tasks: a topic of its topology/)
+  expect(causes[0]!.text).toMatch(/^Group unready has no tasks: a topic in its topology/)
 })
 
 test('the history and dump-log show a streams group, and it survives a killed broker', async () => {

@@ -116,11 +116,11 @@ describe('one broker', () => {
     await topic('emtpy')
     await write('emtpy', 1)
     const { evidence, command } = await firstCause('empty', 'never-written')
-    expect(evidence).toEqual(['The producer may use another topic or another cluster.'])
+    expect(evidence).toEqual(['The producer may be using a different topic or cluster.'])
     expect((await session.sh(command)).stdout).toMatch(/^emtpy +1 /m)
     const { stdout } = await session.sh('jackdaw why empty')
-    expect(stdout).toMatch(/jackdaw doctor HOST:PORT +a producer .* of another cluster/)
-    expect(stdout).toMatch(/jackdaw top +a producer that writes to another topic or partition/)
+    expect(stdout).toMatch(/jackdaw doctor HOST:PORT +a producer .* to a different cluster/)
+    expect(stdout).toMatch(/jackdaw top +a producer that writes to a different topic or partition/)
   })
 
   test('a consumer that has started at the end', async () => {
@@ -128,7 +128,7 @@ describe('one broker', () => {
     await write('ended', 20)
     await read('ended', 'late', { fromBeginning: false })
     const { text, command } = await firstCause('late', 'started-at-end')
-    expect(text).toContain('the 20 records from before')
+    expect(text).toContain('skipped the 20 records already there')
     expect(command).toContain('--to-earliest')
   })
 
@@ -157,10 +157,10 @@ describe('one broker', () => {
     await consumer.disconnect()
     await write('left', 5)
     const { evidence } = await firstCause('gone', 'no-member')
-    expect(evidence[0]).toContain('5 records of left wait')
+    expect(evidence[0]).toContain('5 records in left are waiting')
     await read('left', 'gone-v2')
     await session.until('jackdaw why gone', (text) =>
-      text.includes('These groups have members and read the same: gone-v2.'),
+      text.includes('Other active groups consume the same topics: gone-v2.'),
     )
   })
 
@@ -175,7 +175,7 @@ describe('one broker', () => {
     })()
     try {
       const { text } = await firstCause('crawling', 'too-slow')
-      expect(text).toMatch(/it reads [\d.]+\/s, but [\d.]+\/s are written/)
+      expect(text).toMatch(/ is consuming [\d.]+\/s, but producers are writing [\d.]+\/s/)
     } finally {
       isWriting = false
       await writing
@@ -191,7 +191,9 @@ describe('one broker', () => {
     await read('single', 'crowd', { clientId: 'second' })
     await write('single', 1)
     const { text, evidence } = await firstCause('crowd', 'no-partition')
-    expect(text + evidence.join()).toMatch(/(first|second) gets nothing.*(first|second) on/)
+    expect(text + evidence.join()).toMatch(
+      /No partitions are assigned to (first|second):.*(first|second) on/,
+    )
   })
 
   test('records that are too large', async () => {
@@ -199,7 +201,7 @@ describe('one broker', () => {
     const large = { topic: 'small', messages: [{ value: 'x'.repeat(5000) }] }
     await expect(producer.send(large)).rejects.toThrow()
     const { text, command } = await firstCause('small', 'refused')
-    expect(text).toContain('shop: its records are larger than small accepts')
+    expect(text).toContain('shop: its records are too large for small')
     expect(await session.sh(command)).toMatchObject({ code: 0 })
     await producer.send(large)
   })
@@ -213,7 +215,7 @@ describe('one broker', () => {
     await write('held', 5)
     await read('held', 'committed')
     const { text, command } = await firstCause('held', 'open-transaction')
-    expect(text).toContain('A transaction of pay-1 is open')
+    expect(text).toContain('An open transaction from pay-1 is blocking')
     expect(await session.sh(command)).toMatchObject({ code: 0 })
     await sender.disconnect()
     await session.until('jackdaw why held --json', (out) => !out.includes('open-transaction'))
@@ -234,7 +236,7 @@ describe('one broker', () => {
       await consumer.disconnect()
     }
     const { text } = await firstCause('churning', 'rebalances')
-    expect(text).toMatch(/it rebalanced \d+ times/)
+    expect(text).toMatch(/Group churning rebalanced \d+ times/)
   })
 
   test('a quota that slows the producer down', async () => {
@@ -259,7 +261,7 @@ test('a record that one group has read, and another one has not', async () => {
     const missing = await session.sh('jackdaw why traced 0:7')
     expect(missing).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('no such record yet'),
+      stderr: expect.stringContaining("doesn't exist yet"),
     })
     const early = await read('traced', 'early', { clientId: 'worker-1' })
     await session.until('consumer-groups --describe --group early', (out) => /d +0 +5/.test(out))
@@ -268,8 +270,8 @@ test('a record that one group has read, and another one has not', async () => {
     await read('traced', 'late', { clientId: 'worker-2' })
     const stdout = await session.until('jackdaw why traced 0:7', (out) => out.includes('worker-2'))
     expect(stdout).toMatch(/^traced 0:7 was written at 2.*Z\.$/m)
-    expect(stdout).toContain('early has not read it yet: 2 others come first.')
-    expect(stdout).toMatch(/^late has committed past it at 2.*Z: worker-2$/m)
+    expect(stdout).toContain("early hasn't consumed it yet: 2 records are ahead of it.")
+    expect(stdout).toMatch(/^late committed past it at 2.*Z: worker-2$/m)
   } finally {
     await finish()
   }
@@ -306,7 +308,7 @@ describe('three brokers', () => {
     await session.sh('jackdaw kill 3')
     const alone = await firstCause('alone', 'no-leader')
     expect(alone).toMatchObject({
-      evidence: ['Broker 3, which has a replica, does not run.'],
+      evidence: ['Broker 3, which has a replica, is not running.'],
       command: 'jackdaw start 3',
     })
     const strict = await firstCause('strict', 'too-few-in-sync')
@@ -324,7 +326,7 @@ describe('three brokers', () => {
     await expect(sent).rejects.toThrow()
     const { text, command } = await firstCause('closed', 'refused')
     expect(text).toBe(
-      'The broker refuses shop: User:ANONYMOUS is not authorized to write to closed.',
+      "The broker is rejecting requests from shop: User:ANONYMOUS isn't authorized to write to closed.",
     )
     expect(command).toBe(
       'jackdaw acls --add --allow-principal User:ANONYMOUS --operation write --topic closed',

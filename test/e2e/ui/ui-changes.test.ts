@@ -166,19 +166,19 @@ describe.skipIf(!hasBrowser)(
       await page.getByRole('grid').getByRole('row').nth(4).waitFor()
 
       await button('Delete').click()
-      await dialog.getByLabel('Delete').selectOption('all records, and keep the topic')
+      await dialog.getByLabel('Delete').selectOption('all records, but keep the topic')
       await dialog.getByRole('button', { name: 'Delete 20 records' }).click()
       await dialog.waitFor({ state: 'detached' })
       await page.getByText(/^0 records/).waitFor()
 
       await open('/groups/billing')
       await button('Delete').click()
-      await dialog.getByRole('button', { name: 'Delete the group' }).click()
-      await page.getByText('There is no consumer group yet').waitFor()
+      await dialog.getByRole('button', { name: 'Delete group' }).click()
+      await page.getByText('No consumer groups yet').waitFor()
 
       await open('/topics/orders')
       await button('Delete').click()
-      await dialog.getByRole('button', { name: 'Delete the topic' }).click()
+      await dialog.getByRole('button', { name: 'Delete topic' }).click()
       await page.getByRole('link', { name: 'letters' }).waitFor()
       expect((await session.sh('topics --list')).stdout).not.toContain('orders')
       expect((await session.sh('consumer-groups --list')).stdout).not.toContain('billing')
@@ -195,7 +195,7 @@ describe.skipIf(!hasBrowser)(
       await page.getByRole('link', { name: 'letters' }).waitFor()
       const other = await stranger.newPage()
       await other.goto(origin)
-      await other.getByText('it holds a token').waitFor()
+      await other.getByText('contains the access token').waitFor()
       await stranger.close()
     })
 
@@ -206,11 +206,11 @@ describe.skipIf(!hasBrowser)(
       for (const view of ['Groups', 'Topics', 'Cluster']) {
         await page.getByRole('link', { name: view, exact: view === 'Cluster' }).click()
         await page.getByText('The cluster is stopped.').waitFor()
-        await page.getByText(/Everything below is \d+m?s old/).waitFor()
+        await page.getByText(/The data below is \d+m?s old/).waitFor()
       }
       await page.getByRole('button', { name: 'Start the cluster' }).click()
       await page.getByText('The cluster is stopped.').waitFor({ state: 'detached' })
-      await page.getByText('Broker 1 runs again').waitFor()
+      await page.getByText('Broker 1 is running again').waitFor()
     })
   },
 )

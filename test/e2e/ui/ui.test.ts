@@ -96,9 +96,9 @@ describe.skipIf(!hasBrowser)(
         '/topics/orders/settings': 'How long records are kept',
         '/topics/orders/groups': 'billing',
         '/groups': 'billing',
-        '/groups/billing': 'Nobody reads',
-        '/topics/nothing': 'There is no topic with this name',
-        '/nothing': 'There is no such view',
+        '/groups/billing': 'It has no active members',
+        '/topics/nothing': 'Topic not found',
+        '/nothing': 'Page not found',
       }
       for (const [path, text] of Object.entries(views)) {
         await open(path)
@@ -113,7 +113,7 @@ describe.skipIf(!hasBrowser)(
       await page.keyboard.press('/')
       await page.keyboard.type(longNumber.slice(3, 12))
       await page.getByText('1 record', { exact: true }).waitFor()
-      await rows('Records of letters').nth(1).click()
+      await rows('Records in letters').nth(1).click()
       const record = page.getByRole('complementary', { name: 'Record' })
       await record.getByText(`"id": ${longNumber}`).waitFor()
       expect(page.url()).toContain('filter=')
@@ -129,7 +129,7 @@ describe.skipIf(!hasBrowser)(
       ['a time range before all records', 'from=time:2020-01-01T00:00&until=2020-01-02T00:00', 0],
     ])('the page searches records by %s', async (_, query, count) => {
       await open(`/topics/orders?${query}`)
-      const found = count === 0 ? 'No record fits.' : `${count} records`
+      const found = count === 0 ? 'No matching records.' : `${count} records`
       await page.getByText(found, { exact: true }).waitFor()
     })
 
@@ -152,22 +152,22 @@ describe.skipIf(!hasBrowser)(
       await retryUntil(
         async () => {
           await produce('clicks', ['{"value":"first"}'])
-          return rows('Records of clicks').count()
+          return rows('Records in clicks').count()
         },
         (count) => count > 1,
       )
       const load = session.start(
         `exec producer-perf-test --topic clicks --num-records 40000 --record-size 100 --throughput 10000 --bootstrap-server ${await address()}`,
       )
-      await page.getByText(/4\d,\d{3} records read/).waitFor()
+      await page.getByText(/4\d,\d{3} records scanned/).waitFor()
       expect((await load.finished).code).toBe(0)
       // Only the rows on the screen are in the page.
-      expect(await rows('Records of clicks').count()).toBeLessThan(60)
+      expect(await rows('Records in clicks').count()).toBeLessThan(60)
       // Rows keep their place while a record is open.
-      await rows('Records of clicks').nth(3).click()
+      await rows('Records in clicks').nth(3).click()
       await produce('clicks', ['{"value":"later"}'])
       await page.getByRole('button', { name: 'Show 1 newer record' }).click()
-      await rows('Records of clicks').nth(1).getByText('later').waitFor()
+      await rows('Records in clicks').nth(1).getByText('later').waitFor()
       expect(visitor.faults).toEqual([])
     })
 
@@ -179,11 +179,11 @@ describe.skipIf(!hasBrowser)(
       await page.getByRole('button', { name: 'Kill broker 2' }).click()
       await page.getByRole('dialog').getByRole('button', { name: 'Kill' }).click()
       await page.getByText('Broker 2 is stopped').first().waitFor()
-      await page.getByText(/Broker [13] leads .* in place of broker 2/).waitFor()
+      await page.getByText(/Broker [13] leads .*, taking over from broker 2/).waitFor()
       expect(await leaders(2)).toBe(0)
       expect((await leaders(1)) + (await leaders(3))).toBe(11)
       await page.getByRole('button', { name: 'Start broker 2' }).click()
-      await page.getByText('Broker 2 runs again').waitFor()
+      await page.getByText('Broker 2 is running again').waitFor()
       await page.getByRole('button', { name: 'Kill broker 2' }).waitFor()
     })
 
@@ -198,14 +198,14 @@ describe.skipIf(!hasBrowser)(
       await dialog.getByRole('textbox', { name: 'Value' }).fill('{"made":"here"}')
       await dialog.getByRole('button', { name: 'Produce' }).click()
       await dialog.getByText('at offset 0').waitFor()
-      await dialog.getByRole('button', { name: 'Once more' }).waitFor()
+      await dialog.getByRole('button', { name: 'Produce another' }).waitFor()
       await dialog.getByRole('button', { name: 'Close' }).click()
       await page.reload()
-      await rows('Records of fresh').getByRole('checkbox').check()
-      await page.getByRole('button', { name: 'Send 1 record again' }).click()
-      await dialog.getByLabel('To the topic').fill('letters')
+      await rows('Records in fresh').getByRole('checkbox').check()
+      await page.getByRole('button', { name: 'Resend 1 record' }).click()
+      await dialog.getByLabel('Target topic').fill('letters')
       await dialog.getByRole('button', { name: 'Send' }).click()
-      await dialog.getByText('1 record written to letters').waitFor()
+      await dialog.getByText('1 record sent to letters').waitFor()
       // Submits the form again, as Enter in a field does. The record is not sent twice.
       await page.evaluate('document.querySelector("dialog form").requestSubmit()')
       expect((await session.sh('get-offsets --topic letters')).stdout).toBe('letters:0:3\n')
@@ -216,14 +216,14 @@ describe.skipIf(!hasBrowser)(
       await page.getByRole('button', { name: 'Reset offsets' }).click()
       const dialog = page.getByRole('dialog')
       await dialog
-        .getByText(/reads \d+ records again/)
+        .getByText(/replays \d+ records/)
         .first()
         .waitFor()
       await dialog.getByRole('button', { name: 'Reset' }).click()
       await dialog.waitFor({ state: 'detached' })
       await page.getByText('3,000', { exact: true }).first().waitFor()
       await page.getByRole('button', { name: 'Reset offsets' }).click()
-      await dialog.getByLabel('Go to').selectOption('shift')
+      await dialog.getByLabel('Reset to').selectOption('shift')
       await dialog.getByLabel('Records', { exact: true }).fill('5')
       await dialog.getByText('skips 5 records').first().waitFor()
     })
@@ -273,7 +273,7 @@ describe.skipIf(!hasBrowser)(
         const body = '{"id":1,"action":"kill"}'
         return (await fetch('/call/broker', { method: 'POST', headers, body })).text()
       })
-      expect(answer).toContain('This console is read-only')
+      expect(answer).toContain('The web UI is read-only')
       await other.context().close()
       await end(readOnly, 'SIGINT')
     })

@@ -122,9 +122,9 @@ test('a reset changes the offsets of a group after a preview, but not while the 
   await consumer.close()
   const preview = await previewReset(cluster, request)
   expect(preview).toMatchObject({ refusal: null, problems: [] })
-  expect(preview.rows.some(({ text }) => /^reads [\d,]+ records again$/.test(text))).toBe(true)
+  expect(preview.rows.some(({ text }) => /^replays [\d,]+ records$/.test(text))).toBe(true)
   await resetOffsets(cluster, preview)
-  await expect(resetOffsets(cluster, preview)).rejects.toThrow('have changed since the preview')
+  await expect(resetOffsets(cluster, preview)).rejects.toThrow('changed after the preview')
   const after = await previewReset(cluster, { group: 'billing', target: { to: 'shift', by: 5n } })
   expect(after.rows.map(({ committed, offset }) => [committed, offset])).toEqual([
     [0n, 5n],

@@ -31,13 +31,15 @@ test.each<[string, Partial<RuleRequest>, string[]]>([
   [
     'a prefix that is denied from one address',
     { purpose: 'deny', name: 'shop.*', host: ' 127.0.0.1 ', operation: 'ALL' },
-    ['User:alice from 127.0.0.1 may not do anything with every topic that begins with "shop.".'],
+    [
+      'User:alice from 127.0.0.1 may not perform any operation on any topic with the prefix "shop.".',
+    ],
   ],
-  ['all users and all names', { principal: '*', name: '*' }, ['Users may read every topic.']],
+  ['all users and all names', { principal: '*', name: '*' }, ['All users may read any topic.']],
   [
     'the cluster, which needs no name, and a principal with its type',
     { principal: 'Group:ops', type: 'CLUSTER', name: '', operation: 'ALTER_CONFIGS' },
-    ['Group:ops may change the configuration of the cluster.'],
+    ['Group:ops may alter the configs of the cluster.'],
   ],
   ['no user', { principal: ' ' }, []],
   ['no topic', { name: '' }, []],

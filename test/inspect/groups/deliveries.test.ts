@@ -41,7 +41,7 @@ test('the notes of all brokers are joined, without those of topics that the grou
       { offset: 5n, agoMs: 100, memberId: null },
       { offset: 1n, agoMs: 900 },
     ],
-    missing: [expect.stringContaining('Broker 4 does not answer')],
+    missing: [expect.stringContaining('Broker 4 is unreachable')],
   })
 })
 
@@ -53,7 +53,7 @@ test('the leader knows the position of a share group better than the share state
   ])
   expect(shareProgressOf('g', stored, new Map([[1, new Map()]]))).toMatchObject({
     positions: [{ offset: 10n, lag: 7n }],
-    deliveries: { isKnown: false, missing: [expect.stringContaining('do not tell')] },
+    deliveries: { isKnown: false, missing: [expect.stringContaining("don't report")] },
   })
 })
 

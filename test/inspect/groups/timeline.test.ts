@@ -45,9 +45,9 @@ test('the timeline of a group names its members, and says why partitions moved',
     'audit joined from 10.0.0.5',
     'billing (…bbbb) joined from 10.0.0.5',
     'billing (…aaaa) was removed: no heartbeat for 45s',
-    'the partitions are distributed again: billing (…aaaa) timed out',
-    'the partitions are distributed after 3s: billing (…bbbb) has 2, audit has 1',
-    'the group has no members any more',
+    'rebalance started: billing (…aaaa) timed out',
+    'rebalance completed after 3s: billing (…bbbb) has 2, audit has 1',
+    'the group became empty',
   ])
   expect(timeline[1]).toMatchObject({
     at: 4200,
@@ -67,5 +67,5 @@ test('the time without members does not count as a rebalance', () => {
       assigned: [{ memberId: one, partitions: 2 }],
     }),
   ])
-  expect(timeline[0]!.text).toBe(`the partitions are distributed after 2s: ${one} has 2`)
+  expect(timeline[0]!.text).toBe(`rebalance completed after 2s: ${one} has 2`)
 })

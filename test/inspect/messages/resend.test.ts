@@ -48,7 +48,7 @@ test('resending returns records to the topic in their header, with the same byte
   expect(result).toEqual({
     sent: [{ topic: 'orders', count: 2 }],
     withoutTarget: 1,
-    problems: ['there is no topic no-such-topic'],
+    problems: ['topic no-such-topic does not exist'],
     missing: 1,
     error: null,
     uncertain: 0,
@@ -122,7 +122,7 @@ test('resending reports the records of a partition without a leader', async () =
   const first = await resend({ topic: 'letters', matching: {} })
   expect(first).toMatchObject({
     sent: [{ topic: 'orders', count: 1 }],
-    problems: ['partition 1 has no leader and was not read'],
+    problems: ['partition 1 has no leader and was skipped'],
   })
   scripted.move('letters', 1, 1)
   const second = await resend(first.left!)
@@ -140,7 +140,7 @@ test('a record is produced with headers, and a tombstone without a value', async
   expect(await produce({ value: null })).toEqual({ partition: 0, offset: 1n })
   expect(recordsOf(orders)).toMatchObject([{ timestamp: 7n, headers }, { value: null }])
   await expect(produce({ partition: 1 })).rejects.toThrow('orders has no partition 1')
-  await expect(produce({ topic: 'oders' })).rejects.toThrow('there is no topic oders')
+  await expect(produce({ topic: 'oders' })).rejects.toThrow('topic oders does not exist')
   expect(scripted.topics.has('oders')).toBe(false)
 })
 

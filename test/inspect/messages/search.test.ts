@@ -216,7 +216,7 @@ test('a search reports a partition without a leader', async () => {
   scripted.move('t', 1, -1)
   const { values, result } = await search({ limit: 2 })
   expect(values).toEqual(['v18', 'v16'])
-  expect(notSearched(result.progress)).toEqual(['partition 1 has no leader and was not read'])
+  expect(notSearched(result.progress)).toEqual(['partition 1 has no leader and was skipped'])
 })
 
 test('a live search returns new records until it is stopped, and the offsets where it stopped', async () => {
@@ -264,7 +264,7 @@ test('a search that follows a topic ends when the topic is deleted', async () =>
   const following = search({ from: 'live' })
   await pass(scripted.clock, 1000)
   scripted.topics.delete('t')
-  await expect(following).rejects.toThrow('the topic t was deleted')
+  await expect(following).rejects.toThrow('topic t was deleted')
 })
 
 test('rare matches keep their bytes when the response is released', async () => {
@@ -286,5 +286,5 @@ test('rare matches keep their bytes when the response is released', async () => 
 
 test('a missing topic is reported at once', async () => {
   const { search } = await begin(1)
-  await expect(search({ topic: 'u' })).rejects.toThrow('there is no topic u')
+  await expect(search({ topic: 'u' })).rejects.toThrow('topic u does not exist')
 })

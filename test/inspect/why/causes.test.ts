@@ -86,7 +86,7 @@ const behind = { lag: 60n, committed: 40n, timeLagMs: 100_000 }
 test('a topic and a group that work have no cause', () => {
   expect(causesOf(facts({}))).toEqual([])
   expect(goodNews(facts({}))).toBe(
-    'Nothing is wrong: orders gets records, and billing reads them. 10/s are written.',
+    'No problems found: records are arriving in orders and being consumed by billing. The produce rate is 10/s.',
   )
 })
 
@@ -102,42 +102,42 @@ test.each<[string, Partial<Facts>, string, RegExp, string]>([
     'more required replicas than there are',
     { topics: [topic({}, { inSyncMin: 2 })] },
     'too-few-in-sync',
-    /orders 0 has too few replicas in sync/,
+    /orders 0 has too few in-sync replicas/,
     'configs --alter --entity-type topics --entity-name orders --add-config min.insync.replicas=1',
   ],
   [
     'a group without a coordinator',
     { asked: 'billing', groups: [], silentGroups: ['billing'] },
     'no-coordinator',
-    /Group billing has no coordinator that answers/,
+    /The coordinator of group billing is unavailable/,
     'topics --describe --topic __consumer_offsets',
   ],
   [
     'a group that may not be joined',
     { refusals: [refusal('GROUP_AUTHORIZATION_FAILED', { group: 'orders', topic: '' })] },
     'refused',
-    /User:anna may not join group orders/,
+    /User:anna isn't authorized to join group orders/,
     'acls --add --allow-principal User:anna --operation read --group orders',
   ],
   [
     'two producers with one transactional id',
     { refusals: [refusal('INVALID_PRODUCER_EPOCH')] },
     'refused',
-    /another producer uses the same transactional.id/,
+    /it was fenced by another producer with the same transactional.id/,
     'transactions list',
   ],
   [
     'a member that hangs',
     { groups: [group({ partition: { ...behind, read: 0, trend: 'growing' } })] },
     'fails-on-record',
-    /does not get past offset 40 of orders 0/,
+    /is stuck at offset 40 of orders 0/,
     'consume orders --partition 0 --offset 40 --max-messages 1',
   ],
   [
     'a member that is too slow',
     { groups: [group({ partition: { ...behind, read: 5, written: 50, trend: 'growing' } })] },
     'too-slow',
-    /Group billing: it reads 5.0\/s, but 50\/s are written/,
+    /Group billing is consuming 5.0\/s, but producers are writing 50\/s/,
     'consumer-groups --describe --group billing --watch',
   ],
   [
@@ -150,14 +150,14 @@ test.each<[string, Partial<Facts>, string, RegExp, string]>([
       ],
     },
     'behind',
-    /it catches up: 50\/s read, 5.0\/s written. It needs 1m more/,
+    /Group billing is catching up: 50\/s consumed, 5.0\/s produced. Estimated time remaining: 1m/,
     'consumer-groups --describe --group billing --watch',
   ],
   [
     'a rebalance that waits for a member',
     { groups: [group({ view: { state: 'PreparingRebalance' } })] },
     'rebalances',
-    /Its partitions are being distributed|its partitions are being distributed/,
+    /Group billing is rebalancing/,
     'consumer-groups --history --group billing',
   ],
   [
@@ -175,14 +175,14 @@ test.each<[string, Partial<Facts>, string, RegExp, string]>([
       ],
     },
     'rebalances',
-    /it rebalanced 5 times in the last 1m/,
+    /Group billing rebalanced 5 times in the last 1m/,
     'consumer-groups --history --group billing',
   ],
   [
     'a producer that has stopped',
     { topics: [topic({ writtenAt: now - 300_000 })] },
     'not-written',
-    /the last record is 5m old/,
+    /the newest record is 5m old/,
     'find orders --limit 1',
   ],
   [
@@ -210,7 +210,10 @@ test('without a name, quiet topics and spare members are no cause', () => {
   const spare = group({ members: ['worker-1', 'worker-2'] })
   expect(causesOf(facts({ asked: null, topics: idle, groups: [spare] }))).toEqual([])
   expect(causesOf(facts({ asked: 'billing', groups: [spare] }))).toMatchObject([
-    { kind: 'no-partition', text: expect.stringContaining('worker-2 gets nothing') },
+    {
+      kind: 'no-partition',
+      text: expect.stringContaining('No partitions are assigned to worker-2'),
+    },
   ])
 })
 

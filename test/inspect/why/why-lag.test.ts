@@ -87,29 +87,29 @@ test.each<[string, Given, string[]]>([
   [
     'everything is read',
     { partitions: [[0n, 'a']], members: ['a'], trend: 'drained' },
-    ['It has read everything.'],
+    ['It is caught up.'],
   ],
   [
     'the group has no running member',
     { partitions: [[9n, null]], members: [], trend: 'steady' },
-    ['Nobody reads: no program with this group.id runs.'],
+    ['It has no active members.'],
   ],
   [
     'a rebalance is running',
     { partitions: [[9n, null]], members: ['a'], trend: 'steady' },
-    ['Its partitions are being distributed among its members (rebalance).'],
+    ['It is rebalancing.'],
   ],
   [
     'the only member does not poll',
     { partitions: [[9n, 'a']], members: ['a'], written: 5, trend: 'growing' },
     [
-      'Its members hold their partitions and commit nothing: they hang, or take long for one batch (a).',
+      "Its members own partitions but aren't committing: they are stuck, or slow to process a batch (a).",
     ],
   ],
   [
     'there was no time for a commit yet',
     { partitions: [[9n, 'a']], members: ['a'], written: 5, read: null, trend: 'growing' },
-    ['How fast it reads will be known in a few seconds.'],
+    ['Its consume rate will be available in a few seconds.'],
   ],
   [
     'one member for two partitions is too slow',
@@ -124,16 +124,16 @@ test.each<[string, Given, string[]]>([
       trend: 'growing',
     },
     [
-      'It reads 100/s, but 500/s are written.',
-      'More members would help: 1 member for 2 partitions.',
+      'It is consuming 100/s, but producers are writing 500/s.',
+      'Adding consumers would help: it has 1 member for 2 partitions.',
     ],
   ],
   [
     'retention deletes records faster than the group reads',
     { partitions: [[9n, null]], members: [], trend: 'growing', written: 5, start: 7n },
     [
-      'Nobody reads: no program with this group.id runs.',
-      'Retention has deleted records of orders 0 before they were read.',
+      'It has no active members.',
+      'Retention deleted records from orders 0 before they were consumed.',
     ],
   ],
   [
@@ -150,9 +150,9 @@ test.each<[string, Given, string[]]>([
       drainedInMs: 10_000,
     },
     [
-      'It catches up: 20/s read, 10/s written. It needs 10s more.',
-      '99 % of the lag is in orders 0, which one member reads alone. Records with the same key are in one partition.',
-      '1 member of 3 got no partition.',
+      'It is catching up: 20/s consumed, 10/s produced. Estimated time remaining: 10s.',
+      '99% of the lag is in orders 0, which only one member can consume. Check for a hot key: records with the same key go to the same partition.',
+      'No partitions are assigned to 1 member out of 3.',
     ],
   ],
   [
@@ -164,7 +164,7 @@ test.each<[string, Given, string[]]>([
       read: 63,
       trend: 'growing',
     },
-    ['It catches up: 63/s read, 25/s written. It needs 10s more.'],
+    ['It is catching up: 63/s consumed, 25/s produced. Estimated time remaining: 10s.'],
   ],
   [
     'it has just become slower than its producers',
@@ -177,8 +177,8 @@ test.each<[string, Given, string[]]>([
       drainedInMs: 1000,
     },
     [
-      'It reads 5.0/s, but 25/s are written.',
-      'More members would not help: each partition has one already. More partitions or faster work would.',
+      'It is consuming 5.0/s, but producers are writing 25/s.',
+      "Adding consumers won't help, because every partition already has its own. Add partitions or speed up processing.",
     ],
   ],
   [
@@ -198,8 +198,8 @@ test.each<[string, Given, string[]]>([
       },
     },
     [
-      'It rebalanced 7 times in the last 2m, and read nothing for 40 % of that time: members come and go (worker-5, worker-4, worker-3 and 1 more).',
-      'It catches up: 306/s read, 0/s written.',
+      'It rebalanced 7 times in the last 2m, and was paused for 40% of that time: members keep joining and leaving (worker-5, worker-4, worker-3 and 1 more).',
+      'It is catching up: 306/s consumed, 0/s produced.',
     ],
   ],
 ])('explains the lag if %s', (_, given, expected) => {

@@ -57,7 +57,7 @@ test('a user who unlocks one cluster leaves the others locked', async () => {
 test('the page of an unknown cluster lists the others, and works once it has been added', async () => {
   const { call, known } = begin()
   await expect(call('new/name')).rejects.toThrow('no new')
-  await expect(call('%/name')).rejects.toThrow('not the name of a cluster')
+  await expect(call('%/name')).rejects.toThrow('invalid cluster name')
   expect(await call('new/clusters')).toHaveLength(2)
   known.add('new')
   expect(await call('new/name')).toBe('new')

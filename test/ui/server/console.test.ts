@@ -31,7 +31,7 @@ test.each([
   expect(await call('change')).toEqual(
     typeof after === 'string' ? after : expect.stringMatching(after),
   )
-  expect(await call('toString')).toMatch(/no call toString/)
+  expect(await call('toString')).toMatch(/Unknown API call toString/)
 })
 
 test('a read-only console only runs calls that change nothing', () => {

@@ -70,7 +70,7 @@ async function look(
       `${JSON.stringify(report, null, machine.stdout.isTerminal && !watch ? 2 : 0)}\n`,
     )
   } else if (views.length === 0) {
-    machine.stdout.write(drawn(`no cluster in ${home.root}; "jackdaw start" makes one\n`))
+    machine.stdout.write(drawn(`no cluster in ${home.root}; run "jackdaw start" to create one\n`))
   } else if (graduation?.phase === 'gone') {
     machine.stdout.write(drawn(`${graduationNote(graduation, home)}\n`))
   } else {

@@ -82,6 +82,6 @@ export async function openOther(
 ): Promise<OpenCluster> {
   const machine = silent(withoutStart(given))
   if (!id.startsWith('/')) return openCluster({ machine, host, home }, { cluster: id, readOnly })
-  if (!knownRoots(host, home).includes(id)) throw refused(`there is no local cluster in ${id}`)
+  if (!knownRoots(host, home).includes(id)) throw refused(`no local cluster found in ${id}`)
   return openCluster(contextOf(machine, { home: id }), { home: id, readOnly }, id)
 }

@@ -42,7 +42,9 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
     choices: () => (showsAll ? allClusters(context) : []),
     async open(id) {
       if (showsAll) return openOther(context, id, options)
-      throw refused('with --cluster, --bootstrap-server or --host, the page shows only one cluster')
+      throw refused(
+        'the web UI shows only one cluster when started with --cluster, --bootstrap-server or --host',
+      )
     },
   })
   try {
@@ -67,16 +69,15 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
       startWebServer({ ...serving, port }),
     )
     machine.stdout.write(`${server.url}\n`)
-    if (options.open !== false && (await openBrowser(server.urlForBrowser, machine.env))) {
-      machine.stderr.write('The page opens in your browser. Ctrl-C ends it.\n')
+    if (options.open && (await openBrowser(server.urlForBrowser, machine.env))) {
+      machine.stderr.write('Opening the web UI in your browser. Press Ctrl-C to stop.\n')
     } else {
-      machine.stderr.write('Open this address in a browser on this machine. Ctrl-C ends it.\n')
+      machine.stderr.write('Open this URL in a browser on this machine. Press Ctrl-C to stop.\n')
     }
     const signal = await ended
     server.close()
     return exitCodeOf[signal]
-  } finally {
+  } finally 
     calls.close()
     first.close()
-  }
 }

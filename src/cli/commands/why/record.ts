@@ -23,7 +23,7 @@ export async function whyRecord(
   { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
 ): Promise<number> {
   const found = /^(\d{1,9}):(\d{1,18})$/.exec(place)
-  if (found === null) throw refused(`a record is PARTITION:OFFSET, such as 0:17, not "${place}"`)
+  if (found === null) throw refused(`expected PARTITION:OFFSET, such as 0:17, not "${place}"`)
   const at = { topic, partition: Number(found[1]), offset: BigInt(found[2]!) }
   return withNamedCluster(withoutStart(machine), options, async (cluster) => {
     await cluster.metadata([topic])
@@ -36,7 +36,7 @@ export async function whyRecord(
     const { offset } = orThrow((await listOffsets(cluster, [end], { timeoutMs })).get(end)!)
     if (at.offset >= offset) {
       throw refused(
-        `there is no such record yet: the next one in ${topic} ${at.partition} gets offset ${offset}`,
+        `that record doesn't exist yet: the log end offset of ${topic} ${at.partition} is ${offset}`,
       )
     }
     const time = (await recordTimes(cluster, [at], { timeoutMs })).get(at)

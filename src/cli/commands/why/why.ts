@@ -32,7 +32,7 @@ export async function why(
   if (causes.length === 0) lines.push(colour.green(terminalText(news)))
   if (possible.length > 0) {
     const width = Math.max(...possible.map(({ command }) => command.length))
-    lines.push('', 'What no broker can see:')
+    lines.push('', "Causes that a broker can't detect:")
     for (const { text, command } of possible) {
       lines.push(`   ${colour.cyan(command.padEnd(width))}  ${text}`)
     }

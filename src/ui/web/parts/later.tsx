@@ -13,7 +13,7 @@ export function later<Options extends object>(
       if (view.value !== null) return
       load().then(
         (loaded) => (view.value = loaded),
-        () => (error.value = 'This part of the page cannot be loaded. Load the page again.'),
+        () => (error.value = 'This part of the web UI failed to load. Reload the page.'),
       )
     }, [])
     const View = view.value

@@ -53,8 +53,8 @@ export function Plot({ label, at, stepMs, values, format, height = 160 }: PlotOp
   const known = values.filter((value) => value !== null)
   const summary =
     known.length === 0
-      ? 'no values yet'
-      : `now ${format(known.at(-1)!)}, at most ${format(Math.max(...known))}`
+      ? 'no data yet'
+      : `currently ${format(known.at(-1)!)}, peak ${format(Math.max(...known))}`
   return (
     <figure class="plot" aria-label={`${label}: ${summary}`}>
       <figcaption>

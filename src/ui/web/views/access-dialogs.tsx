@@ -33,7 +33,7 @@ export function AddUser({ users, onClose }: Adding) {
   return (
     <Dialog
       title="Add a user"
-      action={exists ? 'Change the password' : 'Add the user'}
+      action={exists ? 'Change the password' : 'Add user'}
       isDangerous={exists}
       canAct={user !== ''}
       isDone={added !== null}
@@ -50,7 +50,7 @@ export function AddUser({ users, onClose }: Adding) {
       ) : (
         <>
           <TextField label="Name" value={name} onInput={setName} />
-          <Field label="Password" hint="Without one, the user gets a random password.">
+          <Field label="Password" hint="Leave empty to generate a random password.">
             <input
               type="password"
               autocomplete="new-password"
@@ -60,8 +60,8 @@ export function AddUser({ users, onClose }: Adding) {
           </Field>
           <p role="status" class={exists ? 'warning' : ''}>
             {exists
-              ? `${plain(user)} exists. Programs with the old password cannot log in any more.`
-              : 'The user can then log in with SCRAM-SHA-256 and SCRAM-SHA-512.'}
+              ? `${plain(user)} already exists. Clients that use the old password will fail to authenticate.`
+              : 'The user can authenticate with SCRAM-SHA-256 or SCRAM-SHA-512.'}
           </p>
         </>
       )}
@@ -73,14 +73,16 @@ const UserAdded = ({ user, added }: { user: string; added: AddedUser }) => (
   <>
     {added.madePassword !== null && (
       <>
-        <p>{plain(user)} has this password. The page does not show it again.</p>
+        <p>
+          {plain(user)} has the following password. Copy it now, because it won't be shown again.
+        </p>
         <code class="command">{added.madePassword}</code>
       </>
     )}
     {added.lacksListener && (
       <>
-        <p>{plain(user)} can log in once the cluster was started with --secure.</p>
-        <Example lead="This does it:">{'jackdaw stop && jackdaw start --secure'}</Example>
+        <p>{plain(user)} can authenticate once you restart the cluster with --secure.</p>
+        <Example lead="To restart it, run:">{'jackdaw stop && jackdaw start --secure'}</Example>
       </>
     )}
   </>
@@ -98,15 +100,15 @@ export function RemoveUser({
   const own = rules.filter(({ principal }) => principal === `User:${user}`).length
   return (
     <Dialog
-      title={`Remove the user ${plain(user)}`}
-      action="Remove the user"
+      title={`Remove user ${plain(user)}`}
+      action="Remove user"
       isDangerous
       onClose={onClose}
       onAction={() => call('removeUser', { user })}
     >
       <p>
-        {plain(user)} cannot log in any more. Open connections stay open.
-        {own > 0 && ` A new user with this name gets the ${plural(own, 'ACL')} of this one.`}
+        {plain(user)} will no longer be able to authenticate. Existing connections stay open.
+        {own > 0 && ` A new user with the same name would inherit its ${plural(own, 'ACL')}.`}
       </p>
       <OwnLogin />
     </Dialog>
@@ -116,12 +118,12 @@ export function RemoveUser({
 export const RemoveRule = ({ rule, onClose }: { rule: Rule; onClose: () => void }) => (
   <Dialog
     title="Remove an ACL"
-    action="Remove the ACL"
+    action="Remove ACL"
     isDangerous
     onClose={onClose}
     onAction={() => call('removeRule', rule)}
   >
-    <p>This ends at once, also for clients that are connected:</p>
+    <p>This ACL stops applying immediately, even to connected clients:</p>
     <Rules rules={[rule]} />
     <OwnLogin />
   </Dialog>
@@ -130,11 +132,11 @@ export const RemoveRule = ({ rule, onClose }: { rule: Rule; onClose: () => void 
 /** A local cluster is reached through its unix socket, where everything is allowed. */
 const OwnLogin = () =>
   cluster.value!.isLocal ? null : (
-    <p class="quiet">If this console logs in as that user, it is affected, too.</p>
+    <p class="quiet">If the web UI authenticates as that user, it is affected too.</p>
   )
 
 const Rules = ({ rules }: { rules: readonly Rule[] }) => (
-  <ul class="reasons" aria-label="ACLs in words">
+  <ul class="reasons" aria-label="ACL summary">
     {rules.map(ruleText).map((text) => (
       <li key={text}>{plain(text)}</li>
     ))}
@@ -148,7 +150,7 @@ const purposes = {
   deny: 'may not …',
 } as const
 
-const prefixHint = 'shop.* means all names that begin with "shop.", and * all names.'
+const prefixHint = 'shop.* matches every name with the prefix "shop.", and * matches all names.'
 
 export function AddRules({ users, onClose }: Adding) {
   const [request, setRequest] = useState<RuleRequest>({

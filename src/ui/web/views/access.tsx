@@ -23,28 +23,34 @@ const column = <Row,>(title: string, help: string, text: (row: Row) => string): 
 })
 
 const userColumns = [
-  column<UserView>('USER', 'The name with which a client logs in.', ({ name }) => name),
-  column<UserView>('LOGS IN WITH', 'The values for sasl.mechanism.', ({ mechanisms }) =>
+  column<UserView>('USER', 'The name that a client authenticates with.', ({ name }) => name),
+  column<UserView>('MECHANISMS', 'The supported values of sasl.mechanism.', ({ mechanisms }) =>
     mechanisms.join(', '),
   ),
 ]
 
 const ruleColumns: readonly Column<Rule>[] = [
-  column('PRINCIPAL', 'The user. User:* stands for all.', ({ principal }) => principal),
+  column(
+    'PRINCIPAL',
+    'The principal that the ACL applies to. User:* matches all users.',
+    ({ principal }) => principal,
+  ),
   {
-    ...column<Rule>('PERMISSION', 'An ACL that denies wins over those that allow.', (rule) =>
+    ...column<Rule>('PERMISSION', 'Deny ACLs take precedence over allow ACLs.', (rule) =>
       rule.isAllowed ? 'allow' : 'deny',
     ),
     tone: ({ isAllowed }) => (isAllowed ? 'plain' : 'bad'),
   },
-  column('OPERATION', 'What the user does.', ({ operation }) => wordsOf(operation)),
-  column('RESOURCE', 'What the user does it with.', resourceText),
-  column('HOST', 'The address of the client. * stands for all.', ({ host }) => host),
+  column('OPERATION', 'The operation that is allowed or denied.', ({ operation }) =>
+    wordsOf(operation),
+  ),
+  column('RESOURCE', 'The resource that the ACL applies to.', resourceText),
+  column('HOST', "The client's IP address. * matches all hosts.", ({ host }) => host),
 ]
 
 const changeColumn = column<unknown>(
   'CHANGE',
-  'Removes it, after a question.',
+  'Removes the entry after asking for confirmation.',
   () => '__Remove …__',
 )
 
@@ -88,7 +94,7 @@ export function AccessPage() {
   const text = (query.value.get('filter') ?? '').toLowerCase()
   const fits = (shown: string) => shown.toLowerCase().includes(text)
   const names = users.value?.map(({ name }) => name) ?? []
-  const noneFits = <p class="quiet">None has "{plain(text)}" in it.</p>
+  const noneFits = <p class="quiet">No matches for "{plain(text)}".</p>
   return (
     <div class="scrolls">
       <Header title="Users and ACLs">
@@ -106,7 +112,7 @@ export function AccessPage() {
       <div class="tools">
         <FilterField label="Filter users and ACLs" onInput={(filter) => changeQuery({ filter })} />
       </div>
-      <h2>Users with a password</h2>
+      <h2>SCRAM users</h2>
       {users.error !== null && <p class="error">{users.error}</p>}
       {users.value !== undefined && (
         <Table
@@ -118,7 +124,7 @@ export function AccessPage() {
           )}
           keyOf={({ name }) => name}
           rowsMax={8}
-          empty={names.length > 0 ? noneFits : <p class="quiet">The cluster has no user yet.</p>}
+          empty={names.length > 0 ? noneFits : <p class="quiet">No users yet.</p>}
         />
       )}
       <h2>ACLs</h2>
@@ -135,7 +141,7 @@ export function AccessPage() {
           by="PRINCIPAL"
           keyOf={(rule) => JSON.stringify(rule)}
           rowsMax={16}
-          empty={rules.value.length > 0 ? noneFits : <p class="quiet">There is no ACL yet.</p>}
+          empty={rules.value.length > 0 ? noneFits : <p class="quiet">No ACLs yet.</p>}
         />
       )}
       {open?.kind === 'add-user' && <AddUser users={names} onClose={onClose} />}
@@ -152,8 +158,8 @@ const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
 const NoAuthorizer = () => (
   <div class="possible">
-    <p>The cluster has no authorizer, so every client has full access.</p>
-    <Example lead="After this, a client may only do what an ACL allows:">
+    <p>The cluster has no authorizer, so all clients have full access.</p>
+    <Example lead="To enforce ACLs, run:">
       {`jackdaw stop && jackdaw start --override authorizer.class.name=${authorizer}`}
     </Example>
   </div>

@@ -31,13 +31,13 @@ export function ChooseFields({
   const fields = [...new Set([...chosenFields(), ...(found.value ?? [])])]
   return (
     <Dialog
-      title="Fields as columns"
+      title="Show fields as columns"
       action="Show"
       onClose={onClose}
       onAction={async () => chooseFields(topic, chosen.value)}
     >
       {error.value !== null && <p class="error">{error.value}</p>}
-      {found.value?.length === 0 && <p>The records in the list are not JSON objects.</p>}
+      {found.value?.length === 0 && <p>The listed records aren't JSON objects.</p>}
       <div class="choices">
         {fields.map((field) => (
           <label key={field}>

@@ -43,7 +43,7 @@ export function ClusterPage() {
           ['Controller', controllerId === null ? 'none' : `broker ${controllerId}`],
           ['Topics', countText(own.length)],
           ['Partitions', countText(partitions)],
-          ['Written', rateText(perSecond)],
+          ['Produce rate', rateText(perSecond)],
           ...(bootstrap === ''
             ? []
             : [['Bootstrap servers', <Copied text={bootstrap} />] as const]),
@@ -60,11 +60,11 @@ export function ClusterPage() {
       {own.length === 0 && <NoTopic />}
       <div class="columns">
         <section class="happened">
-          <h2>What happened</h2>
+          <h2>Events</h2>
           {events.length === 0 ? (
             <p class="quiet">
-              Nothing yet.
-              {mayChange.value && brokers.length > 1 && ' Kill a broker, and see who takes over.'}
+              No events yet.
+              {mayChange.value && brokers.length > 1 && ' Kill a broker to watch the failover.'}
             </p>
           ) : (
             <ol role="log">
@@ -82,7 +82,7 @@ export function ClusterPage() {
         </section>
       </div>
       <Plot
-        label="Records written"
+        label="Records produced"
         at={at}
         stepMs={stepMs}
         values={written.value}
@@ -114,7 +114,7 @@ function Lagging() {
   if (lagging.length === 0) {
     return (
       <p class="quiet">
-        {groups.value.length === 0 ? 'No consumer group has read anything yet.' : 'No group lags.'}
+        {groups.value.length === 0 ? 'No consumer groups yet.' : 'All groups are caught up.'}
       </p>
     )
   }
@@ -153,7 +153,7 @@ function Drawing({
       </div>
       {leaderless.length > 0 && (
         <section class="leaderless">
-          <h3>Without a leader: nobody can read or write these</h3>
+          <h3>Offline partitions (no leader)</h3>
           <Partitions list={leaderless} isNamed={leaderless.length <= namedMax} />
         </section>
       )}
@@ -165,7 +165,7 @@ const stateTitles = {
   running: 'running',
   paused: 'paused',
   stopped: 'stopped',
-  unreachable: 'does not answer',
+  unreachable: 'unreachable',
 }
 
 function Broker({
@@ -206,7 +206,7 @@ function Broker({
       {places !== null && <Partitions list={led} isNamed={isNamed} />}
       <h3>
         Follows <b>{places === null ? countText(replicas - leads) : countText(copied.length)}</b>
-        {behind > 0 && <span class="warning"> {countText(behind)} not in sync</span>}
+        {behind > 0 && <span class="warning"> {countText(behind)} out of sync</span>}
       </h3>
       {places !== null && <Partitions list={copied} isNamed={isNamed} broker={id} />}
       {broker.canSignal && mayChange.value && <Actions broker={broker} />}
@@ -234,7 +234,7 @@ function Partitions({
             key={name}
             class={broker === undefined ? 'leader' : isBehind ? 'copy behind' : 'copy'}
             data-leader={broker === undefined ? name : undefined}
-            title={isBehind ? `${name}, not in sync` : name}
+            title={isBehind ? `${name}, out of sync` : name}
           >
             {isNamed && (
               <>
@@ -299,21 +299,22 @@ interface ActionText {
 const actions: { readonly [action in Action]: ActionText } = {
   kill: {
     title: 'Kill',
-    hint: 'End the broker at once, as a crash does',
-    question: 'The broker ends at once, as in a crash. "Start" brings it back.',
+    hint: 'Kill the broker to simulate a crash',
+    question: 'The broker exits immediately, as in a crash. Click "Start" to bring it back.',
   },
   stop: {
     title: 'Stop',
-    hint: 'End the broker in an orderly way',
-    question: 'The broker hands over its partitions and ends. "Start" brings it back.',
+    hint: 'Shut down the broker gracefully',
+    question:
+      'The broker transfers leadership of its partitions and shuts down. Click "Start" to bring it back.',
   },
   pause: {
     title: 'Pause',
-    hint: 'Let the broker stand still, as a long garbage collection does',
-    question: 'The broker stands still and answers nobody, until you resume it.',
+    hint: 'Freeze the broker to simulate a long GC pause',
+    question: "The broker freezes and won't respond until you resume it.",
   },
-  resume: { title: 'Resume', hint: 'Let the broker go on' },
-  start: { title: 'Start', hint: 'Start the broker again' },
+  resume: { title: 'Resume', hint: 'Resume the paused broker' },
+  start: { title: 'Start', hint: 'Start the broker' },
 }
 
 function Actions({ broker: { id, state, leads } }: { broker: BrokerView }) {
@@ -360,7 +361,7 @@ function Actions({ broker: { id, state, leads } }: { broker: BrokerView }) {
         >
           <p>
             {actions[asked.value].question}
-            {leads > 0 && ` It leads ${plural(leads, 'partition')} now.`}
+            {leads > 0 && ` It currently leads ${plural(leads, 'partition')}.`}
           </p>
         </Dialog>
       )}

@@ -30,7 +30,10 @@ export function CreateTopic({ onClose }: { onClose: () => void }) {
         />
       </Field>
       <div class="fields">
-        <Field label="Partitions" hint="As many members of a group can read at the same time.">
+        <Field
+          label="Partitions"
+          hint="Limits how many members of a group can consume in parallel."
+        >
           <input
             type="number"
             min={1}
@@ -39,7 +42,7 @@ export function CreateTopic({ onClose }: { onClose: () => void }) {
             onInput={(event) => setPartitions(event.currentTarget.valueAsNumber)}
           />
         </Field>
-        <Field label="Replicas" hint="On how many brokers each partition is.">
+        <Field label="Replicas" hint="How many brokers store each partition.">
           <input
             type="number"
             min={1}

@@ -27,7 +27,7 @@ const recordsMax = 1000
 const topicCell = { TOPIC: ({ topic }: OffsetRange) => <NameLink path="topics" name={topic} /> }
 const tickColumn: Column<GivenUp> = {
   title: '',
-  help: 'Tick records to send or forget only them.',
+  help: 'Select records to send or forget only those.',
   text: () => '',
   value: () => null,
   rank: 0,
@@ -48,7 +48,7 @@ export function DeliveryTables({ group, deliveries }: Shown) {
   const { isKnown, missing, inFlight, acquiredCount, releasedCount } = deliveries
   return (
     <>
-      <h2>In work</h2>
+      <h2>Acquired</h2>
       {missing.map((text) => (
         <p key={text} class={isKnown ? 'problems' : 'quiet'}>
           {text}
@@ -57,7 +57,7 @@ export function DeliveryTables({ group, deliveries }: Shown) {
       {isKnown && (
         <>
           <Table
-            label={`Records that ${plain(group)} works on`}
+            label={`Records acquired by ${plain(group)}`}
             columns={inFlightColumns}
             cells={topicCell}
             rows={inFlight}
@@ -66,7 +66,7 @@ export function DeliveryTables({ group, deliveries }: Shown) {
             rowsMax={8}
             empty={
               acquiredCount + releasedCount === 0 && (
-                <p class="quiet">No member has a record now.</p>
+                <p class="quiet">No records are currently acquired.</p>
               )
             }
           />
@@ -83,7 +83,7 @@ function Rest({ ranges, total }: { ranges: readonly OffsetRange[]; total: number
   if (shown === 0 || shown >= total) return null
   return (
     <p class="quiet">
-      The list has {exactText(shown)} of {plural(total, 'record')}.
+      Showing {exactText(shown)} of {plural(total, 'record')}.
     </p>
   )
 }
@@ -124,7 +124,7 @@ function GivenUpTable({ group, deliveries }: Shown) {
   const Action = dialog?.isSending ? Send : Forget
   return (
     <>
-      <h2>Given up</h2>
+      <h2>Archived</h2>
       {mayChange.value && rows.length > 0 && (
         <div class="tools">
           <button type="button" onClick={() => setDialog({ isSending: true, chosen })}>
@@ -136,7 +136,7 @@ function GivenUpTable({ group, deliveries }: Shown) {
         </div>
       )}
       <Table
-        label={`Records that ${plain(group)} has given up`}
+        label={`Records archived by ${plain(group)}`}
         columns={mayChange.value ? [tickColumn, ...givenUpColumns] : givenUpColumns}
         widths={{ '': 32 }}
         cells={{ ...topicCell, '': tickCell }}
@@ -149,8 +149,8 @@ function GivenUpTable({ group, deliveries }: Shown) {
         empty={
           deliveries.givenUpCount === 0 && (
             <p class="quiet">
-              No record is listed. A group gives up a record that a member rejects, or after{' '}
-              {deliveries.deliveryCountMax} deliveries.
+              No archived records. A record is archived when a consumer rejects it, or after{' '}
+              {deliveries.deliveryCountMax} delivery attempts.
             </p>
           )
         }
@@ -183,8 +183,8 @@ function Send({ chosen: { count, topics, ...choice }, onClose }: ActionOptions) 
       }}
     >
       <Field
-        label="To the topic"
-        hint="Keys, values and headers stay as they are. Records that are sent leave the list."
+        label="Target topic"
+        hint="Keys, values and headers are unchanged. Sent records are removed from this list."
       >
         <input
           list="topics"
@@ -235,7 +235,8 @@ function Forget({ chosen: { count, topics: _, ...choice }, onClose }: ActionOpti
       onAction={() => call('forgetGivenUp', choice)}
     >
       <p>
-        The records stay in their topic, but leave this list. The group does not get them again.
+        The records are removed from this list but stay in their topic. They won't be redelivered to
+        the group.
       </p>
     </Dialog>
   )

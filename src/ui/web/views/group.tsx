@@ -40,7 +40,7 @@ export function GroupPage() {
     return (
       <>
         <Header title={plain(id)} parent={parent} />
-        <Empty title="There is no group with this name.">
+        <Empty title="Group not found.">
           <a href={addressOf(['groups'])}>Show all groups</a>
         </Empty>
       </>
@@ -53,7 +53,7 @@ export function GroupPage() {
   return (
     <div class="scrolls">
       <Header title={plain(id)} parent={parent}>
-        <a href={addressOf(['why', id])}>Why does nothing arrive?</a>
+        <a href={addressOf(['why', id])}>Diagnose</a>
         {mayChange.value && (
           <>
             <button
@@ -78,7 +78,7 @@ export function GroupPage() {
       <Facts
         facts={[
           ['Lag', exactText(lag)],
-          ['Behind', timeText(timeLagMs)],
+          ['Time lag', timeText(timeLagMs)],
           ['Trend', trend ?? '-'],
           ['Members', members],
           ['Type', type || '-'],
@@ -89,7 +89,7 @@ export function GroupPage() {
       />
       {old !== null && <p class="problems">{old}</p>}
       {detail !== null && (
-        <section class="reasons" aria-label="Why the group lags">
+        <section class="reasons" aria-label="Why the group is lagging">
           {whyLag(group, detail).map((reason) => (
             <p key={reason}>{plain(reason)}</p>
           ))}
@@ -101,7 +101,7 @@ export function GroupPage() {
       )}
       <h2>Partitions</h2>
       <SortedTable
-        label={`Partitions that ${plain(id)} reads`}
+        label={`Partitions consumed by ${plain(id)}`}
         columns={type === 'share' ? sharePartitionColumns : groupPartitionColumns}
         cells={cells}
         rows={detail?.partitions ?? []}
@@ -116,7 +116,7 @@ export function GroupPage() {
           )
         }
         rowsMax={12}
-        empty={<p class="quiet">The group has committed no offset.</p>}
+        empty={<p class="quiet">The group has no committed offsets.</p>}
       />
       <h2>Members</h2>
       <Table
@@ -125,7 +125,7 @@ export function GroupPage() {
         rows={detail?.members ?? []}
         keyOf={(member) => member.id}
         rowsMax={8}
-        empty={<p class="quiet">No program reads for this group. It keeps its offsets.</p>}
+        empty={<p class="quiet">The group has no active members. Its offsets are retained.</p>}
       />
       <Rebalances group={id} state={state} members={members} />
       {isDeleting.value && (
@@ -170,7 +170,7 @@ function Rebalances({ group, state, members }: { group: string; state: string; m
       {error.value !== null && <p class="error">{error.value}</p>}
       {missing !== null && <p class="quiet">{plain(missing)}</p>}
       {timeline.value !== null && events.length === 0 && missing === null && (
-        <p class="quiet">Nothing has happened in the group lately.</p>
+        <p class="quiet">No recent events.</p>
       )}
       <ol>
         {events.map(({ at, kind, text, moved }, index) => (

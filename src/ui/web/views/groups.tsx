@@ -25,7 +25,7 @@ export function GroupsPage() {
         groups={found}
         empty={
           text === '' ? (
-            <NoGroup title="There is no consumer group yet." topic="orders" />
+            <NoGroup title="No consumer groups yet." topic="orders" />
           ) : (
             <NoneFits what="group" text={text} />
           )
@@ -38,8 +38,8 @@ export function GroupsPage() {
 export function NoGroup({ title, topic }: { title: string; topic: string }) {
   return (
     <Empty title={title}>
-      <p>A consumer with a group.id makes one.</p>
-      <Example lead="For instance:">{`jackdaw consume ${topic} --group billing`}</Example>
+      <p>A group appears when a consumer with a group.id connects.</p>
+      <Example lead="For example:">{`jackdaw consume ${topic} --group billing`}</Example>
     </Empty>
   )
 }

@@ -33,7 +33,7 @@ export function MessageTools({ partitions }: { partitions: number }) {
   return (
     <div class="tools">
       <fieldset class="segments">
-        <legend>Begin with</legend>
+        <legend>Start from</legend>
         {starts.map((each) => (
           <label key={each}>
             <input
@@ -51,7 +51,7 @@ export function MessageTools({ partitions }: { partitions: number }) {
           <input
             type="datetime-local"
             step="1"
-            aria-label="From this time on"
+            aria-label="Start time"
             value={value}
             onChange={(event) => changeQuery({ from: `time:${event.currentTarget.value}` })}
           />
@@ -71,17 +71,17 @@ export function MessageTools({ partitions }: { partitions: number }) {
           type="number"
           min={0}
           class="short"
-          aria-label="From this offset on"
+          aria-label="Start offset"
           value={value}
           onInput={(event) => changeQuery({ from: `offset:${event.currentTarget.value}` })}
         />
       )}
-      <FilterField label="Find text in records" onInput={(filter) => changeQuery({ filter })} />
+      <FilterField label="Search records" onInput={(filter) => changeQuery({ filter })} />
       <input
         type="search"
         class="short"
-        placeholder="Whole key"
-        aria-label="The whole key"
+        placeholder="Exact key"
+        aria-label="Exact key"
         spellcheck={false}
         value={values.get('key') ?? ''}
         onInput={change('key')}
@@ -89,8 +89,8 @@ export function MessageTools({ partitions }: { partitions: number }) {
       <input
         type="search"
         class="condition"
-        placeholder="Condition, like $.amount>100"
-        aria-label="Condition on the record"
+        placeholder="Filter, e.g. $.amount>100"
+        aria-label="Filter expression"
         title="$.user.name=Ann   $.amount>=100   $.error   header.trace=abc   value~^ERROR"
         spellcheck={false}
         value={values.get('where') ?? ''}

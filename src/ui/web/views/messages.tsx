@@ -31,10 +31,10 @@ const column = (
   more: Partial<Column<MessageRow>> = {},
 ): Column<MessageRow> => ({ title, text, value: () => null, help: '', rank: 0, ...more })
 
-const selection = column('', () => '', { help: 'Records to send again' })
+const selection = column('', () => '', { help: 'Records to resend' })
 /** `fields` are paths such as `$.customer.city`. */
 const columnsWith = (fields: readonly string[]): Column<MessageRow>[] => [
-  column('TIME', timeText, { help: 'When the record was written.' }),
+  column('TIME', timeText, { help: "The record's timestamp." }),
   column('PARTITION', ({ partition }) => String(partition), { isNumber: true, rank: 3 }),
   column('OFFSET', ({ offset }) => offset, { isNumber: true, rank: 2 }),
   column('KEY', ({ key }) => key ?? 'no key'),
@@ -210,14 +210,14 @@ function Records({ topic, partitions }: MessagesOptions) {
               isSending.value = true
             }}
           >
-            Send {plural(selected.value.size, 'record')} again …
+            Resend {plural(selected.value.size, 'record')} …
           </button>
         )}
       </div>
       <div class="split">
         <Table
           key={`${round.value} ${askedText}`}
-          label={`Records of ${topic}`}
+          label={`Records in ${topic}`}
           columns={[...(mayChange.value ? [selection] : []), ...columnsWith(fields)]}
           widths={widthsWith(fields)}
           cells={cells}
@@ -275,9 +275,9 @@ const formats = {
   json: {
     type: 'application/x-ndjson',
     ending: 'jsonl',
-    help: 'One record a line, as jackdaw produce reads them',
+    help: 'One record per line, in the format that jackdaw produce reads',
   },
-  csv: { type: 'text/csv', ending: 'csv', help: 'For a spreadsheet, with the chosen columns' },
+  csv: { type: 'text/csv', ending: 'csv', help: 'For spreadsheets, with the selected columns' },
 } as const
 
 /** Saves the records of the list with all their bytes. */
@@ -343,7 +343,7 @@ function Status({ search, asked }: { search: Search; asked: RowsInput }) {
       {phase === 'ended' && !isLive && search.added > 0 && <Save search={search} asked={asked} />}
       {phase === 'ended' && next !== null && (
         <button type="button" onClick={() => search.resume(next)}>
-          {isLive ? 'Go on from now' : search.added === 0 ? 'Search on' : 'Show more'}
+          {isLive ? 'Resume from now' : search.added === 0 ? 'Continue searching' : 'Show more'}
         </button>
       )}
     </>
@@ -366,7 +366,7 @@ function LiveStatus({ search }: { search: Search }) {
     <span role="status">
       {phase === 'running' ? `Live, ${rateText(Math.round(perSecond))}` : 'Paused'}
       <span class="quiet">
-        {progress !== null && ` · ${plural(progress.tested, 'record')} read`}
+        {progress !== null && ` · ${plural(progress.tested, 'record')} scanned`}
         {skipped > 0 && `, ${countText(skipped)} not shown`}
       </span>
     </span>
@@ -383,7 +383,7 @@ function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
       </span>
       {progress !== null && isFiltered(asked) && (
         <span class="quiet">
-          {` · ${countText(progress.tested)} read, ${Math.floor(progress.share * 100)} %`}
+          {` · ${countText(progress.tested)} scanned, ${Math.floor(progress.share * 100)}%`}
           {progress.reached !== null &&
             phase === 'running' &&
             ` · at ${day(progress.reached)} ${clockTime(progress.reached)}`}
@@ -391,7 +391,7 @@ function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
       )}
       {partitionOfKey !== null && (
         <>
-          <span class="quiet"> · only in partition {partitionOfKey}, where this key belongs </span>
+          <span class="quiet"> · only in partition {partitionOfKey}, which this key maps to </span>
           <button type="button" onClick={() => changeQuery({ anywhere: '1' })}>
             Search all partitions
           </button>
@@ -421,14 +421,14 @@ function Nothing({
   if (asked.from === 'live') {
     return (
       <Empty title="Waiting for new records.">
-        <p>Each record appears here as soon as it is written.</p>
+        <p>Records appear here as they are produced.</p>
       </Empty>
     )
   }
   if (phase !== 'ended') return <Empty title="Searching …" />
   const isWhole = progress === null || notSearched(progress).length === 0
   if (!isFiltered(asked)) {
-    if (!isWhole) return <Empty title="No record can be read." />
+    if (!isWhole) return <Empty title="The records couldn't be read." />
     return (
       <Empty title="This topic is empty.">
         <Example lead="Produce a record here, or from a terminal:">
@@ -438,16 +438,16 @@ function Nothing({
     )
   }
   return (
-    <Empty title="No record fits.">
+    <Empty title="No matching records.">
       <p>
         {result?.why !== 'end'
-          ? 'The search was stopped before the end.'
+          ? 'The search was stopped before it finished.'
           : isWhole
-            ? 'All records in this range were read.'
-            : 'Not all records in this range could be read.'}
+            ? 'All records in this range were searched.'
+            : "Some records in this range couldn't be read."}
       </p>
       <button type="button" onClick={() => changeQuery(noFilter)}>
-        Remove all filters
+        Clear all filters
       </button>
     </Empty>
   )

@@ -82,7 +82,7 @@ export function NewVersion({
       <div class="trial">
         <section>
           <textarea
-            aria-label="The new version"
+            aria-label="New schema version"
             placeholder="Write or paste a schema"
             spellcheck={false}
             value={text}
@@ -124,7 +124,7 @@ export function NewVersion({
             go(addressOf(['schemas', subject], { version: String(version) }))
           }}
         >
-          <p>Producers and consumers of this schema can use the new version at once.</p>
+          <p>Producers and consumers can use the new version immediately.</p>
         </Dialog>
       )}
     </div>
@@ -134,7 +134,8 @@ export function NewVersion({
 function Result({ outcome: { trial, error } }: { outcome: Outcome }) {
   if (trial === undefined) return <p class="error">{plain(error ?? '')}</p>
   const { faults, same, comparison } = trial
-  if (same !== null) return <p>This is version {same}. Change it to make a new one.</p>
+  if (same !== null)
+    return <p>This is identical to version {same}. Edit it to register a new version.</p>
   if (faults.length > 0) {
     return (
       <ul class="verdicts">
@@ -146,6 +147,6 @@ function Result({ outcome: { trial, error } }: { outcome: Outcome }) {
       </ul>
     )
   }
-  const taken = { text: 'the registry would take it', faults: [] }
+  const taken = { text: 'the registry would accept it', faults: [] }
   return <Verdicts verdicts={[taken, ...comparison.verdicts]} />
 }

@@ -42,10 +42,10 @@ export function Produce({
   }
   return (
     <Dialog
-      title={from === null ? 'Produce a record' : 'Produce a record again'}
+      title={from === null ? 'Produce a record' : 'Produce a copy of this record'}
       action="Produce"
       isDone={written.value !== null}
-      again="Once more"
+      again="Produce another"
       isWide
       onClose={onClose}
       onAction={async () => {
@@ -57,7 +57,7 @@ export function Produce({
           headers: headers.value,
         }
         const at = await call<{ partition: number; offset: bigint | null }>('produce', input)
-        written.value = `Written to partition ${at.partition}${at.offset === null ? '' : ` at offset ${at.offset}`}.`
+        written.value = `Produced to partition ${at.partition}${at.offset === null ? '' : ` at offset ${at.offset}`}.`
         return false
       }}
     >
@@ -75,7 +75,7 @@ export function Produce({
           <input
             type="number"
             min={0}
-            placeholder="by the key"
+            placeholder="chosen by key"
             value={partition.value}
             onInput={(event) => (partition.value = event.currentTarget.value)}
           />
@@ -88,13 +88,13 @@ export function Produce({
         {headers.value.map((header, index) => (
           <div class="fields" key={index}>
             <input
-              aria-label="Name of the header"
+              aria-label="Header name"
               placeholder="name"
               value={header.key}
               onInput={(event) => setHeader(index, { ...header, key: event.currentTarget.value })}
             />
             <input
-              aria-label="Value of the header"
+              aria-label="Header value"
               placeholder="value"
               value={header.value?.text ?? ''}
               onInput={(event) =>
@@ -104,11 +104,7 @@ export function Produce({
                 })
               }
             />
-            <button
-              type="button"
-              aria-label="Remove the header"
-              onClick={() => setHeader(index, null)}
-            >
+            <button type="button" aria-label="Remove header" onClick={() => setHeader(index, null)}>
               ×
             </button>
           </div>
@@ -151,7 +147,7 @@ function PartField({
   const written = part.value
   return (
     <div class="part">
-      <Field label={written?.isHex ? `${label}, in hexadecimal digits` : label}>
+      <Field label={written?.isHex ? `${label} (hex)` : label}>
         <textarea
           rows={rows}
           spellcheck={false}

@@ -54,14 +54,14 @@ export function RecordPanel({
             disabled={isCut}
             title={
               isCut
-                ? 'It is too large for a form. Tick it in the list to send it again.'
+                ? 'This record is too large to edit. Select it in the list to resend it.'
                 : undefined
             }
             onClick={() => {
               isProducing.value = true
             }}
           >
-            Produce again …
+            Produce a copy …
           </button>
         )}
         <button type="button" aria-label="Close the record" onClick={onClose}>
@@ -119,10 +119,10 @@ function Passages({ place }: { place: RecordPlace }) {
     <section aria-label="Read by">
       <h3>
         Read by
-        <span class="quiet">{isAsking ? 'asking …' : `as of ${clockTime(at)}`}</span>
+        <span class="quiet">{isAsking ? 'loading …' : `as of ${clockTime(at)}`}</span>
         <span class="segments small">
           <button type="button" disabled={isAsking} onClick={askAgain}>
-            Ask again
+            Refresh
           </button>
         </span>
       </h3>
@@ -198,7 +198,7 @@ function PartSection({
         <span class="quiet">
           {schema !== null && <SchemaLink schema={schema} />}
           {bytesText(part.size)}
-          {part.isCut && ', only the beginning is here'}
+          {part.isCut && ', truncated'}
         </span>
         <span class="segments small">
           {forms.map((each) => (

@@ -12,9 +12,9 @@ import { plain } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
 
 const choices = {
-  topic: 'the topic, with all its records',
-  records: 'all records, and keep the topic',
-  old: 'records that are older than a time',
+  topic: 'the topic and all its records',
+  records: 'all records, but keep the topic',
+  old: 'records older than a given time',
 } as const
 type Choice = keyof typeof choices
 
@@ -57,24 +57,22 @@ export function DeleteFromTopic({
     groups.length === 0
       ? ''
       : groups.length === 1
-        ? ` The group ${groups[0]} has read it.`
-        : ` These groups have read it: ${groups.join(', ')}.`
+        ? ` It is consumed by group ${groups[0]}.`
+        : ` It is consumed by these groups: ${groups.join(', ')}.`
   const effect = isTopic
-    ? `The topic is deleted with ${records === null ? 'its records' : plural(records, 'record')} in ${plural(partitions, 'partition')}.${plain(readers)} Nothing brings it back.`
+    ? `This deletes the topic and ${records === null ? 'its records' : plural(records, 'record')} in ${plural(partitions, 'partition')}.${plain(readers)} This can't be undone.`
     : Number.isNaN(olderThan)
       ? 'Choose a time.'
       : count === null
         ? 'Counting …'
         : count === 0n
-          ? 'There is no such record.'
-          : `${plural(count, 'record')} will be deleted. Groups that have not read them skip them. Nothing brings them back.`
+          ? 'No records match.'
+          : `${plural(count, 'record')} will be deleted. Groups that haven't consumed them will skip them. This can't be undone.`
   return (
     <Dialog
       title={`Delete from ${plain(name)}`}
       action={
-        isTopic
-          ? 'Delete the topic'
-          : `Delete ${count === null ? 'records' : plural(count, 'record')}`
+        isTopic ? 'Delete topic' : `Delete ${count === null ? 'records' : plural(count, 'record')}`
       }
       isDangerous
       canAct={isTopic || (count !== null && count > 0n)}
@@ -117,8 +115,8 @@ export function DeleteGroup({
 }) {
   return (
     <Dialog
-      title={`Delete the group ${plain(id)}`}
-      action="Delete the group"
+      title={`Delete group ${plain(id)}`}
+      action="Delete group"
       isDangerous
       canAct={members === 0}
       onClose={onClose}
@@ -129,13 +127,15 @@ export function DeleteGroup({
     >
       {members > 0 ? (
         <p class="warning">
-          {members === 1 ? 'Its member still reads.' : `Its ${members} members still read.`} Stop
-          the programs first.
+          {members === 1
+            ? 'The group still has an active member.'
+            : `The group still has ${members} active members.`}{' '}
+          Stop its consumers first.
         </p>
       ) : (
         <p>
-          Its offsets{topics.length > 0 && ` in ${plain(topics.join(', '))}`} are deleted. A program
-          that reads with this group.id again begins where its auto.offset.reset says.
+          Its offsets{topics.length > 0 && ` in ${plain(topics.join(', '))}`} will be deleted. A
+          consumer that uses this group.id again starts according to its auto.offset.reset.
         </p>
       )}
     </Dialog>
@@ -162,7 +162,7 @@ export function AddPartitions({
         return call('addPartitions', input)
       }}
     >
-      <Field label="Partitions, with those that exist">
+      <Field label="Total number of partitions">
         <input
           type="number"
           min={partitions + 1}
@@ -173,10 +173,7 @@ export function AddPartitions({
           }}
         />
       </Field>
-      <p>
-        New records of a key may go to another partition than its old ones. A topic cannot lose
-        partitions again.
-      </p>
+      <p>Existing keys may map to a different partition. You can't remove partitions later.</p>
     </Dialog>
   )
 }

@@ -33,11 +33,11 @@ const columns: readonly Column<ResetRow>[] = [
 ]
 
 const targets = {
-  earliest: 'the first record',
-  latest: 'the end: only new records',
+  earliest: 'earliest',
+  latest: 'latest (only new records)',
   time: 'a time',
   offset: 'an offset',
-  shift: 'some records forward or back',
+  shift: 'a relative offset (shift forward or back)',
 } as const
 type Target = keyof typeof targets
 
@@ -87,7 +87,7 @@ export function ResetOffsets({
   const { refusal = null, rows = [], problems = [] } = preview.value ?? {}
   return (
     <Dialog
-      title={`Reset the offsets of ${plain(group)}`}
+      title={`Reset offsets for ${plain(group)}`}
       action="Reset"
       isDangerous
       isWide
@@ -104,7 +104,7 @@ export function ResetOffsets({
       }}
     >
       <div class="fields">
-        <Field label="Go to">
+        <Field label="Reset to">
           <select
             value={target.value}
             onChange={(event) => {
@@ -141,7 +141,7 @@ export function ResetOffsets({
               topic.value = event.currentTarget.value
             }}
           >
-            <option value="">all topics of the group</option>
+            <option value="">all of the group's topics</option>
             {topics.map((name) => (
               <option key={name}>{name}</option>
             ))}
@@ -163,12 +163,12 @@ export function ResetOffsets({
         <p class="error">{error.value}</p>
       ) : (
         <Table
-          label="What changes"
+          label="Preview"
           columns={columns}
           rows={rows}
           keyOf={(row) => `${row.topic} ${row.partition}`}
           rowsMax={10}
-          empty={<p class="quiet">{preview.value === null ? 'Looking …' : 'Nothing to reset.'}</p>}
+          empty={<p class="quiet">{preview.value === null ? 'Loading …' : 'Nothing to reset.'}</p>}
         />
       )}
     </Dialog>

@@ -7,13 +7,22 @@ export const typeTitles: ReadonlyMap<string, string> = new Map([
 ])
 
 const rules: ReadonlyMap<string, string> = new Map([
-  ['NONE', 'every schema is taken'],
-  ['BACKWARD', 'a new version must read the records of the latest one'],
-  ['BACKWARD_TRANSITIVE', 'a new version must read the records of all earlier ones'],
-  ['FORWARD', 'the latest version must read the records of a new one'],
-  ['FORWARD_TRANSITIVE', 'all earlier versions must read the records of a new one'],
-  ['FULL', 'a new version and the latest one must read the records of each other'],
-  ['FULL_TRANSITIVE', 'a new version and all earlier ones must read the records of each other'],
+  ['NONE', "compatibility isn't checked"],
+  ['BACKWARD', 'a new version must be able to read data written with the latest version'],
+  [
+    'BACKWARD_TRANSITIVE',
+    'a new version must be able to read data written with any earlier version',
+  ],
+  ['FORWARD', 'the latest version must be able to read data written with a new version'],
+  [
+    'FORWARD_TRANSITIVE',
+    'all earlier versions must be able to read data written with a new version',
+  ],
+  ['FULL', 'a new version must be backward and forward compatible with the latest version'],
+  [
+    'FULL_TRANSITIVE',
+    'a new version must be backward and forward compatible with all earlier versions',
+  ],
 ])
 
 export function Rule({ level }: { level: string }) {

@@ -24,15 +24,15 @@ const column = (
 
 const columns = [
   column('SUBJECT', ({ subject }) => subject, {
-    help: 'The name of a schema. Most begin with the name of the topic whose records have it.',
+    help: 'The subject that the schema is registered under, usually TOPIC-value or TOPIC-key.',
   }),
   column('TYPE', ({ type }) => typeTitles.get(type) ?? type, { rank: 1 }),
   column('LATEST', ({ versions }) => String(versions.at(-1) ?? ''), {
-    help: 'The number of the latest version.',
+    help: 'The latest version number.',
     isNumber: true,
   }),
   column('COMPATIBILITY', ({ compatibility }) => compatibility, {
-    help: 'Which records a new version must be able to read.',
+    help: 'The compatibility level that new versions must meet.',
     rank: 2,
   }),
 ]
@@ -97,8 +97,8 @@ function Subjects() {
             subjects={found}
             empty={
               text === '' ? (
-                <Empty title="The registry has no schema yet.">
-                  <p>A producer with a schema registers it here.</p>
+                <Empty title="No schemas yet.">
+                  <p>Producers that use a schema register it here automatically.</p>
                 </Empty>
               ) : (
                 <NoneFits what="schema" text={text} />
@@ -156,7 +156,7 @@ function SubjectTable({
 
 function NoRegistry({ reason, onRetry }: { reason: string; onRetry: () => void }) {
   return (
-    <Empty title="No schema can be shown.">
+    <Empty title="The schemas couldn't be loaded.">
       <p>{plain(reason)}.</p>
       <button type="button" onClick={onRetry}>
         Try again
@@ -170,14 +170,14 @@ function NameSubject({ onClose }: { onClose: () => void }) {
   return (
     <Dialog
       title="Add a schema"
-      action="Go on"
+      action="Continue"
       canAct={name.value.trim() !== ''}
       onClose={onClose}
       onAction={async () => go(addressOf(['schemas', name.value.trim(), 'new']))}
     >
       <Field
-        label="Name"
-        hint="Clients look for orders-value if they write values to the topic orders, and for orders-key for its keys."
+        label="Subject"
+        hint="For a topic named orders, clients use the subject orders-value for values and orders-key for keys."
       >
         <input
           value={name.value}
@@ -199,7 +199,7 @@ export function TopicSchemas({ topic }: { topic: string }) {
       subjects={subjects}
       empty={
         <Empty title="This topic has no schema.">
-          <a href={addressOf(['schemas', `${topic}-value`, 'new'])}>Write one for its values</a>
+          <a href={addressOf(['schemas', `${topic}-value`, 'new'])}>Add a value schema</a>
         </Empty>
       }
     />
@@ -236,8 +236,8 @@ function Subject({ subject }: { subject: string }) {
       )}
       {error === null && tab !== 'new' && known !== null && <Versions known={known} />}
       {error === null && subjects?.length === 0 && tab !== 'new' && (
-        <Empty title="There is no schema with this name.">
-          <a href={addressOf(['schemas', subject, 'new'])}>Write its first version</a>
+        <Empty title="Subject not found.">
+          <a href={addressOf(['schemas', subject, 'new'])}>Add its first version</a>
           <a href={addressOf(['schemas'])}>Show all schemas</a>
         </Empty>
       )}

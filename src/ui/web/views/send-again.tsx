@@ -27,7 +27,7 @@ export function SendAgain({
   const last = results.at(-1)
   return (
     <Dialog
-      title={`Send ${plural(chosen.length, 'record')} again`}
+      title={`Resend ${plural(chosen.length, 'record')}`}
       action={last === undefined ? 'Send' : 'Send the rest'}
       isDone={last?.left === null}
       onClose={onClose}
@@ -40,12 +40,12 @@ export function SendAgain({
       }}
     >
       <Field
-        label="To the topic"
-        hint="Keys, values and headers stay as they are. Without a topic, each record goes back to the one that its headers name, as Spring and Kafka Connect write them into dead letters."
+        label="Target topic"
+        hint="Keys, values and headers are unchanged. If you leave the topic empty, each record returns to the original topic named in its dead-letter headers (Spring Kafka or Kafka Connect)."
       >
         <input
           list="topics"
-          placeholder="where it came from"
+          placeholder="original topic"
           value={target}
           disabled={last !== undefined}
           spellcheck={false}
@@ -67,16 +67,18 @@ function Outcome({
 }) {
   const faults = [
     ...problems,
-    ...(withoutTarget > 0 ? [`${plural(withoutTarget, 'record')} without a topic to go to.`] : []),
-    ...(missing > 0 ? [`${plural(missing, 'record')} do not exist any more.`] : []),
-    ...(uncertain > 0 ? [`${countText(uncertain)} may have been written or not.`] : []),
+    ...(withoutTarget > 0
+      ? [`Skipped ${plural(withoutTarget, 'record')} with no target topic.`]
+      : []),
+    ...(missing > 0 ? [`Skipped ${plural(missing, 'record')} that had been deleted.`] : []),
+    ...(uncertain > 0 ? [`${countText(uncertain)} may or may not have been sent.`] : []),
     ...(error === null ? [] : [error]),
   ]
   return (
     <div role="status">
       {sent.map(({ topic, count }) => (
         <p key={topic}>
-          {plural(count, 'record')} written to <a href={addressOf(['topics', topic])}>{topic}</a>.
+          {plural(count, 'record')} sent to <a href={addressOf(['topics', topic])}>{topic}</a>.
         </p>
       ))}
       {faults.map((fault) => (

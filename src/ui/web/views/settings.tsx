@@ -32,8 +32,8 @@ export function Settings({ topic }: { topic: string }) {
           type="search"
           class="filter"
           data-key="/"
-          placeholder="Filter by name or explanation"
-          aria-label="Filter configurations"
+          placeholder="Filter by name or description"
+          aria-label="Filter configs"
           onInput={(event) => (filter.value = event.currentTarget.value)}
         />
       </div>
@@ -46,7 +46,7 @@ export function Settings({ topic }: { topic: string }) {
               <dd class="value">
                 <bdi>{plain(setting.value ?? '–') || '(empty)'}</bdi>
                 <span class="quiet"> {meaningOf(setting)}</span>
-                {setting.isOwn && <span class="quiet"> · set for this topic</span>}
+                {setting.isOwn && <span class="quiet"> · overridden for this topic</span>}
                 {mayChange.value && !setting.isReadOnly && (
                   <button
                     type="button"
@@ -126,7 +126,7 @@ function Change({
             checked={isDefault.value}
             onChange={() => (isDefault.value = !isDefault.value)}
           />
-          Back to the default of the broker
+          Reset to the broker default
         </label>
       )}
     </Dialog>

@@ -41,7 +41,7 @@ export function TopicPage() {
     return (
       <>
         <Header title={plain(name)} parent={parent} />
-        <Empty title="There is no topic with this name.">
+        <Empty title="Topic not found.">
           <a href={addressOf(['topics'])}>Show all topics</a>
         </Empty>
       </>
@@ -53,10 +53,10 @@ export function TopicPage() {
       <Header title={name} parent={parent}>
         <span class="quiet">
           {records === null ? '-' : plural(records, 'record')} ·{' '}
-          <span title="The disk space of all replicas">{bytesText(bytes)} on disk</span> ·{' '}
+          <span title="Size on disk, including all replicas">{bytesText(bytes)} on disk</span> ·{' '}
           {rateText(recordsPerSecond)}
         </span>
-        <a href={addressOf(['why', name])}>Why does nothing arrive?</a>
+        <a href={addressOf(['why', name])}>Diagnose</a>
         {mayChange.value && !topic.isInternal && (
           <button
             type="button"
@@ -89,7 +89,7 @@ export function TopicPage() {
         <GroupTable
           topic={name}
           groups={groups.value.filter((group) => group.topics.includes(name))}
-          empty={<NoGroup title="No group reads this topic." topic={name} />}
+          empty={<NoGroup title="No groups consume this topic." topic={name} />}
         />
       )}
       {tab === 'schemas' && <TopicSchemas topic={name} />}
@@ -124,7 +124,7 @@ function Partitions({ topic }: { topic: TopicView }) {
   return (
     <>
       <Plot
-        label="Records written"
+        label="Records produced"
         at={at}
         stepMs={stepMs}
         values={rates}

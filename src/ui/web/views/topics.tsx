@@ -79,11 +79,11 @@ export function InternalTopics() {
 
 export function NoTopic() {
   return (
-    <Empty title="There is no topic yet.">
+    <Empty title="No topics yet.">
       <p>
         <a href={addressOf(['topics'])}>Create one here.</a>
       </p>
-      <Example lead="Or write a first record from a terminal:">
+      <Example lead="Or produce a record from a terminal:">
         echo hello | jackdaw produce orders --input plain
       </Example>
     </Empty>
@@ -92,7 +92,7 @@ export function NoTopic() {
 
 export function NoneFits({ what, text }: { what: string; text: string }) {
   return (
-    <Empty title={`No ${what} has "${text}" in its name.`}>
+    <Empty title={`No ${what} matches "${text}".`}>
       <button type="button" onClick={() => changeQuery({ filter: null })}>
         Show all {what}s
       </button>

@@ -38,7 +38,7 @@ export function Versions({ known: { subject, versions } }: { known: SubjectView 
           {newestFirst.map((each) => (
             <option key={each} value={each}>
               Version {each}
-              {each === newestFirst[0] && ', the latest'}
+              {each === newestFirst[0] && ' (latest)'}
             </option>
           ))}
         </select>
@@ -67,7 +67,7 @@ function Content({ schema: { type, text, references, comparison } }: { schema: S
     <>
       {references.length > 0 && (
         <p>
-          It needs{' '}
+          References:{' '}
           {references.map(({ name, subject, version }) => (
             <a key={name} href={addressOf(['schemas', subject], { version: String(version) })}>
               <bdi>{plain(name)}</bdi>{' '}
@@ -107,7 +107,7 @@ export const Verdicts = ({ verdicts }: { verdicts: readonly ReaderVerdict[] }) =
 )
 
 export function Changes({ lines }: { lines: readonly string[] }) {
-  if (lines.length === 0) return <p class="quiet">The texts are the same.</p>
+  if (lines.length === 0) return <p class="quiet">The schemas are identical.</p>
   return (
     <pre>
       {lines.map((line, index) => {

@@ -16,21 +16,21 @@ export function WhyPage() {
   const { value: answer, error, at, isAsking, askAgain } = useAnswer<Answer>('why', { asked })
   return (
     <div class="scrolls why">
-      <Header title={`Why does nothing arrive${asked === null ? '' : ` in ${plain(asked)}`}?`}>
+      <Header title={`Why aren't records arriving${asked === null ? '' : ` in ${plain(asked)}`}?`}>
         <span class="quiet" role="status">
-          {isAsking ? 'Looking …' : `As of ${clockTime(at)}`}
+          {isAsking ? 'Checking …' : `As of ${clockTime(at)}`}
         </span>
         <button type="button" disabled={isAsking} onClick={askAgain}>
-          Ask again
+          Refresh
         </button>
       </Header>
       {error !== null && <p class="error">{error}</p>}
       {answer === undefined && isAsking && (
-        <p class="quiet">A group whose speed is not known yet is measured for some seconds.</p>
+        <p class="quiet">Measuring a group's consume rate can take a few seconds.</p>
       )}
       {answer !== undefined && <Causes answer={answer} />}
       {answer !== undefined && asked === null && (
-        <p class="quiet">The view of a topic or a group has a link that asks more closely.</p>
+        <p class="quiet">For a more detailed diagnosis, click "Diagnose" on a topic or group.</p>
       )}
     </div>
   )
@@ -54,7 +54,7 @@ function Causes({ answer: { causes, news, possible } }: { answer: Answer }) {
           )}
         </section>
       ))}
-      {possible.length > 0 && <h2>What no broker can see</h2>}
+      {possible.length > 0 && <h2>Causes that a broker can't detect</h2>}
       {possible.map(({ text, command }) => (
         <section key={text} class="possible">
           <p>{sentence(text)}.</p>

@@ -153,7 +153,7 @@ test('limits report each group that exceeds them, and unknown values exceed them
     'group a has a lag of 11',
     'group a is 30 ms behind',
     'group b: 1 partitions have no leader',
-    'group c: the age of its oldest unread record is not known',
+    'group c: the age of its oldest unconsumed record is unknown',
   ])
   const dead: LagSample = { at: 0, groups: [{ group: 'x', state: 'Dead' }], rows: [] }
   expect(excesses(lagsOf(dead), {})).toEqual(['group x does not exist'])
