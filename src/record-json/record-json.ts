@@ -121,7 +121,7 @@ function parseLine(text: string): unknown {
  */
 function partOf(text: string | undefined, name: string): Uint8Array | null {
   if (text === undefined || text === 'null') return null
-  if (text.startsWith('"')) return Buffer.from(JSON.parse(text) as string)
+  if (text.startsWith('"')) return Buffer.from(parseString(text, name))
   const base64 = base64In(text)
   // If a value spans several lines, a program such as `jq` has formatted the record, so its blanks
   // are removed.
@@ -130,6 +130,13 @@ function partOf(text: string | undefined, name: string): Uint8Array | null {
   // Node ignores invalid characters in base64, which would silently change the record.
   if (bytes.toString('base64') !== base64) throw new Error(`"${name}" is not valid base64`)
   return bytes
+}
+
+/** UTF-8 would replace a lone surrogate with U+FFFD, and so silently change the record. */
+function parseString(json: string, name: string): string {
+  const text = JSON.parse(json) as string
+  if (!/\p{Surrogate}/u.test(text)) return text
+  throw new Error(`"${name}" has half of a surrogate pair, which UTF-8 can't store`)
 }
 
 /** The content of `{"base64": "…"}`. Null for any other JSON. */
@@ -154,7 +161,7 @@ function headersOf(text: string | undefined): Header[] {
     const header = new Map(membersOf(element).map((member) => [member.name, member.text]))
     const key = header.get('key') ?? ''
     if (!key.startsWith('"')) throw new Error('the key of a header must be a string')
-    return { key: JSON.parse(key) as string, value: partOf(header.get('value'), 'value') }
+    return { key: parseString(key, 'key'), value: partOf(header.get('value'), 'value') }
   })
 }
 

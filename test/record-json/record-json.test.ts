@@ -156,3 +156,9 @@ function bytesOf(record: WrittenRecord) {
     headers: record.headers.map(({ key, value }) => ({ key, value: hex(value) })),
   }
 }
+
+test('a string with a lone surrogate is rejected instead of being changed', () => {
+  expect(() => readRecordJson('{"value":"\\ud83d"}')).toThrow(
+    '"value" has half of a surrogate pair',
+  )
+})

@@ -325,12 +325,24 @@ function escapeSize(at: usize): usize {
     case 0x74: // t
       return 2
     case 0x75: // u
-      if (at + 6 > end) return 0
-      for (let i: usize = 2; i < 6; i++) if (hexDigit(load<u8>(at + i)) < 0) return 0
-      return 6
+      return unicodeEscapeSize(at)
     default:
       return 0
   }
+}
+
+/** A surrogate pair counts as one escape. Half of one is left to `readRecordJson` to report. */
+function unicodeEscapeSize(at: usize): usize {
+  if (!isUnicodeEscape(at)) return 0
+  const unit = unitAt(at + 2)
+  if (!isHigh(unit)) return isLow(unit) ? 0 : 6
+  return isUnicodeEscape(at + 6) && isLow(unitAt(at + 8)) ? 12 : 0
+}
+
+function isUnicodeEscape(at: usize): bool {
+  if (at + 6 > end || load<u8>(at) !== backslash || load<u8>(at, 1) !== 0x75) return false
+  for (let i: usize = 2; i < 6; i++) if (hexDigit(load<u8>(at + i)) < 0) return false
+  return true
 }
 
 /** Reads an integer. −1 is the only negative one. */
@@ -377,7 +389,7 @@ function hexDigit(byte: u8): i32 {
 
 /**
  * Replaces the escapes of a valid JSON string in place, and returns the new end. The result is
- * never longer. A single surrogate becomes the replacement character.
+ * never longer.
  */
 function unescaped(start: usize, stop: usize): usize {
   let to = start
@@ -395,18 +407,13 @@ function unescaped(start: usize, stop: usize): usize {
     let codePoint = unitAt(from)
     from += 4
     if (isHigh(codePoint)) {
-      const hasNext = from + 6 <= stop && load<u8>(from) === backslash && load<u8>(from, 1) === 0x75
-      const low = hasNext ? unitAt(from + 2) : 0
-      if (isLow(low)) {
-        codePoint = 0x10000 + ((codePoint - 0xd800) << 10) + (low - 0xdc00)
-        from += 6
-      } else codePoint = replacement
-    } else if (isLow(codePoint)) codePoint = replacement
+      codePoint = 0x10000 + ((codePoint - 0xd800) << 10) + (unitAt(from + 2) - 0xdc00)
+      from += 6
+    }
     to = writeUtf8(to, codePoint)
   }
   return to
 }
-const replacement: i32 = 0xfffd
 
 /** The byte that a character after a backslash stands for. */
 function control(kind: u8): u8 {
