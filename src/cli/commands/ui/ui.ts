@@ -69,7 +69,7 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
       startWebServer({ ...serving, port }),
     )
     machine.stdout.write(`${server.url}\n`)
-    if (options.open && (await openBrowser(server.urlForBrowser, machine.env))) {
+    if (options.open !== false && (await openBrowser(server.urlForBrowser, machine.env))) {
       machine.stderr.write('Opening the web UI in your browser. Press Ctrl-C to stop.\n')
     } else {
       machine.stderr.write('Open this URL in a browser on this machine. Press Ctrl-C to stop.\n')
@@ -77,7 +77,8 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
     const signal = await ended
     server.close()
     return exitCodeOf[signal]
-  } finally 
+  } finally {
     calls.close()
     first.close()
+  }
 }
