@@ -49,7 +49,10 @@ export async function describeConfigs(
     includeSynonyms = false,
     includeDocumentation = false,
     wants = () => true,
+    atBroker = null,
   }: TimeoutOption & {
+    /** The broker to ask about topics. Each broker applies its own defaults to them. */
+    atBroker?: number | null
     /** Only these configurations. */
     names?: readonly string[] | null
     includeSynonyms?: boolean
@@ -66,7 +69,7 @@ export async function describeConfigs(
   const entries = memoizeLast((configs: ResourceResponse['configs']) => entriesOf(configs, wants))
   return byBroker(resources, (some, brokerId) =>
     requestEach(cluster, call, some, async (left, attempt) => {
-      const connection = await connectionFor(cluster, brokerId)
+      const connection = await connectionFor(cluster, brokerId ?? atBroker)
       attempt.begin()
       return inPortions(left, resourcesPerRequest, async (portion) => {
         const response = await connection.call(describeConfigsApi, {
