@@ -11,6 +11,7 @@ import type { Settings } from './configs/settings.ts'
 import type { Faults } from './faults/faults.ts'
 import type { FaultyNet } from './faults/faulty-net.ts'
 import type { FetchSessions } from './fetching/fetch-sessions.ts'
+import type { FetchStarts } from './fetching/fetch-starts.ts'
 import type { GroupCoordinator } from './groups/group-coordinator.ts'
 import type { LineFileOptions } from './groups/line-file.ts'
 import type { Logger } from './logger.ts'
@@ -52,6 +53,7 @@ export interface Broker {
   /** Where the records that share groups give up are noted. Null: only in memory. */
   readonly givenUpFile: LineFileOptions | null
   readonly fetchSessions: FetchSessions
+  readonly fetchStarts: FetchStarts
   readonly faults: Faults
   readonly refusals: Refusals
   /** Null: every client has full access. */

@@ -2,6 +2,7 @@
  * A broker with all its parts: log directories, metadata quorum, replicas, coordinators, listeners.
  * It reaches the machine only through `host`, so that a simulation can run many brokers.
  */
+
 import { dirname } from 'node:path'
 import { assert } from '../base/assert.ts'
 import { type Deferred, deferred } from '../base/deferred.ts'
@@ -33,6 +34,7 @@ import { coordinatorJournal } from './coordinators/journal.ts'
 import { Faults } from './faults/faults.ts'
 import { FaultyNet } from './faults/faulty-net.ts'
 import { FetchSessions } from './fetching/fetch-sessions.ts'
+import { FetchStarts } from './fetching/fetch-starts.ts'
 import { GroupCoordinator } from './groups/group-coordinator.ts'
 import { historyFile } from './groups/history-file.ts'
 import type { Logger } from './logger.ts'
@@ -115,6 +117,7 @@ export class BrokerNode implements Broker {
   readonly fetchSessions: FetchSessions
   readonly faults = new Faults()
   readonly refusals = new Refusals()
+  readonly fetchStarts = new FetchStarts()
   readonly authorizer: ClusterAuthorizer | null
   readonly quotas: ClientQuotas
   readonly network: FaultyNet

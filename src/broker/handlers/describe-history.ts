@@ -22,6 +22,9 @@ export default handler(describeHistory, (broker, { groupId, since, topics }) => 
     events: notes.filter(({ at }) => at >= from).map(eventOf),
     committed: byTopic(groupId === null ? [] : groups.offsets.committed(groupId, from)),
     ends: byTopic(ends),
+    fetchStarts: topics
+      .flatMap(({ name, partitions }) => broker.fetchStarts.list(name, partitions))
+      .map(({ at, ...start }) => ({ ...start, timestamp: BigInt(at) })),
     refusals: groupId === null && topics.length === 0 ? refusals.since(from).map(refusalOf) : [],
   }
 })

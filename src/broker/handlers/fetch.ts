@@ -45,7 +45,9 @@ export default handler(fetch, async (broker, request, call) => {
     replicaId === null ? null : { replicaId, replicaEpoch, isAllowed: mayFollow(call) }
   const plan = broker.fetchSessions.plan(request, { byId: call.apiVersion >= idsSince, follower })
   if (plan.error !== 'NONE') return { errorCode: code(plan.error), sessionId: 0, responses: [] }
+  const receivedAt = clock.now()
   const result = await readPartitions({ broker, request, call, ...plan })
+  if (follower === null) broker.fetchStarts.record(call, result.partitions, receivedAt)
   if (call.disconnected.aborted) broker.fetchSessions.abandon(plan)
   const news = newsIn(call, plan, result)
   const response = responseOf(broker, call, plan, news)

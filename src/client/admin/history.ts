@@ -1,4 +1,5 @@
 /** The history of groups and of log end offsets, which only Jackdaw's brokers keep. */
+import { groupBy } from '../../base/group-by.ts'
 import { describeHistory } from '../../protocol/apis/describe-history.ts'
 import { errorName, KafkaError } from '../../protocol/errors.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
@@ -137,6 +138,25 @@ export async function endOffsetHistories(
     if (result.ok && result.value !== null) histories.set(keyOf(result.value), result.value)
   }
   return histories
+}
+
+export type FetchStart = HistoryResponse['fetchStarts'][number]
+
+/** Where connected consumers started to fetch, from each partition's leader, by `keyOf`. */
+export async function fetchStarts(
+  cluster: Cluster,
+  partitions: readonly TopicPartition[],
+  { timeoutMs }: TimeoutOption,
+): Promise<Map<string, FetchStart[]>> {
+  const call = { callName: 'describeHistory', api: 'DESCRIBE_HISTORY', timeoutMs }
+  const since = BigInt(cluster.settings.host.clock.now())
+  const results = await requestAtLeaders(cluster, call, partitions, async (connection, some) => {
+    const topics = requestTopics(some, ({ partition }) => partition)
+    const response = await sendDescribeHistory(connection, { groupId: null, since, topics })
+    const found = groupBy(response.fetchStarts, keyOf)
+    return new Map(some.map((at) => [at, done(found.get(keyOf(at)) ?? [])]))
+  })
+  return new Map([...results].map(([at, result]) => [keyOf(at), result.ok ? result.value : []]))
 }
 
 /** A client that got an error, or had to wait because of a quota. */

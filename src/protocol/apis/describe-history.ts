@@ -25,12 +25,12 @@ const trails = structs({
  * Jackdaw's own API, with a key that no release of Kafka uses. It returns what a broker remembers
  * of a group that it coordinates (the rebalances and the committed offsets over time), and the past
  * end offsets of the logs that it leads. v1: the partitions that moved; v2: clients that got an
- * error or had to wait.
+ * error or had to wait; v3: where consumers started to fetch.
  */
 export const describeHistory = api({
   key: 30_000,
   name: 'DescribeHistory',
-  versions: [0, 2],
+  versions: [0, 3],
   flexible: 0,
   request: {
     /** Null: only the end offsets of logs are requested. */
@@ -89,6 +89,19 @@ export const describeHistory = api({
         throttledMs: int64,
         firstAt: int64,
         lastAt: int64,
+      }),
+      [],
+    ),
+    /** For each connection and requested partition: its first fetch, and its lowest offset. */
+    fetchStarts: since(
+      3,
+      structs({
+        topic: string,
+        partition: int32,
+        clientId: string,
+        clientHost: string,
+        timestamp: int64,
+        offset: int64,
       }),
       [],
     ),
