@@ -67,6 +67,10 @@ export function heights(
 export const plural = (count: number | bigint, what: string): string =>
   `${exactText(count)} ${what}${Number(count) === 1 ? '' : 's'}`
 
+/** A record count from offsets, which also count transaction markers and compacted records. */
+export const formatRecordsMax = (count: bigint): string =>
+  `${count === 0n ? '' : 'up to '}${plural(count, 'record')}`
+
 /** Decimal units, for transfers: `512 B`, `1.5 kB` */
 export function sizeText(bytes: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB']

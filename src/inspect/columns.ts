@@ -20,7 +20,7 @@ export type Tone = 'plain' | 'good' | 'warning' | 'bad' | 'dim'
 
 export interface Column<Row> {
   readonly title: string
-  /** What the page shows instead of the title. */
+  /** What `top` and the web UI show instead of the title. */
   readonly heading?: string
   /** One sentence for people who do not know Kafka. */
   readonly help: string
@@ -66,7 +66,8 @@ export const topicColumns: readonly Column<TopicView>[] = [
     tone: ({ isInternal }) => (isInternal ? 'dim' : 'plain'),
   }),
   number('RECORDS', ({ records }) => records, {
-    help: 'The number of records in the topic.',
+    heading: 'Records (max)',
+    help: 'An upper bound: it counts offsets, including transaction markers and compacted records.',
     rank: 1,
   }),
   number('SIZE', ({ bytes }) => bytes, {

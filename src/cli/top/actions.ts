@@ -1,6 +1,6 @@
 /** Forms that change the cluster, or go to a place in it. */
 
-import { bytesText, plural } from '../../base/format.ts'
+import { bytesText, formatRecordsMax } from '../../base/format.ts'
 import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
 import { createTopics } from '../../client/admin/topics.ts'
 import { orThrow } from '../../client/result.ts'
@@ -72,12 +72,12 @@ export function emptyForm({ cluster, clock }: Console, topic: string): FormOptio
       if (olderThan === null && time.trim() !== 'all') return [`all, or ${momentForms}`]
       const preview = await previewRecords(cluster, { topic, olderThan })
       seen = { asked: time, preview }
-      return [`${plural(preview.records, 'record')} will be deleted. This can't be undone.`]
+      return [`This deletes ${formatRecordsMax(preview.records)} and can't be undone.`]
     },
     async submit({ time = '' }) {
       if (seen === null || seen.asked !== time) throw refused('Wait for the preview.')
       await removeRecords(cluster, seen.preview)
-      return `Deleted ${plural(seen.preview.records, 'record')} from ${topic}.`
+      return `Deleted ${formatRecordsMax(seen.preview.records)} from ${topic}.`
     },
   }
 }

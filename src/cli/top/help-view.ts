@@ -1,5 +1,6 @@
 import { folded } from './characters.ts'
 import type { Area, Grid } from './grid.ts'
+import { formatHeading } from './list.ts'
 import { Pages } from './pages.ts'
 import type { Console, KeyHelp, View } from './view.ts'
 
@@ -37,7 +38,7 @@ export class HelpView implements View {
     const sections: [string, readonly (readonly [string, string])[]][] = [
       ['Keys in this view', own],
       ['Global keys', everywhere],
-      ['Columns', columns.map((each) => [each.title, each.help] as const)],
+      ['Columns', columns.map((column) => [formatHeading(column), column.help] as const)],
     ]
     const lines = sections
       .filter(([, rows]) => rows.length > 0)

@@ -175,7 +175,7 @@ export class List<Row> {
     for (const { column, x, width } of this.#placed) {
       const isSorted = columns[this.#sortedBy] === column
       const arrow = isDescending({ column, isReversed: this.#isReversed }) ? down : up
-      const title = isSorted ? `${column.title}${arrow}` : column.title
+      const title = formatHeading(column) + (isSorted ? arrow : '')
       const text = column.isNumber && column.line === undefined ? title.padStart(width) : title
       grid.put(x, area.y, text, { isBold: true, tone: 'dim' })
     }
@@ -205,8 +205,8 @@ export class List<Row> {
       const isDrawn = column.line !== undefined || column.share !== undefined
       const texts = isDrawn ? [] : this.visible.map((row) => widthOf(column.text(row)))
       // The sorted column needs one more cell for its arrow.
-      const least = isDrawn ? lineMin : column.title.length
-      const title = column.title.length + (i === this.#sortedBy ? 1 : 0)
+      const least = isDrawn ? lineMin : formatHeading(column).length
+      const title = formatHeading(column).length + (i === this.#sortedBy ? 1 : 0)
       this.#widths[i] = Math.max(this.#widths[i] ?? 0, least, title, ...texts)
     }
     let kept = columns.map((column, i) => ({ column, width: this.#widths[i]! }))
@@ -233,3 +233,8 @@ export class List<Row> {
     })
   }
 }
+
+export const formatHeading = ({
+  title,
+  heading,
+}: Pick<Column<never>, 'title' | 'heading'>): string => heading?.toUpperCase() ?? title

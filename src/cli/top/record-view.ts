@@ -28,6 +28,7 @@ const stepKeys: readonly KeyHelp[] = [
   { keys: 'N', short: 'previous', help: 'show the previous record' },
 ]
 const recordKeys: readonly KeyHelp[] = [
+  { keys: 'e', short: 'expand', help: 'expand or collapse long headers' },
   { keys: 'r', short: 'read by', help: 'show which groups have consumed this record, and when' },
   { keys: 'w', short: 'produce copy', help: 'produce a copy of this record' },
 ]
@@ -40,6 +41,7 @@ export class RecordView implements View {
   #message: MessageView
   #problem: string | null = null
   #passages: readonly string[] = []
+  #isExpanded = false
   #pages = new Pages()
   #drawn: { message: MessageView | null; width: number; lines: readonly Line[] } = nothingDrawn
 
@@ -96,6 +98,9 @@ export class RecordView implements View {
       this.#pages = new Pages()
       this.#passages = []
       void this.#readWhole()
+    } else if (key === 'e') {
+      this.#isExpanded = !this.#isExpanded
+      this.#drawn = nothingDrawn
     } else if (key === 'r') {
       void this.#showPassages()
     } else if (key === 'w') {
@@ -117,7 +122,11 @@ export class RecordView implements View {
       this.#drawn = {
         message: this.#message,
         width,
-        lines: linesOf(this.#message, { problem: this.#problem, passages: this.#passages }, width),
+        lines: linesOf(
+          this.#message,
+          { problem: this.#problem, passages: this.#passages, isExpanded: this.#isExpanded },
+          width,
+        ),
       }
     }
     this.#pages.draw(grid, area, this.#drawn.lines)
@@ -139,7 +148,11 @@ const nameWidth = 11
 
 function linesOf(
   message: MessageView,
-  { problem, passages }: { problem: string | null; passages: readonly string[] },
+  {
+    problem,
+    passages,
+    isExpanded,
+  }: { problem: string | null; passages: readonly string[]; isExpanded: boolean },
   width: number,
 ): Line[] {
   const { topic, partition, offset, timestamp, isAppendTime, key, value, headers } = message
@@ -162,7 +175,8 @@ function linesOf(
     ...fact('Key', key === null ? ['no key'] : part(key)),
     ...headers.flatMap((header, i) => {
       const [first = '', ...others] = part(header.value)
-      return fact(i === 0 ? 'Headers' : '', [`${header.key}: ${first}`, ...others])
+      const lines = fact(i === 0 ? 'Headers' : '', [`${header.key}: ${first}`, ...others])
+      return isExpanded ? lines : collapse(lines)
     }),
     ...fact('Value', [
       value === null ? 'null (a tombstone, which deletes the key)' : kindText(value),
@@ -174,6 +188,16 @@ function linesOf(
       .flatMap((line) => folded(line, width))
       .map((line) => coloured(line, value!.kind === 'json')),
   ]
+}
+
+/** A long header, such as a stack trace, must not push the value off the screen. */
+const headerLinesMax = 3
+
+function collapse(lines: Line[]): Line[] {
+  if (lines.length <= headerLinesMax) return lines
+  const shown = lines.slice(0, headerLinesMax - 1)
+  const text = `${' '.repeat(nameWidth)}${lines.length - shown.length} more lines, press e to expand`
+  return [...shown, [{ text, style: dim }]]
 }
 
 const kinds = { json: 'JSON', text: 'text', binary: 'binary' } as const

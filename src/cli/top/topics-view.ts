@@ -1,4 +1,4 @@
-import { plural } from '../../base/format.ts'
+import { formatRecordsMax } from '../../base/format.ts'
 import { topicColumns } from '../../inspect/columns.ts'
 import { removeTopic } from '../../inspect/removal.ts'
 import type { TopicView } from '../../inspect/types.ts'
@@ -62,7 +62,7 @@ export class TopicsView extends ListView<TopicView> {
   }
 
   #askToDelete({ name, records }: TopicView): void {
-    const lost = records === null ? 'its records' : plural(records, 'record')
+    const lost = records === null ? 'its records' : formatRecordsMax(records)
     this.console.ask(`Permanently delete ${name} and ${lost}?`, async () => {
       await removeTopic(this.console.cluster, name)
       return `Deleted topic ${name}.`

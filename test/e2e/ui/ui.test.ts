@@ -228,6 +228,35 @@ describe.skipIf(!hasBrowser)(
       await dialog.getByText('skips 5 records').first().waitFor()
     })
 
+    test('a header with a stack trace is collapsed, and leaves room for the names', async () => {
+      const name = 'kafka_dlt-exception-stacktrace'
+      const trace = `java.lang.IllegalStateException\n${'\tat com.example.Handler.run\n'.repeat(60)}last frame`
+      await session.sh('topics --create --topic dead --partitions 1')
+      await produce('dead', [JSON.stringify({ value: 'v', headers: { [name]: trace } })])
+      await open('/topics/dead?open=0-0')
+      const row = page.getByRole('complementary', { name: 'Record' }).getByRole('row')
+      expect((await row.getByRole('rowheader', { name }).boundingBox())!.width).toBeGreaterThan(150)
+      expect((await row.boundingBox())!.height).toBeLessThan(80)
+      await row.locator('summary').click()
+      await row.getByText('last frame').waitFor()
+      await page.getByText('up to 1 record').waitFor()
+    })
+
+    test('with many partitions, the overview starts with lag and lists them on request', async () => {
+      await session.sh('topics --create --topic wide --partitions 20 --replication-factor 3')
+      await open('/')
+      const toggle = page.getByLabel('Show partitions')
+      await toggle.waitFor()
+      const headings = await page
+        .getByRole('main')
+        .getByRole('heading', { level: 2 })
+        .allInnerTexts()
+      expect(headings.slice(0, 3)).toEqual(['Groups with the most lag', 'Events', 'Broker 1'])
+      expect(await page.locator('.broker li').count()).toBe(0)
+      await toggle.check()
+      await page.locator('[data-leader="wide 19"]').waitFor()
+    })
+
     test('another site in the same browser can neither read nor change anything', async () => {
       const site = createServer((_, response) => {
         response.setHeader('content-type', 'text/html')

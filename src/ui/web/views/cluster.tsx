@@ -4,7 +4,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { bytesText, countText, plural, rateText, timeText } from '../../../base/format.ts'
 import type { BrokerView } from '../../../inspect/types.ts'
 import type { Place } from '../../api.ts'
-import { addressOf, query } from '../address.ts'
+import { addressOf, changeQuery, query } from '../address.ts'
 import { clockTime, sentence } from '../format.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Facts, Header } from '../parts/parts.tsx'
@@ -16,6 +16,8 @@ import { InternalTopics, NoTopic } from './topics.tsx'
 
 /** With more partitions, each of them is a small square without its name. */
 const namedMax = 60
+/** With more replicas, the brokers list them only on request. */
+const listedReplicasMax = 40
 
 export function ClusterPage() {
   useEffect(() => {
@@ -26,6 +28,9 @@ export function ClusterPage() {
   const own = topics.value.filter(({ isInternal }) => withInternal || !isInternal)
   const names = new Set(own.map(({ name }) => name))
   const shown = places.value?.filter(({ topic }) => names.has(topic)) ?? null
+  const replicaCount = shown?.reduce((sum, { replicas }) => sum + replicas.length, 0) ?? 0
+  const isCrowded = replicaCount > listedReplicasMax
+  const isListed = !isCrowded || query.value.has('partitions')
   const partitions = own.reduce((sum, topic) => sum + topic.partitions, 0)
   const perSecond = own.reduce((sum, topic) => sum + (topic.recordsPerSecond ?? 0), 0)
   const bootstrap = brokers
@@ -35,6 +40,16 @@ export function ClusterPage() {
   return (
     <div class="scrolls">
       <Header title="Cluster">
+        {isCrowded && (
+          <label>
+            <input
+              type="checkbox"
+              checked={isListed}
+              onChange={() => changeQuery({ partitions: isListed ? null : '1' })}
+            />
+            Show partitions
+          </label>
+        )}
         <InternalTopics />
       </Header>
       <Facts
@@ -56,9 +71,12 @@ export function ClusterPage() {
           ))}
         </ul>
       )}
-      <Drawing brokers={brokers} places={shown} />
       {own.length === 0 && <NoTopic />}
       <div class="columns">
+        <section>
+          <h2>Groups with the most lag</h2>
+          <Lagging />
+        </section>
         <section class="happened">
           <h2>Events</h2>
           {events.length === 0 ? (
@@ -76,11 +94,8 @@ export function ClusterPage() {
             </ol>
           )}
         </section>
-        <section>
-          <h2>Groups with the most lag</h2>
-          <Lagging />
-        </section>
       </div>
+      <Drawing brokers={brokers} places={shown} isListed={isListed} />
       <Plot
         label="Records produced"
         at={at}
@@ -136,8 +151,10 @@ function Lagging() {
 function Drawing({
   brokers,
   places,
+  isListed,
 }: {
   brokers: readonly BrokerView[]
+  isListed: boolean
   places: readonly Place[] | null
 }) {
   const box = useRef<HTMLDivElement>(null)
@@ -148,7 +165,7 @@ function Drawing({
     <div ref={box}>
       <div class="brokers">
         {brokers.map((broker) => (
-          <Broker key={broker.id} broker={broker} places={places} most={most} />
+          <Broker key={broker.id} broker={broker} places={places} most={most} isListed={isListed} />
         ))}
       </div>
       {leaderless.length > 0 && (
@@ -172,8 +189,10 @@ function Broker({
   broker,
   places,
   most,
+  isListed,
 }: {
   broker: BrokerView
+  isListed: boolean
   places: readonly Place[] | null
   most: number
 }) {
@@ -203,12 +222,12 @@ function Broker({
       <h3>
         Leads <b>{places === null ? countText(leads) : countText(led.length)}</b>
       </h3>
-      {places !== null && <Partitions list={led} isNamed={isNamed} />}
+      {places !== null && isListed && <Partitions list={led} isNamed={isNamed} />}
       <h3>
         Follows <b>{places === null ? countText(replicas - leads) : countText(copied.length)}</b>
         {behind > 0 && <span class="warning"> {countText(behind)} out of sync</span>}
       </h3>
-      {places !== null && <Partitions list={copied} isNamed={isNamed} broker={id} />}
+      {places !== null && isListed && <Partitions list={copied} isNamed={isNamed} broker={id} />}
       {broker.canSignal && mayChange.value && <Actions broker={broker} />}
     </section>
   )

@@ -149,11 +149,28 @@ function Headers({ headers }: { headers: readonly HeaderView[] }) {
             <bdi>{plain(key)}</bdi>
           </th>
           <td>
-            <bdi>{value === null ? 'null' : plain(textOf(value))}</bdi>
+            <HeaderValue text={value === null ? 'null' : textOf(value)} />
           </td>
         </tr>
       ))}
     </table>
+  )
+}
+
+const headerLengthMax = 160
+const headerPreviewLength = 80
+
+/** A long value, such as a stack trace, is collapsed to its start. */
+function HeaderValue({ text }: { text: string }) {
+  if (text.length <= headerLengthMax) return <bdi>{plain(text)}</bdi>
+  const [preview = ''] = text.trimStart().slice(0, headerPreviewLength).split(/\r?\n/)
+  return (
+    <details>
+      <summary>
+        <bdi>{plain(preview)}</bdi> …
+      </summary>
+      <pre>{plainLines(text)}</pre>
+    </details>
   )
 }
 

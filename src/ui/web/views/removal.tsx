@@ -1,7 +1,8 @@
 /** Dialogs that delete a topic, its records or a group, and one that adds partitions. */
+
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { plural } from '../../../base/format.ts'
+import { formatRecordsMax, plural } from '../../../base/format.ts'
 import type { MorePartitions, RecordsPreview, RecordsRequest } from '../../../inspect/removal.ts'
 import type { GroupView, TopicView } from '../../../inspect/types.ts'
 import { addressOf, go } from '../address.ts'
@@ -60,19 +61,19 @@ export function DeleteFromTopic({
         ? ` It is consumed by group ${groups[0]}.`
         : ` It is consumed by these groups: ${groups.join(', ')}.`
   const effect = isTopic
-    ? `This deletes the topic and ${records === null ? 'its records' : plural(records, 'record')} in ${plural(partitions, 'partition')}.${plain(readers)} This can't be undone.`
+    ? `This deletes the topic and ${records === null ? 'its records' : formatRecordsMax(records)} in ${plural(partitions, 'partition')}.${plain(readers)} This can't be undone.`
     : Number.isNaN(olderThan)
       ? 'Choose a time.'
       : count === null
         ? 'Counting …'
         : count === 0n
           ? 'No records match.'
-          : `${plural(count, 'record')} will be deleted. Groups that haven't consumed them will skip them. This can't be undone.`
+          : `This deletes ${formatRecordsMax(count)}. Groups that haven't consumed them will skip them. This can't be undone.`
   return (
     <Dialog
       title={`Delete from ${plain(name)}`}
       action={
-        isTopic ? 'Delete topic' : `Delete ${count === null ? 'records' : plural(count, 'record')}`
+        isTopic ? 'Delete topic' : `Delete ${count === null ? 'records' : formatRecordsMax(count)}`
       }
       isDangerous
       canAct={isTopic || (count !== null && count > 0n)}

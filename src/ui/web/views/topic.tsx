@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { bytesText, plural, rateText } from '../../../base/format.ts'
+import { bytesText, formatRecordsMax, rateText } from '../../../base/format.ts'
 import { partitionColumns } from '../../../inspect/columns.ts'
 import type { TopicView } from '../../../inspect/types.ts'
 import { addressOf, go, path } from '../address.ts'
@@ -52,7 +52,7 @@ export function TopicPage() {
     <>
       <Header title={name} parent={parent}>
         <span class="quiet">
-          {records === null ? '-' : plural(records, 'record')} ·{' '}
+          {records === null ? '-' : formatRecordsMax(records)} ·{' '}
           <span title="Size on disk, including all replicas">{bytesText(bytes)} on disk</span> ·{' '}
           {rateText(recordsPerSecond)}
         </span>
