@@ -1,4 +1,5 @@
 /** The measurements of one group. */
+
 import { groupBy } from '../base/group-by.ts'
 import type { GroupDescription } from '../client/admin/describe-groups.ts'
 import { type GroupListing, isShareGroup } from '../client/admin/list-groups.ts'
@@ -6,15 +7,20 @@ import { keyOf, type TopicPartition } from '../client/topic-partition.ts'
 import { churnOf, churnWindowMs, eventsBetween, type MemberEvent } from './groups/churn.ts'
 import type { Deliveries } from './groups/deliveries.ts'
 import { offsetOfPosition, type Position } from './groups/positions.ts'
+import { computeLag, type LagHints } from './lag/compute.ts'
+import { type HintRequest, needsGap, needsStart, readLagHints } from './lag/hints.ts'
 import { LagTrend } from './lag/lag-trend.ts'
+import type { LagSource } from './lag/offsets.ts'
 import type { PastPoint } from './lag/past-lag.ts'
-import { oldestUnread, unreadOf } from './lag/sample.ts'
+import { oldestUnread } from './lag/sample.ts'
 import { Flow, Level } from './series.ts'
 import { isSame } from './topic-samples.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from './types.ts'
 
 /** The start and end offset of a partition. Null if unknown. */
 export type LogOffsets = { readonly start: bigint | null; readonly end: bigint | null }
+
+export type LogLookup = (topic: string, partition: number) => LogOffsets
 
 type Partition = TopicPartition & {
   position: Position | null
@@ -40,7 +46,7 @@ export class GroupSamples {
   #events: MemberEvent[] = []
   #at = 0
   readonly #partitions = new Map<string, Partition>()
-  readonly #written = new Flow(windowMs)
+  readonly #hints = new Map<string, LagHints>()
   #trend = new LagTrend()
   /** The number of partitions whose lag is known. */
   #known = 0
@@ -77,20 +83,56 @@ export class GroupSamples {
   }
 
   /**
+   * The partitions to look up before the next `measure`. Each lookup fetches a batch, so partitions
+   * whose committed offset has just moved are left for a later round.
+   */
+  listHintRequests(committed: readonly Position[], logOf: LogLookup): HintRequest[] {
+    if (this.isShareGroup) return []
+    const offsets = new Map(committed.map((position) => [keyOf(position), position.offset]))
+    const owners = new Map(
+      this.description?.members.flatMap((member) =>
+        member.assignment.map((at) => [keyOf(at), member] as const),
+      ),
+    )
+    return [...this.#listPartitions(committed)].flatMap(([key, { topic, partition }]) => {
+      const { start, end } = logOf(topic, partition)
+      const owner = owners.get(key)
+      const request: HintRequest = {
+        group: this.listing.groupId,
+        topic,
+        partition,
+        currentOffset: offsets.get(key) ?? null,
+        logStartOffset: start,
+        logEndOffset: end,
+        consumerId: owner?.memberId ?? null,
+        clientId: owner?.clientId ?? null,
+        host: owner?.host ?? null,
+        ...this.#hints.get(key),
+      }
+      const before = this.#partitions.get(key)
+      const hasMoved = before !== undefined && before.committed !== request.currentOffset
+      return needsStart(request) || (!hasMoved && needsGap(request)) ? [request] : []
+    })
+  }
+
+  setHints(at: TopicPartition, hints: LagHints): void {
+    this.#hints.set(keyOf(at), hints)
+  }
+
+  #listPartitions(committed: readonly Position[]): Map<string, TopicPartition> {
+    const assigned = this.description?.members.flatMap(({ assignment }) => assignment) ?? []
+    return new Map([...committed, ...assigned].map((at) => [keyOf(at), at]))
+  }
+
+  /**
    * Records the committed offsets. Also counts partitions that a member holds without a committed
    * offset.
    */
-  measure(
-    at: number,
-    committed: readonly Position[],
-    logOf: (topic: string, partition: number) => LogOffsets,
-  ): void {
+  measure(at: number, committed: readonly Position[], logOf: LogLookup): void {
     const offsets = new Map(committed.map((each) => [keyOf(each), each]))
-    const assigned = this.description?.members.flatMap(({ assignment }) => assignment) ?? []
-    const all = new Map<string, TopicPartition>(offsets)
-    for (const each of assigned) all.set(keyOf(each), each)
+    const all = this.#listPartitions(committed)
+    for (const key of this.#hints.keys()) if (!all.has(key)) this.#hints.delete(key)
     for (const key of this.#partitions.keys()) if (!all.has(key)) this.#partitions.delete(key)
-    let written = 0
     for (const [key, { topic, partition }] of all) {
       const position = offsets.get(key) ?? null
       const log = logOf(topic, partition)
@@ -109,22 +151,20 @@ export class GroupSamples {
       }
       const offset =
         position === null || position.offset < 0n ? null : offsetNow(known, position, log.end)
-      const writtenNow = growthOf(known.end, log.end)
       known.read.add(at, growthOf(known.committed, offset))
-      known.written.add(at, writtenNow)
-      written += writtenNow
+      known.written.add(at, growthOf(known.end, log.end))
       known.position = position
       known.committed = offset
       known.start = log.start
       known.end = log.end
-      known.unread = unreadOf({
+      known.unread = computeLag({
+        ...this.#hints.get(key),
         currentOffset: offset,
         logStartOffset: log.start,
         logEndOffset: log.end,
       })
       if (known.unread !== null) known.trend.add(at, Number(known.unread))
     }
-    this.#written.add(at, written)
     const lag = this.lag
     this.#lags.set(at, lag === null ? null : Number(lag))
     const known = [...this.#partitions.values()].filter(({ unread }) => unread !== null).length
@@ -140,13 +180,14 @@ export class GroupSamples {
    * Adds the lag and the events from before the first measurement, which the broker has recorded.
    */
   begin(past: readonly PastPoint[], events: readonly MemberEvent[] = []): void {
-    this.#lags.begin(past.map(({ lag }) => (lag === null ? null : Number(lag))))
     this.#events = [...events, ...this.#events]
-    // The past lag counts deleted records, and no partitions without a committed offset.
-    const isComparable = [...this.#partitions.values()].every(
-      ({ committed, start }) => committed !== null && committed >= (start ?? 0n),
+    // The recorded lag is the end offset minus the committed offset. If the lag is measured
+    // differently now, joining the two would show a jump that never happened.
+    const isComparable = [...this.#partitions.values()].every(({ committed, start, unread }) =>
+      committed === null ? !unread : committed >= (start ?? 0n),
     )
     if (!isComparable) return
+    this.#lags.begin(past.map(({ lag }) => (lag === null ? null : Number(lag))))
     // The rates are null where the number of recorded partitions has changed.
     const first = past.findLastIndex(({ consumedPerSecond }) => consumedPerSecond === null)
     this.#trend.begin(
@@ -193,11 +234,20 @@ export class GroupSamples {
       topics: this.#topics,
       lag,
       timeLagMs: lag === 0n ? 0 : this.ages.size === 0 ? null : Math.max(...this.ages.values()),
-      ...this.#trend.pace(this.#written.perSecond),
+      ...this.#trend.pace(
+        this.#sumRates(({ written }) => written.perSecond),
+        this.#sumRates(({ read }) => read.perSecondInJumps),
+      ),
       lags: this.#lags.steps,
     }
     if (this.#view === null || !isSame(this.#view, next)) this.#view = next
     return this.#view
+  }
+
+  /** Null if no partition's rate is known. */
+  #sumRates(getRate: (partition: Partition) => number | null): number | null {
+    const rates = [...this.#partitions.values()].flatMap((partition) => getRate(partition) ?? [])
+    return rates.length === 0 ? null : rates.reduce((sum, rate) => sum + rate)
   }
 
   detail(): GroupDetail {
@@ -226,6 +276,7 @@ export class GroupSamples {
         .sort(([, a], [, b]) => byUnread(a, b))
         .map(([key, { topic, partition, committed, start, end, unread, ...measured }]) => {
           const written = measured.written.perSecond
+          const read = measured.read.perSecondInJumps
           const holder = holders.get(key)?.[0]?.member
           return {
             topic,
@@ -236,8 +287,8 @@ export class GroupSamples {
             lag: unread,
             timeLagMs: unread === 0n ? 0 : (this.ages.get(key) ?? null),
             written,
-            read: measured.read.perSecondInJumps,
-            ...measured.trend.pace(written),
+            read,
+            ...measured.trend.pace(written, read),
             memberId: holder?.memberId ?? null,
             clientId: holder?.clientId ?? null,
             ...(this.isShareGroup && {
@@ -275,3 +326,14 @@ function byUnread(a: Partition, b: Partition): number {
  */
 const growthOf = (before: bigint | null, after: bigint | null): number =>
   before === null || after === null || after < before ? 0 : Number(after - before)
+
+/** Looks up the hints for the requests, and gives them to their groups. */
+export async function updateHints(
+  source: LagSource,
+  groups: ReadonlyMap<string, GroupSamples>,
+  requests: readonly HintRequest[],
+): Promise<void> {
+  for (const [request, hints] of await readLagHints(source, requests)) {
+    groups.get(request.group)?.setHints(request, hints)
+  }
+}

@@ -1,10 +1,12 @@
 /** Deletes topics, groups and records, and adds partitions to a topic. */
+
 import { deleteGroups } from '../client/admin/group-offsets.ts'
 import { deleteRecords } from '../client/admin/offsets.ts'
 import { createPartitions, deleteTopics } from '../client/admin/topics.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { keyOf } from '../client/topic-partition.ts'
+import { countOffsets } from './lag/compute.ts'
 import { readOffsets } from './lag/offsets.ts'
 import { findExistingTopic } from './messages/existing-topic.ts'
 
@@ -16,7 +18,7 @@ export interface RecordsRequest {
 
 export interface RecordsPreview {
   readonly topic: string
-  /** The number of records that will be deleted. */
+  /** An upper bound on the number of records that will be deleted. */
   readonly records: bigint
   /** The partitions that lose records, with the offset of the first one that stays. */
   readonly partitions: readonly { readonly partition: number; readonly offset: bigint }[]
@@ -39,7 +41,7 @@ export async function previewRecords(
     const [start, end] = [starts.get(keyOf(at)) ?? 0n, ends.get(keyOf(at)) ?? 0n]
     const offset = times?.get(keyOf(at)) ?? end
     if (offset <= start) return []
-    records += offset - start
+    records += countOffsets(start, offset)
     return [{ partition: at.partition, offset }]
   })
   return { topic, records, partitions }

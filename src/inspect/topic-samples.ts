@@ -1,13 +1,19 @@
 /** The measurements of one topic. */
+
 import type { TopicMetadata } from '../client/metadata-cache.ts'
+import { countOffsets } from './lag/compute.ts'
 import { Flow } from './series.ts'
 import type { PartitionView, TopicView } from './types.ts'
 
-/** Apache Kafka marks only its own topics. Those of other programs begin with two underscores. */
+/**
+ * Apache Kafka marks only its own topics. Those of other programs start with two underscores,
+ * except for the schema registry's.
+ */
 export const isInternalTopic = ({
   isInternal,
   name,
-}: Pick<TopicMetadata, 'isInternal' | 'name'>): boolean => isInternal || name.startsWith('__')
+}: Pick<TopicMetadata, 'isInternal' | 'name'>): boolean =>
+  isInternal || name.startsWith('__') || name === '_schemas'
 
 export class TopicSamples {
   metadata: TopicMetadata
@@ -81,7 +87,7 @@ export class TopicSamples {
     for (const { partition } of this.metadata.partitions) {
       const [start, end] = [this.starts[partition], this.ends[partition]]
       if (start == null || end == null) return null
-      if (end > start) sum += end - start
+      sum += countOffsets(start, end)
     }
     return sum
   }

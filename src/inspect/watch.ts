@@ -22,11 +22,12 @@ import type { Connection } from '../wire/connection.ts'
 import { Brokers } from './brokers.ts'
 import { buildView } from './build-view.ts'
 import { Events } from './events.ts'
-import { GroupSamples } from './group-samples.ts'
+import { GroupSamples, type LogLookup, updateHints } from './group-samples.ts'
 import { type Position, shareProgressOf } from './groups/positions.ts'
 import { readPast } from './past.ts'
 import { outageOf } from './problems.ts'
 import { earliest, latest, ledBy, readOffsetsOn, requestTimeoutMs } from './read-offsets.ts'
+import { isToolGroup } from './tool-groups.ts'
 import { TopicSamples } from './topic-samples.ts'
 import type {
   ClusterView,
@@ -53,6 +54,8 @@ const partitionsPerRound = 5000
 const groupsPerRound = 50
 /** How often to measure sizes and start offsets, which change slowly. */
 const slowMs = 10_000
+const hintsPerRound = 200
+const hintsTimeoutMs = 1000
 const agesTimeoutMs = 1000
 /** How often to measure the age of a group's unread records. */
 const agesMs = 3000
@@ -83,6 +86,7 @@ export class Watch {
   #focus: Focus = {}
   #nextTopic = 0
   #nextGroup = 0
+  #nextHint = 0
   #failure: KafkaError | null = null
   /** The time of the last round in which a broker has answered. */
   #answeredAt: number
@@ -208,7 +212,7 @@ export class Watch {
     )
     await this.#readDeliveries(ids, { committed, shared })
     await this.#readEnds(ids)
-    this.#measureGroups(committed)
+    await this.#measureGroups(committed)
     await this.#readSizes(ids)
     await this.#readAges()
     if (isFirst) void this.#readPast()
@@ -288,7 +292,8 @@ export class Watch {
   }
 
   async #listGroups(connection: Connection, id: number): Promise<void> {
-    const listed = await sendListGroups(connection, { states: [], types: [] })
+    const all = await sendListGroups(connection, { states: [], types: [] })
+    const listed = all.filter((listing) => !isToolGroup(listing))
     const ids = new Set(listed.map(({ groupId }) => groupId))
     for (const listing of listed) {
       const known = this.#groups.get(listing.groupId)
@@ -425,16 +430,15 @@ export class Watch {
     })
   }
 
-  #measureGroups(committed: Committed): void {
+  async #measureGroups(committed: Committed): Promise<void> {
     const at = this.#clock.now()
+    const logOf: LogLookup = (topic, partition) => {
+      const samples = this.#topics.get(topic)
+      return { start: samples?.starts[partition] ?? null, end: samples?.ends[partition] ?? null }
+    }
+    await this.#readHints(committed, logOf)
     for (const [groupId, offsets] of committed) {
-      this.#groups.get(groupId)?.measure(at, offsets, (topic, partition) => {
-        const samples = this.#topics.get(topic)
-        return {
-          start: samples?.starts[partition] ?? null,
-          end: samples?.ends[partition] ?? null,
-        }
-      })
+      this.#groups.get(groupId)?.measure(at, offsets, logOf)
     }
     const readers = new Map<string, string[]>()
     for (const [groupId, { topics }] of this.#groups) {
@@ -448,6 +452,21 @@ export class Watch {
       const groups = (readers.get(name) ?? none).sort()
       if (groups.join() !== topic.groups.join()) topic.groups = groups
     }
+  }
+
+  async #readHints(committed: Committed, logOf: LogLookup): Promise<void> {
+    const all = [...committed]
+      .flatMap(([id, offsets]) => this.#groups.get(id)?.listHintRequests(offsets, logOf) ?? [])
+      .filter(({ topic, partition }) =>
+        this.#brokers.isAnswering(this.#cluster.leaderOf(topic, partition)?.id ?? -1),
+      )
+    if (all.length === 0) return
+    // Rotate, so that lookups that never succeed can't starve the others.
+    const first = this.#nextHint % all.length
+    const requests = [...all.slice(first), ...all.slice(0, first)].slice(0, hintsPerRound)
+    this.#nextHint = first + requests.length
+    const source = { cluster: this.#cluster, timeoutMs: hintsTimeoutMs }
+    await within(this.#clock, hintsTimeoutMs, updateHints(source, this.#groups, requests))
   }
 
   async #readSizes(ids: readonly number[]): Promise<void> {

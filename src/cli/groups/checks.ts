@@ -75,7 +75,13 @@ export function ensureSensible(
   }
   if (options.has('reset-offsets')) ensureResettable(options, warn)
   refuseTogether(options, 'group', ['all-groups', 'list'])
-  refuseTogether(options, 'topic', ['list', 'describe'])
+  // Kafka's tool can't filter by topic. Jackdaw's own lag reports can.
+  const isOwnReport = options.has('describe') && isOfAnyType(options)
+  refuseTogether(
+    options,
+    'topic',
+    isOwnReport ? ['list', 'members', 'state', 'history'] : ['list', 'describe'],
+  )
   const given = actions.filter((action) => options.has(action))
   // `--since` needs `--describe`, so people add it here, too.
   const isOnlyDescribe = given.every((action) => action === 'describe') && !isLagReport(options)

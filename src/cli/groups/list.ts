@@ -1,4 +1,5 @@
 import { widestOf } from '../../base/widest.ts'
+import { isLeftoverGroup } from '../../inspect/tool-groups.ts'
 import { illegalArgument } from '../errors/exceptions.ts'
 import { javaSplit, left } from '../java/text.ts'
 import { chosenForm } from '../output/form.ts'
@@ -25,9 +26,7 @@ export async function list({ options, admin, machine }: Run): Promise<undefined>
 
 /** Each `console-consumer` without `--group` leaves an empty group. A person gets their number. */
 function foldedList(groups: readonly ListedGroup[]): string {
-  const shown = groups.filter(
-    ({ group, state }) => state !== 'Empty' || !/^console-consumer-\d+$/.test(group),
-  )
+  const shown = groups.filter(({ group, state }) => !isLeftoverGroup(group, state))
   const count = groups.length - shown.length
   const rest = `(${count} empty ${count === 1 ? 'group' : 'groups'} of console-consumer; --state lists all)\n`
   return plainList(shown, { type: false, state: false }) + (count === 0 ? '' : rest)

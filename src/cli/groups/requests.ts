@@ -12,6 +12,7 @@ import { orThrow, type Result } from '../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { knowTopics, type LagSource } from '../../inspect/lag/offsets.ts'
 import type { Committed } from '../../inspect/lag/rows.ts'
+import { isToolGroup } from '../../inspect/tool-groups.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { executionError, javaError, runtimeError } from '../errors/exceptions.ts'
@@ -41,9 +42,18 @@ export type Run = { readonly options: Options; readonly admin: Admin; readonly m
 /** The ids in `--group`, or the ids of all groups. */
 export async function selectGroups({ options, admin }: Run): Promise<readonly string[]> {
   if (!options.has('all-groups')) return options.all('group')
+  if (options.has('any-type')) return listUserGroups(admin)
   if (!isOfAnyType(options)) return (await listConsumerGroups(admin)).map(({ group }) => group)
   const groups = await listInOrder(admin, {}, { isFiltered: false })
   return groups.filter(readsTopics).map(({ groupId }) => groupId)
+}
+
+/** Groups of every type that consume topics, without those that tools have left behind. */
+export async function listUserGroups(admin: Admin): Promise<string[]> {
+  const groups = await listInOrder(admin, {}, { isFiltered: false })
+  return groups
+    .filter((group) => readsTopics(group) && !isToolGroup(group))
+    .map(({ groupId }) => groupId)
 }
 
 export type ListedGroup = { readonly group: string; readonly type: string; readonly state: string }

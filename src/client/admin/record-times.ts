@@ -1,13 +1,16 @@
-/** Reads the timestamps of records by offset, for the age of a group's oldest unread record. */
+/** Finds the first record at or after an offset, to measure a group's lag and time lag. */
+
 import { fetch } from '../../protocol/apis/fetch.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
+import { AbortedTransactions } from '../consumer/aborted-transactions.ts'
 import { fetchRequest, responsesByPartition } from '../consumer/fetch-request.ts'
 import { RecordRun } from '../consumer/record-run.ts'
 import { done, resultOf } from '../result.ts'
 import { partitionKey, type TopicPartition, withoutRepeats } from '../topic-partition.ts'
 import { requestAtLeaders } from './at-leaders.ts'
+import type { IsolationLevel } from './offsets.ts'
 import type { Results } from './request-each.ts'
 import type { TimeoutOption } from './topics.ts'
 
@@ -18,32 +21,54 @@ const partitionBytesFirst = 16 * 1024
 const partitionBytesMax = 1024 * 1024
 const responseBytesMax = 16 * 1024 * 1024
 
+/** Limits the search through a long run of aborted records. */
+const fetchesMax = 64
+
+/** Without a record, `timestamp` is null and `offset` is where the search ended. */
+export type FirstRecord = { readonly offset: bigint; readonly timestamp: bigint | null }
+
 /** The timestamp of the first record at or after each offset; null if there is none. */
-export function recordTimes<P extends RecordPosition>(
+export async function recordTimes<P extends RecordPosition>(
   cluster: Cluster,
   positions: readonly P[],
   { timeoutMs }: TimeoutOption = {},
 ): Promise<Results<P, bigint | null>> {
+  const isolationLevel = 'read_uncommitted'
+  const results = await findFirstRecords(cluster, positions, { timeoutMs, isolationLevel })
+  return new Map(
+    [...results].map(([at, result]) => [at, result.ok ? done(result.value.timestamp) : result]),
+  )
+}
+
+/** The first record at or after each offset that a consumer with this isolation level gets. */
+export function findFirstRecords<P extends RecordPosition>(
+  cluster: Cluster,
+  positions: readonly P[],
+  { timeoutMs, isolationLevel }: TimeoutOption & { readonly isolationLevel: IsolationLevel },
+): Promise<Results<P, FirstRecord>> {
   const call = { callName: 'recordTimes', api: 'FETCH', timeoutMs }
   return requestAtLeaders(cluster, call, positions, async (connection, ofLeader) => {
-    const results: Results<P, bigint | null> = new Map()
+    const results: Results<P, FirstRecord> = new Map()
     // A request may name each partition only once, but several groups can read it.
     for (const some of withoutRepeats(ofLeader)) {
-      for (const each of await timesAt(cluster, connection, some)) results.set(...each)
+      const found = await fetchFirstRecords(cluster, connection, some, isolationLevel)
+      for (const entry of found) results.set(...entry)
     }
     return results
   })
 }
 
-async function timesAt<P extends RecordPosition>(
+async function fetchFirstRecords<P extends RecordPosition>(
   cluster: Cluster,
   connection: Connection,
   positions: readonly P[],
-): Promise<Results<P, bigint | null>> {
-  const results: Results<P, bigint | null> = new Map()
+  isolationLevel: IsolationLevel,
+): Promise<Results<P, FirstRecord>> {
+  const results: Results<P, FirstRecord> = new Map()
   /** The next offset to read for each position without a result. */
   const left = new Map(positions.map((position) => [position, position.offset]))
   let partitionBytes = partitionBytesFirst
+  let emptyFetches = 0
   while (left.size > 0) {
     const partitions = [...left].map(([{ topic, partition }, fetchOffset]) => ({
       topic,
@@ -55,7 +80,7 @@ async function timesAt<P extends RecordPosition>(
       fetchMinBytes: 0,
       fetchMaxBytes: responseBytesMax,
       maxPartitionFetchBytes: partitionBytes,
-      isolationLevel: 'read_uncommitted',
+      isolationLevel,
       clientRack: '',
     })
     const response = await connection.call(fetch, request, { highest })
@@ -64,22 +89,25 @@ async function timesAt<P extends RecordPosition>(
     for (const [position, offset] of left) {
       const ofPartition = responses.get(partitionKey(position.topic, position.partition))
       if (ofPartition === undefined) continue
-      const result = resultOf(ofPartition.errorCode, null, () =>
-        readFirst(position, offset, ofPartition.records ?? new Uint8Array()),
+      const { errorCode, records, abortedTransactions } = ofPartition
+      const isCommitted = isolationLevel === 'read_committed'
+      const aborted = isCommitted ? new AbortedTransactions(abortedTransactions ?? []) : null
+      const result = resultOf(errorCode, null, () =>
+        readFirst({ ...position, offset }, records ?? new Uint8Array(), aborted),
       )
-      if (!result.ok) results.set(position, result)
-      else if (result.value.timestamp !== null) {
-        results.set(position, done(result.value.timestamp))
-      } else if (result.value.nextOffset > offset) {
-        // The response had only control batches, so the next request begins after them.
-        left.set(position, result.value.nextOffset)
+      if (!result.ok || result.value.timestamp !== null) {
+        results.set(position, result)
+        left.delete(position)
+        emptyFetches = 0
+      } else if (result.value.offset > offset) {
+        // The response had nothing for a consumer, so the next request starts after it.
+        left.set(position, result.value.offset)
       } else continue
       hasProgress = true
-      if (results.has(position)) left.delete(position)
     }
     // An empty response means that all remaining positions are at the end of their logs.
-    if (!hasProgress) {
-      for (const position of left.keys()) results.set(position, done(null))
+    if (!hasProgress || ++emptyFetches > fetchesMax) {
+      for (const [at, offset] of left) results.set(at, done({ offset, timestamp: null }))
       break
     }
     partitionBytes = Math.min(partitionBytes * 4, partitionBytesMax)
@@ -87,12 +115,16 @@ async function timesAt<P extends RecordPosition>(
   return results
 }
 
-function readFirst({ topic, partition }: TopicPartition, startOffset: bigint, bytes: Uint8Array) {
+function readFirst(
+  { topic, partition, offset: startOffset }: RecordPosition,
+  bytes: Uint8Array,
+  aborted: AbortedTransactions | null,
+): FirstRecord {
   const run = new RecordRun(
-    { topic, partition, bytes, startOffset, aborted: null, checkCrcs: false },
+    { topic, partition, bytes, startOffset, aborted, checkCrcs: false },
     new RecordCursor(),
   )
   return run.next()
-    ? { timestamp: run.timestamp(), nextOffset: startOffset }
-    : { timestamp: null, nextOffset: run.position }
+    ? { timestamp: run.timestamp(), offset: run.offset() }
+    : { timestamp: null, offset: run.position }
 }

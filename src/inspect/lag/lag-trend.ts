@@ -3,7 +3,7 @@
  * every lag grows between two commits. So this compares the smallest lag of an earlier period with
  * that of a later one.
  */
-import type { Trend } from '../types.ts'
+import { computePace, type Pace } from './compute.ts'
 
 const windowMs = 30_000
 /** Consumers commit twice in this time by default. */
@@ -13,6 +13,11 @@ const spanMinMs = 10_000
  * commit.
  */
 const measuredAfterMs = 1000
+
+/** One commit interval is a third of the time that the rates cover. */
+const noiseShare = 1 / 3
+/** At low rates, a few records more or less change the rate by more than that share. */
+const noiseMinPerSecond = 0.2
 
 type Sample = { readonly at: number; readonly lag: number }
 
@@ -30,8 +35,21 @@ export class LagTrend {
     this.#samples = [...earlier.filter(({ at }) => at < first), ...this.#samples]
   }
 
-  /** `written` is the rate of new records that the group has to read, per second. */
-  pace(written: number | null): { trend: Trend | null; drainedInMs: number | null } {
+  /**
+   * `written` and `read` are the rates that are shown next to the trend. Once both are known, they
+   * decide, so that the trend, the rates and the remaining time agree. The samples then only filter
+   * out the noise in the rates of a group that keeps up.
+   */
+  pace(written: number | null, read: number | null): Pace {
+    const sampled = this.#compareSamples(written)
+    if (sampled.trend === null || written === null || read === null) return sampled
+    const isNoise = Math.abs(read - written) <= Math.max(written * noiseShare, noiseMinPerSecond)
+    if (sampled.trend === 'steady' && isNoise) return sampled
+    const unread = BigInt(this.#samples.at(-1)!.lag)
+    return computePace({ unread, produced: written, consumed: read })
+  }
+
+  #compareSamples(written: number | null): Pace {
     const [first, last] = [this.#samples[0], this.#samples.at(-1)]
     if (first === undefined || last === undefined) return { trend: null, drainedInMs: null }
     if (last.lag === 0) return { trend: 'drained', drainedInMs: 0 }

@@ -1,8 +1,10 @@
 /**
  * Computes lag at evenly spaced times from the recorded changes of the committed and end offsets.
  */
+
 import type { GroupHistory, OffsetHistory, OffsetPoint } from '../../client/admin/history.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import { countOffsets } from './compute.ts'
 
 export type PastPoint = {
   readonly at: number
@@ -46,7 +48,7 @@ function totalAt(
     const current = offsetAt(trail.points, at)
     const end = offsetAt(ends.get(keyOf(trail))?.points ?? [], at)
     if (current === null || end === null) continue
-    total.lag = (total.lag ?? 0n) + (end > current ? end - current : 0n)
+    total.lag = (total.lag ?? 0n) + countOffsets(current, end)
     total.end += end
     total.current += current
     total.partitions++

@@ -1,7 +1,7 @@
 /** The past lag of groups. Only Jackdaw's brokers record the offsets from which it is computed. */
 import { endOffsetHistories, groupHistories } from '../../client/admin/history.ts'
 import { orThrow } from '../../client/result.ts'
-import { keyOf } from '../../client/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { type MemberEvent, memberEvents } from '../groups/churn.ts'
 import type { LagSource } from './offsets.ts'
 import { type PastPoint, pastLag } from './past-lag.ts'
@@ -22,20 +22,24 @@ type PastOptions = {
   readonly pointsMax: number
   /** Those of the groups that are share groups. */
   readonly shareGroupIds: readonly string[]
+  readonly includes?: (at: TopicPartition) => boolean
 }
 
 /** Throws UNSUPPORTED_VERSION if the coordinator is not a broker of Jackdaw. */
 export async function readPastOfGroups(
   { cluster, timeoutMs }: LagSource,
   groupIds: readonly string[],
-  { from, to, pointsMax, shareGroupIds }: PastOptions,
+  { from, to, pointsMax, shareGroupIds, includes = () => true }: PastOptions,
 ): Promise<PastOfGroup[]> {
   const histories = await groupHistories(cluster, groupIds, {
     since: from,
     timeoutMs,
     shareGroupIds,
   })
-  const known = [...histories].map(([group, result]) => ({ group, ...orThrow(result) }))
+  const known = [...histories].map(([group, result]) => {
+    const { events, committed } = orThrow(result)
+    return { group, events, committed: committed.filter(includes) }
+  })
   const partitions = new Map(
     known.flatMap(({ committed }) => committed).map((trail) => [keyOf(trail), trail]),
   )

@@ -4,7 +4,8 @@
  */
 import { keyOf } from '../../client/topic-partition.ts'
 import type { Trend } from '../types.ts'
-import { type LagRow, type LagSample, unreadOf } from './sample.ts'
+import { computeLag, computePace, type Rates } from './compute.ts'
+import type { LagRow, LagSample } from './sample.ts'
 
 export type RatedRow = LagRow & {
   /** The lag as docs/concepts/lag.md defines it. Null for a partition without a leader. */
@@ -38,17 +39,10 @@ function byLag(a: RatedRow, b: RatedRow): number {
 }
 
 function rateRow(row: LagRow, before: LagRow | undefined, seconds: number): RatedRow {
-  const unread = unreadOf(row)
+  const unread = computeLag(row)
   const produced = perSecond(before?.logEndOffset, row.logEndOffset, seconds)
   const consumed = perSecond(before?.currentOffset, row.currentOffset, seconds)
-  const trend = trendOf({ unread, produced, consumed })
-  const drainedInMs =
-    trend === 'drained'
-      ? 0
-      : trend === 'draining'
-        ? (Number(unread) / (consumed! - produced!)) * 1000
-        : null
-  const rates = { unread, produced, consumed, trend, drainedInMs }
+  const rates = { unread, produced, consumed, ...computePace({ unread, produced, consumed }) }
   return { ...row, ...rates, isEndangered: isEndangered(row, rates) }
 }
 
@@ -60,18 +54,6 @@ function perSecond(
   if (before === undefined || before === null || after === null) return null
   // An offset goes back when a group is reset or a log is truncated. That counts as a rate of 0.
   return Math.max(0, Number(after - before)) / seconds
-}
-
-type Rates = Pick<RatedRow, 'unread' | 'produced' | 'consumed'>
-
-/** If the two rates differ by no more than this share, the lag counts as steady. */
-const steadyShare = 0.01
-
-export function trendOf({ unread, produced, consumed }: Rates): Trend | null {
-  if (unread === 0n) return 'drained'
-  if (unread === null || produced === null || consumed === null) return null
-  if (Math.abs(consumed - produced) <= steadyShare * produced) return 'steady'
-  return consumed > produced ? 'draining' : 'growing'
 }
 
 type Pace = Rates & Pick<RatedRow, 'trend'>

@@ -1,17 +1,22 @@
 /** The lag of groups at one moment. docs/concepts/lag.md has the definitions. */
+
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import type { GroupDescription } from '../../client/admin/describe-groups.ts'
 import { recordTimes } from '../../client/admin/record-times.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { Deliveries } from '../groups/deliveries.ts'
+import { computeLag, type LagHints } from './compute.ts'
+import { readLagHints } from './hints.ts'
 import { failureOf, type LagSource, readOffsets } from './offsets.ts'
 import { keepsAll, type Retention, readRetentions } from './retention.ts'
 import { type GroupMembers, type OffsetRow, readRows, withShareProgress } from './rows.ts'
 
-export type LagRow = OffsetRow &
+/** Its `lag` is Kafka's. `computeLag` gives Jackdaw's. */
+export type MeasuredRow = OffsetRow & LagHints & { readonly logStartOffset: bigint | null }
+
+export type LagRow = MeasuredRow &
   Retention & {
-    readonly logStartOffset: bigint | null
     /**
      * The end of the log for a consumer with `isolation.level=read_committed`. An open transaction
      * holds it back.
@@ -44,26 +49,64 @@ type SampleOptions = {
    * retention of each topic. Both are null or unlimited without it.
    */
   readonly isComplete?: boolean
+  readonly includes?: PartitionFilter
+}
+
+type PartitionFilter = (at: TopicPartition) => boolean
+
+/** The rows of each group, with everything that `computeLag` needs. */
+export async function measureRows<G extends GroupMembers>(
+  source: LagSource,
+  groups: readonly G[],
+  includes: PartitionFilter = () => true,
+): Promise<Map<G, MeasuredRow[]>> {
+  const read = [...(await readRows(source, groups))]
+  const led = read.flatMap(([, rows]) => rows.filter((row) => includes(row) && hasLeader(row)))
+  const starts = await readOffsets(source, distinct(led), 'earliest')
+  const measured = read.map(([group, rows]) => ({
+    group,
+    rows: rows
+      .filter(includes)
+      .map((row) => ({ ...row, logStartOffset: starts.get(keyOf(row)) ?? null })),
+  }))
+  // A share group's position is a count, not an offset to look at.
+  const committing = measured.flatMap(({ group, rows }) => (group.share === undefined ? rows : []))
+  const hints = await readLagHints(source, committing)
+  return new Map(
+    measured.map(({ group, rows }) => [group, rows.map((row) => ({ ...row, ...hints.get(row) }))]),
+  )
+}
+
+const hasLeader = ({ logEndOffset }: OffsetRow): boolean => logEndOffset !== null
+
+/** Those of the groups that have a committed offset or an assignment in one of the partitions. */
+export async function findConsumingGroups(
+  source: LagSource,
+  groupIds: readonly string[],
+  includes: PartitionFilter,
+): Promise<string[]> {
+  const groups = await withShareProgress(source, await describeSampledGroups(source, groupIds))
+  const rows = await readRows(source, groups)
+  return groups.filter((group) => rows.get(group)!.some(includes)).map(({ group }) => group)
 }
 
 export async function takeLagSample(
   source: LagSource,
   groupIds: readonly string[],
-  { clock, isComplete = true }: SampleOptions,
+  { clock, isComplete = true, includes }: SampleOptions,
 ): Promise<LagSample> {
   const groups = await withShareProgress(source, await describeSampledGroups(source, groupIds))
-  const rows = [...(await readRows(source, groups)).values()].flat()
-  const known = rows.filter(({ logEndOffset }) => logEndOffset !== null)
+  const rows = [...(await measureRows(source, groups, includes)).values()].flat()
+  const known = rows.filter(hasLeader)
   const partitions = distinct(known)
-  const [starts, stable, retentions] = await Promise.all([
-    readOffsets(source, partitions, 'earliest'),
+  const [stable, retentions] = await Promise.all([
     isComplete
       ? readOffsets(source, partitions, 'latest', { isolationLevel: 'read_committed' })
       : new Map<string, bigint>(),
     isComplete ? readRetentions(source, partitions) : new Map<string, Retention>(),
   ])
   const at = clock.now()
-  const times = await findOldestUnread(source, known, { starts, groups })
+  const times = await findOldestUnread(source, known, groups)
   return {
     at,
     groups: groups.map(({ group, state, type, share }) => ({
@@ -73,13 +116,11 @@ export async function takeLagSample(
       deliveries: share?.deliveries,
     })),
     rows: rows.map((row) => {
-      const logStartOffset = starts.get(keyOf(row)) ?? null
-      const unread = unreadOf({ ...row, logStartOffset })
+      const unread = computeLag(row)
       const time = times.get(row) ?? null
       const age = time === null ? null : Math.max(0, at - time)
       return {
         ...row,
-        logStartOffset,
         lastStableOffset: stable.get(keyOf(row)) ?? null,
         timeLagMs: unread === 0n ? 0 : age,
         ...(retentions.get(keyOf(row)) ?? keepsAll),
@@ -121,19 +162,6 @@ async function describeSampledGroups(
 const membersOf = ({ members }: GroupDescription): GroupMembers['members'] =>
   members.map(({ memberId: consumerId, ...member }) => ({ ...member, consumerId }))
 
-type Ends = Pick<LagRow, 'currentOffset' | 'logEndOffset' | 'logStartOffset'>
-
-/**
- * The number of records between the committed offset and the end of the log. Without a committed
- * offset all records count. Null for a partition without a leader.
- */
-export function unreadOf({ currentOffset, logEndOffset, logStartOffset }: Ends): bigint | null {
-  if (logEndOffset === null) return null
-  const start = logStartOffset ?? 0n
-  const from = currentOffset === null || currentOffset < start ? start : currentOffset
-  return logEndOffset > from ? logEndOffset - from : 0n
-}
-
 /** A share group may still work on a record that is before its position. */
 export const oldestUnread = (
   oldest: bigint | undefined,
@@ -151,8 +179,8 @@ function distinct(partitions: readonly TopicPartition[]): TopicPartition[] {
 
 async function findOldestUnread(
   { cluster, timeoutMs }: LagSource,
-  rows: readonly OffsetRow[],
-  { starts, groups }: { starts: ReadonlyMap<string, bigint>; groups: readonly GroupMembers[] },
+  rows: readonly MeasuredRow[],
+  groups: readonly GroupMembers[],
 ): Promise<Map<OffsetRow, number>> {
   const oldest = new Map(
     groups.map(({ group, share }) => [
@@ -164,12 +192,11 @@ async function findOldestUnread(
   const places = new Map<string, { topic: string; partition: number; offset: bigint }>()
   const placeOf = new Map<OffsetRow, string>()
   for (const row of rows) {
-    const logStartOffset = starts.get(keyOf(row)) ?? null
-    const unread = unreadOf({ ...row, logStartOffset })
+    const unread = computeLag(row)
     if (unread === null || unread === 0n) continue
     const { topic, partition } = row
     const told = oldest.get(row.group)!.get(keyOf(row))
-    const offset = oldestUnread(told, logStartOffset, row.logEndOffset! - unread)
+    const offset = oldestUnread(told, row.logStartOffset, row.logEndOffset! - unread)
     const key = `${keyOf(row)}@${offset}`
     places.set(key, { topic, partition, offset })
     placeOf.set(row, key)

@@ -1,4 +1,5 @@
-import { type LagSample, unreadOf } from './sample.ts'
+import { computeLag } from './compute.ts'
+import type { LagSample } from './sample.ts'
 
 export type GroupLag = LagSample['groups'][number] & {
   readonly lag: bigint
@@ -17,7 +18,7 @@ export function lagsOf({ groups, rows }: LagSample): GroupLag[] {
   for (const row of rows) byGroup.get(row.group)!.push(row)
   return groups.map((sampled) => {
     const own = byGroup.get(sampled.group)!
-    const lags = own.map(unreadOf)
+    const lags = own.map(computeLag)
     const lag = lags.reduce<bigint>((sum, each) => sum + (each ?? 0n), 0n)
     const times = own.flatMap(({ timeLagMs }) => (timeLagMs === null ? [] : [timeLagMs]))
     return {

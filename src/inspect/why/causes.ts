@@ -379,8 +379,8 @@ const isDistributing = ({ state }: GroupView) =>
  */
 function skippedBy({ detail, readsSince }: GroupFacts, all: Facts): GroupPartitionView[] {
   return detail.partitions.filter((at) => {
-    const { memberId, committed, lag, written } = at
-    if (memberId === null || committed !== null || lag === null || lag === 0n) return false
+    const { memberId, committed, start, end, written } = at
+    if (memberId === null || committed !== null || (end ?? 0n) <= (start ?? 0n)) return false
     const time = writtenAt(all, at)
     if (readsSince === null || time === null) return (written ?? 0) === 0
     return time < readsSince + firstFetchMs

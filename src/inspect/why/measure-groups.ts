@@ -16,7 +16,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, partitionKey, type TopicPartition } from '../../client/topic-partition.ts'
 import { pause } from '../../host/clock.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { GroupSamples, type LogOffsets } from '../group-samples.ts'
+import { GroupSamples, type LogOffsets, updateHints } from '../group-samples.ts'
 import { memberEvents } from '../groups/churn.ts'
 import { type Position, readShareProgress } from '../groups/positions.ts'
 import { offsetAt } from '../lag/past-lag.ts'
@@ -75,7 +75,11 @@ export async function measureGroups(
     )
     const logOf = (name: string, partition: number) =>
       logs.get(partitionKey(name, partition)) ?? { start: null, end: null }
+    const requests = [...samples].flatMap(([id, group]) =>
+      group.listHintRequests(committed.get(id)!, logOf),
+    )
     if (round === 0) await replayHistories(cluster, { samples, histories, logOf, timeoutMs })
+    await updateHints({ cluster, timeoutMs }, samples, requests)
     const at = clock.now()
     for (const [id, group] of samples) group.measure(at, committed.get(id)!, logOf)
     if ([...samples.values()].every(isKnown) || clock.monotonic() >= deadline) break

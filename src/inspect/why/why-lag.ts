@@ -86,7 +86,7 @@ function deliveryReasons(deliveries: Deliveries): LagReason[] {
 
 function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   const { members, partitions, churn } = detail
-  const { lag } = group
+  const { lag, trend, drainedInMs } = group
   const isShared = group.type === 'share'
   const only = (kind: LagReason['kind'], text: string) => [{ kind, text }]
   if (partitions.length === 0 && members.length === 0) {
@@ -99,7 +99,6 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   const written = sumOf(partitions, (each) => each.written)
   const read = sumOf(partitions, (each) => each.read)
   const isReadKnown = partitions.some((each) => each.read !== null)
-  const { trend, drainedInMs } = presentPace(group, isReadKnown ? { written, read } : null)
   if (churn !== null) add('churn', churnText(churn))
   if (trend === 'steady' && read > 0 && Number(lag) <= written * commitIntervalSeconds) {
     add(
@@ -178,25 +177,6 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   return reasons.length === 0
     ? only('unknown', 'Its consume rate will be available in a few seconds.')
     : reasons
-}
-
-type Pace = Pick<GroupView, 'trend' | 'drainedInMs'>
-
-/**
- * The trend covers more time than the rates. Where they contradict each other, the rates are the
- * newer ones.
- */
-function presentPace(
-  { lag, trend, drainedInMs }: GroupView,
-  rates: { readonly written: number; readonly read: number } | null,
-): Pace {
-  if (rates === null) return { trend, drainedInMs }
-  const gain = rates.read - rates.written
-  if (trend === 'growing' && gain > 0) {
-    return { trend: 'draining', drainedInMs: (Number(lag) / gain) * 1000 }
-  }
-  if (trend === 'draining' && gain < 0) return { trend: 'growing', drainedInMs: null }
-  return { trend, drainedInMs }
 }
 
 export function churnText({ rebalances, overMs, pausedShare, left }: Churn): string {

@@ -9,7 +9,8 @@ import { Cluster } from '../../../src/client/cluster.ts'
 import { orThrow } from '../../../src/client/result.ts'
 import type { Topology } from '../../../src/groups/streams/topology.ts'
 import { previewReset } from '../../../src/inspect/groups/reset.ts'
-import { takeLagSample, unreadOf } from '../../../src/inspect/lag/sample.ts'
+import { computeLag } from '../../../src/inspect/lag/compute.ts'
+import { takeLagSample } from '../../../src/inspect/lag/sample.ts'
 import { produceMessage } from '../../../src/inspect/messages/produce.ts'
 import { causesOf } from '../../../src/inspect/why/causes.ts'
 import { readFacts } from '../../../src/inspect/why/read-facts.ts'
@@ -171,7 +172,7 @@ test('the views show a streams group like any other, and say why one is not read
   const { clock } = admin.settings.host
   const { groups, rows } = await takeLagSample({ cluster: admin }, ['viewed'], { clock })
   expect(groups).toMatchObject([{ type: 'streams', state: 'Stable' }])
-  expect(rows.map((row) => [row.partition, row.clientId, unreadOf(row)])).toEqual([
+  expect(rows.map((row) => [row.partition, row.clientId, computeLag(row)])).toEqual([
     [0, 'test', 1n],
     [1, 'test', 0n],
   ])

@@ -156,32 +156,6 @@ test.each<[string, Given, string[]]>([
     ],
   ],
   [
-    'it has just become faster than its producers',
-    {
-      partitions: [[380n, 'a']],
-      members: ['a'],
-      written: 25,
-      read: 63,
-      trend: 'growing',
-    },
-    ['It is catching up: 63/s consumed, 25/s produced. Estimated time remaining: 10s.'],
-  ],
-  [
-    'it has just become slower than its producers',
-    {
-      partitions: [[380n, 'a']],
-      members: ['a'],
-      written: 25,
-      read: 5,
-      trend: 'draining',
-      drainedInMs: 1000,
-    },
-    [
-      'It is consuming 5.0/s, but producers are writing 25/s.',
-      "Adding consumers won't help, because every partition already has its own. Add partitions or speed up processing.",
-    ],
-  ],
-  [
     'its members come and go',
     {
       partitions: [[380n, 'a']],

@@ -5,7 +5,7 @@ export const lagCommand: Shorthand = {
   name: 'lag',
   group: 'Monitoring',
   summary: 'Show consumer group lag',
-  usage: '[group] [options]',
+  usage: '[group|topic] [options]',
   tool: 'consumer-groups',
   load: async () => (await import('../../tools/consumer-groups/consumer-groups.ts')).tool,
   subject: 'group',
@@ -36,6 +36,7 @@ export const lagCommand: Shorthand = {
   aliases: { '--json': '--output=json', '-g': '--group' },
   examples: [
     { does: 'Show the lag of every group', command: 'jackdaw lag' },
+    { does: 'Show the groups that consume a topic', command: 'jackdaw lag orders' },
     { does: 'Follow one group', command: 'jackdaw lag billing --watch' },
     { does: 'Wait until a group has caught up', command: 'jackdaw lag billing --until-lag 0' },
   ],

@@ -1,6 +1,6 @@
 import { re2 } from '../../../base/re2.ts'
 import { describeGroups } from '../../../client/admin/describe-groups.ts'
-import { readRows, withShareProgress } from '../../../inspect/lag/rows.ts'
+import { readRows } from '../../../inspect/lag/rows.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { withCluster } from '../../connect/admin.ts'
 import { findServer, type Server } from '../../connect/server.ts'
@@ -99,7 +99,7 @@ const actions: {
     }
     if (!isLagReport(run.options)) return describe(run)
     const { lag } = await import('./lag/lag.ts')
-    return lag({ ...run, groupIds: () => selectGroups(run) })
+    return lag(run)
   },
   async history(run) {
     const { history } = await import('./history/history.ts')
@@ -117,12 +117,15 @@ const actions: {
 async function describe(run: Run): Promise<undefined> {
   const { options, admin, machine } = run
   const form = chosenForm(options, machine)
-  const request = options.has('any-type')
+  const isAnyType = options.has('any-type')
+  const request = isAnyType
     ? (await import('../../../client/admin/any-groups.ts')).describeAnyGroups
     : describeGroups
-  const groups = await describeInOrder(admin, await selectGroups(run), request)
+  const scope = isAnyType ? await (await import('./lag/scope.ts')).selectScope(run) : null
+  const groups = await describeInOrder(admin, scope?.groupIds ?? (await selectGroups(run)), request)
   const how = { verbose: options.has('verbose'), form, machine }
   if (options.has('members')) await showMembers(groups, how)
   else if (options.has('state')) await showStates(groups, how)
-  else await showOffsets(await readRows(admin, await withShareProgress(admin, groups)), how)
+  else if (form === 'plain' && !isAnyType) showOffsets(await readRows(admin, groups), how)
+  else await (await import('./describe/lag-table.ts')).showLag(admin, groups, { ...how, scope })
 }

@@ -5,8 +5,9 @@ import { durationMs } from '../../../../src/cli/time/duration.ts'
 import { lagJson } from '../../../../src/cli/tools/consumer-groups/lag/json.ts'
 import { prometheusText } from '../../../../src/cli/tools/consumer-groups/lag/prometheus.ts'
 import { lagText, lagTextWithin } from '../../../../src/cli/tools/consumer-groups/lag/text.ts'
-import { rated, trendOf } from '../../../../src/inspect/lag/rates.ts'
-import { type LagRow, type LagSample, unreadOf } from '../../../../src/inspect/lag/sample.ts'
+import { computeLag, computePace } from '../../../../src/inspect/lag/compute.ts'
+import { rated } from '../../../../src/inspect/lag/rates.ts'
+import type { LagRow, LagSample } from '../../../../src/inspect/lag/sample.ts'
 import { excesses, lagsOf } from '../../../../src/inspect/lag/totals.ts'
 import { scriptedMachine } from '../../machine.ts'
 import { openMetricsFaults } from './open-metrics.ts'
@@ -60,7 +61,7 @@ test.each([
     null,
   ],
 ] as const)('unread: %s', (_, ends, unread) => {
-  expect(unreadOf(ends)).toBe(unread)
+  expect(computeLag(ends)).toBe(unread)
 })
 
 test('rates are averages between the first and the last sample', () => {
@@ -94,7 +95,7 @@ test.each([
   [{ unread: 9n, produced: 1000, consumed: 1011 }, 'draining'],
   [{ unread: 9n, produced: 1000, consumed: 980 }, 'growing'],
 ] as const)('trend of %o', (rates, trend) => {
-  expect(trendOf(rates)).toBe(trend)
+  expect(computePace(rates).trend).toBe(trend)
 })
 
 test('a warning appears if retention by time is faster than the group, after half of the retention time', () => {

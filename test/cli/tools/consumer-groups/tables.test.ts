@@ -5,7 +5,7 @@ import { statesTable } from '../../../../src/cli/groups/describe/states.ts'
 import type { GroupView, MemberView } from '../../../../src/cli/groups/describe/view.ts'
 import { plainList, shownList } from '../../../../src/cli/groups/list.ts'
 import { show } from '../../../../src/cli/output/show.ts'
-import { showOffsets } from '../../../../src/cli/tools/consumer-groups/describe/offsets.ts'
+import { printLag } from '../../../../src/cli/tools/consumer-groups/describe/lag-table.ts'
 import { offsetRows } from '../../../../src/inspect/lag/rows.ts'
 import { scriptedMachine } from '../../machine.ts'
 
@@ -54,10 +54,16 @@ test('the lag of a group counts the partitions without a committed offset', asyn
     ['orders-1', 1000n],
   ])
   const rows = offsetRows(group, { committed, ends })
-  await showOffsets(new Map([[group, rows]]), { verbose: false, form: 'table', machine })
-  expect(machine.out().split('\n')[0]).toBe(
-    'billing  lag 2, and unknown in one partition without a commit',
-  )
+  printLag(new Map([[group, rows.map((row) => ({ ...row, logStartOffset: 0n }))]]), {
+    verbose: false,
+    form: 'table',
+    machine,
+  })
+  const lines = machine.out().trimEnd().split('\n')
+  expect([lines[0], lines.at(-1)]).toEqual([
+    'billing  lag 1002',
+    'orders 1: no committed offset, so the lag counts from the start of the log',
+  ])
 })
 
 test.each([
@@ -107,7 +113,11 @@ test.each([
   ])
   const rows = offsetRows({ group: 'billing', members }, { committed, ends })
   const machine = at(columns)
-  await showOffsets(new Map([[group, rows]]), { verbose: false, form: 'table', machine })
+  printLag(new Map([[group, rows.map((row) => ({ ...row, logStartOffset: 0n }))]]), {
+    verbose: false,
+    form: 'table',
+    machine,
+  })
   expect(machine.out().split('\n').slice(1, 3)).toEqual(lines)
 })
 

@@ -11,11 +11,14 @@ export type HistoryRequest = {
   readonly sinceMs: number
 }
 
-export async function historyRequest(run: Run): Promise<HistoryRequest> {
+export async function historyRequest(
+  run: Run,
+  groupIds?: readonly string[],
+): Promise<HistoryRequest> {
   const { options, admin, machine } = run
   const since = options.text('since')
   const sinceMs = since === undefined ? Number.POSITIVE_INFINITY : durationMs(since, 'since')
-  return { admin, groupIds: await selectGroups(run), machine, sinceMs }
+  return { admin, groupIds: groupIds ?? (await selectGroups(run)), machine, sinceMs }
 }
 
 export function nothingText(sinceMs: number): string {

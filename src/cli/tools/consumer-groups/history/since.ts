@@ -2,6 +2,7 @@
  * `--describe --since`: past lag, from the offsets that Jackdaw's brokers have recorded. See
  * docs/concepts/lag.md.
  */
+import { durationText } from '../../../../base/duration.ts'
 import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
 import { type PastOfGroup, readPastOfGroups } from '../../../../inspect/lag/past.ts'
 import { barsOf } from '../../../../inspect/lag/past-lag.ts'
@@ -10,14 +11,19 @@ import { sheetOf } from '../../../output/declared-columns.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { colours, sheetText } from '../../../output/table.ts'
+import { formatNoGroups, selectScope } from '../lag/scope.ts'
 import { rateText } from '../lag/text.ts'
-import { type HistoryRequest, historyRequest, nothingText, timeText } from './request.ts'
+import { type HistoryRequest, historyRequest, timeText } from './request.ts'
 
 const rowsMax = 20
 const jsonPointsMax = 240
 
 export async function lagSince(run: Run): Promise<number> {
-  const request = await historyRequest(run)
+  const scope = await selectScope(run)
+  const request = await historyRequest(run, scope.groupIds)
+  if (scope.topics.length > 0 && scope.groupIds.length === 0) {
+    run.machine.stderr.write(`${formatNoGroups(scope)}\n`)
+  }
   const { admin, groupIds, machine, sinceMs } = request
   const form = chosenForm(run.options, machine)
   const to = machine.clock.now()
@@ -27,7 +33,11 @@ export async function lagSince(run: Run): Promise<number> {
     each.ok && each.value.type === 'share' ? [id] : [],
   )
   const span = { from: to - sinceMs, to, pointsMax }
-  const groups = await readPastOfGroups(admin, groupIds, { ...span, shareGroupIds })
+  const groups = await readPastOfGroups(admin, groupIds, {
+    ...span,
+    shareGroupIds,
+    includes: scope.includes,
+  })
   const text =
     form === 'json'
       ? jsonLine({
@@ -44,7 +54,7 @@ export async function lagSince(run: Run): Promise<number> {
 
 function sectionOf({ group, points }: PastOfGroup, { sinceMs, machine }: HistoryRequest): string {
   if (points.length === 0) {
-    return `${group}  ${nothingText(sinceMs)}\n`
+    return `${group}  no lag samples in the last ${durationText(sinceMs)}; brokers sample committed offsets every 5 seconds\n`
   }
   const colour = colours(machine)
   const rate = (perSecond: number | null) => (perSecond === null ? '-' : rateText(perSecond))

@@ -2,6 +2,7 @@
  * The lag reports of `--describe`: `--watch`, `--until-lag`, `--max-lag`, `--max-time-lag` and
  * `--output prometheus`. See docs/concepts/lag.md.
  */
+
 import { pause } from '../../../../host/clock.ts'
 import { rated } from '../../../../inspect/lag/rates.ts'
 import { type LagSample, takeLagSample } from '../../../../inspect/lag/sample.ts'
@@ -18,20 +19,61 @@ import { exitCodeOf, type Machine, type Signal } from '../../../run/machine.ts'
 import { durationMs } from '../../../time/duration.ts'
 import { lagJson } from './json.ts'
 import { prometheusText } from './prometheus.ts'
+import { formatNoGroups, formatNoPartitions, type LagScope, selectScope } from './scope.ts'
 import { lagText, lagTextWithin } from './text.ts'
 
-type Lag = Run & { readonly groupIds: () => Promise<readonly string[]> }
+type Measurement = { readonly sample: LagSample; readonly scope: LagScope }
+type Measure = () => Promise<Measurement>
 
-export async function lag(request: Lag): Promise<number> {
-  const { options, admin, machine } = request
-  const take = async () => takeLagSample(admin, await request.groupIds(), { clock: machine.clock })
-  if (options.has('watch')) return watch(request, take)
-  if (options.has('until-lag')) return until(request, take)
+export async function lag(request: Run): Promise<number> {
+  const { options, machine } = request
+  const measure = createMeasure(request)
+  if (options.has('watch')) return watch(request, measure)
+  if (options.has('until-lag')) return until(request, measure)
   const limits = limitsOf(options)
-  const sample = await take()
-  machine.stdout.write(shown([sample], request))
-  return verdict(sample, limits, machine)
+  const measurement = await measure()
+  machine.stdout.write(shown([measurement.sample], request))
+  const violations = listViolations(measurement, limits)
+  for (const violation of violations) machine.stderr.write(`${violation}\n`)
+  return violations.length === 0 ? 0 : 1
 }
+
+/** Selects the groups each time, because they can appear while the command waits. */
+function createMeasure(request: Run): Measure {
+  const { admin, machine } = request
+  let hasReportedTopic = false
+  return async () => {
+    const scope = await selectScope(request)
+    const { groupIds, includes, isTopicName, topics } = scope
+    if (isTopicName && groupIds.length > 0 && !hasReportedTopic) {
+      hasReportedTopic = true
+      machine.stderr.write(`no group is named ${topics[0]}; measuring the groups of that topic\n`)
+    }
+    // The user may be waiting for a group that is named after its topic.
+    const ids = isTopicName && groupIds.length === 0 ? topics : groupIds
+    return { scope, sample: await takeLagSample(admin, ids, { clock: machine.clock, includes }) }
+  }
+}
+
+/** A topic that isn't consumed fails every limit, rather than passing with nothing to measure. */
+function listViolations({ sample, scope }: Measurement, limits: Limits): string[] {
+  const violations = excesses(lagsOf(sample), limits)
+  if (scope.topics.length === 0) return violations
+  if (scope.groupIds.length === 0) return [...violations, formatNoGroups(scope)]
+  const unmeasured = listGroupsWithoutRows(sample).filter(({ state }) => state !== 'Dead')
+  return [...violations, ...unmeasured.map(({ group }) => formatNoPartitions(group, scope))]
+}
+
+function listGroupsWithoutRows({ groups, rows }: LagSample): LagSample['groups'] {
+  const measured = new Set(rows.map(({ group }) => group))
+  return groups.filter(({ group }) => !measured.has(group))
+}
+
+/** A new group has no partitions during its first rebalance, but it hasn't caught up. */
+const listStartingGroups = (sample: LagSample): string[] =>
+  listGroupsWithoutRows(sample)
+    .filter(({ state }) => !['Stable', 'Empty', 'Dead'].includes(state))
+    .map(({ group }) => `group ${group} has no partitions assigned yet`)
 
 function limitsOf(options: Options): Limits {
   const time = options.text('max-time-lag')
@@ -49,14 +91,8 @@ function notNegative(options: Options, name: string): bigint | undefined {
   return value
 }
 
-function verdict(sample: LagSample, limits: Limits, { stderr }: Machine): number {
-  const found = excesses(lagsOf(sample), limits)
-  for (const each of found) stderr.write(`${each}\n`)
-  return found.length === 0 ? 0 : 1
-}
-
 /** Formats the last sample. With several samples, the report has rates. */
-function shown(samples: readonly LagSample[], { options, machine }: Lag): string {
+function shown(samples: readonly LagSample[], { options, machine }: Run): string {
   if (options.text('output') === 'prometheus') return prometheusText(samples.at(-1)!)
   if (chosenForm(options, machine) === 'json') return jsonLine(lagJson(samples))
   const top = options.has('watch') ? positive(options, 'top') : Number.POSITIVE_INFINITY
@@ -78,7 +114,7 @@ function positive(options: Options, name: string): number {
 /** Rates are averages over this many samples. */
 const samplesMax = 10
 
-async function watch(request: Lag, take: () => Promise<LagSample>): Promise<number> {
+async function watch(request: Run, measure: Measure): Promise<number> {
   const { options, machine } = request
   const { stdout, stderr, clock } = machine
   const intervalMs = intervalOf(options)
@@ -86,7 +122,7 @@ async function watch(request: Lag, take: () => Promise<LagSample>): Promise<numb
   const drawn = isInPlace(options, machine) ? redrawn() : inTurn
   const samples: LagSample[] = []
   for (;;) {
-    const look = await Promise.race([lookOnce(take), stopped])
+    const look = await Promise.race([lookOnce(measure), stopped])
     if (typeof look === 'string') return exitCodeOf[look]
     if (look.ok) {
       samples.push(look.sample)
@@ -110,14 +146,12 @@ function waitForSignal({ onSignal }: Machine): Promise<Signal> {
   return new Promise((resolve) => onSignal(resolve))
 }
 
-type Look =
-  | { readonly ok: true; readonly sample: LagSample }
-  | { readonly ok: false; readonly why: string }
+type Look = ({ readonly ok: true } & Measurement) | { readonly ok: false; readonly why: string }
 
 /** A retriable error, such as a broker that is down, does not end `--watch` and `--until-lag`. */
-async function lookOnce(take: () => Promise<LagSample>): Promise<Look> {
+async function lookOnce(measure: Measure): Promise<Look> {
   try {
-    return { ok: true, sample: await take() }
+    return { ok: true, ...(await measure()) }
   } catch (error) {
     for (let cause = error; cause instanceof Error; cause = cause.cause) {
       if (cause instanceof KafkaError && cause.fate !== 'final') {
@@ -128,7 +162,7 @@ async function lookOnce(take: () => Promise<LagSample>): Promise<Look> {
   }
 }
 
-async function until(request: Lag, take: () => Promise<LagSample>): Promise<number> {
+async function until(request: Run, measure: Measure): Promise<number> {
   const { options, admin, machine } = request
   const { clock, stdout, stderr } = machine
   const limits: Limits = { ...limitsOf(options), lag: notNegative(options, 'until-lag') }
@@ -136,10 +170,12 @@ async function until(request: Lag, take: () => Promise<LagSample>): Promise<numb
   const deadline = clock.monotonic() + admin.timeoutMs
   const stopped = waitForSignal(machine)
   for (;;) {
-    const look = await Promise.race([lookOnce(take), stopped])
+    const look = await Promise.race([lookOnce(measure), stopped])
     if (typeof look === 'string') return exitCodeOf[look]
     const left = deadline - clock.monotonic()
-    const found = look.ok ? excesses(lagsOf(look.sample), limits) : [look.why]
+    const found = look.ok
+      ? [...listViolations(look, limits), ...listStartingGroups(look.sample)]
+      : [look.why]
     if (found.length === 0 || left <= 0) {
       if (look.ok) stdout.write(shown([look.sample], request))
       for (const each of found) stderr.write(`${each}\n`)

@@ -1,5 +1,6 @@
 /** Lag in the text format of OpenMetrics 1.0, for Prometheus. */
-import { type LagSample, unreadOf } from '../../../../inspect/lag/sample.ts'
+import { computeLag } from '../../../../inspect/lag/compute.ts'
+import type { LagSample } from '../../../../inspect/lag/sample.ts'
 import { lagsOf } from '../../../../inspect/lag/totals.ts'
 
 type Sample = { readonly labels: Record<string, string>; readonly value: number | bigint | null }
@@ -15,7 +16,7 @@ export function prometheusText(sample: LagSample): string {
     {
       name: 'kafka_consumergroup_lag',
       help: 'The number of records of a partition that the group has not read.',
-      samples: rows.map(({ row, labels }) => ({ labels, value: unreadOf(row) })),
+      samples: rows.map(({ row, labels }) => ({ labels, value: computeLag(row) })),
     },
     {
       name: 'kafka_consumergroup_time_lag_seconds',

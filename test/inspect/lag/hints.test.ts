@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest'
+import { findMemberStart } from '../../../src/inspect/lag/hints.ts'
+
+const member = { consumerId: 'm', clientId: 'app', host: '/127.0.0.1' }
+const events = [
+  { kind: 'joined', memberId: 'm', timestamp: 1000n },
+  { kind: 'assigned', memberId: null, timestamp: 2000n },
+]
+const fetch = (timestamp: number, offset: number, clientId = 'app') => ({
+  topic: 't',
+  partition: 0,
+  clientId,
+  clientHost: '127.0.0.1',
+  timestamp: BigInt(timestamp),
+  offset: BigInt(offset),
+})
+
+test.each([
+  ['its first fetch follows its assignment', [fetch(2100, 50)], 60_000, 50n],
+  ['it has not fetched', [], 60_000, null],
+  ['only another client has fetched', [fetch(2100, 50, 'other')], 60_000, null],
+  ['a consumer with its client ID fetched before it joined', [fetch(500, 50)], 60_000, null],
+  ['two connections could be its own', [fetch(2100, 50), fetch(2200, 0)], 60_000, 0n],
+  ['its own first fetch may still be on the way', [fetch(2100, 50)], 2500, null],
+  ['it reconnected in the middle of the partition', [fetch(40_000, 50)], 60_000, null],
+])('the start of a member without a commit, if %s', (_, fetches, now, start) => {
+  expect(findMemberStart(member, { events, fetches, now })).toBe(start)
+})
