@@ -9,7 +9,7 @@ import type { Deliveries } from './groups/deliveries.ts'
 import { offsetOfPosition, type Position } from './groups/positions.ts'
 import { computeLag, type LagHints } from './lag/compute.ts'
 import { type HintRequest, needsGap, needsStart, readLagHints } from './lag/hints.ts'
-import { LagTrend } from './lag/lag-trend.ts'
+import { LagTrend, rateWindowMs } from './lag/lag-trend.ts'
 import type { LagSource } from './lag/offsets.ts'
 import type { PastPoint } from './lag/past-lag.ts'
 import { oldestUnread } from './lag/sample.ts'
@@ -32,12 +32,6 @@ type Partition = TopicPartition & {
   readonly written: Flow
   readonly trend: LagTrend
 }
-
-/**
- * The time over which rates are averaged. Consumers commit every 5 seconds by default, so rates
- * over a shorter time would jump.
- */
-const windowMs = 15_000
 
 export class GroupSamples {
   listing: GroupListing
@@ -143,8 +137,8 @@ export class GroupSamples {
           topic,
           partition,
           ...none,
-          read: new Flow(windowMs),
-          written: new Flow(windowMs),
+          read: new Flow(rateWindowMs),
+          written: new Flow(rateWindowMs),
           trend: new LagTrend(),
         }
         this.#partitions.set(key, known)

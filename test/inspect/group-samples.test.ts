@@ -40,6 +40,21 @@ test('a consumer that keeps up and commits at uneven times stays steady', () => 
   }
 })
 
+test('a consumer that keeps up is steady while the first rates cover only one commit', () => {
+  const group = newGroup()
+  const past = [0, 5, 10, 15, 20, 25].map((second) => ({
+    at: second * 1000,
+    lag: 50n,
+    producedPerSecond: 100,
+    consumedPerSecond: second === 0 ? null : 100,
+  }))
+  for (let second = 30; second < 45; second++) {
+    measure(group, second, 100 * (second - (second % 5)), 100 * second + 50)
+    if (second === 30) group.begin(past)
+    else expect(group.view().trend, `at ${second} s`).toBe('steady')
+  }
+})
+
 test.each([
   ['continues the recorded lag', 0, [8]],
   ['leaves out a recorded lag that counts deleted records', 6, []],

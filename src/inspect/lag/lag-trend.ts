@@ -14,17 +14,22 @@ const spanMinMs = 10_000
  */
 const measuredAfterMs = 1000
 
-/** One commit interval is a third of the time that the rates cover. */
-const noiseShare = 1 / 3
-/** At low rates, a few records more or less change the rate by more than that share. */
+/** The time over which rates are averaged. Over less time, they would jump with each commit. */
+export const rateWindowMs = 15_000
+/** The consume rate can be off by the records of one commit. */
+const commitIntervalMs = 5000
+/** At low rates, a few records more or less change the rate by more than that. */
 const noiseMinPerSecond = 0.2
 
 type Sample = { readonly at: number; readonly lag: number }
 
 export class LagTrend {
   #samples: Sample[] = []
+  /** The rates only go back to here, even if `begin` has added earlier samples. */
+  #firstAt: number | null = null
 
   add(at: number, lag: number): void {
+    this.#firstAt ??= at
     this.#samples.push({ at, lag })
     while (this.#samples[0]!.at < at - windowMs) this.#samples.shift()
   }
@@ -43,10 +48,12 @@ export class LagTrend {
   pace(written: number | null, read: number | null): Pace {
     const sampled = this.#compareSamples(written)
     if (sampled.trend === null || written === null || read === null) return sampled
+    const { at, lag } = this.#samples.at(-1)!
+    const coveredMs = Math.min(rateWindowMs, at - (this.#firstAt ?? at))
+    const noiseShare = commitIntervalMs / Math.max(commitIntervalMs, coveredMs)
     const isNoise = Math.abs(read - written) <= Math.max(written * noiseShare, noiseMinPerSecond)
     if (sampled.trend === 'steady' && isNoise) return sampled
-    const unread = BigInt(this.#samples.at(-1)!.lag)
-    return computePace({ unread, produced: written, consumed: read })
+    return computePace({ unread: BigInt(lag), produced: written, consumed: read })
   }
 
   #compareSamples(written: number | null): Pace {

@@ -167,7 +167,7 @@ describe.skipIf(!hasBrowser)(
 
       await button('Delete').click()
       await dialog.getByLabel('Delete').selectOption('all records, but keep the topic')
-      await dialog.getByRole('button', { name: 'Delete 20 records' }).click()
+      await dialog.getByRole('button', { name: 'Delete up to 20 records' }).click()
       await dialog.waitFor({ state: 'detached' })
       await page.getByText(/^0 records/).waitFor()
 
