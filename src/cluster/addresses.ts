@@ -7,8 +7,8 @@ import {
   listenerText,
   parseListeners,
 } from '../broker/network/listener-addresses.ts'
-import type { BrokerProcess, ClusterHost } from './brokers.ts'
-import { type Home, propertiesPath } from './home.ts'
+import { type BrokerProcess, brokerIds, type ClusterHost, statusOf } from './brokers.ts'
+import { type Home, propertiesPath, socketPath } from './home.ts'
 import { keep, type PortHost, settleListeners } from './ports.ts'
 import { propertiesTextOf, withProperty } from './properties.ts'
 
@@ -27,6 +27,28 @@ export function addressIn(
   const first = parsed('listeners').find(({ name }) => !controllers.includes(name))
   if (first === undefined) return ''
   return hostAndPort(advertisedAddress(first, parsed('advertised.listeners')))
+}
+
+/** Whether `address`, as a client is configured with it, leads to a broker of this home. */
+export function isLocalAddress(host: ClusterHost, home: Home, address: string): boolean {
+  const ids = brokerIds(host, home)
+  if (ids.some((id) => socketPath(home, id) === address)) return true
+  const configured = ids.flatMap((id) => {
+    const properties = parseProperties(propertiesTextOf(host, home, id))
+    return ['listeners', 'advertised.listeners'].flatMap(
+      (name) => parsedOrNull(name, properties.get(name)) ?? [],
+    )
+  })
+  // A running broker may have been started with other listeners.
+  const running = statusOf(host, home).flatMap(({ brokerProcess }) =>
+    Object.values(brokerProcess?.addresses ?? {}),
+  )
+  const normalize = (text: string) =>
+    text
+      .toLowerCase()
+      .replace(/^\w+:\/\//, '')
+      .replace(/^(localhost|\[::1?\]|0\.0\.0\.0|):/, '127.0.0.1:')
+  return [...configured.map(hostAndPort), ...running].map(normalize).includes(normalize(address))
 }
 
 /**

@@ -18,3 +18,6 @@ export function isSameFile(a: string, b: string): boolean {
   const [one, other] = [a, b].map((path) => statSync(path, { throwIfNoEntry: false }))
   return one !== undefined && one.dev === other?.dev && one.ino === other.ino
 }
+
+export const isNamedPipe = (path: string): boolean =>
+  statSync(path, { throwIfNoEntry: false })?.isFIFO() ?? false

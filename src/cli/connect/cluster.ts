@@ -14,7 +14,7 @@ import { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'
 import { silent } from '../run/machine.ts'
 import { openAdmin } from './admin.ts'
-import { findServer, type Server } from './server.ts'
+import { ensureLocalIsMeant, findServer, type Server } from './server.ts'
 import { ensureLogin, type NamedCluster } from './settings/named-clusters.ts'
 
 function givenOptions({ home, cluster, bootstrapServer, commandConfig }: ConnectOptions) {
@@ -55,6 +55,7 @@ export async function openNamedCluster(machine: Machine, named: ConnectOptions):
   const given = givenOptions(named)
   const options = new Options(new Map(given), [...ownOptions, ...commandConfigOption('file')])
   const isLocal = named.cluster === undefined && named.bootstrapServer === undefined
+  if (isLocal) await ensureLocalIsMeant(options, machine)
   const server: Server = isLocal ? { kind: 'local' } : await findServer(options, machine)
   return openAdmin(options, { tool: 'jackdaw', server, machine })
 }

@@ -34,6 +34,7 @@ export async function findServer(options: Options, machine: Machine): Promise<Se
   if (text !== undefined && options.has('bootstrap-server')) return { kind: 'given', text }
   const controllers = options.text('bootstrap-controller')
   if (controllers !== undefined) return { kind: 'given', text: controllers, viaControllers: true }
+  await ensureLocalIsMeant(options, machine)
   if (mayStart(options, machine)) return { kind: 'local' }
   try {
     await findLocalAddresses(options, machine)
@@ -44,6 +45,30 @@ export async function findServer(options: Options, machine: Machine): Promise<Se
     if (text !== undefined) return { kind: 'given', text }
     return { kind: 'none', why: (error as Error).message }
   }
+}
+
+/** The options that pass settings to a client, under the names that the various tools use. */
+const clientSettingOptions = [
+  ...[
+    'command-config',
+    'consumer.config',
+    'consumer-config',
+    'producer.config',
+    'admin.config',
+    'config-file',
+  ],
+  ...['command-property', 'consumer-property', 'producer-property', 'producer-props'],
+]
+
+/** Call this before using the local cluster because the command line names no other. */
+export async function ensureLocalIsMeant(options: Options, machine: Machine): Promise<void> {
+  const names = [
+    ...clientSettingOptions.filter((name) => options.has(name)),
+    ...options.findFormerNames('command-config'),
+  ]
+  if (names.length === 0 || options.has('home')) return
+  const { rejectOtherCluster } = await import('./other-cluster.ts')
+  rejectOtherCluster([...new Set(names)], options, machine)
 }
 
 async function findNamedServer(name: string, options: Options, machine: Machine): Promise<Server> {

@@ -49,6 +49,13 @@ export class Options {
     return this.#order.map(({ name }) => name)
   }
 
+  /** The deprecated options on the command line that `name` replaces. */
+  findFormerNames(name: string): string[] {
+    return [...this.#given.keys()].filter(
+      (given) => this.#declarations.get(given)?.deprecated === name,
+    )
+  }
+
   /** These options as they occur on the command line. */
   inOrder(...names: readonly string[]): readonly Occurrence[] {
     return this.#order.filter(({ name }) => names.includes(name))

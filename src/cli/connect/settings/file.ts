@@ -1,5 +1,5 @@
 import { decodeProperties, parseProperties } from '../../../base/properties.ts'
-import { readBinaryFile, readTextFile } from '../../../host/files.ts'
+import { isNamedPipe, readBinaryFile, readTextFile } from '../../../host/files.ts'
 import { illegalArgument, isException, javaError, noSuchFile } from '../../errors/exceptions.ts'
 import type { ToolError } from '../../errors/tool-error.ts'
 
@@ -12,7 +12,7 @@ const piped = new Map<string, Uint8Array>()
  */
 export function readProperties(path: string): Map<string, string> {
   const bytes = piped.get(path) ?? readNamed(path, readBinaryFile)
-  if (/^\/(dev\/(fd\/|stdin)|proc\/)/.test(path)) piped.set(path, bytes)
+  if (/^\/(dev\/(fd\/|stdin)|proc\/)/.test(path) || isNamedPipe(path)) piped.set(path, bytes)
   try {
     return parseProperties(decodeProperties(bytes, path))
   } catch (cause) {

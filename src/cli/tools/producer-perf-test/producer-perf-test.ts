@@ -37,19 +37,18 @@ async function run(machine: Machine): Promise<number> {
     stdout.write(askedHelp(declaration, machine))
     return options === null ? 0 : 1
   }
-  const server = await findServer(options, machine)
+  const server = findServerInProperties(options) ?? (await findServer(options, machine))
   ensureSensible(options, { needsServer: server.kind === 'none' })
-  return measure(options, serverOf(server, options), machine)
+  if (server.kind === 'none') throw serverMissing(declaration, null)
+  return measure(options, server, machine)
 }
 
 // The address may also be in the producer's properties.
-function serverOf(server: Server, options: Options): Server {
-  if (options.has('bootstrap-server') || options.has('cluster')) return server
+function findServerInProperties(options: Options): Server | null {
+  if (options.has('bootstrap-server') || options.has('cluster')) return null
   const pairs = [...options.all('command-property'), ...options.all('producer-props')]
   const text = pairs.find((pair) => pair.startsWith('bootstrap.servers='))?.split('=')[1]
-  if (text !== undefined) return { kind: 'given', text }
-  if (server.kind === 'none') throw serverMissing(declaration, null)
-  return server
+  return text === undefined ? null : { kind: 'given', text }
 }
 
 const reportingIntervalMs = 5000

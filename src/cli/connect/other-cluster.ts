@@ -1,0 +1,68 @@
+/** Keeps a command away from the local cluster when its client settings point somewhere else. */
+import { plainWord } from '../../base/shell-word.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { isLocalAddress } from '../../cluster/addresses.ts'
+import { findHome } from '../../cluster/home.ts'
+import { clusterHost } from '../../cluster/system-host.ts'
+import { ToolError } from '../errors/tool-error.ts'
+import type { Options } from '../options/options.ts'
+import type { Machine } from '../run/machine.ts'
+import { parsePairs, readProperties } from './settings/file.ts'
+import { resolveVariables } from './settings/providers.ts'
+
+/** `metadata.broker.list` is librdkafka's other name for `bootstrap.servers`. */
+const addressSettings = ['bootstrap.servers', 'bootstrap.controllers', 'metadata.broker.list']
+
+/**
+ * Throws if one of these options sets an address that isn't the local cluster's. Switching to that
+ * address instead would make existing scripts start changing a remote cluster.
+ */
+export function rejectOtherCluster(
+  names: readonly string[],
+  options: Options,
+  machine: Machine,
+): void {
+  const home = findHome(undefined, machine.env)
+  for (const name of names) {
+    for (const [source, settings] of readSettings(name, options, machine)) {
+      for (const setting of addressSettings) {
+        const addresses = (settings.get(setting) ?? '')
+          .split(',')
+          .map((address) => address.trim())
+          .filter((address) => address !== '')
+        if (addresses.every((address) => isLocalAddress(clusterHost, home, address))) continue
+        const list = addresses.join(',')
+        const option =
+          setting === 'bootstrap.controllers' ? 'bootstrap-controller' : 'bootstrap-server'
+        // Scripts get no hints, so the message itself contains the fix.
+        const lines = [
+          `${source} sets ${setting}=${list}, but the command line doesn't specify a cluster, so nothing was done.`,
+          `To use that cluster, add: --${option} ${plainWord(list)}`,
+          `To use the local cluster, add: --home ${plainWord(home.root)}`,
+        ]
+        throw new ToolError(lines.map(terminalText).join('\n'))
+      }
+    }
+  }
+}
+
+function readSettings(
+  name: string,
+  options: Options,
+  machine: Machine,
+): [source: string, settings: ReadonlyMap<string, string>][] {
+  const values = options.all(name)
+  const sources = /-prop(erty|s)$/.test(name)
+    ? [{ source: `--${name}`, read: () => parsePairs(values) }]
+    : values.map((path) => ({ source: path, read: () => readProperties(path) }))
+  return sources.flatMap(({ source, read }) => {
+    let settings: ReadonlyMap<string, string> | null = null
+    try {
+      settings = read()
+      settings = resolveVariables(settings, machine)
+    } catch {
+      // The tool reports this itself, in the same order as Kafka's tool.
+    }
+    return settings === null ? [] : [[source, settings]]
+  })
+}
