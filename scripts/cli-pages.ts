@@ -11,6 +11,7 @@ import type { OptionDeclaration, ToolDeclaration } from '../src/cli/options/decl
 import { synopsis } from '../src/cli/options/help.ts'
 import { type CommandHelp, describeCommand } from '../src/cli/program/command-help.ts'
 import { commands } from '../src/cli/program/commands.ts'
+import { shortForms } from '../src/cli/program/short-forms.ts'
 import { toolGroups } from '../src/cli/program/tool-summaries.ts'
 import { toolNames } from '../src/cli/tools.ts'
 import { generated, table } from './markdown.ts'
@@ -127,6 +128,7 @@ function formatToolPage(tool: ToolDeclaration): string {
     helpSummary ?? summary,
     `This command mirrors \`${scriptOf(tool)}\` from ${product}.`,
     ...(examples.length === 0 ? [] : ['## Examples', code(prefixed)]),
+    ...formatShortForms(name),
     `## ${maker}'s options`,
     optionTable(current),
     ...(ours.length === 0 ? [] : ['## Options added by Jackdaw', optionTable(ours)]),
@@ -134,6 +136,22 @@ function formatToolPage(tool: ToolDeclaration): string {
     '## Exit codes',
     `As with ${maker}'s tool, the exit code is 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C.`,
   ])
+}
+
+function formatShortForms(tool: string): string[] {
+  const rows = Object.entries(shortForms[tool] ?? {}).map(
+    ([action, { command = tool, flag, subject }]) => {
+      const name = action === 'list' ? '' : ' NAME'
+      const meant = ['jackdaw', command, flag, name && subject].filter(Boolean).join(' ')
+      return [quoted(`jackdaw ${tool} ${action}${name}`), quoted(meant + name)]
+    },
+  )
+  if (rows.length === 0) return []
+  return [
+    '## Short forms',
+    table(['Short form', 'Same as'], rows),
+    `At a terminal, \`jackdaw ${tool}\` alone runs \`list\`. The \`kafka-…\` script names don't have short forms.`,
+  ]
 }
 
 function code(examples: ToolDeclaration['examples']): string {

@@ -52,3 +52,9 @@ export function durationText(ms: number): string {
   })
   return counted.flatMap(([name, count]) => (count === 0 ? [] : [`${count}${name}`])).join(' ')
 }
+
+/** Converts the `7d` of `retention.ms=7d` to milliseconds. Leaves every other value alone. */
+export function expandConfigDuration(name: string, value: string): string {
+  const ms = /[.-]ms$/.test(name) && /^\d.*[a-z]$/.test(value) ? readDuration(value) : null
+  return ms === null ? value : String(Math.round(ms))
+}

@@ -2,6 +2,7 @@
  * The entry point of `jackdaw`. Kafka's tools parse their own options, exactly as Apache's do.
  * Jackdaw's own commands go through `program/`.
  */
+import { findShortForm, type ShortForm, translateWords } from './program/short-forms.ts'
 import { findShorthand, translateShorthand } from './program/shorthands.ts'
 import { commandNames } from './run/command-names.ts'
 import { runTool, systemMachine } from './run/run-tool.ts'
@@ -10,23 +11,30 @@ import { findTool } from './tools.ts'
 const machine = systemMachine('jackdaw')
 const isToolHelp = machine.argv[0] === 'help' && findTool(machine.argv[1] ?? '') !== undefined
 const [name = '', ...words] = isToolHelp ? [machine.argv[1]!, '--help'] : machine.argv
-const shorthand = findShorthand(name)
-const loadTool = shorthand?.load ?? findTool(name)
 
-if (loadTool === undefined || (shorthand !== undefined && asksForHelp())) {
+if (findShorthand(name) === undefined ? findTool(name) === undefined : asksForHelp()) {
   void import('./program/program.ts').then(async ({ runProgram }) =>
     process.exit(await runProgram(machine)),
   )
 } else {
-  void loadTool().then((tool) => {
-    const { declaration } = tool
-    const called = machine.env.JACKDAW_COMMAND ?? `jackdaw ${name}`
-    const given = { ...machine, argv: words, commands: commandNames(called, declaration.name) }
-    if (shorthand === undefined) return runTool(tool, given)
-    return runTool(tool, { ...given, verb: name }, () =>
-      translateShorthand(shorthand, declaration, given),
-    )
-  })
+  void run(name, { words })
+}
+
+/** Runs a tool or a shorthand. `command` differs from `name` if a short form has selected it. */
+async function run(command: string, form: ShortForm): Promise<never> {
+  const shorthand = findShorthand(command)
+  const tool = await (shorthand?.load ?? findTool(command)!)()
+  const { declaration } = tool
+  const called = machine.env.JACKDAW_COMMAND ?? `jackdaw ${name}`
+  const given = { ...machine, argv: form.words, commands: commandNames(called, declaration.name) }
+  const own = { ...given, verb: name }
+  if (shorthand !== undefined)
+    return runTool(tool, own, () => translateShorthand(shorthand, declaration, given))
+  if (form.flag !== undefined) return runTool(tool, own, () => translateWords(declaration, form))
+  if (/^(jackdaw )?kafka-/.test(called)) return runTool(tool, given)
+  const short = findShortForm(declaration, given)
+  if (short !== null) return run(short.command ?? command, short)
+  return runTool(tool, given, () => translateWords(declaration, form))
 }
 
 /** Only before other options, because after one the word could be its value. */

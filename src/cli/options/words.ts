@@ -1,4 +1,5 @@
 /** Inspects and rewrites a command line before a tool parses it. */
+import { expandConfigDuration } from '../../base/duration.ts'
 import type { Declarations } from './declare.ts'
 import { looksLikeOption, splitOption } from './normalize.ts'
 
@@ -43,3 +44,31 @@ export function expandAliases(
 /** Makes a message refer to options by the names that the user typed. */
 export const respell = (message: string, spellings: Spellings | undefined): string =>
   message.replace(/--[\w.-]*\w/g, (name) => spellings?.get(name) ?? name)
+
+/** Options that take milliseconds without saying so in their names. */
+const millisecondOptions = /^(timeout|session-timeout|reporting-interval|[\w-]+-time-period)$/
+/** Options that take configs as `name=value`. */
+const configOptions = /^(config|add-config|(command|consumer|producer)-property)$/
+
+/** Converts durations such as `7d` wherever a tool expects milliseconds. */
+export function expandDurations(words: readonly string[], declarations: Declarations): string[] {
+  return words.map((word, index) => {
+    const isJoined = word.startsWith('--') && word.includes('=')
+    const option = isJoined ? word : (words[index - 1] ?? '')
+    if (!looksLikeOption(option) || (!isJoined && option.includes('='))) return word
+    const { name, value = word } = splitOption(option)
+    const type = declarations.find((declared) => declared.name === name)?.argument?.type
+    const lead = isJoined ? `--${name}=` : ''
+    if (type === 'String' && configOptions.test(name)) {
+      return (
+        lead +
+        value.replace(
+          /(?<=^|,)([\w.]+)=(\w[\w.]*)(?=,|$)/g,
+          (_, config, text) => `${config}=${expandConfigDuration(config, text)}`,
+        )
+      )
+    }
+    if (type !== 'Integer' && type !== 'Long') return word
+    return lead + expandConfigDuration(millisecondOptions.test(name) ? `${name}-ms` : name, value)
+  })
+}

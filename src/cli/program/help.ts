@@ -11,7 +11,7 @@ export const versions = `jackdaw ${jackdawVersion}, with Node ${process.versions
 
 const featured = [
   ['start, stop, status', 'Manage the local cluster'],
-  ['topics', 'Create, list, describe and delete topics'],
+  ['topics', 'Manage topics: topics create|list|describe|delete NAME'],
   ['produce, consume', 'Write and read records'],
   ['lag', 'Show consumer group lag'],
   ['why', "Diagnose why records aren't arriving"],

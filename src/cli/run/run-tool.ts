@@ -2,6 +2,7 @@ import { basename } from 'node:path'
 import { systemClock } from '../../host/clock.ts'
 import { type Output, standardError, standardInput, standardOutput } from '../../host/stdio.ts'
 import { refuseStrays } from '../options/strays.ts'
+import { expandDurations } from '../options/words.ts'
 import { commandNames } from './command-names.ts'
 import { exitCodeOf, isForPerson, type Machine, type Signal } from './machine.ts'
 import { reportError } from './report-error.ts'
@@ -20,7 +21,13 @@ export async function runTool(
     let translated = given
     try {
       translated = { ...given, ...translate() }
-      if (isForPerson(translated)) refuseStrays(translated, tool.declaration)
+      if (isForPerson(translated)) {
+        refuseStrays(translated, tool.declaration)
+        translated = {
+          ...translated,
+          argv: expandDurations(translated.argv, tool.declaration.options),
+        }
+      }
       return await tool.run(translated)
     } catch (error) {
       return reportError(error, { tool, machine: translated })

@@ -16,11 +16,19 @@ export const deleteRecordsDeclaration = {
     },
     ...commandConfigOption('command config property file path'),
     ...usualOptions,
+    {
+      name: 'topic',
+      description: 'Delete all records of this topic, instead of those in --offset-json-file.',
+      argument: { type: 'String', name: 'topic', completes: 'topic' },
+      ours: true,
+    },
+    { name: 'yes', description: "Don't ask for confirmation of --topic.", ours: true },
   ],
   examples: [
     {
       does: 'delete the records below the offsets in a file',
       command: 'delete-records --offset-json-file offsets.json',
     },
+    { does: 'empty a topic', command: 'delete-records --topic orders' },
   ],
 } as const satisfies ToolDeclaration

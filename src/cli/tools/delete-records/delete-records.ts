@@ -1,22 +1,31 @@
+import { describeTopics } from '../../../client/admin/describe-topics.ts'
 import { deleteRecords } from '../../../client/admin/offsets.ts'
+import { noSuchTopic } from '../../../client/admin/topics.ts'
 import type { Result } from '../../../client/result.ts'
+import { orThrow } from '../../../client/result.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import { javaText } from '../../errors/exceptions.ts'
 import { traced } from '../../errors/reports.ts'
+import { ToolError } from '../../errors/tool-error.ts'
+import { refuseTogether, requireOptions } from '../../options/checks.ts'
+import { confirm } from '../../output/confirm.ts'
 import { adminEvent, adminTopicRefusedEvent } from '../../output/log.ts'
 import { type Shown, show } from '../../output/show.ts'
-import { type Act, adminTool } from '../../run/admin-tool.ts'
+import { type Act, adminTool, type Run } from '../../run/admin-tool.ts'
 import { failureCode, type Machine } from '../../run/machine.ts'
 import { deleteRecordsDeclaration } from './declaration.ts'
 import { type DeleteBefore, parseOffsets } from './offsets-file.ts'
 
 const act: Act = async ({ options, cluster, machine, form }) => {
-  const path = options.text('offset-json-file')!
-  const wanted = parseNamedFile(path, {
-    parse: parseOffsets,
-    unreadable: () => unreadableFile(path),
-  })
+  const path = options.text('offset-json-file')
+  const wanted =
+    path === undefined
+      ? await selectWholeTopic({ options, cluster, machine, form })
+      : parseNamedFile(path, {
+          parse: parseOffsets,
+          unreadable: () => unreadableFile(path),
+        })
   // Kafka's tool prints both lines before it has a response.
   if (form === 'plain') {
     machine.stdout.write(
@@ -30,10 +39,29 @@ const act: Act = async ({ options, cluster, machine, form }) => {
 }
 
 export const tool = adminTool(deleteRecordsDeclaration, {
-  required: ['offset-json-file'],
+  check(options, { needsServer }) {
+    if (needsServer) requireOptions(options, 'bootstrap-server')
+    refuseTogether(options, 'offset-json-file', ['topic', 'yes'])
+    if (!options.has('topic')) requireOptions(options, 'offset-json-file')
+  },
   act,
   failure: (error) => traced(error),
 })
+
+async function selectWholeTopic({ options, cluster, machine }: Run): Promise<DeleteBefore[]> {
+  const topic = options.text('topic')!
+  const described = (await describeTopics(cluster, [topic])).get(topic)!
+  if (!described.ok && described.error.error === 'UNKNOWN_TOPIC_OR_PARTITION')
+    throw new ToolError(await noSuchTopic(cluster, topic))
+  const { partitions } = orThrow(described)
+  if (!options.has('yes')) {
+    if (!machine.stdin.isTerminal)
+      throw new ToolError(`add --yes to delete all records of ${topic}`)
+    if (!(await confirm(machine, `Delete all records of ${topic}?`)))
+      throw new ToolError('nothing was deleted')
+  }
+  return partitions.map(({ partition }) => ({ topic, partition, offset: -1n }))
+}
 
 type Results = ReadonlyMap<DeleteBefore, Result<{ lowWatermark: bigint }>>
 

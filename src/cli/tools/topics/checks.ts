@@ -1,4 +1,6 @@
-import { usageError } from '../../errors/tool-error.ts'
+import { plainWord } from '../../../base/shell-word.ts'
+import { clusterOptionsOf } from '../../connect/server.ts'
+import { ToolError, usageError } from '../../errors/tool-error.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 
@@ -47,10 +49,7 @@ export function ensureSensible(options: Options, action: Action): void {
   if (action !== 'list' && action !== 'describe') requireOptions(options, 'topic')
   if (action === 'alter') {
     if (options.has('config')) {
-      throw usageError(
-        'Option combination "[[bootstrap-server], [config]]" can\'t be used with option "[alter]" ' +
-          '(To alter topic configurations, the kafka-configs tool can be used.)',
-      )
+      throw rejectConfigChange(options)
     }
     requireOptions(options, 'partitions')
   }
@@ -59,4 +58,18 @@ export function ensureSensible(options: Options, action: Action): void {
     refuseTogether(options, 'replica-assignment', ['partitions', 'replication-factor'])
   }
   for (const [used, refused] of laterExclusions) refuseTogether(options, used, refused)
+}
+
+function rejectConfigChange(options: Options): ToolError {
+  const stderr =
+    'Option combination "[[bootstrap-server], [config]]" can\'t be used with option "[alter]" ' +
+    '(To alter topic configurations, the kafka-configs tool can be used.)\n'
+  // kafka-configs needs brackets around a value that contains commas.
+  const configs = options.all('config').map((pair) => pair.replace(/=(.*,.*)/, '=[$1]'))
+  const change = `--alter --topic ${plainWord(options.all('topic')[0] ?? '')} --add-config ${plainWord(configs.join(','))}`
+  return new ToolError("this command can't change the configs of an existing topic", {
+    output: { stderr },
+    withHelp: true,
+    hint: ({ of }) => `Run: ${of('configs')} ${clusterOptionsOf(options)}${change}`,
+  })
 }

@@ -1,9 +1,13 @@
+import { plural } from '../../../base/format.ts'
 import { createTopics, unnamedTopic } from '../../../client/admin/topics.ts'
 import { illegalArgument } from '../../errors/exceptions.ts'
+import { ToolError } from '../../errors/tool-error.ts'
 import type { Run } from '../../run/admin-tool.ts'
+import { isForPerson } from '../../run/machine.ts'
 import { type TopicRequest, topicRequest } from './topic-options.ts'
 
-export async function create({ options, cluster, machine: { stdout } }: Run): Promise<void> {
+export async function create({ options, cluster, machine }: Run): Promise<void> {
+  const { stdout } = machine
   const request = topicRequest(options)
   const { name, partitions, replicationFactor, assignment, configs } = request
   if (canCollide(name)) stdout.write(collisionWarning)
@@ -21,8 +25,28 @@ export async function create({ options, cluster, machine: { stdout } }: Run): Pr
   const result = results.get(name)!
   if (result.ok) stdout.write(`Created topic ${name}.\n`)
   else if (!(result.error.error === 'TOPIC_ALREADY_EXISTS' && options.has('if-not-exists'))) {
-    throw result.error
+    const isTooFew = result.error.error === 'INVALID_REPLICATION_FACTOR' && isForPerson(machine)
+    throw (isTooFew && explainTooFewBrokers(request, { options, cluster })) || result.error
   }
+}
+
+/** Kafka's own message also blames cordoned log directories, which are rarely the reason. */
+function explainTooFewBrokers(
+  { replicationFactor = 0 }: TopicRequest,
+  { options, cluster }: Pick<Run, 'options' | 'cluster'>,
+): ToolError | null {
+  const brokers = cluster.cache.brokers.size
+  if (brokers === 0 || replicationFactor <= brokers) return null
+  const isLocal = !options.has('bootstrap-server') && !options.has('cluster')
+  const fewer = `--replication-factor ${brokers}`
+  return new ToolError(
+    `a replication factor of ${replicationFactor} needs ${replicationFactor} brokers, but the cluster has ${plural(brokers, 'running broker')}`,
+    {
+      hint: isLocal
+        ? `Use ${fewer}, or run "jackdaw add-broker" for each missing broker.`
+        : `Use ${fewer}.`,
+    },
+  )
 }
 
 function ensureName(name: string): void {

@@ -1,0 +1,95 @@
+/**
+ * Short forms of the Kafka tools, such as `jackdaw topics create orders`. Kafka's own script names
+ * don't have them.
+ */
+import type { ToolDeclaration } from '../options/declare.ts'
+import { normalize } from '../options/normalize.ts'
+import { expandAliases, type Spellings } from '../options/words.ts'
+import type { Machine } from '../run/machine.ts'
+
+interface Action {
+  /** The command that does the job, if it isn't the one that the user typed. */
+  readonly command?: string
+  /** The option that selects the action. */
+  readonly flag?: string
+  /** The option that receives the name after the action. */
+  readonly subject?: string
+  readonly aliases?: { readonly [alias: string]: string }
+}
+
+const topicAction = (flag: string): Action => ({
+  flag,
+  subject: '--topic',
+  aliases: {
+    '-p': '--partitions',
+    '-r': '--replication-factor',
+    '--replicas': '--replication-factor',
+    '-c': '--config',
+    '-y': '--yes',
+  },
+})
+
+const groupActions = {
+  list: { flag: '--list' },
+  describe: { command: 'lag' },
+  delete: { command: 'consumer-groups', flag: '--delete', subject: '--group' },
+}
+
+export const shortForms: { readonly [tool: string]: { readonly [action: string]: Action } } = {
+  topics: {
+    create: topicAction('--create'),
+    list: topicAction('--list'),
+    describe: topicAction('--describe'),
+    alter: topicAction('--alter'),
+    delete: topicAction('--delete'),
+  },
+  groups: groupActions,
+  'consumer-groups': groupActions,
+}
+
+const commonAliases = { '--json': '--output=json', '-b': '--bootstrap-server', '-h': '--help' }
+const connectOptions = /^--(bootstrap-server|cluster|command-config|home|output|no-start)(=|$)/
+
+export type ShortForm = Action & { readonly words: readonly string[] }
+
+/** Null if the words are an ordinary command line of the tool. */
+export function findShortForm(
+  { name, options }: ToolDeclaration,
+  { argv, stdout }: Machine,
+): ShortForm | null {
+  const actions = shortForms[name]
+  if (actions === undefined) return null
+  const { words, ignored, unknown } = normalize(
+    expandAliases(argv, commonAliases, options).words,
+    options,
+  )
+  const [position] = ignored
+  if (position === undefined) {
+    const isBare = unknown === undefined && words.every((word) => connectOptions.test(word))
+    return isBare && stdout.isTerminal ? { ...actions.list, words: argv } : null
+  }
+  const action = argv[position]!
+  // Kafka's tools ignore stray words, so a line that already has an action keeps its meaning.
+  const hasAction = words.some((word) =>
+    /^--(create|list|describe|alter|delete|reset|validate)/.test(word),
+  )
+  if (hasAction || !Object.hasOwn(actions, action)) return null
+  return { ...actions[action], words: argv.toSpliced(position, 1) }
+}
+
+/** Returns the tool's own command line. Without a short form, only the common aliases apply. */
+export function translateWords(
+  { options }: ToolDeclaration,
+  { words: given, flag, subject, aliases }: ShortForm,
+): { argv: string[]; spellings: Spellings } {
+  const { words, spellings } = expandAliases(given, { ...commonAliases, ...aliases }, options)
+  if (flag === undefined) return { argv: words, spellings }
+  const typed = new Map([...spellings, [flag, flag.slice(2)]])
+  const { ignored, words: named } = normalize(words, options)
+  if (subject !== undefined && !named.some((word) => word.startsWith(`${subject}=`))) {
+    typed.set(subject, `the ${subject.slice(2)} name`)
+    const position = ignored.find((index) => !words[index]!.startsWith('-'))
+    if (position !== undefined) words.splice(position, 0, subject)
+  }
+  return { argv: [flag, ...words], spellings: typed }
+}

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest'
+import { loadDeclaration } from '../../../src/cli/declarations.ts'
+import { expandDurations } from '../../../src/cli/options/words.ts'
+import { findShortForm, translateWords } from '../../../src/cli/program/short-forms.ts'
+import { scriptedMachine } from '../machine.ts'
+
+test.each([
+  [
+    'topics create a -p 3 -r 1',
+    false,
+    'topics --create --topic a --partitions 3 --replication-factor 1',
+  ],
+  ['topics -b h:1 delete a', false, 'topics --delete --bootstrap-server h:1 --topic a'],
+  ['topics create --partitions 3 list', false, 'topics --create --partitions 3 --topic list'],
+  ['topics describe --topic a --json', false, 'topics --describe --topic a --output=json'],
+  ['topics', true, 'topics --list'],
+  ['topics --cluster staging', true, 'topics --list --cluster staging'],
+  ['groups delete g', false, 'consumer-groups --delete --group g'],
+  ['groups describe g', false, 'lag g'],
+  ['topics', false, null],
+  ['topics --help', true, null],
+  ['topics --topic delete', true, null],
+  ['topics delete --list', false, null],
+])('jackdaw %s (terminal: %s) means %s', async (line, terminal, expected) => {
+  const [name, ...argv] = line.split(' ')
+  const form = findShortForm(await loadDeclaration(name!), scriptedMachine({ argv, terminal }))
+  const command = form?.command ?? name!
+  const declaration = await loadDeclaration(command === 'lag' ? 'consumer-groups' : command)
+  expect(form && [command, ...translateWords(declaration, form).argv].join(' ')).toBe(expected)
+})
+
+test.each([
+  ['topics --config retention.ms=7d', '--config retention.ms=604800000'],
+  ['topics --config=segment.ms=1h30m', '--config=segment.ms=5400000'],
+  [
+    'topics --config retention.ms=-1 --config retention.bytes=5m',
+    '--config retention.ms=-1 --config retention.bytes=5m',
+  ],
+  ['topics --topic retention.ms=7d', '--topic retention.ms=7d'],
+  [
+    'configs --add-config retention.ms=1s,cleanup.policy=[a,b],flush.ms=2s',
+    '--add-config retention.ms=1000,cleanup.policy=[a,b],flush.ms=2000',
+  ],
+  ['console-consumer --timeout-ms 3s --max-messages 5m', '--timeout-ms 3000 --max-messages 5m'],
+  ['consumer-groups --timeout=2m --since 5m', '--timeout=120000 --since 5m'],
+])('for a person, %s means %s', async (line, expected) => {
+  const [name, ...words] = line.split(' ')
+  const { options } = await loadDeclaration(name!)
+  expect(expandDurations(words, options).join(' ')).toBe(expected)
+})

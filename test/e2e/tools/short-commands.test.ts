@@ -1,0 +1,66 @@
+/** The main job with the short commands, typed the way a kcat or rpk user would guess. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { newSession, type Session } from '../session.ts'
+
+let session: Session
+beforeAll(() => {
+  session = newSession()
+})
+afterAll(() => session.end())
+
+async function succeed(line: string): Promise<string> {
+  const { code, stdout, stderr } = await session.sh(line)
+  expect(code, `${line}\n${stderr}`).toBe(0)
+  return stdout
+}
+
+test('a user creates a topic, writes, reads, checks the lag and cleans up', async () => {
+  await succeed('jackdaw topics create orders -p 2 -c retention.ms=7d')
+  expect(await succeed('topics --describe --topic orders')).toMatch(
+    /PartitionCount: 2\t.*retention\.ms=604800000/,
+  )
+  await succeed('seq 10 | jackdaw produce -t orders --input plain')
+  const read = await succeed('jackdaw consume orders -g billing --from-beginning -n 4 --json')
+  expect(read.trim().split('\n')).toHaveLength(4)
+  expect(await succeed('jackdaw groups describe billing --json')).toBe(
+    await succeed('consumer-groups --describe --group billing --output json'),
+  )
+  expect(await succeed('jackdaw groups list')).toContain('billing')
+  await succeed('jackdaw groups delete billing')
+  expect(await succeed('consumer-groups --list')).toBe('')
+
+  expect((await session.sh('jackdaw delete-records --topic orders')).code).toBe(1)
+  expect(await succeed('get-offsets --topic orders --time earliest')).toBe(
+    'orders:0:0\norders:1:0\n',
+  )
+  await succeed('jackdaw delete-records --topic orders --yes')
+  expect(await succeed('get-offsets --topic orders --time earliest')).toBe(
+    await succeed('get-offsets --topic orders'),
+  )
+})
+
+test('the short form of delete takes a name, not a pattern', async () => {
+  await succeed(
+    'jackdaw topics create a.b && jackdaw topics create a-b && jackdaw topics delete a.b',
+  )
+  expect((await session.sh('jackdaw topics delete a.b')).code).toBe(1)
+  expect(await succeed('jackdaw topics list')).toContain('a-b\n')
+})
+
+test.each([
+  ['jackdaw topics create', 'jackdaw topics: the topic name is missing'],
+  ['jackdaw topics create t -r 3', '"jackdaw add-broker"'],
+  [
+    'jackdaw topics alter t -c retention.ms=1000',
+    'Run: jackdaw configs --alter --topic t --add-config retention.ms=1000',
+  ],
+  ['jackdaw kafka-topics create t', 'Command must include exactly one action'],
+  [
+    'JACKDAW_COMMAND=kafka-topics.sh jackdaw topics create t',
+    'Command must include exactly one action',
+  ],
+  ['jackdaw topics --create --topic t --config retention.ms=7d', 'Not a number of type LONG'],
+])('%s fails with: %s', async (line, message) => {
+  const { code, stderr } = await session.sh(line)
+  expect([code, stderr]).toEqual([1, expect.stringContaining(message)])
+})
