@@ -15,7 +15,7 @@ import { withOwnRegistry } from '../../registry/server/own-registry.ts'
 import { schemaTopicName } from '../../registry/server/schema-topic.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { execute } from './carry-out.ts'
-import { judge, misspeltConfigs } from './check.ts'
+import { judge } from './check.ts'
 import { encodeRecords, type PartSchemas } from './encode-records.ts'
 import { MadeTopics } from './made-topics.ts'
 import { type Change, planOf } from './plan.ts'
@@ -24,6 +24,7 @@ import { SchemaPlan } from './schema-plan.ts'
 import { planSettings } from './settings-plan.ts'
 import {
   type Fault,
+  misspeltConfigs,
   readTopicFile,
   recordParts,
   type TopicFile,
@@ -40,7 +41,7 @@ export const hasSchemas = ({ schemas }: FileWithSchemas): boolean => schemas.siz
 export function readFileWithSchemas(path: string): FileWithSchemas {
   const file = readTopicFile(path)
   const { topics: schemas, faults } = readSchemaFiles(file.topics, dirname(path))
-  if (faults.length > 0) throw file.errorOf(faults)
+  if (faults.length > 0) throw file.errorOf([...faults, ...file.topics.flatMap(misspeltConfigs)])
   return { ...file, schemas }
 }
 

@@ -1,6 +1,5 @@
 /** Asks the cluster whether it would accept a plan, before anything is changed. */
 
-import { nearest } from '../../base/nearest.ts'
 import { type ConfigChange, incrementalAlterConfigs } from '../../client/admin/configs.ts'
 import type { Resource } from '../../client/admin/resources.ts'
 import {
@@ -10,10 +9,10 @@ import {
   type NewTopic,
 } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { topicConfigs } from '../../protocol/configs/topic.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { type Change, recordFaults } from './plan.ts'
 import type { Fault, WantedTopic } from './topic-file.ts'
+import { meantConfig } from './topic-file.ts'
 
 export interface Judgement {
   readonly faults: readonly Fault[]
@@ -70,18 +69,6 @@ export async function judge(cluster: Cluster, changes: readonly Change[]): Promi
   }
   return { faults, created }
 }
-
-/** For a file with other faults, about which the cluster is not asked. */
-export function misspeltConfigs({ name, configs }: WantedTopic): Fault[] {
-  return [...configs].flatMap(([config, { path }]) => {
-    const meant = meantConfig(config)
-    const message = `topic ${name}: Unknown topic config name: ${config}; did you mean "${meant}"?`
-    return meant === null ? [] : [{ path, message }]
-  })
-}
-
-const meantConfig = (config: string): string | null =>
-  Object.hasOwn(topicConfigs, config) ? null : nearest(config, Object.keys(topicConfigs))
 
 export function newTopic({ name, partitions, replicas, configs }: WantedTopic): NewTopic {
   const set = [...configs].flatMap(([config, { value }]) =>

@@ -6,13 +6,17 @@
  *     invoices: 3
  *     audit:
  */
+
 import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, parseDocument } from 'yaml'
+import { expandConfigDuration } from '../../base/duration.ts'
 import { nearest } from '../../base/nearest.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { readTextFile } from '../../host/files.ts'
+import { topicConfigs } from '../../protocol/configs/topic.ts'
 import { topicNameFault } from '../../protocol/names.ts'
 import { readRecordJson, type WrittenRecord } from '../../record-json/record-json.ts'
 import type { SchemaType } from '../../schemas/format.ts'
+import { formatJson, isTypedNumber, keepAsTyped } from './as-typed.ts'
 import {
   type ClusterSettings,
   isObject,
@@ -119,10 +123,12 @@ export function parseTopicFile(text: string, name: string): TopicFile {
   const errorOf = (faults: readonly Fault[]) =>
     errorAt(faults.map(({ path, message }) => ({ offset: offsetOf(document, path), message })))
   const reader = new Reader()
+  keepAsTyped(document)
   const content = contentOf(document, errorAt)
   const topics = reader.file(content)
   const settings = reader.settings(content)
-  if (reader.faults.length > 0) throw errorOf(reader.faults)
+  if (reader.faults.length > 0)
+    throw errorOf([...reader.faults, ...topics.flatMap(misspeltConfigs)])
   return { topics, settings, errorOf }
 }
 
@@ -226,15 +232,22 @@ class Reader {
     })
   }
 
-  #list(names: readonly unknown[]): WantedTopic[] {
-    return names.flatMap((name, index) => {
+  #list(entries: readonly unknown[]): WantedTopic[] {
+    const seen = new Set<string>()
+    return entries.flatMap((entry, index) => {
       const path = ['topics', index]
-      if (typeof name !== 'string') {
-        this.#fault(path, 'in a list, each topic must be a name')
+      const { name: given, ...settings } = isObject(entry) ? entry : { name: entry }
+      if (!isText(given) || given === undefined) {
+        this.#fault(
+          path,
+          'a topic in a list must be a name, or a mapping such as {name: orders, partitions: 3}',
+        )
         return []
       }
-      if (names.indexOf(name) < index) this.#fault(path, `topic ${name} is listed twice`)
-      return [this.#topic(name, null, path)]
+      const name = String(given)
+      if (seen.has(name)) this.#fault(path, `topic ${name} is listed twice`)
+      seen.add(name)
+      return [this.#topic(name, settings, path)]
     })
   }
 
@@ -348,7 +361,10 @@ class Reader {
         if (value !== null && ![value].flat().every(isText)) {
           this.#fault(path, `${name} must be a string, a number or a list of them`)
         }
-        return [name, { value: value === null ? null : String(value), path }]
+        return [
+          name,
+          { value: value === null ? null : expandConfigDuration(name, String(value)), path },
+        ]
       }),
     )
   }
@@ -361,14 +377,14 @@ class Reader {
     }
     return given.value.flatMap((each: unknown, index) => {
       const path = [...given.path, index]
-      const record = isObject(each) ? each : { value: each }
+      const record = isObject(each) && !isTypedNumber(each) ? each : { value: each }
       const unknown = Object.keys(record).filter(
         (key) => ![...recordKeys, ...givenByBroker].includes(key),
       )
       for (const key of unknown) this.#unknownKey([...path, key], recordKeys)
       if (unknown.length > 0) return []
       try {
-        const json = jsonOf(record)
+        const json = formatJson(record)
         return [{ value: readRecordJson(json), path, json }]
       } catch (error) {
         this.#fault(path, (error as Error).message)
@@ -386,13 +402,20 @@ class Reader {
   }
 }
 
-/** Keeps all digits of integers. `JSON.stringify` refuses bigints. */
-function jsonOf(value: unknown): string {
-  const marked = JSON.stringify(value, (_, each) =>
-    typeof each === 'bigint' ? `\0${each}\0` : each,
-  )
-  return marked.replace(/"\\u0000(-?\d+)\\u0000"/g, '$1')
+/** Templates often quote numbers. */
+const isNumber = (value: unknown): boolean =>
+  typeof value === 'number' ||
+  typeof value === 'bigint' ||
+  (typeof value === 'string' && /^[\d+][\w.]*$/.test(value))
+
+/** For a file with other faults, about which the cluster is not asked. */
+export function misspeltConfigs({ name, configs }: WantedTopic): Fault[] {
+  return [...configs].flatMap(([config, { path }]) => {
+    const meant = meantConfig(config)
+    const message = `topic ${name}: Unknown topic config name: ${config}; did you mean "${meant}"?`
+    return meant === null ? [] : [{ path, message }]
+  })
 }
 
-const isNumber = (value: unknown): value is number | bigint =>
-  typeof value === 'number' || typeof value === 'bigint'
+export const meantConfig = (config: string): string | null =>
+  Object.hasOwn(topicConfigs, config) ? null : nearest(config, Object.keys(topicConfigs))

@@ -178,3 +178,75 @@ test.each([
   const lines = told.map((line) => `topics.yaml:${line}`)
   expect(() => parse(text)).toThrow(new ClusterError(lines.join('\n')))
 })
+
+test.each(
+  [
+    '01234',
+    '1.10',
+    '1e3',
+    '0x1F',
+    '0o17',
+    '+5',
+    '-0',
+    '.5',
+    '1.',
+    '.inf',
+    '.NaN',
+    '12345678901234567890.123456789',
+    'True',
+    'FALSE',
+    'Null',
+    'no',
+    '1_000',
+    '2026-01-02',
+    '12:30',
+  ].flatMap((text) => [
+    [text, ''],
+    [text, '%YAML 1.1\n---\n'],
+  ]),
+)('%s stays as typed in a key, a value and a header, after %j', (text, head) => {
+  const [topic] = parse(
+    `${head}topics:\n  records:\n    records:\n      - {key: ${text}, value: ${text}, headers: {h: ${text}}}\n      - ${text}\n`,
+  )
+  const [first, second] = topic!.records.map(({ value }) => value)
+  const parts = [first!.key, first!.value, first!.headers[0]!.value, second!.value]
+  expect(parts.map((bytes) => Buffer.from(bytes!).toString())).toEqual([text, text, text, text])
+})
+
+test('scalars inside a JSON value keep their digits, and null stays a tombstone', () => {
+  const [topic] = parse(
+    'topics: {a: {records: [{value: {zip: 01234, price: 1.10, ok: True, n: [1e3, ~]}}, {key: k, value: null}]}}',
+  )
+  const [json, tombstone] = topic!.records.map(({ value }) => value.value)
+  expect(Buffer.from(json!).toString()).toBe(
+    '{"zip":"01234","price":1.10,"ok":true,"n":[1e3,null]}',
+  )
+  expect(tombstone).toBeNull()
+})
+
+test('names stay as typed, in a list and in quotas', () => {
+  expect(parse('topics: [007, 2024, 1.10, {name: 0x1}]').map(({ name }) => name)).toEqual([
+    '007',
+    '2024',
+    '1.10',
+    '0x1',
+  ])
+  const { settings } = parseTopicFile(
+    'topics: []\nquotas:\n  - {user: 007, producer_byte_rate: 1e3}\n',
+    'f',
+  )
+  expect(JSON.stringify(settings.quotas)).toContain('"007"')
+})
+
+test('a list may have mappings, counts may be quoted, and configs may be durations', () => {
+  const topics = parse(
+    'topics:\n  - name: orders\n    partitions: "3"\n    replicas: 2\n    config: {retention.ms: 1s}\n',
+  )
+  expect(topics.map(said)).toEqual([orders])
+})
+
+test('a misspelt key and a misspelt config are reported together', () => {
+  expect(() => parse('topics:\n  a: {partitons: 1}\n  b: {config: {retension.ms: 5}}\n')).toThrow(
+    /:2: .*partitons.*\n.*:3: .*retension\.ms/,
+  )
+})
