@@ -1,12 +1,17 @@
 import { lazily } from './lazy.ts'
 
-type Checksum = (bytes: Uint8Array, initial?: number) => number
+type Checksum = (bytes: Uint8Array) => number
 type Crc32 = { crc32: Checksum; crc32c: Checksum }
 
 let library: Crc32 | undefined
 
+/** The tables are several times slower, but work where the native addon can't be loaded. */
 function loaded(): Crc32 {
-  library ??= lazily('@node-rs/crc32') as Crc32
+  try {
+    library ??= lazily('@node-rs/crc32') as Crc32
+  } catch {
+    library = { crc32: createTableChecksum(0xedb88320), crc32c: crc32cByTable }
+  }
   return library
 }
 
@@ -16,7 +21,6 @@ function loaded(): Crc32 {
  */
 const tableBytesMax = 16 * 1024
 let tableBytes = 0
-let table: Int32Array | undefined
 
 /** CRC-32C (Castagnoli), for record batches and producer snapshots. */
 export function crc32c(bytes: Uint8Array): number {
@@ -25,15 +29,21 @@ export function crc32c(bytes: Uint8Array): number {
   return tableBytes > tableBytesMax ? loaded().crc32c(bytes) : crc32cByTable(bytes)
 }
 
-export function crc32cByTable(bytes: Uint8Array): number {
-  table ??= Int32Array.from({ length: 256 }, (_, byte) => {
-    let crc = byte
-    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f63b78 : 0)
-    return crc
-  })
-  let crc = -1
-  for (let at = 0; at < bytes.length; at++) crc = table[(crc ^ bytes[at]!) & 0xff]! ^ (crc >>> 8)
-  return ~crc >>> 0
+export const crc32cByTable: Checksum = createTableChecksum(0x82f63b78)
+
+/** `polynomial` is in reversed bit order. */
+function createTableChecksum(polynomial: number): Checksum {
+  let table: Int32Array | undefined
+  return (bytes) => {
+    table ??= Int32Array.from({ length: 256 }, (_, byte) => {
+      let crc = byte
+      for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? polynomial : 0)
+      return crc
+    })
+    let crc = -1
+    for (let at = 0; at < bytes.length; at++) crc = table[(crc ^ bytes[at]!) & 0xff]! ^ (crc >>> 8)
+    return ~crc >>> 0
+  }
 }
 
 /** CRC-32 (IEEE 802.3), for messages of magic 0 and 1. */

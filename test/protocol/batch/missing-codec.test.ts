@@ -40,3 +40,10 @@ test.each([
     expect(thrown(() => codec(name).compress(Buffer.from('records')))).toMatchObject(error)
   },
 )
+
+test('without the checksum addon, checksums still match those of the addon', async () => {
+  const { crc32, crc32c } = await import('../../../src/base/checksum.ts')
+  const addon = await import('@node-rs/crc32')
+  const bytes = Buffer.from(Array.from({ length: 100_000 }, (_, index) => (index * index) % 251))
+  expect([crc32c(bytes), crc32(bytes)]).toEqual([addon.crc32c(bytes), addon.crc32(bytes)])
+})
