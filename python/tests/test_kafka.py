@@ -32,6 +32,15 @@ def test_text_and_json(kafka: Kafka, value: Any, text: str | None) -> None:
     assert record.value_bytes == (None if text is None else text.encode())
 
 
+def test_headers_as_a_list_of_pairs(kafka: Kafka) -> None:
+    kafka.produce("orders", "x", headers=[("a", b"1"), ("b", None)])
+    assert kafka.records("orders")[0].headers == {"a": "1", "b": None}
+
+
+def test_a_topic_that_nothing_has_created_is_empty(kafka: Kafka) -> None:
+    assert kafka.records("dead-letters") == []
+
+
 def test_bytes(kafka: Kafka) -> None:
     kafka.produce("orders", b"\x00\xff", key=b"\xfe")
     [record] = kafka.records("orders", 1)

@@ -1,4 +1,5 @@
 /** The broker's process: its arguments, properties file, signals and status file. */
+
 import { parseArgs } from 'node:util'
 import { parseProperties } from '../base/properties.ts'
 import { systemClock } from '../host/clock.ts'
@@ -6,6 +7,7 @@ import { systemDisk } from '../host/disk.ts'
 import { systemNet } from '../host/net.ts'
 import { systemProcesses } from '../host/processes.ts'
 import { systemRandom } from '../host/random.ts'
+import { watchTerminal } from '../host/stdio.ts'
 import { allowThreads } from '../host/threads.ts'
 import { syncsAtOnce } from '../log/flushing/flush-rounds.ts'
 import { scramCredentials } from '../metadata/scram.ts'
@@ -151,8 +153,9 @@ function signal(): Promise<NodeJS.Signals> {
         resolve(name)
       })
     }
-    // Closing the terminal must not end a broker in the background.
-    process.on('SIGHUP', () => {})
+    // SIGHUP also requests a reload, so it only stops a broker whose terminal is really gone.
+    const hasLostTerminal = watchTerminal()
+    process.on('SIGHUP', () => hasLostTerminal() && resolve('SIGHUP'))
   })
 }
 

@@ -1,8 +1,15 @@
 /** Finds the local cluster for a tool without `--bootstrap-server`, and starts it if none runs. */
 import type { Address } from '../host/net.ts'
-import { answeringBrokers, brokerIds, ClusterError, type ClusterHost, statusOf } from './brokers.ts'
+import {
+  answeringBrokers,
+  type BrokerProcess,
+  brokerIds,
+  ClusterError,
+  type ClusterHost,
+  statusOf,
+} from './brokers.ts'
 import { assertNotGone } from './graduation.ts'
-import { type Environment, findHome } from './home.ts'
+import { type Environment, findHome, type Home } from './home.ts'
 import { portNote } from './ports.ts'
 import { startBrokers } from './start.ts'
 
@@ -13,6 +20,8 @@ export interface LocalOptions {
   readonly autoStart: boolean
   /** Called before a start, which takes a moment. */
   readonly onStarting: (message: string) => void
+  /** Called after an existing cluster was started. */
+  readonly onRestarted?: (brokers: readonly BrokerProcess[]) => Promise<void>
   /** Whether to say why a new cluster has another port than the usual one. */
   readonly isForPerson?: boolean
   /** What the user can do if no broker runs and none may be started. */
@@ -25,8 +34,14 @@ const firstBroker = 1
 
 /** The unix sockets of the running brokers. */
 export async function findOrStartLocal(options: LocalOptions): Promise<Address[]> {
-  const { host, env, autoStart, onStarting, advice = usualAdvice, isForPerson = false } = options
-  const home = findHome(options.home, env)
+  const home = findHome(options.home, options.env)
+  return findOrStart(home, options).catch(async (error) => {
+    throw (await import('./ownership.ts')).explainOwnership(error, home)
+  })
+}
+
+async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]> {
+  const { host, autoStart, onStarting, advice = usualAdvice, isForPerson = false } = options
   const answering = answeringBrokers(host, home)
   if (answering.length > 0) return answering.map(({ socket }) => ({ path: socket }))
   assertNotGone(host, home)
@@ -51,6 +66,7 @@ export async function findOrStartLocal(options: LocalOptions): Promise<Address[]
     onChanged: onStarting,
     onWarning: onStarting,
   })
+  if (known.length > 0) await options.onRestarted?.(brokerProcesses)
   return brokerProcesses.map(({ socket }) => ({ path: socket }))
 }
 

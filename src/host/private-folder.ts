@@ -1,6 +1,7 @@
 import { chmodSync, fstatSync, mkdirSync, mkdtempSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { UserError } from '../base/user-error.ts'
 import { sharedTemporaryFolder, userId } from './user.ts'
 
 const ownerOnly = 0o700
@@ -47,5 +48,14 @@ export function makeTemporaryFolder(prefix: string, bytesMax = Number.POSITIVE_I
   const random = 'XXXXXX'
   const usual = join(tmpdir(), prefix)
   const fits = Buffer.byteLength(usual + random) <= bytesMax
-  return mkdtempSync(fits ? usual : join(sharedTemporaryFolder(), prefix))
+  const path = fits ? usual : join(sharedTemporaryFolder(), prefix)
+  try {
+    return mkdtempSync(path)
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException
+    throw new UserError(
+      `can't create a temporary directory in ${dirname(path)} (${code})\nSet TMPDIR to a directory that you can write to.`,
+      { cause },
+    )
+  }
 }

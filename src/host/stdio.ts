@@ -263,3 +263,9 @@ function streamInput(): Input {
     resume: () => void process.stdin.resume(),
   }
 }
+
+/** Returns a check of whether the terminal that this process has now was closed since. */
+export function watchTerminal(): () => boolean {
+  const terminals = [0, 1, 2].filter((descriptor) => tty.isatty(descriptor))
+  return () => !terminals.every((descriptor) => tty.isatty(descriptor))
+}

@@ -148,7 +148,7 @@ function newRecord(json: string): NewRecord {
   const { key, value, headers, timestamp, partition } = readRecordJson(json)
   return {
     ...{ key, value },
-    headers: Object.fromEntries(headers.map((header) => [header.key, header.value])),
+    headers: headers.map((header) => [header.key, header.value] as const),
     ...(timestamp !== null && { timestamp }),
     ...(partition !== null && { partition }),
   }

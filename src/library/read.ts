@@ -1,5 +1,6 @@
+import { nearest } from '../base/nearest.ts'
 import { describeTopics } from '../client/admin/describe-topics.ts'
-import { noSuchTopic } from '../client/admin/topics.ts'
+import { listTopics, noSuchTopic } from '../client/admin/topics.ts'
 import { Cluster } from '../client/cluster.ts'
 import type { RecordRun } from '../client/consumer/record-run.ts'
 import { Consumer } from '../client/consumer.ts'
@@ -42,7 +43,7 @@ export async function readTopic(
   const records: KafkaRecord[] = []
   let decoder: RecordDecoder | null = null
   try {
-    const { partitions } = await findTopic(cluster, topic, count === undefined ? 0 : deadline)
+    const partitions = await findPartitions(cluster, topic, count ? deadline : null)
     const all = partitions.map(({ partition }) => ({ topic, partition }))
     consumer.assign(all)
     const isRead = (at: (typeof all)[number]) => {
@@ -69,14 +70,21 @@ export async function readTopic(
   return records.sort((a, b) => a.partition - b.partition || a.offset - b.offset)
 }
 
-/** Until the deadline, waits for a topic that does not exist: the tested program may create it. */
-async function findTopic(cluster: Cluster, topic: string, deadline: number) {
+/**
+ * Waits for a missing topic until the deadline, because the tested program may create it. Without a
+ * deadline, a missing topic is empty, unless its name looks like a typo.
+ */
+async function findPartitions(cluster: Cluster, topic: string, deadline: number | null) {
   const { clock } = cluster.settings.host
   for (;;) {
     const described = (await describeTopics(cluster, [topic])).get(topic)!
     const isMissing = !described.ok && described.error.error === 'UNKNOWN_TOPIC_OR_PARTITION'
-    if (!isMissing) return orThrow(described)
-    if (clock.monotonic() > deadline) {
+    if (!isMissing) return orThrow(described).partitions
+    if (deadline === null) {
+      const names = (await listTopics(cluster)).map(({ name }) => name)
+      if (nearest(topic, names) === null) return []
+    }
+    if (deadline === null || clock.monotonic() > deadline) {
       throw new KafkaError(described.error.error, await noSuchTopic(cluster, topic))
     }
     await pause(clock, topicPollMs)

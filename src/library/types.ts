@@ -39,7 +39,10 @@ export type RecordValue = string | Uint8Array | object | null
 export interface NewRecord {
   key?: string | Uint8Array | null
   value?: RecordValue
-  headers?: { [name: string]: string | Uint8Array | null }
+  /** Use a list of pairs to repeat a name. */
+  headers?:
+    | { [name: string]: string | Uint8Array | null }
+    | readonly (readonly [string, string | Uint8Array | null])[]
   /** By default the hash of the key determines the partition, as in Kafka's own clients. */
   partition?: number
   /** In milliseconds since 1970. The current time by default. */

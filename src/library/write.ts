@@ -18,7 +18,10 @@ export async function writeRecords(
     for (const each of records) {
       const record = typeof each === 'string' ? { value: each } : each
       const { key = null, value = null, headers = {}, partition = null } = record
-      const named = Object.entries(headers).map(([name, text]) => ({
+      const pairs: [string, RecordValue][] = Array.isArray(headers)
+        ? headers
+        : Object.entries(headers)
+      const named = pairs.map(([name, text]) => ({
         key: name,
         value: bytesOf(text),
       }))

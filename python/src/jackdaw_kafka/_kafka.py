@@ -16,6 +16,8 @@ from ._process import ClusterProcess, JackdawError
 
 #: A key or a value. What is neither text nor bytes is written as JSON.
 Part = str | bytes | Mapping[str, Any] | Sequence[Any] | int | float | None
+#: A list of pairs, as Python's clients use, can repeat a name.
+Headers = Mapping[str, str | bytes | None] | Iterable[tuple[str, str | bytes | None]]
 Config = Mapping[str, str | int | float | bool]
 
 _P = ParamSpec("_P")
@@ -141,7 +143,7 @@ class Kafka:
         value: Part = None,
         *,
         key: Part = None,
-        headers: Mapping[str, str | bytes | None] | None = None,
+        headers: Headers | None = None,
         partition: int | None = None,
         timestamp: int | None = None,
     ) -> None:
@@ -150,10 +152,11 @@ class Kafka:
         The key determines the partition, as in Kafka's own clients. `timestamp` is in milliseconds.
         """
         __tracebackhide__ = True
+        pairs = headers.items() if isinstance(headers, Mapping) else headers or ()
         record = {
             "key": _written(key),
             "value": _written(value),
-            "headers": {name: _written(text) for name, text in (headers or {}).items()},
+            "headers": [{"key": name, "value": _written(text)} for name, text in pairs],
             "partition": partition,
             "timestamp": timestamp,
         }

@@ -174,6 +174,8 @@ async function findLocalAddresses(options: Options, machine: Machine): Promise<A
     home: options.text('home'),
     autoStart: mayStart(options, machine),
     onStarting: (message) => machine.stderr.write(`jackdaw: ${message}\n`),
+    onRestarted: async (brokers) =>
+      (await import('../local/old-records.ts')).warnOfOldRecords({ machine }, brokers),
     isForPerson: isForPerson(machine),
   })
 }

@@ -5,7 +5,7 @@ import { listTopics } from '../../client/admin/topics.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { BrokerProcess } from '../../cluster/brokers.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import type { Context } from '../run/context.ts'
+import type { Machine } from '../run/machine.ts'
 
 /** A start does not wait longer for this. */
 const timeoutMs = 2000
@@ -16,7 +16,7 @@ const shownMax = 10
  * longer than their `retention.ms`.
  */
 export async function warnOfOldRecords(
-  { machine }: Pick<Context, 'machine'>,
+  { machine }: { readonly machine: Machine },
   brokers: readonly BrokerProcess[],
 ): Promise<void> {
   const bootstrap = brokers.map(({ socket }) => ({ path: socket }))

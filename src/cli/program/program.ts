@@ -59,12 +59,13 @@ async function runCommand(
     await printHelp(command, title, machine.stderr)
     return 1
   }
+  const at = context(machine, values)
   try {
-    const code = await command.run(context(machine, values), values)
+    const code = await command.run(at, values)
     return typeof code === 'number' ? code : 0
   } catch (error) {
     if (error instanceof Error) error.message = respell(error.message, spellings)
-    throw error
+    throw (await import('../../cluster/ownership.ts')).explainOwnership(error, at.home)
   }
 }
 

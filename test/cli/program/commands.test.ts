@@ -79,6 +79,8 @@ describe.each(tools)('jackdaw $name', (tool) => {
     const calls = splitCalls(line).filter(([program]) => program === tool.name)
     expect(calls).not.toEqual([])
     for (const [, ...argv] of calls) {
+      // metadata-shell adds the local cluster's log itself before it parses the line.
+      if (tool.name === 'metadata-shell' && !argv.includes('-s')) argv.unshift('-s', 'log')
       if (tool.commands === undefined && !tool.options.some(({ short }) => short))
         expect(parse(argv, tool.options).operands.filter((word) => word.startsWith('-'))).toEqual(
           [],

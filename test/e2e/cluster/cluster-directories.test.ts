@@ -2,11 +2,13 @@
  * Homes that were moved or copied, and users and shells that differ from the one that started the
  * broker.
  */
+
 import { chmodSync, chownSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { freePorts } from '../../support/processes.ts'
 import { which } from '../../support/project.ts'
+import { hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -84,3 +86,41 @@ test.skipIf(!isRoot)('a user without an entry in passwd has a cluster', async ()
   }
   await sh(`rm -rf /tmp/jackdaw-${strangerId}*`)
 })
+
+test.skipIf(!isRoot)('after a start with sudo, the error names the owner and the fix', async () => {
+  const { sh, folder, home } = session
+  chmodSync(folder, 0o755)
+  await sh('jackdaw start && jackdaw stop')
+  for (const line of ['jackdaw start', 'jackdaw produce t hello']) {
+    const { code, stderr } = await sh(
+      `setpriv --reuid ${strangerId} --regid ${strangerId} --clear-groups ${line}`,
+    )
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringMatching(new RegExp(`belongs to root.*\\n.*chown -R .*${home}`)),
+    ])
+  }
+  await sh(`rm -rf /tmp/jackdaw-${strangerId}*`)
+})
+
+test('run exits with 125 if TMPDIR does not exist', async () => {
+  const { code, stderr } = await session.sh('TMPDIR=/no/such/directory jackdaw run -- true')
+  expect([code, stderr]).toEqual([125, expect.stringContaining('Set TMPDIR')])
+})
+
+test.skipIf(!hasTerminals)(
+  'a broker in the foreground stops when its terminal is closed',
+  async () => {
+    const terminal = session.start('exec script -qec "exec jackdaw broker" /dev/null')
+    await session.until('jackdaw status --json', (text) => text.includes('"running"'))
+    const { pid } = (await session.status()).brokers[0]!
+    process.kill(pid!, 'SIGHUP')
+    expect((await session.sh('topics --no-start --list')).code).toBe(0)
+    // The kernel hangs up a pseudo-terminal when the process that holds its other end dies.
+    terminal.signal('SIGKILL')
+    await session.until('jackdaw status --json', (text) => text.includes('"stopped"'))
+    expect((await session.sh('find "$JACKDAW_HOME" -name .kafka_cleanshutdown')).stdout).not.toBe(
+      '',
+    )
+  },
+)

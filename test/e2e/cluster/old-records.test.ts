@@ -13,6 +13,9 @@ test('a start names the topics that lose all records because the cluster was sto
       /older than retention\.ms.*\n {2}\S.* --alter --topic old --add-config retention\.ms=-1\n$/,
     )
     expect((await sh('jackdaw start')).stderr).toBe('')
+    expect((await sh('jackdaw stop && topics --list')).stderr).toMatch(
+      /--topic old --add-config retention\.ms=-1\n$/,
+    )
   } finally {
     await end()
   }

@@ -235,7 +235,7 @@ test('names stay as typed, in a list and in quotas', () => {
     'topics: []\nquotas:\n  - {user: 007, producer_byte_rate: 1e3}\n',
     'f',
   )
-  expect(JSON.stringify(settings.quotas)).toContain('"007"')
+  expect([...settings.quotas[0]!.entity.values()]).toEqual(['007'])
 })
 
 test('a list may have mappings, counts may be quoted, and configs may be durations', () => {

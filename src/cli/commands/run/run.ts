@@ -2,6 +2,7 @@ import { constants } from 'node:os'
 import { join } from 'node:path'
 import { ClusterError } from '../../../cluster/brokers.ts'
 import { makeTemporaryFolder } from '../../../host/private-folder.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
 import { type PrivateCluster, startAttachedCluster } from '../../local/attached-cluster.ts'
 import { librdkafkaQueue } from '../../local/librdkafka-queue.ts'
 import { newBrokerIds } from '../../local/start.ts'
@@ -46,8 +47,8 @@ export async function run(
     }
     started = await startAttachedCluster({ host }, options)
   } catch (error) {
-    if (!(error instanceof ClusterError)) throw error
-    stderr.write(`jackdaw run: ${error.message}\n`)
+    // Whatever the reason, exit code 1 would look like a failed test.
+    stderr.write(`jackdaw run: ${describeError(error)}\n`)
     return exitCodes.noCluster
   }
   const { cluster, login } = started

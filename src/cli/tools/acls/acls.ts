@@ -40,6 +40,10 @@ export const tool = adminTool<Action>(aclsDeclaration, {
   parserFailure: withHelp,
 })
 
+const wildcardWarning =
+  'acls: * is only a wildcard when it is the whole name of a literal pattern; here it matches a literal *.\n' +
+  'To match names that start with "orders", use the name orders with --resource-pattern-type prefixed.\n'
+
 const noFileNote = 'Did not load any properties since the property file is not specified\n'
 
 /** Kafka's tool prints errors to stdout. */
@@ -65,6 +69,12 @@ async function add({ options, cluster, machine, form }: Run): Promise<void> {
       'You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.',
     )
   }
+  const hasWildcard = wanted.some(
+    ({ resource }) =>
+      resource.resourceName.includes('*') &&
+      (patternType === patternTypes.PREFIXED || resource.resourceName !== '*'),
+  )
+  if (hasWildcard && isForPerson(machine)) machine.stderr.write(wildcardWarning)
   const print = (text: string) => form === 'plain' && machine.stdout.write(text)
   const added: Acl[] = []
   for (const { resource, entries } of wanted) {

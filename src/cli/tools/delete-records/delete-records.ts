@@ -60,7 +60,7 @@ async function selectWholeTopic({ options, cluster, machine }: Run): Promise<Del
     if (!(await confirm(machine, `Delete all records of ${topic}?`)))
       throw new ToolError('nothing was deleted')
   }
-  return partitions.map(({ partition }) => ({ topic, partition, offset: -1n }))
+  return partitions.map(({ partition }) => ({ topic, partition, beforeOffset: -1n }))
 }
 
 type Results = ReadonlyMap<DeleteBefore, Result<{ lowWatermark: bigint }>>

@@ -1,0 +1,27 @@
+import { plainWord } from '../base/shell-word.ts'
+import { findForeignFile } from '../host/ownership.ts'
+import { ClusterError } from './brokers.ts'
+import type { Home } from './home.ts'
+
+/**
+ * Explains a permission error that a start with `sudo` has left behind. Returns any other error as
+ * it is.
+ */
+export function explainOwnership(error: unknown, { root, run, sockets }: Home): unknown {
+  if (!(error instanceof Error) || !/EACCES|EPERM|belongs to another user/.test(error.message))
+    return error
+  const directories = [...new Set([root, run, sockets])].filter(
+    (path, index) => index === 0 || !path.startsWith(`${root}/`),
+  )
+  const foreign = directories.flatMap((directory) => {
+    const file = findForeignFile(directory)
+    return file === null ? [] : [{ directory, ...file }]
+  })
+  const [first] = foreign
+  if (first === undefined) return error
+  const paths = foreign.map(({ directory }) => plainWord(directory)).join(' ')
+  return new ClusterError(
+    `${first.path} belongs to ${first.owner}, so you can't use this cluster\nStop it as that user if it is running, then run: sudo chown -R "$(id -un)" ${paths}`,
+    { cause: error },
+  )
+}
