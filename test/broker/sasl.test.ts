@@ -147,14 +147,16 @@ describe('a node that lacks metadata', () => {
   }
 
   test('accepts a user whose metadata arrives during the login', async () => {
-    await logInWhile('bob', ({ broker, image }) => {
+    const connection = await logInWhile('bob', ({ broker, image }) => {
       addScramUser(image, { name: 'bob', password: 'secret' })
       Object.assign(broker.quorum, { hasCaughtUp: true })
     })
+    expect((await connection.call(heartbeat, beat)).errorCode).toBe(0)
   })
 
   test('accepts a known user without a leader, because an election may need the connection', async () => {
-    await logInWhile('alice', () => {})
+    const connection = await logInWhile('alice', () => {})
+    expect((await connection.call(heartbeat, beat)).errorCode).toBe(0)
   })
 
   test('returns a retriable error for an unknown user', async () => {
@@ -185,7 +187,9 @@ test('another request during the login gets ILLEGAL_SASL_STATE, and the connecti
   await connection.call(saslHandshake, { mechanism: 'PLAIN' })
   const { errorCode } = await connection.call(heartbeat, beat)
   expect(errorCode).toBe(code('ILLEGAL_SASL_STATE'))
-  await expect(connection.call(describeGroups, { groups: [] })).rejects.toThrow()
+  await expect(connection.call(describeGroups, { groups: [] })).rejects.toMatchObject({
+    error: 'NETWORK_EXCEPTION',
+  })
   expect(at.users).toEqual([])
 })
 
@@ -319,7 +323,9 @@ describe('a session that ends (KIP-368)', () => {
       errorCode: code('SASL_AUTHENTICATION_FAILED'),
       errorMessage: says,
     })
-    await expect(connection.call(heartbeat, beat)).rejects.toThrow()
+    await expect(connection.call(heartbeat, beat)).rejects.toMatchObject({
+      error: 'NETWORK_EXCEPTION',
+    })
   })
 })
 
@@ -404,7 +410,9 @@ describe.each(['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)('a delegation token w
     const at = await serveToken(-1)
     const connection = await connect(at, scram(name, credentials, nonce))
     await new Promise((resolve) => setTimeout(resolve, 5))
-    await expect(connection.call(heartbeat, beat)).rejects.toThrow()
+    await expect(connection.call(heartbeat, beat)).rejects.toMatchObject({
+      error: 'NETWORK_EXCEPTION',
+    })
     expect(at.users).toEqual([])
   })
 })

@@ -787,7 +787,7 @@ describe('a server that closes', () => {
     await closed
     expect(correlationIds(busy.frames)).toEqual([1])
     expect(correlationIds(polling.frames)).toEqual([3])
-    await expect(connect(path)).rejects.toThrow()
+    await expect(connect(path)).rejects.toThrow('ENOENT')
   })
 
   test('closes a connection whose request takes too long', async () => {

@@ -20,6 +20,9 @@ import {
   securedServer,
 } from './support/secured-server.ts'
 
+/** With TLS 1.3, the client sees either the broker's alert or only the closed connection. */
+const rejectedCertificate = /^SSL handshake failed|^the connection to \S+ was lost|ECONNRESET|EPIPE/
+
 const root = issue('root', null, { isAuthority: true })
 const broker = issue('broker', root)
 const alice = issue('alice', root)
@@ -135,7 +138,7 @@ test('a key store that is also the trust store accepts no other client of its au
     ]),
   })
   await (await connect(at, { as: broker })).call(heartbeat, beat)
-  await expect(connect(at, { as: alice })).rejects.toThrow()
+  await expect(connect(at, { as: alice })).rejects.toThrow(rejectedCertificate)
   expect(at.users).toHaveLength(1)
 })
 
@@ -150,7 +153,7 @@ test('a listener that wants certificates and trusts none warns', async () => {
       'ssl.truststore.password': 'secret',
     },
   })
-  await expect(connect(at, { as: alice })).rejects.toThrow()
+  await expect(connect(at, { as: alice })).rejects.toThrow(rejectedCertificate)
   expect(at.lines[0]!.message).toContain(`${store} (ssl.truststore.location) has no certificate`)
 })
 
@@ -245,7 +248,7 @@ describe('the log says why a connection has failed', () => {
     },
   ])('of a client $why', async ({ parts, says }) => {
     const at = await serve({ properties: { ...inline(broker), 'ssl.client.auth': 'required' } })
-    await expect(connect(at, parts)).rejects.toThrow()
+    await expect(connect(at, parts)).rejects.toThrow(rejectedCertificate)
     await logged(at, says)
     await (await connect(at, { as: alice })).call(heartbeat, beat)
   })
@@ -262,7 +265,7 @@ test('a client with TLS at a listener without it is recognized', async () => {
     protocol: 'SASL_PLAINTEXT',
     properties: { 'sasl.enabled.mechanisms': 'SCRAM-SHA-256' },
   })
-  await expect(connect(at)).rejects.toThrow()
+  await expect(connect(at)).rejects.toMatchObject({ error: 'NETWORK_EXCEPTION' })
   await logged(at, /the client speaks TLS, which this listener does not/)
 })
 

@@ -90,7 +90,9 @@ test.each([
   { mark: () => '', why: 'the file belongs to an Apache Kafka that has ended' },
 ])('an old lock file does not lock the directory: $why', ({ mark }) => {
   writeFileSync(file, mark())
-  lockDirectory(folder, quick).release()
+  const lock = lockDirectory(folder, quick)
+  expect(readFileSync(file, 'utf8')).toMatch(new RegExp(`^${process.pid}@`))
+  lock.release()
 })
 
 test('a copy of a locked directory is free', () => {
@@ -98,7 +100,9 @@ test('a copy of a locked directory is free', () => {
   mkdirSync(copy)
   const lock = lockDirectory(folder, quick)
   cpSync(file, join(copy, '.lock'))
-  lockDirectory(copy, quick).release()
+  const copyLock = lockDirectory(copy, quick)
+  expect(() => lockDirectory(copy, quick)).toThrow(DirectoryLocked)
+  copyLock.release()
   lock.release()
 })
 

@@ -195,29 +195,29 @@ test('the comparison detects a wrong field', () => {
       message,
       change((field) => (field.versions = '4-13')),
     ),
-  ).toThrow()
+  ).toThrow(/ version \d+: expected/)
   expect(() =>
     compare(
       message,
       change((field) => (field.default = 0)),
     ),
-  ).toThrow()
+  ).toThrow(/ version \d+: expected/)
   expect(() =>
     compare(
       message,
       change((field) => (field.type = 'int64')),
     ),
-  ).toThrow()
+  ).toThrow(/ version \d+: expected/)
   expect(() =>
     compare(
       message,
       change((field) => (field.nullableVersions = '9+')),
     ),
-  ).toThrow()
+  ).toThrow(/ version \d+: expected/)
   expect(() =>
     compare(
       message,
       change((field) => (field.ignorable = true)),
     ),
-  ).toThrow()
+  ).toThrow(/ version \d+: expected/)
 })

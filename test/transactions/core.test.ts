@@ -302,6 +302,6 @@ test.each(states.flatMap((from) => states.map((to) => ({ from, to }))))(
     const metadata = { ...harness.metadata, state: from }
     const isDrawn = (transitions[from] as readonly State[]).includes(to)
     if (isDrawn) expect(transition(metadata, { state: to }).state).toBe(to)
-    else expect(() => transition(metadata, { state: to })).toThrow()
+    else expect(() => transition(metadata, { state: to })).toThrow(`no move from ${from} to ${to}`)
   },
 )

@@ -117,7 +117,7 @@ test.skipIf(!hasTerminals)(
     process.kill(pid!, 'SIGHUP')
     expect((await session.sh('topics --no-start --list')).code).toBe(0)
     // The kernel hangs up a pseudo-terminal when the process that holds its other end dies.
-    terminal.signal('SIGKILL')
+    terminal.child.kill('SIGKILL')
     await session.until('jackdaw status --json', (text) => text.includes('"stopped"'))
     expect((await session.sh('find "$JACKDAW_HOME" -name .kafka_cleanshutdown')).stdout).not.toBe(
       '',

@@ -109,7 +109,7 @@ test('a broker in a container also serves schemas and the page, under any name',
   expect(asked.stdout).toBe('[]')
   broker.child.kill('SIGTERM')
   expect((await broker.finished).code).toBe(0)
-  await expect(fetch(page!)).rejects.toThrow()
+  await expect(fetch(page!)).rejects.toThrow('fetch failed')
 })
 
 test('brokers with a home each form the cluster that their variables describe', async () => {

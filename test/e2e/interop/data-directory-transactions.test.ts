@@ -127,7 +127,7 @@ test('a broker that is killed while transactions end keeps each of them complete
       (count) => count >= length + 5 + round,
     )
     await kill()
-    await expect(running).rejects.toThrow()
+    await expect(running).rejects.toMatchObject({ name: 'KafkaError' })
   }
   const { connection } = await start('jackdaw')
   const last = new TransactionalProducer(connection, 'killed')

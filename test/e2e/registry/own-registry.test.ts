@@ -52,7 +52,7 @@ test('it starts with its first request, and ends with the cluster', async () => 
     expect(await register(url, 'orders')).toBe(1)
     await sh('jackdaw stop')
     expect((await sh('jackdaw start --no-registry')).stdout).not.toContain('http:')
-    await expect(register(url, 'orders')).rejects.toThrow()
+    await expect(register(url, 'orders')).rejects.toThrow('fetch failed')
   } finally {
     await end()
   }

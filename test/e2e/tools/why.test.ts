@@ -199,7 +199,7 @@ describe('one broker', () => {
   test('records that are too large', async () => {
     await topic('small', '--config max.message.bytes=1000')
     const large = { topic: 'small', messages: [{ value: 'x'.repeat(5000) }] }
-    await expect(producer.send(large)).rejects.toThrow()
+    await expect(producer.send(large)).rejects.toMatchObject({ type: 'MESSAGE_TOO_LARGE' })
     const { text, command } = await firstCause('small', 'refused')
     expect(text).toContain('shop: its records are too large for small')
     expect(await session.sh(command)).toMatchObject({ code: 0 })
@@ -288,7 +288,7 @@ test('a disk that fails', async () => {
       const messages = [{ value: 'x'.repeat(900_000) }]
       for (let i = 0; i < 6; i++) await producer.send({ topic, messages })
     }
-    await expect(fill()).rejects.toThrow()
+    await expect(fill()).rejects.toThrow(/[Dd]isk error/)
     const { evidence } = await firstCause(topic, 'disk-full')
     expect(evidence[0]).toMatch(/\/b\.$/)
   } finally {
@@ -323,7 +323,7 @@ describe('three brokers', () => {
     await session.sh('topics --create --topic closed')
     await session.sh('jackdaw fail Produce TOPIC_AUTHORIZATION_FAILED --topic closed')
     const sent = producer.send({ topic: 'closed', messages: [{ value: 'a' }] })
-    await expect(sent).rejects.toThrow()
+    await expect(sent).rejects.toMatchObject({ type: 'TOPIC_AUTHORIZATION_FAILED' })
     const { text, command } = await firstCause('closed', 'refused')
     expect(text).toBe(
       "The broker is rejecting requests from shop: User:ANONYMOUS isn't authorized to write to closed.",
