@@ -1,9 +1,10 @@
-/** Exports a running cluster as a YAML file that `jackdaw apply` accepts. */
+/** Exports a running cluster as a file that `jackdaw apply` accepts. */
 
 import { stringify } from 'yaml'
 import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { schemaTopicName } from '../../registry/server/schema-topic.ts'
+import { formatJson } from '../apply/as-typed.ts'
 import type { TopicNow } from '../apply/plan.ts'
 import { type ClusterSettings, configsContent, settingsContent } from '../apply/settings-file.ts'
 import { readTopics } from '../apply/topics-now.ts'
@@ -27,12 +28,13 @@ export interface ExportedTopics {
 interface ExportScope {
   /** Also export broker and group configs, quotas, ACLs and user names. */
   readonly includesSettings: boolean
+  readonly format: 'yaml' | 'json'
   readSchemas(topics: ExportedTopics): Promise<ReadonlyMap<string, TopicSchemas>>
 }
 
 export async function exportCluster(
   cluster: Cluster,
-  { includesSettings, readSchemas }: ExportScope,
+  { includesSettings, format, readSchemas }: ExportScope,
 ): Promise<string> {
   const listed = await listTopics(cluster)
   const names = listed
@@ -47,7 +49,8 @@ export async function exportCluster(
     names.map((name) => [name, { ...entryOf(now.get(name)!), ...schemas.get(name) }]),
   )
   const settings = includesSettings ? settingsContent(await settingsOf(cluster)) : {}
-  return stringify({ topics, ...settings }, { lineWidth: 0 })
+  const content = { topics, ...settings }
+  return format === 'json' ? `${formatJson(content)}\n` : stringify(content, { lineWidth: 0 })
 }
 
 async function settingsOf(cluster: Cluster): Promise<ClusterSettings> {

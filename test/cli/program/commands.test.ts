@@ -1,4 +1,7 @@
 /** Rules that hold for every command, checked against the declarations. */
+
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { loadDeclarations } from '../../../src/cli/declarations.ts'
 import { parseCommand as parseArgparse } from '../../../src/cli/options/argparse.ts'
@@ -10,6 +13,7 @@ import { runProgram } from '../../../src/cli/program/program.ts'
 import { translateShorthand } from '../../../src/cli/program/shorthands.ts'
 import { destructiveCommands, suggestCommand } from '../../../src/cli/program/suggest.ts'
 import { toolNames } from '../../../src/cli/tools.ts'
+import { projectRoot } from '../../support/project.ts'
 import { scriptedMachine } from '../machine.ts'
 
 const listed = commands.filter(({ group }) => group !== undefined)
@@ -72,6 +76,30 @@ describe.each(all)('jackdaw $path', ({ path, command }) => {
       } else expect(parseCommand(called, argv).command.run).toBeDefined()
     }
   })
+})
+
+test('the code behind a command reads every option that the command declares', () => {
+  const readSources = (directory: string) =>
+    readdirSync(join(projectRoot, directory), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.ts') && !name.endsWith('declaration.ts'))
+      .map((name) => readFileSync(join(projectRoot, directory, name), 'utf8'))
+  const unread = readdirSync(join(projectRoot, 'src/cli/commands')).flatMap((directory) => {
+    const declaration = readFileSync(
+      join(projectRoot, 'src/cli/commands', directory, 'declaration.ts'),
+      'utf8',
+    )
+    const shared = { start: 'src/cli/local', copy: 'src/operations/copy' }[directory]
+    const code = [
+      ...readSources(`src/cli/commands/${directory}`),
+      ...(shared === undefined ? [] : readSources(shared)),
+      ...(declaration.match(/(?:values|options)\.\w+|run\(context, \{.*/g) ?? []),
+    ].join('\n')
+    return [...declaration.matchAll(/flags: '(?:-\w, )?--(?:no-)?([\w-]+)/g)]
+      .map(([, name]) => name!.replaceAll(/-(\w)/g, (_, letter) => letter.toUpperCase()))
+      .filter((key) => !new RegExp(`\\b${key}\\b`).test(code))
+      .map((key) => `${directory}: ${key}`)
+  })
+  expect(unread).toEqual([])
 })
 
 describe.each(tools)('jackdaw $name', (tool) => {

@@ -39,6 +39,17 @@ test('a user creates a topic, writes, reads, checks the lag and cleans up', asyn
   )
 })
 
+test('export --json prints a file that apply accepts, and user list has JSON too', async () => {
+  await succeed('jackdaw topics create kept -p 2 -c retention.bytes=9007199254740993')
+  const text = await succeed('jackdaw export --all --json | tee all.json')
+  expect(JSON.parse(text).topics.kept.partitions).toBe(2)
+  expect(await succeed('jackdaw apply all.json --dry-run')).toBe('nothing to change for all.json\n')
+  await succeed('jackdaw user add ann')
+  expect(JSON.parse(await succeed('jackdaw user list --output json'))).toMatchObject([
+    { user: 'ann' },
+  ])
+})
+
 test('the short form of delete takes a name, not a pattern', async () => {
   await succeed(
     'jackdaw topics create a.b && jackdaw topics create a-b && jackdaw topics delete a.b',

@@ -15,6 +15,7 @@ export const exportCommand: Command = {
       description: 'URL of the schema registry',
       default: "the cluster's own registry",
     },
+    { flags: '--json', description: 'Print JSON instead of YAML' },
   ],
   shared: connectOptions,
   examples: [

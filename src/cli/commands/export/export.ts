@@ -19,6 +19,7 @@ export interface ExportOptions extends ConnectOptions {
   readonly registry?: string
   /** With the configurations of brokers and groups, the quotas, the ACLs and the users. */
   readonly all?: boolean
+  readonly json?: boolean
 }
 
 export async function exportTopics(context: Context, options: ExportOptions): Promise<void> {
@@ -26,6 +27,7 @@ export async function exportTopics(context: Context, options: ExportOptions): Pr
   await withNamedCluster(machine, options, async (cluster) => {
     const file = await exportCluster(cluster, {
       includesSettings: options.all ?? false,
+      format: options.json ? 'json' : 'yaml',
       readSchemas: (topics) => readSchemas(cluster, { ...topics, options, context }),
     })
     machine.stdout.write(file)

@@ -37,7 +37,7 @@ export const givenUpCommand: Command = {
     { flags: '--forget', description: 'Remove the records from the list without sending them' },
     recordFormatOption,
     decodingRegistryOption,
-    { flags: '--json', description: 'Print JSON' },
+    { flags: '--json', description: 'Print the records, or the result of an action, as JSON' },
   ],
   shared: connectOptions,
   examples: [

@@ -16,6 +16,7 @@ export const logsCommand: Command = {
   options: [
     { flags: '-f, --follow', description: 'Keep printing new lines until you press Ctrl-C' },
     { flags: '--text', description: 'Print readable lines instead of JSON, as at a terminal' },
+    { flags: '--json', description: 'Print JSON Lines, even at a terminal', conflicts: ['--text'] },
   ],
   shared: localOptions,
   examples: [

@@ -20,7 +20,11 @@ const lastLines = 21
 export async function logs(
   { machine, host, home }: Context,
   named: readonly string[],
-  { follow = false, text = false }: { follow?: boolean; text?: boolean },
+  {
+    follow = false,
+    text = false,
+    json = false,
+  }: { follow?: boolean; text?: boolean; json?: boolean },
 ): Promise<number> {
   const known = brokerIds(host, home)
   if (known.length === 0) {
@@ -36,7 +40,7 @@ export async function logs(
     position: 0,
     reader: new LogReader(colour),
   }))
-  const isText = text || stdout.isTerminal
+  const isText = text || (stdout.isTerminal && !json)
   const copyAll = () => {
     const lines: LogLine[] = []
     for (const file of files) {

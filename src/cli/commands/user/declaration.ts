@@ -1,5 +1,5 @@
 import type { Command } from '../../options/command.ts'
-import { localOptions } from '../../options/shared-options.ts'
+import { jsonOptions, localOptions } from '../../options/shared-options.ts'
 
 export const userCommand: Command = {
   name: 'user',
@@ -34,9 +34,10 @@ export const userCommand: Command = {
     {
       name: 'list',
       summary: 'List all users',
+      options: jsonOptions,
       shared: localOptions,
       examples: [{ does: 'List all users', command: 'jackdaw user list' }],
-      run: async (context) => (await import('./users.ts')).listUsers(context),
+      run: async (context, values) => (await import('./users.ts')).listUsers(context, values),
     },
     {
       name: 'remove',

@@ -14,6 +14,7 @@ import { keepPassword, newPassword } from '../../../cluster/passwords.ts'
 import { securedAddresses } from '../../../cluster/secure.ts'
 import { readTextFile } from '../../../host/files.ts'
 import { columns } from '../../output/columns.ts'
+import { jsonLine } from '../../output/json.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface AddUserOptions {
@@ -61,11 +62,24 @@ function passwordIn(path: string): string {
   }
 }
 
-export async function listUsers(context: Context): Promise<void> {
+export async function listUsers(
+  context: Context,
+  { json = false }: { readonly json?: boolean } = {},
+): Promise<void> {
   const users = await withLocalCluster(context, (cluster) =>
     describeUserScramCredentials(cluster, []),
   )
   const { stdout } = context.machine
+  if (json) {
+    const listed = users.map(({ user, result }) => ({
+      user,
+      mechanisms: orThrow(result)
+        .map(({ mechanism }) => mechanism)
+        .sort(),
+    }))
+    stdout.write(jsonLine(listed.sort((a, b) => (a.user < b.user ? -1 : 1))))
+    return
+  }
   if (users.length === 0) {
     stdout.write('no users; run "jackdaw user add NAME" to create one\n')
     return
