@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { candidatesOf, fitting } from '../../../src/cli/program/candidates.ts'
 import { loadDeclaration } from '../../../src/cli/declarations.ts'
 import type { ToolDeclaration } from '../../../src/cli/options/declare.ts'
+import { candidatesOf, fitting } from '../../../src/cli/program/candidates.ts'
 
 const consumer = await loadDeclaration('console-consumer')
 const producer = await loadDeclaration('console-producer')
