@@ -88,7 +88,11 @@ test('the code behind a command reads every option that the command declares', (
       join(projectRoot, 'src/cli/commands', directory, 'declaration.ts'),
       'utf8',
     )
-    const shared = { start: 'src/cli/local', copy: 'src/operations/copy' }[directory]
+    const shared = {
+      start: 'src/cli/local',
+      schemas: 'src/cli/connect',
+      copy: 'src/operations/copy',
+    }[directory]
     const code = [
       ...readSources(`src/cli/commands/${directory}`),
       ...(shared === undefined ? [] : readSources(shared)),
