@@ -139,6 +139,6 @@ function movesText(from: number, targets: Counts, what: string): string {
   }
   const list = [...targets]
     .sort(([a], [b]) => a - b)
-    .map(([id, count]) => `${place(id)} leads ${count}`)
-  return `${list.join(', ')} ${what}s${lead}`
+    .map(([id, count]) => `${place(id)} leads ${plural(count, what)}`)
+  return `${list.join(', ')}${lead}`
 }

@@ -34,7 +34,7 @@ test('the events of a failover are listed with the newest first', () => {
     '6 broker 2 is back in sync on 1 partition',
     '5 broker 2 is running again',
     '4 broker 1 took over as controller from broker 2',
-    '2 broker 1 leads 1, broker 3 leads 2 partitions, taking over from broker 2',
+    '2 broker 1 leads 1 partition, broker 3 leads 2 partitions, taking over from broker 2',
     '2 broker 2 fell out of sync on 4 partitions',
     '1 broker 2 is stopped',
   ])
