@@ -45,3 +45,15 @@ function binary(digits: bigint, exponent: number): number {
   const half = Math.trunc(power / 2)
   return Number(digits) * 2 ** half * 2 ** (power - half)
 }
+
+const floatDigitsMax = 9
+
+/** The shortest decimal number that gives the same float, in Java's notation. */
+export function javaFloat(value: number): string {
+  if (!Number.isFinite(value)) return String(value)
+  for (let digits = 1; digits < floatDigitsMax; digits++) {
+    const candidate = Number(value.toPrecision(digits))
+    if (Math.fround(candidate) === value) return javaDouble(candidate)
+  }
+  return javaDouble(Number(value.toPrecision(floatDigitsMax)))
+}

@@ -64,7 +64,13 @@ function decodedInput(input: Input, decoder: Decoder): Input {
 
 /** With `onUtf16` null the text is known to be UTF-8, and only a mark of UTF-8 is removed. */
 function unmarkedInput(input: Input, onUtf16: OnUtf16 | null): Input {
-  return { ...input, start: (take) => input.start(unmarked(take, onUtf16)) }
+  return {
+    isTerminal: input.isTerminal,
+    sizeBytes: input.sizeBytes ?? 0,
+    start: (take) => input.start(unmarked(take, onUtf16)),
+    pause: () => input.pause(),
+    resume: () => input.resume(),
+  }
 }
 
 type OnUtf16 = (encoding: string) => void

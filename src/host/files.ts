@@ -21,3 +21,11 @@ export function isSameFile(a: string, b: string): boolean {
 
 export const isNamedPipe = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isFIFO() ?? false
+
+export function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile()
+  } catch {
+    return false
+  }
+}

@@ -269,3 +269,32 @@ export function watchTerminal(): () => boolean {
   const terminals = [0, 1, 2].filter((descriptor) => tty.isatty(descriptor))
   return () => !terminals.every((descriptor) => tty.isatty(descriptor))
 }
+
+const answerBytesMax = 1024
+
+/**
+ * Blocks until the user has typed a line, even if standard input is a pipe. Standard error must be
+ * a terminal. The result is empty after Ctrl-D.
+ */
+export function readAnswer(): string {
+  let opened: number | null = null
+  try {
+    if (!tty.isatty(0)) opened = fs.openSync('/dev/tty', 'r')
+  } catch {
+    // The process has no controlling terminal, but standard error can be read.
+  }
+  const descriptor = opened ?? (tty.isatty(0) ? 0 : 2)
+  const bytes = Buffer.alloc(answerBytesMax)
+  try {
+    for (;;) {
+      try {
+        return bytes.toString('utf8', 0, fs.readSync(descriptor, bytes))
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') return ''
+        Atomics.wait(sleeper, 0, 0, retryAfterMs)
+      }
+    }
+  } finally {
+    if (opened !== null) fs.closeSync(opened)
+  }
+}

@@ -1,4 +1,5 @@
 /** Lays out JSON for people: on one line if it fits, otherwise with a line for each member. */
+import { revealCharacters } from './json-escapes.ts'
 import { elementsOf, membersOf, spaced, withoutBlanks } from './json-text.ts'
 
 /** Deeper objects and arrays stay on one line. */
@@ -9,7 +10,7 @@ const nestingMax = 64
  * longer.
  */
 export function jsonLayout(json: string, width: number): string[] {
-  return linesOf(withoutBlanks(json), width, 0)
+  return linesOf(revealCharacters(withoutBlanks(json)), width, 0)
 }
 
 /** `json` must have no blanks between its parts. */

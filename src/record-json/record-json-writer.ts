@@ -70,9 +70,11 @@ export class RecordJsonWriter {
     out.byte(closingBracket)
     if (keyText !== null) out.text(`,"keyText":${JSON.stringify(keyText)}`)
     if (valueText !== null) out.text(`,"valueText":${JSON.stringify(valueText)}`)
-    const { origins } = record
+    const { origins, keyFormat, valueFormat } = record
     if (origins?.key) out.text(`,"keySchema":${origins.key()}`)
     if (origins?.value) out.text(`,"valueSchema":${origins.value()}`)
+    if (keyFormat !== undefined) out.text(`,"keyFormat":${JSON.stringify(keyFormat)}`)
+    if (valueFormat !== undefined) out.text(`,"valueFormat":${JSON.stringify(valueFormat)}`)
     out.all(lineEnd)
   }
 

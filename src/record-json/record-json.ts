@@ -10,6 +10,7 @@
  *
  *   {"value":{"status":200},"headers":{"trace":"1"}}
  */
+import { isUtf8 } from 'node:buffer'
 import { nearest } from '../base/nearest.ts'
 import type { Header } from '../protocol/batch/headers.ts'
 import { containerText } from './json-container.ts'
@@ -44,6 +45,15 @@ const fields = new Set([
 /** Only a producer that has a schema registry can write a record with these. */
 const schemaFields = new Set(['keySchema', 'valueSchema'])
 
+/** The consumer printed these parts in a format that doesn't keep their bytes. */
+const formatFields = new Set(['keyFormat', 'valueFormat'])
+
+export const recordFields: ReadonlySet<string> = new Set([
+  ...fields,
+  ...schemaFields,
+  ...formatFields,
+])
+
 /**
  * Parses a line of `RecordJsonWriter`. Missing fields are null. Throws an Error that describes the
  * fault.
@@ -54,6 +64,11 @@ export function readRecordJson(text: string): WrittenRecord {
   const record = new Map(membersOf(text).map((member) => [member.name, member.text]))
   for (const name of record.keys()) {
     if (schemaFields.has(name)) throw decodedRecord(name)
+    if (formatFields.has(name)) {
+      throw new Error(
+        `it was decoded as ${record.get(name)}; consume it without a format to copy its bytes, or remove "${name}" to write the text`,
+      )
+    }
     if (!fields.has(name)) throw unknownField(name)
   }
   const timestamp = record.get('timestamp')
@@ -72,20 +87,18 @@ export function isRecordJson(text: string): boolean {
   const json = parseLine(text)
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return false
   const names = Object.keys(json)
-  return (
-    names.every((name) => fields.has(name) || schemaFields.has(name)) &&
-    ('key' in json || 'value' in json)
-  )
+  return names.every((name) => recordFields.has(name)) && ('key' in json || 'value' in json)
 }
 
-/**
- * If no field has a similar name, the line is probably the user's own JSON. The message then says
- * where that belongs.
- */
 function unknownField(name: string): Error {
-  const isMisspelt = nearest(name, fields) !== null
-  const hint = `; JSON of your own goes into "value", as in {"value": {"${name}": …}}`
-  return new Error(`a record has no field "${name}"${isMisspelt ? '' : hint}`)
+  const meant = nearest(name, fields)
+  const advice =
+    meant === null
+      ? `put your own JSON into "value", as in {"value": {"${name}": …}}`
+      : `write "${meant}"`
+  return new Error(
+    `a record has no field "${name}"; ${advice}, or use --input plain to write each line as a value`,
+  )
 }
 
 function decodedRecord(name: string): Error {
@@ -137,6 +150,12 @@ function parseString(json: string, name: string): string {
   const text = JSON.parse(json) as string
   if (!/\p{Surrogate}/u.test(text)) return text
   throw new Error(`"${name}" has half of a surrogate pair, which UTF-8 can't store`)
+}
+
+/** The JSON for a key, a value or a header value. */
+export function formatPart(bytes: Buffer | null): string {
+  if (bytes === null) return 'null'
+  return JSON.stringify(isUtf8(bytes) ? bytes.toString() : { base64: bytes.toString('base64') })
 }
 
 /** The content of `{"base64": "…"}`. Null for any other JSON. */

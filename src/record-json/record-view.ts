@@ -14,7 +14,10 @@ export type RecordView = {
   readonly schema?: SchemaName | undefined
   /** Set if the key was decoded. */
   readonly keySchema?: SchemaName | undefined
-  /** Set if the key or the value was decoded. */
+  /** The format that the user chose, if the part was decoded with it. */
+  readonly keyFormat?: string | undefined
+  readonly valueFormat?: string | undefined
+  /** Set if the key or the value was decoded with a registry. */
   readonly origins?: Origins | undefined
 }
 
@@ -46,6 +49,8 @@ export function mayHaveSchema(record: CurrentRecord): boolean {
 /** Finds the schemas of records. */
 export interface RecordDecoder {
   mayHaveSchema(record: CurrentRecord): boolean
+  /** Set if keys have a format. Rewrites a key that a user has typed the way it is decoded. */
+  readonly normalizeKey?: (text: string) => string
   /**
    * The record with JSON in place of the parts that have a schema. A record without a known schema
    * is returned itself. A promise means that the schema must be fetched first.

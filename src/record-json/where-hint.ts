@@ -17,7 +17,7 @@ export function whereHint(condition: string): string | null {
   if (!/^(?:key|value|headers?\..*)$/s.test(field)) return null
   if (operator === '=' || operator === '==') return textHint(wanted)
   const literal = operator === '~' ? /^\^?([\w -]+)\$?$/.exec(wanted)?.[1] : undefined
-  return literal === undefined ? null : textHint(literal)
+  return literal === undefined ? null : `${bytesPattern(literal)}|${escaped}`
 }
 
 /** In JSON any character may be written as an escape sequence, which begins like this. */

@@ -9,8 +9,10 @@
  * otherwise as text. If several headers have the name, one match is enough; `!=` and `!~` mean that
  * none matches.
  */
+
 import { momentForms, parseMoment } from '../base/moment.ts'
 import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
+import { matchesText } from './json-escapes.ts'
 import { pathSteps, sourceAt, valueAt } from './json-path.ts'
 import { withoutBlanks } from './json-text.ts'
 import type { RecordView } from './record-view.ts'
@@ -81,7 +83,7 @@ function comparison(
 ): (candidate: Candidate) => boolean {
   if (operator === '~') {
     const pattern = regularExpression(wanted, condition)
-    return (candidate) => candidate !== null && pattern.test(textOf(candidate))
+    return (candidate) => candidate !== null && matchesText(pattern, textOf(candidate))
   }
   const number = numberOf(wanted)
   if (operator === '=' || operator === '==') {

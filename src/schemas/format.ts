@@ -92,6 +92,8 @@ export interface SchemaCodec {
   declares(member: string, message?: string): boolean
   /** Protobuf only: the full names of the messages that a record can be, the default one first. */
   listMessages?(): readonly string[]
+  /** Protobuf only: what precedes this message in a record's data. The default is the first one. */
+  encodeIndexes?(message?: string): Uint8Array | undefined
   /** Protobuf only: the full name of the message in this data. Call it after a plain `decode`. */
   findMessage?(data: Uint8Array): string
 }

@@ -2,6 +2,8 @@
  * What the page and the server of `jackdaw ui` send to each other, where `view` has no type for it.
  * `view/wire.ts` carries all of it as JSON.
  */
+
+import type { FormatName } from '../base/format-names.ts'
 import type { Match } from '../inspect/messages/match.ts'
 import type {
   MessageQuery,
@@ -125,7 +127,13 @@ export interface MessageRow {
   readonly match?: Match
 }
 
-export interface RowsInput extends MessageQuery {
+/** How to decode keys and values. The default is the server's. */
+export interface FormatChoice {
+  readonly keyFormat?: FormatName | undefined
+  readonly valueFormat?: FormatName | undefined
+}
+
+export interface RowsInput extends MessageQuery, FormatChoice {
   /** Paths in values that are JSON, such as `$.customer.city`. */
   readonly fields: readonly string[]
 }
@@ -169,6 +177,8 @@ export interface FullRecord extends MessageView {
   /** With a line for each member. Null for a part that is not JSON and has no schema. */
   readonly layouts: { readonly key: string | null; readonly value: string | null }
   readonly schemas: { readonly key: SchemaName | null; readonly value: SchemaName | null }
+  /** The names of the formats that were used instead of a registry's schema. */
+  readonly formats: { readonly key: string | null; readonly value: string | null }
   /** Why a part that names a schema is not decoded. */
   readonly problem: string | null
 }

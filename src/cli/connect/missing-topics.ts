@@ -2,7 +2,7 @@
  * Tells a person at the terminal that a topic does not exist or was just created. Kafka's clients
  * create a missing topic if the cluster allows it, even if its name was mistyped.
  */
-import { nearest } from '../../base/nearest.ts'
+import { findNearMiss } from '../../base/near-miss.ts'
 import { plainWord } from '../../base/shell-word.ts'
 import { listTopics, noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -10,6 +10,9 @@ import { pause } from '../../host/clock.ts'
 import { errorName, KafkaError } from '../../protocol/errors.ts'
 import { ToolError } from '../errors/tool-error.ts'
 import { commandName, isForPerson, type Machine } from '../run/machine.ts'
+import { confirmNewNames } from './new-names.ts'
+
+const created = 'did not exist and was created'
 
 export interface TopicUser {
   /** The name of the tool. */
@@ -18,16 +21,18 @@ export interface TopicUser {
   readonly machine: Machine
 }
 
-/** Opens a topic for a producer. */
+/** Opens a topic for a producer. `isConfirmed` says that `confirmNewNames` has been called. */
 export async function openTopic<T>(
   topic: string,
   user: TopicUser,
   open: () => Promise<T>,
+  { isConfirmed = false } = {},
 ): Promise<T> {
   const missing = await findMissingTopic(topic, user)
+  if (missing !== null && !isConfirmed) await confirmNewNames('topic', [topic], user)
   try {
     const opened = await open()
-    if (missing !== null) tell(topic, user, { ...missing, became: 'did not exist and was created' })
+    if (missing !== null) tell(topic, user, { ...missing, became: created })
     return opened
   } catch (error) {
     if (missing !== null) tell(topic, user, { ...missing, became: 'does not exist' })
@@ -52,17 +57,20 @@ export async function ensureTopic(
       hint: `To create it, run "jackdaw topics --create --topic ${plainWord(topic)}".`,
     })
   }
+  if (create) await confirmNewNames('topic', [topic], user)
   const isCreated = create && (await createTopic(topic, user))
-  const became = isCreated ? 'did not exist and was created' : 'does not exist'
+  const became = isCreated ? created : 'does not exist'
   tell(topic, user, { ...missing, became })
 }
 
 /** Throws if the topic does not exist. This is for options that Kafka's tool does not have. */
 export async function refuseMissing(topic: string, cluster: Cluster): Promise<void> {
+  if (await isMissing(topic, cluster)) throw new ToolError(await noSuchTopic(cluster, topic))
+}
+
+export async function isMissing(topic: string, cluster: Cluster): Promise<boolean> {
   const [found] = (await cluster.metadata([topic])).topics
-  if (found !== undefined && isUnknown(found.errorCode)) {
-    throw new ToolError(await noSuchTopic(cluster, topic))
-  }
+  return found !== undefined && isUnknown(found.errorCode)
 }
 
 /**
@@ -75,10 +83,9 @@ async function findMissingTopic(
 ): Promise<{ meant: string | null } | null> {
   if (!isForPerson(machine)) return null
   try {
-    const [found] = (await cluster.metadata([topic])).topics
-    if (found === undefined || !isUnknown(found.errorCode)) return null
+    if (!(await isMissing(topic, cluster))) return null
     const names = (await listTopics(cluster)).map(({ name }) => name)
-    return { meant: nearest(topic, names) }
+    return { meant: findNearMiss(topic, names) }
   } catch (error) {
     // The client will get the same error and report it. Only a missing broker is reported here,
     // because the client would wait for it a second time.
@@ -107,6 +114,7 @@ function tell(
   { tool, machine }: TopicUser,
   { meant, became }: { meant: string | null; became: string },
 ): void {
-  const question = meant === null ? '' : `; did you mean ${meant}?`
+  const wasAsked = became === created && machine.stderr.isTerminal
+  const question = meant === null || wasAsked ? '' : `; did you mean ${meant}?`
   machine.stderr.write(`${commandName(tool, machine)}: the topic ${topic} ${became}${question}\n`)
 }

@@ -1,3 +1,4 @@
+import { type Formats, withFormats } from '../../record-json/format-decoder.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { SchemaDecoder } from '../../registry/client/record-schemas.ts'
 import type { Machine } from '../run/machine.ts'
@@ -8,6 +9,7 @@ export async function openDecoder(
   options: RecordsOptions,
   machine: Machine,
   report: (reason: string) => void,
+  formats: Formats | null = null,
 ): Promise<RecordDecoder> {
   const loadFinder = () => import('./find-registry.ts')
   const decoder = new SchemaDecoder({
@@ -24,5 +26,5 @@ export async function openDecoder(
   })
   // Reject a malformed address before the first record.
   if (options.registry !== undefined) await decoder.findRegistry()
-  return decoder
+  return formats === null ? decoder : withFormats(decoder, formats, report)
 }

@@ -12,6 +12,7 @@ import type { Machine } from '../run/machine.ts'
 import { DefaultFormatter, type Deserialize, formatterSettingNames } from './default.ts'
 import { reportDeprecated } from './deprecated.ts'
 import { deserializerOf } from './deserializers.ts'
+import { printsFormats } from './formats.ts'
 import type { Formatter } from './formatter.ts'
 
 /** The formatter that the options choose. `make` logs errors that are not fatal. */
@@ -147,7 +148,7 @@ function formatterProperties(options: Options, out: (text: string) => void): Map
   const file = options.text('formatter-config')
   const fromFile = file === undefined ? new Map<string, string>() : readProperties(file)
   const properties = new Map(fromFile)
-  for (const side of ['key', 'value']) {
+  for (const side of printsFormats(options) ? [] : ['key', 'value']) {
     const name = options.text(`${side}-deserializer`)
     if (name !== undefined && name !== '') properties.set(`${side}.deserializer`, name)
   }

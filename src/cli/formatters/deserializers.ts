@@ -1,4 +1,4 @@
-import { javaDouble } from '../../base/java-double.ts'
+import { javaDouble, javaFloat } from '../../base/java-double.ts'
 import { configError, illegalArgument, javaError, noSuchClass } from '../errors/exceptions.ts'
 import type { ToolError } from '../errors/tool-error.ts'
 import { charsetNamed } from '../java/charset.ts'
@@ -114,18 +114,6 @@ function bytesText(bytes: Uint8Array): string {
         : `\\x${byte.toString(16).toUpperCase().padStart(2, '0')}`,
     )
     .join('')
-}
-
-const floatDigitsMax = 9
-
-// The shortest decimal number that gives the same float, in Java's notation.
-function javaFloat(value: number): string {
-  if (!Number.isFinite(value)) return String(value)
-  for (let digits = 1; digits < floatDigitsMax; digits++) {
-    const candidate = Number(value.toPrecision(digits))
-    if (Math.fround(candidate) === value) return javaDouble(candidate)
-  }
-  return javaDouble(Number(value.toPrecision(floatDigitsMax)))
 }
 
 /** The configured encoding. As in Kafka, headers use the property for values. */

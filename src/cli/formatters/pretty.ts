@@ -4,7 +4,9 @@ import type { OutputBuffer } from '../../base/output-buffer.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { containerText } from '../../record-json/json-container.ts'
+import { revealCharacters } from '../../record-json/json-escapes.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
+import { decodeNumericHeader } from '../../record-json/part-formats.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
 import { colouredJson } from '../output/coloured-json.ts'
 import type { Formatter } from './formatter.ts'
@@ -24,6 +26,8 @@ type Column = (typeof columns)[number]
 const gap = '  '
 const indent = '  '
 const valueWidthMin = 20
+/** Enough for a trace ID, even after a long name. */
+const headerWidthMin = 60
 /**
  * The part of the width that a key may take. A longer key continues on the next lines of its
  * column, up to `keyLinesMax` lines.
@@ -74,9 +78,10 @@ export class PrettyFormatter implements Formatter {
       right.length = 0
       below.push(...valueLines(value, { width: width - indent.length, colour }))
     }
-    const headers = headerLines(record, colour)
-    if (below.length > 0) below.push(...headers)
-    else right.push(...headers)
+    const headers = headerLines(record, width - indent.length)
+    const isWide = headers.length > 1 || headers.some(({ length }) => length > valueWidth)
+    const beneath = below.length > 0 || isWide ? below : right
+    beneath.push(...headers.map((line) => colour.dim(line)))
     for (let i = 0; i < Math.max(left.length, right.length); i++) {
       const beside = left[i] ?? ' '.repeat(leftWidth)
       const isLast = right[i] === undefined
@@ -109,21 +114,34 @@ function valueLines(
     // meaning.
     return jsonLayout(json, width).map((line) => colouredJson(terminalText(line), colour))
   }
-  if (!isUtf8(value)) return [colour.dim(plainText(value))]
-  return textOf(value).split(/\r?\n/).map(terminalText)
+  if (!isText(value)) return [colour.dim(plainText(value))]
+  return revealCharacters(textOf(value)).split(/\r?\n/).map(terminalText)
 }
 
-function headerLines({ cursor }: RecordView, colour: ChalkInstance): string[] {
+/** One line if all headers fit. Otherwise each has its own, and long values are truncated. */
+function headerLines({ cursor }: RecordView, width: number): string[] {
   if (cursor.headerCount === 0) return []
-  const texts = recordHeaders(cursor).map(
-    ({ key, value }) => terminalText(key) + (value === null ? '' : `=${plainText(value)}`),
-  )
-  return [colour.dim(texts.join(gap))]
+  const headers = recordHeaders(cursor).map(({ key, value }) => ({
+    name: terminalText(key) + (value === null ? '' : '='),
+    text: value === null ? '' : (decodeNumericHeader(key, value) ?? plainText(value)),
+    size: value?.length ?? 0,
+  }))
+  const line = headers.map(({ name, text }) => name + text).join(gap)
+  if (line.length <= width) return [line]
+  return headers.map(({ name, text, size }) => {
+    const room = Math.max(width - name.length, headerWidthMin)
+    if (text.length <= room) return name + text
+    const more = `… (${size} bytes)`
+    return name + text.slice(0, room - more.length) + more
+  })
 }
+
+/** Small binary numbers are valid UTF-8, but text has no NUL. */
+const isText = (part: Uint8Array): boolean => isUtf8(part) && !part.includes(0)
 
 /** Returns text on one line, or the first bytes if the part is not text. */
 function plainText(part: Uint8Array): string {
-  if (isUtf8(part)) return terminalText(textOf(part))
+  if (isText(part)) return terminalText(revealCharacters(textOf(part)))
   const shown = part.subarray(0, binaryBytesMax)
   const more = shown.length < part.length ? ' …' : ''
   const bytes = Buffer.from(shown)

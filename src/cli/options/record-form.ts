@@ -2,7 +2,7 @@ import { refused } from '../errors/tool-error.ts'
 import type { Options } from './options.ts'
 
 const forms = {
-  input: ['plain', 'jsonl'],
+  input: ['auto', 'plain', 'jsonl', 'kcat', 'file'],
   output: ['plain', 'jsonl', 'objects', 'pretty'],
 } as const
 

@@ -1,4 +1,5 @@
 /** Options that several of Jackdaw's own commands have. */
+import { formatNames } from '../../base/format-names.ts'
 import type { CommandOption } from './command.ts'
 
 export const debugOption: CommandOption = {
@@ -61,6 +62,32 @@ export const decodingRegistryOption: CommandOption = {
   description:
     'Schema registry to decode records with. Without it, jsonl and objects print the raw bytes.',
 }
+
+export const formatOptions: readonly CommandOption[] = [
+  {
+    flags: '--key-format <format>',
+    aliases: ['--key-deserializer', '--key-schema'],
+    description: `Decode keys as ${formatNames.join(', ')}, or with a schema file`,
+    completes: 'file',
+  },
+  {
+    flags: '--value-format <format>',
+    aliases: ['--value-deserializer', '--schema'],
+    description: 'Decode values with one of the formats of --key-format',
+    completes: 'file',
+  },
+  {
+    flags: '--message <name>',
+    description: 'Protobuf message of the values',
+    default: 'the first one in the file',
+    needs: ['--value-format'],
+  },
+  {
+    flags: '--key-message <name>',
+    description: 'Protobuf message of the keys',
+    needs: ['--key-format'],
+  },
+]
 
 export const overrideOption: CommandOption = {
   flags: '--override <name=value>',

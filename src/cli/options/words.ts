@@ -25,20 +25,27 @@ export function expandAliases(
   for (let index = 0; index < expanded.length && expanded[index] !== '--'; index++) {
     const word = expanded[index]!
     if (!looksLikeOption(word)) continue
-    const [alias = ''] = word.split('=')
+    const [alias = '', value] = splitAlias(word)
     const replacement = Object.hasOwn(aliases, alias) ? aliases[alias]! : null
     if (
       replacement !== null &&
       findOption(word) === undefined &&
       findOption(replacement) !== undefined
     ) {
-      expanded[index] = replacement + word.slice(alias.length)
+      expanded[index] = value === undefined ? replacement : `${replacement}=${value}`
       spellings.set(`--${splitOption(replacement).name}`, alias)
     }
     const argument = findOption(expanded[index]!)?.argument
     if (argument !== undefined && !argument.optional && !expanded[index]!.includes('=')) index++
   }
   return { words: expanded, spellings }
+}
+
+/** As in kcat, a value may follow a single letter directly: `-K:`, `-p0`, `-o-5`. */
+function splitAlias(word: string): (string | undefined)[] {
+  const [, alias, value] =
+    /^(-[A-Za-z])([^A-Za-z=].*|=)$/s.exec(word) ?? /^([^=]*)(?:=(.*))?$/s.exec(word)!
+  return [alias, value]
 }
 
 /** Makes a message refer to options by the names that the user typed. */

@@ -12,6 +12,8 @@ export interface Machine {
   readonly stdout: Output
   readonly stderr: Output
   readonly clock: Clock
+  /** Reads a line from the terminal, and leaves piped input alone. */
+  readonly readAnswer?: () => string
   /** The verb of `jackdaw` that runs the tool, such as `produce`. */
   readonly verb?: string
   readonly commands: CommandNames

@@ -1,6 +1,12 @@
 import { basename } from 'node:path'
 import { systemClock } from '../../host/clock.ts'
-import { type Output, standardError, standardInput, standardOutput } from '../../host/stdio.ts'
+import {
+  type Output,
+  readAnswer,
+  standardError,
+  standardInput,
+  standardOutput,
+} from '../../host/stdio.ts'
 import { refuseStrays } from '../options/strays.ts'
 import { expandDurations } from '../options/words.ts'
 import { commandNames } from './command-names.ts'
@@ -79,6 +85,7 @@ export function systemMachine(name: string): Machine {
     stdout: standardOutput,
     stderr: standardError,
     clock: systemClock,
+    readAnswer,
     commands: commandNames(called, name),
     onSignal,
   }

@@ -1,6 +1,7 @@
 /** Keys and values of records as text. */
 
 import type { PartView } from '../../inspect/messages/types.ts'
+import { revealCharacters } from '../../record-json/json-escapes.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
 
 const lineCharactersMax = 2000
@@ -13,7 +14,7 @@ export function partLine(part: PartView | null, nothing = 'no value'): string {
     const bytes = Buffer.from(part.text, 'base64')
     return `${part.size} bytes: ${hex(bytes.subarray(0, bytesOnLine * 2))}`
   }
-  return part.text.slice(0, lineCharactersMax).replaceAll(/\s+/g, ' ')
+  return revealCharacters(part.text.slice(0, lineCharactersMax)).replaceAll(/\s+/g, ' ')
 }
 
 /** The text on as many lines as necessary. JSON is formatted, and its numbers keep all digits. */
@@ -21,7 +22,7 @@ export function partLines(part: PartView | null, width: number): string[] {
   if (part === null) return ['no value']
   if (part.kind === 'binary') return hexLines(Buffer.from(part.text, 'base64'))
   if (part.kind === 'json' && !part.isCut) return jsonLayout(part.text, width)
-  return part.text.split(/\r?\n/)
+  return revealCharacters(part.text).split(/\r?\n/)
 }
 
 const hex = (bytes: Uint8Array) =>

@@ -1,10 +1,12 @@
 /** One record with its headers. */
+
 import { bytesText } from '../../base/format.ts'
 import { decodedView } from '../../inspect/messages/message-view.ts'
 import { readDecoded } from '../../inspect/messages/records-at.ts'
 import type { MessageView, PartView } from '../../inspect/messages/types.ts'
 import { passageLines } from '../../inspect/why/passage-text.ts'
 import { passagesOf } from '../../inspect/why/passages.ts'
+import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { produceForm } from './actions.ts'
 import { folded } from './characters.ts'
 import { errorText } from './form.ts'
@@ -21,6 +23,8 @@ type Of = {
   readonly step?: (by: number) => MessageView
   /** The group from whose view the record was opened. It stays in focus for the way back. */
   readonly group?: string
+  /** Replaces the console's decoder. */
+  readonly decoder?: RecordDecoder
 }
 
 const stepKeys: readonly KeyHelp[] = [
@@ -36,6 +40,7 @@ const recordKeys: readonly KeyHelp[] = [
 export class RecordView implements View {
   readonly keys: readonly KeyHelp[]
   readonly #console: Console
+  readonly #decoder: RecordDecoder
   readonly #step: Of['step']
   readonly #group: string | null
   #message: MessageView
@@ -45,7 +50,8 @@ export class RecordView implements View {
   #pages = new Pages()
   #drawn: { message: MessageView | null; width: number; lines: readonly Line[] } = nothingDrawn
 
-  constructor(console: Console, { message, step, group }: Of) {
+  constructor(console: Console, { message, step, group, decoder }: Of) {
+    this.#decoder = decoder ?? console.decoder
     this.#console = console
     this.#step = step
     this.#group = group ?? null
@@ -68,9 +74,8 @@ export class RecordView implements View {
     const parts = [key, value, ...headers.map((each) => each.value)]
     this.#problem = null
     if (!parts.some((part) => part?.isCut || part?.kind === 'binary')) return
-    const { cluster, decoder } = this.#console
     try {
-      const found = await readDecoded(cluster, message, decoder)
+      const found = await readDecoded(this.#console.cluster, message, this.#decoder)
       if (found === null || this.#message !== message) return
       this.#message = decodedView(found.message, found.decoded, partBytesMax)
       this.#problem = found.problem
@@ -174,7 +179,8 @@ function linesOf(
     ...fact('Time', [`${time}${isAppendTime ? ' (set by the broker)' : ''}`]),
     ...fact('Key', key === null ? ['no key'] : part(key)),
     ...headers.flatMap((header, i) => {
-      const [first = '', ...others] = part(header.value)
+      const [first = '', ...others] =
+        header.number === undefined ? part(header.value) : [header.number]
       const lines = fact(i === 0 ? 'Headers' : '', [`${header.key}: ${first}`, ...others])
       return isExpanded ? lines : collapse(lines)
     }),

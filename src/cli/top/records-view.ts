@@ -18,14 +18,17 @@ import type {
   Positions,
   SearchProgress,
 } from '../../inspect/messages/types.ts'
+import { withFormats } from '../../record-json/format-decoder.ts'
+import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { goToForm, produceForm } from './actions.ts'
 import { cutEnd, widthOf } from './characters.ts'
 import { dayTime, recordTime } from './clock-time.ts'
 import { errorText } from './form.ts'
+import { createFormatForm } from './format-form.ts'
 import type { Area, Grid } from './grid.ts'
 import { partLine } from './part-text.ts'
 import { RecordView } from './record-view.ts'
-import type { Console, KeyHelp, Tabs, View } from './view.ts'
+import type { Console, FieldTexts, KeyHelp, Tabs, View } from './view.ts'
 
 /**
  * The number of records that are read with one search, and the most that are shown at once while
@@ -50,6 +53,11 @@ export class RecordsView implements View {
     { keys: 'g', short: 'oldest', help: 'jump to the oldest records' },
     { keys: 't', short: 'time', help: 'jump to a time, such as 10m (ago) or 12:30' },
     { keys: 'w', short: 'produce', help: 'produce a record' },
+    {
+      keys: 'f',
+      short: 'format',
+      help: 'decode keys and values as numbers, or with a schema file',
+    },
   ]
   readonly tabs?: Tabs
   readonly #console: Console
@@ -58,6 +66,8 @@ export class RecordsView implements View {
   /** Sorted from old to new. */
   #messages: MessageView[] = []
   readonly #matches = new WeakMap<MessageView, Match>()
+  #decoder: RecordDecoder
+  #formatTexts: FieldTexts = {}
   #index = 0
   #top = 0
   #height = 1
@@ -78,6 +88,7 @@ export class RecordsView implements View {
     this.#console = console
     this.#cluster = console.cluster
     this.#of = of
+    this.#decoder = console.decoder
     this.title = of.partition === undefined ? of.topic : `partition ${of.partition}`
     if (of.tabs !== undefined) this.tabs = of.tabs
     this.#begin('newest')
@@ -119,7 +130,7 @@ export class RecordsView implements View {
         { ...this.#query, from, limit: portion },
         {
           signal,
-          decoder: this.#console.decoder,
+          decoder: this.#decoder,
           onFound: (all) => {
             if (signal.aborted) return
             const found = all.map((each) => this.#remember(each))
@@ -151,7 +162,7 @@ export class RecordsView implements View {
     const begun = this.#begun
     const result = await searchMessages(this.#cluster, query, {
       signal,
-      decoder: this.#console.decoder,
+      decoder: this.#decoder,
       onFound: (found, { skipped }) => {
         if (signal.aborted) return
         this.#skipped += skipped
@@ -234,6 +245,7 @@ export class RecordsView implements View {
     if (move !== undefined) this.scroll(move)
     else if (key === 'G' || key === 'end') this.#showNewest()
     else if (key === 'g' || key === 'home') this.#begin('oldest')
+    else if (key === 'f') this.#chooseFormats()
     else if (key === 't') {
       this.#console.showForm(goToForm(this.#console, (time) => this.#begin({ time })))
     } else if (key === 'w') {
@@ -242,6 +254,15 @@ export class RecordsView implements View {
       this.#open()
     } else return false
     return true
+  }
+
+  #chooseFormats(): void {
+    const form = createFormatForm(this.#formatTexts, (formats, texts) => {
+      this.#formatTexts = texts
+      this.#decoder = withFormats(this.#console.decoder, formats)
+      this.#begin('newest')
+    })
+    this.#console.showForm(form)
   }
 
   #showNewest(): void {
@@ -261,7 +282,7 @@ export class RecordsView implements View {
       opened = this.#messages[this.#index]!
       return opened
     }
-    this.#console.open(new RecordView(this.#console, { message, step }))
+    this.#console.open(new RecordView(this.#console, { message, step, decoder: this.#decoder }))
   }
 
   scroll(lines: number): void {

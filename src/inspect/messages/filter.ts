@@ -1,8 +1,11 @@
 /**
  * Tests records during a search. Most batches are excluded by their bytes, without decoding them.
  */
+
 import { type Place, readVarint } from '../../base/varint.ts'
 import type { CurrentRecord } from '../../protocol/batch/cursor.ts'
+import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
+import { unescapeJson } from '../../record-json/json-escapes.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { type Condition, parseWhere } from '../../record-json/where.ts'
 import { whereHint } from '../../record-json/where-hint.ts'
@@ -28,7 +31,7 @@ export function recordFilter(
   { text = '', ignoresCase = false, key, where = [] }: MessageFilter,
   { now, since, until }: Given,
 ): RecordFilter | null {
-  const searches: ByteSearch[] = []
+  const searches: Pick<ByteSearch, 'find'>[] = []
   const conditions: Condition[] = []
   if (since !== undefined) conditions.push(({ cursor }) => cursor.timestamp() >= since)
   if (until !== undefined) conditions.push(({ cursor }) => cursor.timestamp() < until)
@@ -39,8 +42,15 @@ export function recordFilter(
   }
   if (text !== '') {
     const search = byteSearch(text, { ignoresCase })
-    searches.push(search)
-    conditions.push(({ cursor }) => contains(cursor, search))
+    const escapes = byteSearch(findEscapePrefix(text))
+    searches.push({
+      find: (bytes, from) => Math.min(search.find(bytes, from), escapes.find(bytes, from)),
+    })
+    conditions.push(
+      ({ cursor }) =>
+        contains(cursor, search) ||
+        (contains(cursor, escapes) && containsEscaped(cursor, text, ignoresCase)),
+    )
   }
   for (const each of where) {
     conditions.push(parseWhere(each, { now, name: 'the filter' }))
@@ -52,6 +62,21 @@ export function recordFilter(
     mayMatch: (bytes, start, end) => searches.every((search) => search.find(bytes, start) < end),
     matches: (record) => conditions.every((condition) => condition(record)),
   }
+}
+
+/** How each JSON escape sequence for a character of the text begins. */
+function findEscapePrefix(text: string): string {
+  if (/["\\/\p{Cc}]/u.test(text)) return '\\'
+  return /^\p{ASCII}*$/u.test(text) ? '\\u00' : '\\u'
+}
+
+function containsEscaped(cursor: CurrentRecord, text: string, ignoresCase: boolean): boolean {
+  const fold = (some: string) => (ignoresCase ? some.toLowerCase() : some)
+  const headers = recordHeaders(cursor).map(({ value }) => value)
+  return [recordValue(cursor), recordKey(cursor), ...headers].some(
+    (part) =>
+      part !== null && fold(unescapeJson(Buffer.from(part).toString())).includes(fold(text)),
+  )
 }
 
 function hasKey({ bytes, keyStart, keyEnd }: CurrentRecord, wanted: Uint8Array): boolean {

@@ -1,4 +1,5 @@
 /** Finds what a search has found in a record, for lists that show only a part of each value. */
+import { revealCharacters, unescapeJson } from '../../record-json/json-escapes.ts'
 import { conditionParts } from '../../record-json/where.ts'
 import type { MessageFilter, MessageView, PartView } from './types.ts'
 
@@ -25,15 +26,17 @@ export function matchOf(
   const wanted = patternsOf(filter)
   const find = (part: Match['part'], text: string | null): Match | null => {
     if (text === null) return null
-    for (const each of wanted) {
-      const found = each.part === null || each.part === part ? each.pattern.exec(text) : null
-      if (found !== null && found[0] !== '') return around(part, text, found)
+    for (const shown of new Set([revealCharacters(text), unescapeJson(text), text])) {
+      for (const { part: only, pattern } of wanted) {
+        const found = only === null || only === part ? pattern.exec(shown) : null
+        if (found !== null && found[0] !== '') return around(part, shown, found)
+      }
     }
     return null
   }
   const inHeader = () => {
     for (const header of headers) {
-      const found = find('header', `${header.key}=${textOf(header.value) ?? ''}`)
+      const found = find('header', `${header.key}=${revealCharacters(textOf(header.value) ?? '')}`)
       if (found !== null) return found
     }
     return null

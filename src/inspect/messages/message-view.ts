@@ -1,9 +1,11 @@
 /** Creates views of records. */
+
 import { isUtf8 } from 'node:buffer'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { containerText } from '../../record-json/json-container.ts'
-import type { RecordView, SchemaName } from '../../record-json/record-view.ts'
+import { decodeNumericHeader } from '../../record-json/part-formats.ts'
+import type { RecordView } from '../../record-json/record-view.ts'
 import type { HeaderView, MessageView, PartView } from './types.ts'
 
 /** A record with its bytes. */
@@ -27,27 +29,29 @@ export function messageView(message: Message, partBytesMax = partBytesDefault): 
     ...message,
     key: partView(message.key, partBytesMax),
     value: partView(message.value, partBytesMax),
-    headers: message.headers.map(
-      ({ key, value }): HeaderView => ({ key, value: partView(value, partBytesMax) }),
-    ),
+    headers: message.headers.map(({ key, value }): HeaderView => {
+      const number = decodeNumericHeader(key, value)
+      return { key, value: partView(value, partBytesMax), ...(number !== null && { number }) }
+    }),
   }
 }
 
 /** `decoded` is the same record with JSON in place of the parts that have a schema. */
 export function decodedView(
   message: Message,
-  { cursor, schema, keySchema }: RecordView,
+  { cursor, schema, keySchema, keyFormat, valueFormat }: RecordView,
   partBytesMax = partBytesDefault,
 ): MessageView {
-  const key = keySchema === undefined ? message.key : recordKey(cursor)
-  const value = schema === undefined ? message.value : recordValue(cursor)
+  const [keyName, valueName] = [keySchema?.title ?? keyFormat, schema?.title ?? valueFormat]
+  const key = keyName === undefined ? message.key : recordKey(cursor)
+  const value = valueName === undefined ? message.value : recordValue(cursor)
   const view = messageView({ ...message, key, value }, partBytesMax)
-  const named = (part: PartView | null, raw: Uint8Array | null, name: SchemaName | undefined) =>
-    name === undefined ? part : { ...part!, size: raw!.length, schema: name.title }
+  const named = (part: PartView | null, raw: Uint8Array | null, name: string | undefined) =>
+    name === undefined ? part : { ...part!, size: raw!.length, schema: name }
   return {
     ...view,
-    key: named(view.key, message.key, keySchema),
-    value: named(view.value, message.value, schema),
+    key: named(view.key, message.key, keyName),
+    value: named(view.value, message.value, valueName),
   }
 }
 

@@ -79,9 +79,10 @@ export function searchMessages(
 
 export async function searchMatches(
   cluster: Cluster,
-  query: MessageQuery,
+  given: MessageQuery,
   events: MatchEvents,
 ): Promise<SearchResult> {
+  const query = withDecodedKey(given, events.decoder)
   const { since, until, filter = {} } = query
   const now = cluster.settings.host.clock.now()
   const compiled = filterFor(filter, { now, since, until }, events.decoder)
@@ -89,6 +90,14 @@ export async function searchMatches(
   const ranges = await findRanges(cluster, query, partitions)
   const search = new Search(cluster, query, { ranges, withoutLeader, filter: compiled, events })
   return { ...(await search.run()), partitionOfKey }
+}
+
+/** The text of a decoded key doesn't say which partition its bytes hash to. */
+function withDecodedKey(query: MessageQuery, decoder: RecordDecoder | undefined): MessageQuery {
+  const { filter } = query
+  if (filter?.key === undefined || decoder?.normalizeKey === undefined) return query
+  const key = decoder.normalizeKey(filter.key)
+  return { ...query, filter: { ...filter, key, isInAnyPartition: true } }
 }
 
 /** Filters remember where they have searched, so decoded records have one of their own. */

@@ -22,6 +22,8 @@ export interface PartView {
 export interface HeaderView {
   readonly key: string
   readonly value: PartView | null
+  /** Set for a well-known header whose value is a binary number. */
+  readonly number?: string
 }
 
 export interface MessageView {

@@ -1,4 +1,6 @@
 /** Calls for records: search them, read one, produce one, and send records again. */
+
+import { isFormatName } from '../../base/format-names.ts'
 import { OutputBuffer } from '../../base/output-buffer.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { csvHead, csvRow } from '../../inspect/messages/csv.ts'
@@ -17,12 +19,16 @@ import type {
 } from '../../inspect/messages/types.ts'
 import { recordValue } from '../../protocol/batch/reader.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { withFormats } from '../../record-json/format-decoder.ts'
+import { revealCharacters } from '../../record-json/json-escapes.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
 import { fieldPaths, fieldTexts, pathSteps } from '../../record-json/json-path.ts'
+import { partFormats } from '../../record-json/part-formats.ts'
 import { RecordJsonWriter } from '../../record-json/record-json-writer.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import type {
   FieldsInput,
+  FormatChoice,
   FullRecord,
   MessageRow,
   MessageUpdate,
@@ -42,15 +48,24 @@ const recordBytesMax = 4 * 1024 * 1024
 const lineWidth = 72
 
 export function messageCalls(cluster: Cluster, decoder: RecordDecoder): CallTable {
+  const chooseDecoder = ({ keyFormat, valueFormat }: FormatChoice) =>
+    (keyFormat ?? valueFormat) === undefined
+      ? decoder
+      : withFormats(decoder, { key: findFormat(keyFormat), value: findFormat(valueFormat) })
   return {
     messages: {
-      run: (input: RowsInput, reply) => search(cluster, input, { ...reply, decoder }),
+      run: (input: RowsInput, reply) =>
+        search(cluster, input, { ...reply, decoder: chooseDecoder(input) }),
     },
     recordLines: {
-      run: (input: SaveInput, reply) => sendLines(cluster, input, { ...reply, decoder }),
+      run: (input: SaveInput, reply) =>
+        sendLines(cluster, input, { ...reply, decoder: chooseDecoder(input) }),
     },
     fields: { run: (input: FieldsInput) => findFields(cluster, input, decoder) },
-    record: { run: (place: RecordPlace) => readFullRecord(cluster, place, decoder) },
+    record: {
+      run: (input: RecordPlace & FormatChoice) =>
+        readFullRecord(cluster, input, chooseDecoder(input)),
+    },
     produce: {
       isChange: true,
       run: ({ key, value, headers, ...place }: ProduceInput) =>
@@ -66,6 +81,12 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder): CallTabl
       run: (request: ResendRequest, { signal }) => resendMessages(cluster, request, { signal }),
     },
   }
+}
+
+/** A browser can't name a schema file, because it must not read the server's files. */
+function findFormat(name: string | undefined) {
+  if (name === undefined || isFormatName(name)) return name && partFormats[name]
+  throw new KafkaError('INVALID_REQUEST', `there is no format "${name}"`)
 }
 
 /** Searches records. While the page is busy, collects new matches and sends them together. */
@@ -192,7 +213,7 @@ function shortText(part: PartView | null): string | null {
   if (part === null) return null
   return part.kind === 'binary'
     ? `0x${Buffer.from(part.text, 'base64').subarray(0, rowBytesMax).toString('hex')}`
-    : part.text.slice(0, rowBytesMax)
+    : revealCharacters(part.text.slice(0, rowBytesMax))
 }
 
 async function readFullRecord(
@@ -211,6 +232,7 @@ async function readFullRecord(
     ...messageView(message, recordBytesMax),
     layouts: { key: layoutOf(key), value: layoutOf(value) },
     schemas: { key: decoded.keySchema ?? null, value: decoded.schema ?? null },
+    formats: { key: decoded.keyFormat ?? null, value: decoded.valueFormat ?? null },
     problem,
   }
 }

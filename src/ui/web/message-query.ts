@@ -1,5 +1,8 @@
 /** The query of the message browser, as the address of the page holds it. */
+
+import { formatNames } from '../../base/format-names.ts'
 import type { MessageQuery, SearchStart } from '../../inspect/messages/types.ts'
+import type { FormatChoice } from '../api.ts'
 
 /** A search ends after so many matches, and the reader can ask for more. */
 const foundMax = 500
@@ -33,6 +36,11 @@ export function messageQuery(topic: string, values: URLSearchParams): MessageQue
     ...(partition === null ? {} : { partitions: [Number(partition)] }),
     ...(until === null ? {} : { until }),
   }
+}
+
+export function parseFormatChoice(values: URLSearchParams): FormatChoice {
+  const find = (parameter: string) => formatNames.find((name) => name === values.get(parameter))
+  return { keyFormat: find('keyFormat'), valueFormat: find('valueFormat') }
 }
 
 function searchStart(start: Start, value: string): SearchStart {

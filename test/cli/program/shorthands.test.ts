@@ -34,8 +34,8 @@ test.each([
     'the topic may follow options',
   ],
   ['produce orders', true, '--input plain --topic orders', 'a person types text'],
-  ['produce orders', false, '--input jsonl --topic orders', 'a program writes JSON'],
-  ['produce orders v', true, '--input jsonl --topic orders v', 'a value after the topic'],
+  ['produce orders', false, '--input auto --topic orders', 'a pipe may have any format'],
+  ['produce orders v', true, '--input auto --topic orders v', 'a value after the topic'],
 ])('jackdaw %s (terminal: %s) runs the tool with %s: %s', async (line, terminal, expected) => {
   expect((await translate(line, terminal)).argv.join(' ')).toBe(expected)
 })

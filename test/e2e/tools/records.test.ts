@@ -94,9 +94,9 @@ test.each(['jsonl', 'objects'])(
 )
 
 test.each([
-  ['echo hello | jackdaw produce t', /lines of text/],
-  [`echo '{"a":1}' | jackdaw produce t`, /"value": \{"a": …\}/],
-  ['jackdaw produce t --key k', /--key requires --value/],
+  ['echo hello | jackdaw produce t --input jsonl', /lines of text/],
+  [`echo '{"a":1}' | jackdaw produce t --input jsonl`, /"value": \{"a": …\}/],
+  ['jackdaw produce t --key k --input jsonl', /--key can't be used with JSON records/],
   ['jackdaw produce t two words', /one value, not 2/],
   ['jackdaw produce t v --header h', /--header must be NAME=VALUE/],
   ['jackdaw produce', /topic/],

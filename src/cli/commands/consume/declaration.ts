@@ -9,11 +9,16 @@ export const consumeCommand: Shorthand = {
   tool: 'console-consumer',
   load: async () => (await import('../../tools/console-consumer/console-consumer.ts')).tool,
   subject: 'topic',
-  presets: (words, { stdout }) =>
-    hasOption(words, 'output') ? [] : ['--output', stdout.isTerminal ? 'pretty' : 'jsonl'],
+  presets(words, { stdout }) {
+    if (hasOption(words, 'output')) return []
+    const formatterOptions = ['formatter', 'formatter-config', 'formatter-property', 'property']
+    if (formatterOptions.some((name) => hasOption(words, name))) return ['--output', 'plain']
+    return ['--output', stdout.isTerminal ? 'pretty' : 'jsonl']
+  },
   featured: [
-    ...['from-beginning', 'tail', 'from', 'to', 'follow', 'grep', 'where', 'max-messages'],
-    ...['output', 'group', 'registry', 'cluster', 'bootstrap-server'],
+    ...['from-beginning', 'tail', 'from', 'offset', 'partition', 'group', 'to', 'follow'],
+    ...['max-messages', 'key', 'grep', 'where', 'output', 'key-format', 'value-format'],
+    ...['registry', 'cluster', 'bootstrap-server'],
   ],
   aliases: {
     '--limit': '--max-messages',
@@ -25,13 +30,19 @@ export const consumeCommand: Shorthand = {
     '--json': '--output=jsonl',
     '-g': '--group',
     '-p': '--partition',
+    '--partitions': '--partition',
     '-o': '--offset',
+    '-e': '--to=end',
+    '-k': '--key',
+    '--schema': '--value-format',
+    '--key-schema': '--key-format',
   },
   examples: [
     {
       does: 'Print all records, then wait for new ones',
       command: 'jackdaw consume orders --from-beginning',
     },
+    { does: 'Print all records and exit', command: 'jackdaw consume orders --to end' },
     { does: 'Print the last 10 records', command: 'jackdaw consume orders --tail 10' },
     { does: 'Filter by a JSON field', command: "jackdaw consume orders --where '$.total>=100'" },
   ],

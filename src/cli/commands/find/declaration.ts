@@ -2,6 +2,7 @@ import type { Command } from '../../options/command.ts'
 import {
   connectOptions,
   decodingRegistryOption,
+  formatOptions,
   recordFormatOption,
   timeRangeOptions,
 } from '../../options/shared-options.ts'
@@ -21,6 +22,7 @@ export const findCommand: Command = {
     {
       flags: '--all-partitions',
       description: 'Look for the key in every partition, not just the one that it hashes to',
+      needs: ['--key'],
     },
     {
       flags: '--where <condition>',
@@ -41,6 +43,7 @@ export const findCommand: Command = {
       description: 'Print JSON Lines, like --output jsonl',
       conflicts: ['--output'],
     },
+    ...formatOptions,
     decodingRegistryOption,
   ],
   shared: connectOptions,

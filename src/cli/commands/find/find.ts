@@ -19,22 +19,24 @@ import { withNamedCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { formatterChoice } from '../../formatters/choice.ts'
+import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
 import { Options } from '../../options/options.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
-import { momentOf } from '../../time/moment.ts'
+import { parseBoundary } from '../../time/moment.ts'
 
-export type FindOptions = ConnectOptions & {
-  readonly key?: string
-  readonly allPartitions?: boolean
-  readonly where?: readonly string[]
-  readonly from?: string
-  readonly to?: string
-  readonly limit: string
-  readonly oldest?: boolean
-  readonly output?: string
-  readonly registry?: string
-}
+export type FindOptions = ConnectOptions &
+  FormatOptions & {
+    readonly key?: string
+    readonly allPartitions?: boolean
+    readonly where?: readonly string[]
+    readonly from?: string
+    readonly to?: string
+    readonly limit: string
+    readonly oldest?: boolean
+    readonly output?: string
+    readonly registry?: string
+  }
 
 /** The exit code is 1 if nothing was found, as for `grep`. */
 export async function find(
@@ -46,6 +48,7 @@ export async function find(
   const output = options.output ?? (machine.stdout.isTerminal ? 'pretty' : 'jsonl')
   const form = new Options(new Map([['output', [output]]]), [])
   const formatter = await formatterChoice(form, () => {}).make(machine, () => {})
+  const formats = await loadFormats(options)
   return withNamedCluster(machine, options, async (cluster) => {
     const stop = new AbortController()
     let signal: Signal | null = null
@@ -55,11 +58,17 @@ export async function find(
     })
     const status = statusLine(machine)
     const out = new OutputBuffer()
-    const decoder = await openDecoder(options, machine, (reason) => {
-      status.clear()
-      machine.stderr.write(`jackdaw find: ${terminalText(reason)}\n`)
-    })
-    const arePrintedDecoded = output === 'pretty' || options.registry !== undefined
+    const decoder = await openDecoder(
+      options,
+      machine,
+      (reason) => {
+        status.clear()
+        machine.stderr.write(`jackdaw find: ${terminalText(reason)}\n`)
+      },
+      formats,
+    )
+    const arePrintedDecoded =
+      output === 'pretty' || options.registry !== undefined || formats !== null
     let first: RecordPlace | undefined
     const result = await searchMatches(cluster, query, {
       signal: stop.signal,
@@ -137,13 +146,14 @@ function queryOf(
     isInAnyPartition: allPartitions,
     ...(key === undefined ? {} : { key }),
   }
+  const [since, until] = [parseBoundary(from, 'from', now), parseBoundary(to, 'to', now)]
   return {
     topic,
     filter,
     from: oldest ? 'oldest' : 'newest',
     limit: Number(limit),
-    ...(from === undefined ? {} : { since: momentOf(from, 'from', now) }),
-    ...(to === undefined ? {} : { until: momentOf(to, 'to', now) }),
+    ...(since !== undefined && { since }),
+    ...(until !== undefined && { until }),
   }
 }
 
@@ -167,7 +177,9 @@ function summary({ why, progress, partitionOfKey }: SearchResult, options: FindO
       ? ''
       : `; only in partition ${partitionOfKey}, which this key hashes to (use --all-partitions ` +
         'to search all)'
-  return `${found === 0 ? 'nothing' : exactText(found)} found, ${searched}${more}${place}`
+  const mayBeBinary = found === 0 && /^-?\d+$/.test(options.key ?? '') && !options.keyFormat
+  const advice = mayBeBinary ? '; for binary keys, add --key-format long or int' : ''
+  return `${found === 0 ? 'nothing' : exactText(found)} found, ${searched}${more}${place}${advice}`
 }
 
 /** Prints a line on the terminal that the next output replaces. */

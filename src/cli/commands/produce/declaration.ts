@@ -13,11 +13,22 @@ export const produceCommand: Shorthand = {
     if (hasOption(words, 'input')) return []
     // Records that are typed at a prompt are plain text.
     const isTyped = stdin.isTerminal && words.length === 1 && beginsWithName(words)
-    return ['--input', isTyped ? 'plain' : 'jsonl']
+    const lineOptions = [
+      'line-reader',
+      'reader-config',
+      'reader-property',
+      'property',
+      'key-separator',
+    ]
+    const isLines = isTyped || lineOptions.some((name) => hasOption(words, name))
+    return ['--input', isLines && !hasOption(words, 'file') ? 'plain' : 'auto']
   },
   featured: [
     'key',
     'header',
+    'partition',
+    'key-separator',
+    'file',
     'no-value',
     'schema',
     'key-schema',
@@ -28,7 +39,13 @@ export const produceCommand: Shorthand = {
     'cluster',
     'bootstrap-server',
   ],
-  aliases: { '-k': '--key', '-H': '--header', '-z': '--compression-codec' },
+  aliases: {
+    '-k': '--key',
+    '-K': '--key-separator',
+    '-p': '--partition',
+    '-H': '--header',
+    '-z': '--compression-codec',
+  },
   examples: [
     { does: 'Write one record', command: 'jackdaw produce orders hello' },
     {
@@ -37,15 +54,19 @@ export const produceCommand: Shorthand = {
     },
     {
       does: 'Write each line of a file as a record',
-      command: 'jackdaw produce orders --input plain < access.log',
+      command: 'jackdaw produce orders < access.log',
+    },
+    {
+      does: 'Write a file as one record',
+      command: 'jackdaw produce orders --key anna --file order.json',
     },
     {
       does: 'Restore what "jackdaw consume --output jsonl" printed',
       command: 'jackdaw produce orders < records.jsonl',
     },
     {
-      does: 'Copy a topic, stopping after 3 seconds without new records',
-      command: 'jackdaw consume old --from-beginning --timeout-ms 3000 | jackdaw produce new',
+      does: 'Copy a topic',
+      command: 'jackdaw consume old --to end | jackdaw produce new',
     },
   ],
 }

@@ -1,11 +1,14 @@
 import type { Command } from '../../options/command.ts'
-import { connectOptions } from '../../options/shared-options.ts'
+import { connectOptions, formatOptions } from '../../options/shared-options.ts'
 
 export const topCommand: Command = {
   name: 'top',
   group: 'Monitoring',
   summary: 'Monitor a cluster in the terminal',
-  options: [{ flags: '--registry <url>', description: 'Schema registry to decode records with' }],
+  options: [
+    ...formatOptions,
+    { flags: '--registry <url>', description: 'Schema registry to decode records with' },
+  ],
   shared: connectOptions,
   examples: [
     { does: 'Monitor the local cluster', command: 'jackdaw top' },

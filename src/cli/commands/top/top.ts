@@ -1,4 +1,5 @@
 /** `jackdaw top`: shows a cluster on the whole screen of a terminal. */
+
 import type { Cluster } from '../../../client/cluster.ts'
 import { type FullScreen, openFullScreen } from '../../../host/full-screen.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
@@ -9,6 +10,7 @@ import type { RecordDecoder } from '../../../record-json/record-view.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
 import type { RecordsOptions } from '../../connect/find-registry.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
+import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine } from '../../run/machine.ts'
 import { withoutStart } from '../../run/without-start.ts'
@@ -19,7 +21,7 @@ import { plainTables } from '../../top/plain-tables.ts'
 
 export async function top(
   context: Context,
-  options: ConnectOptions & RecordsOptions,
+  options: ConnectOptions & RecordsOptions & FormatOptions,
 ): Promise<number> {
   // The client's warnings would destroy the screen. `watch` reports the same problems.
   const stderr = { isOpen: true }
@@ -32,6 +34,7 @@ export async function top(
       },
     },
   }
+  const formats = await loadFormats(options)
   const isLocal = options.cluster === undefined && options.bootstrapServer === undefined
   return withNamedCluster(machine, options, async (cluster) => {
     const local = isLocal ? localBrokers(context) : null
@@ -42,7 +45,7 @@ export async function top(
       const isScreen = stdin.isTerminal && stdout.isTerminal && env.TERM !== 'dumb'
       if (isScreen) {
         stderr.isOpen = false
-        const decoder = await openDecoder(options, withoutStart(machine), () => {})
+        const decoder = await openDecoder(options, withoutStart(machine), () => {}, formats)
         return await showConsole({ machine, cluster, where: options, decoder, watch, local })
       }
       stdout.write(plainTables(await waitForRates(watch)))

@@ -1,5 +1,5 @@
 import type { Command } from '../../options/command.ts'
-import { connectOptions } from '../../options/shared-options.ts'
+import { connectOptions, formatOptions } from '../../options/shared-options.ts'
 
 export const uiCommand: Command = {
   name: 'ui',
@@ -14,6 +14,7 @@ export const uiCommand: Command = {
     { flags: '--host <address>', description: 'Address to listen on', default: '127.0.0.1' },
     { flags: '--read-only', description: 'Reject all changes to the cluster' },
     { flags: '--no-open', description: 'Print the URL without opening a browser' },
+    ...formatOptions,
     { flags: '--registry <url>', description: 'Schema registry to decode records with' },
   ],
   shared: connectOptions,

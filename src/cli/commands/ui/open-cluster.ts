@@ -19,11 +19,12 @@ import { findRegistryOfRecords } from '../../connect/find-registry.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { readClusters } from '../../connect/settings/named-clusters.ts'
 import { refused } from '../../errors/tool-error.ts'
+import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
 import { type Context, context as contextOf } from '../../run/context.ts'
 import { silent } from '../../run/machine.ts'
 import { withoutStart } from '../../run/without-start.ts'
 
-type Options = ConnectOptions & RecordsOptions & { readonly readOnly?: boolean }
+type Options = ConnectOptions & RecordsOptions & FormatOptions & { readonly readOnly?: boolean }
 
 const localName = 'local cluster'
 
@@ -37,8 +38,9 @@ export async function openCluster(
 ): Promise<OpenCluster> {
   const machine = withoutStart(context.machine)
   return withPlainErrors(async () => {
+    const formats = await loadFormats(options)
     const cluster = await openNamedCluster(context.machine, options)
-    const decoder = await openDecoder(options, machine, () => {}).catch((error) => {
+    const decoder = await openDecoder(options, machine, () => {}, formats).catch((error) => {
       cluster.close()
       throw error
     })

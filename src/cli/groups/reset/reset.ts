@@ -1,6 +1,7 @@
 import { alterGroupOffsets } from '../../../client/admin/group-offsets.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
+import { confirmNewNames } from '../../connect/new-names.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import {
   executionError,
@@ -103,6 +104,8 @@ async function reset({ admin, groupIds, options, machine }: Reset): Promise<Plan
   // Commit only after all groups have a valid plan. Otherwise an error would leave some groups
   // changed.
   if (options.has('execute')) {
+    const names = all.map(({ group }) => group)
+    await confirmNewNames('group', names, { cluster: admin.cluster, machine })
     for (const { group, targets } of all) await commit(admin, group, targets)
   }
   const offsets = all.flatMap(({ group, targets }) =>

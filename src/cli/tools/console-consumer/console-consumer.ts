@@ -1,21 +1,23 @@
-import { missingPartition } from '../../../client/admin/at-leaders.ts'
-import { describeTopics } from '../../../client/admin/describe-topics.ts'
-import type { Cluster } from '../../../client/cluster.ts'
+import { listTopics } from '../../../client/admin/topics.ts'
 import type { Consumer } from '../../../client/consumer.ts'
-import type { TopicPartition } from '../../../client/topic-partition.ts'
 import { systemRandom } from '../../../host/random.ts'
+import type { Condition } from '../../../record-json/where.ts'
 import { clientEvents, consumerFailure } from '../../connect/client-events.ts'
 import { type OpenConsumer, openConsumer, subscribe } from '../../connect/consumer.ts'
 import { ensureTopic, refuseMissing } from '../../connect/missing-topics.ts'
+import { confirmNewNames } from '../../connect/new-names.ts'
 import { findServer, type Server } from '../../connect/server.ts'
 import { illegalArgument, isException } from '../../errors/exceptions.ts'
 import { uncaught, withHelp } from '../../errors/reports.ts'
+import { ToolError } from '../../errors/tool-error.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
+import { javaPattern } from '../../java/regex/pattern.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
 import type { Options } from '../../options/options.ts'
 import { parse } from '../../options/parse.ts'
 import { printsVersion } from '../../options/version.ts'
 import {
+  commandName,
   exitCodeOf,
   failureCode,
   isForPerson,
@@ -23,12 +25,14 @@ import {
   type Signal,
 } from '../../run/machine.ts'
 import type { Tool } from '../../run/tool.ts'
-import { tellMoment } from '../../time/moment.ts'
+import { parseBoundary, tellMoment } from '../../time/moment.ts'
 import { Consumption, type Ending, type RecordSchemas } from './consume.ts'
 import { consoleConsumerDeclaration } from './declaration.ts'
 import { tellOtherMembers } from './other-members.ts'
-import { boundaryOf } from './select/conditions.ts'
-import { findRanges, type Range } from './select/range.ts'
+import { Bounds } from './select/bounds.ts'
+import { matchKeys } from './select/conditions.ts'
+import { findRanges } from './select/range.ts'
+import type { Selection } from './select/selection.ts'
 import { consumerSettings, type Settings } from './settings.ts'
 import {
   isTimeout,
@@ -82,9 +86,10 @@ async function prepare(tool: string, options: Options, machine: Machine): Promis
       random: () => systemRandom.number(),
       now,
       needsServer: server.kind === 'none',
+      isForPerson: isForPerson(machine),
     })
     for (const name of ['from', 'to'] as const) {
-      const boundary = boundaryOf(options, name, now)
+      const boundary = parseBoundary(options.text(name), name, now)
       if (boundary !== undefined) tellMoment(machine, name, options.text(name)!, boundary)
     }
     const formatter = await makeFormatter(settings.formatter, machine)
@@ -107,8 +112,11 @@ async function consume({
   machine,
 }: Consume): Promise<number> {
   const { stderr } = machine
-  const { partition, range } = settings
-  const isAssigned = partition !== undefined || range !== null
+  const { partition, selection } = settings
+  const isAssigned = selection === null ? partition !== undefined : selection.start.kind !== 'group'
+  const messagesMax = limit(options)
+  // Kafka's tool reports this later, when it may have created the topic.
+  if (typeof messagesMax !== 'number' && isForPerson(machine)) throw messagesMax
   const opened = await openConsumer({ tool, server, options, machine }, settings.properties, {
     isAssigned,
   })
@@ -120,21 +128,16 @@ async function consume({
   if (partition !== undefined && options.text('topic')!.trim() === '') {
     throw illegalArgument('Topic partitions to assign to cannot have null or empty topic')
   }
-  if (partition !== undefined && stderr.isTerminal) {
-    await ensurePartition(cluster, { topic: options.text('topic')!, partition })
-  }
   const topic = options.text('topic')
-  if (topic !== undefined) {
-    const user = { tool, cluster, machine }
-    const create = consumer.settings.allowAutoCreateTopics
-    if (range === null) await ensureTopic(topic, user, { create })
-    else await refuseMissing(topic, cluster)
+  const user = { tool, cluster, machine }
+  if (topic !== undefined && selection !== null) await refuseMissing(topic, cluster)
+  await confirmNewNames('group', options.all('group'), user)
+  if (topic !== undefined && selection === null) {
+    await ensureTopic(topic, user, { create: consumer.settings.allowAutoCreateTopics })
   }
-  const ranges =
-    range === null ? null : await findRanges(cluster, range, consumer.settings.isolationLevel)
-  if (ranges === null) chooseRecords(consumer, options, settings)
-  else pointAt(consumer, ranges)
-  const messagesMax = limit(options)
+  const warn = (text: string) => stderr.write(`${commandName(tool, machine)}: ${text}\n`)
+  const bounds = selection && (await selectRanges(consumer, options, { selection, warn }))
+  if (selection === null) chooseRecords(consumer, options, settings)
   const progress = progressOf(machine, messagesMax)
   const consumption = new Consumption({
     progress,
@@ -142,8 +145,8 @@ async function consume({
     formatter,
     messagesMax: typeof messagesMax === 'number' ? messagesMax : 0,
     timeoutMs: Number(settings.timeoutMs),
-    ranges,
-    accepts: settings.accepts,
+    bounds,
+    accepts: addKeys(settings.accepts, options.all('key'), schemas),
     schemas,
     skipsErrors: options.has('skip-message-on-error'),
     skipped: (error) => log(machine, 'Error processing message, skipping this message: ', error),
@@ -153,7 +156,7 @@ async function consume({
   const untold = isWatched ? tellOtherMembers({ cluster, consumer }, machine) : () => {}
   const hasRecords = () => consumption.count > 0
   const cancelNote =
-    isWatched && machine.stdout.isTerminal
+    isWatched && machine.stdout.isTerminal && selection?.follows !== false
       ? tellWait({ cluster, consumer, group: options.text('group'), hasRecords }, machine)
       : () => {}
   let signal: Signal | null = null
@@ -197,18 +200,43 @@ function chooseRecords(
   else consumer.seekTo(at, offset)
 }
 
-/** Kafka's consumer waits for ever if the partition does not exist. */
-async function ensurePartition(cluster: Cluster, at: TopicPartition): Promise<void> {
-  const described = (await describeTopics(cluster, [at.topic])).get(at.topic)!
-  if (!described.ok) return
-  const { partitions } = described.value
-  if (partitions.some(({ partition }) => partition === at.partition)) return
-  throw missingPartition(at, partitions.length)
+async function selectRanges(
+  consumer: Consumer,
+  options: Options,
+  { selection, warn }: { selection: Selection; warn: (text: string) => void },
+): Promise<Bounds | null> {
+  const { cluster, settings } = consumer
+  const [topic, include] = [options.text('topic'), options.text('include')]
+  const topics = topic === undefined ? await listMatching(consumer, include!) : [topic]
+  const lookup = { cluster, isolationLevel: settings.isolationLevel, warn }
+  const ranges = (
+    await Promise.all(topics.map((name) => findRanges(name, selection, lookup)))
+  ).flat()
+  const bounds = new Bounds(consumer, ranges)
+  if (selection.start.kind === 'group') subscribe(consumer, { topic, include }, bounds.listener)
+  else bounds.assign(ranges)
+  return selection.follows ? null : bounds
 }
 
-function pointAt(consumer: Consumer, ranges: readonly Range[]): void {
-  consumer.assign(ranges)
-  for (const range of ranges) consumer.seek(range, range.start)
+async function listMatching({ cluster, settings }: Consumer, include: string): Promise<string[]> {
+  const { matches } = javaPattern(include)
+  const names = (await listTopics(cluster))
+    .filter(
+      ({ name, isInternal }) => matches(name) && !(isInternal && settings.excludeInternalTopics),
+    )
+    .map(({ name }) => name)
+  if (names.length === 0) throw new ToolError(`no topic matches --include ${include}`)
+  return names
+}
+
+function addKeys(
+  accepts: Condition | null,
+  keys: readonly string[],
+  schemas: RecordSchemas | null,
+): Condition | null {
+  if (keys.length === 0) return accepts
+  const hasKey = matchKeys(keys.map((key) => schemas?.decoder.normalizeKey?.(key) ?? key))
+  return accepts === null ? hasKey : (record) => hasKey(record) && accepts(record)
 }
 
 function tellEnding(ending: Ending, opened: OpenConsumer, machine: Machine): void {

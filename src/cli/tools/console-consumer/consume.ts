@@ -7,7 +7,7 @@ import { isClosedPipe, type ToolError } from '../../errors/tool-error.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
 import type { Progress } from '../../output/progress.ts'
 import type { Machine } from '../../run/machine.ts'
-import { type Range, unfinished } from './select/range.ts'
+import type { Bounds } from './select/bounds.ts'
 import { RecordWriter } from './writer.ts'
 
 export type ConsumeOptions = {
@@ -17,8 +17,8 @@ export type ConsumeOptions = {
   messagesMax: number
   /** How long to wait for a record. Negative for no limit. */
   timeoutMs: number
-  /** The offsets to read. Null to follow the topic without end. */
-  ranges: readonly Range[] | null
+  /** Where to stop. Null to follow the topic without end. */
+  bounds: Bounds | null
   /** The condition for records to be printed and counted. Null for all records. */
   accepts: Condition | null
   /** Null if records are taken as they are. */
@@ -59,11 +59,9 @@ export class Consumption {
   readonly #writer: RecordWriter
   #isStopped = false
   #isReaderGone = false
-  #ranges: readonly Range[] | null
 
   constructor(options: ConsumeOptions) {
     this.#options = options
-    this.#ranges = options.ranges
     this.#writer = new RecordWriter(options.machine.stdout)
     options.machine.stdout.onReaderGone(() => {
       this.#isReaderGone = true
@@ -78,11 +76,11 @@ export class Consumption {
 
   /** Throws the formatter's errors. */
   async run(): Promise<Ending> {
-    const { consumer, messagesMax, timeoutMs, machine } = this.#options
+    const { consumer, messagesMax, timeoutMs, bounds, machine } = this.#options
     const waitMs = timeoutMs < 0 ? endless : timeoutMs
-    const pollMs = this.#ranges === null ? waitMs : Math.min(waitMs, rangePollMs)
+    const pollMs = bounds === null ? waitMs : Math.min(waitMs, rangePollMs)
     const waiting = { since: machine.clock.monotonic() }
-    while ((messagesMax === -1 || this.count < messagesMax) && !this.#areRangesRead()) {
+    while ((messagesMax === -1 || this.count < messagesMax) && !bounds?.pauseFinished()) {
       if (this.#isStopped) return { kind: 'stopped' }
       if (this.#isReaderGone) return { kind: 'closed' }
       let run: RecordRun | null
@@ -104,16 +102,6 @@ export class Consumption {
     return { kind: 'enough' }
   }
 
-  /** Stops fetching the ranges that have been read. */
-  #areRangesRead(): boolean {
-    if (this.#ranges === null) return false
-    const { consumer } = this.#options
-    const rest = unfinished(this.#ranges, (at) => consumer.position(at))
-    if (rest.length < this.#ranges.length) consumer.assign(rest)
-    this.#ranges = rest
-    return rest.length === 0
-  }
-
   /** Returns false if the reader of stdout is gone. */
   async #take(run: RecordRun): Promise<boolean> {
     const { consumer } = this.#options
@@ -121,9 +109,11 @@ export class Consumption {
     const written = { offset: run.position }
     const before = this.count
     try {
-      await this.#write(run, written)
+      const excess = await this.#write(run, written)
       this.#options.progress?.add(this.count - before, run.size)
-      if (run.isOver) return true
+      // A group must not commit the record that ended its range.
+      if (excess !== null) consumer.seek({ topic, partition }, excess)
+      if (excess !== null || run.isOver) return true
       // Like Kafka's tool, seeks back to the first record that was not printed. The commit then has
       // no leader epoch.
       const { position } = run
@@ -136,23 +126,21 @@ export class Consumption {
     }
   }
 
-  #endOf({ topic, partition }: RecordRun): bigint | null {
-    const range = this.#ranges?.find((each) => each.topic === topic && each.partition === partition)
-    return range?.end ?? null
-  }
-
-  /** `written.offset` follows the records that stdout has accepted. */
-  async #write(run: RecordRun, written: { offset: bigint }): Promise<void> {
+  /**
+   * `written.offset` follows the records that stdout has accepted. Returns the offset of the record
+   * that was beyond the range, if there was one.
+   */
+  async #write(run: RecordRun, written: { offset: bigint }): Promise<bigint | null> {
     const { formatter, messagesMax, skipsErrors, skipped, accepts, schemas } = this.#options
     const writer = this.#writer
     const { buffer } = writer
     let passed = written.offset
-    const end = this.#endOf(run)
+    const end = this.#options.bounds?.findEnd(run) ?? null
     // With a number for "no limit", the loop needs only one comparison for each record.
     const last = messagesMax === -1 ? Number.POSITIVE_INFINITY : messagesMax
     try {
       while (this.count < last && !this.#isStopped && run.next()) {
-        if (end !== null && run.offset() >= end) break
+        if (end !== null && run.offset() >= end) return run.offset()
         let record: RecordView = run
         if (schemas !== null) {
           const decoded = schemas.decoder.decode(run)
@@ -174,6 +162,7 @@ export class Consumption {
           passed = run.position
         }
       }
+      return null
     } finally {
       await writer.pass()
       await writer.waitForWrite()

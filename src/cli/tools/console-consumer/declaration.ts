@@ -26,12 +26,13 @@ export const consoleConsumerDeclaration = {
     ...bootstrapOption('server to connect to'),
     {
       name: 'partition',
-      description: 'Read only this partition, without a group.',
+      description: 'Read only this partition, or a list such as 0,1, without a group.',
       argument: { type: 'Integer', name: 'partition' },
     },
     {
       name: 'offset',
-      description: 'Where to start in the partition: earliest, latest, or an offset.',
+      description:
+        'Where to start in each partition: an offset, earliest, latest, or -N for the last N records.',
       argument: { type: 'String', name: 'consume offset' },
       default: 'latest',
     },
@@ -142,14 +143,14 @@ export const consoleConsumerDeclaration = {
     {
       name: 'from',
       description:
-        'Start at this time: 2026-11-25T09:00, yesterday, or a duration ago (15m, 2h30m, 1d). Reads up to the current end, without a consumer group.',
+        'Start at the beginning, or at this time: 2026-11-25T09:00, yesterday, or a duration ago (15m, 2h30m, 1d). Reads up to the current end, without a consumer group.',
       argument: { type: 'String', name: 'time' },
       ours: true,
     },
     {
       name: 'to',
       description:
-        'Only print records before this time: 2026-11-25T09:00, yesterday, or a duration ago (15m).',
+        'Stop at the current end of the log (end or now), or at this time: 2026-11-25T09:00, yesterday, or a duration ago (15m). Starts at the beginning by default.',
       argument: { type: 'String', name: 'time' },
       ours: true,
     },
@@ -163,6 +164,37 @@ export const consoleConsumerDeclaration = {
     {
       name: 'follow',
       description: 'Keep waiting for new records when using --from or --tail.',
+      ours: true,
+    },
+    {
+      name: 'key',
+      description: 'Only print records with exactly this key. Repeatable.',
+      argument: { type: 'String', name: 'key' },
+      ours: true,
+    },
+    {
+      name: 'key-format',
+      description:
+        'Decode keys as string, long, int, short, double, float, boolean, uuid or hex, or with a schema file (.avsc, .proto, .json).',
+      argument: { type: 'String', name: 'format', completes: 'file' },
+      ours: true,
+    },
+    {
+      name: 'value-format',
+      description: 'Decode values with one of the formats of --key-format.',
+      argument: { type: 'String', name: 'format', completes: 'file' },
+      ours: true,
+    },
+    {
+      name: 'message',
+      description: 'The Protobuf message of the values (default: the first one in the file).',
+      argument: { type: 'String', name: 'name' },
+      ours: true,
+    },
+    {
+      name: 'key-message',
+      description: 'The Protobuf message of the keys.',
+      argument: { type: 'String', name: 'name' },
       ours: true,
     },
     {

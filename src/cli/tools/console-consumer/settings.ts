@@ -8,7 +8,7 @@ import { isJavaLong } from '../../java/numbers.ts'
 import { refuseBoth, requireExactlyOne, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { acceptance } from './select/conditions.ts'
-import { type RangeWish, rangeWish } from './select/range.ts'
+import { parseSelection, type Selection } from './select/selection.ts'
 
 /** The settings from the command line, checked in the order of Kafka's tool. */
 export type Settings = {
@@ -21,7 +21,7 @@ export type Settings = {
   /**
    * The part of the topic to read. With null, the group and its offsets decide, as in Kafka's tool.
    */
-  readonly range: RangeWish | null
+  readonly selection: Selection | null
   /** The condition for records to be printed. Null for all records. */
   readonly accepts: Condition | null
 }
@@ -34,28 +34,36 @@ export type Say = {
 
 export function consumerSettings(
   options: Options,
-  { out, random, now, needsServer }: Say & { needsServer: boolean },
+  {
+    out,
+    random,
+    now,
+    needsServer,
+    isForPerson,
+  }: Say & { needsServer: boolean; isForPerson: boolean },
 ): Settings {
-  ensureSensible(options, { needsServer })
+  requireExactlyOne(options, ['topic', 'include'])
+  const selection = parseSelection(options, { now, isForPerson })
+  if (selection === null) checkPartitionOptions(options)
+  if (needsServer) requireOptions(options, 'bootstrap-server')
   const properties = collectProperties(options, 'consumer.config', out)
-  const partition = options.integer('partition')
+  const partition = selection === null ? options.integer('partition') : undefined
   const group = onlyGroup(properties.groups, 'consumer.config')
-  if (group !== undefined && partition !== undefined) {
+  if (group !== undefined && options.has('partition')) {
     throw usageError('Options group and partition cannot be specified together.')
   }
   return {
-    properties: withDefaults(options, properties.merged, group, random),
+    properties: withDefaults(options, properties.merged, { group, selection }, random),
     partition,
-    offset: startOffset(options),
+    offset: selection === null ? startOffset(options) : 'latest',
     timeoutMs: options.long('timeout-ms') ?? -1n,
     formatter: formatterChoice(options, out),
-    range: rangeWish(options, { partition, now }),
+    selection,
     accepts: acceptance(options, { random, now }),
   }
 }
 
-function ensureSensible(options: Options, { needsServer }: { needsServer: boolean }): void {
-  requireExactlyOne(options, ['topic', 'include'])
+function checkPartitionOptions(options: Options): void {
   const isOfOne = options.integer('partition') !== undefined
   if (isOfOne && !options.has('topic')) {
     throw usageError('The topic is required when partition is specified.')
@@ -66,7 +74,6 @@ function ensureSensible(options: Options, { needsServer }: { needsServer: boolea
   if (options.has('offset') && !isOfOne) {
     throw usageError('The partition is required when offset is specified.')
   }
-  if (needsServer) requireOptions(options, 'bootstrap-server')
 }
 
 /** `oldConfig` is the old name of --command-config. */
@@ -105,7 +112,7 @@ const randomGroups = 100_000
 function withDefaults(
   options: Options,
   given: ReadonlyMap<string, string>,
-  group: string | undefined,
+  { group, selection }: { group: string | undefined; selection: Selection | null },
   random: () => number,
 ): Map<string, string> {
   const properties = new Map(given)
@@ -116,7 +123,9 @@ function withDefaults(
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
     )
   }
-  properties.set('auto.offset.reset', reset ?? (fromBeginning ? 'earliest' : 'latest'))
+  // A range mustn't be skipped if its start is deleted, or if its group has no offsets yet.
+  const isEarliest = fromBeginning || (selection !== null && selection.start.kind !== 'end')
+  properties.set('auto.offset.reset', reset ?? (isEarliest ? 'earliest' : 'latest'))
   if (options.has('isolation-level') || !given.has('isolation.level')) {
     properties.set('isolation.level', options.text('isolation-level')!)
   }

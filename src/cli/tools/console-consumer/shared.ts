@@ -6,6 +6,7 @@ import { recordsOptions } from '../../connect/records-options.ts'
 import { isException, textOf } from '../../errors/exceptions.ts'
 import { isClosedPipe, refused, ToolError } from '../../errors/tool-error.ts'
 import type { FormatterChoice } from '../../formatters/choice.ts'
+import { loadToolFormats, printsFormats } from '../../formatters/formats.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
@@ -43,7 +44,7 @@ export function makeFormatter(choice: FormatterChoice, machine: Machine): Promis
 
 /**
  * `pretty` prints decoded records. The forms for programs keep the bytes, so that a producer can
- * write them again, unless --registry asks for the decoded records.
+ * write them again, unless --registry or a format asks for the decoded records.
  */
 export async function schemasFor(
   tool: string,
@@ -52,19 +53,24 @@ export async function schemasFor(
   const form = options.text('output') ?? 'plain'
   const registry = options.text('registry')
   const { schemaProperties: properties } = choice
-  if (form === 'plain' && properties === undefined) {
-    if (registry === undefined) return null
+  const isPlain = form === 'plain' && properties === undefined
+  if (isPlain && registry !== undefined) {
     throw refused('--registry requires --output pretty, jsonl or objects')
   }
-  const arePrinted = properties === undefined && (form === 'pretty' || registry !== undefined)
-  if (!arePrinted && !options.has('where') && !options.has('grep')) return null
+  const arePrinted =
+    properties === undefined &&
+    (form === 'pretty' || registry !== undefined || printsFormats(options))
+  if (!arePrinted && !['where', 'grep', 'key'].some((name) => options.has(name))) return null
+  const formats = await loadToolFormats(options)
+  const report = (reason: string) =>
+    machine.stderr.write(`${commandName(tool, machine)}: ${terminalText(reason)}\n`)
+  if (isPlain) {
+    const { withFormats } = await import('../../../record-json/format-decoder.ts')
+    return formats && { decoder: withFormats(null, formats, report), arePrinted }
+  }
   const { openDecoder } = await import('../../connect/record-decoder.ts')
-  const name = commandName(tool, machine)
   const from = { ...recordsOptions(options), ...(properties && { properties }) }
-  const decoder = await openDecoder(from, machine, (reason) =>
-    machine.stderr.write(`${name}: ${terminalText(reason)}\n`),
-  )
-  return { decoder, arePrinted }
+  return { decoder: await openDecoder(from, machine, report, formats), arePrinted }
 }
 
 /**

@@ -1,13 +1,14 @@
 import type { Producer } from '../../../client/producer.ts'
 import type { Input } from '../../../host/stdio.ts'
 import type { SchemaType } from '../../../schemas/format.ts'
+import { confirmNewNames } from '../../connect/new-names.ts'
 import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
 import { recordsOptions } from '../../connect/records-options.ts'
 import { typeOfClass } from '../../connect/schema-classes.ts'
 import { clusterOptionsOf, findServer } from '../../connect/server.ts'
 import { escapeHints, settingFaults } from '../../connect/settings/setting-faults.ts'
 import { userOf } from '../../connect/write-refusal.ts'
-import { exceptionOf, illegalArgument, noSuchClass } from '../../errors/exceptions.ts'
+import { exceptionOf, illegalArgument, isException, noSuchClass } from '../../errors/exceptions.ts'
 import { terse, withHelp } from '../../errors/reports.ts'
 import { refused } from '../../errors/tool-error.ts'
 import { ensureAddresses } from '../../options/checks.ts'
@@ -18,6 +19,7 @@ import { recordForm } from '../../options/record-form.ts'
 import { printsVersion } from '../../options/version.ts'
 import { Progress } from '../../output/progress.ts'
 import {
+  commandName,
   exitCodeOf,
   hasTerminal,
   isForPerson,
@@ -28,15 +30,22 @@ import type { Tool } from '../../run/tool.ts'
 import { consoleProducerDeclaration, lineReader } from './declaration.ts'
 import { Failures } from './failures.ts'
 import { Feed } from './feed.ts'
-import { inputOf } from './input.ts'
+import { InputReader, rejectInput, type Source, sourceFromRecords } from './input.ts'
+import { LookAhead } from './look-ahead.ts'
+import { checkHead, ensurePartition } from './preflight.ts'
 import { JsonCutter } from './reader/json-cutter.ts'
 import { JsonParts } from './reader/json-parts.ts'
 import { LineParts } from './reader/line-parts.ts'
-import type { Cutter, LateParts, Parts } from './reader/parts.ts'
+import type { LateParts, Parts } from './reader/parts.ts'
 import { readerSettingNames, readerSettings } from './reader/reader.ts'
+import {
+  listGivenRecords,
+  parsePartition,
+  readerOptions,
+  wrappingOptions,
+} from './record-options.ts'
 import { RetentionWarning } from './retention.ts'
 import { ensureSensible, producerProperties, readerProperties, sizedBy } from './settings.ts'
-import { inputOfText, singleRecord } from './single-record.ts'
 
 export const tool = producerWith(consoleProducerDeclaration)
 
@@ -64,25 +73,20 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
   const server = await findServer(options, machine)
   if (server.kind === 'none') ensureAddresses('')
   if (server.kind === 'given') ensureAddresses(server.text)
-  const single = singleRecord(options, machine)
-  const parts = single === null ? await partsOf(options, machine) : new JsonParts()
-  const stdin = single === null ? machine.stdin : inputOfText(single)
   const { stderr } = machine
   const isKafkas = server.kind === 'given' && !isForPerson(machine)
-  const isJson = parts instanceof JsonParts
   const topic = options.text('topic')!
-  const given =
-    single === null
-      ? inputOf(options, machine, {
-          ...{ isJson, isKafkas, tool },
-          onUtf16: () => progress?.forgetTotal(),
-        })
-      : { input: stdin, cutter: new JsonCutter() }
-  const { input, cutter } = await withSchema(given, options, {
-    isJson,
-    isSingle: single !== null,
-    machine,
-  })
+  const warn = (text: string) => stderr.write(`${commandName(tool, machine)}: ${text}\n`)
+  const given = listGivenRecords(options, machine)
+  const format = recordForm(options, 'input', readerOptions)
+  const partition = parsePartition(options)
+  const makeLineParts = await prepareLineReader(options, machine)
+  const onUtf16 = () => progress?.forgetTotal()
+  const reader = given
+    ? null
+    : new InputReader(options, { format, machine, warn, isKafkas, onUtf16 })
+  checkSchemaOptions(options, { isPlain: given === null && format === 'plain' })
+  let progress: Progress | null = null
   const { producer, configs } = await openProducer(
     { tool, server, options, machine },
     producerProperties(options, server),
@@ -90,6 +94,29 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
     { sized: sizedBy(options) },
   )
   ensureNoTransactions(configs)
+  const { cluster } = producer
+  await confirmNewNames('topic', [topic], { cluster, machine })
+  const stdin = given === null ? machine.stdin : { ...machine.stdin, isTerminal: false }
+  if (machine.verb !== undefined && stdin.isTerminal && stderr.isTerminal) {
+    const unit = format === 'file' ? 'the whole input is one record' : 'each line is a record'
+    stderr.write(`${unit}${format === 'jsonl' ? ' as JSON' : ''}; press Ctrl-D to finish\n`)
+  }
+  const opened = (await reader?.open()) ?? sourceFromRecords(given!)
+  let source = await withSchema(opened, options, { isSingle: given !== null, machine })
+  const { isJson } = source
+  const makeParts = isJson ? () => new JsonParts() : makeLineParts
+  let highestPartition = -1
+  // Kafka's tool sends the lines before a faulty one, and typed lines can't wait.
+  if (isForPerson(machine) && (isJson || machine.verb !== undefined) && !stdin.isTerminal) {
+    ;({ source, highestPartition } = await checkSource(source, makeParts(), { options, machine }))
+  }
+  await ensurePartition({
+    ...{ cluster, topic, warn },
+    partition: partition ?? highestPartition,
+    isOption: partition !== undefined,
+    mayCreate: server.kind === 'local',
+  })
+  const { input } = source
   const failures = new Failures(
     machine,
     {
@@ -100,14 +127,15 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
     },
     { isQuiet: options.has('sync') },
   )
-  const isWatched = stderr.isTerminal && !stdin.isTerminal && single === null
-  const progress = isWatched ? progressOf(machine, input) : null
+  const isWatched = stderr.isTerminal && !stdin.isTerminal && given === null
+  progress = isWatched ? progressOf(machine, input) : null
   const feed = new Feed({
     producer,
     topic,
     input,
-    cutter,
-    parts,
+    cutter: source.makeCutter(),
+    parts: makeParts(),
+    partition,
     failures,
     isSync: options.has('sync'),
     progress,
@@ -116,14 +144,48 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
     tool,
     machine: { ...machine, stdin },
   })
-  if (machine.verb !== undefined && stdin.isTerminal && stderr.isTerminal && single === null) {
-    stderr.write(`each line is a record${isJson ? ' as JSON' : ''}; press Ctrl-D to finish\n`)
-  }
   const signal = await feed.run().finally(() => failures.tellRest())
   return signal === null ? failures.exitCode : exitCodeOf[signal satisfies Signal]
 }
 
-type Source = { readonly input: Input; readonly cutter: Cutter }
+/** Parses as much of the input as can be held back. The returned source starts over. */
+async function checkSource(
+  source: Source,
+  parts: Parts | LateParts,
+  { options, machine }: { options: Options; machine: Machine },
+): Promise<{ source: Source; highestPartition: number }> {
+  if ('isLate' in parts) return { source, highestPartition: -1 }
+  let { input, head } = source
+  if (head === undefined) {
+    const ahead = new LookAhead(input, machine.clock)
+    head = await ahead.hold({ isHasty: options.has('sync') })
+    input = ahead
+  }
+  try {
+    const highestPartition = checkHead(head, source.makeCutter(), parts)
+    return {
+      source: { input, makeCutter: source.makeCutter, isJson: source.isJson },
+      highestPartition,
+    }
+  } catch (error) {
+    const isDetected = options.text('input') === 'auto'
+    throw isException(error) ? rejectInput(error.message, { isDetected }) : error
+  }
+}
+
+function checkSchemaOptions(options: Options, { isPlain }: { isPlain: boolean }): void {
+  if (options.has('message') && !options.has('schema')) throw refused('--message requires --schema')
+  if (options.has('key-message') && !options.has('key-schema')) {
+    throw refused('--key-message requires --key-schema')
+  }
+  const option = ['schema', 'key-schema'].find((name) => options.has(name))
+  if (option === undefined) {
+    const needsSchema = typeOfClass(options.text('line-reader')!, 'Reader') === undefined
+    if (options.has('registry') && needsSchema) throw refused('--registry requires --schema')
+  } else if (isPlain && !wrappingOptions.some((name) => options.has(name))) {
+    throw refused(`--${option} requires JSON records: use --input jsonl`)
+  }
+}
 
 /**
  * Encodes keys and values with schemas. Nothing is sent before the whole input fits, except from a
@@ -132,21 +194,12 @@ type Source = { readonly input: Input; readonly cutter: Cutter }
 async function withSchema(
   given: Source,
   options: Options,
-  { isJson, isSingle, machine }: { isJson: boolean; isSingle: boolean; machine: Machine },
+  { isSingle, machine }: { isSingle: boolean; machine: Machine },
 ): Promise<Source> {
   const value = { schema: options.text('schema'), message: options.text('message') }
   const key = { schema: options.text('key-schema'), message: options.text('key-message') }
-  if (value.message !== undefined && value.schema === undefined)
-    throw refused('--message requires --schema')
-  if (key.message !== undefined && key.schema === undefined)
-    throw refused('--key-message requires --key-schema')
   const option = ['schema', 'key-schema'].find((name) => options.has(name))
-  if (option === undefined) {
-    const needsSchema = typeOfClass(options.text('line-reader')!, 'Reader') === undefined
-    if (options.has('registry') && needsSchema) throw refused('--registry requires --schema')
-    return given
-  }
-  if (!isJson) throw refused(`--${option} requires JSON records: use --input jsonl`)
+  if (option === undefined) return given
   const [
     { findRegistryOfRecords },
     { findTargets },
@@ -164,9 +217,10 @@ async function withSchema(
   if (registry === null) throw refused(`--${option} requires a schema registry: add --registry URL`)
   const topic = options.text('topic')!
   const targets = await findTargets(registry, topic, { key, value }, { needsHistory: !isSingle })
-  const cutter = new SchemaCutter(given.cutter, new RecordEncoder(targets))
-  if (given.input.isTerminal || options.has('sync')) return { input: given.input, cutter }
-  return { input: await checkedInput(given.input, cutter), cutter: new JsonCutter() }
+  const makeCutter = () => new SchemaCutter(given.makeCutter(), new RecordEncoder(targets))
+  if (given.input.isTerminal || options.has('sync')) return { ...given, makeCutter }
+  const input = await checkedInput(given.input, makeCutter())
+  return { input, makeCutter: () => new JsonCutter(), isJson: true }
 }
 
 function retentionOf({ cluster }: Producer, options: Options, machine: Machine): RetentionWarning {
@@ -181,14 +235,27 @@ function progressOf(machine: Machine, input: Input): Progress {
   return new Progress(machine, bytes > 0 ? { bytes } : null)
 }
 
-const readerOptions = ['line-reader', 'reader-config', 'reader-property', 'property']
-
-async function partsOf(options: Options, machine: Machine): Promise<Parts | LateParts> {
-  if (recordForm(options, 'input', readerOptions) === 'jsonl') return new JsonParts()
+/** Checks the options of Kafka's line reader, and returns a function that creates it. */
+async function prepareLineReader(
+  options: Options,
+  machine: Machine,
+): Promise<() => Parts | LateParts> {
   const name = options.text('line-reader')!
   const type = typeOfClass(name, 'Reader')
-  if (type !== undefined) return schemaPartsOf(type, options, machine)
-  if (name !== lineReader) {
+  const isSingle = ['value', 'no-value', 'file'].some((option) => options.has(option))
+  const own = wrappingOptions.find((option) => options.has(option))
+  const kafkas = readerOptions.find((option) => options.has(option))
+  if (own !== undefined && kafkas !== undefined)
+    throw refused(`--${own} can't be used with --${kafkas}`)
+  if (type !== undefined && !isSingle && (options.text('input') ?? 'plain') === 'plain') {
+    if (own !== undefined)
+      throw refused(
+        `--${own} can't be used with this tool's reader; set parse.key or parse.headers`,
+      )
+    const parts = await schemaPartsOf(type, options, machine)
+    return () => parts
+  }
+  if (name !== lineReader && type === undefined) {
     if (!/^java\.(lang|util)\./.test(name)) {
       throw noSuchClass(name, 'line reader')
     }
@@ -198,7 +265,8 @@ async function partsOf(options: Options, machine: Machine): Promise<Parts | Late
   }
   const properties = readerProperties(options)
   if (isForPerson(machine)) ensureMeant(properties, machine)
-  return new LineParts(readerSettings(properties))
+  const settings = readerSettings(properties)
+  return () => new LineParts(settings)
 }
 
 async function schemaPartsOf(

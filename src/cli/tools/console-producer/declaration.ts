@@ -145,8 +145,12 @@ export const consoleProducerDeclaration = {
     {
       name: 'input',
       description:
-        'Input format: plain (one record per line) or jsonl (records as "console-consumer --output jsonl" prints them, with key, headers, timestamp and partition). jsonl also accepts an array of records, multi-line records, JSON values, and headers as an object.',
-      argument: { type: 'String', name: 'form', oneOf: ['plain', 'json', 'jsonl'] },
+        'Input format: plain (each line is a value), jsonl (records as "jackdaw consume" prints them), kcat (the output of kcat -J), file (the whole input is one value), or auto, which is the default of "jackdaw produce".',
+      argument: {
+        type: 'String',
+        name: 'form',
+        oneOf: ['auto', 'plain', 'json', 'jsonl', 'kcat', 'file'],
+      },
       ours: true,
     },
     {
@@ -163,15 +167,32 @@ export const consoleProducerDeclaration = {
     },
     {
       name: 'key',
-      description: 'Key of the record written with --value or --no-value.',
+      description: 'Key of the records.',
       argument: { type: 'String', name: 'text' },
       ours: true,
     },
     {
       name: 'header',
-      description:
-        'Header (name=value) of the record written with --value or --no-value. Repeatable.',
+      description: 'Header (name=value) of the records. Repeatable.',
       argument: { type: 'String', name: 'header' },
+      ours: true,
+    },
+    {
+      name: 'file',
+      description: 'Write this file as one record, instead of reading standard input. Repeatable.',
+      argument: { type: 'String', name: 'file', completes: 'file' },
+      ours: true,
+    },
+    {
+      name: 'key-separator',
+      description: 'Split each line into key and value at the first occurrence of this text.',
+      argument: { type: 'String', name: 'text' },
+      ours: true,
+    },
+    {
+      name: 'partition',
+      description: 'Write to this partition. With -1, the partitions in the input are ignored.',
+      argument: { type: 'String', name: 'partition' },
       ours: true,
     },
     {

@@ -19,6 +19,8 @@ export type FeedOptions = {
   input: Input
   cutter: Cutter
   parts: Parts | LateParts
+  /** Replaces the partitions of the input. −1 leaves all records to the partitioner. */
+  partition: number | undefined
   failures: Failures
   /** Whether to wait for the answer to each record before sending the next one. */
   isSync: boolean
@@ -217,7 +219,9 @@ export class Feed {
     for (let i = 0; i < lines.count; i++) {
       try {
         const user = { tool, cluster: producer.cluster, machine }
-        const opened = await openTopic(topic, user, () => producer.topic(topic))
+        const opened = await openTopic(topic, user, () => producer.topic(topic), {
+          isConfirmed: true,
+        })
         failures.linesBefore = this.#lines
         if (i > 0) this.#drop(lines, i)
         return opened
@@ -255,12 +259,23 @@ export class Feed {
 
   #sendTogether(topic: ProducerTopic, lines: CutLines, taken: Taken): void {
     const { machine, progress, retention } = this.#options
-    const { slices, partitions, fault } = this.#withKnownPartitions(topic, taken, lines)
+    const { slices, partitions, fault } = this.#withKnownPartitions(
+      topic,
+      this.#redirect(taken),
+      lines,
+    )
     if (slices.timestamps !== undefined) retention?.note(slices.timestamps, slices.count)
     topic.appendSpans(machine.clock.now(), slices, partitions)
     this.#lines += slices.count
     progress?.add(lines.count, bytesOf(lines))
     if (fault !== undefined) throw fault
+  }
+
+  #redirect(taken: Taken): Taken {
+    const { partition } = this.#options
+    if (partition === undefined) return taken
+    const partitions = partition < 0 ? null : new Int32Array(taken.slices.count).fill(partition)
+    return { ...taken, partitions }
   }
 
   /** Returns the records before the first one whose partition does not exist. */

@@ -1,57 +1,242 @@
+/** Chooses how to split standard input into records. */
+import { plural } from '../../../base/format.ts'
 import { textInput } from '../../../host/decoded-input.ts'
 import type { Input } from '../../../host/stdio.ts'
-import { refused } from '../../errors/tool-error.ts'
+import { elementsOf, withoutBlanks } from '../../../record-json/json-text.ts'
+import { convertKcatJson } from '../../../record-json/kcat-json.ts'
+import { isException } from '../../errors/exceptions.ts'
+import { refused, ToolError } from '../../errors/tool-error.ts'
 import type { Options } from '../../options/options.ts'
-import { commandName, type Machine } from '../../run/machine.ts'
-import { JsonCutter } from './reader/json-cutter.ts'
+import type { Machine } from '../../run/machine.ts'
+import { type Head, LookAhead, replayChunks } from './look-ahead.ts'
+import { ConvertingCutter } from './reader/converting-cutter.ts'
+import { type Detected, detectFormat, invalidJson, isJson } from './reader/detect.ts'
+import { JsonCutter, RecordLineCutter, ValueCutter } from './reader/json-cutter.ts'
 import { LineCutter } from './reader/line-cutter.ts'
 import type { Cutter } from './reader/parts.ts'
+import { kafkaException } from './reader/reader.ts'
+import { ValuesOnly } from './reader/values-only.ts'
+import { parseWrapping, type Wrap, wrappingOptions } from './record-options.ts'
 
-const known = 'utf-8, utf-16le, utf-16be, latin1, windows-1252 and others by their names, or bytes'
+export interface Source {
+  /** In UTF-8. */
+  readonly input: Input
+  readonly makeCutter: () => Cutter
+  /** Whether the cutter returns JSON records. Otherwise it returns lines for the line reader. */
+  readonly isJson: boolean
+  /** The beginning of `input`, if it has been read already. */
+  readonly head?: Head
+}
 
-/** Decodes standard input, and chooses how to split it into records. */
-export function inputOf(
-  options: Options,
-  machine: Machine,
-  {
-    isJson,
-    isKafkas,
-    tool,
-    onUtf16,
-  }: {
-    isJson: boolean
-    isKafkas: boolean
-    /** The name of this tool. */
-    tool: string
-    /** Called if the input is UTF-16. Its size then differs from that of the text. */
-    onUtf16: () => void
-  },
-): { input: Input; cutter: Cutter } {
-  const encoding = options.text('input-encoding')
-  const warn = (text: string) => {
-    const name = commandName(tool, machine)
-    machine.stderr.write(`${name}: ${text}\n`)
+export type InputFormat = 'auto' | 'plain' | 'jsonl' | 'kcat' | 'file'
+
+export const sourceFromRecords = (lines: readonly string[]): Source => ({
+  input: replayChunks([Buffer.from(lines.join('\n'))]),
+  makeCutter: () => new JsonCutter(),
+  isJson: true,
+})
+
+type Reading = {
+  readonly format: InputFormat
+  readonly machine: Machine
+  readonly warn: (text: string) => void
+  /** Kafka's tool replaces invalid UTF-8 without a message. */
+  readonly isKafkas: boolean
+  /** Called if the input is UTF-16. Its size then differs from that of the text. */
+  readonly onUtf16: () => void
+}
+
+const encodings =
+  'utf-8, utf-16le, utf-16be, latin1, windows-1252 and others by their names, or bytes'
+/** More than any broker accepts. */
+const recordBytesMax = 256 * 1024 * 1024
+
+/** The constructor checks the options. `open` may wait for input. */
+export class InputReader {
+  readonly #options: Options
+  readonly #reading: Reading
+  readonly #encoding: string | undefined
+  readonly #wrap: Wrap
+  /** The first option that adds something to bare values. */
+  readonly #wrapping: string | undefined
+
+  constructor(options: Options, reading: Reading) {
+    this.#options = options
+    this.#reading = reading
+    this.#wrap = parseWrapping(options)
+    this.#wrapping = wrappingOptions.find((name) => options.has(name))
+    const encoding = options.text('input-encoding')
+    this.#encoding = encoding
+    if (/^utf-?16$/i.test(encoding ?? '')) {
+      throw refused('utf-16 does not define the byte order: use utf-16le (Windows) or utf-16be')
+    }
+    if (textInput(reading.machine.stdin, { encoding, onUtf16() {} }) === null) {
+      throw refused(`--input-encoding must be ${encodings}, not "${encoding}"`)
+    }
+    if (reading.format === 'jsonl' || reading.format === 'kcat') this.#refuseWrapping()
   }
-  if (/^utf-?16$/i.test(encoding ?? '')) {
-    throw refused('utf-16 does not define the byte order: use utf-16le (Windows) or utf-16be')
+
+  async open(): Promise<Source> {
+    const { format, machine } = this.#reading
+    if (format === 'file') return this.#readWhole(new LookAhead(machine.stdin, machine.clock))
+    const hasSchema = this.#options.has('schema') || this.#options.has('key-schema')
+    // With a schema, the encoder tells values from records.
+    if (format === 'auto' && (!hasSchema || this.#wrapping !== undefined)) return this.#detect()
+    const input = this.#decode(machine.stdin)
+    if (format === 'plain') return this.#wrapValues(input, this.#prepareLineCutter())
+    const makeCutter = () => (format === 'kcat' ? convertKcat(new JsonCutter()) : new JsonCutter())
+    return { input, makeCutter, isJson: true }
   }
-  const input = textInput(machine.stdin, {
-    encoding,
-    onUtf16() {
-      onUtf16()
+
+  async #detect(): Promise<Source> {
+    const { stdin, clock } = this.#reading.machine
+    const ahead = new LookAhead(stdin, clock)
+    for (;;) {
+      const raw = await ahead.hold({ isHasty: stdin.isTerminal || this.#options.has('sync') })
+      const head = { ...raw, chunks: this.#decodeNow(raw.chunks) }
+      const bytes = Buffer.concat(head.chunks)
+      try {
+        const detected = detectFormat(bytes, head.isComplete || bytes.length > recordBytesMax)
+        if (detected !== null) return await this.#openDetected(detected, { ahead, head, bytes })
+      } catch (error) {
+        throw isException(error) ? rejectInput(error.message, { isDetected: true }) : error
+      }
+    }
+  }
+
+  async #openDetected(
+    { items, isLines }: Detected,
+    { ahead, head, bytes }: { ahead: LookAhead; head: Head; bytes: Buffer },
+  ): Promise<Source> {
+    const cutObjects = () => (isLines ? new RecordLineCutter() : new ValueCutter())
+    const isEmpty = items === 'record' && bytes.length === 0
+    if ((items === 'record' || items === 'kcat') && !isEmpty) {
+      this.#refuseWrapping()
+      const makeCutter = () => (items === 'kcat' ? convertKcat(cutObjects()) : new JsonCutter())
+      return { input: this.#decode(ahead), head, makeCutter, isJson: true }
+    }
+    const isDocument = () => head.isComplete && isJson(bytes.toString())
+    const hasKeys = this.#options.has('key-separator')
+    // A key suggests one record, and a file has a natural end.
+    if (this.#options.has('key') && !hasKeys && ahead.sizeBytes > 0) {
+      if (items === 'text' || isDocument())
+        return this.#readWhole(ahead, { isImplied: items === 'text' })
+    }
+    if (items === 'list' && !hasKeys) {
+      if (!isDocument()) throw invalidJson()
+      const values = elementsOf(bytes.toString()).map((json) =>
+        json.startsWith('"') ? (JSON.parse(json) as string) : withoutBlanks(json),
+      )
+      return sourceFromRecords(values.map((value) => this.#wrap(Buffer.from(value))))
+    }
+    const requiresUtf8 = this.#encoding !== 'bytes'
+    const input = this.#decode(ahead)
+    if (isLines || hasKeys) {
+      const cutLines = () =>
+        items === 'value' ? new RecordLineCutter() : new LineCutter({ replaces: false })
+      return {
+        ...this.#wrapValues(input, () => new ValuesOnly(cutLines(), { requiresUtf8 })),
+        head,
+      }
+    }
+    const isArray = /^\s*\[/.test(bytes.toString('latin1', 0, 1024))
+    const makeCutter = () =>
+      new ConvertingCutter(
+        new ValuesOnly(new ValueCutter(), { requiresUtf8 }),
+        (object, number) => {
+          const json = object.toString()
+          if (!isJson(json)) throw kafkaException(`Line ${number} is not valid JSON`)
+          // The indentation of an element belongs to the array.
+          return this.#wrap(
+            isArray && json.includes('\n') ? Buffer.from(withoutBlanks(json)) : object,
+          )
+        },
+      )
+    return { input, head, makeCutter, isJson: true }
+  }
+
+  /** One record with the exact bytes, unless `--input-encoding` converts them. */
+  async #readWhole(ahead: LookAhead, { isImplied = false } = {}): Promise<Source> {
+    let head: Head
+    do {
+      head = await ahead.hold()
+      if (head.chunks.reduce((sum, { length }) => sum + length, 0) > recordBytesMax) {
+        throw new ToolError(
+          `the input is larger than ${recordBytesMax} bytes, which is too large for one record`,
+        )
+      }
+    } while (!head.isComplete)
+    const value = Buffer.concat(
+      this.#encoding === undefined ? head.chunks : this.#decodeNow(head.chunks),
+    )
+    const lineCount =
+      isImplied && !value.includes(0) ? value.toString().trimEnd().split('\n').length : 1
+    if (lineCount > 1) {
+      this.#reading.warn(
+        `writing ${plural(lineCount, 'line')} as one record; use --input plain for one record per line`,
+      )
+    }
+    return sourceFromRecords([this.#wrap(value)])
+  }
+
+  #wrapValues(input: Input, makeCutter: () => Cutter): Source {
+    if (this.#wrapping === undefined) return { input, makeCutter, isJson: false }
+    return { input, makeCutter: () => new ConvertingCutter(makeCutter(), this.#wrap), isJson: true }
+  }
+
+  #refuseWrapping(): void {
+    if (this.#wrapping === undefined) return
+    throw refused(
+      `--${this.#wrapping} can't be used with JSON records, which have their own keys and headers; ` +
+        'use --input plain or --input file to write the input as it is',
+    )
+  }
+
+  #prepareLineCutter(): () => Cutter {
+    const { isKafkas, warn } = this.#reading
+    let isWarned = isKafkas
+    const onReplaced = (line: number) => {
+      if (isWarned) return
+      isWarned = true
       warn(
+        `line ${line} is not UTF-8, so invalid bytes become U+FFFD (--input-encoding sets the encoding: latin1, windows-1252, bytes)`,
+      )
+    }
+    return () => new LineCutter({ replaces: this.#encoding !== 'bytes', onReplaced })
+  }
+
+  #decode(input: Input): Input {
+    const onUtf16 = () => {
+      this.#reading.onUtf16()
+      this.#reading.warn(
         'reading the input as UTF-16, because it starts with a byte-order mark (use ' +
           '--input-encoding bytes to keep the bytes unchanged)',
       )
-    },
+    }
+    return textInput(input, { encoding: this.#encoding, onUtf16 })!
+  }
+
+  #decodeNow(chunks: readonly Uint8Array[]): Uint8Array[] {
+    const decoded: Uint8Array[] = []
+    const input = textInput(replayChunks(chunks), { encoding: this.#encoding, onUtf16() {} })!
+    input.start({ chunk: (bytes) => decoded.push(bytes), end() {} })
+    return decoded
+  }
+}
+
+const convertKcat = (cutter: Cutter): Cutter =>
+  new ConvertingCutter(cutter, (line, number) => {
+    try {
+      return convertKcatJson(line)
+    } catch (error) {
+      throw kafkaException(`Line ${number} is not a valid record: ${(error as Error).message}`)
+    }
   })
-  if (input === null) throw refused(`--input-encoding must be ${known}, not "${encoding}"`)
-  if (isJson) return { input, cutter: new JsonCutter() }
-  if (encoding === 'bytes') return { input, cutter: new LineCutter({ replaces: false }) }
-  const onReplaced = (line: number) =>
-    warn(
-      `line ${line} is not UTF-8, so invalid bytes become U+FFFD (--input-encoding sets the encoding: latin1, windows-1252, bytes)`,
-    )
-  // Kafka's tool replaces invalid UTF-8 without a message.
-  return { input, cutter: new LineCutter(isKafkas ? {} : { onReplaced }) }
+
+/** The error for input that was rejected before anything was sent. */
+export function rejectInput(message: string, { isDetected }: { isDetected: boolean }): ToolError {
+  const advice =
+    'To write the input as it is, use --input plain (a record per line) or --input file (one record).'
+  const hint = isDetected && !/--input |--schema|Format"/.test(message) ? advice : null
+  return new ToolError(`${message.replace(/\.$/, '')}. Nothing was sent.`, { hint })
 }

@@ -15,6 +15,8 @@ const omitted = [
   'key-schema',
   'message',
   'key-message',
+  'file',
+  'key-separator',
 ]
 
 const changed: { readonly [option: string]: Partial<OptionDeclaration> } = {

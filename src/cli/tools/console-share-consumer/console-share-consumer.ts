@@ -1,6 +1,7 @@
 import type { Acknowledged } from '../../../client/share/share-session.ts'
 import type { ShareConsumer } from '../../../client/share-consumer.ts'
 import { ensureTopic } from '../../connect/missing-topics.ts'
+import { confirmNewNames } from '../../connect/new-names.ts'
 import { findServer } from '../../connect/server.ts'
 import { openShareConsumer } from '../../connect/share-consumer.ts'
 import { isException } from '../../errors/exceptions.ts'
@@ -47,6 +48,7 @@ async function run(machine: Machine): Promise<number> {
     properties,
     topic,
   )
+  await confirmNewNames('group', options.all('group'), { cluster: consumer.cluster, machine })
   const create = consumer.settings.allowAutoCreateTopics
   await ensureTopic(
     topic,

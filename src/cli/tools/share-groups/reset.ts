@@ -4,6 +4,7 @@ import {
   shareGroupOffsets,
 } from '../../../client/admin/share-groups.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
+import { confirmNewNames } from '../../connect/new-names.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import type { Run } from '../../groups/requests.ts'
 import { findLiveGroups, whoIsThere } from '../../groups/reset/active-groups.ts'
@@ -34,7 +35,10 @@ export async function resetOffsets(run: Run): Promise<undefined> {
     committed: async () => new Map(),
   })
   const targets = (await playScenario(options, partitions, scene)) ?? []
-  if (options.has('execute')) await alter(run, group, targets)
+  if (options.has('execute')) {
+    await confirmNewNames('group', [group], { cluster: admin.cluster, machine })
+    await alter(run, group, targets)
+  }
   const plan = targets.map((target) => ({ ...target, group }))
   const isJson = chosenForm(options, machine) === 'json'
   machine.stdout.write(isJson ? jsonLine(plan) : plainPlan(plan))

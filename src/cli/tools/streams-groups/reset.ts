@@ -3,6 +3,7 @@ import { done } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
+import { confirmNewNames } from '../../connect/new-names.ts'
 import { executionError, textOf } from '../../errors/exceptions.ts'
 import { refused, usageError } from '../../errors/tool-error.ts'
 import { selectGroups } from '../../groups/list-by-type.ts'
@@ -42,6 +43,9 @@ export async function resetOffsets(run: Run): Promise<number> {
       group,
       targets.map((target) => ({ ...target, group })),
     )
+  }
+  if (options.has('execute')) {
+    await confirmNewNames('group', [...plans.keys()], { cluster: admin.cluster, machine })
   }
   let isComplete = plans.size === groups.length
   // Commit only after all groups have a valid plan, and keep the state of a group that is refused.

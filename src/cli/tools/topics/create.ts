@@ -1,5 +1,6 @@
 import { plural } from '../../../base/format.ts'
 import { createTopics, unnamedTopic } from '../../../client/admin/topics.ts'
+import { confirmNewNames } from '../../connect/new-names.ts'
 import { illegalArgument } from '../../errors/exceptions.ts'
 import { ToolError } from '../../errors/tool-error.ts'
 import type { Run } from '../../run/admin-tool.ts'
@@ -13,6 +14,7 @@ export async function create({ options, cluster, machine }: Run): Promise<void> 
   if (canCollide(name)) stdout.write(collisionWarning)
   ensureCreatable(request)
   ensureName(name)
+  await confirmNewNames('topic', [name], { cluster, machine })
   const results = await createTopics(cluster, [
     {
       name,

@@ -51,6 +51,11 @@ export class ProtobufCodec implements SchemaCodec {
     })
   }
 
+  encodeIndexes(message = this.firstMessage ?? ''): Uint8Array | undefined {
+    const indexes = indexesOf(this.#names.recordFile, message)
+    return indexes && Uint8Array.from(writeIndexes(indexes))
+  }
+
   declares(member: string, message = this.firstMessage ?? ''): boolean {
     return this.#types.plain.find(message)?.byName.has(member) ?? false
   }

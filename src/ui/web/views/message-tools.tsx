@@ -1,5 +1,7 @@
 /** The fields above the records: where to begin, and what to find. */
+
 import type { JSX } from 'preact'
+import { formatNames } from '../../../base/format-names.ts'
 import { changeQuery, query } from '../address.ts'
 import { clockTime, day } from '../format.ts'
 import { type Start, startOf, starts } from '../message-query.ts'
@@ -108,6 +110,24 @@ export function MessageTools({ partitions }: { partitions: number }) {
           </option>
         ))}
       </select>
+      {(['Key', 'Value'] as const).map((side) => {
+        const parameter = `${side.toLowerCase()}Format`
+        return (
+          <select
+            key={side}
+            aria-label={`${side} format`}
+            value={values.get(parameter) ?? ''}
+            onChange={change(parameter)}
+          >
+            <option value="">{side}: auto</option>
+            {formatNames.map((name) => (
+              <option key={name} value={name}>
+                {side}: {name}
+              </option>
+            ))}
+          </select>
+        )
+      })}
     </div>
   )
 }

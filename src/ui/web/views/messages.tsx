@@ -12,7 +12,7 @@ import type { MessageRow, RowsInput, SaveInput } from '../../api.ts'
 import { changeQuery, query } from '../address.ts'
 import { chosenFields, restoreFields } from '../chosen-fields.ts'
 import { clockTime, dateTime, day, sentence } from '../format.ts'
-import { isFiltered, messageQuery } from '../message-query.ts'
+import { isFiltered, messageQuery, parseFormatChoice } from '../message-query.ts'
 import type { Widths } from '../parts/column-widths.ts'
 import { Empty, Example } from '../parts/parts.tsx'
 import { Table, TextCell } from '../parts/table.tsx'
@@ -158,7 +158,8 @@ function Records({ topic, partitions }: MessagesOptions) {
   const round = useSignal(0)
   const fields = chosenFields()
   const cells = useMemo(() => cellsWith(selected, fields), [fields.join()])
-  const asked: RowsInput = { ...messageQuery(topic, query.value), fields }
+  const choice = parseFormatChoice(query.value)
+  const asked: RowsInput = { ...messageQuery(topic, query.value), ...choice, fields }
   const askedText = toWire(asked)
   const isFirst = useRef(true)
   useEffect(() => {
@@ -237,7 +238,8 @@ function Records({ topic, partitions }: MessagesOptions) {
         />
         {open !== null && (
           <RecordPanel
-            key={open}
+            key={`${open} ${toWire(choice)}`}
+            choice={choice}
             topic={topic}
             place={open}
             onClose={() => changeQuery({ open: null })}

@@ -5,7 +5,7 @@ import { bytesText, plural } from '../../../base/format.ts'
 import type { HeaderView, PartView } from '../../../inspect/messages/types.ts'
 import { noPassage, passageText } from '../../../inspect/why/passage-text.ts'
 import type { Passage } from '../../../inspect/why/passages.ts'
-import type { FullRecord, RecordPlace, SchemaName } from '../../api.ts'
+import type { FormatChoice, FullRecord, RecordPlace, SchemaName } from '../../api.ts'
 import { addressOf } from '../address.ts'
 import { useAnswer } from '../answer.ts'
 import { clockTime, dateTime, day } from '../format.ts'
@@ -19,11 +19,13 @@ import { Produce } from './produce.tsx'
 export function RecordPanel({
   topic,
   place,
+  choice = {},
   onClose,
 }: {
   topic: string
   /** `PARTITION-OFFSET` */
   place: string
+  choice?: FormatChoice
   onClose: () => void
 }) {
   const [record, setRecord] = useState<FullRecord | null>(null)
@@ -33,7 +35,7 @@ export function RecordPanel({
   const isCut = parts.some((part) => part?.isCut)
   useEffect(() => {
     const [, partition, offset] = /^(\d+)-(\d+)$/.exec(place) ?? ['', '0', '0']
-    call<FullRecord>('record', { topic, partition: Number(partition), offset }).then(
+    call<FullRecord>('record', { topic, partition: Number(partition), offset, ...choice }).then(
       setRecord,
       (cause) => setError(messageOf(cause)),
     )
@@ -85,7 +87,7 @@ export function RecordPanel({
 
 function Parts({
   topic,
-  record: { partition, offset, timestamp, key, value, headers, layouts, schemas, problem },
+  record: { partition, offset, timestamp, key, value, headers, layouts, schemas, formats, problem },
 }: {
   topic: string
   record: FullRecord
@@ -100,8 +102,20 @@ function Parts({
         ]}
       />
       {problem !== null && <p class="problems">{plain(problem)}.</p>}
-      <PartSection title="Key" part={key} layout={layouts.key} schema={schemas.key} />
-      <PartSection title="Value" part={value} layout={layouts.value} schema={schemas.value} />
+      <PartSection
+        title="Key"
+        part={key}
+        layout={layouts.key}
+        schema={schemas.key}
+        format={formats.key}
+      />
+      <PartSection
+        title="Value"
+        part={value}
+        layout={layouts.value}
+        schema={schemas.value}
+        format={formats.value}
+      />
       <section>
         <h3>{headers.length === 0 ? 'No headers' : plural(headers.length, 'header')}</h3>
         {headers.length > 0 && <Headers headers={headers} />}
@@ -143,13 +157,13 @@ function Passages({ place }: { place: RecordPlace }) {
 function Headers({ headers }: { headers: readonly HeaderView[] }) {
   return (
     <table class="headers">
-      {headers.map(({ key, value }, index) => (
+      {headers.map(({ key, value, number }, index) => (
         <tr key={index}>
           <th scope="row">
             <bdi>{plain(key)}</bdi>
           </th>
           <td>
-            <HeaderValue text={value === null ? 'null' : textOf(value)} />
+            <HeaderValue text={value === null ? 'null' : (number ?? textOf(value))} />
           </td>
         </tr>
       ))}
@@ -185,11 +199,13 @@ function PartSection({
   part,
   layout,
   schema,
+  format,
 }: {
   title: string
   part: PartView | null
   layout: string | null
   schema: SchemaName | null
+  format: string | null
 }) {
   const [form, setForm] = useState<Form>(
     layout !== null ? 'json' : part?.kind === 'binary' ? 'hex' : 'text',
@@ -202,7 +218,11 @@ function PartSection({
   }, [form])
   if (part === null) return <h3>No {title.toLowerCase()}</h3>
   const forms: readonly Form[] =
-    layout === null ? ['text', 'hex'] : schema === null ? ['json', 'text', 'hex'] : ['json', 'hex']
+    layout === null
+      ? ['text', 'hex']
+      : (schema ?? format) === null
+        ? ['json', 'text', 'hex']
+        : ['json', 'hex']
   const shown = {
     json: () => layout!,
     text: () => textOf(part),
@@ -225,7 +245,7 @@ function PartSection({
               aria-pressed={form === each}
               onClick={() => setForm(each)}
             >
-              {titles[each]}
+              {each === 'json' && format !== null ? `As ${format}` : titles[each]}
             </button>
           ))}
           {isSecureContext && (

@@ -1,9 +1,10 @@
 /** `--schema`: JSON values become those of Confluent's serializers. */
+
 import { describe, expect, test } from 'vitest'
 import { checkedInput } from '../../../../src/cli/tools/console-producer/checked-input.ts'
+import { replayChunks } from '../../../../src/cli/tools/console-producer/look-ahead.ts'
 import { JsonCutter } from '../../../../src/cli/tools/console-producer/reader/json-cutter.ts'
 import { SchemaCutter } from '../../../../src/cli/tools/console-producer/reader/schema-cutter.ts'
-import { inputOfText } from '../../../../src/cli/tools/console-producer/single-record.ts'
 import { RecordEncoder } from '../../../../src/registry/client/encode-record.ts'
 import { formats } from '../../../../src/schemas/formats.ts'
 
@@ -28,7 +29,7 @@ async function encode(text: string | Buffer, parsed = parseSchema('AVRO', order)
     value: { ...none, subject: 'orders-value', choice: 'file', schema },
   })
   const cutter = new SchemaCutter(new JsonCutter(), encoder)
-  const input = await checkedInput(inputOfText(text as string), cutter)
+  const input = await checkedInput(replayChunks([Buffer.from(text as string)]), cutter)
   const chunks: Uint8Array[] = []
   input.start({ chunk: (bytes) => chunks.push(bytes), end() {} })
   return Buffer.concat(chunks).toString()

@@ -1,4 +1,5 @@
 import { recordKey, recordValue } from '../../../../protocol/batch/reader.ts'
+import { matchesText } from '../../../../record-json/json-escapes.ts'
 import {
   type Condition,
   ConditionError,
@@ -7,7 +8,7 @@ import {
 } from '../../../../record-json/where.ts'
 import { refused } from '../../../errors/tool-error.ts'
 import type { Options } from '../../../options/options.ts'
-import { momentOf } from '../../../time/moment.ts'
+import { parseBoundary } from '../../../time/moment.ts'
 
 /** Combines all conditions of the command line. Null if there are none. */
 export function acceptance(
@@ -37,15 +38,9 @@ function parseOrRefuse(parse: () => Condition): Condition {
   }
 }
 
-/** The time that an option names. Undefined if the option is missing. */
-export function boundaryOf(options: Options, name: 'from' | 'to', now: number): number | undefined {
-  const text = options.text(name)
-  return text === undefined ? undefined : momentOf(text, name, now)
-}
-
 function timeConditions(options: Options, now: number): Condition[] {
-  const from = boundaryOf(options, 'from', now)
-  const to = boundaryOf(options, 'to', now)
+  const from = parseBoundary(options.text('from'), 'from', now)
+  const to = parseBoundary(options.text('to'), 'to', now)
   return [
     ...(from === undefined
       ? []
@@ -54,10 +49,20 @@ function timeConditions(options: Options, now: number): Condition[] {
   ]
 }
 
+/** `--key`. Each of several keys is enough. */
+export function matchKeys(keys: readonly string[]): Condition {
+  const wanted = keys.map((key) => Buffer.from(key))
+  return ({ cursor }) => {
+    const key = recordKey(cursor)
+    return key !== null && wanted.some((bytes) => bytes.equals(key))
+  }
+}
+
 function grep(source: string): Condition {
   const pattern = regularExpression(source, `--grep ${source}`)
   const fits = (part: Uint8Array | null) =>
-    part !== null && pattern.test(Buffer.from(part.buffer, part.byteOffset, part.length).toString())
+    part !== null &&
+    matchesText(pattern, Buffer.from(part.buffer, part.byteOffset, part.length).toString())
   return ({ cursor }) => fits(recordValue(cursor)) || fits(recordKey(cursor))
 }
 

@@ -1,4 +1,5 @@
-/** `--from`, `--to` and `--tail`: reads a range of offsets without a group. */
+/** Looks up the offsets that a selection stands for. */
+import { missingPartition } from '../../../../client/admin/at-leaders.ts'
 import { describeTopics } from '../../../../client/admin/describe-topics.ts'
 import {
   type IsolationLevel,
@@ -9,9 +10,7 @@ import type { Cluster } from '../../../../client/cluster.ts'
 import { orThrow } from '../../../../client/result.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
 import { startOfLast } from '../../../../inspect/messages/last-records.ts'
-import { refused, type ToolError } from '../../../errors/tool-error.ts'
-import type { Options } from '../../../options/options.ts'
-import { boundaryOf } from './conditions.ts'
+import type { Selection } from './selection.ts'
 
 export type Range = TopicPartition & {
   readonly start: bigint
@@ -19,94 +18,79 @@ export type Range = TopicPartition & {
   readonly end: bigint | null
 }
 
-/** The options that define a range. Null if there are none. */
-export type RangeWish = {
-  readonly topic: string
-  readonly partition: number | undefined
-  readonly from: number | undefined
-  readonly tail: number | undefined
-  readonly follows: boolean
+type Lookup = {
+  readonly cluster: Cluster
+  readonly isolationLevel: IsolationLevel
+  /** Receives a sentence for each partition that doesn't have the requested offset. */
+  readonly warn: (text: string) => void
 }
 
-const makers = ['from', 'to', 'tail'] as const
-
-export function rangeWish(
-  options: Options,
-  { partition, now }: { partition: number | undefined; now: number },
-): RangeWish | null {
-  const used = makers.find((name) => options.has(name))
-  if (used === undefined) return null
-  for (const other of ['group', 'offset', 'from-beginning', 'include']) {
-    if (options.has(other)) throw together(used, other)
-  }
-  if (options.has('tail') && options.has('from')) throw together('tail', 'from')
-  if (options.has('follow') && options.has('to')) throw together('follow', 'to')
-  const tail = options.integer('tail')
-  if (tail !== undefined && tail < 0) {
-    throw refused(`--tail must be a number of records, not "${tail}"`)
-  }
-  return {
-    topic: options.text('topic')!,
-    partition,
-    from: boundaryOf(options, 'from', now),
-    tail,
-    follows: options.has('follow'),
-  }
-}
-
-function together(one: string, other: string): ToolError {
-  return refused(`--${one} and --${other} cannot be used together`)
-}
-
-/** Looks up the first and last offsets of each partition. Empty ranges are left out. */
 export async function findRanges(
-  cluster: Cluster,
-  { topic, partition, from, tail, follows }: RangeWish,
-  isolationLevel?: IsolationLevel,
+  topic: string,
+  { partitions: wanted, start, follows, until }: Selection,
+  { cluster, isolationLevel, warn }: Lookup,
 ): Promise<Range[]> {
-  const isolation = isolationLevel === undefined ? {} : { isolationLevel }
-  const partitions = partition === undefined ? await listPartitions(cluster, topic) : [partition]
-  const at = async (spec: OffsetSpec) => {
-    const asked = partitions.map((each) => ({ topic, partition: each, spec }))
-    const found = await listOffsets(cluster, asked, isolation)
-    return new Map([...found].map(([each, result]) => [each.partition, orThrow(result).offset]))
+  const partitions = await listPartitions(cluster, topic, wanted)
+  const lookUp = async (spec: OffsetSpec, isolation = isolationLevel) => {
+    const asked = partitions.map((partition) => ({ topic, partition, spec }))
+    const found = await listOffsets(cluster, asked, { isolationLevel: isolation })
+    return new Map([...found].map(([at, result]) => [at.partition, orThrow(result).offset]))
   }
-  const ends = await at('latest')
-  const begins = await at('earliest')
-  const sought = from === undefined ? null : await at(BigInt(Math.floor(from)))
-  const isCommittedOnly = isolationLevel === 'read_committed'
-  const start = async (each: number): Promise<bigint> => {
-    const [begin, end] = [begins.get(each)!, ends.get(each)!]
-    if (tail !== undefined) {
-      const last = { count: tail, begin, end, isCommittedOnly }
-      return startOfLast(cluster, { topic, partition: each }, last)
+  const ends = await lookUp('latest')
+  const begins = await lookUp('earliest')
+  /** Where no record is that recent yet, the result is the end of the log. */
+  const lookUpTime = async (time: number) => {
+    const found = await lookUp(BigInt(Math.max(0, Math.floor(time))))
+    return new Map([...found].map(([at, offset]) => [at, offset < 0n ? ends.get(at)! : offset]))
+  }
+
+  async function findStarts(): Promise<Map<number, bigint>> {
+    if (start.kind === 'time') return lookUpTime(start.time)
+    if (start.kind === 'end') return ends
+    const starts = new Map(begins)
+    if (start.kind === 'last') {
+      const isCommittedOnly = isolationLevel === 'read_committed'
+      const findLast = async (partition: number) => {
+        const bounds = { begin: begins.get(partition)!, end: ends.get(partition)! }
+        const last = { ...bounds, count: start.count, isCommittedOnly }
+        starts.set(partition, await startOfLast(cluster, { topic, partition }, last))
+      }
+      await Promise.all(partitions.map(findLast))
+    } else if (start.kind === 'offset') {
+      const { offset } = start
+      for (const [partition, end] of await lookUp('latest', 'read_uncommitted')) {
+        const begin = begins.get(partition)!
+        starts.set(partition, offset < begin ? begin : offset > end ? end : offset)
+        if (offset >= begin && offset <= end) continue
+        const side = offset < begin ? 'before the start' : 'beyond the end'
+        warn(
+          `offset ${offset} is ${side} of partition ${partition} of ${topic}, which starts at ` +
+            `${begin} and ends at ${end}; starting at ${starts.get(partition)}`,
+        )
+      }
     }
-    if (sought === null) return begin
-    // There is no record at or after `from` yet. Later records may have such a time.
-    return sought.get(each)! < 0n ? end : sought.get(each)!
+    return starts
   }
-  const ranges = await Promise.all(
-    partitions.map(async (each) => ({
-      topic,
-      partition: each,
-      start: await start(each),
-      end: follows ? null : ends.get(each)!,
-    })),
-  )
-  return ranges.filter(({ start, end }) => end === null || start < end)
+
+  const starts = await findStarts()
+  // A group commits what it skips, so it has to stop at the first record that is too recent.
+  const stops = start.kind === 'group' && until !== undefined ? await lookUpTime(until) : ends
+  return partitions.map((partition) => ({
+    topic,
+    partition,
+    start: starts.get(partition)!,
+    end: follows ? null : stops.get(partition)!,
+  }))
 }
 
-async function listPartitions(cluster: Cluster, topic: string): Promise<number[]> {
-  const described = await describeTopics(cluster, [topic])
-  return orThrow(described.get(topic)!).partitions.map(({ partition }) => partition)
-}
-
-/** The ranges that the consumer has not finished reading. */
-export function unfinished(
-  ranges: readonly Range[],
-  position: (at: TopicPartition) => bigint | null,
-): Range[] {
-  return ranges.filter(
-    (range) => range.end === null || (position(range) ?? range.start) < range.end,
-  )
+async function listPartitions(
+  cluster: Cluster,
+  topic: string,
+  wanted: readonly number[] | undefined,
+): Promise<readonly number[]> {
+  const described = orThrow((await describeTopics(cluster, [topic])).get(topic)!)
+  const existing = described.partitions.map(({ partition }) => partition)
+  const missing = wanted?.find((partition) => !existing.includes(partition))
+  if (missing !== undefined) throw missingPartition({ topic, partition: missing }, existing.length)
+  return wanted ?? existing
 }

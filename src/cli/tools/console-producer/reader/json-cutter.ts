@@ -61,7 +61,7 @@ function beginsWithLine(bytes: Uint8Array): boolean | null {
 }
 
 /** Splits input into lines, and skips blank lines. */
-class RecordLineCutter implements Cutter {
+export class RecordLineCutter implements Cutter {
   readonly #cutter = new LineCutter({ replaces: false })
   #numbers = new Int32Array(1024)
   #line = 0
@@ -102,7 +102,7 @@ const recordsMax = 4096
 const recordBytesMax = 256 * 1024 * 1024
 
 /** Splits an array, or a sequence of objects, at the ends of the objects. */
-class ValueCutter implements Cutter {
+export class ValueCutter implements Cutter {
   readonly #bounds = new Int32Array(recordsMax * 2)
   readonly #numbers = new Int32Array(recordsMax)
   #count = 0

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
 import { parse } from '../../../../src/cli/options/parse.ts'
 import { consoleProducerDeclaration } from '../../../../src/cli/tools/console-producer/declaration.ts'
-import { singleRecord } from '../../../../src/cli/tools/console-producer/single-record.ts'
+import { listGivenRecords } from '../../../../src/cli/tools/console-producer/record-options.ts'
 import { scriptedMachine } from '../../machine.ts'
 
 function written(...words: readonly string[]) {
   const machine = { ...scriptedMachine(), verb: 'produce' }
   const options = parse(['--topic', 't', ...words], consoleProducerDeclaration.options)
-  const text = singleRecord(options, machine)
+  const text = listGivenRecords(options, machine)?.[0] ?? null
   return { record: text === null ? null : JSON.parse(text), said: machine.err() }
 }
 
@@ -19,8 +19,7 @@ test('--no-value writes null, and the text "null" gets a hint to this option', (
   expect(text.said).toContain('use --no-value to write a tombstone')
 })
 
-test('a record needs either a value or --no-value', () => {
+test('a record cannot have both a value and --no-value', () => {
   expect(() => written('--no-value', 'x')).toThrow('cannot be used with a value')
-  expect(() => written('--key', 'ann')).toThrow('--no-value')
   expect(written().record).toBeNull()
 })

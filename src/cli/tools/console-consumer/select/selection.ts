@@ -1,0 +1,106 @@
+/** Reads where to start and where to stop from the command line. */
+import { refused } from '../../../errors/tool-error.ts'
+import type { Options } from '../../../options/options.ts'
+import { parseBoundary } from '../../../time/moment.ts'
+
+export type Start =
+  | { readonly kind: 'beginning' | 'end' | 'group' }
+  | { readonly kind: 'time'; readonly time: number }
+  | { readonly kind: 'offset'; readonly offset: bigint }
+  | { readonly kind: 'last'; readonly count: number }
+
+export type Selection = {
+  /** Undefined for all partitions. */
+  readonly partitions: readonly number[] | undefined
+  readonly start: Start
+  /** Whether to wait for new records instead of stopping at the current end of the log. */
+  readonly follows: boolean
+  /** The time of `--to`, if it names one. */
+  readonly until: number | undefined
+}
+
+const rangeOptions = ['from', 'to', 'tail']
+
+/** Null if Kafka's tool decides what to read. Scripts need an option of ours to get more. */
+export function parseSelection(
+  options: Options,
+  { now, isForPerson }: { now: number; isForPerson: boolean },
+): Selection | null {
+  const hasRange = rangeOptions.some((name) => options.has(name))
+  const hasPlace = options.has('offset') || options.has('partition')
+  if (!hasRange && !(isForPerson && hasPlace)) return null
+  const offset = readGiven(options, 'offset')
+  // rpk writes a start and an end as START:end.
+  const stopsAtEnd = options.has('to') || offset?.endsWith(':end') === true
+  if (options.has('follow') && stopsAtEnd) {
+    throw refused(
+      `--follow can't be used with ${options.has('to') ? '--to' : `--offset ${offset}`}`,
+    )
+  }
+  if (options.has('partition') && options.has('include')) {
+    throw refused("--partition can't be used with --include; name one topic")
+  }
+  if (options.has('partition') && options.has('group')) {
+    throw refused(
+      "--partition can't be used with --group, because the group assigns the partitions",
+    )
+  }
+  return {
+    partitions: parsePartitions(options.all('partition')),
+    start: parseStart(options, now) ?? { kind: stopsAtEnd ? 'beginning' : 'end' },
+    follows: options.has('follow') || !(hasRange || stopsAtEnd),
+    until: parseBoundary(options.text('to'), 'to', now),
+  }
+}
+
+/** Ignores the option's default. */
+const readGiven = (options: Options, name: string) =>
+  options.has(name) ? options.text(name) : undefined
+
+function parsePartitions(lists: readonly string[]): number[] | undefined {
+  if (lists.length === 0) return undefined
+  const texts = lists.flatMap((list) => list.split(','))
+  if (texts.every((text) => /^\s*\+?\d{1,9}\s*$/.test(text))) return [...new Set(texts.map(Number))]
+  throw refused(`--partition must be a number or a list such as 0,1, not "${lists.join(',')}"`)
+}
+
+function parseStart(options: Options, now: number): Start | undefined {
+  const starts = new Map<string, Start>()
+  const [from, offset, tail] = ['from', 'offset', 'tail'].map((name) => readGiven(options, name))
+  if (options.has('from-beginning')) starts.set('--from-beginning', { kind: 'beginning' })
+  if (from !== undefined) {
+    const time = parseBoundary(from, 'from', now)
+    starts.set('--from', time === undefined ? { kind: 'beginning' } : { kind: 'time', time })
+  }
+  if (offset !== undefined) starts.set('--offset', parseOffset(offset))
+  if (tail !== undefined) {
+    if (!/^\+?\d{1,10}$/.test(tail))
+      throw refused(`--tail must be a number of records, not "${tail}"`)
+    starts.set('--tail', { kind: 'last', count: Number(tail) })
+  }
+  const names = [...starts.keys()]
+  const isBeginning = [...starts.values()].every(({ kind }) => kind === 'beginning')
+  if (names.length > 1 && !isBeginning) {
+    throw refused(`${names[0]} and ${names[1]} both say where to start; use one of them`)
+  }
+  if (!options.has('group')) return starts.get(names[0]!)
+  if (isBeginning) return { kind: 'group' }
+  throw refused(
+    `${names[0]} can't be used with --group, which starts at the group's committed offsets; ` +
+      'to move those, use "jackdaw consumer-groups --reset-offsets"',
+  )
+}
+
+function parseOffset(given: string): Start {
+  const text = given
+    .toLowerCase()
+    .replace(/^:end$/, 'start')
+    .replace(/:end$/, '')
+  if (/^(earliest|beginning|start|oldest)$/.test(text)) return { kind: 'beginning' }
+  if (/^(latest|end|newest)$/.test(text)) return { kind: 'end' }
+  if (/^-\d{1,10}$/.test(text)) return { kind: 'last', count: Number(text.slice(1)) }
+  if (/^\+?\d{1,19}$/.test(text)) return { kind: 'offset', offset: BigInt(text) }
+  throw refused(
+    `--offset must be an offset, earliest, latest, or -N for the last N records, not "${given}"`,
+  )
+}

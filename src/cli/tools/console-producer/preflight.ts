@@ -1,0 +1,75 @@
+/** Checks the beginning of the input, so that a mistake leaves no topic and no records behind. */
+import { plural } from '../../../base/format.ts'
+import { plainWord } from '../../../base/shell-word.ts'
+import { createTopics } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { orThrow } from '../../../client/result.ts'
+import { isMissing } from '../../connect/missing-topics.ts'
+import { ToolError } from '../../errors/tool-error.ts'
+import type { Head } from './look-ahead.ts'
+import type { CutLines, Cutter, Parts } from './reader/parts.ts'
+
+/** A higher partition number is more likely a mistake than a wish for that many. */
+const createdPartitionsMax = 1000
+
+/** Returns the highest partition that the head names, or −1. Throws the head's first fault. */
+export function checkHead({ chunks, isComplete }: Head, cutter: Cutter, parts: Parts): number {
+  let highest = -1
+  const check = (lines: CutLines) => {
+    const { slices, partitions, fault } = parts.take(lines)
+    if (fault !== undefined) throw fault
+    if (partitions === null) return
+    for (let i = 0; i < slices.count; i++) highest = Math.max(highest, partitions[i]!)
+  }
+  // Parsing overwrites its input.
+  for (const chunk of chunks) for (const lines of cutter.push(Buffer.from(chunk))) check(lines)
+  const last = isComplete ? cutter.finish() : null
+  if (last !== null) check(last)
+  return highest
+}
+
+type Need = {
+  readonly cluster: Cluster
+  readonly topic: string
+  readonly partition: number
+  /** Whether `--partition` names it, rather than the input. */
+  readonly isOption: boolean
+  /** Whether a missing topic may be created with more partitions than usual. */
+  readonly mayCreate: boolean
+  readonly warn: (text: string) => void
+}
+
+/** Throws unless the topic has the partition, or will have it when it's created. */
+export async function ensurePartition({
+  cluster,
+  topic,
+  partition,
+  isOption,
+  mayCreate,
+  warn,
+}: Need): Promise<void> {
+  if (partition <= 0) return
+  const needed = partition + 1
+  const reject = (problem: string, action: string) => {
+    const wish = isOption
+      ? `--partition is ${partition}`
+      : `the input has records for partition ${partition}`
+    const command = `jackdaw topics --${action} --topic ${plainWord(topic)} --partitions ${needed}`
+    const other = isOption ? '' : ', or add --partition -1 to repartition the records by key'
+    return new ToolError(`${wish}, but ${problem}. Nothing was sent.`, {
+      hint: `Run "${command}"${other}.`,
+    })
+  }
+  if (!(await isMissing(topic, cluster))) {
+    const count = (await cluster.metadata([topic])).topics[0]?.partitions.length ?? 0
+    // Without partitions, the topic has an error that the producer will report.
+    if (count === 0 || count >= needed) return
+    throw reject(`${topic} has only ${plural(count, 'partition')}`, 'alter')
+  }
+  const usual = (await createTopics(cluster, [{ name: topic }], { validateOnly: true })).get(topic)!
+  if (usual.ok && (usual.value.partitions ?? 1) >= needed) return
+  if (isOption || !mayCreate || needed > createdPartitionsMax)
+    throw reject(`there is no topic ${topic}`, 'create')
+  orThrow((await createTopics(cluster, [{ name: topic, partitions: needed }])).get(topic)!)
+  warn(`the topic ${topic} did not exist and was created with ${needed} partitions`)
+}

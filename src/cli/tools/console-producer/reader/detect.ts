@@ -1,0 +1,80 @@
+/** Recognizes the format of the input by its first item. */
+import { classifyObject, listMemberNames } from '../../../../record-json/object-kind.ts'
+import { ValueCutter } from './json-cutter.ts'
+import { kafkaException } from './reader.ts'
+
+export type Detected = {
+  /** `text` lines and `value` objects are bare values. `list` is an array of other things. */
+  readonly items: 'text' | 'value' | 'record' | 'kcat' | 'list'
+  /** Whether items end with their line. Otherwise they end with their closing brace. */
+  readonly isLines: boolean
+}
+
+const text: Detected = { items: 'text', isLines: true }
+const records: Detected = { items: 'record', isLines: true }
+
+/** Null if that takes more input than `head`. */
+export function detectFormat(head: Buffer, isComplete: boolean): Detected | null {
+  const start = head.findIndex((byte) => !' \t\r\n'.includes(String.fromCharCode(byte)))
+  if (start < 0) return isComplete ? records : null
+  const first = String.fromCharCode(head[start]!)
+  if (first !== '{' && first !== '[') return text
+  const lineEnd = findLineEnd(head, start)
+  if (lineEnd === head.length && !isComplete) return null
+  const line = head.toString('utf8', start, lineEnd).trim()
+  const names = listMemberNames(line)
+  if (names !== null) return { items: classify(names), isLines: true }
+  const beginning = head.toString('latin1', start, start + beginningBytes)
+  if (!isComplete && /^[[{]\s*$/.test(beginning)) return null
+  if (/^(\[\s*\{\s*("|\}|$)|\{\s*["}]|\[\s*\]\s*([[{]|$))/.test(beginning)) {
+    return detectObjects(head, isComplete)
+  }
+  // An attempt at JSON, such as a Python dict, shouldn't be taken for text without a word.
+  if (/^\{\s*'?(key|value)'?\s*:/.test(line)) throw invalidJson()
+  if (first === '{') return text
+  const isOpen = line === '[' || (line.endsWith(',') && isJson(`${line}0]`))
+  if (!isOpen && !isJson(line)) return text
+  if (!isOpen && /\S/.test(head.toString('latin1', lineEnd, lineEnd + beginningBytes))) return text
+  return isComplete ? { items: 'list', isLines: false } : null
+}
+
+const beginningBytes = 64 * 1024
+
+function findLineEnd(head: Buffer, start: number): number {
+  let at = start
+  while (at < head.length && head[at] !== 0x0a && head[at] !== 0x0d) at++
+  return at
+}
+
+/** A doubtful object is left to `ValuesOnly`, which rejects it. */
+function classify(names: readonly string[]): Detected['items'] {
+  const kind = classifyObject(names)
+  return kind === 'doubtful' ? 'value' : kind
+}
+
+function detectObjects(head: Buffer, isComplete: boolean): Detected | null {
+  const cutter = new ValueCutter()
+  const first: { source: Uint8Array; bounds: Int32Array } | undefined = cutter
+    .push(head)
+    .next().value
+  if (first === undefined) {
+    if (!isComplete) return null
+    cutter.finish()
+    return records
+  }
+  const object = first.source.subarray(first.bounds[0], first.bounds[1])
+  const names = listMemberNames(Buffer.from(object).toString())
+  if (names === null) throw invalidJson()
+  return { items: classify(names), isLines: false }
+}
+
+export const invalidJson = () => kafkaException('The input starts like JSON, but is not valid JSON')
+
+export function isJson(json: string): boolean {
+  try {
+    JSON.parse(json)
+    return true
+  } catch {
+    return false
+  }
+}

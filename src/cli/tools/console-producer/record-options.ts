@@ -1,0 +1,109 @@
+/** The parts of records that the command line supplies. */
+import { plainWord } from '../../../base/shell-word.ts'
+import { isFile, readBinaryFile } from '../../../host/files.ts'
+import { formatPart } from '../../../record-json/record-json.ts'
+import { refused, ToolError } from '../../errors/tool-error.ts'
+import type { Options } from '../../options/options.ts'
+import { commandName, hasTerminal, isForPerson, type Machine } from '../../run/machine.ts'
+
+export const readerOptions = ['line-reader', 'reader-config', 'reader-property', 'property']
+/** These options turn a bare value into a record. */
+export const wrappingOptions = ['key', 'header', 'key-separator']
+
+/** Returns a record as a line of JSON. */
+export type Wrap = (value: Buffer | null) => string
+
+export function parseWrapping(options: Options): Wrap {
+  const headers = JSON.stringify(options.all('header').map(parseHeader))
+  const defaultKey = JSON.stringify(options.text('key') ?? null)
+  const separator = parseSeparator(options.text('key-separator'))
+  return (line) => {
+    // As in kcat, a line without the separator is all value.
+    const at = separator === null || line === null ? -1 : line.indexOf(separator)
+    const key = at < 0 ? defaultKey : formatPart(line!.subarray(0, at))
+    const value = at < 0 ? line : line!.subarray(at + separator!.length)
+    return `{"key":${key},"value":${formatPart(value)},"headers":${headers}}`
+  }
+}
+
+function parseHeader(text: string): { key: string; value: string } {
+  const equals = text.indexOf('=')
+  if (equals < 0) throw refused(`--header must be NAME=VALUE, not "${text}"`)
+  return { key: text.slice(0, equals), value: text.slice(equals + 1) }
+}
+
+/** Takes `\t` and `\xNN`, as kcat does. */
+function parseSeparator(text: string | undefined): Buffer | null {
+  if (text === undefined) return null
+  if (text === '') throw refused("--key-separator can't be empty")
+  return Buffer.from(
+    text.replace(/\\t|\\x([0-7][\da-fA-F])/g, (_, hex) =>
+      String.fromCharCode(Number.parseInt(hex ?? '9', 16)),
+    ),
+  )
+}
+
+/** −1 leaves every record to the partitioner. Undefined keeps the partitions of the input. */
+export function parsePartition(options: Options): number | undefined {
+  const text = options.text('partition')
+  if (text === undefined || /^(-1|\d{1,9})$/.test(text))
+    return text === undefined ? text : Number(text)
+  throw refused(`--partition must be a partition number or -1, not "${text}"`)
+}
+
+/**
+ * The records of `--value`, `--no-value`, `--file` or `jackdaw produce TOPIC VALUE`, as lines of
+ * JSON. Null if they come from standard input.
+ */
+export function listGivenRecords(options: Options, machine: Machine): string[] | null {
+  const words = machine.verb === undefined ? [] : options.operands
+  const values = [...options.all('value'), ...words]
+  const files = options.all('file')
+  const isEmpty = options.has('no-value')
+  if (values.length === 0 && files.length === 0 && !isEmpty) return null
+  if (isEmpty && values.length > 0) throw refused('--no-value cannot be used with a value')
+  if (files.length > 0 && (isEmpty || values.length > 0)) {
+    throw refused(`--file cannot be used with ${isEmpty ? '--no-value' : 'a value'}`)
+  }
+  const idle = [...readerOptions, 'input-encoding'].find((name) => options.has(name))
+  if (idle !== undefined) throw refused(`--${idle} only applies to standard input`)
+  const wrap = parseWrapping(options)
+  if (files.length > 0) {
+    if (!['auto', 'file', undefined].includes(options.text('input'))) {
+      throw refused(
+        `--file writes a whole file as one record; with --input, use < ${plainWord(files[0]!)}`,
+      )
+    }
+    return files.map((path) => wrap(readValueFile(path)))
+  }
+  const warn = (text: string) =>
+    machine.stderr.write(`${commandName('console-producer', machine)}: ${text}\n`)
+  if (words.length > 0 && words.every(isFile)) {
+    const file = plainWord(words[0]!)
+    const choices = `--file ${file} to write it as one record, < ${file} to write its lines, or --value ${file} to write its name`
+    if (hasTerminal(machine) || values.length > 1)
+      throw new ToolError(`${file} is a file`, { hint: `Use ${choices}.` })
+    warn(`writing the name of the file ${file}; use ${choices}`)
+  }
+  if (values.length > 1) {
+    throw refused(
+      `a record has one value, not ${values.length}; quote a value that contains spaces`,
+    )
+  }
+  if (values[0] === 'null' && isForPerson(machine)) {
+    warn('the value is the string "null"; use --no-value to write a tombstone')
+  }
+  return [wrap(isEmpty ? null : Buffer.from(values[0]!))]
+}
+
+function readValueFile(path: string): Buffer {
+  try {
+    return Buffer.from(readBinaryFile(path))
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException
+    throw new ToolError(
+      code === 'ENOENT' ? `there is no file ${path}` : `can't read ${path}: ${message}`,
+      { cause },
+    )
+  }
+}

@@ -1,0 +1,87 @@
+import { plural } from '../base/format.ts'
+import { recordKey, recordValue } from '../protocol/batch/reader.ts'
+import type { PartFormat } from './part-formats.ts'
+import { type RecordDecoder, type RecordView, withParts } from './record-view.ts'
+
+export type Formats = {
+  readonly key?: PartFormat | undefined
+  readonly value?: PartFormat | undefined
+}
+
+const readers = { key: recordKey, value: recordValue }
+type Side = keyof typeof readers
+
+/**
+ * Decodes keys and values with the formats that the user chose. A part that has no format, or
+ * doesn't fit it, is left to `fallback`. `report` gets the first misfit of each side.
+ */
+export function withFormats(
+  fallback: RecordDecoder | null,
+  formats: Formats,
+  report: (problem: string) => void = () => {},
+): RecordDecoder {
+  const reported = new Set<Side>()
+
+  function decodePart(side: Side, { cursor }: RecordView): { text?: string; problem?: string } {
+    const format = formats[side]
+    const bytes = readers[side](cursor)
+    if (format === undefined || bytes === null) return {}
+    const text = format.decode(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
+    if (text !== null) return { text }
+    return { problem: `${side} (${plural(bytes.length, 'byte')}) isn't a valid ${format.name}` }
+  }
+
+  function decodeOrReport(side: Side, record: RecordView): string | undefined {
+    const { text, problem } = decodePart(side, record)
+    if (problem !== undefined && !reported.has(side)) {
+      reported.add(side)
+      const place = `${record.topic} ${record.partition}:${record.cursor.offset()}`
+      report(`${place}: the ${problem}; such ${side}s are printed undecoded`)
+    }
+    return text
+  }
+
+  /** A string keeps its bytes, so it doesn't count as decoded. */
+  const nameFormat = (side: Side, text: string | undefined) =>
+    text === undefined || formats[side]!.name === 'string' ? undefined : formats[side]!.name
+
+  const normalizeKey = formats.key?.normalize ?? fallback?.normalizeKey
+  return {
+    ...(normalizeKey && { normalizeKey }),
+    mayHaveSchema: () => true,
+    decode(record) {
+      const key = decodeOrReport('key', record)
+      const value = decodeOrReport('value', record)
+      if (key === undefined && value === undefined) return fallback?.decode(record) ?? record
+      const merge = (rest: RecordView): RecordView => ({
+        ...withParts(rest, {
+          key: key ?? recordKey(rest.cursor),
+          value: value ?? recordValue(rest.cursor),
+          schema: rest.schema,
+          keySchema: rest.keySchema,
+          origins: rest.origins,
+        }),
+        keyFormat: nameFormat('key', key) ?? rest.keyFormat,
+        valueFormat: nameFormat('value', value) ?? rest.valueFormat,
+      })
+      if (fallback === null || !fallback.mayHaveSchema(record.cursor)) return merge(record)
+      // Hide the decoded parts: a number often starts like a schema ID.
+      const rest = fallback.decode(
+        withParts(record, {
+          key: key === undefined ? recordKey(record.cursor) : null,
+          value: value === undefined ? recordValue(record.cursor) : null,
+          schema: undefined,
+          keySchema: undefined,
+        }),
+      )
+      return rest instanceof Promise ? rest.then(merge) : merge(rest)
+    },
+    problemOf(record) {
+      const value = decodePart('value', record)
+      const problem = value.problem ?? decodePart('key', record).problem
+      if (problem !== undefined) return `The ${problem}`
+      return value.text === undefined ? (fallback?.problemOf(record) ?? null) : null
+    },
+    refresh: () => fallback?.refresh(),
+  }
+}

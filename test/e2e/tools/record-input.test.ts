@@ -1,0 +1,180 @@
+/** What `jackdaw produce` writes for each kind of input, judged by the bytes in the topic. */
+
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { listTopics } from '../../../src/client/admin/topics.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { messageOf } from '../../../src/inspect/messages/scan.ts'
+import { searchMatches } from '../../../src/inspect/messages/search.ts'
+import { which } from '../../support/project.ts'
+import { hasTerminals, playSession } from '../../support/terminal.ts'
+import { newSession, type Session } from '../session.ts'
+
+let session: Session
+let cluster: Cluster
+let address: string
+let topicCount = 0
+beforeAll(async () => {
+  session = newSession()
+  await session.sh('topics --create --topic orders --partitions 2')
+  address = (await session.status()).brokers[0]!.address
+  cluster = new Cluster({ bootstrap: parseBootstrap(address) })
+})
+afterAll(() => {
+  cluster.close()
+  return session.end()
+})
+
+/** Each record as `partition|key|value|headers`, with one character per byte. */
+async function readTopic(topic: string): Promise<string[]> {
+  const records: string[] = []
+  const show = (part: Uint8Array | null) =>
+    part === null ? '∅' : Buffer.from(part).toString('latin1')
+  await searchMatches(
+    cluster,
+    { topic, from: 'oldest' },
+    {
+      onMatches(matches) {
+        for (const { partition, key, value, headers } of matches.map((match) =>
+          messageOf(topic, match),
+        )) {
+          const pairs = headers.map((header) => `${header.key}=${show(header.value)}`)
+          records.push([partition, show(key), show(value), pairs.join()].join('|'))
+        }
+      },
+    },
+  )
+  return records
+}
+
+/** `line` has T for a new topic, and may read the file `in`. */
+async function produce(line: string, input: string) {
+  const topic = `topic-${++topicCount}`
+  writeFileSync(join(session.folder, 'in'), input, 'latin1')
+  return { topic, ...(await session.sh(line.replace(/\bT\b/g, topic))) }
+}
+
+const piped = 'cat in | jackdaw produce T'
+const order = '{\n  "id": 1\n}\n'
+const values = (...texts: string[]) => texts.map((text) => `0|∅|${text}|`)
+
+test.each<[string, string, string, string[]]>([
+  ['lines of text', piped, 'hello\r\n[INFO] up\n{x', values('hello', '[INFO] up', '{x')],
+  ['a log that starts with a bracket', piped, '[12:00] up\n', values('[12:00] up')],
+  [
+    'own JSON',
+    piped,
+    '{"id": 1, "value": 2}\n\n{"id": 2}\n',
+    values('{"id": 1, "value": 2}', '{"id": 2}'),
+  ],
+  ['own JSON as jq prints it', piped, order + order, values(order.trim(), order.trim())],
+  ['an array of own JSON', piped, `[{"id": 0},\n${order}]`, values('{"id": 0}', '{"id":1}')],
+  ['an array of scalars', piped, '["a", 9007199254740993]\n', values('a', '9007199254740993')],
+  ['lines of arrays', piped, '[1,2]\n[3]\n', values('[1,2]', '[3]')],
+  [
+    'records after a byte-order mark',
+    piped,
+    '\xef\xbb\xbf{"key":"a","value":1}\n{}',
+    ['0|a|1|', '0|∅|∅|'],
+  ],
+  ['records for more partitions', piped, '{"partition":2,"value":"a"}', ['2|∅|a|']],
+  [
+    'records without their partitions',
+    `${piped} -p -1`,
+    '{"partition":2,"value":"a"}',
+    values('a'),
+  ],
+  ['a file with a key', 'jackdaw produce T --key k -H a=1 < in', order, [`0|k|${order}|a=1`]],
+  ['a binary file', 'jackdaw produce T --file in', '\xff\xfe\0\n', values('\xff\xfe\0\n')],
+  ['a pipe as one record', `${piped} --input file`, 'a\nb\n', values('a\nb\n')],
+  ['piped lines with a key', `${piped} -k k`, 'a\nb\n', ['0|k|a|', '0|k|b|']],
+  ["kcat's separator", `${piped} -K: -p0`, 'a:1:2\nb\n', ['0|a|1:2|', '0|∅|b|']],
+  ["Kafka's reader", `${piped} --reader-property parse.key=true`, 'a\t1\n', ['0|a|1|']],
+])('produce takes %s', async (_, line, input, expected) => {
+  const { topic, code, stderr } = await produce(line, input)
+  expect(code, stderr).toBe(0)
+  expect(await readTopic(topic)).toEqual(expected)
+})
+
+test.each([
+  ['a misspelt field', piped, '{"key":"a","vlaue":1}\n', /"vlaue".*--input/s],
+  ['a record with an extra field', piped, '{"key":"a","value":1,"x":2}\n', /"x".*--input/s],
+  ['a record after text', piped, 'a\n{"key":"a","value":1}\n', /Line 2.*--input/s],
+  ['text after a record', piped, '{"value":1}\nhello\n', /Line 2.*--input/s],
+  ['own JSON after a record', piped, '[{"value":1},{"id":1}]', /"id".*--input/s],
+  ['a truncated record', piped, '{"key":"a","value":', /--input/],
+  ['binary data', piped, '\x89PNG\n', /--input file/],
+  ['a key for whole records', `${piped} --key k`, '{"value":1}\n', /--key.*--input/s],
+  ['a partition that a new topic lacks', 'jackdaw produce T -p 3 a', '', /--partitions 4/],
+  ['a decoded record', piped, '{"value":"7","valueFormat":"long"}', /decoded as "long"/],
+])('produce rejects %s and creates no topic', async (_, line, input, message) => {
+  const { topic, code, stderr } = await produce(line, input)
+  expect([code, stderr]).toEqual([1, expect.stringMatching(message)])
+  expect((await listTopics(cluster)).map(({ name }) => name)).not.toContain(topic)
+})
+
+test('produce writes nothing to a topic with too few partitions', async () => {
+  const input = '{"partition":0,"value":1}\n{"partition":2,"value":1}\n'
+  const { stderr } = await produce('jackdaw produce orders < in', input)
+  expect(stderr).toContain('orders has only 2 partitions. Nothing was sent.')
+  expect(await readTopic('orders')).toEqual([])
+})
+
+test('produce sends the lines of a stream that has not ended', async () => {
+  const running = session.start('jackdaw produce stream --timeout 0', { keepStdinOpen: true })
+  running.child.stdin!.write('a\n')
+  await session.until('jackdaw consume stream -e', (stdout) => stdout.includes('"a"'))
+  running.child.stdin!.end('b\n{"value":1}\n')
+  expect((await running.finished).stderr.toString()).toMatch(/Line 3.*2 records were sent/s)
+  expect(await readTopic('stream')).toEqual(values('a', 'b'))
+})
+
+test.skipIf(which('kcat') === null)('produce restores the bytes that kcat -J printed', async () => {
+  const records = [
+    '{"key":"K\\u00f6ln","value":"\\u0000\\"\\n","headers":[{"key":"h"},{"key":"h","value":"1"}]}',
+    '{"key":{"base64":"/wA="},"value":"\\u00f6"}',
+    '{"key":"gone"}',
+  ]
+  const copy = `kcat -b ${address} -C -t T -J -e | jackdaw produce T-copy`
+  const { topic, code, stderr } = await produce(`${piped} && ${copy}`, records.join('\n'))
+  expect(code, stderr).toBe(0)
+  expect(await readTopic(`${topic}-copy`)).toEqual(await readTopic(topic))
+})
+
+test.skipIf(!hasTerminals)(
+  'a terminal gets a question before a typo creates something',
+  async () => {
+    await session.sh(
+      'consumer-groups --group billing --topic orders --reset-offsets --to-earliest --execute; touch a.json',
+    )
+    const decline = (command: string, kind: string, [typed, meant]: string[], name: string) => `
+$ ${command}
+There is no ${kind} ${typed}, but there is ${meant}. Create ${typed}? [y/N]
+< n
+${name}: the ${kind} ${typed} was not created
+[1]`
+    const [topics, groups] = [
+      ['ordres', 'orders'],
+      ['biling', 'billing'],
+    ]
+    const reset =
+      'consumer-groups --group biling --topic orders --reset-offsets --to-earliest --execute'
+    const text = `${decline('echo y | jackdaw produce ordres', 'topic', topics, 'jackdaw produce')}
+${decline('console-consumer --topic ordres', 'topic', topics, 'console-consumer')}
+${decline('topics --create --topic ordres', 'topic', topics, 'topics')}
+${decline('jackdaw consume orders -g biling', 'group', groups, 'jackdaw consume')}
+${decline(reset, 'group', groups, 'consumer-groups')}
+$ echo a | jackdaw produce ordres
+There is no topic ordres, but there is orders. Create ordres? [y/N]
+< y
+jackdaw produce: the topic ordres did not exist and was created
+$ jackdaw produce orders a.json
+jackdaw produce: a.json is a file
+Use --file a.json <any>
+[1]`
+    expect(await playSession(session, text)).toEqual([])
+    expect(await readTopic('ordres')).toEqual(values('a'))
+  },
+)
