@@ -3,7 +3,6 @@
  * `view/wire.ts` carries all of it as JSON.
  */
 
-import type { FormatName } from '../base/format-names.ts'
 import type { Match } from '../inspect/messages/match.ts'
 import type {
   MessageQuery,
@@ -129,8 +128,8 @@ export interface MessageRow {
 
 /** How to decode keys and values. The default is the server's. */
 export interface FormatChoice {
-  readonly keyFormat?: FormatName | undefined
-  readonly valueFormat?: FormatName | undefined
+  readonly keyFormat?: string | undefined
+  readonly valueFormat?: string | undefined
 }
 
 export interface RowsInput extends MessageQuery, FormatChoice {

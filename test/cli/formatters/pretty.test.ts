@@ -101,3 +101,16 @@ function shown(records: readonly NewRecord[]): string {
   while (cursor.next()) formatter.write({ topic: 't', partition: 3, leaderEpoch: 0, cursor }, out)
   return out.take().toString()
 }
+
+test('a dead letter has a line for each header, with numbers decoded and long values cut', () => {
+  const headers = [
+    { key: 'kafka_dlt-original-offset', value: bytes('\0\0\0\0\0\0\x0bt') },
+    { key: 'trace', value: bytes('at Main\n'.repeat(100)) },
+  ]
+  const lines = shown([{ ...record({ key: null, value: 'v' }), headers }]).split('\n')
+  expect(lines.slice(1)).toEqual([
+    '  kafka_dlt-original-offset=2932',
+    expect.stringMatching(/^ {2}trace=at Main.{40,60}… \(800 bytes\)$/),
+    '',
+  ])
+})

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from 'vitest'
 import { Grid } from '../../../src/cli/top/grid.ts'
 import { RecordsView } from '../../../src/cli/top/records-view.ts'
-import type { Console, View } from '../../../src/cli/top/view.ts'
+import type { Console, FormOptions, View } from '../../../src/cli/top/view.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
 import { type RecordDecoder, withParts } from '../../../src/record-json/record-view.ts'
@@ -28,9 +28,11 @@ async function begin(count: number, decoder: RecordDecoder = noSchemas) {
   write(count)
   const cluster = new Cluster(scripted.options())
   const opened: View[] = []
+  const forms: FormOptions[] = []
   const console = {
     ...{ cluster, decoder, clock: scripted.clock, isUnicode: true, opened },
     redraw() {},
+    showForm: (form: FormOptions) => void forms.push(form),
     open: (view: View) => void opened.push(view),
   } as unknown as Console
   const view = new RecordsView(console, { topic: 't' })
@@ -60,6 +62,7 @@ async function begin(count: number, decoder: RecordDecoder = noSchemas) {
     lines,
     shown,
     opened,
+    forms,
     pass: (ms: number) => pass(scripted.clock, ms),
   }
 }
@@ -187,4 +190,16 @@ test('a record that cannot be decoded says why', async () => {
   expect(grid.lines().join('\n')).toContain(
     'Schema     The value does not fit Order v2: id: \\u001b[2J',
   )
+})
+
+test('f decodes the values with a format, and rejects an unknown one', async () => {
+  const records = await begin(0)
+  records.write(1, '\0\0\0\0\0\0')
+  await records.press('f')
+  const [form] = records.forms
+  await expect(form!.submit({ value: 'lnog' })).rejects.toThrow('Value must be string, long')
+  await form!.submit({ value: 'long' })
+  await records.pass(1000)
+  // The value ends with "-0", which is 0x2d30.
+  expect(records.lines().join('\n')).toContain('long 11568')
 })

@@ -146,6 +146,18 @@ describe.skipIf(!hasBrowser)(
       expect(visitor.faults).toEqual([])
     })
 
+    test('a user decodes binary values as numbers', async () => {
+      await produce('counts', ['{"value":{"base64":"AAAAAAAAC3Q="}}'])
+      await open('/topics/counts')
+      await page.getByText('0x0000000000000b74').waitFor()
+      await page.getByLabel('Value format').selectOption('long')
+      await rows('Records in counts').getByText('2932').click()
+      const panel = page.getByRole('complementary', { name: 'Record' })
+      await expect
+        .poll(() => panel.locator('pre').textContent(), { timeout: waitMs })
+        .toBe('2932\n')
+    })
+
     test('the live view keeps up with 10,000 records a second', async () => {
       await open('/topics/clicks?from=live')
       // The search starts at the end that the topic has by then.

@@ -112,7 +112,7 @@ async function consume({
   machine,
 }: Consume): Promise<number> {
   const { stderr } = machine
-  const { partition, selection } = settings
+  const { partition, selection, hasResetPolicy } = settings
   const isAssigned = selection === null ? partition !== undefined : selection.start.kind !== 'group'
   const messagesMax = limit(options)
   // Kafka's tool reports this later, when it may have created the topic.
@@ -136,7 +136,8 @@ async function consume({
     await ensureTopic(topic, user, { create: consumer.settings.allowAutoCreateTopics })
   }
   const warn = (text: string) => stderr.write(`${commandName(tool, machine)}: ${text}\n`)
-  const bounds = selection && (await selectRanges(consumer, options, { selection, warn }))
+  const bounds =
+    selection && (await selectRanges(consumer, options, { selection, hasResetPolicy, warn }))
   if (selection === null) chooseRecords(consumer, options, settings)
   const progress = progressOf(machine, messagesMax)
   const consumption = new Consumption({
@@ -203,12 +204,16 @@ function chooseRecords(
 async function selectRanges(
   consumer: Consumer,
   options: Options,
-  { selection, warn }: { selection: Selection; warn: (text: string) => void },
+  {
+    selection,
+    hasResetPolicy,
+    warn,
+  }: { selection: Selection; hasResetPolicy: boolean; warn: (text: string) => void },
 ): Promise<Bounds | null> {
   const { cluster, settings } = consumer
   const [topic, include] = [options.text('topic'), options.text('include')]
   const topics = topic === undefined ? await listMatching(consumer, include!) : [topic]
-  const lookup = { cluster, isolationLevel: settings.isolationLevel, warn }
+  const lookup = { cluster, isolationLevel: settings.isolationLevel, hasResetPolicy, warn }
   const ranges = (
     await Promise.all(topics.map((name) => findRanges(name, selection, lookup)))
   ).flat()

@@ -16,6 +16,8 @@ export type Settings = {
   readonly partition: number | undefined
   /** The offset at which to start in the partition. */
   readonly offset: 'earliest' | 'latest' | bigint
+  /** Whether the user has set `auto.offset.reset`. */
+  readonly hasResetPolicy: boolean
   readonly timeoutMs: bigint
   readonly formatter: FormatterChoice
   /**
@@ -56,6 +58,7 @@ export function consumerSettings(
     properties: withDefaults(options, properties.merged, { group, selection }, random),
     partition,
     offset: selection === null ? startOffset(options) : 'latest',
+    hasResetPolicy: properties.merged.has('auto.offset.reset'),
     timeoutMs: options.long('timeout-ms') ?? -1n,
     formatter: formatterChoice(options, out),
     selection,

@@ -21,6 +21,8 @@ export type Range = TopicPartition & {
 type Lookup = {
   readonly cluster: Cluster
   readonly isolationLevel: IsolationLevel
+  /** Whether the user's `auto.offset.reset` decides what happens at a missing offset. */
+  readonly hasResetPolicy: boolean
   /** Receives a sentence for each partition that doesn't have the requested offset. */
   readonly warn: (text: string) => void
 }
@@ -28,7 +30,7 @@ type Lookup = {
 export async function findRanges(
   topic: string,
   { partitions: wanted, start, follows, until }: Selection,
-  { cluster, isolationLevel, warn }: Lookup,
+  { cluster, isolationLevel, hasResetPolicy, warn }: Lookup,
 ): Promise<Range[]> {
   const partitions = await listPartitions(cluster, topic, wanted)
   const lookUp = async (spec: OffsetSpec, isolation = isolationLevel) => {
@@ -60,12 +62,13 @@ export async function findRanges(
       const { offset } = start
       for (const [partition, end] of await lookUp('latest', 'read_uncommitted')) {
         const begin = begins.get(partition)!
-        starts.set(partition, offset < begin ? begin : offset > end ? end : offset)
+        const nearest = offset < begin ? begin : offset > end ? end : offset
+        starts.set(partition, hasResetPolicy ? offset : nearest)
         if (offset >= begin && offset <= end) continue
         const side = offset < begin ? 'before the start' : 'beyond the end'
         warn(
           `offset ${offset} is ${side} of partition ${partition} of ${topic}, which starts at ` +
-            `${begin} and ends at ${end}; starting at ${starts.get(partition)}`,
+            `${begin} and ends at ${end}${hasResetPolicy ? '' : `; starting at ${nearest}`}`,
         )
       }
     }

@@ -25,7 +25,7 @@ export function detectFormat(head: Buffer, isComplete: boolean): Detected | null
   const names = listMemberNames(line)
   if (names !== null) return { items: classify(names), isLines: true }
   const beginning = head.toString('latin1', start, start + beginningBytes)
-  if (!isComplete && /^[[{]\s*$/.test(beginning)) return null
+  if (!isComplete && /^(\[\s*\{?|\{|\[\s*\])\s*$/.test(beginning)) return null
   if (/^(\[\s*\{\s*("|\}|$)|\{\s*["}]|\[\s*\]\s*([[{]|$))/.test(beginning)) {
     return detectObjects(head, isComplete)
   }
