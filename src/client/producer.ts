@@ -6,6 +6,7 @@
 
 import { assert } from '../base/assert.ts'
 import { pause } from '../host/clock.ts'
+import type { Compression } from '../protocol/batch/compression/codecs.ts'
 import type { Header } from '../protocol/batch/headers.ts'
 import type { Slices } from '../protocol/batch/spans.ts'
 import { KafkaError } from '../protocol/errors.ts'
@@ -251,5 +252,22 @@ export class ProducerTopic {
     this.#partitioner.appendSpans(this.#partitions, timestamp, slices, partitions)
     this.#sender.wakeUp()
     return this.#producer.hasRoom
+  }
+
+  /**
+   * Appends a copy of a fetched batch without encoding it again. It must have magic 2, CreateTime
+   * and consecutive offsets.
+   */
+  appendBatch(partition: number, batch: Uint8Array): boolean {
+    this.#producer.updatePartitions()
+    this.#partitions.queues[partition]!.appendBatch(batch)
+    this.#sender.wakeUp()
+    return this.#producer.hasRoom
+  }
+
+  /** Overrides the producer's codec for the next records of the partition. */
+  useCompression(partition: number, compression: Compression): void {
+    this.#producer.updatePartitions()
+    this.#partitions.queues[partition]!.useCompression(compression)
   }
 }

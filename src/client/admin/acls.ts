@@ -6,6 +6,7 @@ import { deleteAcls as deleteApi } from '../../protocol/apis/delete-acls.ts'
 import { describeAcls as describeApi } from '../../protocol/apis/describe-acls.ts'
 import type { Cluster } from '../cluster.ts'
 import { ensureNone } from '../result.ts'
+import { connectionFor } from './resources.ts'
 
 const requestOf = ({ resourceType, resourceName, patternType, ...entry }: AclFilter) => ({
   resourceTypeFilter: resourceType,
@@ -17,9 +18,14 @@ const requestOf = ({ resourceType, resourceName, patternType, ...entry }: AclFil
   permissionType: entry.permissionType,
 })
 
-export async function describeAcls(cluster: Cluster, filter: AclFilter): Promise<Acl[]> {
+/** Brokers learn of changes at different times, so `atBroker` can choose one. */
+export async function describeAcls(
+  cluster: Cluster,
+  filter: AclFilter,
+  { atBroker = null }: { atBroker?: number | null } = {},
+): Promise<Acl[]> {
   return cluster.retrying({ callName: 'describeAcls' }, async (attempt) => {
-    const connection = await cluster.any()
+    const connection = await connectionFor(cluster, atBroker)
     attempt.begin()
     const response = await connection.call(describeApi, requestOf(filter))
     ensureNone(response.errorCode, response.errorMessage)

@@ -66,6 +66,11 @@ export class RecordRun {
     return this.#fetched.bytes.length
   }
 
+  /** The batch of the current record, as it was fetched. */
+  get batch(): Uint8Array {
+    return this.#fetched.bytes.subarray(this.#batchStart, this.#batchEnd)
+  }
+
   get isOver(): boolean {
     return this.#isOver
   }

@@ -10,7 +10,7 @@
  */
 import { setInt16, setInt32, setInt64 } from '../../base/bytes.ts'
 import type { Clock } from '../../host/clock.ts'
-import { codec } from '../../protocol/batch/compression/codecs.ts'
+import { type Compression, codec } from '../../protocol/batch/compression/codecs.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { compressedBatch } from '../../protocol/batch/fields.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
@@ -82,6 +82,7 @@ export class PartitionQueue {
   /** The back-off after a failure ends at this time of the monotonic clock. */
   retryAt = 0
   readonly #buffer: ProducerBuffer
+  #compression: Compression
   #identity: ProducerIdentity | null = null
   #nextSequence = 0
   #nextOrder = 0
@@ -97,6 +98,31 @@ export class PartitionQueue {
     this.topic = topic
     this.partition = partition
     this.#buffer = buffer
+    this.#compression = buffer.settings.compression
+  }
+
+  useCompression(compression: Compression): void {
+    if (compression !== this.#compression) this.finish()
+    this.#compression = compression
+  }
+
+  /** Queues a copy of a finished batch, without the fields that tied it to its log and producer. */
+  appendBatch(fetched: Uint8Array): void {
+    this.finish()
+    const bytes = Buffer.from(fetched)
+    setInt64(bytes, 0, 0n)
+    setInt32(bytes, layout.leaderEpochAt, -1)
+    setInt16(bytes, layout.attributesAt, layout.codecIdOf(bytes))
+    setInt64(bytes, layout.producerIdAt, -1n)
+    setInt16(bytes, layout.producerEpochAt, -1)
+    setInt32(bytes, layout.baseSequenceAt, -1)
+    if (!this.#buffer.settings.idempotence) layout.updateCrc(bytes)
+    const count = layout.countOf(bytes)
+    const ranges = [{ first: this.#buffer.recordCount, count }]
+    this.#buffer.recordCount += count
+    this.#buffer.bytes += bytes.length
+    const createdAt = this.#buffer.clock.monotonic()
+    this.#enqueue({ bytes, count, memory: bytes.length, createdAt, ranges }, null)
   }
 
   /** `sizeMax` is an upper bound of the record's size in a batch. */
@@ -163,15 +189,23 @@ export class PartitionQueue {
     const { count, sizeInBytes } = writer
     this.open = null
     this.#buffer.openQueues.delete(this)
-    const { bytes, compressed } = this.#buffer.build(writer, baseTimestamp)
+    const { bytes, compressed } = this.#buffer.build(writer, baseTimestamp, this.#compression)
+    const memory = sizeInBytes - layout.headerSize
+    this.#enqueue({ bytes, count, memory, createdAt, ranges }, compressed)
+  }
+
+  #enqueue(
+    content: Pick<PartitionBatch, 'bytes' | 'count' | 'memory' | 'createdAt' | 'ranges'>,
+    compressed: Promise<Uint8Array> | null,
+  ): void {
     const batch: PartitionBatch = {
       queue: this,
-      bytes,
+      bytes: content.bytes,
       isCompressing: compressed !== null,
-      count,
-      memory: sizeInBytes - layout.headerSize,
-      createdAt,
-      ranges,
+      count: content.count,
+      memory: content.memory,
+      createdAt: content.createdAt,
+      ranges: content.ranges,
       order: this.#nextOrder++,
       width: 1,
       attempts: 0,
@@ -421,8 +455,9 @@ export class ProducerBuffer {
   build(
     writer: BatchWriter,
     baseTimestamp: number,
+    compression: Compression,
   ): { bytes: Uint8Array; compressed: Promise<Uint8Array> | null } {
-    const { compression, compressionLevel: level, idempotence } = this.settings
+    const { compressionLevel: level, idempotence } = this.settings
     const { compressInBackground } = codec(compression)
     const isLater = compressInBackground !== undefined && writer.sizeInBytes >= backgroundMin
     const built = writer.build({

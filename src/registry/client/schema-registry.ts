@@ -86,6 +86,7 @@ const usualTimeoutMs = 10_000
 /** More than the largest schema with each character escaped. */
 const answerBytesMax = 64 * 1024 * 1024
 const messageMax = 1000
+const pageSize = 200
 const mediaType = 'application/vnd.schemaregistry.v1+json'
 
 export class SchemaRegistry {
@@ -103,6 +104,18 @@ export class SchemaRegistry {
 
   listSubjects(): Promise<string[]> {
     return this.#send('GET', '/subjects', isTexts)
+  }
+
+  /** The versions of all subjects in all contexts, including deleted ones. */
+  async listAllVersions(): Promise<SchemaVersion[]> {
+    const versions: SchemaVersion[] = []
+    for (let isFull = true; isFull; ) {
+      const query = `subjectPrefix=:*:&deleted=true&offset=${versions.length}&limit=${pageSize}`
+      const page = await this.#send('GET', `/schemas?${query}`, areVersions)
+      versions.push(...page.map((version) => ({ ...defaults, ...version })))
+      isFull = page.length === pageSize
+    }
+    return versions
   }
 
   listVersions(subject: string, { withDeleted = false } = {}): Promise<number[]> {
@@ -347,6 +360,9 @@ const isVersion = (answer: unknown): answer is SentVersion =>
   typeof answer.schema === 'string' &&
   isNumber(answer.version) &&
   isNumber(answer.id)
+
+const areVersions = (answer: unknown): answer is SentVersion[] =>
+  Array.isArray(answer) && answer.every(isVersion)
 
 type SentSchema = Partial<IdentifiedSchema> & Pick<SchemaContent, 'schema'>
 
