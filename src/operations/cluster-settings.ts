@@ -162,7 +162,7 @@ export function quotaText(quotas: EntityQuotas): string {
   return `the quota of ${names.join(' with ')}`
 }
 
-const aclKey = (acl: Acl) =>
+export const aclKey = (acl: Acl) =>
   JSON.stringify(Object.keys(everyAcl).map((name) => acl[name as keyof Acl]))
 
 /** Null if the cluster has no authorizer. */

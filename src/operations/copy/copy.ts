@@ -1,6 +1,7 @@
 /**
- * Copies a topic or a whole cluster. It makes a plan, asks for confirmation, and then copies
- * schemas, topics, records, group offsets and settings, in that order.
+ * Copies a topic or a whole cluster. It compares both sides and makes a plan, asks for
+ * confirmation, copies schemas, topics, ACLs, records, group offsets and settings in that order,
+ * and ends with a balance.
  */
 
 import { plural } from '../../base/format.ts'
@@ -11,37 +12,39 @@ import { describeTopics, type TopicDescription } from '../../client/admin/descri
 import { orThrow } from '../../client/result.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import type { Clock } from '../../host/clock.ts'
+import { clusterResource } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { SettingChange } from '../cluster-settings.ts'
-import { journalConfigs, journalTopic } from '../journal-topic.ts'
-import { copyGroups, readGroups } from './groups.ts'
-import { Journal } from './journal.ts'
+import { journalTopic } from '../journal-topic.ts'
+import { planAccess } from './access.ts'
+import type { Need } from './access-rules.ts'
+import { drawBalance } from './balance.ts'
+import { copyGroups, type Groups, movable, readGroups } from './groups.ts'
+import { type Journals, linkTopics, openJournals } from './journal.ts'
 import { describeOverview, describePrepared, hasChanges, type Overview } from './overview.ts'
-import { boundsOf, planOf, rangesOf, type Slice } from './plan.ts'
-import { planText } from './plan-text.ts'
-import { type Registries, withSchemaPlan } from './registries.ts'
+import { findMissingRanges, listPartitions, planRecords, readBounds, type Slice } from './plan.ts'
+import { configsText, planText } from './plan-text.ts'
+import { createJournal, planJournalConfigs, prepareTarget } from './prepare-target.ts'
+import type { Registries } from './registries.ts'
 import type { CopyReporter } from './reporter.ts'
+import { withSchemaPlan } from './schema-plan.ts'
 import { planSettings } from './settings.ts'
-import type { Side, Sides } from './sides.ts'
+import { isSameCluster, type Side, type Sides } from './sides.ts'
 import { refusalOfTransactions, transactionalIdPrefix } from './step-writer.ts'
-import { ensureTopic, prepareTarget } from './target-topic.ts'
-import {
-  allTopics,
-  hasRecords,
-  type Journals,
-  linkOf,
-  oneTopic,
-  partitionsOf,
-  planTopic,
-  type TopicPlan,
-} from './topics.ts'
-import { type Interruption, type ReadyTopic, transfer } from './transfer.ts'
+import { setTopicConfigs } from './topic-configs.ts'
+import { allTopics, hasRecords, oneTopic, planTopic, type TopicPlan } from './topics.ts'
+import { type Interruption, type ReadyTopic, transfer, waitingFor } from './transfer.ts'
 
 export type CopyOptions = {
   /** Keep the records, whatever their age. */
   readonly keep?: boolean
   /** Ignore what earlier copies have recorded in the journal. */
   readonly again?: boolean
+  /** False: only warn about topic configs with which the target keeps less. */
+  readonly configCheck?: boolean
+  /** Lists of `TOPIC-key` and `TOPIC-value`, whose schema IDs are rewritten or left alone. */
+  readonly translateIds?: string[]
+  readonly keepIds?: string[]
   readonly groups?: boolean
   readonly acls?: boolean
   readonly quotas?: boolean
@@ -71,17 +74,25 @@ export type CopyRequest = {
 
 type Job = CopyRequest & { readonly sides: Sides; readonly journals: Journals }
 
-/** The replication factor of the journal, if the target has that many brokers. */
-const journalReplicas = 3
-
-/** Resolves with false if the copy was interrupted, or if the target rejected a part of it. */
-export function copyCluster(sides: Sides, request: CopyRequest): Promise<boolean> {
-  ensureOther(sides, request.one)
-  const journals = { source: new Journal(sides.source), target: new Journal(sides.target) }
-  const job = { ...request, sides, journals }
-  return withSchemaPlan(sides, request, async (schemas) => {
-    const overview = { ...(await plan(job)), schemas }
-    return (await confirmPlan(job, overview)) ? executePlan(job, overview) : true
+/**
+ * Resolves with false if the copy was interrupted, the target rejected a part of it, or the balance
+ * has a remainder. Throws a UserError if it refuses to copy.
+ */
+export async function copyCluster(sides: Sides, request: CopyRequest): Promise<boolean> {
+  await ensureOther(sides, request.one)
+  const job = { ...request, sides, journals: openJournals(sides) }
+  const planned = await plan(job)
+  return withSchemaPlan(sides, planned.topics, request, async (schemas) => {
+    const overview = { ...planned, schemas }
+    showPlan(job, overview)
+    const { dryRun, yes } = request.options
+    const isUnattended = !dryRun && (yes || request.isSample)
+    if (!isUnattended && !hasChanges(sides, overview)) {
+      const topics = overview.topics.map((topic) => linkTopic(sides, topic, topic.target.existing!))
+      return (await reportBalance(job, overview, topics, true)) || dryRun === true
+    }
+    if (dryRun || !(isUnattended || (await confirmPlan(job)))) return true
+    return executePlan(job, overview)
   })
 }
 
@@ -91,14 +102,15 @@ export async function previewSample(
   origin: TopicDescription,
   slice: Slice,
 ): Promise<string> {
-  const bounds = await boundsOf(source.cluster, partitionsOf(origin), slice)
-  const ranges = rangesOf(bounds, () => [])
-  const records = await planOf(source.cluster, bounds, ranges)
+  const bounds = await readBounds(source.cluster, listPartitions(origin), slice)
+  const ranges = findMissingRanges(bounds, () => [])
+  const records = await planRecords(source.cluster, bounds, ranges)
   return sampleText(source, { origin, records, isContinued: false })
 }
 
-function ensureOther({ source, target }: Sides, one: Job['one']): void {
-  if (source.clusterId !== target.clusterId) return
+async function ensureOther(sides: Sides, one: Job['one']): Promise<void> {
+  const { source, target } = sides
+  if (!(await isSameCluster(sides))) return
   if (one === null) throw new UserError(`${source.name} and ${target.name} are the same cluster`)
   if (one.name !== one.topic) return
   throw new UserError(
@@ -113,7 +125,7 @@ const sampleText = (
   `${origin.name} of ${source.name}: ${planText(records, { partitions: origin.partitions.length, isContinued })}`
 
 async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
-  const { sides, journals, one, isSample, slice, options, reporter } = job
+  const { sides, journals, one, isSample, slice, options } = job
   const { origins, skipped } =
     one === null
       ? await allTopics(sides.source)
@@ -121,16 +133,17 @@ async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
   const nameOf = (origin: { name: string }) => one?.name ?? origin.name
   const described = await describeTopics(sides.target.cluster, origins.map(nameOf))
   await journals.target.catchUp(null)
-  await journals.source.catchUp(null).catch((error) => {
-    if (!(error instanceof KafkaError) || error.error !== 'TOPIC_AUTHORIZATION_FAILED') throw error
-    journals.source.ignore()
-    reporter.warn(
-      `not authorized to read ${journalTopic} on ${sides.source.name}: records that were ` +
-        'copied to that cluster will be copied back',
+  if (journals.target.isHidden) {
+    throw new UserError(
+      `not authorized to read ${journalTopic} on ${sides.target.name}, which tracks copy progress\n` +
+        'Ask for CREATE, READ and WRITE permission on that topic.',
     )
-  })
+  }
+  await journals.source.catchUp(null)
   const topicOptions = {
     slice,
+    isSample,
+    checksConfigs: options.configCheck ?? true,
     clock: job.clock,
     keeps: options.keep ?? false,
     again: options.again ?? false,
@@ -147,26 +160,60 @@ async function plan(job: Job): Promise<Omit<Overview, 'schemas'>> {
   const settings = await planSettings(sides, {
     groups: isAll && groups !== null ? null : (groups?.groups.map(({ id }) => id) ?? []),
     quotas: isAll && options.quotas !== false,
-    acls: isAll && options.acls !== false,
     notesRest: isAll,
   })
-  const createsJournal = hasRecords(topics) && !(await journals.target.exists())
-  return { topics, skipped, groups, settings, createsJournal }
+  const access = await planAccess(sides, {
+    topics,
+    scope: isSample || options.acls === false ? 'none' : isAll ? 'all' : 'topics',
+    needs: [...listNeeds(job, topics, groups), ...settings.needs],
+    local: job.local,
+  })
+  const usesJournal = writesJournal(job, topics)
+  const { exists } = journals.target
+  const journalConfigs = exists ? await planJournalConfigs(sides.target) : {}
+  const createsJournal = usesJournal && !exists
+  return { topics, skipped, groups, settings, access, createsJournal, journalConfigs }
 }
 
-async function confirmPlan(
-  { sides, isSample, options, reporter }: Job,
-  overview: Overview,
-): Promise<boolean> {
-  const { topics, settings } = overview
-  if (isSample) reporter.info(sampleText(sides.source, topics[0]!))
-  else reporter.info(...describeOverview(sides, overview))
-  for (const warning of topics.flatMap(({ warnings }) => warnings))
+const writesJournal = ({ options }: Job, topics: readonly TopicPlan[]): boolean =>
+  hasRecords(topics) ||
+  (options.again === true && topics.some(({ target }) => target.existing !== null))
+
+/** The permissions that this run and the next one need in the target once the topics exist. */
+function listNeeds({ options }: Job, topics: readonly TopicPlan[], groups: Groups | null): Need[] {
+  const list = (type: Need['type'], name: string, ...operations: Need['operation'][]) =>
+    operations.map((operation) => ({ type, name, operation }))
+  const moved = groups === null ? [] : movable(groups)
+  const consumed = new Set(moved.flatMap(({ offsets }) => offsets.map(({ topic }) => topic)))
+  const transactionalIds =
+    options.transactions === false ? [] : ['', ...topics.map(({ name }) => name)]
+  return [
+    ...topics.flatMap(({ origin, name }) => [
+      ...list('TOPIC', name, 'WRITE', 'DESCRIBE', 'DESCRIBE_CONFIGS'),
+      ...(consumed.has(origin.name) ? list('TOPIC', name, 'READ') : []),
+    ]),
+    ...list('TOPIC', journalTopic, 'READ', 'WRITE', 'DESCRIBE'),
+    ...transactionalIds.flatMap((name) =>
+      list('TRANSACTIONAL_ID', transactionalIdPrefix + name, 'WRITE'),
+    ),
+    ...moved.flatMap(({ id }) => list('GROUP', id, 'READ', 'DESCRIBE')),
+    ...list('CLUSTER', clusterResource, 'DESCRIBE'),
+  ]
+}
+
+function showPlan({ sides, isSample, reporter }: Job, overview: Overview): void {
+  const { topics, schemas, access, settings } = overview
+  const lines = isSample
+    ? [sampleText(sides.source, topics[0]!)]
+    : describeOverview(sides, overview)
+  if (lines.length > 0) reporter.info(...lines)
+  for (const warning of [...topics, schemas, access].flatMap(({ warnings }) => warnings)) {
     reporter.warn(...warning.split('\n'))
+  }
   if (isSample) for (const line of settings.leftOut) reporter.warn(`skipped ${line}`)
-  if (options.dryRun) return false
-  if (isSample || options.yes) return true
-  if (!hasChanges(sides, overview)) return false
+}
+
+async function confirmPlan({ sides, reporter }: Job): Promise<boolean> {
   const isConfirmed = await reporter.confirm(`Change ${sides.target.name}?`)
   if (isConfirmed === null) {
     throw new UserError(
@@ -181,13 +228,20 @@ async function confirmPlan(
 async function executePlan(job: Job, overview: Overview): Promise<boolean> {
   const { sides, journals, one, options, reporter } = job
   const again = options.again ?? false
-  const isTransactional = (again || hasRecords(overview.topics)) && (await usesTransactions(job))
+  const { schemas, access } = overview
+  const isTransactional = writesJournal(job, overview.topics) && (await usesTransactions(job))
   const interruption = job.watchInterruption()
+  await access.ensureNoLockout()
   const shared = { sides, journals, interruption, reporter, clock: job.clock }
   let topics: ReadyTopic[] = []
-  let isComplete = await overview.schemas.bring(async (schemas) => {
+  let isComplete = await schemas.bring(async () => {
     topics = await prepareTopics(job, overview)
-    return transfer(topics, { ...shared, schemas, isTransactional, again, isOfMany: one === null })
+    if (access.change !== null) {
+      await access.change.apply()
+      reporter.info(`copied ${access.change.subject}`)
+    }
+    const { ids } = schemas
+    return transfer(topics, { ...shared, ids, isTransactional, again, isOfMany: one === null })
   })
   if (overview.groups !== null && !interruption.isRequested) {
     if (!(await copyGroups(topics, overview.groups, shared))) isComplete = false
@@ -195,9 +249,37 @@ async function executePlan(job: Job, overview: Overview): Promise<boolean> {
   for (const change of overview.settings.changes) {
     if (!interruption.isRequested && !(await applyChange(change, job))) isComplete = false
   }
-  if (!interruption.isRequested) return isComplete
+  // A copy into the same topic may have brought records that this one had planned.
+  await journals.target.catchUp(hasRecords(topics) ? waitingFor(sides.target, shared) : null)
+  if (!interruption.isRequested) return reportBalance(job, overview, topics, isComplete)
   reporter.warn(`stopped; run the same command${again ? ' without --again' : ''} to resume`)
   return false
+}
+
+/**
+ * Returns whether everything was copied. `isComplete` is false if the target rejected something.
+ */
+async function reportBalance(
+  { sides, journals, slice, isSample, reporter }: Job,
+  overview: Overview,
+  topics: readonly ReadyTopic[],
+  isComplete: boolean,
+): Promise<boolean> {
+  const { source, target } = sides
+  const { remainders, notes } = await drawBalance(sides, journals, topics)
+  if (notes.length > 0) reporter.info(...notes)
+  if (remainders.length > 0) {
+    reporter.warn(`the copy in ${target.name} is incomplete:`, ...remainders)
+    return false
+  }
+  if (!isComplete || isSample || notes.length > 0) return isComplete
+  const isSliced = Object.values(slice).some((limit) => limit !== undefined)
+  if (topics.some(({ hasMissed }) => hasMissed)) {
+    reporter.info(`${target.name} has the records that remain in ${source.name}`)
+  } else if (hasChanges(sides, overview)) {
+    reporter.info(`${target.name} has all ${isSliced ? 'selected ' : ''}records`)
+  } else reporter.info(`${target.name} is up to date: there is nothing to copy`)
+  return true
 }
 
 async function usesTransactions({ sides: { target }, isSample, options, reporter }: Job) {
@@ -227,28 +309,29 @@ async function usesTransactions({ sides: { target }, isSample, options, reporter
 
 async function prepareTopics(
   { sides, isSample, reporter }: Job,
-  { topics, createsJournal }: Overview,
+  { topics, createsJournal, journalConfigs }: Overview,
 ): Promise<ReadyTopic[]> {
   const { target } = sides
-  if (createsJournal) {
-    const replicationFactor = Math.min(journalReplicas, target.brokerCount)
-    await ensureTopic(target, {
-      name: journalTopic,
-      partitions: 1,
-      replicationFactor,
-      configs: journalConfigs,
-    })
-  }
+  if (createsJournal) await createJournal(target)
+  await setTopicConfigs(target, journalTopic, journalConfigs)
   const ready: ReadyTopic[] = []
   for (const topic of topics) {
-    const copy = await prepareTarget(target, topic.name, topic.target)
-    ready.push({ ...topic, copy, link: linkOf(sides, topic.origin, copy) })
+    const { copy, pinned } = await prepareTarget(target, topic.name, topic.target)
+    ready.push(linkTopic(sides, topic, copy))
+    if (Object.keys(pinned).length > 0)
+      reporter.info(`set ${configsText(pinned)} for ${topic.name}`)
     if (isSample) reporter.info(...describePrepared(target, topic))
   }
   const created = ready.filter((topic) => topic.target.existing === null).length
   if (!isSample && created > 0) reporter.info(`created ${plural(created, 'topic')}`)
   return ready
 }
+
+const linkTopic = (sides: Sides, topic: TopicPlan, copy: TopicDescription): ReadyTopic => ({
+  ...topic,
+  copy,
+  link: linkTopics(sides, topic.origin, copy),
+})
 
 async function applyChange(
   { subject, apply }: SettingChange,

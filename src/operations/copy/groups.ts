@@ -9,16 +9,22 @@ import { alterShareGroupOffsets, shareGroupOffsets } from '../../client/admin/sh
 import { orThrow, type Result } from '../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { backwards, linkKey } from './journal.ts'
+import { decideOffset, findShareOffset, type Remark } from './group-rules.ts'
+import { backwards, type Journals, linkKey, presentOffsets, sharedOffsets } from './journal.ts'
 import { reversed, Translation } from './offset-map.ts'
-import { readOffsets } from './plan.ts'
-import { max, min, type Range, without } from './ranges.ts'
-import { readRange } from './read-range.ts'
+import { listPartitions, readLogs } from './plan.ts'
+import type { Range } from './ranges.ts'
+import { findFirstRecord } from './read-range.ts'
 import type { Side, Sides } from './sides.ts'
-import { type Journals, partitionsOf, presentOffsets, sharedOffsets } from './topics.ts'
+import type { TopicPlan } from './topics.ts'
 import { type ReadyTopic, type TransferOptions, waitingFor } from './transfer.ts'
 
-type Offset = TopicPartition & { readonly offset: bigint; readonly metadata: string }
+type Offset = TopicPartition & {
+  readonly offset: bigint
+  readonly metadata: string
+  /** Only for share groups. */
+  readonly lag?: bigint | null
+}
 
 export type Group = {
   readonly id: string
@@ -26,6 +32,8 @@ export type Group = {
   /** It has members. */
   readonly isActive: boolean
   readonly offsets: readonly Offset[]
+  /** The number of offsets that a share group has finished, but will receive again. */
+  readonly repeated: bigint
 }
 
 export type Groups = {
@@ -38,16 +46,20 @@ export type Groups = {
 
 export async function readGroups(
   { source, target }: Sides,
-  topics: readonly { readonly origin: { readonly name: string } }[],
+  topics: readonly TopicPlan[],
 ): Promise<Groups> {
   const names = new Set(topics.map(({ origin }) => origin.name))
+  const ends = new Map(
+    topics.flatMap(({ bounds }) => bounds.map((at) => [keyOf(at), at.highWatermark])),
+  )
   const problems: string[] = []
-  const groups = (await groupsOf(source, () => true, problems)).groups
+  const groups = (await listGroupOffsets(source, () => true, problems)).groups
     .map((group) => ({ ...group, offsets: group.offsets.filter(({ topic }) => names.has(topic)) }))
     .filter(({ offsets }) => offsets.length > 0)
+    .map((group) => (group.isShare ? skipAcknowledged(group, ends) : group))
   if (groups.length === 0) return { groups, ofTarget: new Map(), problems }
   const ids = new Set(groups.map(({ id }) => id))
-  const there = await groupsOf(target, (id) => ids.has(id), problems)
+  const there = await listGroupOffsets(target, (id) => ids.has(id), problems)
   // Without its offsets in the target, a group might be moved over records that it has not read.
   return {
     groups: groups.filter(({ id }) => !there.isUnknown(id)),
@@ -56,7 +68,18 @@ export async function readGroups(
   }
 }
 
-async function groupsOf(
+function skipAcknowledged(group: Group, highWatermarks: ReadonlyMap<string, bigint>): Group {
+  let repeated = 0n
+  const offsets = group.offsets.map((at) => {
+    const stored = { startOffset: at.offset, lag: at.lag ?? null }
+    const found = findShareOffset(stored, highWatermarks.get(keyOf(at)) ?? 0n)
+    repeated += found.repeated
+    return { ...at, offset: found.offset }
+  })
+  return { ...group, offsets, repeated }
+}
+
+async function listGroupOffsets(
   { cluster, name }: Side,
   wants: (id: string) => boolean,
   problems: string[],
@@ -87,10 +110,11 @@ async function groupsOf(
           : rest.result.ok
             ? rest.result.value
             : { offset: -1n, metadata: '' }
-      return offset < 0n ? [] : [{ topic, partition, offset, metadata }]
+      const lag = 'lag' in rest ? rest.lag : null
+      return offset < 0n ? [] : [{ topic, partition, offset, metadata, lag }]
     })
     const isActive = state !== null && !['Empty', 'Dead'].includes(state)
-    groups.push({ id, isShare: isShare(listing), isActive, offsets })
+    groups.push({ id, isShare: isShare(listing), isActive, offsets, repeated: 0n })
   }
   return { groups, isUnknown: (id) => errors.length > 0 || unknown.has(id) }
 }
@@ -102,17 +126,10 @@ type Place = {
   readonly group: Group
   readonly topic: ReadyTopic
   readonly at: Offset
-  translation: Translation
+  readonly translation: Translation
 }
 
-type Outcome = {
-  /** Null: the offset in the target stays. */
-  readonly offset: bigint | null
-  /** Why the group does not go on exactly where it is in the source. */
-  readonly remark: keyof typeof remarks | null
-}
-
-const remarks = {
+const remarks: Record<Remark, (sides: Sides) => string> = {
   further: ({ target }: Sides) =>
     `is further ahead in ${target.name}, so its offsets there are kept`,
   held: ({ target }: Sides) =>
@@ -152,7 +169,8 @@ export async function copyGroups(
   )
   const logs = new Map<ReadyTopic, Map<number, Range>>()
   for (const { topic } of places) {
-    if (!logs.has(topic)) logs.set(topic, await logsOf(sides.target, topic))
+    if (!logs.has(topic))
+      logs.set(topic, await readLogs(sides.target.cluster, listPartitions(topic.copy)))
   }
   if (places.length > 0) {
     // After the logs, so that the journal has all their records, also those of another copy.
@@ -170,14 +188,23 @@ export async function copyGroups(
     const current = new Map(there?.offsets.map((each) => [keyOf(each), each.offset]))
     const offsets: Offset[] = []
     const unplanned = new Set<string>()
-    const remarked: { remark: keyof typeof remarks; key: string }[] = []
+    const remarked: { remark: Remark; key: string }[] = []
     for (const place of ofGroup) {
       const { topic, at } = place
       const key = keyOf({ ...at, topic: topic.name })
-      const { offset, remark } = await decide(place, sides.target, journals, {
-        log: logs.get(topic)!.get(at.partition)!,
+      const { partition } = at
+      const position = {
+        translation: place.translation,
+        sliceStart: topic.bounds.find((bounds) => bounds.partition === partition)!.slice.start,
+        present: presentOffsets(journals, topic.link, partition),
+        shared: sharedOffsets(journals, topic.link, partition),
+        markerFrom: journals.target.copied(topic.link, partition).markerFrom,
+        log: logs.get(topic)!.get(partition)!,
         current: current.get(key) ?? null,
-      })
+      }
+      const { offset, remark } = await decideOffset(position, (gaps) =>
+        findFirstRecord(sides.target.cluster, { topic: topic.name, partition }, gaps),
+      )
       if (offset !== null && !plannedTopics.get(group.id)?.has(at.topic)) {
         unplanned.add(topic.name)
         continue
@@ -202,12 +229,17 @@ export async function copyGroups(
     const done =
       offsets.length === 0 ? 'no offset changes' : `set ${plural(offsets.length, 'offset')}`
     reporter.info(`${label}: ${done}`)
+    if (group.repeated > 0n && offsets.length > 0)
+      reporter.warn(`${label} ${describeRepeated(group)}`)
     for (const [remark, list] of groupBy(remarked, (each) => each.remark)) {
       reporter.warn(`${label} ${remarks[remark](sides)} (${list.map(({ key }) => key).join(', ')})`)
     }
   }
   return isComplete
 }
+
+export const describeRepeated = ({ repeated }: Group): string =>
+  `will receive up to ${plural(repeated, 'record')} again that it has already acknowledged`
 
 /** Records count whichever way they were copied. */
 async function translate(places: readonly Place[], journals: Journals): Promise<void> {
@@ -216,82 +248,17 @@ async function translate(places: readonly Place[], journals: Journals): Promise<
     { journal: journals.source, isBack: true },
   ]
   for (const { journal, isBack } of directions) {
-    const byLink = groupBy(places, ({ topic: { link } }) =>
-      linkKey(isBack ? backwards(link) : link),
-    )
+    const findLink = ({ topic: { link } }: Place) => (isBack ? backwards(link) : link)
+    const byLink = groupBy(places, (place) => linkKey(findLink(place)))
     const byPartition = new Map(
       [...byLink].map(([key, list]) => [key, groupBy(list, ({ at }) => at.partition)]),
     )
-    const before = new Map(places.map((place) => [place, place.translation.clone()]))
-    await journal.replay((key, step) => {
-      if (step === null) {
-        for (const place of byLink.get(key) ?? []) place.translation = before.get(place)!.clone()
-        return
-      }
+    await journal.replay(places.map(findLink), (key, step) => {
       const runs = isBack ? reversed(step.runs) : step.runs
       for (const place of byPartition.get(key)?.get(step.partition) ?? [])
         place.translation.add(runs)
     })
   }
-}
-
-/** The offsets of each partition, up to the first open transaction. */
-async function logsOf({ cluster }: Side, { copy }: ReadyTopic): Promise<Map<number, Range>> {
-  const starts = await readOffsets(cluster, partitionsOf(copy), 'earliest')
-  const ends = await readOffsets(cluster, partitionsOf(copy), 'latest')
-  return new Map([...starts].map(([each, start]) => [each, { start, end: ends.get(each)! }]))
-}
-
-/** A group never moves back in the target, and never over a record that it has not read. */
-async function decide(
-  { topic, at: { partition, offset }, translation: { firstUnread, afterRead } }: Place,
-  target: Side,
-  journals: Journals,
-  { log, current }: { log: Range; current: bigint | null },
-): Promise<Outcome> {
-  const copied = journals.target.copied(topic.link, partition)
-  let wanted = firstUnread ?? afterRead ?? log.end
-  // Before the last marker, a group that has read everything would show a lag of 1.
-  if (firstUnread === null && wanted === copied.markerFrom && wanted + 1n === log.end) wanted++
-  wanted = max(wanted, log.start)
-  if (current !== null && current > wanted) {
-    return { offset: null, remark: firstUnread === null ? null : 'further' }
-  }
-  const known = sharedOffsets(journals, topic.link, partition)
-  // A new group skips only those of the target's own records that lie before all copied ones.
-  const from = current ?? known[0]?.start ?? wanted
-  const gaps = without({ start: max(from, log.start), end: wanted }, known)
-  const own = await firstRecordIn(target, { topic: topic.name, partition }, gaps, log.end)
-  if (own !== null) return { offset: own === current ? null : own, remark: 'held' }
-  const { slice } = topic.bounds.find((each) => each.partition === partition)!
-  const unseen = without(
-    { start: slice.start, end: offset },
-    presentOffsets(journals, topic.link, partition),
-  )
-  const isMixed = afterRead !== null && afterRead > wanted
-  return {
-    offset: wanted === current ? null : wanted,
-    remark: isMixed ? 'mixed' : unseen.length > 0 ? 'ahead' : null,
-  }
-}
-
-/** An open transaction may still become a record, so `stableEnd` counts as one. */
-async function firstRecordIn(
-  { cluster }: Side,
-  at: TopicPartition,
-  gaps: readonly Range[],
-  stableEnd: bigint,
-): Promise<bigint | null> {
-  for (const { start, end } of gaps) {
-    let found: bigint | null = null
-    await readRange(cluster, { ...at, start, end: min(end, stableEnd) }, (run) => {
-      found = run.offset()
-      return false
-    })
-    if (found !== null) return found
-    if (end > stableEnd) return max(start, stableEnd)
-  }
-  return null
 }
 
 const activeText = 'it has active members there. Stop them, then copy again.'

@@ -18,6 +18,12 @@ export type Step = {
   readonly runs: readonly Run[]
   /** A transaction's marker follows the records in the target. */
   readonly hasMarker: boolean
+  /** The offsets that the source deleted before they could be read. */
+  readonly lost?: readonly Range[]
+  /** For each leader epoch of the source, the offset after the last record that was read in it. */
+  readonly epochs?: ReadonlyMap<number, bigint>
+  /** The target's leader epoch after the records were written. */
+  readonly targetEpoch?: number
 }
 
 /** Both lists have the same records in the same order. */
@@ -50,7 +56,8 @@ export function pairStretches(read: readonly Stretch[], written: readonly Stretc
 }
 
 /** Each run is three numbers: its distances from the end of the run before, and its count. */
-export function encodeStep({ partition, read, runs, hasMarker }: Step): object {
+export function encodeStep(step: Step): object {
+  const { partition, read, runs, hasMarker, lost, epochs, targetEpoch } = step
   let [source, target] = [0n, 0n]
   const numbers = runs.flatMap((run) => {
     const distances = [Number(run.source - source), Number(run.target - target)]
@@ -58,19 +65,27 @@ export function encodeStep({ partition, read, runs, hasMarker }: Step): object {
     target = run.target + BigInt(run.count)
     return [...distances, run.count]
   })
-  const ranges = read.flatMap(({ start, end }) => [Number(start), Number(end)])
-  return { partition, read: ranges, runs: numbers, hasMarker }
+  return {
+    ...{ partition, read: encodeRanges(read), runs: numbers, hasMarker, targetEpoch },
+    ...(lost?.length ? { lost: encodeRanges(lost) } : {}),
+    ...(epochs?.size ? { epochs: [...epochs].flat().map(Number) } : {}),
+  }
 }
+
+const encodeRanges = (ranges: readonly Range[]): number[] =>
+  ranges.flatMap(({ start, end }) => [Number(start), Number(end)])
+
+const decodePairs = (numbers: readonly number[]): [number, number][] =>
+  Array.from({ length: numbers.length / 2 }, (_, at) => [numbers[2 * at]!, numbers[2 * at + 1]!])
+
+const decodeRanges = (numbers: readonly number[]): Range[] =>
+  decodePairs(numbers).map(([start, end]) => ({ start: BigInt(start), end: BigInt(end) }))
 
 /** Null for a value that `encodeStep` has not made. */
 export function decodeStep(value: { readonly [name: string]: unknown }): Step | null {
-  const { partition, read: ranges, runs: numbers, hasMarker } = value
+  const { partition, read: ranges, runs: numbers, hasMarker, lost, epochs, targetEpoch } = value
   if (typeof partition !== 'number' || typeof hasMarker !== 'boolean') return null
   if (!areGroups(ranges, 2) || !areGroups(numbers, 3)) return null
-  const read: Range[] = []
-  for (let at = 0; at < ranges.length; at += 2) {
-    read.push({ start: BigInt(ranges[at]!), end: BigInt(ranges[at + 1]!) })
-  }
   const runs: Run[] = []
   let [source, target] = [0n, 0n]
   for (let at = 0; at < numbers.length; at += 3) {
@@ -81,7 +96,14 @@ export function decodeStep(value: { readonly [name: string]: unknown }): Step | 
     source += BigInt(count)
     target += BigInt(count)
   }
-  return { partition, read, runs, hasMarker }
+  return {
+    ...{ partition, read: decodeRanges(ranges), runs, hasMarker },
+    ...(areGroups(lost, 2) && { lost: decodeRanges(lost) }),
+    ...(areGroups(epochs, 2) && {
+      epochs: new Map(decodePairs(epochs).map(([epoch, end]) => [epoch, BigInt(end)])),
+    }),
+    ...(typeof targetEpoch === 'number' && { targetEpoch }),
+  }
 }
 
 const areGroups = (value: unknown, size: number): value is number[] =>
@@ -95,9 +117,20 @@ export class Copied {
   readonly written: Range[] = []
   /** The offset after the last copied record, if a marker is still to follow. Else null. */
   markerFrom: bigint | null = null
+  /** Offsets that the source deleted during a run. */
+  readonly lost: Range[] = []
+  /** The offset that each leader epoch must still reach, unless the log was rolled back. */
+  readonly sourceEpochs = new Map<number, bigint>()
+  readonly targetEpochs = new Map<number, bigint>()
+  /** When the last step was written. */
+  timestamp: number | null = null
 
-  add({ read, runs, hasMarker }: Step): void {
+  add({ read, runs, hasMarker, lost = [], epochs, targetEpoch }: Step): void {
     for (const range of read) addRange(this.read, range)
+    for (const range of lost) addRange(this.lost, range)
+    for (const [epoch, end] of epochs ?? []) {
+      this.sourceEpochs.set(epoch, max(end, this.sourceEpochs.get(epoch) ?? 0n))
+    }
     if (runs.length === 0) return
     // The marker lies before the next transaction, so a gap of one offset is the marker.
     const { target: first } = runs[0]!
@@ -105,6 +138,7 @@ export class Copied {
     for (const { target, count } of runs) {
       addRange(this.written, { start: target, end: target + BigInt(count) })
     }
+    if (targetEpoch !== undefined) this.targetEpochs.set(targetEpoch, this.written.at(-1)!.end)
     this.markerFrom = hasMarker ? this.written.at(-1)!.end : null
   }
 }
@@ -119,10 +153,6 @@ export class Translation {
 
   constructor(offset: bigint) {
     this.offset = offset
-  }
-
-  clone(): Translation {
-    return Object.assign(new Translation(this.offset), this)
   }
 
   /** The runs ascend on both sides, as those of one step do. */

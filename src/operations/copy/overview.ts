@@ -1,12 +1,15 @@
 /** What a copy will change in the target, and what it leaves out. */
 import { plural } from '../../base/format.ts'
+import { keyOf } from '../../client/topic-partition.ts'
+import { describeDifference } from '../effective-settings.ts'
 import { journalTopic } from '../journal-topic.ts'
-import { type Groups, movable } from './groups.ts'
+import type { AccessPlan } from './access.ts'
+import { describeRepeated, type Groups, movable } from './groups.ts'
 import { configsText, planText } from './plan-text.ts'
-import type { SchemaPlan } from './registries.ts'
+import type { SchemaPlan } from './schema-plan.ts'
 import type { SettingsPlan } from './settings.ts'
 import type { Side, Sides } from './sides.ts'
-import { topicText } from './target-topic.ts'
+import { describeTopic } from './target-topic.ts'
 import { hasRecords, type TopicPlan } from './topics.ts'
 
 export type Overview = {
@@ -15,7 +18,10 @@ export type Overview = {
   readonly skipped: readonly string[]
   /** The target has no journal yet, and needs one. */
   readonly createsJournal: boolean
+  /** The configs that an existing journal needs to keep its records. */
+  readonly journalConfigs: Readonly<Record<string, string>>
   readonly schemas: SchemaPlan
+  readonly access: AccessPlan
   /** Null if the groups are not copied. */
   readonly groups: Groups | null
   readonly settings: SettingsPlan
@@ -27,21 +33,25 @@ export function describeOverview(sides: Sides, overview: Overview): string[] {
     lines.length === 0 ? [] : [title, ...lines.map((line) => `  ${line}`)]
   const changes = changeLines(sides, overview)
   return [
-    ...(changes.length === 0
-      ? [`${target.name} is up to date: there is nothing to copy`]
-      : section(`From ${source.name} to ${target.name}, this will:`, changes)),
+    ...section(`From ${source.name} to ${target.name}, this will:`, changes),
     ...section('It will skip:', leftOutLines(sides, overview)),
+    ...overview.topics.flatMap((topic) => describeSurplus(target, topic)),
   ]
 }
+
+const describeSurplus = (side: Side, { name, target }: TopicPlan): string[] =>
+  target.keepsMore.map(
+    (difference) => `In ${describeTopic(side, name)}, ${describeDifference(difference)}.`,
+  )
 
 export const hasChanges = (sides: Sides, overview: Overview): boolean =>
   changeLines(sides, overview).length > 0
 
 function changeLines(
   sides: Sides,
-  { topics, createsJournal, schemas, groups, settings }: Overview,
+  { topics, createsJournal, journalConfigs, schemas, access, groups, settings }: Overview,
 ): string[] {
-  const { subjects, place, mayBringMore } = schemas
+  const { subjects, place, mayBringMore, translated } = schemas
   return [
     ...(subjects.length === 0
       ? []
@@ -49,27 +59,35 @@ function changeLines(
     ...(mayBringMore && hasRecords(topics)
       ? [`register in ${place} any missing schemas that the records use`]
       : []),
+    ...translated.map(
+      (name) => `rewrite the schema IDs in ${name.replace(/^(.*)-(key|value)$/, 'the $2s of $1')}`,
+    ),
     ...topics.flatMap(topicLines),
     ...(createsJournal ? [`create the topic ${journalTopic}, which tracks copy progress`] : []),
+    ...describeChanges(journalTopic, journalConfigs),
     ...(groups === null ? [] : groupLines(sides, groups)),
     ...settings.changes.flatMap(({ lines }) => lines),
+    ...(access.change?.lines ?? []),
   ]
 }
 
+const describeChanges = (topic: string, configs: Readonly<Record<string, string>>): string[] =>
+  Object.keys(configs).length === 0 ? [] : [`set ${configsText(configs)} for ${topic}`]
+
 function topicLines({ origin, name, records, target, isContinued }: TopicPlan): string[] {
-  const { existing, partitions, replicationFactor, settings, setsRetention, offsets } = target
+  const { existing, partitions, replicationFactor, settings, changes, offsets } = target
   const lines: string[] = []
   if (existing === null) {
     const parts = [
       plural(partitions, 'partition'),
       plural(replicationFactor, 'replica'),
-      configsText(settings),
+      configsText(settings.configs),
     ]
     lines.push(`create the topic ${name}: ${parts.filter((part) => part !== '').join(', ')}`)
   } else if (existing.partitions.length < partitions) {
     lines.push(`add ${plural(partitions - existing.partitions.length, 'partition')} to ${name}`)
   }
-  if (setsRetention) lines.push(`set retention.ms=-1 for ${name}`)
+  lines.push(...describeChanges(name, changes))
   if (records.ranges.length === 0) return lines
   const text = planText(records, { partitions: origin.partitions.length, isContinued })
   const after = offsets > 0n && !isContinued ? '; they are appended after its existing records' : ''
@@ -77,27 +95,33 @@ function topicLines({ origin, name, records, target, isContinued }: TopicPlan): 
 }
 
 function groupLines({ source }: Sides, groups: Groups): string[] {
-  return movable(groups).map(({ id, isShare, isActive, offsets }) => {
+  return movable(groups).map((group) => {
+    const { id, isShare, isActive, offsets, repeated } = group
+    const again = repeated > 0n ? `; it ${describeRepeated(group)}` : ''
     const topics = [...new Set(offsets.map(({ topic }) => topic))].sort().join(', ')
     const more = isActive
       ? `; it still has active members in ${source.name}, so copy again after they stop`
       : ''
-    return `translate the offsets of ${isShare ? 'share group' : 'group'} ${id} for ${topics}${more}`
+    return `translate the offsets of ${isShare ? 'share group' : 'group'} ${id} for ${topics}${more}${again}`
   })
 }
 
 function leftOutLines(
   { target }: Sides,
-  { topics, skipped, groups, settings }: Overview,
+  { topics, skipped, access, groups, settings }: Overview,
 ): string[] {
   const active = [...(groups?.ofTarget.values() ?? [])].filter(({ isActive }) => isActive)
   return [
     ...topics.flatMap(({ name, target: { existing, settings: chosen } }) => [
       ...chosen.omitted.map((each) => `${each.name} of ${name}, which ${each.why}`),
-      ...(existing === null || configsText(chosen) === ''
+      ...(existing === null || configsText(chosen.configs) === ''
         ? []
-        : [`${configsText(chosen)} of ${name}: an existing topic keeps its configs`]),
+        : [`${configsText(chosen.configs)} of ${name}: an existing topic keeps its configs`]),
     ]),
+    ...topics
+      .flatMap(({ bounds }) => bounds)
+      .filter(({ log, selected }) => selected.end > log.end)
+      .map((at) => `${keyOf(at)} from offset ${at.log.end}, where a transaction is still open`),
     ...skipped.map(
       (name) => `the topic ${name}, which looks internal; specify it by name to copy it`,
     ),
@@ -105,24 +129,29 @@ function leftOutLines(
       ({ id }) => `the offsets of group ${id}, which has active members in ${target.name}`,
     ),
     ...(groups?.problems ?? []),
+    ...access.leftOut,
     ...settings.leftOut,
   ]
 }
 
 /** What has become of the topic, for a copy that has shown no overview. */
-export function describePrepared(side: Side, { name, target, isContinued }: TopicPlan): string[] {
+export function describePrepared(side: Side, plan: TopicPlan): string[] {
+  const { name, target, isContinued } = plan
   const { existing, settings } = target
-  const topic = topicText(side, name)
+  const topic = describeTopic(side, name)
   if (existing !== null) {
     const added = target.partitions - existing.partitions.length
     return [
       ...(isContinued ? [] : [`${topic} already exists; the copied records are appended to it`]),
       ...(added === 0 ? [] : [`added ${plural(added, 'partition')} to ${topic}`]),
+      ...describeChanges(topic, target.changes),
+      ...describeSurplus(side, plan),
     ]
   }
-  const configs = configsText(settings)
+  const configs = configsText(settings.configs)
   return [
     `created ${topic}${configs === '' ? '' : ` with ${configs}`}`,
     ...settings.omitted.map((config) => `skipped ${config.name}, which ${config.why}`),
+    ...describeSurplus(side, plan),
   ]
 }

@@ -1,7 +1,6 @@
 /** Describes the plan of `jackdaw copy`. */
 import { logTime, plural, sizeText } from '../../base/format.ts'
 import type { Plan } from './plan.ts'
-import type { CopiedSettings } from './topic-settings.ts'
 
 /** `up to 1,234 records in 2 of 3 partitions, about 3.4 MB, since 2026-11-25 09:00:00`. */
 export function planText(
@@ -21,7 +20,7 @@ export function planText(
 
 const secondsEnd = 'YYYY-MM-DD HH:MM:SS'.length
 
-export const configsText = ({ configs }: CopiedSettings): string =>
+export const configsText = (configs: Readonly<Record<string, string>>): string =>
   Object.entries(configs)
     .map(([name, value]) => `${name}=${value}`)
     .join(', ')

@@ -1,5 +1,6 @@
 /** Plans `jackdaw copy`: the offsets to read from each partition, and their size. */
 import { groupBy } from '../../base/group-by.ts'
+import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
 import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
 import { recordTimes } from '../../client/admin/record-times.ts'
@@ -7,7 +8,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { type TopicPartition, withoutRepeats } from '../../client/topic-partition.ts'
 import { startOfLast } from '../../inspect/messages/last-records.ts'
-import { offsetsIn, type Range, without } from './ranges.ts'
+import { min, offsetsIn, type Range, without } from './ranges.ts'
 
 /**
  * The part of a topic to copy. Times are in milliseconds since 1970. Absent fields set no limit.
@@ -21,8 +22,15 @@ export type Slice = {
 
 export type CopyRange = TopicPartition & Range
 
-/** The offsets that a partition has, and those of the slice, which may be none. */
-export type Bounds = TopicPartition & { readonly log: Range; readonly slice: Range }
+export type Bounds = TopicPartition & {
+  /** The partition's offsets, up to the first open transaction. */
+  readonly log: Range
+  /** The offsets of the slice that can be read now, which may be none. */
+  readonly slice: Range
+  /** The offsets of the slice up to the high watermark, which the target must end up with. */
+  readonly selected: Range
+  readonly highWatermark: bigint
+}
 
 export type Plan = {
   /** In the order of partitions and offsets. None is empty. */
@@ -38,21 +46,43 @@ export type Plan = {
 /** Records of transactions that have not ended are left out. */
 const isolationLevel: IsolationLevel = 'read_committed'
 
-export async function boundsOf(
+export const listPartitions = ({ name, partitions }: TopicDescription) => ({
+  topic: name,
+  partitions: partitions.map(({ partition }) => partition),
+})
+
+/** The offsets of each partition, up to the first open transaction. */
+export async function readLogs(
+  cluster: Cluster,
+  at: { topic: string; partitions: readonly number[] },
+): Promise<Map<number, Range>> {
+  const starts = await readOffsets(cluster, at, 'earliest')
+  const ends = await readOffsets(cluster, at, 'latest')
+  return new Map(
+    [...starts].map(([partition, start]) => [partition, { start, end: ends.get(partition)! }]),
+  )
+}
+
+export async function readBounds(
   cluster: Cluster,
   { topic, partitions }: { topic: string; partitions: readonly number[] },
   { from, to, last }: Slice,
 ): Promise<Bounds[]> {
-  const at = (spec: OffsetSpec) => readOffsets(cluster, { topic, partitions }, spec)
+  const at = (spec: OffsetSpec) =>
+    readOffsets(cluster, { topic, partitions }, spec, 'read_uncommitted')
   const begins = await at('earliest')
+  // The high watermark comes first, so that only an open transaction leaves the stable end below
+  // it.
   const ends = await at('latest')
+  const stableEnds = await readOffsets(cluster, { topic, partitions }, 'latest')
   const starts = from === undefined ? begins : await at(BigInt(Math.floor(from)))
   const stops = to === undefined ? ends : await at(BigInt(Math.floor(to)))
   return Promise.all(
     partitions.map(async (partition) => {
-      const [begin, end] = [begins.get(partition)!, ends.get(partition)!]
+      const [begin, highWatermark] = [begins.get(partition)!, ends.get(partition)!]
+      const end = min(stableEnds.get(partition)!, highWatermark)
       // −1: no record is as late as that.
-      const found = (offset: bigint) => (offset < 0n || offset > end ? end : offset)
+      const found = (offset: bigint) => (offset < 0n ? highWatermark : min(offset, highWatermark))
       const first =
         last === undefined
           ? found(starts.get(partition)!)
@@ -62,14 +92,15 @@ export async function boundsOf(
               { count: last, begin, end, isCommittedOnly: true },
             )
       const start = first > begin ? first : begin
-      const slice = { start, end: found(stops.get(partition)!) }
-      return { topic, partition, log: { start: begin, end }, slice }
+      const selected = { start, end: found(stops.get(partition)!) }
+      const slice = { start: min(start, end), end: min(selected.end, end) }
+      return { topic, partition, log: { start: begin, end }, slice, selected, highWatermark }
     }),
   )
 }
 
 /** The ranges of the slices, without the offsets that the target has already. */
-export function rangesOf(
+export function findMissingRanges(
   bounds: readonly Bounds[],
   present: (partition: number) => readonly Range[],
 ): CopyRange[] {
@@ -78,7 +109,7 @@ export function rangesOf(
   )
 }
 
-export async function planOf(
+export async function planRecords(
   cluster: Cluster,
   bounds: readonly Bounds[],
   ranges: readonly CopyRange[],

@@ -37,6 +37,12 @@ export function without({ start, end }: Range, set: readonly Range[]): Range[] {
   return parts
 }
 
+/** The parts of the set that are in the range. */
+export const intersect = (set: readonly Range[], range: Range): Range[] =>
+  set
+    .map(({ start, end }) => ({ start: max(start, range.start), end: min(end, range.end) }))
+    .filter(({ start, end }) => start < end)
+
 export const offsetsIn = (ranges: readonly Range[]): bigint =>
   ranges.reduce((sum, { start, end }) => sum + end - start, 0n)
 

@@ -2,8 +2,10 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { RecordRun } from '../../client/consumer/record-run.ts'
 import { Consumer } from '../../client/consumer.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { CopyRange } from './plan.ts'
+import type { Range } from './ranges.ts'
 
 /**
  * How often to check whether a range has been read. Retention may delete its last records, and poll
@@ -17,12 +19,11 @@ const prefetchBytes = 2 * 1024 * 1024
 /** The records exist already. A fetch that waits at the end would only hold up the next one. */
 const fetchMaxWaitMs = 10
 
-export function consumerOf(cluster: Cluster): Consumer {
+export function openConsumer(cluster: Cluster, autoOffsetReset: 'earliest' | 'none'): Consumer {
   return new Consumer(cluster, {
     enableAutoCommit: false,
     isolationLevel: 'read_committed',
-    // Retention may delete the first records during the copy.
-    autoOffsetReset: 'earliest',
+    autoOffsetReset,
     allowAutoCreateTopics: false,
     fetchMaxBytes: fetchBytesMax,
     prefetchBytes,
@@ -36,14 +37,31 @@ export const silenceError = (topic: string): KafkaError =>
     `received no records from ${topic} for ${silenceMsMax / 1000} s`,
   )
 
-/** Calls `visit` at each record, until it returns false. */
+/** The offset of the first committed record in the ranges. */
+export async function findFirstRecord(
+  cluster: Cluster,
+  { topic, partition }: TopicPartition,
+  ranges: readonly Range[],
+): Promise<bigint | null> {
+  let found: bigint | null = null
+  for (const range of ranges) {
+    await readRange(cluster, { topic, partition, ...range }, (run) => {
+      found = run.offset()
+      return false
+    })
+    if (found !== null) break
+  }
+  return found
+}
+
+/** Calls `visit` at each record that still exists, until it returns false. */
 export async function readRange(
   cluster: Cluster,
   range: CopyRange,
-  visit: (run: RecordRun) => boolean,
+  visit: (run: RecordRun) => boolean | Promise<boolean>,
 ): Promise<void> {
   const { clock } = cluster.settings.host
-  const consumer = consumerOf(cluster)
+  const consumer = openConsumer(cluster, 'earliest')
   try {
     consumer.assign([range])
     consumer.seek(range, range.start)
@@ -52,7 +70,10 @@ export async function readRange(
       const run = await consumer.poll(pollMs)
       if (run !== null) heardAt = clock.monotonic()
       else if (clock.monotonic() - heardAt > silenceMsMax) throw silenceError(range.topic)
-      while (run?.next()) if (run.offset() >= range.end || !visit(run)) return
+      while (run?.next()) {
+        const goesOn = run.offset() < range.end && visit(run)
+        if (goesOn !== true && !(await goesOn)) return
+      }
     }
   } finally {
     await consumer.close()

@@ -1,6 +1,7 @@
 /**
  * Copies the records of one topic from a consumer to a writer. Their bytes are copied once, without
- * creating objects.
+ * creating objects. A large compressed batch is forwarded as it is, and other records are batched
+ * again with their original codec.
  */
 
 import { groupBy } from '../../base/group-by.ts'
@@ -8,8 +9,11 @@ import { UserError } from '../../base/user-error.ts'
 import type { RecordRun } from '../../client/consumer/record-run.ts'
 import type { Consumer } from '../../client/consumer.ts'
 import type { Clock } from '../../host/clock.ts'
+import { type Compression, compressionOf } from '../../protocol/batch/compression/codecs.ts'
+import * as layout from '../../protocol/batch/layout.ts'
 import { spanWidth } from '../../protocol/batch/spans.ts'
-import type { CopyRange } from './plan.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { type CopyRange, readOffsets } from './plan.ts'
 import { min } from './ranges.ts'
 import { pollMs, silenceError, silenceMsMax } from './read-range.ts'
 import type { RecordIds } from './record-ids.ts'
@@ -17,15 +21,21 @@ import type { StepWriter } from './step-writer.ts'
 
 /** The number of records that the writer gets at once. */
 const recordsMax = 4096
-/** So many partitions are read at the same time. Each takes memory on both sides. */
+/** The number of partitions that are read at once. Each takes memory on both sides. */
 const partitionsMax = 16
+/**
+ * A request carries only one batch of a partition, so forwarding batches with less content than
+ * this would be slower than compressing them again.
+ */
+const forwardedBytesMin = 16 * 1024
 
 export type RecordCopierOptions = {
+  /** It must have no offset reset policy, which would skip deleted records silently. */
   readonly consumer: Consumer
   readonly writer: StepWriter
   readonly ranges: readonly CopyRange[]
   readonly clock: Clock
-  /** Null: the records keep the ids of their schemas. */
+  /** Null: the records keep their schema IDs. */
   readonly ids: RecordIds | null
   /** Whether to stop before the end. */
   readonly isStopped: () => boolean
@@ -38,10 +48,19 @@ export class RecordCopier {
   readonly #options: RecordCopierOptions
   readonly #spans = new Int32Array(recordsMax * spanWidth)
   readonly #timestamps = new Float64Array(recordsMax)
-  /** The ranges that are not begun, by partition, the next one last. */
+  /** The ranges that haven't begun, by partition, the next one last. */
   readonly #waiting: Map<number, CopyRange[]>
   /** The rest of the range that each assigned partition is in. */
   readonly #reading = new Map<number, CopyRange>()
+  /** The records in `#spans`: their number, their size, and where their bytes are. */
+  #count = 0
+  #size = 0
+  #source: Uint8Array | null = null
+  #compression: Compression = 'none'
+  /** The decompressed batch whose IDs are already translated. */
+  #translated: Uint8Array | null = null
+  /** OFFSET_OUT_OF_RANGE errors that no deletion explains. */
+  #unexplained = 0
 
   constructor(options: RecordCopierOptions) {
     this.#options = options
@@ -51,11 +70,11 @@ export class RecordCopier {
 
   /** Resolves when everything is committed, or after a stop everything that was read. */
   async run(): Promise<void> {
-    const { consumer, writer, clock, isStopped, onCopied } = this.#options
+    const { writer, clock, isStopped, onCopied } = this.#options
     this.#beginRanges()
     let heardAt = clock.monotonic()
     while (this.#reading.size > 0 && !isStopped() && writer.failure === null) {
-      const run = await consumer.poll(pollMs)
+      const run = await this.#poll()
       if (run === null && clock.monotonic() - heardAt > silenceMsMax) {
         throw silenceError(this.#options.ranges[0]!.topic)
       }
@@ -65,6 +84,39 @@ export class RecordCopier {
       if (run !== null) heardAt = clock.monotonic()
     }
     await this.#commit()
+  }
+
+  async #poll(): Promise<RecordRun | null> {
+    try {
+      return await this.#options.consumer.poll(pollMs)
+    } catch (error) {
+      if (!(error instanceof KafkaError) || error.error !== 'OFFSET_OUT_OF_RANGE') throw error
+      await this.#skipDeleted(error)
+      return null
+    }
+  }
+
+  /** Continues after the records that the source has deleted, without counting them as read. */
+  async #skipDeleted(cause: KafkaError): Promise<void> {
+    const { consumer, writer, ranges } = this.#options
+    this.#advance()
+    const { topic } = ranges[0]!
+    const partitions = [...this.#reading.keys()]
+    const starts = await readOffsets(consumer.cluster, { topic, partitions }, 'earliest')
+    const overtaken = [...this.#reading.values()].filter(
+      ({ partition, start }) => starts.get(partition)! > start,
+    )
+    // Each partition may still report the error that an earlier call has dealt with.
+    this.#unexplained = overtaken.length > 0 ? 0 : this.#unexplained + 1
+    if (this.#unexplained > partitionsMax) throw lostError(topic, cause)
+    for (const range of overtaken) {
+      const start = min(starts.get(range.partition)!, range.end)
+      writer.noteLost(range.partition, { start: range.start, end: start })
+      consumer.seek(range, start)
+      if (start === range.end) this.#reading.delete(range.partition)
+      else this.#reading.set(range.partition, { ...range, start })
+    }
+    this.#beginRanges()
   }
 
   #commit(): Promise<void> {
@@ -82,7 +134,7 @@ export class RecordCopier {
       this.#reading.set(partition, begun.at(-1)!)
       if (ranges.length === 0) this.#waiting.delete(partition)
     }
-    // A partition that has been read is not fetched any further.
+    // A partition that has been read isn't fetched any further.
     consumer.assign([...this.#reading.values()])
     for (const range of begun) consumer.seek(range, range.start)
   }
@@ -93,9 +145,7 @@ export class RecordCopier {
     const count = this.#reading.size
     for (const [partition, range] of this.#reading) {
       const position = min(consumer.position(range) ?? range.start, range.end)
-      if (position < range.start) {
-        throw new UserError(`${range.topic}-${partition} lost records during the copy`)
-      }
+      if (position < range.start) throw lostError(`${range.topic}-${partition}`)
       if (position === range.start) continue
       writer.noteRead(partition, { start: range.start, end: position })
       if (position === range.end) this.#reading.delete(partition)
@@ -109,37 +159,78 @@ export class RecordCopier {
     const { writer, ids, isStopped } = this.#options
     const { cursor, partition } = run
     const { start, end } = this.#reading.get(partition)!
-    let source = cursor.bytes
-    let count = 0
-    let taken = 0
-    let isWhole = true
+    let sizeMax = writer.windowBytes
+    let isFirst = true
     while (run.next()) {
       const offset = run.offset()
       if (offset >= end) break
-      if (offset < start)
-        throw new UserError(`${run.topic}-${partition} lost records during the copy`)
-      if (taken++ === 0) await writer.prepare(partition)
-      if (count === recordsMax || cursor.bytes !== source) {
-        this.#handOver(source, count, partition)
-        count = 0
-        source = cursor.bytes
-        const room = writer.room()
-        if (room) await room
+      if (offset < start) throw lostError(`${run.topic}-${partition}`)
+      if (isFirst) await writer.prepare(partition)
+      // Uncompressed batches share the fetched bytes, so this only happens around compressed ones.
+      const isNewSource = isFirst || cursor.bytes !== this.#source
+      isFirst = false
+      if (isNewSource) {
+        this.#handOver(partition)
+        this.#source = cursor.bytes
+        this.#compression = compressionOf(layout.codecIdOf(run.batch))
       }
-      const preparing = ids?.prepare(cursor)
-      if (preparing) await preparing
-      writer.noteRecord(partition, offset)
-      this.#note(run, count++)
-      isWhole = !isStopped() && (taken % recordsMax !== 0 || !writer.isDue)
-      if (!isWhole) break
+      if (!isNewSource || !this.#canForward(run, end) || !(await this.#forward(run))) {
+        const preparing = cursor.bytes === this.#translated ? null : ids?.prepare(cursor, partition)
+        if (preparing) await preparing
+        writer.noteRecords(partition, offset, 1, run.leaderEpoch)
+        this.#note(run)
+      }
+      if (this.#count === recordsMax || this.#size >= sizeMax) this.#handOver(partition)
+      else if (!isNewSource) continue
+      const room = writer.room()
+      if (room) await room
+      sizeMax = writer.windowBytes
+      if (!isStopped() && !writer.isDue && writer.failure === null) continue
+      this.#handOver(partition)
+      return false
     }
-    this.#handOver(source, count, partition)
-    return isWhole
+    this.#handOver(partition)
+    return true
   }
 
-  #note({ cursor }: RecordRun, index: number): void {
+  /** Whether the cursor is at the start of a complete compressed batch that's worth forwarding. */
+  #canForward({ cursor, batch }: RecordRun, end: bigint): boolean {
+    if (this.#compression === 'none' || cursor.bytes.length < forwardedBytesMin) return false
+    const isComplete =
+      layout.magicOf(batch) === 2 &&
+      cursor.offsetDelta === 0 &&
+      layout.lastOffsetOf(batch) === cursor.baseOffset + BigInt(cursor.count - 1) &&
+      layout.lastOffsetOf(batch) < end
+    return (
+      isComplete &&
+      (batch[layout.attributesAt + 1]! & (layout.appendTimeBit | layout.deleteHorizonBit)) === 0 &&
+      (cursor.count === 1 || batch.length <= this.#options.writer.windowBytes)
+    )
+  }
+
+  /** Returns false, with the cursor back at the first record, if a schema ID had to change. */
+  async #forward(run: RecordRun): Promise<boolean> {
+    const { writer, ids, onCopied } = this.#options
+    const { cursor, partition } = run
+    const changed = ids?.changed
+    do {
+      const preparing = ids?.prepare(cursor, partition)
+      if (preparing) await preparing
+    } while (cursor.next())
+    if (ids?.changed !== changed) {
+      this.#translated = cursor.bytes
+      cursor.rewind().next()
+      return false
+    }
+    writer.noteRecords(partition, cursor.baseOffset, cursor.count, run.leaderEpoch)
+    writer.appendBatch(partition, run.batch)
+    onCopied(cursor.count, 0)
+    return true
+  }
+
+  #note({ cursor }: RecordRun): void {
     const spans = this.#spans
-    const at = index * spanWidth
+    const at = this.#count * spanWidth
     spans[at] = cursor.keyStart
     spans[at + 1] = cursor.keyEnd
     spans[at + 2] = cursor.valueStart
@@ -147,18 +238,26 @@ export class RecordCopier {
     spans[at + 4] = cursor.headerCount
     spans[at + 5] = cursor.headersStart
     spans[at + 6] = cursor.headersEnd
-    this.#timestamps[index] = Number(cursor.timestamp())
+    this.#timestamps[this.#count++] = Number(cursor.timestamp())
+    this.#size +=
+      cursor.keyEnd -
+      cursor.keyStart +
+      (cursor.valueEnd - cursor.valueStart) +
+      (cursor.headersEnd - cursor.headersStart)
   }
 
-  /**
-   * A batch contains headers in the format that the producer writes, so they are copied from the
-   * batch.
-   */
-  #handOver(source: Uint8Array, count: number, partition: number): void {
+  /** A batch has headers in the format that the producer writes, so they are copied from it. */
+  #handOver(partition: number): void {
+    const [count, source] = [this.#count, this.#source!]
     if (count === 0) return
     const { writer, onCopied } = this.#options
-    const [spans, timestamps] = [this.#spans, this.#timestamps]
-    writer.append(partition, { source, spans, count, headers: source, timestamps })
+    const slices = { source, spans: this.#spans, count, headers: source }
+    writer.append(partition, { ...slices, timestamps: this.#timestamps }, this.#compression)
+    this.#count = 0
+    this.#size = 0
     onCopied(count, 0)
   }
 }
+
+const lostError = (name: string, cause?: unknown): UserError =>
+  new UserError(`${name} was rolled back or lost records during the copy`, { cause })

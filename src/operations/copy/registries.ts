@@ -7,23 +7,7 @@ import { type RegistryServer, SchemaRegistry } from '../../registry/client/schem
 import { withOwnRegistry } from '../../registry/server/own-registry.ts'
 import { schemaTopicName } from '../../registry/server/schema-topic.ts'
 import { serveRegistry } from '../../registry/server/serve.ts'
-import type { Reporter } from '../reporter.ts'
-import { Schemas, type SchemasOptions } from './schemas.ts'
-import type { Sides } from './sides.ts'
-
-/** Brings the schemas of records. Null: no schemas are known. `unchanged`: ids do not matter. */
-export type RecordSchemas = Schemas | null | 'unchanged'
-
-export type SchemaPlan = {
-  /** The subjects that are brought before the records. */
-  readonly subjects: readonly string[]
-  /** Records may name other subjects, which are brought when they are read. */
-  readonly mayBringMore: boolean
-  /** The registry of the target, for people. */
-  readonly place: string
-  /** Brings the subjects. The registry of the target is there for as long as `work` takes. */
-  bring<T>(work: (schemas: RecordSchemas) => Promise<T>): Promise<T>
-}
+import type { Side } from './sides.ts'
 
 /** The servers of each side's registry. Null if the user specified none. */
 export type Registries = {
@@ -31,69 +15,36 @@ export type Registries = {
   readonly to: RegistryServer[] | null
 }
 
-type Given = {
-  /** Null: all subjects. */
-  readonly one: SchemasOptions['renamed']
-  /** Null if schemas aren't copied. */
-  readonly registries: Registries | null
-  readonly local: LocalCluster
-  readonly reporter: Reporter
-}
+type Warn = (text: string) => void
 
-const nothing = (schemas: RecordSchemas): SchemaPlan => ({
-  subjects: [],
-  mayBringMore: false,
-  place: '',
-  bring: (work) => work(schemas),
-})
-
-/** Changes nothing. The registry of the source is there for as long as `work` takes. */
-export async function withSchemaPlan<T>(
-  { source, target }: Sides,
-  { one, registries, local, reporter }: Given,
-  work: (plan: SchemaPlan) => Promise<T>,
+/** Changes nothing. Without servers, it reads the cluster's schema topic, or passes null. */
+export async function withReadOnlyRegistry<T>(
+  { cluster }: Side,
+  servers: RegistryServer[] | null,
+  warn: Warn,
+  work: (registry: SchemaRegistry | null) => Promise<T>,
 ): Promise<T> {
-  if (registries === null) return work(nothing('unchanged'))
-  const { from, to } = registries
-  // The ids of the records are already right if both clusters have the same registry.
-  if (from !== null && from[0]?.url === to?.[0]?.url) return work(nothing('unchanged'))
-  const onWarning = (text: string) => reporter.warn(text)
-  const report = (line: string) => reporter.info(line)
-  const run = async (registry: SchemaRegistry) => {
-    const all = await subjectsOf(registry)
-    if (to !== null) await subjectsOf(new SchemaRegistry(to))
-    const usual = ['key', 'value'].map((part) => `${one?.topic}-${part}`)
-    return work({
-      subjects: one === null ? all : all.filter((subject) => usual.includes(subject)),
-      mayBringMore: one !== null,
-      place: to?.[0]?.url ?? `the topic ${schemaTopicName}`,
-      bring(copy) {
-        const bringTo = async (own: SchemaRegistry) => {
-          const schemas = new Schemas({ source: registry, target: own, renamed: one, report })
-          await (one === null ? schemas.bringSubjects(all) : schemas.bringTopic(one.topic))
-          return copy(schemas)
-        }
-        if (to !== null) return bringTo(new SchemaRegistry(to))
-        return withOwnRegistry(target.cluster, local, onWarning, bringTo)
-      },
-    })
-  }
-  if (from !== null) return run(new SchemaRegistry(from))
-  const found = (await describeTopics(source.cluster, [schemaTopicName])).get(schemaTopicName)!
-  if (!found.ok) return work(nothing(null))
-  const served = await serveRegistry(source.cluster, {
-    ...{ address: '127.0.0.1', ports: [0], readOnly: true, warn: onWarning },
-  })
+  if (servers !== null) return work(new SchemaRegistry(servers))
+  const found = (await describeTopics(cluster, [schemaTopicName])).get(schemaTopicName)!
+  if (!found.ok) return work(null)
+  const options = { address: '127.0.0.1', ports: [0], readOnly: true, warn }
+  const served = await serveRegistry(cluster, options)
   try {
-    return await run(new SchemaRegistry([{ url: served.url }]))
+    return await work(new SchemaRegistry([{ url: served.url }]))
   } finally {
     await served.end()
   }
 }
 
-const subjectsOf = (registry: SchemaRegistry): Promise<string[]> =>
-  registry.listSubjects().catch((error) => {
-    throw new UserError(`${(error as Error).message}\nUse --no-schemas to copy only the records.`, {
-      cause: error,
-    })
+export const withWritableRegistry = <T>(
+  { cluster }: Side,
+  { servers, local, warn }: { servers: RegistryServer[] | null; local: LocalCluster; warn: Warn },
+  work: (registry: SchemaRegistry) => Promise<T>,
+): Promise<T> =>
+  servers === null ? withOwnRegistry(cluster, local, warn, work) : work(new SchemaRegistry(servers))
+
+export function rejectRegistry(error: unknown): never {
+  throw new UserError(`${(error as Error).message}\nUse --no-schemas to copy only the records.`, {
+    cause: error,
   })
+}

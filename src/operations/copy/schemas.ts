@@ -4,7 +4,7 @@
  */
 
 import { inParallel } from '../../base/in-parallel.ts'
-import { parseContent } from '../../registry/client/parse-schema.ts'
+import { prepareContent } from '../../registry/client/parse-schema.ts'
 import {
   type Registration,
   RegistryError,
@@ -13,8 +13,15 @@ import {
   type SchemaVersion,
 } from '../../registry/client/schema-registry.ts'
 import { isMissing, ranges, versionsOf } from '../../registry/client/versions.ts'
+import {
+  contextOf,
+  contextPrefix,
+  parseSubject,
+  subjectBeside,
+} from '../../registry/core/subject-name.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
-import { DataError, SchemaError, UnprintableError } from '../../schemas/format.ts'
+import { DataError, type Schema, SchemaError, UnprintableError } from '../../schemas/format.ts'
+import { isSameSchema } from './schema-catalog.ts'
 
 export interface SchemasOptions {
   readonly source: SchemaRegistry
@@ -25,21 +32,17 @@ export interface SchemasOptions {
   readonly report: (line: string) => void
 }
 
-export interface BroughtSchema {
-  readonly here: Registration
-  /** Whether a value belongs to the schema, and does not only begin like one. */
-  fits(data: Uint8Array): boolean
-}
-
 const idMissing = 40403
 /** The second code is that of registries before 8.2. */
 const incompatible = [40901, 409]
 
 export class Schemas {
+  /** Whether a schema has another ID in the target than in the source. */
+  hasMovedIds = false
   readonly #options: SchemasOptions
   readonly #subjects = new Set<string>()
-  /** By the id in the other registry. */
-  readonly #byId = new Map<number, Registration>()
+  /** By the context and the ID in the source. */
+  readonly #byId = new Map<string, Registration>()
   /** By the subject and version in the other registry. */
   readonly #byVersion = new Map<string, { readonly subject: string; readonly version: number }>()
 
@@ -47,15 +50,13 @@ export class Schemas {
     this.#options = options
   }
 
-  /** Brings the schemas that serializers usually use for the topic. */
-  async bringTopic(topic: string): Promise<void> {
-    for (const part of ['key', 'value']) await this.#bringSubject(`${topic}-${part}`)
-  }
-
-  /** Brings the subjects. Those that are new in the target also get their compatibility level. */
-  async bringSubjects(subjects: readonly string[]): Promise<void> {
+  /** With `withLevels`, subjects that are new in the target also get their compatibility level. */
+  async bringSubjects(
+    subjects: readonly string[],
+    { withLevels }: { withLevels: boolean },
+  ): Promise<void> {
     const { source, target } = this.#options
-    const existing = new Set(await target.listSubjects())
+    const existing = new Set(withLevels ? await target.listSubjects() : subjects)
     for (const subject of subjects.filter((each) => !existing.has(each))) {
       const { compatibilityLevel: level } = await source.getSettings(subject)
       if (level === (await target.getSettings(subject)).compatibilityLevel) continue
@@ -64,39 +65,60 @@ export class Schemas {
     for (const subject of subjects) await this.#bringSubject(subject)
   }
 
-  /** Null if the other registry does not have the schema, or no longer. */
-  async bring(id: number, topic: string): Promise<BroughtSchema | null> {
-    const { source } = this.#options
-    const usual = `${topic}-value`
-    try {
-      const given = await source.getSchema(id, usual)
-      const schema = { subject: usual, ...given }
-      if (given.subject !== undefined) await this.#bringSubject(given.subject)
-      const here =
-        this.#byId.get(id) ??
-        (await this.#addBeside(this.#nameHere(schema.subject), await this.#contentHere(schema)))
-      this.#byId.set(id, here)
-      if (here.id === id) return { here, fits: () => true }
-      const { codec } = await parseContent(source, schema)
-      const read = given.schemaType === 'JSON' ? readJson : codec.decode.bind(codec)
-      return { here, fits: (data) => canRead(read, data) }
-    } catch (error) {
-      if (isMissing(error) || codeOf(error) === idMissing || error instanceof SchemaError) {
-        return null
-      }
-      throw error
+  /** Brings the version's subject, or the version alone if the source has deleted it. */
+  async bring(version: Omit<SchemaVersion, 'version'>): Promise<Registration> {
+    if (!this.#byId.has(idKey(version))) await this.#bringSubject(version.subject)
+    if (!this.#byId.has(idKey(version))) {
+      const name = this.#nameHere(version.subject)
+      this.#remember(version, await this.#addBeside(name, await this.#contentHere(version)))
     }
+    return this.#byId.get(idKey(version))!
   }
 
-  async bringGuid(guid: string, topic: string): Promise<BroughtSchema | null> {
-    try {
-      const ids = await this.#options.source.listIds(guid)
-      const found = ids.find(({ context }) => context === '.')
-      return found === undefined ? null : await this.bring(found.id, topic)
-    } catch (error) {
-      if (codeOf(error) === idMissing) return null
+  /** Null if the source doesn't have the schema. */
+  async bringGuid(guid: string): Promise<Registration | null> {
+    const { source } = this.#options
+    const ids = await source.listIds(guid).catch((error) => {
+      if (codeOf(error) === idMissing) return []
       throw error
+    })
+    const found = ids.find(({ context }) => context === '.') ?? ids[0]
+    if (found === undefined) return null
+    const prefix = contextPrefix(found.context)
+    const schema = await source.getSchema(found.id, prefix)
+    return this.bring({ subject: prefix + guid, ...schema, id: found.id })
+  }
+
+  hasKeptId(version: SchemaVersion): boolean {
+    return this.#byId.get(idKey(version))?.id === version.id
+  }
+
+  /**
+   * Whether a consumer that finds the version in the source also finds it in the target. A consumer
+   * that names no context can be given the schema of another one.
+   */
+  async resolvesAlike(
+    version: SchemaVersion,
+    targetId: number,
+    { name, nameInTarget }: { name: string; nameInTarget: string },
+  ): Promise<boolean> {
+    const { source, target } = this.#options
+    const resolves = async (registry: SchemaRegistry, id: number, subject: string) => {
+      try {
+        const meant = await registry.getSchema(id, contextPrefix(contextOf(version.subject)))
+        return isSameSchema(await registry.getSchema(id, subject), meant)
+      } catch (error) {
+        if (codeOf(error) === idMissing) return null
+        throw error
+      }
     }
+    if ((await resolves(target, targetId, nameInTarget)) !== false) return true
+    return (await resolves(source, version.id, name)) === false
+  }
+
+  #remember(version: Pick<SchemaVersion, 'id' | 'subject'>, here: Registration): void {
+    this.#byId.set(idKey(version), here)
+    if (here.id !== version.id) this.hasMovedIds = true
   }
 
   async #bringSubject(subject: string): Promise<void> {
@@ -110,14 +132,15 @@ export class Schemas {
     for (const version of versions) contents.push(await this.#contentHere(version))
     const name = this.#nameHere(subject)
     const before = await versionsOf(target, name)
-    const keepsIds = (await this.#canKeepIds(name, versions)) && (await this.#startImport(name))
+    const keepsIds =
+      (await this.#canKeepIds(name, versions, contents)) && (await this.#startImport(name))
     try {
       for (const [index, { id, version }] of versions.entries()) {
         const content = contents[index]!
         const here = keepsIds
           ? await target.register(name, { ...content, id, version })
           : await this.#add(name, content)
-        this.#byId.set(id, here)
+        this.#remember({ id, subject }, here)
         this.#byVersion.set(`${subject} ${version}`, { subject: name, version: here.version })
       }
     } finally {
@@ -129,34 +152,35 @@ export class Schemas {
   }
 
   #nameHere(subject: string): string {
-    const { renamed } = this.#options
-    if (renamed === null) return subject
-    const { topic, name } = renamed
-    const part = ['-key', '-value'].find((each) => subject === topic + each)
-    return part === undefined ? subject : name + part
+    return renameSubject(subject, this.#options.renamed)
   }
 
   /** With references to the versions here. */
-  async #contentHere(given: SchemaContent): Promise<SchemaContent> {
+  async #contentHere(given: SchemaContent & { readonly subject: string }): Promise<SchemaContent> {
     const { schema, schemaType, metadata, ruleSet, references } = given
-    for (const used of references) await this.#bringSubject(used.subject)
+    const qualify = (subject: string) => subjectBeside(given.subject, subject)
+    for (const used of references) await this.#bringSubject(qualify(used.subject))
     const here = references.map((used) => ({
       ...used,
-      ...this.#byVersion.get(`${used.subject} ${used.version}`),
+      ...this.#byVersion.get(`${qualify(used.subject)} ${used.version}`),
     }))
     return { schema, schemaType, metadata, ruleSet, references: here }
   }
 
   /** Only a subject without versions, not even deleted ones, can take schemas with their ids. */
-  async #canKeepIds(name: string, versions: readonly SchemaVersion[]): Promise<boolean> {
+  async #canKeepIds(
+    name: string,
+    versions: readonly SchemaVersion[],
+    contents: readonly SchemaContent[],
+  ): Promise<boolean> {
     const { target } = this.#options
     const existing = await versionsOf(target, name, { withDeleted: true })
     // A copy that was killed has left the mode.
     if (existing.length > 0) return (await target.getMode(name)) === 'IMPORT'
-    const areFree = await inParallel(versions, async ({ id, schema, schemaType }) => {
+    const areFree = await inParallel([...versions.entries()], async ([index, { id }]) => {
       try {
-        const there = await target.getSchema(id, '')
-        return there.schema === schema && there.schemaType === schemaType
+        const there = await target.getSchema(id, contextPrefix(contextOf(name)))
+        return isSameSchema(there, contents[index]!)
       } catch (error) {
         if (codeOf(error) === idMissing) return true
         throw error
@@ -196,19 +220,52 @@ export class Schemas {
   }
 }
 
+const idKey = ({ id, subject }: Pick<SchemaVersion, 'id' | 'subject'>): string =>
+  `${contextOf(subject)} ${id}`
+
+/** The subjects of a renamed topic follow its name. */
+export function renameSubject(subject: string, renamed: SchemasOptions['renamed']): string {
+  const { context, name } = parseSubject(subject)
+  const suffix = ['-key', '-value'].find((part) => name === renamed?.topic + part)
+  if (renamed === null || suffix === undefined) return subject
+  return contextPrefix(context) + renamed.name + suffix
+}
+
+/**
+ * Returns a test of whether data is valid for the schema. It parses the schema at its first use.
+ */
+export async function loadValidator(
+  registry: SchemaRegistry,
+  version: SchemaVersion,
+): Promise<(data: Uint8Array) => boolean> {
+  if (version.schemaType === 'JSON') return (data) => canRead(readJson, data)
+  const parse = await prepareContent(registry, version).catch((error) => {
+    if (error instanceof SchemaError || isMissing(error)) return null
+    throw error
+  })
+  if (parse === null) return () => false
+  let schema: Schema | undefined
+  const read = (data: Uint8Array) => {
+    schema ??= parse()
+    return schema.codec.decode(data, 'plain')
+  }
+  return (data) => canRead(read, data)
+}
+
 const codeOf = (error: unknown): number | null =>
   error instanceof RegistryError ? error.errorCode : null
 
 /** Producers can turn off the check of a JSON schema, so only the JSON counts. */
 const readJson = (data: Uint8Array): unknown => JSON.parse(Buffer.from(data).toString())
 
-function canRead(read: (data: Uint8Array, form: 'plain') => unknown, data: Uint8Array): boolean {
+function canRead(read: (data: Uint8Array) => unknown, data: Uint8Array): boolean {
   try {
-    read(data, 'plain')
+    read(data)
     return true
   } catch (error) {
     if (error instanceof UnprintableError) return true
-    if (error instanceof DataError || error instanceof SyntaxError) return false
+    if (error instanceof DataError || error instanceof SchemaError || error instanceof SyntaxError)
+      return false
     throw error
   }
 }

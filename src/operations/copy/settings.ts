@@ -1,15 +1,13 @@
 /** Plans the copy of what a cluster has beside topics and offsets. */
 
+import { clusterResource } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import {
-  aclChange,
-  aclCount,
   configChange,
   differences,
   missingLogins,
   quotaChange,
   quotaText,
-  readAcls,
   readBrokerConfigs,
   readGroupConfigs,
   readLogins,
@@ -17,10 +15,13 @@ import {
   type SettingChange,
   withoutUsual,
 } from '../cluster-settings.ts'
+import type { Need } from './access-rules.ts'
 import type { Side, Sides } from './sides.ts'
 
 export type SettingsPlan = {
   readonly changes: readonly SettingChange[]
+  /** The permissions that the changes require in the target. */
+  readonly needs: readonly Need[]
   /** What cannot be copied, and why. Not yet safe for a terminal. */
   readonly leftOut: readonly string[]
 }
@@ -29,17 +30,14 @@ export type SettingsOptions = {
   /** The groups whose configurations are copied. Null: all. */
   readonly groups: readonly string[] | null
   readonly quotas: boolean
-  readonly acls: boolean
   /** Whether to name the passwords and the configurations of brokers, which stay behind. */
   readonly notesRest: boolean
 }
 
-/** ACLs come last, because they may take rights from the user who copies. */
 export async function planSettings(sides: Sides, options: SettingsOptions): Promise<SettingsPlan> {
   const planner = new Planner(sides)
   await planner.addGroups(options.groups)
   if (options.quotas) await planner.addQuotas()
-  if (options.acls) await planner.addAcls()
   if (options.notesRest) {
     await planner.noteBrokers()
     await planner.notePasswords()
@@ -49,6 +47,7 @@ export async function planSettings(sides: Sides, options: SettingsOptions): Prom
 
 class Planner implements SettingsPlan {
   readonly changes: SettingChange[] = []
+  readonly needs: Need[] = []
   readonly leftOut: string[] = []
   readonly #source: Side
   readonly #target: Side
@@ -71,7 +70,7 @@ class Planner implements SettingsPlan {
         { type: 'group', name },
         { wanted, present: now.get(name) },
       )
-      await this.#add(`the configs of group ${name}`, change)
+      await this.#add(`the configs of group ${name}`, change, { type: 'GROUP', name })
     }
   }
 
@@ -82,17 +81,10 @@ class Planner implements SettingsPlan {
     const present = await this.#ask('the quotas', this.#target, readQuotas(cluster))
     if (present === undefined) return
     for (const wanted of all)
-      await this.#add(quotaText(wanted), quotaChange(cluster, { wanted, present }))
-  }
-
-  async addAcls(): Promise<void> {
-    const { cluster, name } = this.#target
-    const wanted = await this.#ask('the ACLs', this.#source, readAcls(this.#source.cluster))
-    if (!wanted?.length) return
-    const present = await this.#ask(aclCount(wanted), this.#target, readAcls(cluster))
-    if (present === null) this.leftOut.push(`${aclCount(wanted)}: ${name} has no authorizer`)
-    const change = present && aclChange(cluster, { wanted, present })
-    if (change) this.changes.push(change)
+      await this.#add(quotaText(wanted), quotaChange(cluster, { wanted, present }), {
+        type: 'CLUSTER',
+        name: clusterResource,
+      })
   }
 
   /** They would also change the target's own topics and clients. */
@@ -118,9 +110,15 @@ class Planner implements SettingsPlan {
     }
   }
 
-  async #add(what: string, planned: Promise<SettingChange | null>): Promise<void> {
+  async #add(
+    what: string,
+    planned: Promise<SettingChange | null>,
+    resource: Omit<Need, 'operation'>,
+  ): Promise<void> {
     const change = await this.#ask(what, this.#target, planned)
-    if (change) this.changes.push(change)
+    if (!change) return
+    this.changes.push(change)
+    this.needs.push({ ...resource, operation: 'ALTER_CONFIGS' })
   }
 
   /** Undefined if the cluster refuses. The rest is copied all the same. */

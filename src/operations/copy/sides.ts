@@ -1,3 +1,4 @@
+import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 
 export type Side = {
@@ -6,9 +7,27 @@ export type Side = {
   readonly name: string
   readonly isLocal: boolean
   readonly clusterId: string
+  /** Who the cluster takes this client for, such as `User:ann`. Null if only the broker knows. */
+  readonly principal: string | null
   readonly brokerCount: number
   /** The option that leads a tool to this cluster, with a blank before it. */
   readonly option: string
 }
 
 export type Sides = { readonly source: Side; readonly target: Side }
+
+export async function listBrokers({ cluster }: Side): Promise<number[]> {
+  await cluster.ensureFresh()
+  return [...cluster.cache.brokers.keys()].sort((a, b) => a - b)
+}
+
+/** Compose files and tutorials give unrelated clusters the same ID, but topic IDs are random. */
+export async function isSameCluster({ source, target }: Sides): Promise<boolean> {
+  if (source.clusterId !== target.clusterId) return false
+  const [ours, theirs] = await Promise.all([listTopics(source.cluster), listTopics(target.cluster)])
+  const ids = new Map(theirs.map(({ name, topicId }) => [name, topicId]))
+  if (ours.some(({ name, topicId }) => ids.get(name) === topicId)) return true
+  const listAddresses = ({ cluster }: Side) =>
+    [...cluster.cache.brokers.values()].map(({ host, port }) => `${host}:${port}`)
+  return listAddresses(source).some((address) => listAddresses(target).includes(address))
+}

@@ -3,24 +3,28 @@
  * journal. All copies into a topic have the same transactional id. So a new copy fences the one
  * before, whether that was killed or still runs, and aborts its open transaction.
  */
+
+import { listOffsets } from '../../client/admin/offsets.ts'
 import { describeTransaction } from '../../client/admin/transactions.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Delivery } from '../../client/producer/settings.ts'
 import { Producer, type ProducerTopic } from '../../client/producer.ts'
+import { orThrow } from '../../client/result.ts'
 import { pause } from '../../host/clock.ts'
+import type { Compression } from '../../protocol/batch/compression/codecs.ts'
 import type { Slices } from '../../protocol/batch/spans.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { journalTopic } from '../journal-topic.ts'
-import { journalValue, type Link, linkKey, transactionTimeoutMs } from './journal.ts'
+import { type Journal, type Link, linkKey, transactionTimeoutMs } from './journal.ts'
+import { type Entry, encodeEntry } from './link-history.ts'
 import { pairStretches, type Step, type Stretch } from './offset-map.ts'
 import { addRange, type Range } from './ranges.ts'
+import { SendWindow } from './send-window.ts'
 
 export const transactionalIdPrefix = 'jackdaw-copy-'
 
 /** Above the largest record that a cluster is likely to have. */
 const recordBytesMax = 32 * 1024 * 1024
-/** The records that wait for the target. A slow network must take them within a transaction. */
-const bufferBytes = 8 * 1024 * 1024
 const batchBytesMax = 512 * 1024
 /** A transaction is committed after this time. */
 const commitMs = 2000
@@ -29,11 +33,17 @@ const stretchesMax = 20_000
 /** The time for finding the coordinator, whose topic a new cluster has to create first. */
 const maxBlockMs = 30_000
 const markerCheckMs = 10
+/** A record without a timestamp doesn't get one. */
+const noTimestamp = -1
 
 /** A partition in the open transaction. */
 type Open = {
   readonly read: Range[]
+  readonly lost: Range[]
   readonly stretches: Stretch[]
+  /** The source's leader epoch of the last record, and the ends of earlier epochs. */
+  epoch: number
+  readonly epochs: Map<number, bigint>
   /** The offset after the last stretch. */
   next: bigint
   readonly deliveries: Delivery[]
@@ -47,31 +57,47 @@ export class StepWriter {
   readonly committed = new Map<number, Range[]>()
   readonly #producer: Producer
   readonly #name: string
-  readonly #key: Buffer
+  readonly #link: Link
+  readonly #journal: Journal
+  readonly #window = new SendWindow()
   readonly #open = new Map<number, Open>()
   #topic: ProducerTopic | null = null
   #partitions = new Int32Array(0)
   #stretchCount = 0
   #openedAt = 0
+  /** The producer's buffered bytes after the last append or delivery. */
+  #bufferedBytes = 0
+  #onSettled = () => {}
+  /** Those of the next step. They are taken from the journal at the first commit. */
+  #numbers: { generation: number; sequence: number } | null = null
 
   constructor(
     cluster: Cluster,
-    { name, link, isTransactional }: { name: string; link: Link; isTransactional: boolean },
+    options: { name: string; link: Link; journal: Journal; isTransactional: boolean },
   ) {
+    const { name, link, journal, isTransactional } = options
     this.#name = name
-    this.#key = Buffer.from(linkKey(link))
+    this.#link = link
+    this.#journal = journal
     this.#producer = new Producer(cluster, {
       ...{ transactionTimeoutMs, maxBlockMs },
       transactionalId: isTransactional ? transactionalIdPrefix + name : null,
       addsPartitions: true,
-      bufferMemory: bufferBytes,
+      // The send window is the real limit.
+      bufferMemory: recordBytesMax,
       batchSizeMax: batchBytesMax,
       maxRequestSize: recordBytesMax,
       onFailure: ({ error }) => {
         this.failure ??= error
+        this.#onSettled()
       },
       onDelivered: (delivery) => {
-        if (delivery.topic === name) this.#open.get(delivery.partition)!.deliveries.push(delivery)
+        if (delivery.topic !== name) return
+        this.#open.get(delivery.partition)!.deliveries.push(delivery)
+        const { bufferedBytes } = this.#producer
+        this.#window.noteDelivered(this.#bufferedBytes - bufferedBytes, this.#clock.monotonic())
+        this.#bufferedBytes = bufferedBytes
+        this.#onSettled()
       },
     })
   }
@@ -100,29 +126,54 @@ export class StepWriter {
     await this.#producer.addToTransaction({ topic: this.#name, partition })
   }
 
-  /** Notes the offset in the source of the next record that `append` gets. */
-  noteRecord(partition: number, offset: bigint): void {
-    const open = this.#openOf(partition)
-    if (offset === open.next) open.stretches.at(-1)!.count++
+  /** Notes the source offsets of the next records that `append` or `appendBatch` gets. */
+  noteRecords(partition: number, offset: bigint, count: number, leaderEpoch: number): void {
+    const open = this.#ensureOpen(partition)
+    if (leaderEpoch !== open.epoch) {
+      closeEpoch(open)
+      open.epoch = leaderEpoch
+    }
+    if (offset === open.next) open.stretches.at(-1)!.count += count
     else {
-      open.stretches.push({ offset, count: 1 })
+      open.stretches.push({ offset, count })
       this.#stretchCount++
     }
-    open.next = offset + 1n
+    open.next = offset + (count === 1 ? 1n : BigInt(count))
   }
 
-  append(partition: number, slices: Slices): void {
+  append(partition: number, slices: Slices, compression: Compression): void {
     if (this.#partitions.length < slices.count) this.#partitions = new Int32Array(slices.count)
-    this.#topic!.appendSpans(this.#clock.now(), slices, this.#partitions.fill(partition))
+    this.#topic!.useCompression(partition, compression)
+    this.#topic!.appendSpans(noTimestamp, slices, this.#partitions.fill(partition, 0, slices.count))
+    this.#bufferedBytes = this.#producer.bufferedBytes
+  }
+
+  appendBatch(partition: number, batch: Uint8Array): void {
+    this.#topic!.appendBatch(partition, batch)
+    this.#bufferedBytes = this.#producer.bufferedBytes
+  }
+
+  noteLost(partition: number, range: Range): void {
+    addRange(this.#ensureOpen(partition).lost, range)
   }
 
   /** All records of this range have been appended. */
   noteRead(partition: number, range: Range): void {
-    addRange(this.#openOf(partition).read, range)
+    addRange(this.#ensureOpen(partition).read, range)
   }
 
+  /** The number of bytes that may wait for the target. */
+  get windowBytes(): number {
+    return this.#window.sizeAt(this.#clock.monotonic())
+  }
+
+  /** Null if more records may be appended at once. */
   room(): Promise<void> | null {
-    return this.#producer.hasRoom ? null : this.#producer.room()
+    const hasRoom = () => this.failure !== null || this.#producer.bufferedBytes < this.windowBytes
+    if (hasRoom()) return null
+    return new Promise((resolve) => {
+      this.#onSettled = () => hasRoom() && resolve()
+    })
   }
 
   get isDue(): boolean {
@@ -132,16 +183,30 @@ export class StepWriter {
     )
   }
 
-  /** Lets all later copies ignore what earlier ones have brought. */
+  /** Lets all later copies ignore what earlier ones did, in either direction. */
   forget(): Promise<void> {
-    return this.#commit([null])
+    // The time exceeds any generation in a journal that this user can't read.
+    const generation = Math.max(this.#journal.generation(this.#link) + 1, this.#clock.now())
+    return this.#commit([{ step: null, generation }])
   }
 
   async commit(): Promise<void> {
     if (this.#open.size === 0) return
     await this.#flush()
-    const steps = [...this.#open].map(([partition, open]) => this.#stepOf(partition, open))
-    await this.#commit(steps)
+    const targetEpochs = await this.#readTargetEpochs()
+    const steps = [...this.#open].map(([partition, open]) => ({
+      ...this.#buildStep(partition, open),
+      ...(targetEpochs.has(partition) && { targetEpoch: targetEpochs.get(partition)! }),
+    }))
+    this.#numbers ??= {
+      generation: this.#journal.generation(this.#link),
+      sequence: this.#journal.history(this.#link)?.sequence ?? 0,
+    }
+    const { generation, sequence } = this.#numbers
+    await this.#commit(
+      steps.map((step, index) => ({ step, generation, sequence: sequence + index })),
+    )
+    this.#numbers.sequence += steps.length
     for (const { partition, read, runs } of steps) {
       const committed = this.committed.get(partition) ?? []
       for (const range of read) addRange(committed, range)
@@ -176,7 +241,22 @@ export class StepWriter {
     }
   }
 
-  #stepOf(partition: number, { read, stretches, deliveries }: Open): Step {
+  /** A Produce response has no epoch, and the cached one may be older than the records. */
+  async #readTargetEpochs(): Promise<Map<number, number>> {
+    const asked = [...this.#open.keys()].map(
+      (partition) => ({ topic: this.#name, partition, spec: 'latest' }) as const,
+    )
+    const epochs = new Map<number, number>()
+    for (const [{ partition }, found] of await listOffsets(this.#producer.cluster, asked)) {
+      const { leaderEpoch } = orThrow(found)
+      if (leaderEpoch !== null) epochs.set(partition, leaderEpoch)
+    }
+    return epochs
+  }
+
+  #buildStep(partition: number, open: Open): Step {
+    const { read, lost, epochs, stretches, deliveries } = open
+    closeEpoch(open)
     // After a change of the leader, the responses may come in another order than the batches.
     const written = deliveries
       .sort((a, b) => a.ranges[0]!.first - b.ranges[0]!.first)
@@ -188,14 +268,14 @@ export class StepWriter {
       throw new KafkaError('DUPLICATE_SEQUENCE_NUMBER', 'the target did not return the new offsets')
     }
     const runs = pairStretches(stretches, written)
-    return { partition, read, runs, hasMarker: this.#transactionalId !== null }
+    return { partition, read, lost, epochs, runs, hasMarker: this.#transactionalId !== null }
   }
 
-  async #commit(steps: readonly (Step | null)[]): Promise<void> {
+  async #commit(entries: readonly Entry[]): Promise<void> {
     const journal = await this.#producer.topic(journalTopic)
     await this.#producer.addToTransaction({ topic: journalTopic, partition: 0 })
-    for (const step of steps)
-      journal.append(this.#clock.now(), this.#key, journalValue(step), [], 0)
+    const key = Buffer.from(linkKey(this.#link))
+    for (const entry of entries) journal.append(this.#clock.now(), key, encodeEntry(entry), [], 0)
     await this.#flush()
     if (this.#transactionalId !== null) await this.#producer.endTransaction({ committed: true })
   }
@@ -205,11 +285,19 @@ export class StepWriter {
     if (this.failure !== null) throw this.failure
   }
 
-  #openOf(partition: number): Open {
+  #ensureOpen(partition: number): Open {
     let open = this.#open.get(partition)
     if (open === undefined) {
       if (this.#open.size === 0) this.#openedAt = this.#clock.monotonic()
-      open = { read: [], stretches: [], next: -1n, deliveries: [] }
+      open = {
+        read: [],
+        lost: [],
+        stretches: [],
+        epoch: -1,
+        epochs: new Map(),
+        next: -1n,
+        deliveries: [],
+      }
       this.#open.set(partition, open)
     }
     return open
@@ -222,6 +310,10 @@ export class StepWriter {
   get #clock() {
     return this.#producer.cluster.settings.host.clock
   }
+}
+
+function closeEpoch({ epoch, epochs, next }: Open): void {
+  if (epoch >= 0) epochs.set(epoch, next)
 }
 
 /** Whether another copy has taken the transactional id, or the transaction has timed out. */

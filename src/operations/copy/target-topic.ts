@@ -1,19 +1,32 @@
-/** The topic that takes the copied records. */
+/** Plans the topic that receives the copied records, so that it keeps what the source keeps. */
 
+import { plural } from '../../base/format.ts'
+import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
-import {
-  type ConfigEntry,
-  describeConfigs,
-  incrementalAlterConfigs,
-} from '../../client/admin/configs.ts'
-import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
-import { createPartitions, createTopics, type NewTopic } from '../../client/admin/topics.ts'
-import { orThrow } from '../../client/result.ts'
-import { topicConfigs } from '../../protocol/configs/topic.ts'
+import type { ConfigEntry } from '../../client/admin/configs.ts'
+import type { TopicDescription } from '../../client/admin/describe-topics.ts'
+import { createTopics, type NewTopic } from '../../client/admin/topics.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { readOffsets } from './plan.ts'
+import {
+  compareTopicConfigs,
+  type Difference,
+  describeDifference,
+  type EffectiveConfigs,
+  isHarmful,
+  pinDifferences,
+} from '../effective-settings.ts'
+import {
+  findRequiredConfigs,
+  keepsEverything,
+  reconcile,
+  unlimitedRetention,
+  withConfigs,
+} from './config-rules.ts'
+import { listPartitions, type Plan, readOffsets } from './plan.ts'
+import { readRange } from './read-range.ts'
 import type { Side, Sides } from './sides.ts'
+import { readTopicConfigs, setTopicConfigs, toEffective } from './topic-configs.ts'
 import { type CopiedSettings, settingsForCopy } from './topic-settings.ts'
 
 export type TargetPlan = {
@@ -21,49 +34,54 @@ export type TargetPlan = {
   readonly existing: TopicDescription | null
   readonly partitions: number
   readonly replicationFactor: number
-  /** Of a new topic. For an existing one, those of the source that it does not have. */
+  /** Of a new topic. For an existing one, those of the source that it doesn't get. */
   readonly settings: CopiedSettings
-  /** Whether `retention.ms` of the existing topic becomes −1. */
-  readonly setsRetention: boolean
-  /** The offsets that the existing topic has. */
+  /** The configs to set on an existing topic. */
+  readonly changes: Readonly<Record<string, string>>
+  /** What a new topic must have on every broker. Null if that isn't enforced. */
+  readonly required: EffectiveConfigs | null
+  /** The topic's configs after the changes, as far as they are known. */
+  readonly effective: EffectiveConfigs
+  readonly keepsMore: readonly Difference[]
+  readonly warnings: readonly string[]
+  /** The number of offsets in the existing topic. */
   readonly offsets: bigint
-  /** The value of a configuration, as far as it is known before the topic exists. */
-  valueOf(name: string): string
 }
 
 type Wanted = {
   readonly origin: TopicDescription
+  /** The origin's configs on each broker. Null if the user may not read them. */
+  readonly sourceConfigs: readonly (readonly ConfigEntry[])[] | null
   readonly name: string
   readonly existing: TopicDescription | null
+  readonly records: Plan
   /** An earlier copy has connected the two topics. */
   readonly isLinked: boolean
-  /** The topic keeps its records for ever. */
+  /** The topic keeps its records forever. */
   readonly keeps: boolean
+  readonly isSample: boolean
+  /** If false, a harmful difference only causes a warning. */
+  readonly checksConfigs: boolean
+  readonly now: number
 }
 
-/** Changes nothing. Throws if the target cannot take the topic. */
-export async function planTarget(sides: Sides, wanted: Wanted): Promise<TargetPlan> {
-  const entries = await configsOf(sides.source, wanted.origin.name).catch((error) => {
-    // A topic that exists keeps its configurations, so those of the source only serve a remark.
-    const isDenied = error instanceof KafkaError && error.error === 'TOPIC_AUTHORIZATION_FAILED'
-    if (isDenied && wanted.existing !== null) return []
-    throw error
-  })
+const skipHint = 'or copy anyway with --no-config-check'
+
+/** Changes nothing. Throws if the target can't take the topic, or would lose its records. */
+export function planTarget(sides: Sides, wanted: Wanted): Promise<TargetPlan> {
   return wanted.existing === null
-    ? planNew(sides.target, entries, wanted)
-    : planExisting(sides.target, entries, wanted, wanted.existing)
+    ? planNew(sides, wanted)
+    : planExisting(sides, wanted, wanted.existing)
 }
 
-async function configsOf({ cluster }: Side, name: string): Promise<readonly ConfigEntry[]> {
-  const resource = { type: 'topic', name } as const
-  return orThrow((await describeConfigs(cluster, [resource])).get(resource)!)
-}
-
-async function planNew(
-  target: Side,
-  entries: readonly ConfigEntry[],
-  { origin, name, keeps }: Wanted,
-): Promise<TargetPlan> {
+async function planNew({ source, target }: Sides, wanted: Wanted): Promise<TargetPlan> {
+  const { origin, sourceConfigs, name, keeps, checksConfigs } = wanted
+  if (sourceConfigs === null) {
+    throw new UserError(
+      `not authorized to describe the configs of ${origin.name} on ${source.name}\n` +
+        `Ask for DESCRIBE_CONFIGS permission, or create ${name} in ${target.name} first.`,
+    )
+  }
   const partitions = origin.partitions.length
   const validate = async (more: Partial<NewTopic>) => {
     const topics = [{ name, partitions, ...more }]
@@ -73,13 +91,27 @@ async function planNew(
   // A topic from a laptop must not have fewer replicas than the target's own topics.
   const usual = await validate({})
   const replicationFactor = Math.max(replicas, (usual.ok && usual.value.replicationFactor) || 0)
-  const chosen = settingsForCopy(entries, { replicas: replicationFactor })
-  const configs: Record<string, string> = { ...chosen.configs }
-  if (keeps) configs['retention.ms'] = '-1'
+  const defaults: EffectiveConfigs = new Map(
+    [...(usual.ok ? usual.value.configs : [])].flatMap(([config, value]) =>
+      value === null ? [] : [[config, value]],
+    ),
+  )
+  const kept = keeps ? unlimitedRetention : {}
+  const required = withConfigs(findRequiredConfigs(sourceConfigs.map(toEffective)), kept)
+  const chosen = settingsForCopy(sourceConfigs[0]!, { replicas: replicationFactor })
+  const configs: Record<string, string> = { ...chosen.configs, ...kept }
+  const compare = () => compareTopicConfigs(required, withConfigs(defaults, configs))
+  if (checksConfigs) {
+    Object.assign(configs, pinDifferences(compare()))
+    // A user who may not describe configs doesn't learn the defaults, so none is relied on.
+    for (const config of defaults.size === 0 ? alwaysPinned : []) {
+      if (required.has(config)) configs[config] = required.get(config)!
+    }
+  }
   const omitted = [...chosen.omitted]
   let result = await validate({ replicationFactor, configs })
   if (!result.ok && result.error.error === 'INVALID_CONFIG') {
-    // Another release of Kafka may not know each configuration.
+    // Another release of Kafka may not know every config.
     for (const [config, value] of Object.entries(configs)) {
       const alone = await validate({ replicationFactor, configs: { [config]: value } })
       if (alone.ok) continue
@@ -92,111 +124,154 @@ async function planNew(
   if (!result.ok && result.error.error !== 'TOPIC_ALREADY_EXISTS') {
     throw creationError(target, name, result.error)
   }
-  const defaults = new Map(result.ok ? result.value.configs : [])
+  const harmful = compare().filter(isHarmful)
+  if (checksConfigs && harmful.length > 0) {
+    throw new UserError(
+      `${describeConflicts(target, name, harmful)}\n` +
+        `${target.name} rejects the source's value. Change its default, ${skipHint}.`,
+    )
+  }
   return {
-    ...{ existing: null, partitions, replicationFactor, setsRetention: false, offsets: 0n },
+    ...{ existing: null, partitions, replicationFactor, changes: {}, offsets: 0n },
     settings: { configs, omitted },
-    valueOf: (config) =>
-      configs[config] ??
-      defaults.get(config) ??
-      String(topicConfigs[config as keyof typeof topicConfigs].default),
+    required: checksConfigs ? required : null,
+    effective: withConfigs(defaults, configs),
+    keepsMore: compare().filter((difference) => !isHarmful(difference)),
+    warnings: harmful.map((difference) => describeConflicts(target, name, [difference])),
   }
 }
 
+/** The configs that lose or alter records silently. */
+const alwaysPinned = [
+  'cleanup.policy',
+  'retention.ms',
+  'retention.bytes',
+  'min.compaction.lag.ms',
+  'max.compaction.lag.ms',
+  'delete.retention.ms',
+  'message.timestamp.type',
+]
+
 async function planExisting(
-  target: Side,
-  entries: readonly ConfigEntry[],
-  { origin, name, isLinked, keeps }: Wanted,
+  sides: Sides,
+  wanted: Wanted,
   existing: TopicDescription,
 ): Promise<TargetPlan> {
-  const at = { topic: name, partitions: existing.partitions.map(({ partition }) => partition) }
+  const { source, target } = sides
+  const { origin, sourceConfigs, name, records, keeps, now } = wanted
+  const isStrict = wanted.checksConfigs && !wanted.isSample
+  const at = listPartitions(existing)
   const [own, starts, ends] = await Promise.all([
-    configsOf(target, name),
+    readTopicConfigs(target, name),
     readOffsets(target.cluster, at, 'earliest'),
     readOffsets(target.cluster, at, 'latest', 'read_uncommitted'),
   ])
-  const offsets = [...ends].reduce((sum, [each, end]) => sum + end - starts.get(each)!, 0n)
-  const [has, needs] = [existing.partitions.length, origin.partitions.length]
-  // More partitions would move the keys of the topic's own records.
-  if (has < needs && !isLinked && offsets > 0n) {
-    throw new UserError(
-      `${topicText(target, name)} has ${has} partitions, but the copy needs ${needs}\n` +
-        'Use --as NAME to copy into a new topic.',
-    )
-  }
-  const ownValue = (config: string) => own.find((each) => each.name === config)?.value ?? ''
+  const offsets = [...ends].reduce(
+    (sum, [partition, end]) => sum + end - starts.get(partition)!,
+    0n,
+  )
+  const warnings = await checkPartitions(sides, wanted, existing, offsets)
+  const current = (own ?? [[]]).map(toEffective)
+  const kept = Object.fromEntries(
+    Object.entries(keeps ? unlimitedRetention : {}).filter(([config, value]) =>
+      current.some((configs) => configs.get(config) !== value),
+    ),
+  )
+  const required =
+    sourceConfigs === null ? keepsEverything : findRequiredConfigs(sourceConfigs.map(toEffective))
+  const entries = own?.[0] ?? []
+  const { pinned, conflicts, keepsMore } = reconcile(required, {
+    brokers: current.map((configs) => withConfigs(configs, kept)),
+    explicit: new Set(
+      entries.filter((entry) => entry.source === 'DYNAMIC_TOPIC_CONFIG').map((entry) => entry.name),
+    ),
+    hasRecords: offsets > 0n,
+    ageMs: records.ranges.length === 0 ? null : now - (records.firstTime ?? now),
+  })
+  const harmful = [...conflicts, ...pinned]
+  if (own === null || (sourceConfigs === null && harmful.length > 0)) {
+    const topic = own === null ? `${name} on ${target.name}` : `${origin.name} on ${source.name}`
+    const text = `not authorized to describe the configs of ${topic}, so the copy may keep less than the source`
+    if (isStrict) throw new UserError(`${text}\nAsk for DESCRIBE_CONFIGS permission, ${skipHint}.`)
+    warnings.push(text)
+  } else if (!isStrict) {
+    warnings.push(...harmful.map((difference) => describeConflicts(target, name, [difference])))
+  } else if (conflicts.length > 0) throw conflictError(target, name, conflicts)
+  const changes = { ...(isStrict ? pinDifferences(pinned) : {}), ...kept }
+  await setTopicConfigs(target, name, changes, { validateOnly: true }).catch((cause) => {
+    if (!(cause instanceof KafkaError) || !isStrict || pinned.length === 0) throw cause
+    throw conflictError(target, name, pinned, cause)
+  })
+  const effective = withConfigs(current[0]!, changes)
   const replicationFactor = existing.partitions[0]!.replicas.length
   const differing = Object.entries(
-    settingsForCopy(entries, { replicas: replicationFactor }).configs,
+    settingsForCopy(sourceConfigs?.[0] ?? [], { replicas: replicationFactor }).configs,
   )
-    .filter(([config, value]) => ownValue(config) !== value)
-    .filter(([config]) => !keeps || config !== 'retention.ms')
+    .filter(([config, value]) => effective.get(config) !== value)
+    .filter(([config]) => !keepsMore.some((difference) => difference.name === config))
   return {
-    ...{ existing, replicationFactor, offsets, valueOf: ownValue },
-    partitions: Math.max(has, needs),
+    ...{ existing, replicationFactor, offsets, changes, effective, keepsMore, warnings },
+    required: null,
+    partitions: Math.max(existing.partitions.length, origin.partitions.length),
     settings: { configs: Object.fromEntries(differing), omitted: [] },
-    setsRetention: keeps && ownValue('retention.ms') !== '-1',
   }
 }
 
-export const topicText = (side: Side, name: string): string =>
+/** Producers hash a key by the partition count, so another count separates a key's records. */
+async function checkPartitions(
+  { source, target }: Sides,
+  { origin, name, records, isLinked, isSample }: Wanted,
+  existing: TopicDescription,
+  offsets: bigint,
+): Promise<string[]> {
+  const [has, needs] = [existing.partitions.length, origin.partitions.length]
+  const count = `${describeTopic(target, name)} has ${plural(has, 'partition')}`
+  const hint = 'Use --as NAME to copy into a new topic.'
+  if (has < needs && !isLinked && offsets > 0n) {
+    throw new UserError(`${count}, but the copy needs ${needs}\n${hint}`)
+  }
+  if (has <= needs || records.ranges.length === 0) return []
+  const text =
+    `${count}, but the source has ${needs}: producers will write a key to a different ` +
+    'partition than its copied records'
+  let hasKeys = false
+  for (const range of isLinked || isSample ? [] : records.ranges) {
+    await readRange(source.cluster, range, ({ cursor }) => {
+      hasKeys = cursor.keyStart >= 0
+      return false
+    })
+    if (hasKeys) throw new UserError(`${text}\n${hint}`)
+  }
+  return [text]
+}
+
+export const describeTopic = (side: Side, name: string): string =>
   side.isLocal ? `the local topic ${name}` : `the topic ${name} of ${side.name}`
 
-const creationError = (target: Side, name: string, cause: KafkaError): UserError =>
+const describeConflicts = (target: Side, name: string, conflicts: readonly Difference[]): string =>
+  `in ${describeTopic(target, name)}, ${conflicts.map(describeDifference).join(', and ')}`
+
+export function conflictError(
+  target: Side,
+  name: string,
+  conflicts: readonly Difference[],
+  cause?: KafkaError,
+): UserError {
+  const values = conflicts.map(
+    ({ name: config, source }) => `${config}=${source.includes(',') ? `[${source}]` : source}`,
+  )
+  const command = `jackdaw configs${target.option} --alter --topic ${name} --add-config ${plainWord(values.join(','))}`
+  const rejected =
+    cause === undefined ? '' : `The change was rejected: ${terminalText(cause.message)}\n`
+  return new UserError(
+    `${describeConflicts(target, name, conflicts)}\n${rejected}` +
+      `Run "${command}", use --as NAME to copy into a new topic, ${skipHint}.`,
+    { cause },
+  )
+}
+
+export const creationError = (target: Side, name: string, cause: KafkaError): UserError =>
   new UserError(
     `${target.name} could not create the topic ${name}: ${terminalText(cause.message)}`,
     { cause },
   )
-
-/** Creates or changes the topic, and returns it as it is then. */
-export async function prepareTarget(
-  target: Side,
-  name: string,
-  { existing, partitions, replicationFactor, settings, setsRetention }: TargetPlan,
-): Promise<TopicDescription> {
-  const { cluster } = target
-  if (existing === null) {
-    return ensureTopic(target, { name, partitions, replicationFactor, configs: settings.configs })
-  }
-  if (setsRetention) {
-    const resource = { type: 'topic', name } as const
-    const change = { operation: 'set', name: 'retention.ms', value: '-1' } as const
-    const changed = await incrementalAlterConfigs(cluster, new Map([[resource, [change]]]))
-    orThrow(changed.get(resource)!)
-  }
-  if (existing.partitions.length === partitions) return existing
-  const added = (await createPartitions(cluster, new Map([[name, { count: partitions }]]))).get(
-    name,
-  )!
-  // Another copy may have added them.
-  if (!added.ok && added.error.error !== 'INVALID_PARTITIONS') throw added.error
-  return awaitTopic(target, name, partitions)
-}
-
-/** Creates the topic, unless another copy has just done so. */
-export async function ensureTopic(
-  target: Side,
-  topic: NewTopic & { readonly partitions: number },
-): Promise<TopicDescription> {
-  const created = (await createTopics(target.cluster, [topic])).get(topic.name)!
-  if (!created.ok && created.error.error !== 'TOPIC_ALREADY_EXISTS') {
-    throw creationError(target, topic.name, created.error)
-  }
-  return awaitTopic(target, topic.name, topic.partitions)
-}
-
-/** Brokers learn of a change after the controller has answered. */
-function awaitTopic({ cluster }: Side, name: string, count: number): Promise<TopicDescription> {
-  return cluster.retrying({ callName: 'describeTopics' }, async (attempt) => {
-    attempt.begin()
-    const topic = orThrow((await describeTopics(cluster, [name])).get(name)!)
-    // The producer takes the partitions from the cache.
-    await cluster.metadata([name])
-    const cached = cluster.cache.topics.get(name)?.partitions.length ?? 0
-    if (Math.min(topic.partitions.length, cached) >= count) return topic
-    throw new KafkaError(
-      'UNKNOWN_TOPIC_OR_PARTITION',
-      `not all partitions of ${name} are available yet`,
-    )
-  })
-}

@@ -24,8 +24,8 @@ export type CopiedSettings = {
 }
 
 /**
- * Selects the configurations that differ from Kafka's defaults. Some may be set for all topics of
- * the source. `replicas` is the replication factor of the copy.
+ * Selects the configs that are set on the topic, and the source's broker defaults that differ from
+ * Kafka's. `replicas` is the replication factor of the copy.
  */
 export function settingsForCopy(
   entries: readonly ConfigEntry[],
@@ -34,7 +34,8 @@ export function settingsForCopy(
   const configs: Record<string, string> = {}
   const omitted: { name: string; why: string }[] = []
   for (const { name, value, source } of entries) {
-    if (source === 'DEFAULT_CONFIG' || value === null || isDefault(name, value)) continue
+    if (source === 'DEFAULT_CONFIG' || value === null) continue
+    if (source !== 'DYNAMIC_TOPIC_CONFIG' && isDefault(name, value)) continue
     const why = Object.hasOwn(topicConfigs, name)
       ? whyUnsuitable(name, value, replicas)
       : unknownText

@@ -1,7 +1,7 @@
 /** Chooses the topics of a copy, and plans each: its records, and the changes in the target. */
 
 import { durationText } from '../../base/duration.ts'
-import { exactText, plural } from '../../base/format.ts'
+import { exactText, plural, sizeText } from '../../base/format.ts'
 import { nearest } from '../../base/nearest.ts'
 import { UserError } from '../../base/user-error.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
@@ -9,25 +9,24 @@ import { listTopics } from '../../client/admin/topics.ts'
 import { orThrow } from '../../client/result.ts'
 import type { Clock } from '../../host/clock.ts'
 import { schemaTopicName } from '../../registry/server/schema-topic.ts'
+import { type EffectiveConfigs, parseLimit, parsePolicies } from '../effective-settings.ts'
 import { journalTopic } from '../journal-topic.ts'
-import { backwards, type Journal, type Link, topicKey } from './journal.ts'
+import { ensureJournalsComplete, ensureNoRollback } from './continuity.ts'
+import { backwards, type Journals, type Link, linkTopics, presentOffsets } from './journal.ts'
 import {
   type Bounds,
-  boundsOf,
-  type CopyRange,
   countOffsetsBefore,
+  findMissingRanges,
+  listPartitions,
   type Plan,
-  planOf,
-  rangesOf,
-  readOffsets,
+  planRecords,
+  readBounds,
   type Slice,
 } from './plan.ts'
-import { offsetsIn, type Range, union, without } from './ranges.ts'
+import { offsetsIn, union, without } from './ranges.ts'
 import type { Side, Sides } from './sides.ts'
 import { planTarget, type TargetPlan } from './target-topic.ts'
-
-/** The journal of the source tells which of its records have come from the target. */
-export type Journals = { readonly source: Journal; readonly target: Journal }
+import { readTopicConfigs, toEffective } from './topic-configs.ts'
 
 export type TopicPlan = {
   readonly origin: TopicDescription
@@ -38,6 +37,8 @@ export type TopicPlan = {
   readonly target: TargetPlan
   /** Earlier copies have connected the two topics. */
   readonly isContinued: boolean
+  /** The source has deleted records that no copy brought. */
+  readonly hasMissed: boolean
   /** A warning may have several lines. */
   readonly warnings: readonly string[]
 }
@@ -45,6 +46,8 @@ export type TopicPlan = {
 export type TopicOptions = {
   readonly slice: Slice
   readonly keeps: boolean
+  readonly isSample: boolean
+  readonly checksConfigs: boolean
   /** Earlier copies do not count. */
   readonly again: boolean
   readonly clock: Clock
@@ -84,27 +87,6 @@ export async function oneTopic({ cluster, name }: Side, topic: string): Promise<
 export const hasRecords = (topics: readonly TopicPlan[]): boolean =>
   topics.some(({ records }) => records.ranges.length > 0)
 
-export const partitionsOf = ({ name, partitions }: TopicDescription) => ({
-  topic: name,
-  partitions: partitions.map(({ partition }) => partition),
-})
-
-export const linkOf = (sides: Sides, origin: TopicDescription, copy: TopicDescription): Link => ({
-  from: topicKey(sides.source, origin),
-  to: topicKey(sides.target, copy),
-})
-
-/** The offsets of the source that were copied to the target, or have come from there. */
-export const presentOffsets = (journals: Journals, link: Link, partition: number): Range[] =>
-  union(
-    journals.target.copied(link, partition).read,
-    journals.source.copied(backwards(link), partition).written,
-  )
-
-/** The offsets of the target that have come from the source, or were copied to there. */
-export const sharedOffsets = (journals: Journals, link: Link, partition: number): Range[] =>
-  presentOffsets({ source: journals.target, target: journals.source }, backwards(link), partition)
-
 export async function planTopic(
   sides: Sides,
   journals: Journals,
@@ -116,116 +98,165 @@ export async function planTopic(
   options: TopicOptions,
 ): Promise<TopicPlan> {
   const { source } = sides
-  const { slice, keeps, again } = options
-  const bounds = await boundsOf(source.cluster, partitionsOf(origin), slice)
-  const link = existing === null ? null : linkOf(sides, origin, existing)
-  const isLinked =
-    link !== null && (journals.target.has(link) || journals.source.has(backwards(link)))
-  const isContinued = isLinked && !again
-  const ranges = rangesOf(bounds, (each) =>
-    isContinued ? presentOffsets(journals, link, each) : [],
-  )
-  const target = await planTarget(sides, { origin, name, existing, isLinked, keeps })
-  const records = await planOf(source.cluster, bounds, ranges)
-  const plan = { origin, name, bounds, records, target, isContinued, warnings: [] }
-  const warnings = await warningsOfTarget(sides, plan, options)
-  if (isContinued) {
-    await ensureNoLoss(sides, journals, link, plan)
-    warnings.push(...warningsOfOrder(journals, link, plan, slice))
-  } else if (link !== null && journals.target.hasNamesake(link)) {
-    warnings.push(
-      `${origin.name} was deleted and recreated in ${source.name}: the new records are ` +
-        'appended after those of the old topic',
-    )
+  const { slice, again, clock } = options
+  const bounds = await readBounds(source.cluster, listPartitions(origin), slice)
+  const link = existing === null ? null : linkTopics(sides, origin, existing)
+  if (link !== null && !again) {
+    await ensureJournalsComplete(sides, journals, { origin, copy: existing!, link })
   }
-  return { ...plan, warnings }
-}
-
-/** After a rollback or a lost replica, a partition gives its offsets to other records. */
-async function ensureNoLoss(
-  { source, target }: Sides,
-  journals: Journals,
-  link: Link,
-  { origin, target: { existing } }: TopicPlan,
-): Promise<void> {
-  const checks = [
-    [source, origin, (partition: number) => journals.target.copied(link, partition).read],
-    [target, existing!, (partition: number) => sharedOffsets(journals, link, partition)],
-  ] as const
-  for (const [side, topic, offsetsOf] of checks) {
-    const ends = await readOffsets(side.cluster, partitionsOf(topic), 'latest', 'read_uncommitted')
-    for (const [partition, end] of ends) {
-      const reached = offsetsOf(partition).at(-1)?.end ?? 0n
-      if (end >= reached) continue
-      throw new UserError(
-        `${topic.name}-${partition} of ${side.name} ends at offset ${end}, but an earlier copy ` +
-          `reached ${reached}: it was rolled back or lost records\n` +
-          'Use --again to copy the topic from the beginning.',
+  const isLinked =
+    link !== null &&
+    (journals.target.history(link) ?? journals.source.history(backwards(link))) !== null
+  const isContinued = isLinked && !again
+  if (isContinued) await ensureNoRollback(sides, journals, { origin, copy: existing!, link })
+  const ranges = findMissingRanges(bounds, (partition) =>
+    isContinued ? presentOffsets(journals, link, partition) : [],
+  )
+  const records = await planRecords(source.cluster, bounds, ranges)
+  const sourceConfigs = await readTopicConfigs(source, origin.name)
+  const now = clock.now()
+  const wanted = { ...options, origin, sourceConfigs, name, existing, records, isLinked, now }
+  const target = await planTarget(sides, wanted)
+  const plan = {
+    origin,
+    name,
+    bounds,
+    records,
+    target,
+    isContinued,
+    hasMissed: false,
+    warnings: [],
+  }
+  const warnings = [...(await warnAboutRetention(sides, plan, options)), ...target.warnings]
+  if (!isContinued) {
+    if (link !== null && hasNamesake(journals, link)) {
+      warnings.push(
+        `${origin.name} was deleted and recreated in ${source.name}: the new records are ` +
+          'appended after those of the old topic',
       )
     }
+    return { ...plan, warnings }
   }
+  const missed = warnAboutDeleted(journals, link, plan, slice)
+  warnings.push(
+    ...checkOrder(journals, link, plan),
+    ...missed,
+    ...warnAboutTombstones(journals, link, plan, toEffective(sourceConfigs?.[0] ?? []), now),
+  )
+  return { ...plan, hasMissed: missed.length > 0, warnings }
 }
 
-/** Finds records that an earlier copy has left out, and those that no copy can bring any more. */
-function warningsOfOrder(
+/** Whether the target has records of a deleted topic that had the name of the source. */
+function hasNamesake(journals: Journals, link: Link): boolean {
+  const name = link.from.slice(0, link.from.lastIndexOf('/') + 1)
+  return journals.target.listSources(link).some((key) => key.startsWith(name) && key !== link.from)
+}
+
+const findReached = (journals: Journals, link: Link, partition: number): bigint | undefined =>
+  journals.target.copied(link, partition).read.at(-1)?.end
+
+/** Finds records that an earlier copy left out, which now arrive after newer ones. */
+function checkOrder(
   journals: Journals,
   link: Link,
-  { origin, bounds, records, target }: TopicPlan,
-  { from, last }: Slice,
+  { origin, records, target }: TopicPlan,
 ): string[] {
-  const reached = (partition: number) => journals.target.copied(link, partition).read.at(-1)?.end
   const older = offsetsIn(
-    records.ranges.filter(({ partition, start }: CopyRange) => start < (reached(partition) ?? 0n)),
+    records.ranges.filter(
+      ({ partition, start }) => start < (findReached(journals, link, partition) ?? 0n),
+    ),
   )
-  if (older > 0n && target.valueOf('cleanup.policy').includes('compact')) {
+  if (older === 0n) return []
+  if (parsePolicies(target.effective).includes('compact')) {
     throw new UserError(
       `an earlier run copied newer records of ${origin.name}, and compaction would replace ` +
         'them with these older ones\n' +
         'Use --again to copy both, or --as NAME to copy into a new topic.',
     )
   }
+  return [
+    `up to ${plural(older, 'record')} of ${origin.name} will be appended after newer records ` +
+      'from an earlier copy',
+  ]
+}
+
+/** Finds records that no copy can bring any more. */
+function warnAboutDeleted(
+  journals: Journals,
+  link: Link,
+  { origin, bounds }: TopicPlan,
+  { from, last }: Slice,
+): string[] {
+  if (from !== undefined || last !== undefined) return []
   const deleted = offsetsIn(
     bounds.flatMap(({ partition, log }) => {
-      const gap = { start: reached(partition) ?? log.start, end: log.start }
-      return without(gap, presentOffsets(journals, link, partition))
+      const { read, lost } = journals.target.copied(link, partition)
+      const gone = { start: read[0]?.start ?? log.start, end: log.start }
+      return union(lost, without(gone, presentOffsets(journals, link, partition)))
     }),
   )
-  const upTo = (count: bigint) => `up to ${plural(count, 'record')} of ${origin.name}`
-  const warnings: string[] = []
-  if (older > 0n)
-    warnings.push(`${upTo(older)} will be appended after newer records from an earlier copy`)
-  if (deleted > 0n && from === undefined && last === undefined) {
-    warnings.push(
-      `since the last copy, the source has deleted ${upTo(deleted)} that were not copied`,
-    )
-  }
-  return warnings
+  if (deleted === 0n) return []
+  return [
+    `the source has deleted up to ${plural(deleted, 'record')} of ${origin.name} that were not copied`,
+  ]
+}
+
+/** Compaction removes a tombstone after `delete.retention.ms`, and no later copy can see it. */
+function warnAboutTombstones(
+  journals: Journals,
+  link: Link,
+  { origin, records }: TopicPlan,
+  configs: EffectiveConfigs,
+  now: number,
+): string[] {
+  const retention = configs.get('delete.retention.ms')
+  if (retention === undefined || !parsePolicies(configs).includes('compact')) return []
+  const isStale = records.ranges.some(({ partition }) => {
+    const copiedAt =
+      journals.target.copied(link, partition).timestamp ??
+      journals.source.copied(backwards(link), partition).timestamp
+    return copiedAt !== null && now - copiedAt > parseLimit(retention)
+  })
+  if (!isStale) return []
+  return [
+    `the last copy of ${origin.name} is older than its delete.retention.ms ` +
+      `(${durationText(Number(retention))}), so compaction may have removed tombstones: keys that ` +
+      'were deleted since then can remain in the target\n' +
+      'For an exact copy, delete the topic in the target, or use --as NAME.',
+  ]
 }
 
 /** Retention depends on the timestamps in the records, not on the time of the copy. */
-async function warningsOfTarget(
+async function warnAboutRetention(
   { source, target: side }: Sides,
-  { name, records: { ranges, firstTime }, target }: TopicPlan,
-  { keeps, clock }: TopicOptions,
+  { name, records: { ranges, firstTime, bytes }, target: { effective } }: TopicPlan,
+  { clock }: TopicOptions,
 ): Promise<string[]> {
-  if (ranges.length === 0) return []
-  if (target.valueOf('message.timestamp.type') === 'LogAppendTime') {
-    return [
-      `${name} of ${side.name} uses LogAppendTime: the records will be timestamped with the ` +
-        'time of the copy',
-    ]
-  }
-  const retentionMs = Number(target.valueOf('retention.ms') || -1)
-  if (keeps || retentionMs < 0 || !target.valueOf('cleanup.policy').includes('delete')) return []
-  const limit = clock.now() - retentionMs
-  // The offsets before the first record may be gaps, which must not count as old records.
-  if (firstTime === null || firstTime >= limit) return []
-  const old = await countOffsetsBefore(source.cluster, ranges, limit)
-  if (old === 0n) return []
-  const which = `${exactText(old)} of these records ${old === 1n ? 'is' : 'are'}`
+  if (ranges.length === 0 || !parsePolicies(effective).includes('delete')) return []
   const broker = side.isLocal ? 'the local broker' : side.name
+  const hint = (config: string) =>
+    `To keep them: jackdaw configs${side.option} --alter --topic ${name} --add-config ${config}=-1 (or copy with --keep)`
+  const warnings: string[] = []
+  const retentionBytes = Number(effective.get('retention.bytes') ?? -1)
+  const partitions = new Set(ranges.map(({ partition }) => partition)).size
+  if (retentionBytes >= 0 && (bytes ?? 0) > retentionBytes * partitions) {
+    warnings.push(
+      `these records exceed retention.bytes (${sizeText(retentionBytes)}) of ${name}: ${broker} ` +
+        `can delete the oldest ones within minutes\n${hint('retention.bytes')}`,
+    )
+  }
+  const retentionMs = Number(effective.get('retention.ms') ?? -1)
+  const limit = clock.now() - retentionMs
+  const keepsTimestamps = effective.get('message.timestamp.type') !== 'LogAppendTime'
+  // The offsets before the first record may be gaps, which must not count as old records.
+  if (retentionMs < 0 || !keepsTimestamps || firstTime === null || firstTime >= limit)
+    return warnings
+  const old = await countOffsetsBefore(source.cluster, ranges, limit)
+  if (old === 0n) return warnings
+  const which = `${exactText(old)} of these records ${old === 1n ? 'is' : 'are'}`
   return [
-    `${which} older than retention.ms (${durationText(retentionMs)}) of ${name}: ${broker} deletes them within minutes\n` +
-      `To keep them: jackdaw configs${side.option} --alter --topic ${name} --add-config retention.ms=-1 (or copy with --keep)`,
+    `${which} older than retention.ms (${durationText(retentionMs)}) of ${name}: ${broker} ` +
+      `deletes them within minutes\n${hint('retention.ms')}`,
+    ...warnings,
   ]
 }

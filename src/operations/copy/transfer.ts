@@ -7,17 +7,16 @@ import { zeroUuid } from '../../base/uuid.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
-import type { Link, Waiting } from './journal.ts'
-import { type CopyRange, rangesOf } from './plan.ts'
+import { type Journals, type Link, presentOffsets, type Waiting } from './journal.ts'
+import { type CopyRange, findMissingRanges } from './plan.ts'
 import { offsetsIn, without } from './ranges.ts'
-import { consumerOf } from './read-range.ts'
+import { openConsumer } from './read-range.ts'
 import { RecordCopier } from './record-copier.ts'
-import { RecordIds } from './record-ids.ts'
-import type { RecordSchemas } from './registries.ts'
+import type { RecordIds } from './record-ids.ts'
 import type { CopyReporter } from './reporter.ts'
 import type { Side, Sides } from './sides.ts'
 import { isFenced, StepWriter } from './step-writer.ts'
-import { type Journals, presentOffsets, type TopicPlan } from './topics.ts'
+import type { TopicPlan } from './topics.ts'
 
 /** Lets the caller stop a copy: set `isRequested`, then call `wake` to end a wait for records. */
 export type Interruption = { isRequested: boolean; wake: () => void }
@@ -28,7 +27,8 @@ export type ReadyTopic = TopicPlan & { readonly copy: TopicDescription; readonly
 export type TransferOptions = {
   readonly sides: Sides
   readonly journals: Journals
-  readonly schemas: RecordSchemas
+  /** By the source's topic. A topic without an entry is copied unchanged. */
+  readonly ids: ReadonlyMap<string, RecordIds>
   readonly isTransactional: boolean
   readonly again: boolean
   /** The lines name their topic. */
@@ -48,7 +48,7 @@ export async function transfer(
 ): Promise<boolean> {
   const { sides, journals, again, interruption, reporter } = options
   // All at first, so that a copy without --again can go on after an interruption.
-  if (again && (await journals.target.exists())) {
+  if (again) {
     for (const topic of topics) if (topic.target.existing !== null) await forget(topic, options)
   }
   const left = topics.filter(({ records }) => records.ranges.length > 0)
@@ -98,8 +98,10 @@ async function forget(topic: ReadyTopic, options: TransferOptions): Promise<void
   }
 }
 
-const writerOf = ({ name, link }: ReadyTopic, { sides, isTransactional }: TransferOptions) =>
-  new StepWriter(sides.target.cluster, { name, link, isTransactional })
+const writerOf = (
+  { name, link }: ReadyTopic,
+  { sides, journals, isTransactional }: TransferOptions,
+) => new StepWriter(sides.target.cluster, { name, link, journal: journals.target, isTransactional })
 
 export function waitingFor(
   { name }: Side,
@@ -115,18 +117,18 @@ export function waitingFor(
 async function copyTopic(
   { origin, copy, link, bounds }: ReadyTopic,
   writer: StepWriter,
-  { sides, journals, schemas, again, isOfMany, interruption, reporter, clock }: TransferOptions,
+  options: TransferOptions,
 ): Promise<void> {
+  const { sides, journals, isOfMany, interruption, reporter, clock } = options
   const startedAt = clock.monotonic()
   // Another copy may have gone on since the plan.
-  const ranges = rangesOf(bounds, (each) =>
-    again ? journals.target.copied(link, each).read : presentOffsets(journals, link, each),
-  )
-  const ids = schemas === 'unchanged' ? null : new RecordIds(schemas, origin.name)
-  const consumer = consumerOf(sides.source.cluster)
+  const ranges = findMissingRanges(bounds, (partition) => presentOffsets(journals, link, partition))
+  const ids = options.ids.get(origin.name) ?? null
+  const consumer = openConsumer(sides.source.cluster, 'none')
   interruption.wake = () => consumer.wakeup()
   const progress = reporter.trackRecords(Number(offsetsIn(ranges)))
   let size = 0
+  let isFinished = false
   const copier = new RecordCopier({
     ...{ consumer, writer, ranges, clock, ids },
     isStopped: () => interruption.isRequested,
@@ -141,6 +143,7 @@ async function copyTopic(
   })
   try {
     await copier.run()
+    isFinished = !interruption.isRequested
   } finally {
     await consumer.close()
     progress?.clear()
@@ -152,7 +155,9 @@ async function copyTopic(
       })),
     )
     const seconds = ((clock.monotonic() - startedAt) / 1000).toFixed(1)
-    if (left.length === 0) reporter.info(`${count}, ${sizeText(size)}, in ${seconds} s`)
+    // The balance accounts for offsets that the source has deleted.
+    if (isFinished || left.length === 0)
+      reporter.info(`${count}, ${sizeText(size)}, in ${seconds} s`)
     else {
       reporter.info(`${count}, then stopped; these offsets remain`)
       reporter.table(tabulateRanges(left))
@@ -170,8 +175,8 @@ function ensureSame({ cluster, name: side }: Side, { name, topicId }: TopicDescr
 
 const fencedError = ({ name }: ReadyTopic, cause: unknown): UserError =>
   new UserError(
-    `another copy took over ${name}, or this one stalled until its transaction timed out. ` +
-      'No record was copied twice.',
+    `another copy took over ${name}, or this one stalled or was throttled until its transaction ` +
+      'timed out. No record was copied twice.',
     { cause },
   )
 

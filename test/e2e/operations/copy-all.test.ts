@@ -218,7 +218,11 @@ describe('a whole cluster', () => {
 
   test('a script without --yes gets the plan, and nothing changes', async () => {
     const { code, stdout, stderr } = await sh(`jackdaw copy ${all}`)
-    expect(stdout.replace(/up to [\d,]+ records? in (.*?), about .*/g, 'records in $1')).toBe(
+    expect(
+      stdout
+        .replace(/up to [\d,]+ records? in (.*?), about .*/g, 'records in $1')
+        .replace(/from offset \d+/, 'from offset N'),
+    ).toBe(
       `From the local cluster to staging, this will:
   register in the topic _schemas the missing versions of typed-value
   create the topic orders: 1 partition, 1 replica, cleanup.policy=compact,delete, min.cleanable.dirty.ratio=0.01, segment.ms=600000
@@ -235,6 +239,7 @@ describe('a whole cluster', () => {
   add the ACL: allow User:ann READ on topic secret- (prefix)
 It will skip:
   min.insync.replicas of wide, which is 2, and the copy has 1 replica
+  orders-0 from offset N, where a transaction is still open
   the topic __odd, which looks internal; specify it by name to copy it
   the cluster-wide broker configs: max.connections=900
   the password of ann, which cannot be read. To set one: jackdaw configs --cluster staging --alter --user=ann --add-config 'SCRAM-SHA-256=[password=…]'
@@ -252,7 +257,14 @@ It will skip:
   })
 
   test('a group that had read 600 of 1,000 records reads the other 400', async () => {
-    expect(await copy(all)).toContain('orders: copied 1,000 records')
+    const first = await sh(`jackdaw copy ${all} --yes`)
+    expect(first).toEqual({
+      code: 1,
+      stdout: expect.stringContaining('orders: copied 1,000 records'),
+      stderr: expect.stringMatching(
+        /^jackdaw copy: the copy in staging is incomplete:\norders-0: an open transaction \(transactional ID orders\) held back up to 100 records .*\n$/,
+      ),
+    })
     expect(await read(there, 'orders', { group: 'billing' })).toEqual(numbers(600, 1000))
     expect(await read(there, 'orders')).toEqual(numbers(0, 1000))
     expect(await read(there, 'wide', { partition: 19 })).toEqual(['19', '39', '59'])
@@ -477,9 +489,13 @@ test('a sample into a topic that exists needs only READ, and tells of added part
   const rule = `--bootstrap-server ${staging.bootstrap} --allow-principal User:ANONYMOUS --operation Read --topic guarded`
   await sh(`acls --add ${rule}`)
   expect((await sh('jackdaw copy guarded --from-cluster staging --as unguarded')).code).toBe(1)
-  expect(await copy('guarded --from-cluster staging')).toContain(
-    'added 2 partitions to the local topic guarded\n',
-  )
+  expect(await sh('jackdaw copy guarded --from-cluster staging')).toEqual({
+    code: 0,
+    stdout: expect.stringContaining('added 2 partitions to the local topic guarded\n'),
+    stderr: expect.stringMatching(
+      /not authorized to describe the configs.*\n.*everyone could read guarded/,
+    ),
+  })
   expect(await read(here, 'guarded', { partition: 2 })).toEqual(['2'])
 })
 
@@ -521,13 +537,14 @@ test('older records follow after an earlier slice, unless compaction would keep 
   const rest = await sh('jackdaw copy slices --to-cluster staging --yes')
   expect(rest.stderr).toContain('up to 4 records of slices will be appended after newer records')
   expect(await read(there, 'slices')).toEqual(['4', '5', '0', '1', '2', '3'])
-  await copy('slices --to-cluster staging --last 2 --as table')
-  const refused = await sh('jackdaw copy slices --to-cluster staging --as table --yes')
+  const intoTable = 'jackdaw copy slices --to-cluster staging --as table --yes --no-config-check'
+  expect((await sh(`${intoTable} --last 2`)).code).toBe(0)
+  const refused = await sh(intoTable)
   expect(refused).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('--again to copy both'),
   })
-  await copy('slices --to-cluster staging --as table --again')
+  expect((await sh(`${intoTable} --again`)).code).toBe(0)
   expect(await read(there, 'table')).toEqual(['4', '5', ...numbers(0, 6)])
 })
 
@@ -554,10 +571,14 @@ test('a record that the target refuses leaves nothing behind that would come twi
   await create(there, 'heavy', { configs: { 'max.message.bytes': '1000' } })
   const values = [...numbers(0, 5), 'x'.repeat(2000), 'last']
   await write(here, 'heavy', values)
-  const { code, stderr } = await sh('jackdaw copy heavy --to-cluster staging --yes')
+  const { code, stderr } = await sh(
+    'jackdaw copy heavy --to-cluster staging --yes --no-config-check',
+  )
   expect({ code, stderr }).toEqual({
     code: 1,
-    stderr: expect.stringContaining('max.message.bytes'),
+    stderr: expect.stringMatching(
+      /rejected records.*max.message.bytes.*didn't reach up to 7 records/s,
+    ),
   })
   await sh('configs --cluster staging --alter --topic heavy --delete-config max.message.bytes')
   expect(await sh('jackdaw copy heavy --to-cluster staging --yes')).toMatchObject({
@@ -662,7 +683,10 @@ describe.skipIf(!java.ok)(`to Apache Kafka${java.ok ? '' : ` (skipped: ${java.re
     const open = await writeHistory('payments')
     await read(here, 'payments', { group: 'accounting', count: 600 })
     const to = `--to-bootstrap-server ${kafka.bootstrap}`
-    await copy(`payments ${to}`)
+    expect(await sh(`jackdaw copy payments ${to} --yes`)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('an open transaction (transactional ID payments)'),
+    })
     expect(await read(target, 'payments', { group: 'accounting' })).toEqual(numbers(600, 1000))
     await open.endTransaction({ committed: false })
     await open.close()

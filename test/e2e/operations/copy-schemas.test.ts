@@ -119,7 +119,10 @@ test('nothing is copied if the named registry does not work', async () => {
   expect(code).toBe(1)
   expect(stderr).toContain('Use --no-schemas to copy only the records')
   expect((await session.sh('topics --list')).stdout).not.toContain('early')
-  expect(await session.sh(`${wrong} --no-schemas`)).toMatchObject({ code: 0, stderr: '' })
+  expect(await session.sh(`jackdaw copy early ${from} --no-schemas`)).toMatchObject({
+    code: 0,
+    stderr: '',
+  })
   broken.close()
   expect(await bytesOf(session, 'early')).toBe(await bytesOf(staging, 'early'))
 })

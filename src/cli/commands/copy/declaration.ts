@@ -34,7 +34,13 @@ export const copyCommand: Command = {
     { flags: '--as <name>', description: 'Name of the topic in the target' },
     {
       flags: '--keep',
-      description: 'Set retention.ms=-1 in the target, so that old records are kept',
+      description:
+        'Turn off retention by time and size in the target, so that all records are kept',
+    },
+    {
+      flags: '--no-config-check',
+      description:
+        "Only warn if the target's topic configs can delete or reject records that the source keeps",
     },
     { flags: '--again', description: 'Also copy records that an earlier run has already copied' },
     {
@@ -42,7 +48,7 @@ export const copyCommand: Command = {
       description: 'Copy group offsets, even when copying one topic into the local cluster',
     },
     { flags: '--no-groups', description: 'Skip group offsets and group configs' },
-    { flags: '--no-acls', description: 'Skip ACLs' },
+    { flags: '--no-acls', description: 'Skip ACLs, even if more users can then read the copy' },
     { flags: '--no-quotas', description: 'Skip quotas' },
     {
       flags: '--from-registry <url>',
@@ -52,6 +58,20 @@ export const copyCommand: Command = {
     {
       flags: '--to-registry <url>',
       description: 'Schema registry of the target',
+      conflicts: ['--no-schemas'],
+    },
+    {
+      flags: '--translate-ids <subject>',
+      description:
+        'Rewrite the schema IDs in TOPIC-key or TOPIC-value if they differ in the target',
+      repeatable: true,
+      conflicts: ['--no-schemas'],
+    },
+    {
+      flags: '--keep-ids <subject>',
+      description:
+        'Copy the bytes of TOPIC-key or TOPIC-value unchanged, whatever their schema IDs',
+      repeatable: true,
       conflicts: ['--no-schemas'],
     },
     {

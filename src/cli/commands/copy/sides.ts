@@ -3,7 +3,9 @@
 import { plainWord } from '../../../base/shell-word.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { anonymous } from '../../../operations/copy/access-rules.ts'
 import type { Side } from '../../../operations/copy/sides.ts'
+import { parseJaas } from '../../../security/jaas.ts'
 import { connect, openNamedCluster, tryCluster } from '../../connect/cluster.ts'
 import { clusterNamed, type NamedCluster } from '../../connect/settings/named-clusters.ts'
 import { refused } from '../../errors/tool-error.ts'
@@ -59,12 +61,28 @@ export async function withSide<T>(
       name,
       isLocal: named === null,
       clusterId: clusterId ?? name,
+      principal: findPrincipal(named),
       brokerCount: nodes.length,
       option,
     })
   } finally {
     cluster.close()
   }
+}
+
+/** A certificate or a token is mapped to a principal by rules that only the broker knows. */
+function findPrincipal(named: NamedCluster | null): string | null {
+  const protocol = named?.settings.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT'
+  if (named === null || protocol === 'PLAINTEXT') return anonymous
+  if (protocol === 'SSL') {
+    return [...named.settings.keys()].some((name) => name.startsWith('ssl.keystore.'))
+      ? null
+      : anonymous
+  }
+  const login = named.settings.get('sasl.jaas.config')
+  const options = login === undefined ? null : parseJaas(login).options
+  const user = options?.has('tokenauth') ? undefined : options?.get('username')
+  return user === undefined ? null : `User:${user}`
 }
 
 function optionOf(named: NamedCluster | null, home: string | undefined): string {

@@ -1,0 +1,49 @@
+/** Accounts for every selected offset of a partition that the target doesn't have. */
+import type { Run } from './offset-map.ts'
+import { intersect, max, type Range, without } from './ranges.ts'
+
+export type Cause = 'deleted in source' | 'not copied' | 'open transaction' | 'deleted in target'
+
+export type Remainder = { readonly cause: Cause; readonly ranges: readonly Range[] }
+
+/** All offsets are the source's. */
+export type Account = {
+  /** Up to the high watermark at the start of the run. */
+  readonly selected: Range
+  /** The last stable offset at the start of the run. */
+  readonly stableEnd: bigint
+  /** The log start offset after the run. */
+  readonly logStart: bigint
+  /** What the journals list as copied. */
+  readonly present: readonly Range[]
+  /** Copied, but now below the target's log start offset. */
+  readonly expired: readonly Range[]
+}
+
+export function findRemainders(account: Account): Remainder[] {
+  const { selected, stableEnd, logStart, present, expired } = account
+  const missing = without(selected, present)
+  const remainders: Remainder[] = [
+    { cause: 'deleted in source', ranges: intersect(missing, { start: 0n, end: logStart }) },
+    { cause: 'not copied', ranges: intersect(missing, { start: logStart, end: stableEnd }) },
+    {
+      cause: 'open transaction',
+      ranges: intersect(missing, { start: max(logStart, stableEnd), end: selected.end }),
+    },
+    // The target doesn't owe records that the source has deleted as well.
+    {
+      cause: 'deleted in target',
+      ranges: intersect(expired, { start: max(logStart, selected.start), end: selected.end }),
+    },
+  ]
+  return remainders.filter(({ ranges }) => ranges.length > 0)
+}
+
+/** The source offsets of the records that lie below the target's log start offset. */
+export const findExpired = (runs: readonly Run[], targetStart: bigint): Range[] =>
+  runs
+    .filter(({ target }) => target < targetStart)
+    .map(({ source, target, count }) => ({
+      start: source,
+      end: source + BigInt(Math.min(count, Number(targetStart - target))),
+    }))
