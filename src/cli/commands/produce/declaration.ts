@@ -68,5 +68,9 @@ export const produceCommand: Shorthand = {
       does: 'Copy a topic',
       command: 'jackdaw consume old --to end | jackdaw produce new',
     },
+    {
+      does: 'Keep copying until no record arrives for 3 seconds',
+      command: 'jackdaw consume old --from-beginning --timeout-ms 3000 | jackdaw produce new',
+    },
   ],
 }

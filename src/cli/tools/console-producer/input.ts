@@ -148,7 +148,7 @@ export class InputReader {
           if (!isJson(json)) throw kafkaException(`Line ${number} is not valid JSON`)
           // The indentation of an element belongs to the array.
           return this.#wrap(
-            isArray && json.includes('\n') ? Buffer.from(withoutBlanks(json)) : object,
+            isArray && /[\n\r]/.test(json) ? Buffer.from(withoutBlanks(json)) : object,
           )
         },
       )
