@@ -16,8 +16,8 @@ function read(all: Uint8Array[], aborted: { producerId: bigint; firstOffset: big
   return readLogBatches(log as unknown as PartitionLog, 0n, options)
 }
 
-test('only the batches of a transaction between its start and its marker are aborted', () => {
-  const { aborted } = read(
+test('markers, and the batches of an aborted transaction up to its marker, are undeliverable', () => {
+  const { undeliverable } = read(
     [
       ofProducer(1n, 0n),
       ofProducer(1n, 1n, true),
@@ -34,7 +34,7 @@ test('only the batches of a transaction between its start and its marker are abo
       { producerId: 2n, firstOffset: 2n },
     ],
   )
-  expect(aborted.map(({ firstOffset }) => firstOffset)).toEqual([2n, 3n, 7n])
+  expect(undeliverable.map(({ firstOffset }) => firstOffset)).toEqual([2n, 3n, 7n, 1n, 5n])
 })
 
 // Compaction has removed the offsets 0, 1 and 6 to 9.

@@ -32,8 +32,11 @@ export interface ReadBatches {
   readonly firstOffset: bigint
   /** The last offset of each batch. */
   readonly lastOffsets: readonly bigint[]
-  /** Batches of aborted transactions, which `read_committed` leaves out. */
-  readonly aborted: readonly OffsetRange[]
+  /**
+   * Transaction markers, and for `read_committed` the batches of aborted transactions. Some clients
+   * never acknowledge a marker, which would block the group until its delivery limit.
+   */
+  readonly undeliverable: readonly OffsetRange[]
 }
 
 export interface OffsetRange {
@@ -107,7 +110,7 @@ const roomFor = (
 export function acquire(
   partition: SharePartition,
   request: AcquireRequest,
-  { firstOffset, lastOffsets, aborted }: ReadBatches,
+  { firstOffset, lastOffsets, undeliverable }: ReadBatches,
   limits: ShareLimits,
   now: number,
 ): Acquisition {
@@ -118,18 +121,18 @@ export function acquire(
   const readStart = relativeTo(partition, firstOffset)
   archive(partition, partition.availableFrom, readStart)
   addMissing(partition, readStart, recordStates.archived)
-  const archiveAborted = () => {
-    for (const range of aborted) {
+  const archiveUndeliverable = () => {
+    for (const range of undeliverable) {
       const end = relativeTo(partition, range.lastOffset) + 1
       archive(partition, relativeTo(partition, range.firstOffset), end)
     }
   }
-  archiveAborted()
+  archiveUndeliverable()
   portions.takeUpTo(readEnd)
   const newMax = Math.min(portions.wanted, roomFor(partition, limits))
   if (newMax > 0 && readEnd > partition.end) {
     addMissing(partition, portions.endOf(newMax, partition.end, readEnd), recordStates.available)
-    archiveAborted()
+    archiveUndeliverable()
     portions.takeUpTo(readEnd)
   }
   advanceStart(partition)

@@ -201,10 +201,32 @@ describe('acquiring', () => {
     expect(await acquired(anna, { maxWaitMs: 50 })).toEqual([])
     await producer.end(false)
     // Offset 2 is the marker.
-    expect(await anna.fetch()).toMatchObject({ acquired: ['1-2 #1'], offsets: [1, 2] })
+    expect(await anna.fetch()).toMatchObject({ acquired: ['1-1 #1'], offsets: [1] })
     await producer.send(queue.name, 0, 'committed')
     await producer.end(true)
-    expect(await acquired(anna)).toEqual(['3-4 #1'])
+    expect(await acquired(anna)).toEqual(['3-3 #1'])
+  })
+
+  test('a marker that arrives alone is archived by the broker, and does not count as lag', async () => {
+    const queue = await newQueue()
+    const producer = new TransactionalProducer(admin, queue.name)
+    await producer.init()
+    await producer.send(queue.name, 0, 'a')
+    const anna = await queue.member('anna')
+    expect(await acquired(anna)).toEqual(['0-0 #1'])
+    expect(await anna.acknowledge([[0, 0, accept]])).toBe('NONE')
+    await producer.end(true)
+    const request = {
+      groupId: queue.name,
+      topics: [{ topicId: queue.topicId, partitions: [{ partition: 0, leaderEpoch: -1 }] }],
+    }
+    await retryUntil(
+      async () => {
+        expect(await acquired(anna, { maxWaitMs: 50 })).toEqual([])
+        return (await admin.call(readShareGroupStateSummary, request)).results[0]!.partitions[0]!
+      },
+      ({ startOffset }) => startOffset === 2n,
+    )
   })
 
   test('by_duration starts at the first record that is young enough', async () => {

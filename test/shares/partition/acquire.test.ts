@@ -130,7 +130,7 @@ test('records that compaction has removed are archived', () => {
   const { acquired } = acquire(
     partition,
     read,
-    { firstOffset: 5n, lastOffsets: [7n, 20n], aborted: [] },
+    { firstOffset: 5n, lastOffsets: [7n, 20n], undeliverable: [] },
     limits,
     0,
   )
@@ -143,11 +143,11 @@ test('records that compaction has removed are archived', () => {
 
 test('read_committed leaves out aborted batches, and the start moves past them', () => {
   const partition = opened()
-  const aborted = [{ firstOffset: 0n, lastOffset: 3n }]
+  const undeliverable = [{ firstOffset: 0n, lastOffset: 3n }]
   const { acquired } = acquire(
     partition,
     read,
-    { firstOffset: 0n, lastOffsets: [3n, 9n], aborted },
+    { firstOffset: 0n, lastOffsets: [3n, 9n], undeliverable },
     limits,
     0,
   )

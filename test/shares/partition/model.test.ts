@@ -143,7 +143,7 @@ class History {
       {
         firstOffset: BigInt((this.#batches[index - 1] ?? -1) + 1),
         lastOffsets: read.map(BigInt),
-        aborted: [],
+        undeliverable: [],
       },
       this.#limits,
       this.#now,

@@ -47,7 +47,7 @@ export function fetch(
   const { acquired } = acquire(
     partition,
     { memberId: 'a', recordsMax: 500, batchSize: 500, isExact: false, ...request },
-    { firstOffset: BigInt(first), lastOffsets, aborted: [] },
+    { firstOffset: BigInt(first), lastOffsets, undeliverable: [] },
     given,
     now,
   )

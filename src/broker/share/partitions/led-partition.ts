@@ -156,7 +156,12 @@ export class LedPartition {
       const now = this.#options.clock.monotonic()
       const { acquired, exhausted } = acquire(state, request, batches, config, now)
       if (exhausted.length > 0) this.#changed(exhausted)
-      if (acquired.length === 0) continue
+      if (acquired.length === 0) {
+        // No acknowledgement will follow, and the stored lag must not count what was skipped.
+        state.isChanged ||= batches.undeliverable.length > 0
+        void this.#write()
+        continue
+      }
       this.#endLocksAt(now + config.lockDurationMs)
       return { records: acquiredBatches(batches, acquired), acquired }
     }

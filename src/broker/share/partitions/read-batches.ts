@@ -17,14 +17,18 @@ export function readLogBatches(
 ): LogBatches {
   const { bytes } = log.read(offset, options)
   const lastOffsets: bigint[] = []
+  const markers: OffsetRange[] = []
   for (let at = 0; at < bytes.length; at += sizeOf(bytes, at)) {
-    lastOffsets.push(lastOffsetOf(bytes, at))
+    const lastOffset = lastOffsetOf(bytes, at)
+    lastOffsets.push(lastOffset)
+    if (magicOf(bytes, at) >= 2 && isControl(bytes, at))
+      markers.push({ firstOffset: baseOffsetOf(bytes, at), lastOffset })
   }
   const aborted = options.isReadCommitted
     ? abortedBatches(bytes, log.abortedTransactions(offset, bytes, options.upTo))
     : []
   const firstOffset = bytes.length === 0 ? offset : firstOffsetOf(bytes, 0)
-  return { bytes, firstOffset, lastOffsets, aborted }
+  return { bytes, firstOffset, lastOffsets, undeliverable: [...aborted, ...markers] }
 }
 
 /** A compressed message of the old formats only says where it ends. */
