@@ -4,6 +4,7 @@ import { posix } from 'node:path'
 import { type ConfigKind, supportOf } from '../src/broker/configs/supported-configs.ts'
 import { handlers } from '../src/broker/handlers/index.ts'
 import { ignoredConfigs } from '../src/cli/connect/settings/ignored-configs.ts'
+import { adoptGivenUp } from '../src/protocol/apis/adopt-given-up.ts'
 import { alterFaults } from '../src/protocol/apis/alter-faults.ts'
 import { completeRollback } from '../src/protocol/apis/complete-rollback.ts'
 import { describeDeliveries } from '../src/protocol/apis/describe-deliveries.ts'
@@ -70,6 +71,7 @@ const ownApis: readonly (readonly [AnyApi, string])[] = [
   [completeRollback, rollbacks],
   [describeDeliveries, deliveries],
   [forgetGivenUp, deliveries],
+  [adoptGivenUp, deliveries],
 ]
 
 function range({ versions: [lowest, highest], stable }: AnyApi): string {

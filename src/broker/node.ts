@@ -37,6 +37,7 @@ import { FetchSessions } from './fetching/fetch-sessions.ts'
 import { FetchStarts } from './fetching/fetch-starts.ts'
 import { GroupCoordinator } from './groups/group-coordinator.ts'
 import { historyFile } from './groups/history-file.ts'
+import { givenUpPath } from './groups/line-file.ts'
 import type { Logger } from './logger.ts'
 import { applyAll, applyChanges } from './metadata/apply-changes.ts'
 import {
@@ -248,7 +249,7 @@ export class BrokerNode implements Broker {
     this.producerIds = new ProducerIds(() => producerIdBlock(this.quorum, this.id))
     const historyPath = own(properties, 'jackdaw.history.file')
     this.givenUpFile =
-      historyPath === null ? null : { path: `${historyPath}.given-up`, disk: host.disk, logger }
+      historyPath === null ? null : { path: givenUpPath(historyPath), disk: host.disk, logger }
     this.groups = new GroupCoordinator({
       journal: coordinatorJournal(this, {
         topic: offsetsTopic,

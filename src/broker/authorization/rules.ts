@@ -3,9 +3,11 @@
  * controller applies the rules of requests that brokers forward. A test compares this table with
  * the list of handlers.
  */
+
 import { addOffsetsToTxn } from '../../protocol/apis/add-offsets-to-txn.ts'
 import { addPartitionsToTxn } from '../../protocol/apis/add-partitions-to-txn.ts'
 import { addRaftVoter } from '../../protocol/apis/add-raft-voter.ts'
+import { adoptGivenUp } from '../../protocol/apis/adopt-given-up.ts'
 import { allocateProducerIds } from '../../protocol/apis/allocate-producer-ids.ts'
 import { alterClientQuotas } from '../../protocol/apis/alter-client-quotas.ts'
 import { alterConfigs } from '../../protocol/apis/alter-configs.ts'
@@ -182,6 +184,7 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(describeHistory, onlyOwner),
   entry(describeDeliveries, onlyOwner),
   entry(forgetGivenUp, onlyOwner),
+  entry(adoptGivenUp, onlyOwner),
   entry(saveCheckpoint, onlyOwner),
   entry(prepareRollback, onlyOwner),
   entry(rollBackMetadata, onlyOwner),

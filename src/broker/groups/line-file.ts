@@ -104,4 +104,7 @@ export class LineFile<Line> {
 
 const newline = 10
 
-const olderOf = (path: string): string => `${path}.1`
+export const olderOf = (path: string): string => `${path}.1`
+
+/** The list of archived records is stored next to the history of groups. */
+export const givenUpPath = (historyPath: string): string => `${historyPath}.given-up`

@@ -1,4 +1,5 @@
 /** The records of share groups that are in flight or were given up. Only Jackdaw's brokers tell. */
+import { adoptGivenUp } from '../../protocol/apis/adopt-given-up.ts'
 import { describeDeliveries } from '../../protocol/apis/describe-deliveries.ts'
 import { forgetGivenUp } from '../../protocol/apis/forget-given-up.ts'
 import type { RequestOf, ResponseOf, SentRequestOf } from '../../protocol/schema.ts'
@@ -31,6 +32,31 @@ export async function forgetGivenUpRecords(
     checked(await on.call(forgetGivenUp, request)),
   )
   return [...answers].flatMap(([id, answer]) => (answer === null ? [id] : []))
+}
+
+type AdoptedNote = Omit<
+  SentRequestOf<typeof adoptGivenUp>['notes'][number],
+  'first' | 'last' | 'at'
+> & {
+  readonly [field in 'first' | 'last' | 'at']: number
+}
+
+/** Stores entries of a removed broker's list on any other broker. Readers query all of them. */
+export function adoptGivenUpRecords(
+  cluster: Cluster,
+  notes: readonly AdoptedNote[],
+): Promise<void> {
+  const sent = notes.map((note) => ({
+    ...note,
+    first: BigInt(note.first),
+    last: BigInt(note.last),
+    at: BigInt(note.at),
+  }))
+  return cluster.retrying({ callName: 'adoptGivenUp' }, async (attempt) => {
+    const connection = await cluster.any()
+    attempt.begin()
+    checked(await connection.call(adoptGivenUp, { notes: sent }))
+  })
 }
 
 function checked<T extends { readonly errorCode: number }>(response: T): T {

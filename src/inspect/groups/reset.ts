@@ -9,9 +9,9 @@ import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { knowTopics, logEnds, readOffsets } from '../lag/offsets.ts'
+import { knowTopics, readOffsets } from '../lag/offsets.ts'
 import { findExistingTopic } from '../messages/existing-topic.ts'
-import { offsetOfPosition, readShareProgress } from './positions.ts'
+import { describeShareReset, readShareStates, type UnfinishedRecords } from './share-reset.ts'
 
 export type ResetTarget =
   | { readonly to: 'earliest' | 'latest' }
@@ -53,8 +53,8 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
   const { group, target } = request
   const description = await describe(cluster, group)
   const refusal = refusalOf(description)
-  const read = description?.type === 'share' ? readSharePositions : readCommitted
-  const committed = await read(cluster, group)
+  const shares = description?.type === 'share' ? await readShareStates(cluster, group) : null
+  const committed = shares === null ? await readCommitted(cluster, group) : listStarts(shares)
   const wanted = await listPartitions(cluster, request, committed)
   const problems: string[] = []
   const led = wanted.filter((at) => {
@@ -76,7 +76,11 @@ export async function previewReset(cluster: Cluster, request: ResetRequest): Pro
       return []
     }
     const offset = sought < start ? start : sought > end ? end : sought
-    const text = changeText({ present, offset, start, end })
+    const share = shares?.get(keyOf(at))
+    const text =
+      share === undefined
+        ? changeText({ present, offset, start, end })
+        : (describeShareReset(share, offset, { start, end }) ?? unchanged)
     return [{ ...at, committed: present, offset, text }]
   })
   return { group, refusal, rows, problems }
@@ -94,26 +98,28 @@ export async function resetOffsets(
   const refusal = refusalOf(description)
   if (refusal !== null) throw new KafkaError('NON_EMPTY_GROUP', refusal)
   const isShared = description?.type === 'share'
-  // The position of a share group is computed from two requests, so it varies while others write.
-  const committed = isShared ? null : await readCommitted(cluster, group)
-  if (committed && rows.some((row) => (committed.get(keyOf(row)) ?? null) !== row.committed)) {
+  const committed = isShared
+    ? listStarts(await readShareStates(cluster, group))
+    : await readCommitted(cluster, group)
+  if (rows.some((row) => (committed.get(keyOf(row)) ?? null) !== row.committed)) {
     const text = `The offsets of ${group} changed after the preview, so nothing was reset. Try again.`
     throw new KafkaError('INVALID_REQUEST', text)
   }
-  const changed = rows.filter(({ committed: present, offset }) => present !== offset)
+  // A share group's start offset can stay the same while its finished records are replayed.
+  const changed = rows.filter(
+    ({ committed: present, offset, text }) =>
+      present !== offset || (isShared && text !== unchanged),
+  )
   if (changed.length === 0) return
   const offsets = changed.map(({ topic, partition, offset }) => ({ topic, partition, offset }))
   const alter = isShared ? alterShareGroupOffsets : alterGroupOffsets
   for (const result of orThrow(await alter(cluster, group, offsets)).values()) orThrow(result)
 }
 
-async function readSharePositions(cluster: Cluster, group: string): Promise<Map<string, bigint>> {
-  const { positions } = orThrow((await readShareProgress(cluster, [group])).get(group)!)
-  const ends = await logEnds({ cluster }, positions)
-  return new Map(
-    positions.map((at) => [keyOf(at), offsetOfPosition(at, ends.get(keyOf(at)) ?? null)]),
-  )
-}
+const unchanged = 'stays'
+
+const listStarts = (shares: ReadonlyMap<string, UnfinishedRecords>): Map<string, bigint> =>
+  new Map([...shares].map(([key, { start }]) => [key, start]))
 
 async function readCommitted(cluster: Cluster, group: string): Promise<Map<string, bigint>> {
   const results = await groupOffsets(cluster, new Map([[group, null]]))
@@ -188,7 +194,7 @@ function offsetOf(
 
 /** Counts offsets that still exist. Some may have no record, after compaction or transactions. */
 export function changeText({ present, offset, start, end }: Log & { offset: bigint }): string {
-  if (present === offset) return 'stays'
+  if (present === offset) return unchanged
   if (present === null) return `starts with ${records(end - offset)} to consume`
   const reachable = present < start ? start : present > end ? end : present
   if (offset < reachable) return `replays ${records(reachable - offset)}`

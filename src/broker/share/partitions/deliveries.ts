@@ -1,4 +1,5 @@
-/** Answers DescribeDeliveries and ForgetGivenUp. */
+/** Handles DescribeDeliveries, ForgetGivenUp and AdoptGivenUp. */
+import type { adoptGivenUp } from '../../../protocol/apis/adopt-given-up.ts'
 import type { describeDeliveries } from '../../../protocol/apis/describe-deliveries.ts'
 import type { forgetGivenUp } from '../../../protocol/apis/forget-given-up.ts'
 import type { RequestOf, SentResponseOf } from '../../../protocol/schema.ts'
@@ -103,5 +104,19 @@ export function answerForget(
     return isValid ? [{ topicId, partition, first, last }] : []
   })
   leaderOf(broker).notes.forget(groupId, known)
+  return { throttleTimeMs: 0, errorCode: 0 }
+}
+
+export function answerAdopt(
+  broker: Broker,
+  { notes }: RequestOf<typeof adoptGivenUp>,
+): SentResponseOf<typeof adoptGivenUp> {
+  leaderOf(broker).notes.adopt(
+    notes.map(({ first, last, at, reason, ...note }) => ({
+      ...note,
+      ...{ first: Number(first), last: Number(last), at: Number(at) },
+      reason: reason === 'rejected' ? reason : 'delivery-limit',
+    })),
+  )
   return { throttleTimeMs: 0, errorCode: 0 }
 }

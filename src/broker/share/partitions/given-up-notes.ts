@@ -54,8 +54,20 @@ export class GivenUpNotes {
 
   /** The oldest comes first. */
   of(groupId: string): GivenUpNote[] {
+    return this.all().filter((note) => note.groupId === groupId)
+  }
+
+  all(): readonly GivenUpNote[] {
     this.#cut()
-    return this.#notes.filter((note) => note.groupId === groupId)
+    return this.#notes
+  }
+
+  /** Adds the notes of another broker, except those that are already here. */
+  adopt(notes: readonly GivenUpNote[]): void {
+    const identify = (note: GivenUpNote) =>
+      `${keyOf(note)} ${note.first} ${note.at} ${note.groupId}`
+    const known = new Set(this.all().map(identify))
+    this.add(notes.filter((note) => !known.has(identify(note))))
   }
 
   add(notes: readonly GivenUpNote[]): void {

@@ -2,7 +2,8 @@
  * A share partition on the leader of its topic partition. It carries out what the core decides: it
  * reads the log, writes the share state, ends locks, and wakes the fetches that wait.
  *
- * It lives for one leader epoch. After `close`, the next fetch reads the share state again.
+ * It lives for as long as this broker leads without interruption. After `close`, the next fetch
+ * reads the share state again.
  */
 import { isoDuration } from '../../../base/duration.ts'
 import type { Cancel, Clock } from '../../../host/clock.ts'
@@ -84,7 +85,9 @@ export class LedPartition {
   /** The fetches that wait for records, the oldest first. */
   readonly waiting = new Set<() => void>()
   readonly #options: LedPartitionOptions
-  readonly #leaderEpoch: number
+  #leaderEpoch: number
+  /** A rollback replaces the log. */
+  readonly #log: HostedReplica['log']
   readonly #stopWatching: () => void
   /** Requests that wait for a write, by its number. */
   readonly #afterWrite = new Map<number, ((outcome: Acknowledged) => void)[]>()
@@ -102,6 +105,7 @@ export class LedPartition {
     this.key = options.key
     this.hosted = options.hosted
     this.#leaderEpoch = options.hosted.state.leaderEpoch
+    this.#log = options.hosted.log
     this.#stopWatching = options.hosted.onChange(() => this.#replicaChanged())
     void this.#load()
   }
@@ -254,9 +258,10 @@ export class LedPartition {
 
   #replicaChanged(): void {
     const { leading, state: replica, log } = this.hosted
-    if (!leading || replica.leaderEpoch !== this.#leaderEpoch || log.offline) {
-      return this.close(notLeader)
-    }
+    // If an epoch was skipped, another broker may have led in it and changed the share state.
+    const hasGap = replica.leaderEpoch > this.#leaderEpoch + 1
+    if (!leading || hasGap || log !== this.#log || log.offline) return this.close(notLeader)
+    this.#leaderEpoch = replica.leaderEpoch
     const { state } = this
     if (state === null) return
     const start = offsetAt(state, state.start)

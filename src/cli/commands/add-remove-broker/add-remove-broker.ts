@@ -8,6 +8,7 @@ import {
   describeCluster,
   unregisterBroker,
 } from '../../../client/admin/cluster.ts'
+import { adoptGivenUpRecords } from '../../../client/admin/deliveries.ts'
 import type { TopicDescription } from '../../../client/admin/describe-topics.ts'
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
 import { listTopics } from '../../../client/admin/topics.ts'
@@ -19,6 +20,7 @@ import {
   statusOf,
   stopBrokers,
 } from '../../../cluster/brokers.ts'
+import { handOverGivenUp } from '../../../cluster/given-up-notes.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
 import {
   checkpointPath,
@@ -111,6 +113,7 @@ export async function removeBroker(context: Context, named: string): Promise<voi
     if (changed)
       machine.stdout.write(`brokers ${voters.join(', ')} are the voters of the metadata quorum\n`)
     await withHome(host, home, () => stopBrokers(host, home, [id]))
+    await handOverGivenUp(context, id, (notes) => adoptGivenUpRecords(cluster, notes))
     await unregisterBroker(cluster, id)
   } finally {
     cluster.close()
