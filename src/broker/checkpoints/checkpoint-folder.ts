@@ -124,6 +124,11 @@ export class CheckpointFolder {
     this.#next = null
   }
 
+  delete(): void {
+    this.#disk.removeTree(this.#path)
+    this.#latest = null
+  }
+
   /** Removes what was saved at this time and is not used. */
   discardNext(takenAt: bigint): void {
     if (this.#next?.takenAt !== takenAt) return

@@ -53,6 +53,7 @@ export class Checkpoints {
         'this broker has no folder for checkpoints; "jackdaw start" gives it one (jackdaw.checkpoint.folder)',
       )
     }
+    if (request.deletes) return folder.delete()
     if (request.isSavedByAll) return folder.useNext(request.takenAt)
     const { clock, image, quorum } = this.#options
     const deadline = clock.monotonic() + request.timeoutMs

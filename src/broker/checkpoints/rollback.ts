@@ -41,6 +41,8 @@ export class Rollback {
   readonly oldPositions: OldPositions
   /** Fetches of share groups that wait for the end of the rollback. */
   readonly waiting = new Set<() => void>()
+  /** Whether a rollback has started since this broker did. Only then can positions be stale. */
+  hasOccurred = false
   readonly #options: RollbackOptions
   #begun: Begun | null = null
   #client: AbortSignal | null = null
@@ -76,6 +78,7 @@ export class Rollback {
     const { folder, logs } = this.#options
     const checkpoint = folder?.latest ?? null
     if (folder === null || checkpoint === null) return null
+    this.hasOccurred = true
     if (takenAt >= 0n && checkpoint.takenAt !== takenAt) return null
     // After a power cut. This broker then follows the others.
     if (!folder.isWhole(checkpoint)) return null

@@ -7,9 +7,9 @@ import { handler } from './handler.ts'
 import { topicRef } from './requested-topic.ts'
 
 export default handler(offsetCommit, async (broker, request, { apiVersion }) => {
-  const { groups, checkpoints } = broker
+  const { groups, rollback } = broker
   // Only members can have a position from before a rollback.
-  const mayBeOld = checkpoints.exists && request.generationIdOrMemberEpoch >= 0
+  const mayBeOld = rollback.hasOccurred && request.generationIdOrMemberEpoch >= 0
   const { topics } = await groups.request(request.groupId, {
     kind: 'commit',
     apiVersion,

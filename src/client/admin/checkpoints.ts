@@ -68,6 +68,21 @@ export async function takeCheckpoint(
   }
 }
 
+export function deleteCheckpoint(brokers: readonly BrokerSocket[]): Promise<void> {
+  const nothing = { takenAt: -1n, timeoutMs, topics: [], groups: [], shareGroups: [] }
+  return withConnections(brokers, {}, async (connections) => {
+    for (const { connection } of connections) {
+      // An earlier release ignores `deletes`, and rejects the unknown time instead of saving.
+      const { errorCode, errorMessage } = await connection.call(saveCheckpoint, {
+        ...nothing,
+        isSavedByAll: true,
+        deletes: true,
+      })
+      ensureNone(errorCode, errorMessage)
+    }
+  })
+}
+
 async function endOffsets(cluster: Cluster): Promise<SavedTopics> {
   const names = (await listTopics(cluster)).flatMap(({ name, isInternal }) =>
     isInternal ? [] : name,

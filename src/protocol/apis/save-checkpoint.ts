@@ -68,6 +68,8 @@ export const saveCheckpoint = api({
     isSavedByAll: boolean,
     /** The client names their partitions, and the broker reads the share state. */
     shareGroups: savedShareGroups,
+    /** Delete the existing checkpoint instead of saving one. */
+    deletes: tagged(1, 0, boolean),
   },
   response: { throttleTimeMs: int32, errorCode: int16, errorMessage: nullableString },
 })

@@ -1,16 +1,51 @@
-import { rollBack, takeCheckpoint } from '../../../client/admin/checkpoints.ts'
-import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
-import { withBrokers } from '../../../cluster/start.ts'
+import { durationText } from '../../../base/duration.ts'
+import { deleteCheckpoint, rollBack, takeCheckpoint } from '../../../client/admin/checkpoints.ts'
+import { answeringBrokers, brokerIds, ClusterError } from '../../../cluster/brokers.ts'
+import { findCheckpointTime } from '../../../cluster/checkpoint-time.ts'
+import { checkpointPath } from '../../../cluster/home.ts'
+import { withBrokers, withHome } from '../../../cluster/start.ts'
+import { confirm } from '../../output/confirm.ts'
 import type { Context } from '../../run/context.ts'
+import { hasTerminal } from '../../run/machine.ts'
 
-export async function checkpoint({ machine, host, home }: Context): Promise<void> {
+/** A rollback to an older checkpoint probably discards work that the user has forgotten about. */
+const recentMs = 10 * 60_000
+
+export async function checkpoint(
+  context: Context,
+  options: { readonly delete?: boolean },
+): Promise<void> {
+  const { machine, host, home } = context
+  if (options.delete) return removeCheckpoint(context)
   ensureRuns({ host, home })
   await withBrokers(host, home, (brokers) => takeCheckpoint(brokers))
   machine.stdout.write('Created a checkpoint. Run "jackdaw rollback" to restore it.\n')
 }
 
-export async function rollback({ machine, host, home }: Context): Promise<void> {
+async function removeCheckpoint({ machine, host, home }: Context): Promise<void> {
+  if (findCheckpointTime({ host, home }) === null) throw new ClusterError('there is no checkpoint')
+  await withHome(host, home, async () => {
+    await deleteCheckpoint(answeringBrokers(host, home))
+    for (const id of brokerIds(host, home)) host.disk.removeTree(checkpointPath(home, id))
+  })
+  machine.stdout.write('Deleted the checkpoint.\n')
+}
+
+export async function rollback(
+  { machine, host, home }: Context,
+  { yes = false }: { readonly yes?: boolean },
+): Promise<void> {
   ensureRuns({ host, home })
+  const takenAt = hasTerminal(machine) ? findCheckpointTime({ host, home }) : null
+  const ageMs = takenAt === null ? 0 : machine.clock.now() - takenAt
+  if (ageMs > recentMs) {
+    machine.stderr.write(`The checkpoint is ${durationText(ageMs)} old.\n`)
+    const isConfirmed =
+      yes ||
+      !machine.stdin.isTerminal ||
+      (await confirm(machine, 'Discard everything that was written since?'))
+    if (!isConfirmed) throw new ClusterError('nothing was rolled back')
+  }
   await withBrokers(host, home, (brokers) => rollBack(brokers))
   machine.stdout.write('Rolled back to the checkpoint.\n')
 }

@@ -1,0 +1,13 @@
+import { CheckpointFolder } from '../broker/checkpoints/checkpoint-folder.ts'
+import { brokerIds } from './brokers.ts'
+import { checkpointPath } from './home.ts'
+import type { LocalCluster } from './local-cluster.ts'
+
+/** When the latest checkpoint was taken, in milliseconds. Null if there is none. */
+export function findCheckpointTime({ host, home }: LocalCluster): number | null {
+  const times = brokerIds(host, home).flatMap((id) => {
+    const { latest } = new CheckpointFolder(host.disk, checkpointPath(home, id))
+    return latest === null ? [] : [Number(latest.takenAt)]
+  })
+  return times.length === 0 ? null : Math.max(...times)
+}
