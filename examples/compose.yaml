@@ -9,13 +9,12 @@ services:
     ports: # Binding to 127.0.0.1 keeps other machines out.
       - 127.0.0.1:9092:9092 # Kafka
       - 127.0.0.1:8081:8081 # Schema registry (http://kafka:8081 from other containers)
-      - 127.0.0.1:9900:9900 # Web UI: http://localhost:9900/?token=team
+      - 127.0.0.1:9900:9900 # Web UI: "docker compose logs kafka" shows its URL
     environment:
       KAFKA_LISTENERS: HOST://:9092,CONTAINERS://:19092
       KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,CONTAINERS://kafka:19092
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: HOST:PLAINTEXT,CONTAINERS:PLAINTEXT
       KAFKA_INTER_BROKER_LISTENER_NAME: CONTAINERS
-      JACKDAW_UI_TOKEN: team
     volumes:
       - kafka:/tmp/kraft-combined-logs
 

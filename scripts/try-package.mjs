@@ -248,7 +248,7 @@ async function tryImage() {
       equal((await inside(['nc', '-z', 'kafka', '19092'])).code, 0, 'the exit code of nc')
       const asked = await inside(['wget', '-qO-', 'http://kafka:8081/subjects'])
       equal(asked.stdout, '[]', 'the subjects')
-      const page = await inside(['wget', '-qO-', 'http://localhost:9900/?token=team'])
+      const page = await inside(['wget', '-qO-', 'http://localhost:9900/'])
       if (!page.stdout.startsWith('<!doctype html>')) throw new Error(`the page is ${page.output}`)
       const status = await inside(['cat', '/var/lib/jackdaw/run/1.json'])
       process.kill(JSON.parse(status.stdout).pid, 'SIGTERM')

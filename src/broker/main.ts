@@ -23,7 +23,8 @@ import { type BrokerProcess, formatStatus } from './status-file.ts'
 
 const host = { clock: systemClock, random: systemRandom, disk: systemDisk, net: systemNet }
 
-export interface RunningBroker extends Pick<BrokerProcess, 'id' | 'roles'> {
+export interface RunningBroker
+  extends Pick<BrokerProcess, 'id' | 'roles' | 'authenticating' | 'authorizer'> {
   /** The users with a SCRAM password, once for each mechanism. */
   readonly scramUsers: readonly { readonly name: string; readonly mechanism: number }[]
 }

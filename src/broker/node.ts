@@ -330,6 +330,7 @@ export class BrokerNode implements Broker {
       socket: endpoints.find(({ name }) => name === unixListener)?.host ?? '',
       address: usual === undefined ? '' : hostAndPort(usual),
       addresses: Object.fromEntries(tcp.map((each) => [each.name, hostAndPort(each)])),
+      authenticating: this.#listeners.authenticating(),
       ...(controller && { controllerAddress: hostAndPort(controller) }),
       remote: { reloads: this.#reloads, fault: this.#reloadFault ?? this.#listeners.remoteFault() },
       ...(authorizing && {

@@ -13,6 +13,10 @@ export interface BrokerProcess {
   readonly address: string
   /** host:port of each TCP listener, by its name. Absent in files of earlier releases. */
   readonly addresses?: { readonly [listener: string]: string }
+  /** The TCP listeners that authenticate their clients, by name. Absent in earlier releases. */
+  readonly authenticating?: {
+    readonly [listener: string]: { readonly protocol: string; readonly mechanisms: string[] }
+  }
   /** host:port of the controller's TCP listener. Absent if there is none. */
   readonly controllerAddress?: string
   /**

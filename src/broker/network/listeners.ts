@@ -3,6 +3,7 @@
  * until the broker is ready. Programs that start a broker often wait for its port and then expect
  * answers, so the ports of clients open last.
  */
+
 import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
 import type { Address, Net } from '../../host/net.ts'
@@ -19,6 +20,7 @@ import type { Settings } from '../configs/settings.ts'
 import { servedOn } from '../handlers/index.ts'
 import { fixedConfigsOf } from '../security/listener-configs.ts'
 import type { ListenerSecurity } from '../security/listener-security.ts'
+import type { BrokerProcess } from '../status-file.ts'
 import { ConnectionLimit, type Limits, unlimited } from './connection-limit.ts'
 import { LimitSettings } from './limit-settings.ts'
 import {
@@ -310,6 +312,16 @@ export class Listeners {
       ...{ broker, host, protocol, listener: address.name },
       isInterBroker: this.#isInterBroker(address.name),
     })
+  }
+
+  /** How the listeners for clients authenticate them. Anonymous listeners are omitted. */
+  authenticating(): NonNullable<BrokerProcess['authenticating']> {
+    return Object.fromEntries(
+      this.#listeners.flatMap(({ name, kind, protocol, security }) => {
+        const mechanisms = kind === 'broker' ? security?.authentication : null
+        return mechanisms ? [[name, { protocol, mechanisms }]] : []
+      }),
+    )
   }
 
   /**

@@ -73,6 +73,12 @@ export class ListenerSecurity {
     }
   }
 
+  /** The SASL mechanisms, which are none for mutual TLS. Null if clients stay anonymous. */
+  get authentication(): string[] | null {
+    if (this.#mechanisms !== null) return [...this.#mechanisms.keys()]
+    return this.#configs().get('ssl.client.auth').toLowerCase() === 'required' ? [] : null
+  }
+
   listen(address: Address, accept: (socket: Socket) => SocketEvents): Promise<ServerSocket> {
     const { net } = this.#options.host
     if (this.#tls === null) return net.listen(address, accept)

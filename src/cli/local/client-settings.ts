@@ -84,18 +84,22 @@ export function javaSettings({
   user,
   password,
 }: Omit<Login, 'registryUrl' | 'mechanism'>) {
-  const escaped = (text: string) => `"${text.replace(/["\\]/g, '\\$&')}"`
   return [
     ['bootstrap.servers', addresses.join(',')],
     ['security.protocol', 'SASL_SSL'],
     ['ssl.truststore.type', 'PEM'],
     ['ssl.truststore.location', authority],
     ['sasl.mechanism', mechanism],
-    [
-      'sasl.jaas.config',
-      `${loginModules[mechanism]} required username=${escaped(user)} password=${escaped(password)};`,
-    ],
+    ['sasl.jaas.config', formatJaasConfig(mechanism, { user, password })],
   ] as const
+}
+
+export function formatJaasConfig(
+  mechanism: keyof typeof loginModules,
+  { user, password }: Pick<Login, 'user' | 'password'>,
+): string {
+  const quote = (text: string) => `"${text.replace(/["\\]/g, '\\$&')}"`
+  return `${loginModules[mechanism]} required username=${quote(user)} password=${quote(password)};`
 }
 
 /** For kcat, and for the settings of every client that is built on librdkafka. */

@@ -1,6 +1,6 @@
 /**
- * Who calls a registry, and what he may do. The brokers decide: the registry logs in to them as the
- * caller, and asks for his rights.
+ * Authenticates and authorizes the callers of a registry. The brokers decide: the registry connects
+ * to them as the caller, and asks for that user's permissions.
  */
 import { describeAcls } from '../../client/admin/acls.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -35,26 +35,26 @@ const knownForMs = 5000
 /** Each has the rights for all topics with schemas. */
 const callersMax = 100
 
-/** Connects as the caller. Null stands for one without a login. */
-type Connect = (login: RegistryLogin | null) => Promise<Cluster>
+export interface ClusterAccess {
+  /** Connects as the caller, who is null without credentials. Null if these can't be verified. */
+  connect(login: RegistryLogin | null): Promise<Cluster | null>
+  allowsAnonymous(): boolean
+}
 
 export class Callers {
   readonly #clock: Clock
-  readonly #connect: Connect
-  /** Without ACLs everybody may do everything. */
+  readonly #access: ClusterAccess
+  /** Without ACLs, every authenticated caller may do everything. */
   readonly #hasAcls: boolean
   readonly #known = new Map<string, Known>()
 
-  static async of(admin: Cluster, connect: Connect): Promise<Callers> {
-    return new Callers(admin.settings.host.clock, { connect, hasAcls: await hasAcls(admin) })
+  static async of(admin: Cluster, access: ClusterAccess): Promise<Callers> {
+    return new Callers(admin.settings.host.clock, access, await hasAcls(admin))
   }
 
-  private constructor(
-    clock: Clock,
-    { connect, hasAcls }: { readonly connect: Connect; readonly hasAcls: boolean },
-  ) {
+  private constructor(clock: Clock, access: ClusterAccess, hasAcls: boolean) {
     this.#clock = clock
-    this.#connect = connect
+    this.#access = access
     this.#hasAcls = hasAcls
   }
 
@@ -66,6 +66,12 @@ export class Callers {
     login: RegistryLogin | null,
     topicsOf: () => readonly string[],
   ): Promise<Rights | null> {
+    if (login === null && !this.#access.allowsAnonymous()) {
+      throw new Refusal(
+        401,
+        'This cluster requires authentication. Send the name and password of a Kafka user.',
+      )
+    }
     if (!this.#hasAcls && login === null) return null
     const topics = this.#hasAcls ? topicsOf() : []
     const name = JSON.stringify(login)
@@ -94,7 +100,13 @@ export class Callers {
   }
 
   async #ask(login: RegistryLogin | null, topics: readonly string[]): Promise<Known> {
-    const cluster = await this.#connect(login)
+    const cluster = await this.#access.connect(login)
+    if (cluster === null) {
+      throw new Refusal(
+        401,
+        'The registry can only verify passwords with a SASL_PLAINTEXT listener, or with the one that "jackdaw start --secure" adds.',
+      )
+    }
     try {
       return await cluster.retrying({ callName: 'rights' }, async (attempt) => {
         const connection = await cluster.any()

@@ -136,3 +136,24 @@ test('brokers with a home each form the cluster that their variables describe', 
   for (const { child } of brokers) child.kill('SIGTERM')
   for (const { finished } of brokers) expect((await finished).code).toBe(0)
 })
+
+test('a secured container keeps the web UI off the network', async () => {
+  const [port, registry] = (await freePorts(2)) as [number, number]
+  const env = {
+    KAFKA_LISTENERS: `SASL_PLAINTEXT://localhost:${port}`,
+    KAFKA_SASL_ENABLED_MECHANISMS: 'SCRAM-SHA-512',
+    KAFKA_JACKDAW_REGISTRY_PORT: `${registry}`,
+  }
+  const broker = session.start(`${assigned(env)} exec jackdaw broker --container`)
+  try {
+    await broker.outputs((text) => /token=\S+\n/.test(text), 60_000)
+    const [, uiPort] = /:(\d+)\/\?token=/.exec(broker.stdout().toString())!
+    // A server on all interfaces would also accept this other loopback address.
+    await expect(fetch(`http://127.0.0.2:${uiPort}/`)).rejects.toThrow('fetch failed')
+    expect((await fetch(`http://127.0.0.1:${uiPort}/`)).status).toBe(200)
+    expect((await fetch(`http://127.0.0.1:${registry}/subjects`)).status).toBe(401)
+  } finally {
+    broker.child.kill('SIGTERM')
+    await broker.finished
+  }
+})

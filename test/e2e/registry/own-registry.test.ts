@@ -197,3 +197,39 @@ function ask(
       .end(body)
   })
 }
+
+const sasl = `--override listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_PLAINTEXT --override sasl.enabled.mechanisms=SCRAM-SHA-512`
+
+test.each([
+  ['LOGIN://127.0.0.1:0', '127.0.0.1', 401, 'every listener authenticates'],
+  ['PLAINTEXT://127.0.0.1:0,LOGIN://127.0.0.1:0', '0.0.0.0', 401, 'the registry is on the network'],
+  [
+    'PLAINTEXT://127.0.0.1:0,LOGIN://127.0.0.1:0',
+    '127.0.0.1',
+    200,
+    'a local client can be anonymous',
+  ],
+])(
+  'with %s and a registry on %s, an anonymous request gets %i: %s',
+  async (listeners, host, status) => {
+    const { sh, home, end } = newSession()
+    try {
+      const started = await sh(
+        `jackdaw start ${sasl} --override listeners=${listeners} --override jackdaw.registry.host=${host} && jackdaw user add ann --password secret`,
+      )
+      expect(started.code, started.stderr).toBe(0)
+      const { port } = runningRegistry(clusterHost, findHome(home, {}))!
+      const ask = async (login?: string) => {
+        const headers = login === undefined ? {} : { authorization: `Basic ${btoa(login)}` }
+        return (await fetch(`http://127.0.0.1:${port}/subjects`, { headers })).status
+      }
+      expect([await ask(), await ask('ann:wrong'), await ask('ann:secret')]).toEqual([
+        status,
+        status,
+        200,
+      ])
+    } finally {
+      await end()
+    }
+  },
+)

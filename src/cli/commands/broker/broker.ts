@@ -84,9 +84,18 @@ async function runWithPage({ machine, host, home }: Context, args: string[]): Pr
     onRunning(broker) {
       // Programs that start containers wait for these lines of Kafka.
       machine.stdout.write(readyText(broker, machine))
+      // The web UI uses the broker's socket, so its token would bypass authentication and ACLs.
+      const isSecured =
+        broker.authorizer !== undefined || Object.keys(broker.authenticating ?? {}).length > 0
+      const address = machine.env.JACKDAW_UI_HOST || (isSecured ? '127.0.0.1' : everywhere)
+      if (isSecured && !machine.env.JACKDAW_UI_HOST) {
+        machine.stderr.write(
+          'jackdaw: the cluster is secured, so the web UI is only reachable inside the container. Set JACKDAW_UI_HOST=0.0.0.0 to expose it.\n',
+        )
+      }
       page = host.processes.startForeground({
         file,
-        args: [command, 'ui', '--no-open', '--home', home.root, '--host', everywhere],
+        args: [command, 'ui', '--no-open', '--home', home.root, '--host', address],
         env: { ...machine.env, JACKDAW_NO_START: '1' },
       })
     },

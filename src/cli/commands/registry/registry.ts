@@ -1,22 +1,18 @@
 /** `jackdaw registry`: serves the schemas of a cluster, as Confluent's Schema Registry does. */
 
-import type { Cluster } from '../../../client/cluster.ts'
 import { within } from '../../../client/within.ts'
-import { answeringBrokers } from '../../../cluster/brokers.ts'
 import { registryIdsPath } from '../../../cluster/home.ts'
 import { runningRegistry } from '../../../cluster/registry.ts'
-import { authorityPath, securedAddresses, securedIdentity } from '../../../cluster/secure.ts'
+import { securedIdentity } from '../../../cluster/secure.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
-import { Callers, type RegistryLogin } from '../../../registry/server/callers.ts'
+import { Callers } from '../../../registry/server/callers.ts'
 import { idMemory } from '../../../registry/server/id-memory.ts'
 import { serveHandedRegistry, serveRegistry } from '../../../registry/server/serve.ts'
-import { openAdmin } from '../../connect/admin.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
-import { javaSettings } from '../../local/client-settings.ts'
-import { Options } from '../../options/options.ts'
 import { parseListenPort } from '../../options/port.ts'
 import type { Context } from '../../run/context.ts'
-import { exitCodeOf, type Machine, type Signal, silent } from '../../run/machine.ts'
+import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
+import { createClusterAccess } from './cluster-access.ts'
 
 export interface RegistryOptions extends ConnectOptions {
   readonly port?: string
@@ -68,7 +64,7 @@ export async function serveSchemas({ machine, host, home }: Context): Promise<nu
   // It must not start brokers that have been stopped.
   const env = { ...machine.env, JACKDAW_NO_START: '1' }
   return withNamedCluster({ ...machine, env }, { home: home.root }, async (cluster) => {
-    const callers = await Callers.of(cluster, (login) => connectAs(login, { machine, host, home }))
+    const callers = await Callers.of(cluster, createClusterAccess({ machine, host, home }, address))
     const identity = securedIdentity(host, home)
     const served = await serveHandedRegistry(
       cluster,
@@ -78,36 +74,6 @@ export async function serveSchemas({ machine, host, home }: Context): Promise<nu
     await served.ended
     await within(machine.clock, leaveTimeoutMs, served.end())
     return 0
-  })
-}
-
-/** Caller and registry wait for this connection. */
-const loginTimeoutMs = '5000'
-
-/**
- * Connects to the local cluster over TCP, as the caller would. Without a listener for logins, the
- * caller's login has no meaning.
- */
-async function connectAs(
-  login: RegistryLogin | null,
-  { machine, host, home }: Context,
-): Promise<Cluster> {
-  const settings = new Map([['default.api.timeout.ms', loginTimeoutMs]])
-  settings.set('request.timeout.ms', loginTimeoutMs)
-  let addresses = login === null ? [] : securedAddresses(host, home)
-  if (login === null || addresses.length === 0) {
-    addresses = answeringBrokers(host, home).map(({ address }) => address)
-  } else {
-    const authority = authorityPath(home)
-    for (const [name, value] of javaSettings({ ...login, addresses, authority })) {
-      settings.set(name, value)
-    }
-  }
-  const server = { kind: 'given', text: addresses.join(','), settings } as const
-  return openAdmin(new Options(new Map(), []), {
-    tool: 'jackdaw',
-    server,
-    machine: silent(machine),
   })
 }
 
