@@ -1,12 +1,12 @@
 /**
- * The browsers that were let in once, so that they stay in when `jackdaw ui` starts again. A cookie
- * cannot last that long: browsers send it to every port of this machine, also to programs of other
- * users. So each browser has a key pair, whose private half no page can read. It signs a text that
- * is new with every start.
+ * The browsers that were let in once, so that they stay in when `jackdaw ui` starts again. A
+ * session secret can't last that long, because another user's program may listen on the same port
+ * later and read it. So each browser has a key pair, whose private half no page can read. It signs
+ * a text that is new with every start.
  *
  *   1. The address with the token leads to one with a ticket, which only the browser sees.
  *   2. With the ticket, the page leaves its public key here.
- *   3. After another start, the page signs the challenge and gets the cookie.
+ *   3. After another start, the page signs the challenge and gets a new session.
  */
 import { createPublicKey, verify } from 'node:crypto'
 import { dirname } from 'node:path'

@@ -3,11 +3,13 @@
  * answer to a call is a stream of lines. Each line is JSON: `{"value": …}` or, at last,
  * `{"error": "…"}`.
  */
+
 import { createHash } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { type HttpServer, readBody, serveHttp } from '../../host/http.ts'
 import { hostCheck, inUrl, isEverywhere } from '../../host/http-hosts.ts'
-import { browsersPath, callsPath, isSecret, refusalOf, type Secrets } from './guard.ts'
+import { browsersPath, callsPath, isSecret, type Refusal, refusalOf } from './guard.ts'
+import { GuessLimit } from './guess-limit.ts'
 import type { KnownBrowsers } from './known-browsers.ts'
 
 export interface Reply {
@@ -36,6 +38,8 @@ export interface WebServerOptions {
   readonly address: string
   readonly port: number
   readonly randomText: () => string
+  /** A monotonic clock, in milliseconds. */
+  readonly now: () => number
   /** What the address must contain. By default, it is new with every start. */
   readonly token?: string | undefined
   /**
@@ -87,16 +91,12 @@ const safety = {
 export async function startWebServer(options: WebServerOptions): Promise<WebServer> {
   const { address, randomText, files, calls, browsers = null } = options
   const { token = randomText() } = options
-  let secrets: Secrets
+  // With a fixed token, open tabs keep working after a restart.
+  const session = createHash('sha256').update(`session ${token}`).digest('hex')
+  const guesses = new GuessLimit(options.now)
   const server: HttpServer = await serveHttp({ host: address, port: options.port }, answer)
   const { port } = server
-  secrets = {
-    isOwnHost: hostCheck({ address, port }),
-    // Browsers send a cookie to all ports of a host. So each "jackdaw ui" on this machine needs its
-    // own cookie name.
-    // With a given token, open pages work again after a restart.
-    cookie: { name: `jackdaw-${port}`, value: createHash('sha256').update(token).digest('hex') },
-  }
+  const isOwnHost = hostCheck({ address, port })
   let browserToken: string | null = randomText()
   const host = isEverywhere(address) ? '127.0.0.1' : inUrl(address)
   const urlWith = (given: string) => `http://${host}:${port}/?token=${encodeURIComponent(given)}`
@@ -110,7 +110,11 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     for (const [name, value] of Object.entries(safety)) response.setHeader(name, value)
     const { method = '', headers } = request
     const [path = '', query = ''] = (request.url ?? '/').split('?', 2)
-    const refused = refusalOf({ method, path, headers }, secrets)
+    const client = request.socket.remoteAddress ?? ''
+    const refused = refusalOf(
+      { method, path, headers },
+      { isOwnHost, authenticate: (given) => authenticate(client, given) },
+    )
     if (refused !== null) return sendText(response, refused.status, refused.reason)
     if (path.startsWith(callsPath)) {
       void answerCall(request, response, path.slice(callsPath.length))
@@ -122,7 +126,7 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     }
     const parameters = new URLSearchParams(query)
     const given = parameters.get('token')
-    if (given !== null) return exchangeToken(response, { given, path, parameters })
+    if (given !== null) return exchangeToken(response, { client, given, path, parameters })
     const isFile = files.has(path)
     const { type, bytes } = files.get(isFile ? path : '/')!
     // A changed file has another address, so browsers may cache it for ever.
@@ -136,14 +140,34 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     response.end(method === 'HEAD' ? undefined : bytes)
   }
 
-  /** Replaces the token in the address by a cookie. A copied link then has no token. */
+  /** The session secret is as hard to guess as the token that it is derived from. */
+  function authenticate(client: string, given: string): Refusal | null {
+    if (guesses.isBlocked(client))
+      return { status: 429, reason: 'Too many wrong tokens. Try again in a minute.' }
+    if (isSecret(given, session) || isSecret(given, token)) return null
+    guesses.addWrongGuess(client, given)
+    return {
+      status: 401,
+      reason:
+        'Authentication required. Open the URL that "jackdaw ui" printed, which contains the access token.',
+    }
+  }
+
+  /** Replaces the token in the URL with a session, so that a copied link has no token. */
   function exchangeToken(
     response: ServerResponse,
-    { given, path, parameters }: { given: string; path: string; parameters: URLSearchParams },
+    {
+      client,
+      given,
+      path,
+      parameters,
+    }: { client: string; given: string; path: string; parameters: URLSearchParams },
   ): void {
     const isOfBrowser = browserToken !== null && isSecret(given, browserToken)
     if (isOfBrowser) browserToken = null
-    else if (!isSecret(given, token)) {
+    const refused = isOfBrowser ? null : authenticate(client, given)
+    if (refused?.status === 429) return sendText(response, refused.status, refused.reason)
+    if (refused !== null) {
       return sendText(
         response,
         403,
@@ -152,20 +176,14 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
     }
     parameters.delete('token')
     const rest = parameters.size === 0 ? '' : `?${parameters}`
-    // The page removes the ticket from the address, and browsers do not send it to any server.
-    const ticket = browsers === null ? '' : `#ticket=${browsers.newTicket()}`
+    // Browsers never send a fragment to a server, and the page removes it from the URL.
+    const ticket = browsers === null ? '' : `&ticket=${browsers.newTicket()}`
     response.writeHead(303, {
       // Two slashes at the beginning would redirect to another host.
-      location: `${path.replace(/^[/\\]+/, '/')}${rest}${ticket}`,
-      'set-cookie': cookieText(),
+      location: `${path.replace(/^[/\\]+/, '/')}${rest}#session=${session}${ticket}`,
       'cache-control': 'no-store',
     })
     response.end()
-  }
-
-  function cookieText(): string {
-    const { name, value } = secrets.cookie
-    return `${name}=${value}; Path=/; HttpOnly; SameSite=Strict`
   }
 
   /** Remembers a browser with a ticket, and lets it in again after another start. */
@@ -182,10 +200,8 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
         return sendText(response, 200, browsers.challenge)
       }
       if (name === 'remember') isAllowed = browsers?.remember(origin, input) ?? false
-      if (name === 'return' && browsers?.isKnown(origin, input)) {
-        isAllowed = true
-        response.setHeader('set-cookie', cookieText())
-      }
+      if (name === 'return' && browsers?.isKnown(origin, input))
+        return sendText(response, 200, session)
     } catch {
       // What is no key or no signature is refused, too.
     }

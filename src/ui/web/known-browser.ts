@@ -1,3 +1,5 @@
+import { saveSession } from './session.ts'
+
 /**
  * Lets this browser come back when `jackdaw ui` starts again. `ui/server/known-browsers.ts`
  * says how.
@@ -63,7 +65,8 @@ export async function comeBack(): Promise<boolean> {
   if (challenge === refused) return false
   const text = new TextEncoder().encode(`jackdaw ui ${location.origin} ${challenge}`)
   const signature = base64(await crypto.subtle.sign(algorithm, keys.privateKey, text))
-  const { ok } = await send('return', { publicKey: await publicKeyOf(keys), signature })
-  if (!ok) refused = challenge
-  return ok
+  const response = await send('return', { publicKey: await publicKeyOf(keys), signature })
+  if (response.ok) saveSession((await response.text()).trim())
+  else refused = challenge
+  return response.ok
 }

@@ -1,4 +1,5 @@
 /** The page of `jackdaw ui`. */
+
 import { useSignal } from '@preact/signals'
 import { type ComponentChildren, render } from 'preact'
 import { useEffect } from 'preact/hooks'
@@ -11,6 +12,7 @@ import { later } from './parts/later.tsx'
 import { pathText } from './paths.ts'
 import { plain } from './plain.ts'
 import { call, messageOf } from './server.ts'
+import { saveSession } from './session.ts'
 import { access, cluster, followCluster, groups, mayChange, topics, trouble } from './state.ts'
 import './style.css'
 import { startTheme, switchTheme, theme } from './theme.ts'
@@ -242,15 +244,19 @@ function followKeys(): void {
   })
 }
 
-/** With the ticket that follows the token, this browser can come back after another start. */
-function takeTicket(): void {
-  const ticket = /^#ticket=(.+)/.exec(location.hash)?.[1]
-  if (ticket === undefined) return
+/**
+ * The server redirects the URL with the token to one with a session, and with a ticket for later.
+ */
+function takeSession(): void {
+  const [, session, ticket] = /^#session=(\w+)(?:&ticket=(.+))?$/.exec(location.hash) ?? []
+  if (session === undefined) return
+  saveSession(session)
   go(location.pathname + location.search, { replace: true })
+  if (ticket === undefined) return
   void import('./known-browser.ts').then(({ remember }) => remember(ticket)).catch(() => {})
 }
 
-takeTicket()
+takeSession()
 startTheme()
 followLinks()
 followKeys()

@@ -1,7 +1,9 @@
 /** Calls of the server that has sent this page. */
+
 import { fromWire, toWire } from '../../inspect/wire.ts'
 import { clusterId } from './address.ts'
 import { linesOf } from './lines.ts'
+import { loadSession } from './session.ts'
 
 /** The server did not answer, or refused the call. */
 export class CallError extends Error {
@@ -33,7 +35,7 @@ export async function stream<Value>(
 ): Promise<void> {
   const response = await fetch(`${callsPath}${name}`, {
     method: 'POST',
-    headers: { 'content-type': 'application/json' },
+    headers: { 'content-type': 'application/json', authorization: `Bearer ${loadSession()}` },
     body: toWire(input),
     signal,
   })

@@ -190,7 +190,7 @@ describe.skipIf(!hasBrowser)(
       const stranger = await browser.newContext()
       await end(console, 'SIGINT')
       await startConsole(port)
-      await page.context().clearCookies()
+      await page.evaluate('localStorage.clear()')
       await open('/topics')
       await page.getByRole('link', { name: 'letters' }).waitFor()
       const other = await stranger.newPage()

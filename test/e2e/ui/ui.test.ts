@@ -276,7 +276,7 @@ describe.skipIf(!hasBrowser)(
       })
       await new Promise<void>((resolve) => site.listen(0, '127.0.0.1', resolve))
       const { port } = site.address() as AddressInfo
-      // The same browser has the cookie, and another port of this machine belongs to the same site.
+      // The same browser has a session, and another port of this machine belongs to the same site.
       const stranger = await page.context().newPage()
       await stranger.goto(`http://127.0.0.1:${port}/`)
       const target = new URL('/call/createTopic', url).href

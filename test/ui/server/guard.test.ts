@@ -11,7 +11,8 @@ type Headers = { [name: string]: string }
 let server: WebServer
 let port: number
 let token: string
-let cookie: string
+let session: string
+let now = 0
 const called: unknown[] = []
 
 beforeAll(async () => {
@@ -21,6 +22,7 @@ beforeAll(async () => {
     address: '127.0.0.1',
     port: 0,
     randomText: () => `secret-${++secrets}`,
+    now: () => now,
     files: new Map([
       ['/', file('the page')],
       ['/page.js', file('the script')],
@@ -41,7 +43,7 @@ beforeAll(async () => {
   port = Number(url.port)
   token = url.searchParams.get('token')!
   const signedIn = await get(`/?token=${token}`)
-  cookie = signedIn.headers['set-cookie']![0]!.split(';')[0]!
+  session = signedIn.headers.location!.split('#session=')[1]!
 })
 
 afterAll(() => server.close())
@@ -81,7 +83,7 @@ const ownHeaders = () => ({
   origin: `http://127.0.0.1:${port}`,
   'content-type': 'application/json',
   'sec-fetch-site': 'same-origin',
-  cookie,
+  authorization: `Bearer ${session}`,
 })
 
 /** With changes of the headers. An undefined value removes a header. */
@@ -104,16 +106,32 @@ test('the server executes a call of the page, and answers line by line', async (
   expect(called).toEqual([{ a: 1 }])
 })
 
+test('a script authenticates with the token, and needs no origin', async () => {
+  const script = {
+    origin: undefined,
+    'sec-fetch-site': undefined,
+    authorization: `Bearer ${token}`,
+  }
+  expect((await call(script)).status).toBe(200)
+})
+
+test('after many wrong tokens, even the right one is rejected for a minute', async () => {
+  for (let guess = 0; guess < 20; guess++) await get(`/?token=guess-${guess}`)
+  expect([(await get(`/?token=${token}`)).status, (await call()).status]).toEqual([429, 429])
+  now += 61_000
+  expect((await call()).status).toBe(200)
+})
+
 test('a call that fails ends with a message', async () => {
   expect((await call({}, 'fail')).body).toBe('{"error":"it has failed"}\n')
 })
 
 describe('the server refuses a call', () => {
   test.each([
-    ['without the cookie', { cookie: undefined }, 401],
-    ['with the cookie of an earlier server', { cookie: 'jackdaw-1=secret-2' }, 401],
-    ['with the token in place of the cookie', { cookie: 'jackdaw=secret-1' }, 401],
-    ['without an origin, as from a program', { origin: undefined }, 403],
+    ['without authentication', { authorization: undefined }, 401],
+    ['with the session of an earlier server', { authorization: 'Bearer secret-2' }, 401],
+    ['with the token in a cookie', { authorization: undefined, cookie: 'jackdaw=secret-1' }, 401],
+    ['from a script without a token', { origin: undefined, authorization: undefined }, 401],
     ['from another web site', { origin: 'https://example.com' }, 403],
     ['from a page without an origin, such as a file', { origin: 'null' }, 403],
     ['from another port of this machine', { origin: 'http://127.0.0.1:1' }, 403],
@@ -181,32 +199,34 @@ describe('files', () => {
 })
 
 describe('the token', () => {
-  test('is exchanged for a cookie that only our own pages send, and disappears from the address', async () => {
+  test('is exchanged for a session that no other port receives, and disappears from the address', async () => {
     const { status, headers } = await get(`/topics?token=${token}&filter=a`)
     expect(status).toBe(303)
-    expect(headers.location).toBe('/topics?filter=a')
-    expect(headers['set-cookie']).toEqual([`${cookie}; Path=/; HttpOnly; SameSite=Strict`])
-    expect(cookie).not.toContain(token)
+    expect(headers.location).toBe(`/topics?filter=a#session=${session}`)
+    expect(headers['set-cookie']).toBeUndefined()
+    expect(session).not.toContain(token)
   })
 
   test('never redirects to another host', async () => {
-    expect((await get(`//example.com/?token=${token}`)).headers.location).toBe('/example.com/')
+    expect((await get(`//example.com/?token=${token}`)).headers.location).toBe(
+      `/example.com/#session=${session}`,
+    )
   })
 
   test('can be used once if it was passed to a browser', async () => {
     const { pathname, search } = new URL(server.urlForBrowser)
     expect(search).not.toContain(token)
     const first = await get(pathname + search)
-    expect(first.headers['set-cookie']).toEqual([expect.stringContaining(cookie)])
+    expect(first.headers.location).toContain(session)
     const second = await get(pathname + search)
     expect(second.status).toBe(403)
-    expect(second.headers['set-cookie']).toBeUndefined()
+    expect(second.headers.location).toBeUndefined()
   })
 
   test('must be correct', async () => {
     const { status, headers } = await get('/?token=secret-2')
     expect(status).toBe(403)
-    expect(headers['set-cookie']).toBeUndefined()
+    expect(headers.location).toBeUndefined()
   })
 })
 
@@ -221,6 +241,7 @@ describe('a browser that was let in before', () => {
       address: '127.0.0.1',
       port: 0,
       randomText,
+      now: () => 0,
       files: new Map([['/', { type: 'text/plain', bytes: Buffer.from('the page') }]]),
       calls: { stringify: String, parse: String, explain: String, call: async () => undefined },
       browsers: new KnownBrowsers({ file, isReadOnly: false, now: () => 0, randomText }),
@@ -230,14 +251,19 @@ describe('a browser that was let in before', () => {
   afterAll(() => own.close())
 
   const ask = (path: string, body: object, changes: Headers = {}) => {
-    const headers = { ...ownHeaders(), origin: `http://127.0.0.1:${at}`, cookie: '', ...changes }
+    const headers = {
+      ...ownHeaders(),
+      origin: `http://127.0.0.1:${at}`,
+      authorization: '',
+      ...changes,
+    }
     return send('POST', `/browser/${path}`, headers, JSON.stringify(body), at)
   }
 
   test('gets a ticket with the token, and leaves its key once', async () => {
     const { pathname, search } = new URL(own.url)
     const { headers } = await send('GET', pathname + search, {}, '', at)
-    const ticket = /^\/#ticket=(.+)$/.exec(headers.location!)![1]!
+    const ticket = /&ticket=(.+)$/.exec(headers.location!)![1]!
     const key = { ticket, publicKey: 'a' }
     expect((await ask('remember', key)).status).toBe(204)
     expect((await ask('remember', key)).status).toBe(401)
@@ -249,10 +275,10 @@ describe('a browser that was let in before', () => {
     ['a guessed ticket', 'remember', { ticket: 'text-2', publicKey: 'a' }],
     ['another path', 'else', {}],
     ['a large body', 'return', { publicKey: 'a'.repeat(5000), signature: 'b' }],
-  ])('gets no cookie for %s', async (_, path, body) => {
-    const { status, headers } = await ask(path, body)
+  ])('gets no session for %s', async (_, path, body) => {
+    const { status, body: text } = await ask(path, body)
     expect(status).toBe(401)
-    expect(headers['set-cookie']).toBeUndefined()
+    expect(text).not.toMatch(/[\da-f]{64}/)
   })
 
   test.each([

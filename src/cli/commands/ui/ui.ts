@@ -56,6 +56,7 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
       address,
       token,
       randomText,
+      now: () => machine.clock.monotonic(),
       // Whoever chooses a token decides with it who stays in.
       browsers:
         token === undefined
