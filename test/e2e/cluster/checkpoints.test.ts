@@ -21,6 +21,8 @@ test("without a rollback, a member's commit past the end of the log is stored", 
   })
   await consumer.subscribe({ topic: 'orders' })
   await consumer.run({ autoCommit: false, eachMessage: async () => {} })
+  // KafkaJS would otherwise fetch at the committed offset, and reset it.
+  consumer.pause([{ topic: 'orders' }])
   await consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: '11' }])
   await consumer.disconnect()
   expect((await session.sh('consumer-groups --describe --group g')).stdout).toMatch(

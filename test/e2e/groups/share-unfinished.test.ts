@@ -104,10 +104,11 @@ test('remove-broker keeps the list of archived records', async () => {
       [4, 100, ack.accept],
     ]),
   ).toBe('NONE')
-  const list = 'jackdaw given-up notes --output plain'
-  expect((await session.sh(list)).stdout).toBe('1\n2\n3\n')
+  const listValues = async () =>
+    (await session.sh('jackdaw given-up notes')).stdout.match(/(?<="value":")\d+/g)
+  expect(await listValues()).toEqual(['1', '2', '3'])
   expect(await session.sh('jackdaw remove-broker 2')).toMatchObject({ code: 0 })
-  expect((await session.sh(list)).stdout).toBe('1\n2\n3\n')
+  expect(await listValues()).toEqual(['1', '2', '3'])
   await session.sh('jackdaw restart')
-  expect((await session.sh(list)).stdout).toBe('1\n2\n3\n')
+  expect(await listValues()).toEqual(['1', '2', '3'])
 })

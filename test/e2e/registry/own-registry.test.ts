@@ -11,6 +11,7 @@ import { clusterHost } from '../../../src/cluster/system-host.ts'
 import { startKafka } from '../../../src/library/index.ts'
 import { gone, jackdawCommand } from '../../support/jackdaw-cluster.ts'
 import { runChecked } from '../../support/processes.ts'
+import { retryUntil } from '../../support/retry-until.ts'
 import { newSession } from '../session.ts'
 
 const schema = (name: string) =>
@@ -80,9 +81,9 @@ test('after the end of the broker that holds its port, another one takes it', as
       const { pid } = runningRegistry(clusterHost, home)!
       const holder = statusOf(clusterHost, home).find((each) => each.brokerProcess?.pid === pid)!
       await end.call(kafka, holder.id)
-      const isRegistered = () => register(url, name).catch(() => 0)
-      await expect.poll(isRegistered, { timeout: 60_000 }).toBeGreaterThan(0)
-      ids.push(await register(url, name))
+      // The client's pool can still have connections to the process that has ended.
+      const tryRegister = () => register(url, name).catch(() => 0)
+      ids.push(await retryUntil(tryRegister, (id) => id > 0, { timeoutMs: 60_000 }))
       await kafka.start(holder.id)
     }
     expect(ids).toEqual([1, 2, 3])

@@ -154,7 +154,8 @@ describe.skipIf(!hasBrowser)(`two clusters in a browser${missingBrowser}`, () =>
     expect(await other.getByLabel('Current cluster').count()).toBe(0)
     const send = (name: string) =>
       other.evaluate(async (path) => {
-        const headers = { 'content-type': 'application/json' }
+        const authorization = `Bearer ${Reflect.get(globalThis, 'localStorage').session}`
+        const headers = { 'content-type': 'application/json', authorization }
         const body = '{"user":"bob","password":"secret"}'
         return (await fetch(path, { method: 'POST', headers, body })).text()
       }, `/call/${name}`)

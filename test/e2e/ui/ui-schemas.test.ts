@@ -169,7 +169,8 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
     await other.getByText(/This is identical to version \d/).waitFor()
     expect(await other.getByRole('button', { name: /Register|Add/ }).count()).toBe(0)
     const answer = await other.evaluate(async () => {
-      const headers = { 'content-type': 'application/json' }
+      const authorization = `Bearer ${Reflect.get(globalThis, 'localStorage').session}`
+      const headers = { 'content-type': 'application/json', authorization }
       const body = '{"subject":"a","type":"AVRO","text":"\\"int\\""}'
       return (await fetch('/call/registerSchema', { method: 'POST', headers, body })).text()
     })

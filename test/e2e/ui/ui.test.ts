@@ -310,7 +310,8 @@ describe.skipIf(!hasBrowser)(
       await other.getByText('Read-only').waitFor()
       expect(await other.getByRole('button', { name: /Kill|Create/ }).count()).toBe(0)
       const answer = await other.evaluate(async () => {
-        const headers = { 'content-type': 'application/json' }
+        const authorization = `Bearer ${Reflect.get(globalThis, 'localStorage').session}`
+        const headers = { 'content-type': 'application/json', authorization }
         const body = '{"id":1,"action":"kill"}'
         return (await fetch('/call/broker', { method: 'POST', headers, body })).text()
       })
