@@ -5,6 +5,7 @@ import { parsePairs, readProperties } from '../connect/settings/file.ts'
 import { escapeHints, settingFaults } from '../connect/settings/setting-faults.ts'
 import { isException, javaError, noSuchClass } from '../errors/exceptions.ts'
 import { withHelp } from '../errors/reports.ts'
+import { refused } from '../errors/tool-error.ts'
 import { refuseBoth } from '../options/checks.ts'
 import type { Options } from '../options/options.ts'
 import { recordForm } from '../options/record-form.ts'
@@ -71,6 +72,14 @@ export function formatterChoice(options: Options, out: (text: string) => void): 
     if (isException(error)) throw withHelp(error)
     throw error
   }
+}
+
+/** For the `--output` of Jackdaw's own commands. */
+export async function makeOutputFormatter(output: string, machine: Machine): Promise<Formatter> {
+  if (output === 'pretty') return makePretty(machine, { isOfSeveral: false })
+  if (output === 'jsonl' || output === 'json') return (await import('./json.ts')).jsonFormatter()
+  if (output === 'objects') return makeObjects(machine)
+  throw refused(`--output must be pretty, jsonl or objects, not "${output}"`)
 }
 
 function schemaFormatter(

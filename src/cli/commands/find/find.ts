@@ -18,9 +18,8 @@ import { ConditionError } from '../../../record-json/where.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { refused } from '../../errors/tool-error.ts'
-import { formatterChoice } from '../../formatters/choice.ts'
+import { makeOutputFormatter } from '../../formatters/choice.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
-import { Options } from '../../options/options.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 import { parseBoundary } from '../../time/moment.ts'
@@ -46,8 +45,7 @@ export async function find(
 ): Promise<number> {
   const query = queryOf(topic, text, options, machine.clock.now())
   const output = options.output ?? (machine.stdout.isTerminal ? 'pretty' : 'jsonl')
-  const form = new Options(new Map([['output', [output]]]), [])
-  const formatter = await formatterChoice(form, () => {}).make(machine, () => {})
+  const formatter = await makeOutputFormatter(output, machine)
   const formats = await loadFormats(options)
   return withNamedCluster(machine, options, async (cluster) => {
     const stop = new AbortController()

@@ -23,8 +23,7 @@ import { recordOf } from '../../../inspect/messages/scan.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { refused } from '../../errors/tool-error.ts'
-import { formatterChoice } from '../../formatters/choice.ts'
-import { Options } from '../../options/options.ts'
+import { makeOutputFormatter } from '../../formatters/choice.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -111,8 +110,7 @@ function chosen(
 async function print({ cluster, machine, group, ranges, options }: Run): Promise<string[]> {
   const { stdout, stderr } = machine
   const output = options.output ?? (stdout.isTerminal && !options.json ? 'pretty' : 'jsonl')
-  const form = new Options(new Map([['output', [output]]]), [])
-  const formatter = await formatterChoice(form, () => {}).make(machine, () => {})
+  const formatter = await makeOutputFormatter(output, machine)
   const decoder =
     output === 'pretty' || options.registry !== undefined
       ? await openDecoder(options, machine, (text) =>
