@@ -30,6 +30,8 @@ const allowed: { readonly [layer: string]: readonly string[] } = {
   broker: [...lower, ...cores, 'log', 'security', 'wire'],
   cluster: ['base', 'host', 'security', 'broker'],
   'record-json': ['base', 'protocol'],
+  compat: ['base', 'protocol', 'client'],
+  'record-input': ['base', 'protocol', 'record-json', 'compat'],
   schemas: ['base', 'protocol'],
   inspect: [...clientSide, 'cluster'],
   'registry/core': ['base', 'protocol', 'schemas'],
@@ -44,7 +46,7 @@ const allowed: { readonly [layer: string]: readonly string[] } = {
     ...clientSide,
     ...registry,
     ...['metadata', 'log', 'security', 'cluster', 'inspect', 'operations', 'library'],
-    ...['ui', 'ui/server'],
+    ...['ui', 'ui/server', 'compat', 'record-input'],
   ],
 }
 

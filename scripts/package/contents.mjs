@@ -22,7 +22,7 @@ import { nativePackages } from '../lazy-packages.mjs'
 
 await import('../ts.mjs')
 const { toolNames } = await import('../../src/cli/tools.ts')
-const { generalNames } = await import('../../src/cli/run/command-names.ts')
+const { generalNames } = await import('../../src/compat/command-names.ts')
 
 /**
  * The newest Node 24 of each platform in npm's registry, from the authors of its package `node`.

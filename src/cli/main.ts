@@ -2,9 +2,10 @@
  * The entry point of `jackdaw`. Kafka's tools parse their own options, exactly as Apache's do.
  * Jackdaw's own commands go through `program/`.
  */
+
+import { commandNames } from '../compat/command-names.ts'
 import { findShortForm, type ShortForm, translateWords } from './program/short-forms.ts'
 import { findShorthand, translateShorthand } from './program/shorthands.ts'
-import { commandNames } from './run/command-names.ts'
 import { runTool, systemMachine } from './run/run-tool.ts'
 import { findTool } from './tools.ts'
 

@@ -1,7 +1,7 @@
 /** Kafka's tools print the class and the text of an exception, and scripts read them. */
-import { describeError } from '../../protocol/describe-error.ts'
-import { exceptionName } from '../../protocol/error-texts.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { describeError } from '../protocol/describe-error.ts'
+import { exceptionName } from '../protocol/error-texts.ts'
+import { KafkaError } from '../protocol/errors.ts'
 import { type Hint, ToolError } from './tool-error.ts'
 
 /**

@@ -2,7 +2,7 @@
  * Finds errors in the settings of readers and formatters: misspelt names, and values that are
  * neither true nor false. Kafka's tools ignore them silently.
  */
-import { nearest } from '../../../base/nearest.ts'
+import { nearest } from '../base/nearest.ts'
 
 export type KnownSettings = { readonly [name: string]: 'boolean' | 'text' }
 

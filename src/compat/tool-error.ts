@@ -1,5 +1,5 @@
-import { UserError } from '../../base/user-error.ts'
-import type { CommandNames } from '../run/command-names.ts'
+import { UserError } from '../base/user-error.ts'
+import type { CommandNames } from './command-names.ts'
 
 /** What the user can do about the error. A function gets the names of the commands. */
 export type Hint = string | ((commands: CommandNames) => string) | null

@@ -1,5 +1,5 @@
 /** Recognizes the format of the input by its first item. */
-import { classifyObject, listMemberNames } from '../../../../record-json/object-kind.ts'
+import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
 import { ValueCutter } from './json-cutter.ts'
 import { kafkaException } from './reader.ts'
 

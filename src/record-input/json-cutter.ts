@@ -1,4 +1,4 @@
-import { windowSize } from '../../../../protocol/batch/engine/engine.ts'
+import { windowSize } from '../protocol/batch/engine/engine.ts'
 import { LineCutter } from './line-cutter.ts'
 import type { CutLines, Cutter } from './parts.ts'
 import { kafkaException } from './reader.ts'

@@ -4,9 +4,9 @@ import {
   type RecordRows,
   recordRows,
   scanRecords,
-} from '../../../../protocol/batch/engine/engine.ts'
-import { spanWidth } from '../../../../protocol/batch/spans.ts'
-import { readRecordJson, type WrittenRecord } from '../../../../record-json/record-json.ts'
+} from '../protocol/batch/engine/engine.ts'
+import { spanWidth } from '../protocol/batch/spans.ts'
+import { readRecordJson, type WrittenRecord } from '../record-json/record-json.ts'
 import type { CutLines, Parts, Taken } from './parts.ts'
 import { kafkaException } from './reader.ts'
 

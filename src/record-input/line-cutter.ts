@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { beginningMax, cutLines } from '../../../../protocol/batch/engine/engine.ts'
+import { beginningMax, cutLines } from '../protocol/batch/engine/engine.ts'
 import type { CutLines, Cutter } from './parts.ts'
 
 const newline = 10

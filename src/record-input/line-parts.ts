@@ -3,10 +3,10 @@ import {
   type Lines,
   splitHeaders,
   splitLines,
-} from '../../../../protocol/batch/engine/engine.ts'
-import { HeaderBytes } from '../../../../protocol/batch/header-bytes.ts'
-import type { Header } from '../../../../protocol/batch/headers.ts'
-import { spanWidth } from '../../../../protocol/batch/spans.ts'
+} from '../protocol/batch/engine/engine.ts'
+import { HeaderBytes } from '../protocol/batch/header-bytes.ts'
+import type { Header } from '../protocol/batch/headers.ts'
+import { spanWidth } from '../protocol/batch/spans.ts'
 import type { CutLines, Parts, Taken } from './parts.ts'
 import { kafkaException, type ReaderSettings } from './reader.ts'
 

@@ -1,5 +1,5 @@
-import type { Lines } from '../../../../protocol/batch/engine/engine.ts'
-import type { Slices } from '../../../../protocol/batch/spans.ts'
+import type { Lines } from '../protocol/batch/engine/engine.ts'
+import type { Slices } from '../protocol/batch/spans.ts'
 
 /** Finds the records in chunks of input. */
 export interface Cutter {

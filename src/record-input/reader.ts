@@ -1,8 +1,8 @@
-import type { KnownSettings } from '../../../connect/settings/setting-faults.ts'
-import { javaError } from '../../../errors/exceptions.ts'
-import type { ToolError } from '../../../errors/tool-error.ts'
-import { javaPattern } from '../../../java/regex/pattern.ts'
-import { isJavaTrue } from '../../../java/text.ts'
+import { javaError } from '../compat/exceptions.ts'
+import { javaPattern } from '../compat/java/regex/pattern.ts'
+import { isJavaTrue } from '../compat/java/text.ts'
+import type { KnownSettings } from '../compat/setting-faults.ts'
+import type { ToolError } from '../compat/tool-error.ts'
 
 /**
  * How to parse a line: `headers<delimiter>key<separator>value`, where headers and key are optional.

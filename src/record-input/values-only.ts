@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { classifyObject, findField, listMemberNames } from '../../../../record-json/object-kind.ts'
+import { classifyObject, findField, listMemberNames } from '../record-json/object-kind.ts'
 import type { CutLines, Cutter } from './parts.ts'
 import { kafkaException } from './reader.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { detectFormat } from '../../../../src/cli/tools/console-producer/reader/detect.ts'
+import { detectFormat } from '../../src/record-input/detect.ts'
 
 test.each([
   ['hello\n', 'text'],

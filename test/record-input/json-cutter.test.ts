@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { JsonCutter } from '../../../../src/cli/tools/console-producer/reader/json-cutter.ts'
-import { windowSize } from '../../../../src/protocol/batch/engine/engine.ts'
+import { windowSize } from '../../src/protocol/batch/engine/engine.ts'
+import { JsonCutter } from '../../src/record-input/json-cutter.ts'
 
 const records = [
   { key: 'k1', value: 'größe' },

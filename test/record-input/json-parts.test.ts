@@ -1,13 +1,13 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { JsonParts } from '../../../../src/cli/tools/console-producer/reader/json-parts.ts'
 import {
   loadLines,
   recordRows,
   scanRecords,
   windowSize,
-} from '../../../../src/protocol/batch/engine/engine.ts'
-import { readRecordJson } from '../../../../src/record-json/record-json.ts'
+} from '../../src/protocol/batch/engine/engine.ts'
+import { JsonParts } from '../../src/record-input/json-parts.ts'
+import { readRecordJson } from '../../src/record-json/record-json.ts'
 import { recordsOf } from './slices.ts'
 
 const part = fc.option(

@@ -1,11 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { LineCutter } from '../../../../src/cli/tools/console-producer/reader/line-cutter.ts'
-import {
-  beginningMax,
-  type Lines,
-  windowSize,
-} from '../../../../src/protocol/batch/engine/engine.ts'
+import { beginningMax, type Lines, windowSize } from '../../src/protocol/batch/engine/engine.ts'
+import { LineCutter } from '../../src/record-input/line-cutter.ts'
 
 test.each([
   { chunks: ['a\nb\n'], lines: ['a', 'b'], why: 'newlines' },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { LineCutter } from '../../../../src/cli/tools/console-producer/reader/line-cutter.ts'
-import { LineParts } from '../../../../src/cli/tools/console-producer/reader/line-parts.ts'
-import { readerSettings } from '../../../../src/cli/tools/console-producer/reader/reader.ts'
+import { LineCutter } from '../../src/record-input/line-cutter.ts'
+import { LineParts } from '../../src/record-input/line-parts.ts'
+import { readerSettings } from '../../src/record-input/reader.ts'
 import { recordsOf } from './slices.ts'
 
 type Case = { line: string; with: Record<string, string>; key: string | null; value: string | null }

@@ -1,6 +1,6 @@
-import { type BatchRecord, records } from '../../../../src/protocol/batch/reader.ts'
-import type { Slices } from '../../../../src/protocol/batch/spans.ts'
-import { BatchWriter } from '../../../../src/protocol/batch/writer.ts'
+import { type BatchRecord, records } from '../../src/protocol/batch/reader.ts'
+import type { Slices } from '../../src/protocol/batch/spans.ts'
+import { BatchWriter } from '../../src/protocol/batch/writer.ts'
 
 /** Writes the slices to a batch and reads its records. Records without a timestamp get `preset`. */
 export function recordsOf(slices: Slices, preset = 0): BatchRecord[] {

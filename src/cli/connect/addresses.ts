@@ -1,8 +1,8 @@
 import { parseBootstrap } from '../../client/bootstrap.ts'
+import { javaError } from '../../compat/exceptions.ts'
+import type { ToolError } from '../../compat/tool-error.ts'
 import type { Address } from '../../host/net.ts'
 import { describeError } from '../../protocol/describe-error.ts'
-import { javaError } from '../errors/exceptions.ts'
-import type { ToolError } from '../errors/tool-error.ts'
 
 /** Parses a list of addresses. For a wrong address, the error shows the correct form. */
 export function parseAddresses(text: string): Address[] {

@@ -1,7 +1,7 @@
 import { Cluster } from '../../client/cluster.ts'
+import { configError, isException, javaError } from '../../compat/exceptions.ts'
 import { adminConfigs } from '../../protocol/configs/admin.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { configError, isException, javaError } from '../errors/exceptions.ts'
 import type { Options } from '../options/options.ts'
 import { withSpinner } from '../output/spinner.ts'
 import { adminContact } from '../output/warnings.ts'

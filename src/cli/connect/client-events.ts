@@ -1,9 +1,9 @@
 /** The errors that Kafka's consumer logs before it throws them. Scripts read them from stderr. */
 import type { Consumer } from '../../client/consumer.ts'
+import { javaError } from '../../compat/exceptions.ts'
 import type { Clock } from '../../host/clock.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { javaHashMapOrder, topicPartitionHash } from '../../protocol/java-hash-map.ts'
-import { javaError } from '../errors/exceptions.ts'
 import { clientTopicsRefusedEvent, logEvent } from '../output/log.ts'
 import type { ConsumerConfigs } from './consumer-options.ts'
 

@@ -1,10 +1,10 @@
 /** What the readers and formatters of Confluent's console tools have in common. */
 
+import { configError, javaError, javaText } from '../../compat/exceptions.ts'
+import { isJavaTrue } from '../../compat/java/text.ts'
+import type { ToolError } from '../../compat/tool-error.ts'
 import { RegistryError, type SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import type { Schema, SchemaCodec, SchemaType } from '../../schemas/format.ts'
-import { configError, javaError, javaText } from '../errors/exceptions.ts'
-import type { ToolError } from '../errors/tool-error.ts'
-import { isJavaTrue } from '../java/text.ts'
 import { logEvent } from '../output/log.ts'
 import { isForPerson, type Machine } from '../run/machine.ts'
 import { findRegistryOfRecords, type RecordsOptions } from './find-registry.ts'

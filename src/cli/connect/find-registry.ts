@@ -1,8 +1,8 @@
 /** Finds the schema registry that a command uses. */
 
 import { terminalText } from '../../base/terminal-text.ts'
+import { refused } from '../../compat/tool-error.ts'
 import { type RegistryServer, SchemaRegistry } from '../../registry/client/schema-registry.ts'
-import { refused } from '../errors/tool-error.ts'
 import { ownOptions } from '../options/common.ts'
 import { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'

@@ -1,7 +1,7 @@
 import { Cluster } from '../../client/cluster.ts'
 import type { ProducerSettings } from '../../client/producer/settings.ts'
 import { Producer } from '../../client/producer.ts'
-import { javaError } from '../errors/exceptions.ts'
+import { javaError } from '../../compat/exceptions.ts'
 import type { Options } from '../options/options.ts'
 import { contactSettings } from '../output/warnings.ts'
 import type { Machine } from '../run/machine.ts'

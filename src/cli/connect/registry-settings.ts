@@ -1,10 +1,11 @@
 /** The addresses, credentials and TLS settings of a registry, named as in Confluent's clients. */
+
+import { refused } from '../../compat/tool-error.ts'
 import { readBinaryFile } from '../../host/files.ts'
 import type { TlsOptions } from '../../host/tls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { RegistryServer } from '../../registry/client/schema-registry.ts'
 import type { SslConfigs } from '../../security/ssl-configs.ts'
-import { refused } from '../errors/tool-error.ts'
 import { readNamed } from './settings/file.ts'
 
 export type Settings = ReadonlyMap<string, string>

@@ -1,9 +1,9 @@
 import type { OutputBuffer } from '../../base/output-buffer.ts'
 import { readVarint } from '../../base/varint.ts'
+import { isJavaTrue } from '../../compat/java/text.ts'
+import type { KnownSettings } from '../../compat/setting-faults.ts'
 import { headerKeyText } from '../../protocol/batch/headers.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
-import type { KnownSettings } from '../connect/settings/setting-faults.ts'
-import { isJavaTrue } from '../java/text.ts'
 import type { Formatter } from './formatter.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { javaDouble, javaFloat } from '../../base/java-double.ts'
-import { configError, illegalArgument, javaError, noSuchClass } from '../errors/exceptions.ts'
-import type { ToolError } from '../errors/tool-error.ts'
-import { charsetNamed } from '../java/charset.ts'
+import { configError, illegalArgument, javaError, noSuchClass } from '../../compat/exceptions.ts'
+import { charsetNamed } from '../../compat/java/charset.ts'
+import type { ToolError } from '../../compat/tool-error.ts'
 import type { Deserialize } from './default.ts'
 
 /**

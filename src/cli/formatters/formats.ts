@@ -1,9 +1,9 @@
 /** Turns `--key-format`, `--value-format` and the deserializer options into formats. */
 
 import { formatNames, isFormatName } from '../../base/format-names.ts'
+import { refused } from '../../compat/tool-error.ts'
 import type { Formats } from '../../record-json/format-decoder.ts'
 import type { PartFormat } from '../../record-json/part-formats.ts'
-import { refused } from '../errors/tool-error.ts'
 import type { Options } from '../options/options.ts'
 
 export interface FormatOptions {

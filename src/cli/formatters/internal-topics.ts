@@ -1,4 +1,6 @@
 import type { OutputBuffer } from '../../base/output-buffer.ts'
+import { javaError } from '../../compat/exceptions.ts'
+import type { ToolError } from '../../compat/tool-error.ts'
 import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { decodeKey, decodeValue } from '../../protocol/records/framing.ts'
 import {
@@ -8,8 +10,6 @@ import {
   transactionRecords,
 } from '../../protocol/records/registry.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
-import { javaError } from '../errors/exceptions.ts'
-import type { ToolError } from '../errors/tool-error.ts'
 import type { Formatter } from './formatter.ts'
 import { messageJson } from './message-json.ts'
 

@@ -1,5 +1,7 @@
 /** `--formatter io.confluent.kafka.formatter.AvroMessageFormatter` and those of other formats. */
 import type { OutputBuffer } from '../../base/output-buffer.ts'
+import { configError, javaError, textOf } from '../../compat/exceptions.ts'
+import { isJavaTrue } from '../../compat/java/text.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
 import type { Framed } from '../../registry/client/frames.ts'
@@ -14,8 +16,6 @@ import {
   registryFailure,
   serializationError,
 } from '../connect/confluent-tools.ts'
-import { configError, javaError, textOf } from '../errors/exceptions.ts'
-import { isJavaTrue } from '../java/text.ts'
 import type { Machine } from '../run/machine.ts'
 import { type Column, DefaultFormatter, type Deserialize } from './default.ts'
 import { deserializerOf } from './deserializers.ts'

@@ -1,4 +1,4 @@
-import { usageError } from '../errors/tool-error.ts'
+import { usageError } from '../../compat/tool-error.ts'
 import { refuseTogether, requireOptions } from '../options/checks.ts'
 import type { Options } from '../options/options.ts'
 

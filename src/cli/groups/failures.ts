@@ -3,12 +3,18 @@ import { nearest } from '../../base/nearest.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { type GroupFilter, listGroups } from '../../client/admin/list-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import {
+  exceptionOf,
+  exceptionText,
+  javaText,
+  runtimeError,
+  textOf,
+} from '../../compat/exceptions.ts'
+import { ToolError } from '../../compat/tool-error.ts'
 import { describeError } from '../../protocol/describe-error.ts'
-import { exceptionOf, exceptionText, javaText, runtimeError, textOf } from '../errors/exceptions.ts'
-import { withHelp } from '../errors/reports.ts'
-import { ToolError } from '../errors/tool-error.ts'
 import { adminEvent } from '../output/log.ts'
 import { failureCode, type Machine } from '../run/machine.ts'
+import { withHelp } from '../run/reports.ts'
 
 type Kind = 'consumer' | 'share' | 'streams'
 

@@ -1,5 +1,5 @@
 import { widestOf } from '../../base/widest.ts'
-import { left } from '../java/text.ts'
+import { left } from '../../compat/java/text.ts'
 import { chosenForm } from '../output/form.ts'
 import { show } from '../output/show.ts'
 import { parseNames } from './list.ts'

@@ -1,4 +1,4 @@
-import { ToolError, tryHelp } from '../errors/tool-error.ts'
+import { ToolError, tryHelp } from '../../compat/tool-error.ts'
 import type { CommandDeclaration, OptionDeclaration, ToolDeclaration } from './declare.ts'
 import { justified } from './justify.ts'
 

@@ -4,7 +4,7 @@
  * stay unambiguous. Values are converted while parsing.
  */
 
-import { ToolError } from '../errors/tool-error.ts'
+import { ToolError } from '../../compat/tool-error.ts'
 import { argumentError, usageOf } from './argparse-errors.ts'
 import { conversionFault } from './conversions.ts'
 import type {

@@ -1,8 +1,8 @@
+import { illegalArgument } from '../../compat/exceptions.ts'
+import { javaSplit } from '../../compat/java/text.ts'
+import { usageError } from '../../compat/tool-error.ts'
 import { addressFault } from '../connect/addresses.ts'
-import { illegalArgument } from '../errors/exceptions.ts'
-import { withHelp } from '../errors/reports.ts'
-import { usageError } from '../errors/tool-error.ts'
-import { javaSplit } from '../java/text.ts'
+import { withHelp } from '../run/reports.ts'
 import type { Options } from './options.ts'
 
 /**

@@ -1,5 +1,5 @@
 import { parseJavaDouble } from '../../base/java-double.ts'
-import { isJavaInteger, isJavaLong } from '../java/numbers.ts'
+import { isJavaInteger, isJavaLong } from '../../compat/java/numbers.ts'
 import type { ArgumentDeclaration } from './declare.ts'
 
 /**

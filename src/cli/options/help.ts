@@ -1,4 +1,4 @@
-import type { CommandNames } from '../run/command-names.ts'
+import type { CommandNames } from '../../compat/command-names.ts'
 import { hasTerminal, type Machine } from '../run/machine.ts'
 import type { OptionDeclaration, ToolDeclaration } from './declare.ts'
 

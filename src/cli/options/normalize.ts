@@ -1,4 +1,4 @@
-import { isJavaInteger, isJavaLong } from '../java/numbers.ts'
+import { isJavaInteger, isJavaLong } from '../../compat/java/numbers.ts'
 import type { Declarations, OptionDeclaration } from './declare.ts'
 
 export type Normalized = {

@@ -1,5 +1,5 @@
-import { javaError } from '../errors/exceptions.ts'
-import { isJavaInteger, isJavaLong } from '../java/numbers.ts'
+import { javaError } from '../../compat/exceptions.ts'
+import { isJavaInteger, isJavaLong } from '../../compat/java/numbers.ts'
 import type { Declarations, OptionDeclaration } from './declare.ts'
 
 export type Occurrence = { readonly name: string; readonly value?: string }

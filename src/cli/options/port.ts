@@ -1,4 +1,4 @@
-import { refused } from '../errors/tool-error.ts'
+import { refused } from '../../compat/tool-error.ts'
 
 const portMax = 65_535
 

@@ -1,4 +1,4 @@
-import { illegalArgument } from '../errors/exceptions.ts'
+import { illegalArgument } from '../../compat/exceptions.ts'
 import type { Options } from './options.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { refused } from '../errors/tool-error.ts'
+import { refused } from '../../compat/tool-error.ts'
 import type { Options } from './options.ts'
 
 const forms = {

@@ -4,8 +4,8 @@
  */
 
 import { plainWord, shellWord } from '../../base/shell-word.ts'
+import { ToolError, tryHelp } from '../../compat/tool-error.ts'
 import { fileExists } from '../../host/files.ts'
-import { ToolError, tryHelp } from '../errors/tool-error.ts'
 import type { Machine } from '../run/machine.ts'
 import type { Declarations, OptionDeclaration, ToolDeclaration } from './declare.ts'
 import { formerName } from './former-names.ts'

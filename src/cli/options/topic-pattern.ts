@@ -1,5 +1,5 @@
-import { isException, javaError } from '../errors/exceptions.ts'
-import { javaPattern } from '../java/regex/pattern.ts'
+import { isException, javaError } from '../../compat/exceptions.ts'
+import { javaPattern } from '../../compat/java/regex/pattern.ts'
 
 /**
  * Parses the pattern of --topic. A comma separates alternatives. Blanks, and quotes around the

@@ -1,4 +1,4 @@
-import { usageError } from '../errors/tool-error.ts'
+import { usageError } from '../../compat/tool-error.ts'
 import type { Machine } from '../run/machine.ts'
 import { kafkaVersion } from './common.ts'
 import type { ToolDeclaration } from './declare.ts'

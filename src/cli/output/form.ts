@@ -1,4 +1,4 @@
-import { refused } from '../errors/tool-error.ts'
+import { refused } from '../../compat/tool-error.ts'
 import type { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'
 

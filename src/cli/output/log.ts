@@ -1,8 +1,8 @@
 import { logTime } from '../../base/format.ts'
+import { exceptionText } from '../../compat/exceptions.ts'
 import type { Clock } from '../../host/clock.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { exceptionText } from '../errors/exceptions.ts'
 import type { Machine } from '../run/machine.ts'
 
 /** A log event in the format of Kafka's tools, `[%d] %p %m (%c)%n`. */

@@ -1,10 +1,10 @@
 import { silenceText } from '../../client/cluster.ts'
 import type { ClientSettings } from '../../client/settings.ts'
+import { exceptionOf, textOf } from '../../compat/exceptions.ts'
 import type { Address } from '../../host/net.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { addressText } from '../../wire/address.ts'
 import { reasonOf } from '../../wire/reasons.ts'
-import { exceptionOf, textOf } from '../errors/exceptions.ts'
 import { commandName, isForPerson, type Machine } from '../run/machine.ts'
 import { adminEvent, logEvent } from './log.ts'
 

@@ -1,8 +1,8 @@
 import { UserError } from '../../base/user-error.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
+import { isClosedPipe } from '../../compat/tool-error.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { isClosedPipe } from '../errors/tool-error.ts'
 import type { Machine } from '../run/machine.ts'
 
 /**

@@ -1,8 +1,9 @@
 /** Translates `jackdaw consume`, `produce` and `lag` into command lines of their tools. */
+
+import { ToolError } from '../../compat/tool-error.ts'
 import { consumeCommand } from '../commands/consume/declaration.ts'
 import { lagCommand } from '../commands/lag/declaration.ts'
 import { produceCommand } from '../commands/produce/declaration.ts'
-import { ToolError } from '../errors/tool-error.ts'
 import type { Shorthand } from '../options/command.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { normalize } from '../options/normalize.ts'

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../client/cluster.ts'
+import type { ToolError } from '../../compat/tool-error.ts'
 import { withCluster } from '../connect/admin.ts'
 import { findServer, type Server } from '../connect/server.ts'
-import type { ToolError } from '../errors/tool-error.ts'
 import { requireOptions } from '../options/checks.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import type { Options } from '../options/options.ts'

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../client/cluster.ts'
+import type { ToolError } from '../../compat/tool-error.ts'
 import { openAdmin, withAdmin } from '../connect/admin.ts'
 import { findServer } from '../connect/server.ts'
-import type { ToolError } from '../errors/tool-error.ts'
 import { parseCommand, serverMissing } from '../options/argparse.ts'
 import { kafkaVersion } from '../options/common.ts'
 import type { ToolDeclaration } from '../options/declare.ts'

@@ -1,8 +1,8 @@
+import type { CommandNames } from '../../compat/command-names.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { Input, Output } from '../../host/stdio.ts'
 import type { Options } from '../options/options.ts'
 import type { Spellings } from '../options/words.ts'
-import type { CommandNames } from './command-names.ts'
 
 /** The environment of a tool. Tests replace it. */
 export interface Machine {

@@ -1,6 +1,6 @@
+import { exceptionText } from '../../compat/exceptions.ts'
+import { isClosedPipe, isFinal, ToolError } from '../../compat/tool-error.ts'
 import { describeError } from '../../protocol/describe-error.ts'
-import { exceptionText } from '../errors/exceptions.ts'
-import { isClosedPipe, isFinal, ToolError } from '../errors/tool-error.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { askedHelp, helpText } from '../options/help.ts'
 import { respell } from '../options/words.ts'

@@ -2,10 +2,10 @@
 
 import { logTime } from '../../base/format.ts'
 import { UserError } from '../../base/user-error.ts'
+import { exceptionText, textOf } from '../../compat/exceptions.ts'
+import { type Hint, ToolError, tryHelp } from '../../compat/tool-error.ts'
 import type { Clock } from '../../host/clock.ts'
 import { describeError } from '../../protocol/describe-error.ts'
-import { exceptionText, textOf } from './exceptions.ts'
-import { type Hint, ToolError, tryHelp } from './tool-error.ts'
 
 /**
  * The output of most of Kafka's tools for an exception: its message, its stack trace and an empty

@@ -1,4 +1,5 @@
 import { basename } from 'node:path'
+import { commandNames } from '../../compat/command-names.ts'
 import { systemClock } from '../../host/clock.ts'
 import {
   type Output,
@@ -9,7 +10,6 @@ import {
 } from '../../host/stdio.ts'
 import { refuseStrays } from '../options/strays.ts'
 import { expandDurations } from '../options/words.ts'
-import { commandNames } from './command-names.ts'
 import { exitCodeOf, isForPerson, type Machine, type Signal } from './machine.ts'
 import { reportError } from './report-error.ts'
 import type { Tool } from './tool.ts'

@@ -1,5 +1,5 @@
 import { readDuration } from '../../base/duration.ts'
-import { refused } from '../errors/tool-error.ts'
+import { refused } from '../../compat/tool-error.ts'
 
 /** Parses the duration in an option. */
 export function durationMs(text: string, option: string): number {

@@ -1,5 +1,5 @@
 import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
-import { refused } from '../errors/tool-error.ts'
+import { refused } from '../../compat/tool-error.ts'
 import { hasTerminal, type Machine } from '../run/machine.ts'
 
 /** Parses the time in an option. */

@@ -4,6 +4,7 @@ import { bytesText, formatRecordsMax } from '../../base/format.ts'
 import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
 import { createTopics } from '../../client/admin/topics.ts'
 import { orThrow } from '../../client/result.ts'
+import { refused } from '../../compat/tool-error.ts'
 import { produceMessage } from '../../inspect/messages/produce.ts'
 import { readMessage } from '../../inspect/messages/records-at.ts'
 import type { MessageView, PartView } from '../../inspect/messages/types.ts'
@@ -15,7 +16,6 @@ import {
 } from '../../inspect/removal.ts'
 import type { TopicView } from '../../inspect/types.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
-import { refused } from '../errors/tool-error.ts'
 import type { Console, FormOptions } from './view.ts'
 
 export function createTopicForm({ cluster }: Console): FormOptions {

@@ -1,6 +1,7 @@
 /** The tabs that only a share group has: its records in work, and those that it has given up. */
 
 import { plural } from '../../base/format.ts'
+import { refused } from '../../compat/tool-error.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../inspect/columns.ts'
 import {
   countsText,
@@ -17,7 +18,6 @@ import {
 import { countOf, forgetGivenUp, sendGivenUp } from '../../inspect/groups/given-up.ts'
 import { decodedView } from '../../inspect/messages/message-view.ts'
 import { readDecoded } from '../../inspect/messages/records-at.ts'
-import { refused } from '../errors/tool-error.ts'
 import { folded } from './characters.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid } from './grid.ts'

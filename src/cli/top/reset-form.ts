@@ -1,11 +1,11 @@
 import { momentForms, parseMoment } from '../../base/moment.ts'
+import { refused } from '../../compat/tool-error.ts'
 import {
   previewReset,
   type ResetPreview,
   type ResetTarget,
   resetOffsets,
 } from '../../inspect/groups/reset.ts'
-import { refused } from '../errors/tool-error.ts'
 import type { Console, FormOptions } from './view.ts'
 
 /** Moves a group's offsets, after a preview of the changes. */

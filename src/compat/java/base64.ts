@@ -1,4 +1,4 @@
-import { illegalArgument } from '../errors/exceptions.ts'
+import { illegalArgument } from '../exceptions.ts'
 
 const notBase64 = (text: string) => illegalArgument(text, 'the value is not valid base64')
 

@@ -1,5 +1,5 @@
-import { javaError } from '../errors/exceptions.ts'
-import type { ToolError } from '../errors/tool-error.ts'
+import { javaError } from '../exceptions.ts'
+import type { ToolError } from '../tool-error.ts'
 /** Decodes text in the character sets that Java knows, by Java's names. */
 
 export type Decode = (bytes: Uint8Array) => string

@@ -1,4 +1,4 @@
-import { illegalArgument } from '../errors/exceptions.ts'
+import { illegalArgument } from '../exceptions.ts'
 
 /** Formats timestamps as Java's SimpleDateFormat does in the US locale, which is Java's default. */
 

@@ -1,7 +1,7 @@
 /** Reads typed values from JSON files. The error messages are those of Kafka's tools. */
 import { javaDouble } from '../../base/java-double.ts'
-import { javaError } from '../errors/exceptions.ts'
-import type { ToolError } from '../errors/tool-error.ts'
+import { javaError } from '../exceptions.ts'
+import type { ToolError } from '../tool-error.ts'
 import { type Json, JsonFault, type JsonObject, readJackson } from './jackson.ts'
 
 export type { JsonObject }

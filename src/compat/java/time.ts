@@ -1,6 +1,6 @@
 import { isoDuration } from '../../base/duration.ts'
-import { javaError } from '../errors/exceptions.ts'
-import type { ToolError } from '../errors/tool-error.ts'
+import { javaError } from '../exceptions.ts'
+import type { ToolError } from '../tool-error.ts'
 
 // As in SimpleDateFormat, blanks may precede each field and the time zone, but no other character.
 const field = '[ \\t]*(\\d+)'

@@ -1,4 +1,4 @@
-import { illegalArgument } from '../errors/exceptions.ts'
+import { illegalArgument } from '../exceptions.ts'
 
 const uuidSize = 16
 const uuidTextMax = 24

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { escapeHints, settingFaults } from '../../../src/cli/connect/settings/setting-faults.ts'
 import { unknownConfigHint } from '../../../src/cli/connect/settings/unknown-config.ts'
-import { readerSettingNames } from '../../../src/cli/tools/console-producer/reader/reader.ts'
+import { escapeHints, settingFaults } from '../../../src/compat/setting-faults.ts'
+import { readerSettingNames } from '../../../src/record-input/reader.ts'
 
 test.each([
   { given: 'parse.key=true', faults: [], why: 'the name and the value are right' },

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { ToolError } from '../../../src/cli/errors/tool-error.ts'
 import { parseCommand, serverMissing } from '../../../src/cli/options/argparse.ts'
 import { likely } from '../../../src/cli/options/argparse-errors.ts'
 import { conversionFault } from '../../../src/cli/options/conversions.ts'
 import type { ToolDeclaration } from '../../../src/cli/options/declare.ts'
 import { justified } from '../../../src/cli/options/justify.ts'
+import { ToolError } from '../../../src/compat/tool-error.ts'
 
 // These messages come from Apache Kafka 4.3.1.
 test.each([

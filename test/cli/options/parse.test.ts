@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { javaText } from '../../../src/cli/errors/exceptions.ts'
-import { ToolError } from '../../../src/cli/errors/tool-error.ts'
 import type { Declarations } from '../../../src/cli/options/declare.ts'
 import { parse } from '../../../src/cli/options/parse.ts'
+import { javaText } from '../../../src/compat/exceptions.ts'
+import { ToolError } from '../../../src/compat/tool-error.ts'
 
 const declarations: Declarations = [
   { name: 'topic', description: '', argument: { type: 'String' } },

@@ -3,10 +3,10 @@
  */
 import { expect, test } from 'vitest'
 import { loadDeclaration } from '../../../src/cli/declarations.ts'
-import { ToolError } from '../../../src/cli/errors/tool-error.ts'
 import { parseCommand } from '../../../src/cli/options/argparse.ts'
 import { refuseStrays } from '../../../src/cli/options/strays.ts'
 import { toolNames } from '../../../src/cli/tools.ts'
+import { ToolError } from '../../../src/compat/tool-error.ts'
 import { scriptedMachine } from '../machine.ts'
 
 const commas = 'Separate list items with commas and no spaces'

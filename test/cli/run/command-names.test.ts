@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { commandNames } from '../../../src/cli/run/command-names.ts'
+import { commandNames } from '../../../src/compat/command-names.ts'
 
 test.each([
   { called: 'topics', own: 'topics', other: 'get-offsets', general: 'jackdaw configs' },

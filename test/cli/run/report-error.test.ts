@@ -1,15 +1,7 @@
 import { expect, test } from 'vitest'
 import { notConstructed } from '../../../src/cli/connect/consumer-options.ts'
-import {
-  executionError,
-  illegalArgument,
-  javaError,
-  noSuchFile,
-} from '../../../src/cli/errors/exceptions.ts'
-import { traced } from '../../../src/cli/errors/reports.ts'
-import { ToolError } from '../../../src/cli/errors/tool-error.ts'
-import { parseUuid } from '../../../src/cli/java/uuid.ts'
 import { reportError } from '../../../src/cli/run/report-error.ts'
+import { traced } from '../../../src/cli/run/reports.ts'
 import { parseChanges } from '../../../src/cli/tools/configs/changes.ts'
 import { tool as consoleConsumer } from '../../../src/cli/tools/console-consumer/console-consumer.ts'
 import { offsetInName } from '../../../src/cli/tools/dump-log/named-file.ts'
@@ -17,6 +9,14 @@ import { parseRule } from '../../../src/cli/tools/get-offsets/filter.ts'
 import { parseBrokers } from '../../../src/cli/tools/reassign-partitions/plan-file.ts'
 import { parseTopicConfigs } from '../../../src/cli/tools/topics/topic-options.ts'
 import { findTool, toolNames } from '../../../src/cli/tools.ts'
+import {
+  executionError,
+  illegalArgument,
+  javaError,
+  noSuchFile,
+} from '../../../src/compat/exceptions.ts'
+import { parseUuid } from '../../../src/compat/java/uuid.ts'
+import { ToolError } from '../../../src/compat/tool-error.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import { scriptedMachine } from '../machine.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { decodeBase64 } from '../../../src/cli/java/base64.ts'
+import { decodeBase64 } from '../../../src/compat/java/base64.ts'
 
 test.each([
   ['', ''],

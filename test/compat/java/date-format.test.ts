@@ -2,7 +2,7 @@
  * The expected texts are those of Java 17's SimpleDateFormat, with the zone UTC and no language.
  */
 import { expect, test, vi } from 'vitest'
-import { dateFormat } from '../../../src/cli/java/date-format.ts'
+import { dateFormat } from '../../../src/compat/java/date-format.ts'
 
 const isUtc = new Date(2026, 0, 1).getTimezoneOffset() === 0
 

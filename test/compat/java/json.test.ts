@@ -3,8 +3,8 @@
  * kafka-reassign-partitions of Apache Kafka 4.3.1.
  */
 import { expect, test } from 'vitest'
-import { tryJson } from '../../../src/cli/java/json.ts'
 import { parseTargets } from '../../../src/cli/tools/reassign-partitions/plan-file.ts'
+import { tryJson } from '../../../src/compat/java/json.ts'
 
 test.each([
   {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { javaPattern } from '../../../src/cli/java/regex/pattern.ts'
+import { javaPattern } from '../../../src/compat/java/regex/pattern.ts'
 
 // What Java 17 does with each pattern: the subjects that it matches as a whole, or its error.
 const subjects = [

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { SplittableRandom } from '../../../src/cli/java/splittable-random.ts'
+import { SplittableRandom } from '../../../src/compat/java/splittable-random.ts'
 
 const letters = (count: number, seed: bigint) => {
   const random = new SplittableRandom(seed)

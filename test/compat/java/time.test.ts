@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { javaText } from '../../../src/cli/errors/exceptions.ts'
-import { parseDateTime, parseDuration } from '../../../src/cli/java/time.ts'
+import { javaText } from '../../../src/compat/exceptions.ts'
+import { parseDateTime, parseDuration } from '../../../src/compat/java/time.ts'
 
 test.each([
   { text: '2001-01-01T00:00:00.000', iso: '2001-01-01T00:00:00.000Z', why: 'UTC is the default' },

@@ -1,4 +1,6 @@
 /** `jackdaw copy` */
+
+import { refused } from '../../../compat/tool-error.ts'
 import {
   type CopyOptions,
   type CopyRequest,
@@ -12,7 +14,6 @@ import { journalTopic } from '../../../operations/journal-topic.ts'
 import type { RegistryServer } from '../../../registry/client/schema-registry.ts'
 import { registryServers } from '../../connect/find-registry.ts'
 import type { NamedCluster } from '../../connect/settings/named-clusters.ts'
-import { refused } from '../../errors/tool-error.ts'
 import { columns } from '../../output/columns.ts'
 import { Progress } from '../../output/progress.ts'
 import { TerminalReporter } from '../../output/terminal-reporter.ts'

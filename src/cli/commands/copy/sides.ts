@@ -3,12 +3,12 @@
 import { plainWord } from '../../../base/shell-word.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { refused } from '../../../compat/tool-error.ts'
 import { anonymous } from '../../../operations/copy/access-rules.ts'
 import type { Side } from '../../../operations/copy/sides.ts'
 import { parseJaas } from '../../../security/jaas.ts'
 import { connect, openNamedCluster, tryCluster } from '../../connect/cluster.ts'
 import { clusterNamed, type NamedCluster } from '../../connect/settings/named-clusters.ts'
-import { refused } from '../../errors/tool-error.ts'
 import type { Machine } from '../../run/machine.ts'
 
 export type SideOptions = {

@@ -1,6 +1,6 @@
 import { parseMoment } from '../../../base/moment.ts'
+import { refused } from '../../../compat/tool-error.ts'
 import type { Slice } from '../../../operations/copy/plan.ts'
-import { refused } from '../../errors/tool-error.ts'
 import { momentOf } from '../../time/moment.ts'
 
 export type SliceOptions = {

@@ -1,10 +1,10 @@
 /** `jackdaw schemas delete` */
 
 import { terminalText } from '../../../base/terminal-text.ts'
+import { refused } from '../../../compat/tool-error.ts'
 import { RegistryError, type SchemaRegistry } from '../../../registry/client/schema-registry.ts'
 import { ranges, versionNumber, withSubjectHint } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
-import { refused } from '../../errors/tool-error.ts'
 import type { Machine } from '../../run/machine.ts'
 
 export async function deleteSchemas(

@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path'
 import { shellWord, thisCommand } from '../../../base/shell-word.ts'
-import { generalNames } from '../../run/command-names.ts'
+import { generalNames } from '../../../compat/command-names.ts'
 import type { Context } from '../../run/context.ts'
 import { toolNames } from '../../tools.ts'
 

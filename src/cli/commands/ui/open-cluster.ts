@@ -1,6 +1,7 @@
 /** Finds the clusters that the page can show, and answers its calls for one of them. */
 
 import { knownRoots, runningClusters } from '../../../cluster/ports.ts'
+import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { localBrokers } from '../../../inspect/local-brokers.ts'
 import { Watch } from '../../../inspect/watch.ts'
@@ -18,7 +19,6 @@ import type { RecordsOptions } from '../../connect/find-registry.ts'
 import { findRegistryOfRecords } from '../../connect/find-registry.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { readClusters } from '../../connect/settings/named-clusters.ts'
-import { refused } from '../../errors/tool-error.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
 import { type Context, context as contextOf } from '../../run/context.ts'
 import { silent } from '../../run/machine.ts'

@@ -1,6 +1,7 @@
 /** `jackdaw ui`: shows a cluster in a page of the browser, and runs the web server for it. */
 import { join } from 'node:path'
 import { stateFolder } from '../../../cluster/home.ts'
+import { refused } from '../../../compat/tool-error.ts'
 import { openBrowser } from '../../../host/browser.ts'
 import { listenOn } from '../../../host/listen-on.ts'
 import { systemRandom } from '../../../host/random.ts'
@@ -10,7 +11,6 @@ import { browsersFile, KnownBrowsers } from '../../../ui/server/known-browsers.t
 import { readPageFiles } from '../../../ui/server/page-files.ts'
 import { startWebServer } from '../../../ui/server/web-server.ts'
 import type { RecordsOptions } from '../../connect/find-registry.ts'
-import { refused } from '../../errors/tool-error.ts'
 import { parseListenPort } from '../../options/port.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'

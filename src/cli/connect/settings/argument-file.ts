@@ -1,5 +1,5 @@
-import { exceptionOf, isException } from '../../errors/exceptions.ts'
-import { ToolError } from '../../errors/tool-error.ts'
+import { exceptionOf, isException } from '../../../compat/exceptions.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { fault } from '../../options/argparse.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
 import { readProperties } from './file.ts'

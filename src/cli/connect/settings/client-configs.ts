@@ -1,3 +1,4 @@
+import { configError } from '../../../compat/exceptions.ts'
 import type { commonClientConfigs } from '../../../protocol/configs/client.ts'
 import {
   type Config,
@@ -6,7 +7,6 @@ import {
   parseConfig,
   type ValueOfConfig,
 } from '../../../protocol/configs.ts'
-import { configError } from '../../errors/exceptions.ts'
 
 /** The configurations that all clients share. */
 export type CommonConfigs = typeof commonClientConfigs & {

@@ -1,7 +1,7 @@
 import { decodeProperties, parseProperties } from '../../../base/properties.ts'
+import { illegalArgument, isException, javaError, noSuchFile } from '../../../compat/exceptions.ts'
+import type { ToolError } from '../../../compat/tool-error.ts'
 import { isNamedPipe, readBinaryFile, readTextFile } from '../../../host/files.ts'
-import { illegalArgument, isException, javaError, noSuchFile } from '../../errors/exceptions.ts'
-import type { ToolError } from '../../errors/tool-error.ts'
 
 /** A pipe such as `<(…)` can be read only once, but the registry's client needs the file too. */
 const piped = new Map<string, Uint8Array>()

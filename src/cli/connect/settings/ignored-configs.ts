@@ -2,11 +2,12 @@
  * Configurations of Kafka's clients that these tools ignore. The value, if there is one, describes
  * how the tools behave. All other configurations are supported or refused.
  */
+
+import { noSuchSetting } from '../../../compat/setting-faults.ts'
 import type { Configs } from '../../../protocol/configs.ts'
 import { report } from '../../output/log.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
 import type { ClientConfigs } from './client-configs.ts'
-import { noSuchSetting } from './setting-faults.ts'
 
 export const ignoredConfigs: { readonly [name: string]: string | null } = {
   'client.dns.lookup': 'use_all_dns_ips',

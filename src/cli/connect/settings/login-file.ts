@@ -2,10 +2,11 @@
  * The login of a tool in Java's login configuration file, which
  * `KAFKA_OPTS=-Djava.security.auth.login.config=FILE` names.
  */
+
+import { illegalArgument } from '../../../compat/exceptions.ts'
 import { readTextFile } from '../../../host/files.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { formatJaas, loginFileIn, parseLoginFile } from '../../../security/jaas.ts'
-import { illegalArgument } from '../../errors/exceptions.ts'
 import type { Machine } from '../../run/machine.ts'
 import { readNamed } from './file.ts'
 

@@ -8,11 +8,11 @@
 import { dirname, join } from 'node:path'
 import { nearest } from '../../../base/nearest.ts'
 import { configFolder } from '../../../cluster/home.ts'
+import { refused, type ToolError } from '../../../compat/tool-error.ts'
 import { systemDisk } from '../../../host/disk.ts'
 import { readTextFile } from '../../../host/files.ts'
 import { isPrivateFile } from '../../../host/private-folder.ts'
 import { JaasError, parseJaas } from '../../../security/jaas.ts'
-import { refused, type ToolError } from '../../errors/tool-error.ts'
 import type { Machine } from '../../run/machine.ts'
 
 export type NamedCluster = {

@@ -1,8 +1,9 @@
 /** Variables such as `${file:path:key}` in the settings of a tool (KIP-297). */
+
+import { configError, javaError } from '../../../compat/exceptions.ts'
+import { javaPattern } from '../../../compat/java/regex/pattern.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { resolveVariables as resolve } from '../../../security/config-providers.ts'
-import { configError, javaError } from '../../errors/exceptions.ts'
-import { javaPattern } from '../../java/regex/pattern.ts'
 import { report } from '../../output/log.ts'
 import type { Machine } from '../../run/machine.ts'
 import { readProperties } from './file.ts'

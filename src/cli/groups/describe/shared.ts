@@ -1,4 +1,4 @@
-import { javaError } from '../../errors/exceptions.ts'
+import { javaError } from '../../../compat/exceptions.ts'
 import type { Form } from '../../output/form.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { GroupView } from './view.ts'

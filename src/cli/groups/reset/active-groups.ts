@@ -3,8 +3,8 @@
  * until they are empty.
  */
 import { describeGroups } from '../../../client/admin/describe-groups.ts'
+import { executionError, runtimeError } from '../../../compat/exceptions.ts'
 import { pause } from '../../../host/clock.ts'
-import { executionError, runtimeError } from '../../errors/exceptions.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { GroupView } from '../describe/view.ts'
 import { type Admin, type Describe, viewOf } from '../requests.ts'

@@ -1,6 +1,6 @@
-import { javaError, runtimeError } from '../../errors/exceptions.ts'
-import type { Exception, ToolError } from '../../errors/tool-error.ts'
-import { isJavaInteger, isJavaLong } from '../../java/numbers.ts'
+import { javaError, runtimeError } from '../../../compat/exceptions.ts'
+import { isJavaInteger, isJavaLong } from '../../../compat/java/numbers.ts'
+import type { Exception, ToolError } from '../../../compat/tool-error.ts'
 
 /**
  * One row of a reset plan: the new offset of a partition. Group is null if the file has no group

@@ -1,17 +1,17 @@
 import { alterGroupOffsets } from '../../../client/admin/group-offsets.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
-import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
-import { confirmNewNames } from '../../connect/new-names.ts'
-import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import {
   executionError,
   illegalArgument,
   isException,
   javaText,
   runtimeError,
-} from '../../errors/exceptions.ts'
-import { ToolError, usageError } from '../../errors/tool-error.ts'
-import { javaSplit } from '../../java/text.ts'
+} from '../../../compat/exceptions.ts'
+import { javaSplit } from '../../../compat/java/text.ts'
+import { ToolError, usageError } from '../../../compat/tool-error.ts'
+import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
+import { confirmNewNames } from '../../connect/new-names.ts'
+import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import type { Options } from '../../options/options.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'

@@ -1,8 +1,8 @@
 import { repeated } from '../../../base/repeated.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
+import { illegalArgument, javaError } from '../../../compat/exceptions.ts'
 import type { Committed } from '../../../inspect/lag/rows.ts'
 import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
-import { illegalArgument, javaError } from '../../errors/exceptions.ts'
 import type { Options } from '../../options/options.ts'
 
 /** The new offset of a partition. */

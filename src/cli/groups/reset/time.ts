@@ -1,6 +1,6 @@
 /** Parses `--to-datetime` and `--by-duration`. */
-import { runtimeError } from '../../errors/exceptions.ts'
-import { parseDateTime, parseDuration } from '../../java/time.ts'
+import { runtimeError } from '../../../compat/exceptions.ts'
+import { parseDateTime, parseDuration } from '../../../compat/java/time.ts'
 import type { Options } from '../../options/options.ts'
 import { isForKafka, isForPerson, type Machine } from '../../run/machine.ts'
 import { durationMs } from '../../time/duration.ts'

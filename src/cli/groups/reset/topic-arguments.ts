@@ -1,7 +1,7 @@
 import type { TopicPartition } from '../../../client/topic-partition.ts'
-import { illegalArgument } from '../../errors/exceptions.ts'
-import { isJavaInteger } from '../../java/numbers.ts'
-import { javaSplit } from '../../java/text.ts'
+import { illegalArgument } from '../../../compat/exceptions.ts'
+import { isJavaInteger } from '../../../compat/java/numbers.ts'
+import { javaSplit } from '../../../compat/java/text.ts'
 
 /** Parses `--topic`, which names a whole topic or some of its partitions (`orders:0,2`). */
 export function parseTopicArguments(texts: readonly string[]): {

@@ -1,4 +1,6 @@
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts'
+import { exceptionText, javaError, ofRequest, textOf } from '../../../compat/exceptions.ts'
+import { ToolError, usageError } from '../../../compat/tool-error.ts'
 import {
   type Acl,
   type AclFilter,
@@ -8,14 +10,12 @@ import {
   patternTypes,
 } from '../../../protocol/acls.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
-import { exceptionText, javaError, ofRequest, textOf } from '../../errors/exceptions.ts'
-import { withHelp } from '../../errors/reports.ts'
-import { ToolError, usageError } from '../../errors/tool-error.ts'
 import { principalsOf } from '../../options/principals.ts'
 import { confirm } from '../../output/confirm.ts'
 import { show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
+import { withHelp } from '../../run/reports.ts'
 import { type Action, ensureSensible, onlyAction } from './checks.ts'
 import { aclsDeclaration } from './declaration.ts'
 import { anyEntry, entriesOf, patternTypeOf, resourcesOf } from './entries.ts'

@@ -1,4 +1,7 @@
 /** Reads the resources and ACLs from the options. */
+
+import { javaError } from '../../../compat/exceptions.ts'
+import { usageError } from '../../../compat/tool-error.ts'
 import {
   type Acl,
   type AclFilter,
@@ -13,8 +16,6 @@ import {
   supportedOperations,
   wildcard,
 } from '../../../protocol/acls.ts'
-import { javaError } from '../../errors/exceptions.ts'
-import { usageError } from '../../errors/tool-error.ts'
 import type { Options } from '../../options/options.ts'
 import { principalsOf } from '../../options/principals.ts'
 

@@ -1,14 +1,14 @@
 import { type BrokerVersions, brokerVersions } from '../../../client/admin/api-versions.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { javaError, javaText, textOf } from '../../../compat/exceptions.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { apiByKey, apis } from '../../../protocol/apis/index.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import type { AnyApi } from '../../../protocol/schema.ts'
 import { commonVersion, type SupportedVersions } from '../../../protocol/versions.ts'
-import { javaError, javaText, textOf } from '../../errors/exceptions.ts'
-import { traced } from '../../errors/reports.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { type Act, adminTool } from '../../run/admin-tool.ts'
+import { traced } from '../../run/reports.ts'
 import { brokerApiVersionsDeclaration } from './declaration.ts'
 
 const act: Act = async ({ cluster, machine, form }) => {

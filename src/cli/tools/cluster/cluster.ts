@@ -4,15 +4,20 @@ import {
   unregisterBroker,
 } from '../../../client/admin/cluster.ts'
 import { addressOf, addressText } from '../../../client/bootstrap.ts'
+import {
+  executionError,
+  illegalArgument,
+  javaError,
+  wrapErrors,
+} from '../../../compat/exceptions.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { executionError, illegalArgument, javaError, wrapErrors } from '../../errors/exceptions.ts'
-import { traced } from '../../errors/reports.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import { plainLines } from '../../output/declared-columns.ts'
 import { adminEvent } from '../../output/log.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'
 import { failureCode, type Machine } from '../../run/machine.ts'
+import { traced } from '../../run/reports.ts'
 import { clusterDeclaration } from './declaration.ts'
 
 const clusterId: Command = ({ withCluster, form }) =>

@@ -1,7 +1,7 @@
+import { illegalArgument } from '../../../compat/exceptions.ts'
+import { javaSplit } from '../../../compat/java/text.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { readProperties } from '../../connect/settings/file.ts'
-import { illegalArgument } from '../../errors/exceptions.ts'
-import { javaSplit } from '../../java/text.ts'
 import type { Options } from '../../options/options.ts'
 
 export type Changes = {

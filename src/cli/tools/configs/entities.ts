@@ -1,8 +1,9 @@
 /** Reads the entities from the command line of `configs`. */
+
+import { illegalArgument } from '../../../compat/exceptions.ts'
+import { isJavaInteger } from '../../../compat/java/numbers.ts'
+import { refused } from '../../../compat/tool-error.ts'
 import { resolves } from '../../../host/names.ts'
-import { illegalArgument } from '../../errors/exceptions.ts'
-import { refused } from '../../errors/tool-error.ts'
-import { isJavaInteger } from '../../java/numbers.ts'
 import type { Options } from '../../options/options.ts'
 
 /** In the order in which Kafka's messages name them. */

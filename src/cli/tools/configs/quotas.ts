@@ -13,9 +13,9 @@ import {
   type UserCredentials,
 } from '../../../client/admin/scram.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { illegalArgument, wrapErrors } from '../../../compat/exceptions.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../../protocol/names.ts'
-import { illegalArgument, wrapErrors } from '../../errors/exceptions.ts'
 import type { Changes } from './changes.ts'
 import { type Entities, quotaTypeOf } from './entities.ts'
 

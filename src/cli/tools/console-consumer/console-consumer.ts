@@ -1,5 +1,8 @@
 import { listTopics } from '../../../client/admin/topics.ts'
 import type { Consumer } from '../../../client/consumer.ts'
+import { illegalArgument, isException } from '../../../compat/exceptions.ts'
+import { javaPattern } from '../../../compat/java/regex/pattern.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { systemRandom } from '../../../host/random.ts'
 import type { Condition } from '../../../record-json/where.ts'
 import { clientEvents, consumerFailure } from '../../connect/client-events.ts'
@@ -7,11 +10,7 @@ import { type OpenConsumer, openConsumer, subscribe } from '../../connect/consum
 import { ensureTopic, refuseMissing } from '../../connect/missing-topics.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
 import { findServer, type Server } from '../../connect/server.ts'
-import { illegalArgument, isException } from '../../errors/exceptions.ts'
-import { uncaught, withHelp } from '../../errors/reports.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
-import { javaPattern } from '../../java/regex/pattern.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
 import type { Options } from '../../options/options.ts'
 import { parse } from '../../options/parse.ts'
@@ -24,6 +23,7 @@ import {
   type Machine,
   type Signal,
 } from '../../run/machine.ts'
+import { uncaught, withHelp } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
 import { parseBoundary, tellMoment } from '../../time/moment.ts'
 import { Consumption, type Ending, type RecordSchemas } from './consume.ts'

@@ -1,10 +1,10 @@
 /** What the console consumer and the console share consumer have in common. */
 
 import { terminalText } from '../../../base/terminal-text.ts'
+import { isException, textOf } from '../../../compat/exceptions.ts'
+import { isClosedPipe, refused, ToolError } from '../../../compat/tool-error.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { recordsOptions } from '../../connect/records-options.ts'
-import { isException, textOf } from '../../errors/exceptions.ts'
-import { isClosedPipe, refused, ToolError } from '../../errors/tool-error.ts'
 import type { FormatterChoice } from '../../formatters/choice.ts'
 import { loadToolFormats, printsFormats } from '../../formatters/formats.ts'
 import type { Formatter } from '../../formatters/formatter.ts'

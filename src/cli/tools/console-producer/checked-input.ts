@@ -1,7 +1,7 @@
 import { UserError } from '../../../base/user-error.ts'
 import type { Input } from '../../../host/stdio.ts'
-import type { CutLines, Cutter } from './reader/parts.ts'
-import { kafkaException } from './reader/reader.ts'
+import type { CutLines, Cutter } from '../../../record-input/parts.ts'
+import { kafkaException } from '../../../record-input/reader.ts'
 
 /** The records wait in memory until all are known to fit. */
 const heldBytesMax = 1024 ** 3

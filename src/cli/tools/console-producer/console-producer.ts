@@ -1,16 +1,25 @@
 import type { Producer } from '../../../client/producer.ts'
+import {
+  exceptionOf,
+  illegalArgument,
+  isException,
+  noSuchClass,
+} from '../../../compat/exceptions.ts'
+import { escapeHints, settingFaults } from '../../../compat/setting-faults.ts'
+import { refused } from '../../../compat/tool-error.ts'
 import type { Input } from '../../../host/stdio.ts'
+import { JsonCutter } from '../../../record-input/json-cutter.ts'
+import { JsonParts } from '../../../record-input/json-parts.ts'
+import { LineParts } from '../../../record-input/line-parts.ts'
+import type { LateParts, Parts } from '../../../record-input/parts.ts'
+import { readerSettingNames, readerSettings } from '../../../record-input/reader.ts'
 import type { SchemaType } from '../../../schemas/format.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
 import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
 import { recordsOptions } from '../../connect/records-options.ts'
 import { typeOfClass } from '../../connect/schema-classes.ts'
 import { clusterOptionsOf, findServer } from '../../connect/server.ts'
-import { escapeHints, settingFaults } from '../../connect/settings/setting-faults.ts'
 import { userOf } from '../../connect/write-refusal.ts'
-import { exceptionOf, illegalArgument, isException, noSuchClass } from '../../errors/exceptions.ts'
-import { terse, withHelp } from '../../errors/reports.ts'
-import { refused } from '../../errors/tool-error.ts'
 import { ensureAddresses } from '../../options/checks.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
 import type { Options } from '../../options/options.ts'
@@ -26,6 +35,7 @@ import {
   type Machine,
   type Signal,
 } from '../../run/machine.ts'
+import { terse, withHelp } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
 import { consoleProducerDeclaration, lineReader } from './declaration.ts'
 import { Failures } from './failures.ts'
@@ -33,11 +43,6 @@ import { Feed } from './feed.ts'
 import { InputReader, rejectInput, type Source, sourceFromRecords } from './input.ts'
 import { LookAhead } from './look-ahead.ts'
 import { checkHead, ensurePartition } from './preflight.ts'
-import { JsonCutter } from './reader/json-cutter.ts'
-import { JsonParts } from './reader/json-parts.ts'
-import { LineParts } from './reader/line-parts.ts'
-import type { LateParts, Parts } from './reader/parts.ts'
-import { readerSettingNames, readerSettings } from './reader/reader.ts'
 import {
   listGivenRecords,
   parsePartition,

@@ -1,11 +1,11 @@
 import type { DeliveryFailure } from '../../../client/producer/settings.ts'
+import { javaText } from '../../../compat/exceptions.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
+import { kafkaException } from '../../../record-input/reader.ts'
 import { writeRefusal } from '../../connect/write-refusal.ts'
-import { javaText } from '../../errors/exceptions.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import { clientTopicsRefusedEvent, logEvent } from '../../output/log.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
-import { kafkaException } from './reader/reader.ts'
 
 type Run = {
   readonly topic: string

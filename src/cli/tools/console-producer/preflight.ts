@@ -4,10 +4,10 @@ import { plainWord } from '../../../base/shell-word.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { orThrow } from '../../../client/result.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
+import type { CutLines, Cutter, Parts } from '../../../record-input/parts.ts'
 import { isMissing } from '../../connect/missing-topics.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import type { Head } from './look-ahead.ts'
-import type { CutLines, Cutter, Parts } from './reader/parts.ts'
 
 /** A higher partition number is more likely a mistake than a wish for that many. */
 const createdPartitionsMax = 1000

@@ -1,8 +1,8 @@
 /** The parts of records that the command line supplies. */
 import { plainWord } from '../../../base/shell-word.ts'
+import { refused, ToolError } from '../../../compat/tool-error.ts'
 import { isFile, readBinaryFile } from '../../../host/files.ts'
 import { formatPart } from '../../../record-json/record-json.ts'
-import { refused, ToolError } from '../../errors/tool-error.ts'
 import type { Options } from '../../options/options.ts'
 import { commandName, hasTerminal, isForPerson, type Machine } from '../../run/machine.ts'
 

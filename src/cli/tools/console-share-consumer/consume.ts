@@ -1,6 +1,6 @@
 import type { AcknowledgeType, ShareRun } from '../../../client/share/share-run.ts'
 import type { ShareConsumer } from '../../../client/share-consumer.ts'
-import { isClosedPipe } from '../../errors/tool-error.ts'
+import { isClosedPipe } from '../../../compat/tool-error.ts'
 import { type ConsumeOptions, type Ending, timedOut } from '../console-consumer/consume.ts'
 import { RecordWriter } from '../console-consumer/writer.ts'
 

@@ -5,17 +5,17 @@ import {
   expireDelegationToken,
   renewDelegationToken,
 } from '../../../client/admin/delegation-tokens.ts'
+import { javaError, ofRequest } from '../../../compat/exceptions.ts'
+import { decodeBase64 } from '../../../compat/java/base64.ts'
+import { left } from '../../../compat/java/text.ts'
+import { usageError } from '../../../compat/tool-error.ts'
 import { type Principal, principalOf, principalText } from '../../../protocol/principal.ts'
-import { javaError, ofRequest } from '../../errors/exceptions.ts'
-import { traced } from '../../errors/reports.ts'
-import { usageError } from '../../errors/tool-error.ts'
-import { decodeBase64 } from '../../java/base64.ts'
-import { left } from '../../java/text.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { principalsOf } from '../../options/principals.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
+import { traced } from '../../run/reports.ts'
 import { delegationTokensDeclaration } from './declaration.ts'
 
 export const tool = adminTool<Action>(delegationTokensDeclaration, {

@@ -1,7 +1,6 @@
 import { repeated } from '../../../base/repeated.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
-import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
-import { javaError } from '../../errors/exceptions.ts'
+import { javaError } from '../../../compat/exceptions.ts'
 import {
   jsonArray,
   jsonField,
@@ -11,7 +10,8 @@ import {
   jsonText,
   notJson,
   tryJson,
-} from '../../java/json.ts'
+} from '../../../compat/java/json.ts'
+import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
 
 export type DeleteBefore = TopicPartition & { readonly beforeOffset: bigint }
 

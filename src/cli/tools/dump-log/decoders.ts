@@ -3,6 +3,8 @@
  * internal topic.
  */
 import { int32At, int64At } from '../../../base/bytes.ts'
+import { javaError, textOf } from '../../../compat/exceptions.ts'
+import { javaUtf8 } from '../../../compat/java/text.ts'
 import { Reader } from '../../../protocol/reader.ts'
 import {
   consumerProtocolAssignment,
@@ -22,9 +24,7 @@ import {
   transactionRecords,
 } from '../../../protocol/records/registry.ts'
 import type { Message } from '../../../protocol/schema.ts'
-import { javaError, textOf } from '../../errors/exceptions.ts'
 import { base64Json, messageJson } from '../../formatters/message-json.ts'
-import { javaUtf8 } from '../../java/text.ts'
 import type { Options } from '../../options/options.ts'
 import type { Content, Part } from './entries.ts'
 

@@ -1,11 +1,11 @@
 /** Reads the files in the order in which they were named. */
 import { basename, dirname, extname, resolve } from 'node:path'
+import { noSuchFile } from '../../../compat/exceptions.ts'
 import type { Disk } from '../../../host/disk.ts'
 import { OpenFiles } from '../../../log/segments/open-files.ts'
 import { TransactionIndex } from '../../../log/segments/transaction-index.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { decodeProducerSnapshot } from '../../../protocol/records/files.ts'
-import { noSuchFile } from '../../errors/exceptions.ts'
 import type { Entry } from './entries.ts'
 import { type IndexReading, offsetIndexEntries, timeIndexEntries } from './index-files.ts'
 import { type LogReading, logEntries } from './log-file.ts'

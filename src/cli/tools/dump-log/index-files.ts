@@ -1,4 +1,7 @@
 /** Reads the offset index and the time index of a segment, and compares them with the log. */
+
+import { illegalArgument, javaError, noSuchFile } from '../../../compat/exceptions.ts'
+import type { ToolError } from '../../../compat/tool-error.ts'
 import { BatchScan } from '../../../log/segments/batch-scan.ts'
 import type { EntryFile } from '../../../log/segments/entry-file.ts'
 import { OffsetIndex } from '../../../log/segments/offset-index.ts'
@@ -6,8 +9,6 @@ import type { OpenFiles, PooledFile } from '../../../log/segments/open-files.ts'
 import { TimeIndex } from '../../../log/segments/time-index.ts'
 import { RecordCursor } from '../../../protocol/batch/cursor.ts'
 import { baseOffsetOf, lastOffsetOf, magicOf } from '../../../protocol/batch/layout.ts'
-import { illegalArgument, javaError, noSuchFile } from '../../errors/exceptions.ts'
-import type { ToolError } from '../../errors/tool-error.ts'
 import type { Entry, Fault } from './entries.ts'
 import { type Named, offsetInName } from './named-file.ts'
 

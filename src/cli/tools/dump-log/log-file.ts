@@ -1,6 +1,7 @@
 /** Reads the batches and records of a segment or a metadata snapshot, even if it is damaged. */
 
 import { int32At } from '../../../base/bytes.ts'
+import { illegalArgument, javaError } from '../../../compat/exceptions.ts'
 import { offsetOf } from '../../../log/directories/names.ts'
 import { BatchScan } from '../../../log/segments/batch-scan.ts'
 import type { PooledFile } from '../../../log/segments/open-files.ts'
@@ -17,7 +18,6 @@ import {
   decodeControlValue,
   decodeEndTxnMarker,
 } from '../../../protocol/records/control-batch.ts'
-import { illegalArgument, javaError } from '../../errors/exceptions.ts'
 import { messageJson } from '../../formatters/message-json.ts'
 import type { Decoder } from './decoders.ts'
 import type { BatchEntry, ControlEntry, Entry } from './entries.ts'

@@ -1,5 +1,5 @@
+import { notNumber } from '../../../compat/exceptions.ts'
 import type { PooledFile } from '../../../log/segments/open-files.ts'
-import { notNumber } from '../../errors/exceptions.ts'
 
 /** A file that the command line names. */
 export type Named = {

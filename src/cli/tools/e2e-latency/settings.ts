@@ -1,4 +1,4 @@
-import { refused, usageError } from '../../errors/tool-error.ts'
+import { refused, usageError } from '../../../compat/tool-error.ts'
 import { requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 

@@ -5,11 +5,11 @@ import {
   type UpgradeType,
   updateFeatures,
 } from '../../../client/admin/features.ts'
+import { javaText, textOf, wrapErrors } from '../../../compat/exceptions.ts'
+import { left } from '../../../compat/java/text.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { javaText, textOf, wrapErrors } from '../../errors/exceptions.ts'
-import { ToolError } from '../../errors/tool-error.ts'
-import { left } from '../../java/text.ts'
 
 import { type Shown, show } from '../../output/show.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'

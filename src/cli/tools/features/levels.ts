@@ -1,4 +1,6 @@
 /** Reads feature levels from the command line, and knows the levels of each release. */
+
+import { ToolError } from '../../../compat/tool-error.ts'
 import {
   features,
   freshLevel,
@@ -8,7 +10,6 @@ import {
   metadataVersionOf,
   metadataVersions,
 } from '../../../protocol/features.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import type { Options } from '../../options/options.ts'
 
 export type Levels = Map<string, number>

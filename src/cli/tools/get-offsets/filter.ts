@@ -1,7 +1,7 @@
 /** Selects partitions by --topic, --partitions and --topic-partitions. */
-import { javaError, notNumber, runtimeError } from '../../errors/exceptions.ts'
-import { isJavaInteger } from '../../java/numbers.ts'
-import { javaSplit } from '../../java/text.ts'
+import { javaError, notNumber, runtimeError } from '../../../compat/exceptions.ts'
+import { isJavaInteger } from '../../../compat/java/numbers.ts'
+import { javaSplit } from '../../../compat/java/text.ts'
 import type { Options } from '../../options/options.ts'
 import { topicPattern } from '../../options/topic-pattern.ts'
 

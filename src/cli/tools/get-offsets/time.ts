@@ -1,7 +1,7 @@
 import type { OffsetSpec } from '../../../client/admin/offsets.ts'
-import { javaError } from '../../errors/exceptions.ts'
-import type { ToolError } from '../../errors/tool-error.ts'
-import { isJavaLong } from '../../java/numbers.ts'
+import { javaError } from '../../../compat/exceptions.ts'
+import { isJavaLong } from '../../../compat/java/numbers.ts'
+import type { ToolError } from '../../../compat/tool-error.ts'
 import { terseException } from './filter.ts'
 
 /** In the order of their numbers: latest is −1, earliest is −2, and so on. */

@@ -4,12 +4,12 @@ import {
   electLeaders,
 } from '../../../client/admin/elect-leaders.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
+import { javaError, javaText } from '../../../compat/exceptions.ts'
 import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
-import { javaError, javaText } from '../../errors/exceptions.ts'
-import { traced } from '../../errors/reports.ts'
 import { refuseTogether } from '../../options/checks.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { adminTool } from '../../run/admin-tool.ts'
+import { traced } from '../../run/reports.ts'
 import { leaderElectionDeclaration } from './declaration.ts'
 import { electionRequest, ensureComplete } from './request.ts'
 

@@ -1,8 +1,7 @@
 import { repeated } from '../../../base/repeated.ts'
 import { type ElectionType, electionTypes } from '../../../client/admin/elect-leaders.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
-import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
-import { exceptionOf, javaError, runtimeError } from '../../errors/exceptions.ts'
+import { exceptionOf, javaError, runtimeError } from '../../../compat/exceptions.ts'
 import {
   jsonArray,
   jsonField,
@@ -11,7 +10,8 @@ import {
   jsonText,
   notJson,
   tryJson,
-} from '../../java/json.ts'
+} from '../../../compat/java/json.ts'
+import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import type { Options } from '../../options/options.ts'
 
 export type ElectionRequest = {

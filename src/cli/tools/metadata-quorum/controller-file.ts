@@ -1,8 +1,8 @@
 /** Reads a controller's configuration file, to add the controller to the quorum as a voter. */
 import { join } from 'node:path'
 import type { Endpoint, Voter } from '../../../client/admin/quorum.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { readProperties } from '../../connect/settings/file.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 
 type Properties = ReadonlyMap<string, string>
 

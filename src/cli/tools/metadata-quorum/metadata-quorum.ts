@@ -1,19 +1,19 @@
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import { addRaftVoter, describeQuorum, removeRaftVoter } from '../../../client/admin/quorum.ts'
-import { describeError } from '../../../protocol/describe-error.ts'
-import { readProperties } from '../../connect/settings/file.ts'
 import {
   exceptionOf,
   illegalArgument,
   isException,
   ofRequest,
   textOf,
-} from '../../errors/exceptions.ts'
-import { terse, traced } from '../../errors/reports.ts'
-import { ToolError } from '../../errors/tool-error.ts'
-import { parseUuid } from '../../java/uuid.ts'
+} from '../../../compat/exceptions.ts'
+import { parseUuid } from '../../../compat/java/uuid.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
+import { readProperties } from '../../connect/settings/file.ts'
 import { show } from '../../output/show.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'
+import { terse, traced } from '../../run/reports.ts'
 import { controllerOf } from './controller-file.ts'
 import { metadataQuorumDeclaration } from './declaration.ts'
 import { quorumStatus, replicaRows, shownReplicas, shownStatus } from './view.ts'

@@ -1,5 +1,6 @@
 /** Reads files of a metadata log into an image. */
 import { basename, join } from 'node:path'
+import { executionError, illegalArgument, noSuchFile } from '../../../compat/exceptions.ts'
 import { systemDisk } from '../../../host/disk.ts'
 import { BatchScan } from '../../../log/segments/batch-scan.ts'
 import { OpenFiles } from '../../../log/segments/open-files.ts'
@@ -9,7 +10,6 @@ import { type ControlType, controlTypeOf } from '../../../protocol/batch/control
 import { isIntact } from '../../../protocol/batch/integrity.ts'
 import * as layout from '../../../protocol/batch/layout.ts'
 import { records } from '../../../protocol/batch/reader.ts'
-import { executionError, illegalArgument, noSuchFile } from '../../errors/exceptions.ts'
 
 type OnControl = (type: ControlType | null, offset: bigint) => void
 

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path'
 import { byteOrderMark, decodeText } from '../../../base/text.ts'
+import { illegalArgument } from '../../../compat/exceptions.ts'
+import { javaPattern } from '../../../compat/java/regex/pattern.ts'
+import { SplittableRandom } from '../../../compat/java/splittable-random.ts'
 import { readBinaryFile } from '../../../host/files.ts'
 import type { Random } from '../../../host/random.ts'
 import { readNamed } from '../../connect/settings/file.ts'
-import { illegalArgument } from '../../errors/exceptions.ts'
-import { javaPattern } from '../../java/regex/pattern.ts'
-import { SplittableRandom } from '../../java/splittable-random.ts'
 import type { Options } from '../../options/options.ts'
 
 /** Returns the value of a record by its number. */

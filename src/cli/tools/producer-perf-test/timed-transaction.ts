@@ -1,7 +1,7 @@
 import type { Producer } from '../../../client/producer.ts'
+import { exceptionOf, javaError } from '../../../compat/exceptions.ts'
 import type { Clock } from '../../../host/clock.ts'
 import type { ErrorName, KafkaError } from '../../../protocol/errors.ts'
-import { exceptionOf, javaError } from '../../errors/exceptions.ts'
 
 /**
  * Runs one transaction after the other, and commits each after a fixed time. If a record fails, the

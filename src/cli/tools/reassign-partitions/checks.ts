@@ -1,4 +1,4 @@
-import { usageError } from '../../errors/tool-error.ts'
+import { usageError } from '../../../compat/tool-error.ts'
 import type { Options } from '../../options/options.ts'
 
 export const actions = ['generate', 'execute', 'verify', 'cancel', 'list'] as const

@@ -1,6 +1,6 @@
 import { listPartitionReassignments, movePartitions } from '../../../client/admin/cluster.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
-import { ToolError } from '../../errors/tool-error.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { dirMovesOf, startDirMoves } from './log-dir-moves.ts'
 import { ensureMovable, parseTargets, readPlan } from './plan-file.ts'

@@ -7,8 +7,8 @@ import {
   partitionKey,
   type TopicPartition,
 } from '../../../client/topic-partition.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { pause } from '../../../host/clock.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import { commandFailed, type Target } from './plan-file.ts'
 import { readDirsOfBrokers } from './replicas.ts'
 

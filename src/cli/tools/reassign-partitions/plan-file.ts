@@ -1,8 +1,6 @@
 import { repeated } from '../../../base/repeated.ts'
 import { keyOf, partitionKey, type TopicPartition } from '../../../client/topic-partition.ts'
-import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
-import { javaError, notNumber } from '../../errors/exceptions.ts'
-import type { ToolError } from '../../errors/tool-error.ts'
+import { javaError, notNumber } from '../../../compat/exceptions.ts'
 import {
   jsonArray,
   jsonField,
@@ -12,8 +10,10 @@ import {
   jsonText,
   notJson,
   tryJson,
-} from '../../java/json.ts'
-import { javaSplit } from '../../java/text.ts'
+} from '../../../compat/java/json.ts'
+import { javaSplit } from '../../../compat/java/text.ts'
+import type { ToolError } from '../../../compat/tool-error.ts'
+import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 
 export type Target = TopicPartition & {
   readonly replicas: readonly number[]

@@ -1,6 +1,6 @@
 import { groupBy } from '../../../base/group-by.ts'
+import { javaError } from '../../../compat/exceptions.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { javaError } from '../../errors/exceptions.ts'
 import { operation } from './plan-file.ts'
 
 export type Place = { readonly id: number; readonly rack: string | null }

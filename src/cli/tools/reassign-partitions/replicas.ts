@@ -9,8 +9,8 @@ import {
   partitionKey,
   type TopicPartition,
 } from '../../../client/topic-partition.ts'
+import { executionError } from '../../../compat/exceptions.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { executionError } from '../../errors/exceptions.ts'
 import { commandFailed, type Target } from './plan-file.ts'
 
 /** The replicas of all partitions of these topics. */

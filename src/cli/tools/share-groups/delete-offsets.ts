@@ -1,6 +1,6 @@
 import { deleteShareGroupOffsets } from '../../../client/admin/share-groups.ts'
+import { javaText } from '../../../compat/exceptions.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
-import { javaText } from '../../errors/exceptions.ts'
 import type { Run } from '../../groups/requests.ts'
 import { plainLines } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'

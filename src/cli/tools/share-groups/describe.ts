@@ -4,7 +4,7 @@ import {
   shareGroupOffsets,
 } from '../../../client/admin/share-groups.ts'
 import { comparePartitions, type TopicPartition } from '../../../client/topic-partition.ts'
-import { executionError, runtimeError } from '../../errors/exceptions.ts'
+import { executionError, runtimeError } from '../../../compat/exceptions.ts'
 import { assignmentText, membersTable } from '../../groups/describe/members.ts'
 import { remark, type Show } from '../../groups/describe/shared.ts'
 import { jsonState, statesTable } from '../../groups/describe/states.ts'

@@ -3,9 +3,9 @@ import {
   describeShareGroups,
   shareGroupOffsets,
 } from '../../../client/admin/share-groups.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import type { Run } from '../../groups/requests.ts'
 import { findLiveGroups, whoIsThere } from '../../groups/reset/active-groups.ts'
 import { choosePartitions, ensurePartitions } from '../../groups/reset/partitions.ts'

@@ -1,9 +1,9 @@
 /** Moves the offsets of an application, with the messages of Kafka's tool. */
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
+import { illegalArgument, javaError } from '../../../compat/exceptions.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { readOffsets } from '../../../inspect/lag/offsets.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
-import { illegalArgument, javaError } from '../../errors/exceptions.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import { type Run, readCommittedOffsets } from '../../groups/requests.ts'
 import { readShort, readTable } from '../../groups/reset/csv.ts'
 import { namedPartitions } from '../../groups/reset/partitions.ts'

@@ -1,6 +1,4 @@
 import { listTopics } from '../../../client/admin/topics.ts'
-import { describeError } from '../../../protocol/describe-error.ts'
-import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import {
   exceptionText,
   executionError,
@@ -8,15 +6,17 @@ import {
   javaError,
   javaText,
   wrapErrors,
-} from '../../errors/exceptions.ts'
-import { withHelp } from '../../errors/reports.ts'
-import { ToolError, usageError } from '../../errors/tool-error.ts'
+} from '../../../compat/exceptions.ts'
+import { ToolError, usageError } from '../../../compat/tool-error.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
+import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { ensureOneScenario } from '../../groups/checks.ts'
 import { adminOf, type Run } from '../../groups/requests.ts'
 import { deleteInternalTopics, isNamedAsInternal } from '../../groups/streams-topics.ts'
 import type { Options } from '../../options/options.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
+import { withHelp } from '../../run/reports.ts'
 import { streamsApplicationResetDeclaration } from './declaration.ts'
 import { ensureStopped } from './members.ts'
 import { listText, moveOffsets, scenarios, topicsIn } from './offsets.ts'

@@ -1,4 +1,4 @@
-import { usageError } from '../../errors/tool-error.ts'
+import { usageError } from '../../../compat/tool-error.ts'
 import {
   ensureDescribable,
   ensureOneScenario,

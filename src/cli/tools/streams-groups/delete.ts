@@ -1,5 +1,5 @@
+import { javaText } from '../../../compat/exceptions.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
-import { javaText } from '../../errors/exceptions.ts'
 import { chooseDeletable, type Deletion, deleteAll, plainDeletions } from '../../groups/delete.ts'
 import type { Run } from '../../groups/requests.ts'
 import { deleteInternalTopics } from '../../groups/streams-topics.ts'

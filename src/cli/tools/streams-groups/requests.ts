@@ -3,8 +3,8 @@ import {
   type StreamsGroupDescription,
 } from '../../../client/admin/streams-groups.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
+import { executionError, runtimeError } from '../../../compat/exceptions.ts'
 import type { Committed } from '../../../inspect/lag/rows.ts'
-import { executionError, runtimeError } from '../../errors/exceptions.ts'
 import { type Admin, readCommittedOffsets } from '../../groups/requests.ts'
 
 export async function describeGroup(

@@ -1,6 +1,6 @@
 import { plainWord } from '../../../base/shell-word.ts'
+import { ToolError, usageError } from '../../../compat/tool-error.ts'
 import { clusterOptionsOf } from '../../connect/server.ts'
-import { ToolError, usageError } from '../../errors/tool-error.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 

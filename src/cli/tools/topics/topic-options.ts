@@ -1,12 +1,12 @@
 import { repeated } from '../../../base/repeated.ts'
+import { configError, illegalArgument, javaError, notNumber } from '../../../compat/exceptions.ts'
+import { isJavaInteger } from '../../../compat/java/numbers.ts'
+import { javaSplit } from '../../../compat/java/text.ts'
 import { compactionLagFault, valuesFault } from '../../../protocol/configs/rules.ts'
 import { topicConfigs } from '../../../protocol/configs/topic.ts'
 import { configValue } from '../../../protocol/configs.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
-import { configError, illegalArgument, javaError, notNumber } from '../../errors/exceptions.ts'
-import { isJavaInteger } from '../../java/numbers.ts'
-import { javaSplit } from '../../java/text.ts'
 import type { Options } from '../../options/options.ts'
 
 /** The options of --create and --alter. */

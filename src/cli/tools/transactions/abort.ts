@@ -4,7 +4,7 @@ import {
   type HangingTransaction,
 } from '../../../client/admin/transactions.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { ToolError } from '../../errors/tool-error.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import type { Options } from '../../options/options.ts'
 import type { Command } from '../../run/command-tool.ts'
 import type { Machine } from '../../run/machine.ts'

@@ -1,6 +1,6 @@
+import { illegalArgument, textOf } from '../../../compat/exceptions.ts'
+import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { illegalArgument, textOf } from '../../errors/exceptions.ts'
-import { ToolError } from '../../errors/tool-error.ts'
 import type { Options } from '../../options/options.ts'
 import { prettyTable } from '../../output/columns.ts'
 import { adminTopicRefusedEvent } from '../../output/log.ts'

@@ -1,4 +1,4 @@
-import { javaError } from '../../errors/exceptions.ts'
+import { javaError } from '../../exceptions.ts'
 import {
   lineBreak,
   lineTerminators,

@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest'
 import { checkedInput } from '../../../../src/cli/tools/console-producer/checked-input.ts'
 import { replayChunks } from '../../../../src/cli/tools/console-producer/look-ahead.ts'
-import { JsonCutter } from '../../../../src/cli/tools/console-producer/reader/json-cutter.ts'
 import { SchemaCutter } from '../../../../src/cli/tools/console-producer/reader/schema-cutter.ts'
+import { JsonCutter } from '../../../../src/record-input/json-cutter.ts'
 import { RecordEncoder } from '../../../../src/registry/client/encode-record.ts'
 import { formats } from '../../../../src/schemas/formats.ts'
 

@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest'
-import { javaText } from '../../../../src/cli/errors/exceptions.ts'
-import { parseUuid } from '../../../../src/cli/java/uuid.ts'
 import { plainTopics } from '../../../../src/cli/tools/topics/describe.ts'
 import { plainNames } from '../../../../src/cli/tools/topics/list.ts'
 import { matchingTopics } from '../../../../src/cli/tools/topics/selection.ts'
@@ -14,6 +12,8 @@ import {
   reported,
   type TopicView,
 } from '../../../../src/cli/tools/topics/topic-view.ts'
+import { javaText } from '../../../../src/compat/exceptions.ts'
+import { parseUuid } from '../../../../src/compat/java/uuid.ts'
 
 const names = ['beta', 'alpha', '__consumer_offsets', 'alphabet', 'a.b']
 

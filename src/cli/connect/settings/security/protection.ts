@@ -3,6 +3,8 @@
  * 651).
  */
 import { type ClientOptions, systemHost } from '../../../../client/settings.ts'
+import { configError, illegalArgument, javaError, javaText } from '../../../../compat/exceptions.ts'
+import type { ToolError } from '../../../../compat/tool-error.ts'
 import { fetchText } from '../../../../host/fetch-text.ts'
 import { readBinaryFile } from '../../../../host/files.ts'
 import { tlsNet } from '../../../../host/tls.ts'
@@ -21,8 +23,6 @@ import { plain } from '../../../../security/sasl/plain.ts'
 import { newNonce, scram } from '../../../../security/sasl/scram.ts'
 import type { SslConfigs, SslName } from '../../../../security/ssl-configs.ts'
 import { authenticate } from '../../../../wire/authenticate.ts'
-import { configError, illegalArgument, javaError, javaText } from '../../../errors/exceptions.ts'
-import type { ToolError } from '../../../errors/tool-error.ts'
 import type { ClientConfigs, CommonConfigs } from '../client-configs.ts'
 import { readNamed } from '../file.ts'
 

@@ -1,3 +1,4 @@
+import { refused } from '../../../../compat/tool-error.ts'
 import { recordKey, recordValue } from '../../../../protocol/batch/reader.ts'
 import { matchesText } from '../../../../record-json/json-escapes.ts'
 import {
@@ -6,7 +7,6 @@ import {
   parseWhere,
   regularExpression,
 } from '../../../../record-json/where.ts'
-import { refused } from '../../../errors/tool-error.ts'
 import type { Options } from '../../../options/options.ts'
 import { parseBoundary } from '../../../time/moment.ts'
 

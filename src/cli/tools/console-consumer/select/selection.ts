@@ -1,5 +1,5 @@
 /** Reads where to start and where to stop from the command line. */
-import { refused } from '../../../errors/tool-error.ts'
+import { refused } from '../../../../compat/tool-error.ts'
 import type { Options } from '../../../options/options.ts'
 import { parseBoundary } from '../../../time/moment.ts'
 

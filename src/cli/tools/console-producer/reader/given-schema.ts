@@ -1,4 +1,7 @@
 /** Finds the schema that the properties of Confluent's console producers name. */
+
+import { configError, javaError, notNumber } from '../../../../compat/exceptions.ts'
+import { isJavaInteger } from '../../../../compat/java/numbers.ts'
 import { readTextFile } from '../../../../host/files.ts'
 import { describeError } from '../../../../protocol/describe-error.ts'
 import { parseContent } from '../../../../registry/client/parse-schema.ts'
@@ -7,8 +10,6 @@ import { type Schema, SchemaError, type SchemaType } from '../../../../schemas/f
 import type { SchemaReference } from '../../../../schemas/guid.ts'
 import { registryFailure, serializationError } from '../../../connect/confluent-tools.ts'
 import { readNamed } from '../../../connect/settings/file.ts'
-import { configError, javaError, notNumber } from '../../../errors/exceptions.ts'
-import { isJavaInteger } from '../../../java/numbers.ts'
 import type { Machine } from '../../../run/machine.ts'
 
 export type Side = 'key' | 'value'

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer'
+import { ConvertingCutter } from '../../../../record-input/converting-cutter.ts'
+import type { Cutter } from '../../../../record-input/parts.ts'
+import { kafkaException } from '../../../../record-input/reader.ts'
 import { type RecordEncoder, RecordError } from '../../../../registry/client/encode-record.ts'
-import { ConvertingCutter } from './converting-cutter.ts'
-import type { Cutter } from './parts.ts'
-import { kafkaException } from './reader.ts'
 
 /** Encodes the keys and values of JSON records with their schemas. */
 export class SchemaCutter extends ConvertingCutter {

@@ -1,20 +1,20 @@
 /** `--line-reader io.confluent.kafka.formatter.AvroMessageReader` and those of other formats. */
 import { OutputBuffer } from '../../../../base/output-buffer.ts'
-import { HeaderBytes } from '../../../../protocol/batch/header-bytes.ts'
-import { decodeHeaders, type Header } from '../../../../protocol/batch/headers.ts'
-import { type Slices, spanWidth } from '../../../../protocol/batch/spans.ts'
 import {
   configError,
   isException,
   javaError,
   notNumber,
   textOf,
-} from '../../../errors/exceptions.ts'
-import { isJavaLong } from '../../../java/numbers.ts'
+} from '../../../../compat/exceptions.ts'
+import { isJavaLong } from '../../../../compat/java/numbers.ts'
+import { HeaderBytes } from '../../../../protocol/batch/header-bytes.ts'
+import { decodeHeaders, type Header } from '../../../../protocol/batch/headers.ts'
+import { type Slices, spanWidth } from '../../../../protocol/batch/spans.ts'
+import { LineParts } from '../../../../record-input/line-parts.ts'
+import type { CutLines, LateParts, Taken } from '../../../../record-input/parts.ts'
+import { readerSettings } from '../../../../record-input/reader.ts'
 import type { SchemaSettings } from './given-schema.ts'
-import { LineParts } from './line-parts.ts'
-import type { CutLines, LateParts, Taken } from './parts.ts'
-import { readerSettings } from './reader.ts'
 import { schemaWriter, type WritePart, type WrittenPart } from './schema-writer.ts'
 
 export async function schemaParts(settings: SchemaSettings): Promise<LateParts> {

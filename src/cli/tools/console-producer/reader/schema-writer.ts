@@ -1,5 +1,8 @@
 /** Writes keys or values as Confluent's serializers do. */
 import { readVarint } from '../../../../base/varint.ts'
+import { javaError } from '../../../../compat/exceptions.ts'
+import { isJavaTrue } from '../../../../compat/java/text.ts'
+import type { ToolError } from '../../../../compat/tool-error.ts'
 import type { Header } from '../../../../protocol/batch/headers.ts'
 import { headOf } from '../../../../registry/client/frames.ts'
 import { parseContent } from '../../../../registry/client/parse-schema.ts'
@@ -12,9 +15,6 @@ import {
   registryFailure,
   serializationError,
 } from '../../../connect/confluent-tools.ts'
-import { javaError } from '../../../errors/exceptions.ts'
-import type { ToolError } from '../../../errors/tool-error.ts'
-import { isJavaTrue } from '../../../java/text.ts'
 import { findSchema, type GivenSchema, type SchemaSettings, type Side } from './given-schema.ts'
 
 export interface WrittenPart {

@@ -1,6 +1,7 @@
 /** `jackdaw lag`, and `--describe` as a table or JSON: offsets with Jackdaw's definition of lag. */
 
 import { groupBy } from '../../../../base/group-by.ts'
+import { refused } from '../../../../compat/tool-error.ts'
 import { countsText, deliveryCounts } from '../../../../inspect/groups/deliveries.ts'
 import { computeLag, explainLag } from '../../../../inspect/lag/compute.ts'
 import type { OffsetRow } from '../../../../inspect/lag/rows.ts'
@@ -8,7 +9,6 @@ import { withShareProgress } from '../../../../inspect/lag/rows.ts'
 import { type MeasuredRow, measureRows } from '../../../../inspect/lag/sample.ts'
 import { findExistingTopic } from '../../../../inspect/messages/existing-topic.ts'
 import { namesOf } from '../../../../inspect/why/why-lag.ts'
-import { refused } from '../../../errors/tool-error.ts'
 import { remark, type Show } from '../../../groups/describe/shared.ts'
 import type { GroupView } from '../../../groups/describe/view.ts'
 import type { Admin } from '../../../groups/requests.ts'

@@ -3,13 +3,13 @@
  * `--output prometheus`. See docs/concepts/lag.md.
  */
 
+import { textOf } from '../../../../compat/exceptions.ts'
+import { refused } from '../../../../compat/tool-error.ts'
 import { pause } from '../../../../host/clock.ts'
 import { rated } from '../../../../inspect/lag/rates.ts'
 import { type LagSample, takeLagSample } from '../../../../inspect/lag/sample.ts'
 import { excesses, type Limits, lagsOf } from '../../../../inspect/lag/totals.ts'
 import { KafkaError } from '../../../../protocol/errors.ts'
-import { textOf } from '../../../errors/exceptions.ts'
-import { refused } from '../../../errors/tool-error.ts'
 import type { Run } from '../../../groups/requests.ts'
 import type { Options } from '../../../options/options.ts'
 import { chosenForm } from '../../../output/form.ts'
