@@ -360,6 +360,7 @@ export class BrokerNode implements Broker {
       clusterId: this.clusterId,
       settings: () => this.settings.broker,
       directoryId: this.logs.directoryPlaces().find(({ path }) => path === root)?.id ?? zeroUuid,
+      migratingIds: () => this.settings.remote?.localIds ?? [],
       ...quorumConfig(properties, this.settings, {
         nodeId: this.id,
         endpoints: controllerEndpoints,

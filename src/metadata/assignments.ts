@@ -70,8 +70,28 @@ export function manualInSync(
 }
 
 /** Chooses replicas. Throws INVALID_REPLICATION_FACTOR. */
-export function chosenReplicas({ image, chance }: Step, spec: PlacementSpec): number[][] {
-  return place(usableBrokers(image), spec, () => chance.number())
+export function chosenReplicas(step: Step, spec: PlacementSpec): number[][] {
+  const random = () => step.chance.number()
+  const usable = usableBrokers(step.image)
+  const anchorIds = step.controller.settings.anchorIds?.() ?? []
+  if (anchorIds.length === 0) return place(usable, spec, random)
+  // Other brokers only get the replicas for which there aren't enough anchors.
+  const anchors = usable.filter(({ id }) => anchorIds.includes(id))
+  const replicationFactor = Math.min(spec.replicationFactor, anchors.length)
+  const anchored = place(anchors, { ...spec, replicationFactor: replicationFactor || 1 }, random)
+  if (replicationFactor === spec.replicationFactor) return anchored
+  return place(usable, spec, random).map((replicas, partition) =>
+    [...new Set([...anchored[partition]!, ...replicas])].slice(0, spec.replicationFactor),
+  )
+}
+
+export function checkAnchored({ controller }: Step, replicas: readonly number[]): void {
+  const anchorIds = controller.settings.anchorIds?.() ?? []
+  if (anchorIds.length === 0 || replicas.some((id) => anchorIds.includes(id))) return
+  refuse(
+    'INVALID_REPLICA_ASSIGNMENT',
+    `Until the migration is confirmed, each partition needs a replica on one of the local brokers (${anchorIds.join(', ')}).`,
+  )
 }
 
 export function inSyncOf(image: MetadataImage, replicas: readonly number[]): number[] {

@@ -42,6 +42,11 @@ export interface ControllerSettings {
   readonly fixed: Properties
   /** The level of kraft.version, which the quorum keeps. 0 if it is unknown. */
   readonly kraftVersion?: () => number
+  /**
+   * If there are any, each partition needs a replica on one of these brokers. They are the old
+   * brokers of a migration that may still be rolled back without the new ones.
+   */
+  readonly anchorIds?: () => readonly number[]
 }
 
 export interface Controller {

@@ -3,6 +3,7 @@ import { repeated } from '../base/repeated.ts'
 import type { createPartitions } from '../protocol/apis/create-partitions.ts'
 import type { RequestOf, SentResponseOf } from '../protocol/schema.ts'
 import {
+  checkAnchored,
   checkManualAssignment,
   chosenReplicas,
   firstPartitionRecord,
@@ -81,6 +82,7 @@ function extendTopic(
   const assigned =
     assignments?.map(({ brokerIds }, i) => {
       checkManualAssignment(image, brokerIds, replicationFactor)
+      checkAnchored(step, brokerIds)
       return { replicas: brokerIds, isr: manualInSync(image, brokerIds, present + i) }
     }) ??
     chosenReplicas(step, { partitions, replicationFactor }).map((replicas) => ({

@@ -7,6 +7,7 @@ import { topicNameFault } from '../protocol/names.ts'
 import type { RequestOf, SentResponseOf } from '../protocol/schema.ts'
 import { configChanges } from './alter-configs.ts'
 import {
+  checkAnchored,
   checkManualAssignment,
   chosenReplicas,
   defaultPartitions,
@@ -75,6 +76,7 @@ function makeTopic(step: Step, topic: Topic, made: MetadataRecord[], quota: Muta
   const configRecords = configChanges(step, 'topic', name, new Map(wanted), { fresh: true })
   const assigned =
     topic.assignments.length > 0 ? manualReplicas(image, topic) : placedReplicas(step, topic)
+  for (const { replicas } of assigned) checkAnchored(step, replicas)
   quota.charge(assigned.length)
   const topicId = uuidFrom(step.chance)
   made.push(record('topic', 0, { name, topicId }), ...configRecords)

@@ -2,7 +2,7 @@
 import type { alterPartitionReassignments } from '../protocol/apis/alter-partition-reassignments.ts'
 import type { listPartitionReassignments } from '../protocol/apis/list-partition-reassignments.ts'
 import type { RequestOf, SentResponseOf } from '../protocol/schema.ts'
-import { checkManualAssignment } from './assignments.ts'
+import { checkAnchored, checkManualAssignment } from './assignments.ts'
 import { alterPartition, uncleanAllowed } from './broker-changes.ts'
 import type { Step } from './controller-state.ts'
 import { attempt, refuse } from './faults.ts'
@@ -80,6 +80,7 @@ function change(
   const partition = topic.partitions[partitionId]!
   const { replicas, addingReplicas, removingReplicas } = partition
   checkManualAssignment(step.image, target, null, replicas)
+  checkAnchored(step, target)
   const goal = replicas.filter((id) => !removingReplicas.includes(id))
   if (!factorMayChange && target.length !== goal.length) {
     refuse(

@@ -17,11 +17,18 @@ export class Cluster {
   now = 1_000_000
   /** All records that the controller has written, in order. */
   readonly log: MetadataRecord[] = []
+  /** The old brokers of an unconfirmed migration. */
+  anchorIds: number[] = []
   #random = 12345
 
   constructor(properties: Record<string, string> = {}, records = initialRecords()) {
     this.controller = newController({
-      settings: { nodeId: 1, clusterId, fixed: new Map(Object.entries(properties)) },
+      settings: {
+        nodeId: 1,
+        clusterId,
+        fixed: new Map(Object.entries(properties)),
+        anchorIds: () => this.anchorIds,
+      },
       image: emptyImage(),
       nextOffset: 1n,
       now: this.now,

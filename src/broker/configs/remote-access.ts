@@ -18,6 +18,8 @@ export interface RemoteAccess {
   readonly protocol: 'PLAINTEXT' | 'SSL'
   /** The principal of the other nodes, which is a super user. */
   readonly principal: string | null
+  /** The nodes of the home. Absent in files of earlier releases. */
+  readonly localIds?: readonly number[]
   /** Configurations that add to the broker's own, such as the key stores of the listeners. */
   readonly configs: Properties
 }
@@ -38,6 +40,7 @@ export function readRemoteAccess(disk: Disk, properties: Properties): RemoteAcce
     interBrokerListener,
     protocol,
     principal: given.get('principal') ?? null,
+    localIds: given.get('local.ids')?.split(',').map(Number) ?? [],
     configs: new Map([...given].filter(([name]) => isAdded.test(name))),
   }
 }

@@ -208,6 +208,12 @@ export class MetadataQuorum {
     return currentVoters(this.#raft.node).kraftVersion
   }
 
+  /** A migration can be undone without its new nodes until the first of them becomes a voter. */
+  #findAnchors(): readonly number[] {
+    const ids = this.#options.migratingIds?.() ?? []
+    return this.#raft.node.voters.every(({ id }) => ids.includes(id)) ? ids : []
+  }
+
   /** Whether this node is the active controller. */
   get isActive(): boolean {
     return this.#controller !== null
@@ -492,7 +498,13 @@ export class MetadataQuorum {
       clock,
       random,
       logger,
-      settings: { nodeId, clusterId, fixed, kraftVersion: () => this.kraftVersion },
+      settings: {
+        nodeId,
+        clusterId,
+        fixed,
+        kraftVersion: () => this.kraftVersion,
+        anchorIds: () => this.#findAnchors(),
+      },
       committed: this.image,
       epoch: node.epoch,
       idleIntervalMs: idleIntervalMs(settings()),

@@ -47,6 +47,8 @@ export interface QuorumOptions {
    * Whether the whole cluster runs on this machine. Then it replaces voters without an operator.
    */
   readonly isLocal?: boolean
+  /** The nodes of the local cluster while it migrates to other nodes. Otherwise empty. */
+  readonly migratingIds?: () => readonly number[]
   /** Whether `process.roles` includes the broker. Otherwise the node has no replicas. */
   readonly isBroker?: boolean
   readonly registration: Registration
