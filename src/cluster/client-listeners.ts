@@ -1,6 +1,6 @@
 /** Which of the running brokers' TCP listeners require authentication. */
 import type { BrokerProcess } from './brokers.ts'
-import { isLoopback } from './node-files.ts'
+import { isLoopback } from './node-access.ts'
 
 export interface ClientListener {
   readonly address: string

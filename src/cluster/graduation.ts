@@ -26,6 +26,11 @@ export interface OtherNode {
   readonly forBrokers: NodeListener | null
   /** Null if the node is no controller. */
   readonly controller: NodeListener | null
+  /**
+   * The authorizer's configs in the completed file, because a running node doesn't report them.
+   * Absent in notes of earlier releases.
+   */
+  readonly authorizerConfigs?: { readonly [name: string]: string }
 }
 
 export interface Graduation {
@@ -34,6 +39,11 @@ export interface Graduation {
   /** By broker of the home, the listeners that it opens for the other nodes. */
   readonly opened: { readonly [id: number]: readonly NodeListener[] }
   readonly interBrokerListener: string
+  /**
+   * By local broker, the `--override`s that protect records or restrict access. A restart would
+   * drop them. Absent in notes of earlier releases.
+   */
+  readonly overrides?: { readonly [id: number]: { readonly [name: string]: string } }
   /** Whether the cluster ends up on the other nodes, or in the home. */
   readonly target: 'away' | 'home'
   /** Whether the target is the place from which the cluster came. */

@@ -8,8 +8,23 @@ import {
   listenerText,
   parseListeners,
 } from '../broker/network/listener-addresses.ts'
-import { protocolOf } from '../broker/network/security-protocols.ts'
 import type { NodeListener } from './graduation.ts'
+import {
+  type Findings,
+  findMappedProtocol,
+  findMechanisms,
+  findMissingListeners,
+  findProtocol,
+  findWiderAccess,
+  inheritLoginConfigs,
+  isLoopback,
+  isSecured,
+  listenerPrefix,
+  type NodeSettings,
+  nodePrincipal,
+  ownerPrincipal,
+  splitList,
+} from './node-access.ts'
 
 type Properties = ReadonlyMap<string, string>
 
@@ -17,12 +32,14 @@ type Properties = ReadonlyMap<string, string>
 export interface HomeFacts {
   readonly clusterId: string
   readonly ids: readonly number[]
-  /** The listeners for clients of the first broker, as clients reach them. */
+  /** What is in force on each running broker. */
+  readonly brokers: readonly NodeSettings[]
+  /** The client listeners of all brokers, as clients reach them. */
   readonly listeners: readonly NodeListener[]
   /** The TCP listeners of controllers that the user has configured. */
   readonly controllers: readonly NodeListener[]
   readonly ports: readonly number[]
-  /** The first broker's static configurations, and dynamic ones that secure its listeners. */
+  /** The configs that new nodes can inherit: the first broker's static and per-broker ones. */
   readonly configs: Properties
 }
 
@@ -56,49 +73,22 @@ export interface NodePlan {
 export const controllerName = 'CONTROLLER'
 /** The listener between brokers, if the files have none that can serve. */
 const replicationName = 'REPLICATION'
-export const nodeName = 'jackdaw-node'
-export const nodePrincipal = `User:CN=${nodeName}`
-/** The principal in requests that a broker of the home forwards for its unix socket. */
-const ownerPrincipal = 'Owner:ANONYMOUS'
 /** The replication factor of the internal topics in Apache Kafka. */
 export const internalCopies = 3
 
-export const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/i.test(host)
-
-const listIn = (properties: Properties, name: string): string[] =>
-  (properties.get(name) ?? '')
-    .split(',')
-    .map((each) => each.trim())
-    .filter((each) => each !== '')
+const listIn = (properties: Properties, name: string): string[] => splitList(properties.get(name))
 
 export const listenerNamed = (listeners: readonly NodeListener[], name: string) =>
   listeners.find((each) => each.name === name) ?? null
 
-const protocolMapOf = (properties: Properties): string =>
-  properties.get('listener.security.protocol.map') ?? ''
-
-const protocolAtHome = ({ listeners, configs }: HomeFacts, name: string): string =>
-  protocolOf(name, listeners, protocolMapOf(configs))
+/** The configs of a local broker that has this listener. */
+const findOwnerConfigs = ({ brokers }: HomeFacts, name: string): Properties | undefined =>
+  brokers.find(({ listeners }) => listenerNamed(listeners, name))?.configs
 
 /** Without an entry of its own, a listener has the protocol of its namesake in the home. */
-function protocolOn(home: HomeFacts, { properties }: NewNode, name: string): string {
-  const own = protocolMapOf(properties)
-    .toUpperCase()
-    .split(',')
-    .map((each) => each.split(':').map((part) => part.trim()))
-    .find(([each]) => each === name)?.[1]
-  return own ?? protocolAtHome(home, name)
-}
-
-/** With SASL, only the listener's own value counts. */
-function demandsCertificates(properties: Properties, name: string, protocol: string): boolean {
-  const general = protocol === 'SSL' ? properties.get('ssl.client.auth') : undefined
-  const value = properties.get(clientAuthName(name)) ?? general
-  return protocol.endsWith('SSL') && value?.trim().toLowerCase() === 'required'
-}
-
-const clientAuthName = (listener: string): string =>
-  `listener.name.${listener.toLowerCase()}.ssl.client.auth`
+const protocolOn = (home: HomeFacts, { properties }: NewNode, name: string): string =>
+  findMappedProtocol(properties, name) ??
+  findProtocol(findOwnerConfigs(home, name) ?? home.configs, name)
 
 export function planNodes(
   home: HomeFacts,
@@ -107,27 +97,59 @@ export function planNodes(
 ): NodePlan {
   const faults: string[] = []
   const read = files.flatMap((file) => readNode(file, faults) ?? [])
-  const isSecured =
-    (home.configs.get('authorizer.class.name') ?? '') !== '' ||
-    home.listeners.some(({ name }) => protocolAtHome(home, name) !== 'PLAINTEXT')
   // An authorizer must be able to tell the nodes from clients.
   const hasTls =
-    wantsTls || isSecured || read.some(({ properties }) => properties.get('authorizer.class.name'))
+    wantsTls ||
+    isSecured(home.brokers) ||
+    read.some(({ properties }) => properties.get('authorizer.class.name'))
   const isRemote = read.some(({ advertised }) => advertised.some(({ host }) => !isLoopback(host)))
   const interBrokerListener = chooseListener(home, read, { hasTls, isRemote })
   const nodes = withListener(home, read, interBrokerListener)
   const notes: string[] = []
   if (faults.length === 0) faults.push(...clusterFaults(home, nodes, { hasTls, isRemote }))
   for (const node of nodes) {
-    const found = listenerFaults(home, node, { isSecured, interBrokerListener })
-    faults.push(...found.faults.map((each) => `${node.name}: ${each}`))
-    notes.push(...found.notes)
+    for (const name of [controllerName, interBrokerListener]) {
+      if (protocolOn(home, node, name) === 'PLAINTEXT') continue
+      faults.push(
+        `${node.name}: do not set a security protocol for ${name}; --secure configures TLS and ` +
+          'certificates for it',
+      )
+    }
     const directories = node.properties.get('log.dirs') ?? node.properties.get('log.dir') ?? ''
     if (/(^|,)\/tmp\//.test(directories)) {
       notes.push(`node ${node.id} stores its data under /tmp, which many systems clear`)
     }
   }
+  const access = checkAccess(home, { nodes, interBrokerListener })
+  faults.push(...access.faults)
+  notes.push(...access.notes)
   return { nodes, interBrokerListener, hasTls, isRemote, faults, notes }
+}
+
+type Layout = Pick<NodePlan, 'nodes' | 'interBrokerListener'>
+
+/** Judges the completed files, because those are what the nodes will run with. */
+function checkAccess(home: HomeFacts, layout: Layout): Findings {
+  const isForClients = ({ name }: ListenerAddress) =>
+    name !== controllerName &&
+    (name !== layout.interBrokerListener || listenerNamed(home.listeners, name) !== null)
+  const targets = layout.nodes.map((node) => ({
+    ...node,
+    listeners: node.listeners.filter(isForClients),
+    configs: completedProperties(home, layout, node, { homeControllers: [], certificate: null }),
+  }))
+  const brokers = targets.filter(({ isBroker }) => isBroker)
+  const { faults, notes } = findMissingListeners(home.brokers, brokers, { everywhere: true })
+  faults.push(...findWiderAccess(home.brokers, targets))
+  for (const { name, listeners, configs } of brokers) {
+    for (const listener of listeners) {
+      const login = `${listenerPrefix(listener.name)}plain.sasl.jaas.config`
+      const needsLogin = findMechanisms(configs, listener.name).includes('PLAIN')
+      if (!needsLogin || configs.has(login)) continue
+      notes.push(`${name}: ${listener.name} has no users without ${login} or a JAAS file`)
+    }
+  }
+  return { faults, notes }
 }
 
 /** Null if the file has faults. */
@@ -261,54 +283,6 @@ function clusterFaults(
   return faults
 }
 
-function listenerFaults(
-  home: HomeFacts,
-  node: NewNode,
-  { isSecured, interBrokerListener }: { isSecured: boolean; interBrokerListener: string },
-): { faults: string[]; notes: string[] } {
-  const faults: string[] = []
-  const notes: string[] = []
-  for (const name of [controllerName, interBrokerListener]) {
-    if (protocolOn(home, node, name) === 'PLAINTEXT') continue
-    faults.push(
-      `do not set a security protocol for ${name}; --secure configures TLS and certificates ` +
-        'for it',
-    )
-  }
-  // A client only learns of brokers that have a listener with the name of its own.
-  for (const { name, port } of node.isBroker ? home.listeners : []) {
-    const protocol = protocolAtHome(home, name)
-    if (listenerNamed(node.listeners, name) !== null) {
-      if (protocolOn(home, node, name) === protocol) continue
-      faults.push(`${name} must be ${protocol}, as its clients expect`)
-    } else if (isSecured && protocol === 'PLAINTEXT') {
-      notes.push(`clients on port ${port} cannot switch to node ${node.id}, which has no ${name}`)
-    } else
-      faults.push(
-        `listeners must include ${name}://HOST:PORT, or clients on port ${port} will lose the ` +
-          'cluster',
-      )
-  }
-  for (const each of isSecured ? node.listeners : []) {
-    if ([controllerName, interBrokerListener].includes(each.name)) continue
-    const protocol = protocolOn(home, node, each.name)
-    const demands = (properties: Properties) => demandsCertificates(properties, each.name, protocol)
-    // The node gets no settings of TLS from the home.
-    if (demands(home.configs) && !demands(node.properties)) {
-      faults.push(
-        `${each.name} would accept clients without a certificate; add ` +
-          `${clientAuthName(each.name)}=required and a truststore`,
-      )
-    }
-    const atHome = listenerNamed(home.listeners, each.name)
-    const isOpenAlready = atHome !== null && !isLoopback(atHome.host)
-    if (protocol !== 'PLAINTEXT' || isOpenAlready) continue
-    if (isLoopback(each.host)) continue
-    faults.push(`${listenerText(each)} would expose a secured cluster to other machines; remove it`)
-  }
-  return { faults, notes }
-}
-
 /** In PEM. */
 export interface NodeCertificate {
   readonly certificate: string
@@ -323,6 +297,8 @@ export function tlsConfigs(
 ): [string, string][] {
   const configs = Object.entries({
     'ssl.client.auth': 'required',
+    // The cluster's general rules would rename the principal, which is a super user.
+    'ssl.principal.mapping.rules': 'DEFAULT',
     // All nodes have the same certificate, and trust no other one.
     'ssl.endpoint.identification.algorithm': '',
     'ssl.keystore.type': 'PEM',
@@ -335,10 +311,7 @@ export function tlsConfigs(
 }
 
 export const ofListener = (name: string, configs: Iterable<readonly [string, string]>) =>
-  [...configs].map(([key, value]): [string, string] => [
-    `listener.name.${name.toLowerCase()}.${key}`,
-    value,
-  ])
+  [...configs].map(([key, value]): [string, string] => [listenerPrefix(name) + key, value])
 
 /** The settings of the home that only fit its own brokers, or one machine. */
 const isOfNode =
@@ -347,7 +320,7 @@ const isOfNode =
 /** The node's own settings count before those of the home, but not before what the move needs. */
 export function completedProperties(
   home: HomeFacts,
-  { nodes, interBrokerListener }: NodePlan,
+  { nodes, interBrokerListener }: Layout,
   node: NewNode,
   {
     homeControllers,
@@ -356,8 +329,16 @@ export function completedProperties(
 ): Map<string, string> {
   const brokers = nodes.filter(({ isBroker }) => isBroker).length
   const copies = Math.min(internalCopies, brokers)
+  // An inherited `log.retention.ms` would win over the node's own `log.retention.hours`.
+  const stripUnit = (name: string) => name.replace(/\.(ms|minutes|hours)$/, '')
+  const ownNames = new Set([...node.properties.keys()].map(stripUnit))
+  const isSetByNode = (name: string) => name.startsWith('log.') && ownNames.has(stripUnit(name))
   const properties = new Map([
-    ...[...home.configs].filter(([name]) => !isOfNode.test(name)),
+    ...[...home.configs].filter(([name]) => !isOfNode.test(name) && !isSetByNode(name)),
+    ...node.listeners.flatMap(({ name }) => {
+      const source = findOwnerConfigs(home, name)
+      return source === undefined ? [] : inheritLoginConfigs(source, node.properties, name)
+    }),
     ['offsets.topic.replication.factor', String(copies)],
     ...['transaction.state.log', 'share.coordinator.state.topic'].flatMap((topic) => [
       [`${topic}.replication.factor`, String(copies)] as const,

@@ -13,7 +13,8 @@ import {
 } from './brokers.ts'
 import type { Graduation, NodeListener } from './graduation.ts'
 import { graduationPath, type Home, logPath, ownerOnly, remoteAccessPath } from './home.ts'
-import { controllerName, type NodeCertificate, nodePrincipal, tlsConfigs } from './node-files.ts'
+import { nodePrincipal } from './node-access.ts'
+import { controllerName, type NodeCertificate, tlsConfigs } from './node-files.ts'
 
 /** A broker gives up after half a minute for each of its registrations. */
 const reloadTimeoutMs = 120_000
@@ -48,6 +49,7 @@ export async function openListeners(
   for (const id of brokerIds(host, home)) {
     const text = formatProperties([
       ['listeners', (opened[id] ?? []).map(listenerText).join(',')],
+      ['local.ids', brokerIds(host, home).join(',')],
       ['protocol', hasTls ? 'SSL' : 'PLAINTEXT'],
       ['inter.broker.listener.name', interBrokerListener],
       ['controller.quorum.bootstrap.servers', controllers.map(hostAndPort).join(',')],

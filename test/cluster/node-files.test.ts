@@ -3,20 +3,28 @@ import { parseProperties } from '../../src/base/properties.ts'
 import { checkProperties } from '../../src/broker/configs/check-properties.ts'
 import { completedProperties, type HomeFacts, planNodes } from '../../src/cluster/node-files.ts'
 
+/** Without `brokers`, the home has one broker with these listeners and configs. */
+type Home = Omit<HomeFacts, 'brokers'> & Partial<HomeFacts>
+
+const withBrokers = (home: Home): HomeFacts => ({
+  brokers: [{ name: 'broker 1', listeners: home.listeners, configs: home.configs }],
+  ...home,
+})
+
 const plain = { name: 'PLAINTEXT', host: '127.0.0.1', port: 9092 }
 
-const usual: HomeFacts = {
+const usual: Home = {
   ...{ clusterId: 'id', ids: [1], listeners: [plain], controllers: [], ports: [9092] },
   configs: parseProperties('num.partitions=4\nlog.dirs=/home\nbroker.session.timeout.ms=3000'),
 }
 
-const secured: HomeFacts = {
+const secured: Home = {
   ...usual,
   listeners: [plain, { name: 'SECURE', host: 'localhost', port: 9192 }],
   configs: parseProperties('listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SECURE:SASL_SSL'),
 }
 
-const authorizing: HomeFacts = {
+const authorizing: Home = {
   ...usual,
   configs: parseProperties('authorizer.class.name=Any\nsuper.users=User:alice'),
 }
@@ -28,24 +36,27 @@ const fileOf = (text: string, id = 2) => ({
   ),
 })
 
-const planOf = (home: HomeFacts, ...texts: string[]) =>
+const planOf = (home: Home, ...texts: string[]) =>
   planNodes(
-    home,
+    withBrokers(home),
     texts.map((text, index) => fileOf(text, index + 2)),
     { wantsTls: false },
   )
 
-function completed(home: HomeFacts, ...texts: string[]) {
+function completed(home: Home, ...texts: string[]) {
   const plan = planOf(home, ...texts)
   expect(plan.faults).toEqual([])
   const certificate = plan.hasTls ? { certificate: 'c', key: 'k', authority: 'a' } : null
   const homeControllers = [{ name: 'CONTROLLER', host: 'laptop', port: 9292 }]
-  return completedProperties(home, plan, plan.nodes[0]!, { homeControllers, certificate })
+  return completedProperties(withBrokers(home), plan, plan.nodes[0]!, {
+    homeControllers,
+    certificate,
+  })
 }
 
 const onlySecure = 'listeners=SECURE://kafka2:9094,CONTROLLER://kafka2:9093'
 
-test.each<[HomeFacts, string, string]>([
+test.each<[Home, string, string]>([
   [usual, 'node.id=', 'node.id must be a unique number'],
   [usual, 'node.id=1', 'node.id 1 is already used by the local cluster'],
   [usual, 'log.dirs=', 'log.dirs must specify a data directory'],
@@ -129,7 +140,7 @@ test('a node on another machine gets a listener for brokers, and the settings of
   expect(checkProperties(properties)).toEqual([])
 })
 
-test.each<[string, HomeFacts, string, string]>([
+test.each<[string, Home, string, string]>([
   [
     'the same machine',
     usual,
@@ -155,12 +166,14 @@ test.each<[string, HomeFacts, string, string]>([
 
 test('the nodes of a secured cluster need certificates, and are super users', () => {
   const home = { ...secured, configs: new Map([...secured.configs, ...authorizing.configs]) }
-  expect(Object.fromEntries(completed(home, `${onlySecure}\nsuper.users=User:bob`))).toMatchObject({
+  expect(Object.fromEntries(completed(home, `${onlySecure}\nsuper.users=`))).toMatchObject({
     'listener.security.protocol.map': 'CONTROLLER:SSL,REPLICATION:SSL,SECURE:SASL_SSL',
     'listener.name.controller.ssl.client.auth': 'required',
     'listener.name.replication.ssl.client.auth': 'required',
+    'listener.name.controller.ssl.principal.mapping.rules': 'DEFAULT',
+    'listener.name.replication.ssl.principal.mapping.rules': 'DEFAULT',
     'authorizer.class.name': 'Any',
-    'super.users': 'User:alice;User:bob;User:CN=jackdaw-node;Owner:ANONYMOUS',
+    'super.users': 'User:alice;User:CN=jackdaw-node;Owner:ANONYMOUS',
   })
   expect(planOf(home, onlySecure).notes).toEqual([
     'clients on port 9092 cannot switch to node 2, which has no PLAINTEXT',
@@ -198,3 +211,132 @@ test.each<[string, string, string, boolean]>([
     expect(faults).toEqual(fails ? [fault] : [])
   },
 )
+
+const secure = 'listener.name.secure.'
+const rules = 'ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/'
+const acls = 'authorizer.class.name=Any'
+const mutual = 'ssl.client.auth=required'
+
+const homeWith = (protocol: string, ...lines: string[]): Home => ({
+  ...secured,
+  configs: parseProperties(
+    [`listener.security.protocol.map=SECURE:${protocol}`, ...lines].join('\n'),
+  ),
+})
+
+test.each<[string, Home, string, string]>([
+  [
+    'adds a super user',
+    homeWith('SASL_SSL', acls),
+    'super.users=User:bob',
+    'User:bob would become a super user',
+  ],
+  [
+    'opens resources without ACLs',
+    homeWith('SASL_SSL', acls),
+    'allow.everyone.if.no.acl.found=TRUE',
+    'resources without ACLs would be open',
+  ],
+  [
+    'replaces the authorizer',
+    homeWith('SASL_SSL', acls),
+    'authorizer.class.name=Other',
+    'set authorizer.class.name=Any',
+  ],
+  [
+    'maps certificates differently',
+    homeWith('SSL', mutual, rules),
+    `${mutual}\nssl.principal.mapping.rules=DEFAULT`,
+    `other principals; set ${secure}${rules}`,
+  ],
+  [
+    'has its own principal builder',
+    homeWith('SASL_SSL'),
+    'principal.builder.class=Mine',
+    'other principals',
+  ],
+  [
+    'adds a listener on which a denied user has another name',
+    homeWith('SSL', acls, mutual, secure + rules),
+    `${onlySecure},SSL://kafka2:1\n${mutual}`,
+    `clients of SSL would get other principals`,
+  ],
+  [
+    'adds a SASL mechanism',
+    homeWith('SASL_SSL', 'sasl.enabled.mechanisms=SCRAM-SHA-512'),
+    'sasl.enabled.mechanisms=SCRAM-SHA-512,OAUTHBEARER',
+    'SECURE would offer other SASL mechanisms',
+  ],
+  [
+    'exposes TLS without client certificates',
+    homeWith('SSL', acls, 'super.users=User:ANONYMOUS'),
+    '',
+    'SECURE://kafka2:9094 would expose a secured cluster to other machines without authentication',
+  ],
+  [
+    'only requests client certificates',
+    homeWith('SASL_SSL'),
+    `${onlySecure},SSL://kafka2:1\nssl.client.auth=requested`,
+    'SSL://kafka2:1 would expose',
+  ],
+  [
+    'exposes unsigned tokens',
+    homeWith('SASL_SSL', acls, 'sasl.enabled.mechanisms=OAUTHBEARER'),
+    '',
+    'without authentication',
+  ],
+])('a node file is refused if it %s', (_, home, text, fault) => {
+  expect(planOf(home, `${onlySecure}\n${text}`).faults).toEqual([expect.stringContaining(fault)])
+})
+
+test.each<[string, Home, string, Record<string, string>]>([
+  [
+    "a listener's mapping rules",
+    homeWith('SSL', mutual, secure + rules),
+    mutual,
+    { [`${secure}ssl.principal.mapping.rules`]: 'RULE:^CN=(.*)$/$1/' },
+  ],
+  [
+    'the general mapping rules',
+    homeWith('SSL', mutual, rules),
+    mutual,
+    { [`${secure}ssl.principal.mapping.rules`]: 'RULE:^CN=(.*)$/$1/' },
+  ],
+  [
+    'the SASL mechanisms, with the login module that Apache Kafka requires',
+    homeWith('SASL_PLAINTEXT', 'sasl.enabled.mechanisms=SCRAM-SHA-512'),
+    '',
+    {
+      [`${secure}sasl.enabled.mechanisms`]: 'SCRAM-SHA-512',
+      [`${secure}scram-sha-512.sasl.jaas.config`]: expect.stringContaining('ScramLoginModule'),
+    },
+  ],
+  [
+    'the users of PLAIN',
+    homeWith('SASL_SSL', 'sasl.enabled.mechanisms=PLAIN', `${secure}plain.sasl.jaas.config=users`),
+    '',
+    { [`${secure}plain.sasl.jaas.config`]: 'users' },
+  ],
+])('a node inherits %s', (_, home, text, expected) => {
+  expect(Object.fromEntries(completed(home, `${onlySecure}\n${text}`))).toMatchObject(expected)
+})
+
+test("a node's retention in hours overrides the inherited one in milliseconds", () => {
+  const home = { ...usual, configs: parseProperties('log.retention.ms=5') }
+  expect(completed(home, 'log.retention.hours=9').has('log.retention.ms')).toBe(false)
+})
+
+test('the listeners and the authorizer of every broker count', () => {
+  const extra = { name: 'EXTRA', host: '127.0.0.1', port: 9099 }
+  const second = { name: 'broker 2', listeners: [plain, extra], configs: parseProperties(acls) }
+  const home = { ...usual, brokers: [...withBrokers(usual).brokers, second] }
+  const local = 'listeners=PLAINTEXT://localhost:1,CONTROLLER://localhost:2'
+  expect(planOf(home, local)).toMatchObject({
+    faults: ["node2: the cluster's ACLs would not be enforced; set authorizer.class.name=Any"],
+    notes: ['clients on port 9099 cannot switch to node 2, which has no EXTRA'],
+  })
+  second.configs = new Map()
+  expect(planOf(home, local).faults).toEqual([
+    'node2: listeners must include EXTRA://HOST:PORT, or clients on port 9099 will lose the cluster',
+  ])
+})

@@ -5,7 +5,7 @@ import { type ListenerAddress, unixListener } from './listener-addresses.ts'
 
 export type SecurityProtocol = keyof typeof securityProtocols
 
-const isProtocol = (text: string): text is SecurityProtocol =>
+export const isProtocol = (text: string): text is SecurityProtocol =>
   Object.hasOwn(securityProtocols, text)
 
 /**

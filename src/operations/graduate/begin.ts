@@ -4,37 +4,35 @@ import { createHash } from 'node:crypto'
 import { resolve } from 'node:path'
 import { plural } from '../../base/format.ts'
 import { decodeProperties, formatProperties, parseProperties } from '../../base/properties.ts'
-import { terminalText } from '../../base/terminal-text.ts'
 import { listPartitionReassignments } from '../../client/admin/cluster.ts'
-import { describeConfigs } from '../../client/admin/configs.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { describeQuorum } from '../../client/admin/quorum.ts'
 import { Cluster } from '../../client/cluster.ts'
-import { orThrow } from '../../client/result.ts'
 import { type BrokerProcess, ClusterError } from '../../cluster/brokers.ts'
 import type { Graduation, NodeListener, OtherNode } from '../../cluster/graduation.ts'
 import { ownerOnly } from '../../cluster/home.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
+import { findProtocol, isLoopback, listenerPrefix, nodeName } from '../../cluster/node-access.ts'
 import {
   completedProperties,
   controllerName,
   type HomeFacts,
-  isLoopback,
   listenerNamed,
   type NewNode,
   type NodeFile,
   type NodePlan,
-  nodeName,
   ofListener,
   planNodes,
 } from '../../cluster/node-files.ts'
 import { choosePort } from '../../cluster/ports.ts'
-import { propertiesTextOf } from '../../cluster/properties.ts'
 import { earlierRelease, keepCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
 import { lookUpAddresses, ownAddresses } from '../../host/names.ts'
 import type { Reporter } from '../reporter.ts'
 import { isStatic, makeDynamic } from '../voters.ts'
+import { refuse } from './messages.ts'
+import { describeLocalBroker, findOverrides, pickAuthorizerConfigs } from './node-settings.ts'
 import { describeAll } from './requests.ts'
+import { findShorterGroupRetention } from './retention.ts'
 
 export interface Beginning {
   readonly files: readonly string[]
@@ -78,19 +76,23 @@ export async function begin(
   const files = beginning.files.map((name) => readNodeFile(local, name))
   const cluster = new Cluster({ bootstrap: brokers.map(({ socket }) => ({ path: socket })) })
   try {
-    const { facts, hidden } = await factsOf(local, cluster, brokers)
+    const { facts, hidden, overrides } = await describeHome(local, cluster, brokers)
     const plan = planNodes(facts, files, { wantsTls: beginning.secure })
     const topics = await describeAll(cluster)
     const faults = [
       ...plan.faults,
+      ...findShorterGroupRetention(
+        facts.brokers,
+        plan.nodes.map(({ name, properties }) => ({
+          name,
+          configs: new Map([...facts.configs, ...properties]),
+        })),
+      ),
       ...(await clusterFaults(cluster, facts, { topics, plan })),
       ...(await hostFaults(beginning.host, plan.isRemote)),
     ]
-    const secured = await securedConfigsOf(local, plan, faults)
-    if (faults.length > 0) {
-      const lines = faults.map((each) => `\n  ${terminalText(each)}`).join('')
-      throw new ClusterError(`the cluster cannot be migrated yet:${lines}`)
-    }
+    const secured = await provideKeyStores(local, facts, { plan, faults })
+    if (faults.length > 0) refuse('the cluster cannot be migrated yet', faults)
     const notes = [
       ...plan.notes,
       ...copyNotes(topics, plan),
@@ -114,13 +116,16 @@ export async function begin(
     const nodes = plan.nodes.map((node, index) => {
       const completed = completedProperties(facts, plan, node, { homeControllers, certificate })
       const other = otherNode(node, plan, files[index]!.digest)
-      const text = formatProperties([...completed, ...(secured.get(node.id) ?? [])])
+      const added = (secured.get(node.id) ?? []).filter(
+        ([name]) => name.includes('.ssl.') || !completed.has(name),
+      )
+      const text = formatProperties(new Map([...completed, ...added]))
       host.disk.replaceFile(other.readyFile, Buffer.from(heading + text), ownerOnly)
-      return other
+      return { ...other, authorizerConfigs: pickAuthorizerConfigs(completed) }
     })
     const { interBrokerListener, hasTls } = plan
     return {
-      ...{ clusterId: facts.clusterId, nodes, opened, interBrokerListener, hasTls },
+      ...{ clusterId: facts.clusterId, nodes, opened, interBrokerListener, hasTls, overrides },
       ...{ target: 'away', phase: 'moving', isTurnedBack: false },
       ...{ throttle: null, replicationFactor: null, copies: {} },
     }
@@ -148,41 +153,29 @@ function otherNode(node: NewNode, { interBrokerListener }: NodePlan, digest: str
   return { id, file, readyFile, digest, forClients, forBrokers, controller }
 }
 
-/** These decide who gets in at the running listeners, so their dynamic values count too. */
-const securing = /^listener\.security\.protocol\.map$|(^|\.)ssl\.client\.auth$/
-
-/** `hidden`: the configurations whose values the broker does not tell, and its file lacks. */
-async function factsOf(
-  { host, home }: LocalCluster,
+/** `hidden`: the secrets that the first broker doesn't report and that its file lacks. */
+async function describeHome(
+  local: LocalCluster,
   cluster: Cluster,
-  brokers: readonly BrokerProcess[],
-): Promise<{ facts: HomeFacts; hidden: string[] }> {
-  const first = brokers[0]!
-  const written = parseProperties(propertiesTextOf(host, home, first.id))
-  const [described] = await describeConfigs(cluster, [{ type: 'broker', name: String(first.id) }], {
-    wants: (name, source) =>
-      source === 'STATIC_BROKER_CONFIG' || (source.startsWith('DYNAMIC_') && securing.test(name)),
-  })
-  const configs = new Map(written)
-  const hidden: string[] = []
-  for (const { name, value } of orThrow(described![1])) {
-    if (value !== null) configs.set(name, value)
-    else if (!written.has(name) && /secret/.test(name)) hidden.push(name)
-  }
-  if (first.authorizer !== undefined) {
-    configs.set('super.users', first.authorizer.superUsers.join(';'))
-    configs.set('allow.everyone.if.no.acl.found', String(first.authorizer.allowsWithoutAcl))
-  }
-  const all = brokers.flatMap(listenersOf)
-  const facts = {
-    clusterId: first.clusterId,
-    ids: brokers.map(({ id }) => id),
-    listeners: listenersOf(first).filter(({ name }) => name !== controllerName),
+  processes: readonly BrokerProcess[],
+) {
+  const running = processes.filter(({ roles }) => roles.includes('broker'))
+  const brokers = await Promise.all(
+    running.map((broker) => describeLocalBroker(local, cluster, broker)),
+  )
+  const { written, inheritable, hidden } = brokers[0]!
+  const all = processes.flatMap(listenersOf)
+  const facts: HomeFacts = {
+    clusterId: processes[0]!.clusterId,
+    ids: processes.map(({ id }) => id),
+    brokers,
+    listeners: all.filter(({ name }) => name !== controllerName),
     controllers: all.filter(({ name }) => name === controllerName),
     ports: [...all.map(({ port }) => port), Number(written.get('jackdaw.registry.port') ?? 0)],
-    configs,
+    configs: inheritable,
   }
-  return { facts, hidden }
+  const overrides = Object.fromEntries(brokers.map((broker) => [broker.id, findOverrides(broker)]))
+  return { facts, overrides, hidden: hidden.filter((name) => /secret/.test(name)) }
 }
 
 async function clusterFaults(
@@ -217,17 +210,39 @@ export async function hostFaults(given: string | undefined, isRemote: boolean): 
   return outer.includes(address) ? [] : [`--host must be an address of this machine${choice}`]
 }
 
-/** By node, the settings of the listener of `jackdaw start --secure`, unless its file has some. */
-async function securedConfigsOf({ host, home }: LocalCluster, plan: NodePlan, faults: string[]) {
+/**
+ * By node, the settings of the listener of `jackdaw start --secure`, unless its file has a
+ * keystore. Any other TLS listener without a keystore is a fault: the node would not start.
+ */
+async function provideKeyStores(
+  { host, home }: LocalCluster,
+  facts: HomeFacts,
+  { plan, faults }: { plan: NodePlan; faults: string[] },
+) {
   const all = new Map<number, [string, string][]>()
-  for (const { id, name, advertised, properties } of plan.nodes) {
-    const listener = listenerNamed(advertised, securedListener)
-    const hasKeys = [...properties.keys()].some((each) => each.includes('ssl.keystore.'))
-    if (listener === null || hasKeys || faults.length > 0) continue
-    const { securedConfigs } = await import('../../cluster/secure.ts')
-    const configs = securedConfigs(host, home, { id, hosts: [listener.host] })
-    if (configs === null) faults.push(`${name}: ${securedListener} requires a keystore`)
-    else all.set(id, ofListener(securedListener, configs))
+  if (faults.length > 0) return all
+  for (const node of plan.nodes) {
+    const configs = completedProperties(facts, plan, node, {
+      homeControllers: [],
+      certificate: null,
+    })
+    for (const listener of node.advertised) {
+      const prefix = listenerPrefix(listener.name)
+      const hasKeys = [...configs.keys()].some((name) =>
+        /^ssl\.(keystore\.|engine\.factory\.class)/.test(name.replace(prefix, '')),
+      )
+      if (hasKeys || !findProtocol(configs, listener.name).endsWith('SSL')) continue
+      const { securedConfigs } = await import('../../cluster/secure.ts')
+      const issued =
+        listener.name === securedListener
+          ? securedConfigs(host, home, { id: node.id, hosts: [listener.host] })
+          : null
+      if (issued !== null) all.set(node.id, ofListener(securedListener, issued))
+      else
+        faults.push(
+          `${node.name}: ${listener.name} requires a keystore; add ${prefix}ssl.keystore.location`,
+        )
+    }
   }
   return all
 }

@@ -14,7 +14,7 @@ import {
 } from '../../cluster/graduation.ts'
 import { graduationPath } from '../../cluster/home.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
-import { isLoopback } from '../../cluster/node-files.ts'
+import { isLoopback } from '../../cluster/node-access.ts'
 import { openListeners } from '../../cluster/remote-listeners.ts'
 import { DirectoryLocked } from '../../host/directory-lock.ts'
 import { makePrivateFolder } from '../../host/private-folder.ts'
@@ -23,6 +23,7 @@ import type { Reporter } from '../reporter.ts'
 import { begin, hostFaults, readNodeFile, sampleFile, withPorts } from './begin.ts'
 import { openedText } from './messages.ts'
 import { connectAsNode, Mover, startHome } from './mover.ts'
+import { assertHomeFits, assertOverridesKept } from './preflight.ts'
 import { Report } from './report.ts'
 
 export interface Migration {
@@ -91,6 +92,7 @@ async function move(
       `--replication-factor: the cluster will have ${plural(brokers, 'broker')}`,
     )
   }
+  assertOverridesKept(local, note)
   writeGraduation(host, home, note)
   // A move can do without the nodes that leave, and a broker must be able to give up a port.
   const mayFail = note.isTurnedBack
@@ -146,9 +148,9 @@ async function noteFor(
   }
   if (to !== undefined) assertSameFiles(local, note, to)
   if (note.phase === 'gone') {
-    await assertAnswers(local, note)
+    await checkWayHome(local, note, reporter)
     const opened = await withAddress(local, note, { host: options.host, port })
-    return { ...note, opened, target: 'home', phase: 'moving', isTurnedBack: false }
+    return { ...note, opened, overrides: {}, target: 'home', phase: 'moving', isTurnedBack: false }
   }
   const [opened] = Object.values(note.opened).flat()
   if (opened !== undefined && (options.host ?? opened.host) !== opened.host) {
@@ -182,11 +184,17 @@ function assertSameFiles(
   )
 }
 
-async function assertAnswers(local: LocalCluster, note: Graduation): Promise<void> {
+/** Runs before the local brokers start, because they serve clients as soon as they join. */
+async function checkWayHome(
+  local: LocalCluster,
+  note: Graduation,
+  reporter: Reporter,
+): Promise<void> {
   const cluster = connectAsNode(local, note, [])
   try {
     const { clusterId } = await describeCluster(cluster)
-    if (clusterId === note.clusterId) return
+    if (clusterId === note.clusterId)
+      return await assertHomeFits(local, cluster, { note, reporter })
     throw new ClusterError(
       `a different cluster (${clusterId}) is now running on ${addressesOf(note)}`,
     )

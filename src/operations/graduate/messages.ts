@@ -2,8 +2,10 @@
 
 import { relative } from 'node:path'
 import { plainWord } from '../../base/shell-word.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { ClusterError } from '../../cluster/brokers.ts'
 import type { Graduation } from '../../cluster/graduation.ts'
-import { isLoopback } from '../../cluster/node-files.ts'
+import { isLoopback } from '../../cluster/node-access.ts'
 import { addressText } from '../../wire/address.ts'
 
 /** `node 2`, `nodes 4, 5, 6` */
@@ -51,3 +53,16 @@ or with Jackdaw:
     })
   return `\n${texts.join('\n')}`
 }
+
+const faultsShownMax = 20
+
+/** An error that lists `faults` between a headline and the way out. */
+export function refuse(headline: string, faults: readonly string[], advice?: string): never {
+  const lines = faults.slice(0, faultsShownMax).map((fault) => `  ${terminalText(fault)}`)
+  if (faults.length > lines.length) lines.push(`  and ${faults.length - lines.length} more`)
+  throw new ClusterError([`${headline}:`, ...lines, ...(advice ? [advice] : [])].join('\n'))
+}
+
+export const duplicatesWarning =
+  'when an Apache Kafka broker gives up leadership, a producer without idempotence ' +
+  "(librdkafka's default) can write records twice; set enable.idempotence=true or pause it"

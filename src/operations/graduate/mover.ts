@@ -25,11 +25,13 @@ import { tlsNet } from '../../host/tls.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { metadataVersion } from '../../protocol/features.ts'
 import { mayLoseCopy } from '../internal-topic-replicas.ts'
-import { named, startText } from './messages.ts'
+import { duplicatesWarning, named, startText } from './messages.ts'
+import { assertOverridesKept } from './preflight.ts'
 import type { Report } from './report.ts'
 import { awaitLeaders, handOver, lookAt, measure, reassign, throttle } from './requests.ts'
+import { Safeguards } from './safeguards.ts'
 import { type Staying, stayingNodes } from './staying.ts'
-import { type ClusterState, nextStep, type Step, type TargetState } from './steps.ts'
+import { type ClusterState, type Move, nextStep, type Step, type TargetState } from './steps.ts'
 
 const lookAgainMs = 200
 const measureEveryMs = 1000
@@ -82,6 +84,7 @@ export class Mover {
   readonly #report: Report
   readonly #cluster: Cluster
   readonly #staying: Staying
+  readonly #safeguards: Safeguards
   #note: Graduation
   /** The topics that this process has throttled. Null: no throttle is left from any process. */
   #throttled: Set<string> | null = new Set()
@@ -103,6 +106,11 @@ export class Mover {
     this.#note = note
     this.#staying = stayingNodes(note, running)
     this.#cluster = connectAsNode(local, note, running)
+    this.#safeguards = new Safeguards(local, this.#cluster, {
+      note,
+      report,
+      staying: this.#brokers,
+    })
   }
 
   /** Resolves with false if the user has not agreed to the last step. */
@@ -114,7 +122,8 @@ export class Mover {
           const step = nextStep(seen, this.#goal)
           if (step.kind !== 'copy' && step.kind !== 'join') await this.#endThrottle(seen)
           const mayBeLost = this.#clientsMayBeLost(step, seen)
-          if (step.kind === 'ask') {
+          if (!(await this.#safeguards.allow(step, seen))) await this.#pause()
+          else if (step.kind === 'ask') {
             if (!(await this.#ask(yes))) return false
           } else if (step.kind === 'leave' && mayBeLost) {
             this.#report.reporter.progress('waiting for clients to switch over')
@@ -201,6 +210,12 @@ export class Mover {
         await reassign(cluster, step.moves)
         return this.#pause()
       case 'lead':
+        if (
+          this.#note.target === 'home' &&
+          step.moves.some((move) => this.#isLedAway(move, seen))
+        ) {
+          report.warnOnce(duplicatesWarning)
+        }
         report.say(`transferring partition leadership to ${this.#destination}`)
         report.reporter.progress(`${plural(step.left, 'partition')} to go`)
         return handOver(cluster, step.moves)
@@ -219,6 +234,11 @@ export class Mover {
         report.say(`removing node ${step.voter.id} from the metadata quorum`)
         return removeRaftVoter(cluster, step.voter)
     }
+  }
+
+  #isLedAway({ topic, partition }: Move, { partitions }: ClusterState): boolean {
+    const found = partitions.find((seen) => seen.topic === topic && seen.partition === partition)
+    return !this.#brokers.includes(found!.leader!)
   }
 
   async #explainJoin(ids: readonly number[]): Promise<void> {
@@ -310,6 +330,7 @@ export class Mover {
       return true
     })
     if (!hasLeft) {
+      assertOverridesKept(this.#local, this.#note)
       await startHome(this.#local)
       return false
     }

@@ -16,6 +16,12 @@ export class Report {
     this.reporter.info(...text.split('\n'))
   }
 
+  warnOnce(text: string): void {
+    if (this.#printed.has(text)) return
+    this.#printed.add(text)
+    this.reporter.warn(text)
+  }
+
   obstacle(text: string): void {
     if (text === this.#obstacle) return
     this.#obstacle = text

@@ -37,8 +37,8 @@ export async function lookAt(
   const copies = copiesOf(topics)
   return {
     brokers: described.nodes.map(({ id }) => id),
-    partitions: topics.flatMap(({ name, partitions }, index) =>
-      partitions.map((each) => ({ ...each, topic: name, copies: copies[index]! })),
+    partitions: topics.flatMap(({ name, topicId, partitions }, index) =>
+      partitions.map((each) => ({ ...each, topic: name, topicId, copies: copies[index]! })),
     ),
     voters,
     // A node whose directory was formatted again is there twice for a while.
@@ -124,7 +124,7 @@ export async function measure(
 }
 
 /** Throws the first error. A topic may be deleted at any time, which is no error. */
-function ensureDone(results: Iterable<Result<unknown>>): void {
+export function ensureDone(results: Iterable<Result<unknown>>): void {
   for (const each of results) {
     if (!each.ok && each.error.error !== 'UNKNOWN_TOPIC_OR_PARTITION') throw each.error
   }

@@ -10,6 +10,7 @@ import type { Voter } from '../../client/admin/quorum.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 
 export interface SeenPartition extends TopicPartition {
+  readonly topicId?: string | null
   readonly leader: number | null
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
