@@ -82,11 +82,12 @@ export class Scene {
     return `--to ${ids.map((id) => `node${id}.properties`).join(' ')}`
   }
 
-  async startNode(id: number): Promise<void> {
+  /** `options` are for a Jackdaw node. */
+  async startNode(id: number, options = ''): Promise<void> {
     const { folder } = this.session
     const file = join(folder, `node${id}.ready.properties`)
     if (this.#kind === 'jackdaw') {
-      this.#nodes.set(id, this.start(`jackdaw broker --config ${file}`))
+      this.#nodes.set(id, this.start(`jackdaw broker --config ${file} ${options}`))
       return
     }
     if (!existsSync(join(folder, `node${id}`, 'meta.properties'))) {

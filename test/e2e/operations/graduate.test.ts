@@ -1,8 +1,10 @@
 /**
  * `jackdaw graduate` moves a cluster to other nodes and back, while clients go on.
- * `JACKDAW_GRADUATION=all` adds three nodes of Apache Kafka, and kills of either side in each step.
+ * The old broker and the new node are each killed once. `JACKDAW_GRADUATION=all` kills them in each
+ * step, and adds three nodes of Apache Kafka.
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
@@ -12,6 +14,7 @@ import {
   flawless,
   type Kind,
   Load,
+  patienceMs,
   Scene,
   smallTopics,
   writeTransactions,
@@ -173,15 +176,20 @@ const stages = [
   'from the metadata quorum',
 ]
 
-/** Kills the command, the old broker or the new node in each stage, and starts it again. */
-async function withKills(kind: Kind, victim: 'command' | 'broker' | 'node'): Promise<void> {
+type Victim = 'command' | 'broker' | 'node' | null
+
+const inEachStage = (victim: Victim): Victim[] => stages.map(() => victim)
+
+/** Kills the command, the old broker or the new node in the given stages, and starts it again. */
+async function withKills(kind: Kind, victims: readonly Victim[]): Promise<void> {
   const scene = sceneWith(kind)
   const load = await loaded(scene, at(await scene.startCluster('')))
   const command = `jackdaw graduate ${scene.describeNodes([2])} --yes`
   let running: Running = scene.start(command)
   await scene.said(running, 'waiting for node 2')
   await scene.startNode(2)
-  for (const [index] of stages.entries()) {
+  for (const [index, victim] of victims.entries()) {
+    if (victim === null) continue
     // A command that starts again does not repeat the stages that are complete.
     await scene.said(running, new RegExp([...stages.slice(index), 'now runs on'].join('|')))
     if (victim === 'command') {
@@ -206,7 +214,13 @@ describe('to nodes of Jackdaw', () => {
   test('a secured cluster moves without an open door', long, () => secured('jackdaw'))
 
   test('a move goes on after a kill of the command in each step', long, () =>
-    withKills('jackdaw', 'command'),
+    withKills('jackdaw', inEachStage('command')),
+  )
+
+  test(
+    'a move survives a kill of the broker while it copies, and of the node while it takes over',
+    long,
+    () => withKills('jackdaw', ['broker', 'node']),
   )
 
   test(
@@ -244,6 +258,9 @@ describe('to nodes of Jackdaw', () => {
       expect(await scene.sh(brokers)).not.toContain('throttled')
       await load.flows()
 
+      await scene.sh('topics --create --topic fresh --partitions 4')
+      await scene.sh('seq 100 | console-producer --topic fresh')
+      expect(await scene.sh('topics --describe --topic fresh')).not.toContain('Replicas: 2')
       await scene.endNode(2, 'SIGKILL')
       expect(await scene.graduate('--back')).toContain('The ports for other nodes are closed.')
       expect(await placement(scene, '')).toEqual(onlyOn('1'))
@@ -303,6 +320,79 @@ describe('to nodes of Jackdaw', () => {
     )
   })
 
+  test(
+    'settings that protect records and access survive the move in both directions',
+    long,
+    async () => {
+      const scene = sceneWith('jackdaw')
+      const authorizer =
+        'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+      const overrides = [
+        authorizer,
+        'allow.everyone.if.no.acl.found=true',
+        'message.max.bytes=2000000',
+      ]
+      await scene.startCluster(overrides.map((line) => `--override ${line}`).join(' '))
+      await scene.sh('topics --create --topic archive && seq 10 | console-producer --topic archive')
+      await scene.sh('jackdaw configs --alter --broker 1 --add-config log.retention.ms=-1')
+      const to = scene.describeNodes([2])
+      appendFileSync(join(scene.session.folder, 'node2.properties'), 'log.cleanup.policy=compact\n')
+      const there = await scene.graduate(to)
+      expect(there).toContain('setting cleanup.policy=delete on archive')
+      expect(there).toMatch(/^verified 1 partition/m)
+      expect(there).not.toContain('retention.ms')
+
+      await scene.sh('jackdaw stop')
+      const { stderr } = await scene.session.sh('jackdaw graduate --yes')
+      expect(stderr).toContain('broker 1: --override message.max.bytes=2000000')
+      await scene.sh(`jackdaw start ${overrides.map((line) => `--override ${line}`).join(' ')}`)
+      await scene.graduate('--yes')
+
+      const refused = await scene.session.sh('jackdaw graduate --from --yes')
+      expect(refused.stderr).toContain(
+        `broker-1.properties: the cluster's ACLs would not be enforced`,
+      )
+      expect(refused.code).toBe(1)
+      expect((await scene.session.sh('jackdaw status')).stdout).toContain('now runs on')
+      appendFileSync(
+        join(scene.session.home, 'broker-1.properties'),
+        `${overrides[0]}\n${overrides[1]}\n`,
+      )
+      const back = scene.start('jackdaw graduate --from')
+      const { stdout, stderr: warnings } = await back.finished
+      expect(stdout.toString()).toContain('setting max.message.bytes=2000000 on archive')
+      expect(warnings.toString()).toContain('a producer without idempotence')
+    },
+  )
+
+  test('verification refuses a damaged replica, and a node that is more open', long, async () => {
+    const scene = sceneWith('jackdaw')
+    const authorizer =
+      'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+    await scene.startCluster('', [authorizer, 'allow.everyone.if.no.acl.found=false'])
+    await scene.sh(
+      'topics --create --topic bills && echo amount=100 | console-producer --topic bills',
+    )
+    await scene.graduate(scene.describeNodes([2]))
+    await scene.endNode(2, 'SIGTERM')
+    await scene.startNode(2, '--override allow.everyone.if.no.acl.found=true')
+    await scene.session.until('topics --describe --topic bills', (text) => /Isr: \d,\d/.test(text))
+    const segment = join(scene.session.folder, 'node2', 'bills-0', `${'0'.repeat(20)}.log`)
+    const file = await open(segment, 'r+')
+    await file.write('9', readFileSync(segment).indexOf('100'))
+    await file.close()
+
+    const { code, stderr } = await scene.session.sh('jackdaw graduate --yes', patienceMs)
+    expect(stderr).toContain('bills-0: the batch at offset 0 is corrupt on broker 2')
+    expect(stderr).toContain('broker 2 lets anonymous clients of PLAINTEXT read bills')
+    expect(code).toBe(1)
+    expect(await placement(scene, '')).toEqual({ replicas: ['1,2'], brokers: '1,2', voters: '1' })
+    await scene.graduate('--back')
+    expect(await scene.sh('console-consumer --topic bills --from-beginning --max-messages 1')).toBe(
+      'amount=100\n',
+    )
+  })
+
   test('a file with faults changes nothing', async () => {
     const scene = sceneWith('jackdaw')
     const address = await scene.startCluster('')
@@ -328,7 +418,7 @@ describe('to nodes of Jackdaw', () => {
   test.runIf(isAll).each(['broker', 'node'] as const)(
     'a move goes on after a kill of the %s in each step',
     long,
-    (victim) => withKills('jackdaw', victim),
+    (victim) => withKills('jackdaw', inEachStage(victim)),
   )
 })
 
@@ -344,6 +434,6 @@ describe.skipIf(!had.ok)(`to Apache Kafka${missing}`, () => {
   test.runIf(isAll).each(['command', 'broker', 'node'] as const)(
     'a move goes on after a kill of the %s in each step',
     long,
-    (victim) => withKills('apache', victim),
+    (victim) => withKills('apache', inEachStage(victim)),
   )
 })
