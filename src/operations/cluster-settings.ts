@@ -191,7 +191,7 @@ export function aclChange(
 }
 
 /** `allow User:ann READ on topic orders`. */
-function aclText(acl: Acl): string {
+export function aclText(acl: Acl): string {
   const permission = aclNameOf(aclPermissions, acl.permissionType).toLowerCase()
   const type = aclNameOf(aclResourceTypes, acl.resourceType).toLowerCase().replace('_', ' ')
   const name = acl.resourceName + (acl.patternType === patternTypes.PREFIXED ? ' (prefix)' : '')

@@ -31,6 +31,7 @@ type CommandOptions = CopyOptions &
     readonly fromRegistry?: string
     readonly toRegistry?: string
     readonly schemas?: boolean
+    readonly verify?: boolean
   }
 
 class TerminalCopyReporter extends TerminalReporter implements CopyReporter {
@@ -81,6 +82,11 @@ export async function copy(
               from: await findRegistryServers(from, options.fromRegistry, machine),
               to: await findRegistryServers(to, options.toRegistry, machine),
             }
+      if (options.verify) {
+        const { verifyCopy } = await import('../../../operations/verify/verify-copy.ts')
+        const request = { one, isSample, slice, options, registries, reporter }
+        return (await verifyCopy({ source, target }, request)) ? 0 : 1
+      }
       const isComplete = await copyCluster(
         { source, target },
         {

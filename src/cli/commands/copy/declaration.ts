@@ -83,6 +83,12 @@ export const copyCommand: Command = {
       description:
         'Write without transactions, for a target that rejects them. A failure can then cause duplicates.',
     },
+    {
+      flags: '--verify',
+      description:
+        'Compare the target with the source instead of copying. Exits with 1 if it differs.',
+      conflicts: ['--again', '--dry-run'],
+    },
     { flags: '--dry-run', description: 'Only print what would be copied', aliases: ['--plan'] },
     { flags: '--yes', description: "Don't ask for confirmation", aliases: ['-y'] },
   ],
@@ -95,6 +101,10 @@ export const copyCommand: Command = {
     {
       does: 'Preview a copy of the whole local cluster',
       command: 'jackdaw copy --all --to-cluster production --dry-run',
+    },
+    {
+      does: 'Check that a copy is complete before you switch over',
+      command: 'jackdaw copy --all --to-cluster production --verify',
     },
   ],
   run: async (context, values) => (await import('./copy.ts')).copy(context, values.topic, values),
