@@ -22,6 +22,7 @@ const thorough = [
   'test/log/crash/**/*.test.ts',
   'test/log/{restart,reader-in-the-middle,first-segment}.test.ts',
   'test/metadata/placement.test.ts',
+  'test/migration/*.test.ts',
   'test/protocol/batch/engine-source.test.ts',
   'test/protocol/fuzz.test.ts',
   'test/schemas/**/bad-input.test.ts',

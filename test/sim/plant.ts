@@ -10,7 +10,7 @@ import type { plays as Plays } from './seeds.ts'
 /**
  * The source of the file with the bug. Throws if the text to replace does not occur exactly once.
  */
-export function planted({ file, from, to, name }: Bug): string {
+export function planted({ file, from, to, name }: Omit<Bug, 'sim'>): string {
   const text = readFileSync(join(projectRoot, file), 'utf8')
   if (text.split(from).length !== 2)
     throw new Error(`"${name}": ${file} does not contain this exactly once: ${from}`)
@@ -24,7 +24,7 @@ export interface Found {
 
 /** Returns the first seed that finds the bug, or null if none does. */
 export async function hunt(bug: Bug, seeds: number): Promise<Found | null> {
-  const outfile = await bundle('seeds.ts', [plugin(bug)])
+  const outfile = await bundle('seeds.ts', [plantBug(bug)])
   try {
     const { plays }: { plays: typeof Plays } = await import(pathToFileURL(outfile).href)
     const play = plays[bug.sim]
@@ -59,7 +59,7 @@ export async function bundle(entry: string, plugins: Plugin[] = []): Promise<str
   return outfile
 }
 
-function plugin(bug: Bug): Plugin {
+export function plantBug(bug: Omit<Bug, 'sim'>): Plugin {
   return {
     name: 'plant',
     setup({ onLoad }) {

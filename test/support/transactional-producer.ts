@@ -11,8 +11,14 @@ import { listOffsets } from '../../src/protocol/apis/list-offsets.ts'
 import { metadata } from '../../src/protocol/apis/metadata.ts'
 import { produce } from '../../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
-import { batches, isControl, lastOffsetOf, producerIdOf } from '../../src/protocol/batch/layout.ts'
-import { records } from '../../src/protocol/batch/reader.ts'
+import {
+  batches,
+  isControl,
+  lastOffsetOf,
+  producerIdOf,
+  sizeOf,
+} from '../../src/protocol/batch/layout.ts'
+import { type BatchRecord, records } from '../../src/protocol/batch/reader.ts'
 import { type BrokerOrCluster, retryUntilSuccess } from './retry-until.ts'
 
 export class TransactionalProducer {
@@ -103,41 +109,51 @@ async function idOf(connection: BrokerOrCluster, name: string): Promise<string> 
   return topics[0]!.topicId
 }
 
-/** The last stable offset and the end offset. They are equal if no transaction is open. */
-export async function ends(connection: BrokerOrCluster, topic: string, partition: number) {
-  const [stable, all] = await Promise.all(
-    [1, 0].map((isolationLevel) =>
-      retryUntilSuccess(
-        () =>
-          connection.call(listOffsets, {
-            replicaId: -1,
-            isolationLevel,
-            topics: [
-              {
-                name: topic,
-                partitions: [{ partitionIndex: partition, currentLeaderEpoch: -1, timestamp: -1n }],
-              },
-            ],
-            timeoutMs: 10_000,
-          }),
-        ({ topics }) => [topics[0]!.partitions[0]!.errorCode],
-      ),
-    ),
+/** The timestamp is −1 for the end of the log, and −2 for its start. */
+export async function findOffset(
+  connection: BrokerOrCluster,
+  topic: string,
+  partition: number,
+  timestamp: bigint,
+  isolationLevel = 0,
+): Promise<bigint> {
+  const partitions = [{ partitionIndex: partition, currentLeaderEpoch: -1, timestamp }]
+  const request = { replicaId: -1, isolationLevel, topics: [{ name: topic, partitions }] }
+  const { topics } = await retryUntilSuccess(
+    () => connection.call(listOffsets, { ...request, timeoutMs: 10_000 }),
+    (answer) => [answer.topics[0]!.partitions[0]!.errorCode],
   )
-  const offsetIn = (answer: typeof stable) => answer!.topics[0]!.partitions[0]!.offset
-  return { stable: offsetIn(stable), end: offsetIn(all) }
+  return topics[0]!.partitions[0]!.offset
 }
 
-/** The records that a reader with `read_committed` gets. */
+/** The last stable offset and the end offset. They are equal if no transaction is open. */
+export async function ends(connection: BrokerOrCluster, topic: string, partition: number) {
+  const [stable, end] = await Promise.all(
+    [1, 0].map((isolationLevel) => findOffset(connection, topic, partition, -1n, isolationLevel)),
+  )
+  return { stable: stable!, end: end! }
+}
+
+/** The values that a reader with `read_committed` gets. */
 export async function readCommitted(
   connection: BrokerOrCluster,
   topic: string,
   partition: number,
 ): Promise<string[]> {
-  const values: string[] = []
+  const found = await readCommittedRecords(connection, topic, partition)
+  return found.map(({ value }) => Buffer.from(value!).toString())
+}
+
+export async function readCommittedRecords(
+  connection: BrokerOrCluster,
+  topic: string,
+  partition: number,
+): Promise<BatchRecord[]> {
+  const found: BatchRecord[] = []
   const topicId = await idOf(connection, topic)
   const { stable } = await ends(connection, topic, partition)
-  for (let fetchOffset = 0n; fetchOffset < stable; ) {
+  const start = await findOffset(connection, topic, partition, -2n)
+  for (let fetchOffset = start; fetchOffset < stable; ) {
     const { responses } = await retryUntilSuccess(
       () =>
         connection.call(fetch, {
@@ -177,8 +193,8 @@ export async function readCommitted(
         dropping.add(producerId)
       }
       if (dropping.has(producerId)) continue
-      for (const { value } of records(bytes, at)) values.push(Buffer.from(value!).toString())
+      found.push(...records(Uint8Array.from(bytes.subarray(at, at + sizeOf(bytes, at)))))
     }
   }
-  return values
+  return found
 }
