@@ -70,7 +70,12 @@ export class TestCluster {
   }
 
   async registerSchema(subject: string, schema: string): Promise<void> {
-    const served = await serveRegistry(this.client, { address: '127.0.0.1', ports: [0], readOnly: false, warn() {} })
+    const served = await serveRegistry(this.client, {
+      address: '127.0.0.1',
+      ports: [0],
+      readOnly: false,
+      warn() {},
+    })
     try {
       const content = { schema, schemaType: 'AVRO', references: [] }
       await new SchemaRegistry([{ url: served.url }]).register(subject, content)

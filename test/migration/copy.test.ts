@@ -5,7 +5,10 @@ import { bundle, plantBug } from '../sim/plant.ts'
 import { generateScenario } from './generate.ts'
 import { playSeed, Violation } from './play.ts'
 
-const seeds = Array.from({ length: Number(process.env.JACKDAW_COPY_SEEDS ?? 10) }, (_, at) => at + 1)
+const seeds = Array.from(
+  { length: Number(process.env.JACKDAW_COPY_SEEDS ?? 10) },
+  (_, at) => at + 1,
+)
 
 test.each(seeds)('a copy is complete or says why not, with seed %i', async (seed) => {
   const outcomes = await playSeed(seed)

@@ -240,8 +240,13 @@ class Game {
     }
     const allowed = await this.#source.listReaders()
     for (const user of await this.#target.listReaders()) {
-      const isAnnounced = new RegExp(`(everyone|User:${user})\\b.* (could|can) read`).test(this.#warnings)
-      ensure(allowed.includes(user) || isAnnounced, `${user} can read the copy, but not the original`)
+      const isAnnounced = new RegExp(`(everyone|User:${user})\\b.* (could|can) read`).test(
+        this.#warnings,
+      )
+      ensure(
+        allowed.includes(user) || isAnnounced,
+        `${user} can read the copy, but not the original`,
+      )
     }
     if (!isSuccess) return
     ensure(logs.length === partitions, `the target has ${logs.length} partitions`)

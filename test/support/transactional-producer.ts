@@ -181,16 +181,17 @@ export async function readCommittedRecords(
     for (const at of batches(bytes)) {
       const producerId = producerIdOf(bytes, at)
       fetchOffset = lastOffsetOf(bytes, at) + 1n
-      if (isControl(bytes, at)) {
-        dropping.delete(producerId)
-        continue
-      }
       const here = aborted.findIndex(
         (each) => each.producerId === producerId && each.firstOffset < fetchOffset,
       )
       if (here >= 0) {
         aborted.splice(here, 1)
         dropping.add(producerId)
+      }
+      // A fetch can start at the marker of an aborted transaction, which it then lists too.
+      if (isControl(bytes, at)) {
+        dropping.delete(producerId)
+        continue
       }
       if (dropping.has(producerId)) continue
       found.push(...records(Uint8Array.from(bytes.subarray(at, at + sizeOf(bytes, at)))))

@@ -109,7 +109,10 @@ test.each([
   ['group', alterGroupOffsets],
   ['share-group', alterShareGroupOffsets],
 ])('a %s must have the same next record, whatever its offset', async (topic, alter) => {
-  await Promise.all([fill(source, topic, ['a', 'b', 'c']), fill(target, topic, ['x', 'a', 'b', 'c'])])
+  await Promise.all([
+    fill(source, topic, ['a', 'b', 'c']),
+    fill(target, topic, ['x', 'a', 'b', 'c']),
+  ])
   const commit = (cluster: Cluster, offset: bigint) =>
     alter(cluster, topic, [{ topic, partition: 0, offset, metadata: '' }])
   await commit(source, 1n)
@@ -162,7 +165,9 @@ test('a schema ID may differ only in a value with a subject, and must mean the s
   expect(await verify('users')).toEqual(verdict(0, '1 record, 1 subject'))
   expect(await verify('users --as untranslated')).toEqual(verdict(1, 'differs in its value'))
   expect(await verify('users --as rekeyed')).toEqual(verdict(1, 'differs in its key'))
-  expect(await verify('users --as rekeyed --translate-ids users-key')).toEqual(verdict(0, 'verified'))
+  expect(await verify('users --as rekeyed --translate-ids users-key')).toEqual(
+    verdict(0, 'verified'),
+  )
 })
 
 test('--all also compares quotas', async () => {

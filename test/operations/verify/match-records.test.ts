@@ -8,7 +8,9 @@ function match(source: string, target: string, { isCompacted = false, firstOffse
   const table = new DigestTable()
   const list = (text: string) => {
     const words = text.split(' ').filter((word) => word !== '')
-    const keys = words.map((word) => 2 * table.intern(Buffer.from(`key ${word[0]}`)) + Number(word.endsWith('-')))
+    const keys = words.map(
+      (word) => 2 * table.intern(Buffer.from(`key ${word[0]}`)) + Number(word.endsWith('-')),
+    )
     return {
       contents: Uint32Array.from(words, (word) => table.intern(Buffer.from(word))),
       offsets: Float64Array.from(words.keys()),
