@@ -1,5 +1,5 @@
 /** Makes the running brokers of a home open listeners for other nodes, and close them again. */
-import { formatProperties } from '../base/properties.ts'
+import { formatProperties, parseProperties } from '../base/properties.ts'
 import { hostAndPort, listenerText, parseListeners } from '../broker/network/listener-addresses.ts'
 import { pause } from '../host/clock.ts'
 import {
@@ -15,6 +15,7 @@ import type { Graduation, NodeListener } from './graduation.ts'
 import { graduationPath, type Home, logPath, ownerOnly, remoteAccessPath } from './home.ts'
 import { nodePrincipal } from './node-access.ts'
 import { controllerName, type NodeCertificate, tlsConfigs } from './node-files.ts'
+import { propertiesTextOf } from './properties.ts'
 
 /** A broker gives up after half a minute for each of its registrations. */
 const reloadTimeoutMs = 120_000
@@ -53,11 +54,28 @@ export async function openListeners(
       ['protocol', hasTls ? 'SSL' : 'PLAINTEXT'],
       ['inter.broker.listener.name', interBrokerListener],
       ['controller.quorum.bootstrap.servers', controllers.map(hostAndPort).join(',')],
-      ...(secured || []),
+      ...(secured || []).filter(
+        ([name]) => !name.endsWith(mappingRules) || takesRules(host, home, id),
+      ),
     ])
     host.disk.replaceFile(remoteAccessPath(home, id), Buffer.from(text), ownerOnly)
   }
   await reloadAll(host, home)
+}
+
+const mappingRules = 'ssl.principal.mapping.rules'
+
+/**
+ * Earlier releases opened the listeners without mapping rules. Adding them reopens the listeners,
+ * which cuts off the nodes that have joined, so it's only done if general rules keep them out.
+ */
+function takesRules(host: ClusterHost, home: Home, id: number): boolean {
+  const path = remoteAccessPath(home, id)
+  return (
+    host.disk.stat(path) === null ||
+    Buffer.from(host.disk.readFile(path)).includes(mappingRules) ||
+    parseProperties(propertiesTextOf(host, home, id)).has(mappingRules)
+  )
 }
 
 export async function closeListeners(host: ClusterHost, home: Home): Promise<void> {
