@@ -254,7 +254,7 @@ _jackdaw
 `
     writeFileSync(join(folder, 'complete.zsh'), script)
     const completed = async (words: string) => (await sh(`zsh -f complete.zsh ${words}`)).stdout
-    expect(await completed('jackdaw sto')).toMatch(/^stop:stop the local cluster.+\n$/)
+    expect(await completed('jackdaw sto')).toMatch(/^stop:Stop the local cluster.+\n$/)
     expect(await completed('topics --partitio')).toMatch(
       /^--partition-size-.+:.+\n--partitions:.+\n$/,
     )
@@ -269,7 +269,7 @@ _jackdaw
     const completed = async (line: string) =>
       (await sh(`fish --no-config -c 'jackdaw completion fish | source; complete -C "${line}"'`))
         .stdout
-    expect(await completed('jackdaw sto')).toMatch(/^stop\tstop the local cluster.+\n$/)
+    expect(await completed('jackdaw sto')).toMatch(/^stop\tStop the local cluster.+\n$/)
     expect(await completed('topics --describe --topic or')).toBe('orders\norders.dead\n')
     expect(await completed('topics --topic=or')).toBe('--topic=orders\n--topic=orders.dead\n')
     expect(await completed('topics --command-config cli')).toBe('client.properties\n')

@@ -39,7 +39,7 @@ test('a cluster that grew from one broker to three survives the loss of the firs
   await sh('seq 100 | console-producer --topic kept')
   await sh('jackdaw add-broker')
   expect(await voters(), 'two would outlive no more than one').toEqual([1])
-  expect((await sh('jackdaw add-broker')).stdout).toContain('brokers 1, 2, 3 vote')
+  expect((await sh('jackdaw add-broker')).stdout).toContain('brokers 1, 2, 3 are the voters')
   expect(await voters()).toEqual([1, 2, 3])
 
   const moves = [0, 1].map((partition) => ({ topic: 'kept', partition, replicas: [1, 2, 3] }))
@@ -66,7 +66,7 @@ test('another broker becomes a voter when one is removed, and a cluster of two h
   await sh('jackdaw start --brokers 3')
   expect(await voters()).toEqual([1, 2, 3])
   await sh('jackdaw add-broker')
-  expect((await sh('jackdaw remove-broker 2')).stdout).toContain('brokers 1, 3, 4 vote')
+  expect((await sh('jackdaw remove-broker 2')).stdout).toContain('brokers 1, 3, 4 are the voters')
   expect((await sh('jackdaw remove-broker 3')).stdout).toMatch(/brokers? [14] vote/)
   expect(await voters()).toHaveLength(1)
   await sh('topics --create --topic kept --partitions 1')
@@ -89,7 +89,7 @@ test('a home with static voters changes to dynamic voters', async () => {
   )
 
   await sh('jackdaw add-broker')
-  expect((await sh('jackdaw add-broker')).stdout).toContain('brokers 1, 2, 3 vote')
+  expect((await sh('jackdaw add-broker')).stdout).toContain('brokers 1, 2, 3 are the voters')
   expect((await sh('features describe')).stdout).toMatch(
     /kraft\.version .*FinalizedVersionLevel: 1/,
   )

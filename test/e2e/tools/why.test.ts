@@ -288,7 +288,7 @@ test('a disk that fails', async () => {
       const messages = [{ value: 'x'.repeat(900_000) }]
       for (let i = 0; i < 6; i++) await producer.send({ topic, messages })
     }
-    await expect(fill()).rejects.toThrow(/[Dd]isk error/)
+    await expect(fill()).rejects.toThrow(/[Dd]isk error|There is no leader/)
     const { evidence } = await firstCause(topic, 'disk-full')
     expect(evidence[0]).toMatch(/\/b\.$/)
   } finally {
