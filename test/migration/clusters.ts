@@ -1,4 +1,6 @@
-/** Starts one side of a scenario, and reads it with plain requests instead of Jackdaw's consumer. */
+/**
+ * Starts one side of a scenario, and reads it with plain requests instead of Jackdaw's consumer.
+ */
 import { createAcls } from '../../src/client/admin/acls.ts'
 import { describeConfigs } from '../../src/client/admin/configs.ts'
 import { createTopics } from '../../src/client/admin/topics.ts'

@@ -1,4 +1,6 @@
-/** Generates two clusters and a history of one topic. The expected result follows by construction. */
+/**
+ * Generates two clusters and a history of one topic. The expected result follows by construction.
+ */
 import type { Rule } from '../../src/inspect/access/rules.ts'
 import { SeededRandom } from '../sim/random.ts'
 

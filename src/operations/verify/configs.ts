@@ -36,7 +36,9 @@ function readLimit(configs: TopicConfigs, name: string): number {
   return isOff ? Number.POSITIVE_INFINITY : limit
 }
 
-/** Each config that differs is `harmful` if the target can lose records or change them through it. */
+/**
+ * Each config that differs is `harmful` if the target can lose records or change them through it.
+ */
 export function diffTopicConfigs(
   source: TopicConfigs,
   target: TopicConfigs,

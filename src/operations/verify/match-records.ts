@@ -4,7 +4,9 @@
 export type Listing = {
   readonly contents: Uint32Array
   readonly offsets: Float64Array
-  /** Only for a compacted source. The number of each record's key, times 2, plus 1 for a tombstone. */
+  /**
+   * Only for a compacted source. The number of each record's key, times 2, plus 1 for a tombstone.
+   */
   readonly keys: Uint32Array | null
 }
 

@@ -133,9 +133,9 @@ export async function compareSubjects(
 export type IdOptions = { readonly translateIds?: string[]; readonly keepIds?: string[] }
 
 /**
- * An ID may differ between the sides only in a value that has a subject, or where the user asked for
- * it. Everywhere else the bytes must be equal, and an ID in them must still mean the same schema.
- * Call `report` after the records have been read.
+ * An ID may differ between the sides only in a value that has a subject, or where the user asked
+ * for it. Everywhere else the bytes must be equal, and an ID in them must still mean the same
+ * schema. Call `report` after the records have been read.
  */
 export async function prepareResolvers(
   inventories: Inventories,

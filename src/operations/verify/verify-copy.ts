@@ -46,7 +46,9 @@ type Job = VerifyRequest & {
 /** The report lists this many differences. */
 const listedMax = 50
 
-/** Compares what a copy with the same options would copy. Resolves with false if anything differs. */
+/**
+ * Compares what a copy with the same options would copy. Resolves with false if anything differs.
+ */
 export function verifyCopy(sides: Sides, request: VerifyRequest): Promise<boolean> {
   return withInventories(sides, request, async (inventories) => {
     const findings = new Findings()

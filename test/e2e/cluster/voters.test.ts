@@ -67,7 +67,7 @@ test('another broker becomes a voter when one is removed, and a cluster of two h
   expect(await voters()).toEqual([1, 2, 3])
   await sh('jackdaw add-broker')
   expect((await sh('jackdaw remove-broker 2')).stdout).toContain('brokers 1, 3, 4 are the voters')
-  expect((await sh('jackdaw remove-broker 3')).stdout).toMatch(/brokers? [14] vote/)
+  expect((await sh('jackdaw remove-broker 3')).stdout).toMatch(/broker [14] is the only voter/)
   expect(await voters()).toHaveLength(1)
   await sh('topics --create --topic kept --partitions 1')
   expect((await sh('topics --list')).stdout).toContain('kept')

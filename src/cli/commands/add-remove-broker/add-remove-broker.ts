@@ -79,8 +79,7 @@ export async function addBroker(context: Context): Promise<void> {
     const { voters, changed } = await settleVoters(cluster, {
       controllers: controllersOf(context),
     })
-    if (changed)
-      machine.stdout.write(`brokers ${voters.join(', ')} are the voters of the metadata quorum\n`)
+    if (changed) machine.stdout.write(describeVoters(voters))
     const { nodes } = await describeCluster(cluster)
     const brokers = nodes.map((node) => node.id)
     machine.stderr.write(
@@ -110,8 +109,7 @@ export async function removeBroker(context: Context, named: string): Promise<voi
       controllers: controllersOf(context),
       leaving: id,
     })
-    if (changed)
-      machine.stdout.write(`brokers ${voters.join(', ')} are the voters of the metadata quorum\n`)
+    if (changed) machine.stdout.write(describeVoters(voters))
     await withHome(host, home, () => stopBrokers(host, home, [id]))
     await handOverGivenUp(context, id, (notes) => adoptGivenUpRecords(cluster, notes))
     await unregisterBroker(cluster, id)
@@ -245,3 +243,8 @@ export function planCopies({ host, home, machine }: Context, moves: readonly Mov
     `--reassignment-json-file ${shellWord(path)}\n`
   )
 }
+
+const describeVoters = (voters: readonly number[]): string =>
+  voters.length === 1
+    ? `broker ${voters[0]} is the only voter of the metadata quorum\n`
+    : `brokers ${voters.join(', ')} are the voters of the metadata quorum\n`
