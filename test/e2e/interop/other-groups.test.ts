@@ -15,12 +15,20 @@ beforeAll(async () => {
   })
   const told = await theirs('kafka-topics', ['--create', '--topic', 'shared', '--partitions', '2'])
   expect(told.code).toBe(0)
-  await theirs('kafka-console-share-consumer', ['--topic', 'shared', '--group', 'shares', ...soon])
-  await theirs('kafka-console-consumer', ['--topic', 'shared', '--group', 'readers', ...soon])
+  await createGroup('kafka-console-share-consumer', 'shares')
+  await createGroup('kafka-console-consumer', 'readers')
 })
 afterAll(() => kafka?.stop())
 
-const soon = ['--timeout-ms', '5000']
+/** On a busy machine, a consumer can time out before it has joined. */
+async function createGroup(consumer: string, group: string): Promise<void> {
+  const joinAndList = async () => {
+    await theirs(consumer, ['--topic', 'shared', '--group', group, '--timeout-ms', '5000'])
+    return String((await ours('kafka-groups', ['--list'])).stdout)
+  }
+  await retryUntil(joinAndList, (listing) => listing.includes(group))
+}
+
 const theirs = (tool: string, args: string[]) =>
   runApacheTool(tool, ['--bootstrap-server', kafka!.bootstrap, ...args])
 const ours = (tool: string, args: string[]) =>
@@ -71,8 +79,10 @@ test.skipIf(!had.ok)(
       () => jackdaw('top'),
       (said) => /^viewed +3 .* share$/m.test(said.stdout),
     )
-    expect((await jackdaw('why', 'viewed')).stdout).toContain('3 records of shared wait.')
-    const stderr = expect.stringContaining('These brokers do not tell which records are in work')
+    expect((await jackdaw('why', 'viewed')).stdout).toContain('3 records in shared are waiting.')
+    const stderr = expect.stringContaining(
+      "These brokers don't report acquired or archived records",
+    )
     expect(await jackdaw('deliveries', 'viewed')).toMatchObject({ code: 2, stderr })
   },
 )

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { OptionDeclaration } from '../../../src/cli/options/declare.ts'
 import { reportError } from '../../../src/cli/run/report-error.ts'
 import type { Tool } from '../../../src/cli/run/tool.ts'
-import { toolNames } from '../../../src/cli/tools.ts'
+import { findTool, toolNames } from '../../../src/cli/tools.ts'
 import { systemClock } from '../../../src/host/clock.ts'
 import { scriptedMachine } from '../../cli/machine.ts'
 import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
@@ -51,7 +51,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true })
 })
 
-const tools = await Promise.all(toolNames.map(toolOf))
+const tools = await Promise.all(toolNames.map((name) => findTool(name)!()))
 
 describe.each(tools.map((tool) => ({ name: tool.declaration.name, tool })))('$name', ({ tool }) => {
   const { options, commands = [] } = tool.declaration
@@ -173,11 +173,4 @@ async function run(tool: Tool, argv: readonly string[]): Promise<{ code: number;
     clearTimeout(over)
   }
   return { code, text: scripted.out() + scripted.err() }
-}
-
-async function toolOf(name: string): Promise<Tool> {
-  const file = await import(`../../src/cli/tools/${name}/${name}.ts`)
-  const isTool = (value: unknown) =>
-    typeof value === 'object' && value !== null && 'declaration' in value && 'run' in value
-  return Object.values(file).find(isTool) as Tool
 }

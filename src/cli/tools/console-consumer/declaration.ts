@@ -150,7 +150,7 @@ export const consoleConsumerDeclaration = {
     {
       name: 'to',
       description:
-        'Stop at the current end of the log (end or now), or at this time: 2026-11-25T09:00, yesterday, or a duration ago (15m). Starts at the beginning by default.',
+        'Stop at the current end of the log (end or now), or at this time: 2026-11-25T09:00, yesterday, or a duration ago (15m). Starts at the beginning unless you pass --from.',
       argument: { type: 'String', name: 'time' },
       ours: true,
     },
