@@ -19,7 +19,13 @@ import { exitCodeOf, type Machine, type Signal } from '../../../run/machine.ts'
 import { durationMs } from '../../../time/duration.ts'
 import { lagJson } from './json.ts'
 import { prometheusText } from './prometheus.ts'
-import { formatNoGroups, formatNoPartitions, type LagScope, selectScope } from './scope.ts'
+import {
+  formatNoGroups,
+  formatNoPartitions,
+  type LagScope,
+  listUnmeasured,
+  selectScope,
+} from './scope.ts'
 import { lagText, lagTextWithin } from './text.ts'
 
 type Measurement = { readonly sample: LagSample; readonly scope: LagScope }
@@ -45,7 +51,7 @@ function createMeasure(request: Run): Measure {
   return async () => {
     const scope = await selectScope(request)
     const { groupIds, includes, isTopicName, topics } = scope
-    if (isTopicName && groupIds.length > 0 && !hasReportedTopic) {
+    if (isTopicName && topics.length > 0 && groupIds.length > 0 && !hasReportedTopic) {
       hasReportedTopic = true
       machine.stderr.write(`no group is named ${topics[0]}; measuring the groups of that topic\n`)
     }
@@ -58,10 +64,21 @@ function createMeasure(request: Run): Measure {
 /** A topic that isn't consumed fails every limit, rather than passing with nothing to measure. */
 function listViolations({ sample, scope }: Measurement, limits: Limits): string[] {
   const violations = excesses(lagsOf(sample), limits)
+  if (scope.isTopicName && scope.topics.length === 0) {
+    return [
+      ...violations,
+      `to check the groups of the topic with that name, use --topic ${scope.groupIds[0]}`,
+    ]
+  }
   if (scope.topics.length === 0) return violations
   if (scope.groupIds.length === 0) return [...violations, formatNoGroups(scope)]
   const unmeasured = listGroupsWithoutRows(sample).filter(({ state }) => state !== 'Dead')
-  return [...violations, ...unmeasured.map(({ group }) => formatNoPartitions(group, scope))]
+  const idleTopics = sample.rows.length === 0 ? [] : listUnmeasured(scope, sample.rows)
+  return [
+    ...violations,
+    ...unmeasured.map(({ group }) => formatNoPartitions(group, scope)),
+    ...idleTopics.map((topic) => `no lag was measured for ${topic}`),
+  ]
 }
 
 function listGroupsWithoutRows({ groups, rows }: LagSample): LagSample['groups'] {

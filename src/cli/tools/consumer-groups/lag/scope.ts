@@ -15,7 +15,12 @@ export type LagScope = {
   readonly isTopicName: boolean
 }
 
-/** As in `jackdaw why`, the name after `jackdaw lag` can be a group or a topic. The group wins. */
+const gates = ['until-lag', 'max-lag', 'max-time-lag']
+
+/**
+ * As in `jackdaw why`, the name after `jackdaw lag` can be a group or a topic. The group wins.
+ * A gate only takes a group: until that has started, the lag of others must not open the gate.
+ */
 export async function selectScope(run: Run): Promise<LagScope> {
   const { options, admin } = run
   const named = options.all('group')
@@ -24,6 +29,9 @@ export async function selectScope(run: Run): Promise<LagScope> {
     !options.has('topic') &&
     named.length === 1 &&
     (await isOnlyTopic(admin, named[0]!))
+  if (isTopicName && gates.some((gate) => options.has(gate))) {
+    return { groupIds: named, topics: [], includes: () => true, isTopicName }
+  }
   const topics = isTopicName ? named : options.all('topic')
   const includes = buildFilter(topics)
   const candidates = isTopicName ? await listUserGroups(admin) : await selectGroups(run)
@@ -48,6 +56,16 @@ function buildFilter(texts: readonly string[]): LagScope['includes'] {
   return ({ topic, partition }) =>
     topics.includes(topic) ||
     partitions.some((wanted) => wanted.topic === topic && wanted.partition === partition)
+}
+
+/** The topics or partitions that the user named, but that none of these rows belongs to. */
+export function listUnmeasured({ topics }: LagScope, rows: readonly TopicPartition[]): string[] {
+  const named = parseTopicArguments(topics)
+  const texts = [
+    ...named.topics,
+    ...named.partitions.map(({ topic, partition }) => `${topic}:${partition}`),
+  ]
+  return texts.filter((text) => !rows.some(buildFilter([text])))
 }
 
 export const formatNoGroups = ({ topics }: LagScope): string =>
