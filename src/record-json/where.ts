@@ -63,6 +63,10 @@ export function parseWhere(text: string, { now, name }: Given): Condition {
   if (operator === undefined) return (record) => field(record).some((each) => each !== null)
   const isNegative = operator.startsWith('!')
   const isTime = parts.field === 'timestamp' && !operator.endsWith('~')
+  const isCount = ['partition', 'offset'].includes(parts.field) && !operator.endsWith('~')
+  if (isCount && !numeric.test(parts.wanted)) {
+    throw new ConditionError(`${name} ${parts.field} takes a number, not "${parts.wanted}"`)
+  }
   const wanted = isTime ? timestampOf(parts.wanted, { now, name }) : parts.wanted
   const fits = comparison(isNegative ? operator.slice(1) : operator, wanted, text)
   return (record) => field(record).some(fits) !== isNegative

@@ -90,6 +90,10 @@ test.each(['', 'status=3', '=3', '$.a..b=1', '$.a[x]'])('%j is refused as a cond
   expect(() => parseWhere(text, given)).toThrow(/^--where takes/)
 })
 
+test.each(['offset>1,000', 'partition=p1'])('%s is refused instead of compared as text', (text) => {
+  expect(() => parseWhere(text, given)).toThrow('takes a number')
+})
+
 test('a field without $. is refused with the condition that was meant', () => {
   const refused = () => parseWhere('orderId = order-17', given)
   expect(refused).toThrow(/; did you mean "\$\.orderId=order-17"\?$/)
