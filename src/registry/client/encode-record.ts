@@ -38,6 +38,11 @@ export interface Target {
   readonly versions: readonly RegisteredSchema[]
   /** The full name of the Protobuf message that the user chose. */
   readonly message: string | undefined
+  /**
+   * Present while `schema` isn't registered and has no ID. Collects the IDs of data that is encoded
+   * already, for the caller to check.
+   */
+  readonly claimedIds?: Set<number>
 }
 
 export const schemaOptions = { key: '--key-schema', value: '--schema' } as const
@@ -126,7 +131,9 @@ export class RecordEncoder {
   /** Undefined: the part stays as it is. */
   #chooseSchema(part: Part): RegisteredSchema | undefined {
     const { side, json, origin, isConsumed } = part
-    const { subject, choice, schema, versions } = this.#targets[side]
+    const { subject, choice, schema, versions, claimedIds } = this.#targets[side]
+    // The original data may be usable even if its JSON isn't, which depends on the GUID.
+    if (claimedIds !== undefined && origin?.base64 !== undefined) return undefined
     if (origin !== undefined) {
       const found = choice === 'file' ? schema : versions.find(({ guid }) => guid === origin.guid)
       if (found !== undefined) return found
@@ -145,10 +152,12 @@ export class RecordEncoder {
 
   /** Whether the bytes have a schema of the subject already. Throws if they have another one. */
   #isEncoded({ side, bytes, headers }: Part): boolean {
-    const { subject, choice, versions } = this.#targets[side]
+    const { subject, choice, schema, versions, claimedIds } = this.#targets[side]
     const inHeader = readIdHeader(headers, side, bytes)
     if (inHeader !== null) {
-      const named = versions.find(({ guid }) => guid.replaceAll('-', '') === inHeader.schema)
+      const named = claimedIds
+        ? schema
+        : versions.find(({ guid }) => guid.replaceAll('-', '') === inHeader.schema)
       // The header stays on a record whose value has been replaced with JSON.
       return (
         named !== undefined && succeeds(() => named.parsed.codec.decode(inHeader.data, 'plain'))
@@ -156,7 +165,8 @@ export class RecordEncoder {
     }
     const id = readPrefix(bytes, 0, bytes.length)?.schema
     if (id === undefined) return false
-    if (versions.some((version) => version.id === id)) return true
+    claimedIds?.add(Number(id))
+    if (claimedIds !== undefined || versions.some((version) => version.id === id)) return true
     const wanted =
       choice === 'file' ? `the file of ${schemaOptions[side]}` : `a version of ${subject}`
     throw new RecordError(

@@ -104,6 +104,17 @@ export async function checkFile(
   return []
 }
 
+/** Whether the file and its imports are versions of their subjects already. */
+export async function isRegistered(registry: SchemaRegistry, file: LocalSchema): Promise<boolean> {
+  const versions = new Map<LocalSchema, number>()
+  for (const local of [...listReferences(file).keys(), file]) {
+    const version = await findVersion(registry, local.subject, toContent(local, versions)!)
+    if (version === undefined) return false
+    versions.set(local, version)
+  }
+  return true
+}
+
 async function findParseFaults(
   registry: SchemaRegistry,
   file: LocalSchema,

@@ -11,9 +11,14 @@ import {
 import { resolveMessage } from './encode-value.ts'
 import type { Side } from './frames.ts'
 import { findGuid, prepareContent } from './parse-schema.ts'
-import { checkFile, parseFile, registerFile } from './register.ts'
+import { checkFile, isRegistered, parseFile, registerFile } from './register.ts'
 import { readSchemaFile } from './schema-file.ts'
-import { RegistryError, type SchemaRegistry, type SchemaVersion } from './schema-registry.ts'
+import {
+  RegistryError,
+  type SchemaRegistry,
+  type SchemaVersion,
+  schemaMissing,
+} from './schema-registry.ts'
 import { isMissing, versionsOf } from './versions.ts'
 
 export interface Wanted {
@@ -29,12 +34,22 @@ interface Request extends Wanted {
   readonly needsHistory: boolean
 }
 
-export async function findTargets(
+export type Targets = { readonly [side in Side]: Target }
+
+export interface TargetPlan {
+  /** Whether a schema has to be registered. Until then, `draft` only serves to check the input. */
+  readonly isNew: boolean
+  readonly draft: Targets
+  register(): Promise<Targets>
+}
+
+/** Changes nothing in the registry. */
+export async function planTargets(
   registry: SchemaRegistry,
   topic: string,
   wanted: { readonly [side in Side]: Wanted },
   { needsHistory }: { readonly needsHistory: boolean },
-): Promise<{ readonly [side in Side]: Target }> {
+): Promise<TargetPlan> {
   const plan = (side: Side) => {
     const request = { ...wanted[side], side, subject: `${topic}-${side}`, needsHistory }
     const { schema } = request
@@ -45,10 +60,25 @@ export async function findTargets(
   // A mistake on either side must leave nothing registered.
   const value = await plan('value')
   const key = await plan('key')
-  return { value: await value(), key: await key() }
+  return {
+    isNew: value.register !== undefined || key.register !== undefined,
+    draft: { value: value.draft, key: key.draft },
+    async register() {
+      await value.checkClaims?.()
+      await key.checkClaims?.()
+      return {
+        value: (await value.register?.()) ?? value.draft,
+        key: (await key.register?.()) ?? key.draft,
+      }
+    },
+  }
 }
 
-type Plan = () => Promise<Target>
+interface Plan {
+  readonly draft: Target
+  readonly checkClaims?: () => Promise<void>
+  readonly register?: () => Promise<Target>
+}
 
 async function planFile(registry: SchemaRegistry, request: Request, path: string): Promise<Plan> {
   const { subject, side } = request
@@ -67,12 +97,50 @@ async function planFile(registry: SchemaRegistry, request: Request, path: string
   // Values are registered first, so only the check for keys has to be made in advance.
   const faults = side === 'key' ? await checkFile(registry, file, { acceptsRegistered: true }) : []
   if (faults.length > 0) throw reject(faults)
-  return async () => {
+  const register = async (): Promise<Target> => {
     const registered = await registerFile(registry, file)
     if ('faults' in registered) throw reject(registered.faults)
     const guid = registered.guid ?? findGuid(await registry.getVersion(subject, registered.version))
     const schema = { id: registered.id, guid, title: file.title, parsed }
     return { subject, choice: 'file', schema, versions: [schema], message }
+  }
+  const isKnown = await isRegistered(registry, file).catch((error) => {
+    // A user may be allowed to register schemas, but not to read them.
+    if (isDenied(error)) return false
+    throw error
+  })
+  if (isKnown) return { draft: await register() }
+  const schema = { id: 0, guid: '', title: file.title, parsed }
+  const claimedIds = new Set<number>()
+  return {
+    draft: { subject, choice: 'file', schema, versions: [], message, claimedIds },
+    async checkClaims() {
+      for (const id of claimedIds) {
+        if (await hasId(registry, parsed, { id, subject })) continue
+        throw new UserError(
+          `the input has a ${side} that is already encoded with schema ${id}, which is not ${file.title}. Omit the schema options to copy the bytes, or consume with --registry to decode them. Nothing was sent.`,
+        )
+      }
+    },
+    register,
+  }
+}
+
+/** A schema that another subject has already keeps its ID when it's registered. */
+async function hasId(
+  registry: SchemaRegistry,
+  schema: Schema,
+  { id, subject }: { id: number; subject: string },
+): Promise<boolean> {
+  try {
+    const parse = await prepareContent(registry, {
+      ...(await registry.getSchema(id, subject)),
+      subject,
+    })
+    return parse().canonical === schema.canonical
+  } catch (error) {
+    if (error instanceof RegistryError && error.errorCode === schemaMissing) return false
+    throw error
   }
 }
 
@@ -81,8 +149,7 @@ async function planLatest(registry: SchemaRegistry, request: Request): Promise<P
   const isAsked = request.schema !== undefined
   const versions = await fetchVersions(registry, request).catch((error) => {
     // A user may have no access to the subject that they didn't ask for.
-    const isDenied = error instanceof RegistryError && /^40[13]/.test(String(error.errorCode))
-    if (isMissing(error) || (isDenied && !isAsked)) return []
+    if (isMissing(error) || (isDenied(error) && !isAsked)) return []
     throw error
   })
   const schema = versions.at(-1)
@@ -94,8 +161,11 @@ async function planLatest(registry: SchemaRegistry, request: Request): Promise<P
   const message =
     schema && resolveMessage(schema.parsed.codec, request.message, messageOptions[side])
   const choice = isAsked ? 'latest' : 'implied'
-  return async () => ({ subject, choice, schema, versions, message })
+  return { draft: { subject, choice, schema, versions, message } }
 }
+
+const isDenied = (error: unknown): boolean =>
+  error instanceof RegistryError && /^40[13]/.test(String(error.errorCode))
 
 /** Oldest first. */
 async function fetchVersions(

@@ -141,3 +141,31 @@ test('the settings of client-config reach a registry with TLS and a login', asyn
     await secured.end()
   }
 })
+
+test('produce registers a schema file only after the input has passed every check', async () => {
+  writeFileSync(join(session.folder, 'text.avsc'), '"string"')
+  writeFileSync(
+    join(session.folder, 'large.json'),
+    JSON.stringify({ value: 'x'.repeat(1_100_000) }),
+  )
+  await run(`jackdaw produce source --schema key.avsc '{"id":1}'`)
+  const listSubjects = async () => (await fetch(`${url}/subjects`)).json()
+  const subjects = await listSubjects()
+  for (const [line, reason] of [
+    [`printf '{"id":1}\\n{}' | jackdaw produce fresh --schema key.avsc`, 'Line 2 does not fit'],
+    [`jackdaw produce fresh --sync --schema text.avsc --key-schema key.avsc -k x a`, 'has a key'],
+    [`jackdaw produce fresh --schema key.avsc -p 3 '{"id":1}'`, '--partitions 4'],
+    [`jackdaw produce 'a b' --schema key.avsc '{"id":1}'`, 'a b'],
+    ['jackdaw produce fresh --schema text.avsc < large.json', 'too large'],
+    ['jackdaw consume source -e | jackdaw produce fresh --schema text.avsc', 'already encoded'],
+  ] as const) {
+    expect(await session.sh(line), line).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(reason),
+    })
+    expect(await listSubjects(), line).toEqual(subjects)
+  }
+  expect(await run('topics --list')).not.toContain('fresh')
+  await run('jackdaw consume source -e | jackdaw produce fresh --schema key.avsc')
+  expect(await readBytes('fresh')).toEqual(await readBytes('source'))
+})

@@ -86,6 +86,12 @@ test.each<[string, string, string, string[]]>([
     '{"partition":2,"value":"a"}',
     values('a'),
   ],
+  [
+    'the exact text of embedded JSON',
+    piped,
+    '{"key":[1],"value":{},"keyText":" [1]","valueText":"{\\n}"}',
+    ['0| [1]|{\n}|'],
+  ],
   ['a file with a key', 'jackdaw produce T --key k -H a=1 < in', order, [`0|k|${order}|a=1`]],
   ['a binary file', 'jackdaw produce T --file in', '\xff\xfe\0\n', values('\xff\xfe\0\n')],
   ['a pipe as one record', `${piped} --input file`, 'a\nb\n', values('a\nb\n')],
@@ -108,11 +114,45 @@ test.each([
   ['binary data', piped, '\x89PNG\n', /--input file/],
   ['a key for whole records', `${piped} --key k`, '{"value":1}\n', /--key.*--input/s],
   ['a partition that a new topic lacks', 'jackdaw produce T -p 3 a', '', /--partitions 4/],
+  ['a line that is too large', piped, `a\n${'x'.repeat(1_100_000)}`, /record 2 is too large/],
+  ['a file that is too large', 'jackdaw produce T --file in', 'x'.repeat(1_100_000), /too large/],
+  ['UTF-16 without a byte-order mark', piped, 'a\0\r\0\n\0', /--input-encoding/],
+  ['an array in Latin-1', piped, '["K\xf6ln"]', /--input-encoding/],
+  ['half a surrogate pair in an array', piped, '["a","\\ud800"]', /Element 2.*surrogate/],
+  ['a record after a value in an array', piped, '["a",{"key":"k"}]', /Element 2.*whole record/],
+  [
+    '--input jsonl with an argument',
+    `jackdaw produce T --input jsonl '{"key":"k"}'`,
+    '',
+    /standard input/,
+  ],
+  [
+    '--input plain with lines in an argument',
+    'jackdaw produce T --input plain "$(cat in)"',
+    'a\nb',
+    /standard input/,
+  ],
+  [
+    'a record that was decoded with a schema',
+    piped,
+    '{"key":"a","keySchema":{"guid":"g"}}',
+    /--schema latest/,
+  ],
   ['a decoded record', piped, '{"value":"7","valueFormat":"long"}', /decoded as "long"/],
 ])('produce rejects %s and creates no topic', async (_, line, input, message) => {
   const { topic, code, stderr } = await produce(line, input)
   expect([code, stderr]).toEqual([1, expect.stringMatching(message)])
   expect((await listTopics(cluster)).map(({ name }) => name)).not.toContain(topic)
+})
+
+test.each([
+  ['own JSON that has only record fields', piped, '{"timestamp":5,"topic":"a"}', 'empty record'],
+  ['an argument in Latin-1', 'jackdaw produce T "$(cat in)"', 'K\xf6ln', 'U+FFFD'],
+])('produce warns of %s', async (_, line, input, warning) => {
+  expect(await produce(line, input)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining(warning),
+  })
 })
 
 test('produce writes nothing to a topic with too few partitions', async () => {

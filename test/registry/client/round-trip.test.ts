@@ -11,7 +11,7 @@ import { RecordEncoder } from '../../../src/registry/client/encode-record.ts'
 import { headOf } from '../../../src/registry/client/frames.ts'
 import { createDecoder } from '../../../src/registry/client/record-schemas.ts'
 import { SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
-import { findTargets } from '../../../src/registry/client/targets.ts'
+import { planTargets } from '../../../src/registry/client/targets.ts'
 import { avroRecords, jsonRecords, protobufRecords } from '../../schemas/random-records.ts'
 import { type ServedRegistry, serveRegistry } from '../core/served-registry.ts'
 
@@ -51,7 +51,7 @@ async function produce(topic: string, ...lines: string[]): Promise<Parts[]> {
   }
   const registry = new SchemaRegistry([{ url: served.url }])
   const encoder = new RecordEncoder(
-    await findTargets(registry, topic, wanted, { needsHistory: true }),
+    (await planTargets(registry, topic, wanted, { needsHistory: true })).draft,
   )
   return lines.map((line) => readRecordJson(encoder.encode(line)))
 }

@@ -8,7 +8,6 @@ import {
 import { escapeHints, settingFaults } from '../../../compat/setting-faults.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { Input } from '../../../host/stdio.ts'
-import { JsonCutter } from '../../../record-input/json-cutter.ts'
 import { JsonParts } from '../../../record-input/json-parts.ts'
 import { LineParts } from '../../../record-input/line-parts.ts'
 import type { LateParts, Parts } from '../../../record-input/parts.ts'
@@ -42,7 +41,7 @@ import { Failures } from './failures.ts'
 import { Feed } from './feed.ts'
 import { InputReader, rejectInput, type Source, sourceFromRecords } from './input.ts'
 import { LookAhead } from './look-ahead.ts'
-import { checkHead, ensurePartition } from './preflight.ts'
+import { checkHead, planPartitions } from './preflight.ts'
 import {
   listGivenRecords,
   parsePartition,
@@ -107,20 +106,34 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
     stderr.write(`${unit}${format === 'jsonl' ? ' as JSON' : ''}; press Ctrl-D to finish\n`)
   }
   const opened = (await reader?.open()) ?? sourceFromRecords(given!)
-  let source = await withSchema(opened, options, { isSingle: given !== null, machine })
+  const hasSchema = options.has('schema') || options.has('key-schema')
+  const encoding = hasSchema
+    ? await (await import('./schema-source.ts')).encodeSource(opened, options, {
+        isSingle: given !== null,
+        machine,
+      })
+    : null
+  let source = encoding?.draft ?? opened
   const { isJson } = source
   const makeParts = isJson ? () => new JsonParts() : makeLineParts
   let highestPartition = -1
   // Kafka's tool sends the lines before a faulty one, and typed lines can't wait.
   if (isForPerson(machine) && (isJson || machine.verb !== undefined) && !stdin.isTerminal) {
-    ;({ source, highestPartition } = await checkSource(source, makeParts(), { options, machine }))
+    ;({ source, highestPartition } = await checkSource(source, makeParts(), {
+      options,
+      machine,
+      producer,
+    }))
   }
-  await ensurePartition({
+  const createTopic = await planPartitions({
     ...{ cluster, topic, warn },
     partition: partition ?? highestPartition,
     isOption: partition !== undefined,
     mayCreate: server.kind === 'local',
   })
+  // Nothing has been changed so far.
+  if (encoding?.register !== undefined) source = await encoding.register()
+  await createTopic?.()
   const { input } = source
   const failures = new Failures(
     machine,
@@ -157,7 +170,7 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
 async function checkSource(
   source: Source,
   parts: Parts | LateParts,
-  { options, machine }: { options: Options; machine: Machine },
+  { options, machine, producer }: { options: Options; machine: Machine; producer: Producer },
 ): Promise<{ source: Source; highestPartition: number }> {
   if ('isLate' in parts) return { source, highestPartition: -1 }
   let { input, head } = source
@@ -167,7 +180,7 @@ async function checkSource(
     input = ahead
   }
   try {
-    const highestPartition = checkHead(head, source.makeCutter(), parts)
+    const highestPartition = checkHead(head, source.makeCutter(), parts, producer.settings)
     return {
       source: { input, makeCutter: source.makeCutter, isJson: source.isJson },
       highestPartition,
@@ -190,42 +203,6 @@ function checkSchemaOptions(options: Options, { isPlain }: { isPlain: boolean })
   } else if (isPlain && !wrappingOptions.some((name) => options.has(name))) {
     throw refused(`--${option} requires JSON records: use --input jsonl`)
   }
-}
-
-/**
- * Encodes keys and values with schemas. Nothing is sent before the whole input fits, except from a
- * terminal and with --sync, which send each record at once.
- */
-async function withSchema(
-  given: Source,
-  options: Options,
-  { isSingle, machine }: { isSingle: boolean; machine: Machine },
-): Promise<Source> {
-  const value = { schema: options.text('schema'), message: options.text('message') }
-  const key = { schema: options.text('key-schema'), message: options.text('key-message') }
-  const option = ['schema', 'key-schema'].find((name) => options.has(name))
-  if (option === undefined) return given
-  const [
-    { findRegistryOfRecords },
-    { findTargets },
-    { RecordEncoder },
-    { SchemaCutter },
-    { checkedInput },
-  ] = await Promise.all([
-    import('../../connect/find-registry.ts'),
-    import('../../../registry/client/targets.ts'),
-    import('../../../registry/client/encode-record.ts'),
-    import('./reader/schema-cutter.ts'),
-    import('./checked-input.ts'),
-  ])
-  const registry = await findRegistryOfRecords(recordsOptions(options), machine)
-  if (registry === null) throw refused(`--${option} requires a schema registry: add --registry URL`)
-  const topic = options.text('topic')!
-  const targets = await findTargets(registry, topic, { key, value }, { needsHistory: !isSingle })
-  const makeCutter = () => new SchemaCutter(given.makeCutter(), new RecordEncoder(targets))
-  if (given.input.isTerminal || options.has('sync')) return { ...given, makeCutter }
-  const input = await checkedInput(given.input, makeCutter())
-  return { input, makeCutter: () => new JsonCutter(), isJson: true }
 }
 
 function retentionOf({ cluster }: Producer, options: Options, machine: Machine): RetentionWarning {

@@ -1,4 +1,5 @@
 /** Chooses how to split standard input into records. */
+import { isUtf8 } from 'node:buffer'
 import { plural } from '../../../base/format.ts'
 import { isException } from '../../../compat/exceptions.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
@@ -13,6 +14,8 @@ import { kafkaException } from '../../../record-input/reader.ts'
 import { ValuesOnly } from '../../../record-input/values-only.ts'
 import { elementsOf, withoutBlanks } from '../../../record-json/json-text.ts'
 import { convertKcatJson } from '../../../record-json/kcat-json.ts'
+import { listMemberNames } from '../../../record-json/object-kind.ts'
+import { isRecordJson } from '../../../record-json/record-json.ts'
 import type { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
 import { type Head, LookAhead, replayChunks } from './look-ahead.ts'
@@ -112,6 +115,11 @@ export class InputReader {
     const isEmpty = items === 'record' && bytes.length === 0
     if ((items === 'record' || items === 'kcat') && !isEmpty) {
       this.#refuseWrapping()
+      if (items === 'record' && lacksKeyAndValue(bytes)) {
+        this.#reading.warn(
+          'the first object has no "key" or "value", so it becomes an empty record; use --input plain to write each line as a value',
+        )
+      }
       const makeCutter = () => (items === 'kcat' ? convertKcat(cutObjects()) : new JsonCutter())
       return { input: this.#decode(ahead), head, makeCutter, isJson: true }
     }
@@ -124,10 +132,17 @@ export class InputReader {
     }
     if (items === 'list' && !hasKeys) {
       if (!isDocument()) throw invalidJson()
-      const values = elementsOf(bytes.toString()).map((json) =>
-        json.startsWith('"') ? (JSON.parse(json) as string) : withoutBlanks(json),
-      )
+      if (!isUtf8(bytes))
+        throw kafkaException(
+          'The input is not UTF-8. Set --input-encoding, or use --input file to write it as one record',
+        )
+      const values = elementsOf(bytes.toString()).map(parseElement)
       return sourceFromRecords(values.map((value) => this.#wrap(Buffer.from(value))))
+    }
+    if (this.#encoding === undefined && looksLikeUtf16(bytes)) {
+      throw kafkaException(
+        'The input looks like UTF-16 without a byte-order mark. Set --input-encoding to utf-16le or utf-16be, or use --input file to write it as one record',
+      )
     }
     const requiresUtf8 = this.#encoding !== 'bytes'
     const input = this.#decode(ahead)
@@ -222,6 +237,28 @@ export class InputReader {
     input.start({ chunk: (bytes) => decoded.push(bytes), end() {} })
     return decoded
   }
+}
+
+/** The value for an element of an array that doesn't start with an object. */
+function parseElement(json: string, index: number): string {
+  const reject = (problem: string) => kafkaException(`Element ${index + 1} of the array ${problem}`)
+  if (isRecordJson(json)) throw reject('is a whole record, but the array starts with a bare value')
+  if (!json.startsWith('"')) return withoutBlanks(json)
+  const text = JSON.parse(json) as string
+  if (/\p{Surrogate}/u.test(text))
+    throw reject("has half of a surrogate pair, which UTF-8 can't store")
+  return text
+}
+
+/** ASCII in UTF-16 is also valid UTF-8, with a zero in every other byte. */
+const looksLikeUtf16 = (bytes: Buffer): boolean =>
+  /^(?:(?:[^\0]\0){2,}|(?:\0[^\0]){2,})$/.test(bytes.toString('latin1', 0, 16))
+
+/** Such as `{"timestamp": 1, "topic": "news"}`, which is more likely the user's own JSON. */
+function lacksKeyAndValue(bytes: Buffer): boolean {
+  const [firstLine] = bytes.toString('utf8', 0, 4096).trimStart().split('\n', 1)
+  const names = listMemberNames(firstLine!) ?? []
+  return names.length > 0 && !names.some((name) => ['key', 'value', 'headers'].includes(name))
 }
 
 const convertKcat = (cutter: Cutter): Cutter =>

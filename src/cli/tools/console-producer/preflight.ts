@@ -3,6 +3,7 @@ import { plural } from '../../../base/format.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
+import { sizeError, sizeMargin, spanSizeMax } from '../../../client/producer/record-size.ts'
 import { orThrow } from '../../../client/result.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import type { CutLines, Cutter, Parts } from '../../../record-input/parts.ts'
@@ -12,11 +13,26 @@ import type { Head } from './look-ahead.ts'
 /** A higher partition number is more likely a mistake than a wish for that many. */
 const createdPartitionsMax = 1000
 
+type SizeLimits = Parameters<typeof sizeError>[1]
+
 /** Returns the highest partition that the head names, or −1. Throws the head's first fault. */
-export function checkHead({ chunks, isComplete }: Head, cutter: Cutter, parts: Parts): number {
+export function checkHead(
+  { chunks, isComplete }: Head,
+  cutter: Cutter,
+  parts: Parts,
+  limits: SizeLimits,
+): number {
   let highest = -1
+  let recordCount = 0
+  const sizeMax = Math.min(limits.maxRequestSize, limits.bufferMemory)
   const check = (lines: CutLines) => {
+    const mayBeLarge = lines.bounds[lines.count * 2 - 1]! - lines.bounds[0]! + sizeMargin > sizeMax
     const { slices, partitions, fault } = parts.take(lines)
+    for (let i = 0; mayBeLarge && i < slices.count; i++) {
+      const size = spanSizeMax(slices.spans, i)
+      if (size > sizeMax) throw rejectSize(recordCount + i + 1, size, limits)
+    }
+    recordCount += slices.count
     if (fault !== undefined) throw fault
     if (partitions === null) return
     for (let i = 0; i < slices.count; i++) highest = Math.max(highest, partitions[i]!)
@@ -26,6 +42,16 @@ export function checkHead({ chunks, isComplete }: Head, cutter: Cutter, parts: P
   const last = isComplete ? cutter.finish() : null
   if (last !== null) check(last)
   return highest
+}
+
+function rejectSize(number: number, size: number, limits: SizeLimits): ToolError {
+  const setting = size > limits.maxRequestSize ? 'max.request.size' : 'buffer.memory'
+  return new ToolError(
+    `record ${number} is too large: ${sizeError(size, limits)!.message} Nothing was sent.`,
+    {
+      hint: `Add --command-property ${setting}=${size}, and make sure that the topic's max.message.bytes is at least as high.`,
+    },
+  )
 }
 
 type Need = {
@@ -39,15 +65,18 @@ type Need = {
   readonly warn: (text: string) => void
 }
 
-/** Throws unless the topic has the partition, or will have it when it's created. */
-export async function ensurePartition({
+/**
+ * Throws unless the topic has the partition, or will have it when it's created. Returns a function
+ * that creates the topic if it needs more partitions than usual.
+ */
+export async function planPartitions({
   cluster,
   topic,
   partition,
   isOption,
   mayCreate,
   warn,
-}: Need): Promise<void> {
+}: Need): Promise<(() => Promise<void>) | undefined> {
   if (partition <= 0) return
   const needed = partition + 1
   const reject = (problem: string, action: string) => {
@@ -70,6 +99,8 @@ export async function ensurePartition({
   if (usual.ok && (usual.value.partitions ?? 1) >= needed) return
   if (isOption || !mayCreate || needed > createdPartitionsMax)
     throw reject(`there is no topic ${topic}`, 'create')
-  orThrow((await createTopics(cluster, [{ name: topic, partitions: needed }])).get(topic)!)
-  warn(`the topic ${topic} did not exist and was created with ${needed} partitions`)
+  return async () => {
+    orThrow((await createTopics(cluster, [{ name: topic, partitions: needed }])).get(topic)!)
+    warn(`the topic ${topic} did not exist and was created with ${needed} partitions`)
+  }
 }

@@ -76,6 +76,7 @@ export function listGivenRecords(options: Options, machine: Machine): string[] |
     }
     return files.map((path) => wrap(readValueFile(path)))
   }
+  ensureInputFits(options, values)
   const warn = (text: string) =>
     machine.stderr.write(`${commandName('console-producer', machine)}: ${text}\n`)
   if (words.length > 0 && words.every(isFile)) {
@@ -93,7 +94,30 @@ export function listGivenRecords(options: Options, machine: Machine): string[] |
   if (values[0] === 'null' && isForPerson(machine)) {
     warn('the value is the string "null"; use --no-value to write a tombstone')
   }
+  // Node.js decodes arguments as UTF-8, so the original bytes are lost by now.
+  if (
+    [...values, ...options.all('key'), ...options.all('header')].some((text) =>
+      text.includes('\ufffd'),
+    )
+  ) {
+    warn(
+      'an argument contains U+FFFD, which replaces bytes that are not UTF-8; use --file or standard input to write such bytes',
+    )
+  }
   return [wrap(isEmpty ? null : Buffer.from(values[0]!))]
+}
+
+/** An argument is always one bare value, so `--input` mustn't promise anything else. */
+function ensureInputFits(options: Options, values: readonly string[]): void {
+  const format = options.text('input') ?? 'auto'
+  const isSplit =
+    format === 'plain' &&
+    !options.has('key-separator') &&
+    values.some((value) => /[\n\r]/.test(value))
+  if (!isSplit && ['auto', 'plain', 'file'].includes(format)) return
+  throw refused(
+    `--input ${format} only applies to standard input; pipe the records in, or omit --input to write one value as it is`,
+  )
 }
 
 function readValueFile(path: string): Buffer {
