@@ -2,6 +2,7 @@
  * The brokers of a home: which exist, which run, and how to stop them. Each is a process that
  * outlives its starter.
  */
+import { hostAndPort } from '../broker/network/listener-addresses.ts'
 import { type BrokerProcess, parseStatus } from '../broker/status-file.ts'
 import { type Clock, pause } from '../host/clock.ts'
 import type { Disk } from '../host/disk.ts'
@@ -52,6 +53,20 @@ export function statusOf(host: ClusterHost, home: Home): BrokerStatus[] {
     const brokerProcess = runningProcess(host, home, id)
     const isPaused = brokerProcess !== null && host.processes.isPaused(brokerProcess.pid) === true
     return { id, state: isPaused ? 'paused' : (brokerProcess?.state ?? 'stopped'), brokerProcess }
+  })
+}
+
+/** Compose files give unrelated clusters the same ID, so a broker's address must match too. */
+export function isHomeOf(
+  host: ClusterHost,
+  home: Home,
+  { clusterId, nodes }: { clusterId: string | null; nodes: { host: string; port: number }[] },
+): boolean {
+  return statusOf(host, home).some(({ brokerProcess }) => {
+    if (brokerProcess?.clusterId !== clusterId) return false
+    const { socket, address, addresses } = brokerProcess
+    const known = [address, ...Object.values(addresses ?? {})]
+    return nodes.some((node) => node.host === socket || known.includes(hostAndPort(node)))
   })
 }
 

@@ -2,7 +2,7 @@
 
 import { describeCluster } from '../../client/admin/cluster.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { statusOf } from '../../cluster/brokers.ts'
+import { isHomeOf } from '../../cluster/brokers.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { runningRegistry } from '../../cluster/registry.ts'
 import { SchemaRegistry } from '../client/schema-registry.ts'
@@ -15,10 +15,7 @@ export async function withOwnRegistry<T>(
   warn: (text: string) => void,
   work: (registry: SchemaRegistry) => Promise<T>,
 ): Promise<T> {
-  const { clusterId } = await describeCluster(cluster)
-  const isOfHome = statusOf(host, home).some(
-    ({ brokerProcess }) => brokerProcess?.clusterId === clusterId,
-  )
+  const isOfHome = isHomeOf(host, home, await describeCluster(cluster))
   const running = isOfHome ? runningRegistry(host, home) : null
   if (running !== null) return work(new SchemaRegistry([running]))
   const served = await serveRegistry(cluster, {

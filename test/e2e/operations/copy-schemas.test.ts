@@ -126,3 +126,20 @@ test('nothing is copied if the named registry does not work', async () => {
   broken.close()
   expect(await bytesOf(session, 'early')).toBe(await bytesOf(staging, 'early'))
 })
+
+test("a target with the local cluster's ID gets the schemas in its own registry", async () => {
+  const [local, twin] = [newSession(), newSession()]
+  try {
+    await local.sh('jackdaw start --registry')
+    const { clusterId } = await local.status()
+    await twin.sh(`jackdaw start --override jackdaw.cluster.id=${clusterId}`)
+    const address = (await twin.status()).brokers[0]!.address
+    expect((await twin.sh('jackdaw cluster cluster-id')).stdout).toContain(clusterId)
+    await apply(local, 'twins')
+    const line = `jackdaw copy twins --to-bootstrap-server ${address}`
+    expect(await local.sh(`${line} --yes`)).toMatchObject({ code: 0, stderr: '' })
+    expect(await local.sh(`${line} --verify`)).toMatchObject({ code: 0, stderr: '' })
+  } finally {
+    await Promise.all([local.end(), twin.end()])
+  }
+})
