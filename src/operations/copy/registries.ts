@@ -15,6 +15,10 @@ export type Registries = {
   readonly to: RegistryServer[] | null
 }
 
+/** If both clusters use the same registry, the IDs in records are right as they are. */
+export const isShared = ({ from, to }: Registries): boolean =>
+  from?.some(({ url }) => to?.some((server) => server.url === url)) ?? false
+
 type Warn = (text: string) => void
 
 /** Changes nothing. Without servers, it reads the cluster's schema topic, or passes null. */

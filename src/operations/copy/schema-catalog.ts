@@ -55,18 +55,39 @@ export const isSameSchema = (a: SchemaContent, b: SchemaContent): boolean =>
 const listReferences = ({ references }: SchemaContent): string =>
   JSON.stringify(references.map(({ name, subject, version }) => [name, subject, version]))
 
+type Catalogs = { readonly source: SchemaCatalog; readonly target: SchemaCatalog }
+
+/** Whether the target's subject has only versions of the source's, as after an earlier copy. */
+export const sharesHistory = (
+  subject: string,
+  { source, target }: Catalogs,
+  subjectInTarget: string,
+): boolean =>
+  target
+    .listVersions(subjectInTarget)
+    .every((copy) =>
+      source
+        .listVersions(subject)
+        .some(
+          (original) =>
+            original.version === copy.version &&
+            original.id === copy.id &&
+            isSameSchema(original, copy),
+        ),
+    )
+
 /**
- * Predicts whether a version gets another ID in the target. Only a subject that is new there, and
- * whose IDs are all free, can be imported with its IDs.
+ * Predicts whether a version gets another ID in the target. Only a subject that has no versions of
+ * its own there, and whose IDs are all free, can be imported with its IDs.
  */
 export function willMove(
   version: SchemaVersion,
-  { source, target }: { source: SchemaCatalog; target: SchemaCatalog },
+  { source, target }: Catalogs,
   subjectInTarget: string,
 ): boolean {
   if (target.agreesWith(version)) return false
   return (
-    target.listVersions(subjectInTarget).length > 0 ||
+    !sharesHistory(version.subject, { source, target }, subjectInTarget) ||
     source
       .listVersions(version.subject)
       .some((sibling) => target.findHolder(sibling) !== undefined && !target.agreesWith(sibling))

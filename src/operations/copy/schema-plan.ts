@@ -10,12 +10,13 @@ import type { Part } from './id-rules.ts'
 import { readRange } from './read-range.ts'
 import { type IdContext, type PartFacts, RecordIds } from './record-ids.ts'
 import {
+  isShared,
   type Registries,
   rejectRegistry,
   withReadOnlyRegistry,
   withWritableRegistry,
 } from './registries.ts'
-import { isSameSchema, SchemaCatalog, willMove } from './schema-catalog.ts'
+import { isSameSchema, SchemaCatalog, sharesHistory, willMove } from './schema-catalog.ts'
 import { loadValidator, renameSubject, Schemas, type SchemasOptions } from './schemas.ts'
 import type { Sides } from './sides.ts'
 import type { TopicPlan } from './topics.ts'
@@ -65,10 +66,8 @@ export async function withSchemaPlan<T>(
 ): Promise<T> {
   const { registries, options, reporter } = request
   ensureChoicesApply(topics, options)
-  if (registries === null) return work(nothing)
+  if (registries === null || isShared(registries)) return work(nothing)
   const { from, to } = registries
-  // The IDs of the records are already right if both clusters have the same registry.
-  if (from !== null && from[0]?.url === to?.[0]?.url) return work(nothing)
   const warn = (text: string) => reporter.warn(text)
   return withReadOnlyRegistry(sides.source, from, warn, async (registry) => {
     const source = registry && (await readCatalog(registry).catch(rejectRegistry))
@@ -176,7 +175,11 @@ async function planSchemas(
       }
       return withWritableRegistry(sides.target, writable, async (own) => {
         const report = (line: string) => reporter.info(line)
-        const schemas = new Schemas({ source: registry, target: own, renamed: one, report })
+        const schemas = new Schemas({
+          ...{ source: registry, target: own, renamed: one, report },
+          sharesHistory: (subject) =>
+            sharesHistory(subject, { source: source!, target }, renameSubject(subject, one)),
+        })
         // Subjects that need new IDs go last, so that they don't take IDs that others can keep.
         const rank = (subject: string) => Number(source!.listVersions(subject).some(moves))
         const ordered = subjects.toSorted((a, b) => rank(a) - rank(b))

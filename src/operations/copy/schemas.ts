@@ -1,6 +1,6 @@
 /**
- * Brings schemas from one registry to another. A subject that is new there keeps its versions and
- * ids. If one of the ids belongs to another schema there, the schemas of the subject get new ids.
+ * Brings schemas from one registry to another. A subject keeps its versions and IDs, unless the
+ * target has versions of its own for it, or uses one of the IDs for another schema.
  */
 
 import { inParallel } from '../../base/in-parallel.ts'
@@ -28,6 +28,8 @@ export interface SchemasOptions {
   readonly target: SchemaRegistry
   /** The names of a topic in the source and in the target. Null: all topics keep their names. */
   readonly renamed: { readonly topic: string; readonly name: string } | null
+  /** Whether the target has only versions of the source for this subject of the source. */
+  readonly sharesHistory: (subject: string) => boolean
   /** Gets a line for each subject with new versions. */
   readonly report: (line: string) => void
 }
@@ -70,7 +72,7 @@ export class Schemas {
     if (!this.#byId.has(idKey(version))) await this.#bringSubject(version.subject)
     if (!this.#byId.has(idKey(version))) {
       const name = this.#nameHere(version.subject)
-      this.#remember(version, await this.#addBeside(name, await this.#contentHere(version)))
+      this.#remember(version, await this.#addDeleted(name, version))
     }
     return this.#byId.get(idKey(version))!
   }
@@ -133,7 +135,7 @@ export class Schemas {
     const name = this.#nameHere(subject)
     const before = await versionsOf(target, name)
     const keepsIds =
-      (await this.#canKeepIds(name, versions, contents)) && (await this.#startImport(name))
+      (await this.#canKeepIds(subject, versions, contents)) && (await this.#startImport(name))
     try {
       for (const [index, { id, version }] of versions.entries()) {
         const content = contents[index]!
@@ -167,32 +169,35 @@ export class Schemas {
     return { schema, schemaType, metadata, ruleSet, references: here }
   }
 
-  /** Only a subject without versions, not even deleted ones, can take schemas with their ids. */
+  /** An import skips the compatibility check, so it must not follow the target's own versions. */
   async #canKeepIds(
-    name: string,
+    subject: string,
     versions: readonly SchemaVersion[],
     contents: readonly SchemaContent[],
   ): Promise<boolean> {
-    const { target } = this.#options
+    const { target, sharesHistory } = this.#options
+    const name = this.#nameHere(subject)
     const existing = await versionsOf(target, name, { withDeleted: true })
-    // A copy that was killed has left the mode.
-    if (existing.length > 0) return (await target.getMode(name)) === 'IMPORT'
+    if (existing.length > 0) {
+      const mode = await target.getMode(name)
+      // A copy that was killed has left the mode.
+      if (mode === 'IMPORT') return true
+      const hasNewVersions = versions.some(({ version }) => !existing.includes(version))
+      if (mode !== 'READWRITE' || !hasNewVersions || !sharesHistory(subject)) return false
+    }
     const areFree = await inParallel([...versions.entries()], async ([index, { id }]) => {
-      try {
-        const there = await target.getSchema(id, contextPrefix(contextOf(name)))
-        return isSameSchema(there, contents[index]!)
-      } catch (error) {
-        if (codeOf(error) === idMissing) return true
-        throw error
-      }
+      const holder = await this.#findHolder(id, name)
+      return holder === null || isSameSchema(holder, contents[index]!)
     })
     return areFree.every((isFree) => isFree)
   }
 
   /** Returns false if the registry does not allow it. */
   async #startImport(name: string): Promise<boolean> {
+    const { target } = this.#options
+    const force = (await versionsOf(target, name, { withDeleted: true })).length > 0
     try {
-      await this.#options.target.setMode(name, 'IMPORT')
+      await target.setMode(name, 'IMPORT', { force })
       return true
     } catch (error) {
       if (codeOf(error) === null) throw error
@@ -206,17 +211,50 @@ export class Schemas {
       return await target.register(name, content)
     } catch (error) {
       if (!incompatible.includes(codeOf(error) ?? 0)) throw error
-      return this.#addBeside(name, content)
+      return target.register(await this.#prepareBeside(name), content)
     }
   }
 
-  /** For a schema that does not fit to the local versions, or that is deleted in the source. */
-  async #addBeside(name: string, content: SchemaContent): Promise<Registration> {
+  /** Records still refer to a version that the source has deleted, so it keeps its ID if it can. */
+  async #addDeleted(name: string, original: Omit<SchemaVersion, 'version'>): Promise<Registration> {
+    const { target } = this.#options
+    const { id } = original
+    const content = await this.#contentHere(original)
+    const beside = await this.#prepareBeside(name)
+    const isFree = (await this.#findHolder(id, beside)) === null
+    // A copy that was killed has left the mode.
+    const isImporting = isFree
+      ? await this.#startImport(beside)
+      : (await target.getMode(beside)) === 'IMPORT'
+    if (isImporting) {
+      try {
+        const version =
+          Math.max(0, ...(await versionsOf(target, beside, { withDeleted: true }))) + 1
+        if (isFree) return await target.register(beside, { ...content, id, version })
+      } finally {
+        await target.setMode(beside, null)
+      }
+    }
+    return target.register(beside, content)
+  }
+
+  /** The schema that has the ID in the context of a subject of the target. */
+  async #findHolder(id: number, name: string): Promise<SchemaContent | null> {
+    try {
+      return await this.#options.target.getSchema(id, contextPrefix(contextOf(name)))
+    } catch (error) {
+      if (codeOf(error) === idMissing) return null
+      throw error
+    }
+  }
+
+  /** Returns the subject for schemas that are incompatible here, or deleted in the source. */
+  async #prepareBeside(name: string): Promise<string> {
     const { target } = this.#options
     const beside = `${name}-copied`
     const isNew = (await versionsOf(target, beside, { withDeleted: true })).length === 0
     if (isNew) await target.setCompatibility(beside, 'NONE')
-    return target.register(beside, content)
+    return beside
   }
 }
 

@@ -194,11 +194,11 @@ export class SchemaRegistry {
     return (await this.#send('GET', `${path}?defaultToGlobal=true`, isMode)).mode
   }
 
-  /** Null: the mode of all subjects. */
-  async setMode(subject: string, mode: 'IMPORT' | null): Promise<void> {
+  /** Null: the mode of all subjects. Only `force` allows an import into a subject with versions. */
+  async setMode(subject: string, mode: 'IMPORT' | null, { force = false } = {}): Promise<void> {
     const path = pathOf(subject).replace('/subjects', '/mode')
     if (mode === null) await this.#send('DELETE', path, isObject)
-    else await this.#send('PUT', path, isObject, { mode })
+    else await this.#send('PUT', force ? `${path}?force=true` : path, isObject, { mode })
   }
 
   async setCompatibility(subject: string, compatibility: CompatibilityLevel): Promise<void> {

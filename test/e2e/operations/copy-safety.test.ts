@@ -596,3 +596,61 @@ describe('schema IDs that mean something else in the target', () => {
     expect(await readRecords(b, 'broken')).toEqual(await readRecords(a, 'broken'))
   })
 })
+
+describe('schema IDs that are free in the target', () => {
+  useClusters()
+  let served: ServedRegistry[] = []
+  let extras: Extras
+  let source: SchemaRegistry
+  let target: SchemaRegistry
+
+  beforeAll(async () => {
+    const options = { address: '127.0.0.1', ports: [0], readOnly: false, warn() {} }
+    served = await Promise.all([a, b].map(({ cluster }) => serveRegistry(cluster, options)))
+    const [from, to] = served.map(({ url }) => [{ url }])
+    extras = { registries: { from: from!, to: to! } }
+    source = new SchemaRegistry(from!)
+    target = new SchemaRegistry(to!)
+  })
+  afterAll(() => Promise.all(served.map((registry) => registry.end())))
+
+  /** Registers a schema that's new to the source, and writes a key with it. */
+  async function evolve(topic: string, subject: string, doc: string) {
+    const schema = JSON.stringify({ type: 'record', name: topic, doc, fields: [] })
+    const { id } = await source.register(subject, { schema, schemaType: 'AVRO', references: [] })
+    await write(a, topic, [{ key: Buffer.of(0, 0, 0, 0, id), value: null }])
+  }
+
+  async function expectExactCopy(topic: string) {
+    expect(await copy(topic, {}, extras)).toEqual(outcome('complete'))
+    const records = await readRecords(b, topic)
+    expect(records).toEqual(await readRecords(a, topic))
+    for (const id of records.map(({ key }) => key.charCodeAt(4))) {
+      expect((await target.getSchema(id, '')).schema).toBe((await source.getSchema(id, '')).schema)
+    }
+    for (const subject of await target.listSubjects()) {
+      expect(await target.getMode(subject)).toBe('READWRITE')
+    }
+  }
+
+  test.each([
+    ['keyed', 'keyed-key'],
+    ['named', 'com.example.Named'],
+  ])('%s: a version that is added between two runs keeps its ID', async (topic, subject) => {
+    await create(a, topic)
+    await evolve(topic, subject, 'first')
+    await expectExactCopy(topic)
+    await evolve(topic, subject, 'second')
+    await expectExactCopy(topic)
+  })
+
+  test('deleted versions that records still use keep their IDs', async () => {
+    await create(a, 'pruned')
+    for (const doc of ['first', 'second', 'third']) await evolve('pruned', 'pruned-key', doc)
+    for (const version of [1, 2]) {
+      await fetch(`${served[0]!.url}/subjects/pruned-key/versions/${version}`, { method: 'DELETE' })
+    }
+    await expectExactCopy('pruned')
+    expect(await target.listSubjects()).toContain('pruned-key-copied')
+  })
+})
