@@ -38,6 +38,8 @@ export type Match = {
   readonly foreign: Tally
   /** Among the copied records, the last values of keys that the source doesn't have. */
   readonly stale: Tally
+  /** The source's last records of keys, which a later record supersedes only in the target. */
+  readonly superseded: Tally
 }
 
 /**
@@ -57,7 +59,7 @@ export function matchRecords(source: Listing, target: Listing, options: MatchOpt
     partners: new Int32Array(source.contents.length).fill(-1),
     matched: 0,
     ...{ missing: newTally(), compacted: newTally(), reordered: newTally() },
-    ...{ repeated: newTally(), foreign: newTally(), stale: newTally() },
+    ...{ repeated: newTally(), foreign: newTally(), stale: newTally(), superseded: newTally() },
   }
   const lastInSource = indexKeys(source, numbers)
   const lastInTarget = indexKeys(target, numbers)
@@ -81,6 +83,11 @@ export function matchRecords(source: Listing, target: Listing, options: MatchOpt
     if (lastInSource![key] !== index) return true
     return isTombstone(source.keys[index]!) && lastInTarget![key] === -1
   }
+  const isSuperseded = (index: number, partner: number): boolean => {
+    if (source.keys === null) return false
+    const key = source.keys[index]! >>> 1
+    return lastInSource![key] === index && lastInTarget![key] !== partner
+  }
   for (let index = 0, previous = -1; index < source.contents.length; index++) {
     const partner = match.partners[index]!
     if (source.offsets[index]! < firstOffset) match.partners[index] = -1
@@ -89,6 +96,7 @@ export function matchRecords(source: Listing, target: Listing, options: MatchOpt
       match.matched++
       if (partner < previous) addTo(match.reordered, index)
       previous = partner
+      if (isSuperseded(index, partner)) addTo(match.superseded, index)
     }
   }
   return match

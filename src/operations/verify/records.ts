@@ -94,6 +94,19 @@ export async function comparePartition(
         `${target.listing.offsets[match.stale.firstIndex]}`,
     )
   }
+  // With --to, the source may have the later records too.
+  if (match.superseded.count > 0 && problems.length === 0 && job.slice.to === undefined) {
+    problems.push(
+      `${sides.target.name} has another latest value for ${plural(match.superseded.count, 'key')}, ` +
+        `starting with the key at offset ${source.listing.offsets[match.superseded.firstIndex]} of the source`,
+    )
+  }
+  if (target.span.end < target.highWatermark && match.missing.count === 0) {
+    problems.push(
+      `an open transaction in ${sides.target.name} hides the offsets from ${target.span.end}, ` +
+        "which can't be compared",
+    )
+  }
   const alignment = problems.length === 0 ? align(source, target, match) : null
   if (selection.heldBack > 0n) {
     problems.push(

@@ -10,7 +10,7 @@ import { orThrow } from '../../client/result.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName } from '../../registry/server/schema-topic.ts'
 import type { CopyRequest } from '../copy/copy.ts'
-import { withReadOnlyRegistry } from '../copy/registries.ts'
+import { isShared, withReadOnlyRegistry } from '../copy/registries.ts'
 import type { Side, Sides } from '../copy/sides.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { compareAcls } from './acls.ts'
@@ -76,7 +76,7 @@ function withInventories<T>(
   { registries, reporter }: VerifyRequest,
   work: (inventories: Inventories | null) => Promise<T>,
 ): Promise<T> {
-  if (registries === null) return work(null)
+  if (registries === null || isShared(registries)) return work(null)
   const warn = (text: string) => reporter.warn(text)
   return withReadOnlyRegistry(source, registries.from, warn, (original) =>
     original === null

@@ -79,6 +79,26 @@ test.each<[string, Content[], number, string]>([
   expect(await verify(name)).toEqual(verdict(code, text))
 })
 
+test('an open transaction in the target could hide duplicates', async () => {
+  await Promise.all([fill(source, 'hidden', ['a']), fill(target, 'hidden', ['a'])])
+  const producer = new Producer(target, { transactionalId: 'hiding' })
+  await producer.initTransactions()
+  const topic = await producer.topic('hidden')
+  topic.append(now, null, Buffer.from('a'), [], 0)
+  await producer.flush()
+  expect(await verify('hidden')).toEqual(verdict(1, 'in new hides the offsets from 1'))
+  await producer.endTransaction({ committed: false })
+  await producer.close()
+})
+
+test('a key of a compacted topic must have the same latest value', async () => {
+  const compacted = { configs: { 'cleanup.policy': 'compact' } }
+  const [older, newer] = ['1', '2'].map((value) => ({ key: b, value: Buffer.from(value) }))
+  await fill(source, 'latest', [newer!], compacted)
+  await fill(target, 'latest', [newer!, older!], compacted)
+  expect(await verify('latest')).toEqual(verdict(1, 'new has another latest value for 1 key'))
+})
+
 test('it writes nothing, not even a missing topic', async () => {
   await fill(source, 'absent', ['a'])
   const before = await listTopics(target)
@@ -168,6 +188,16 @@ test('a schema ID may differ only in a value with a subject, and must mean the s
   expect(await verify('users --as rekeyed --translate-ids users-key')).toEqual(
     verdict(0, 'verified'),
   )
+})
+
+test('a registry that both clusters use needs no subject for the new name', async () => {
+  const options = { address: '127.0.0.1', ports: [0], readOnly: false, warn() {} }
+  const { url, end } = await serveRegistry(source, options)
+  const content = { schema: '"int"', schemaType: 'AVRO', references: [] }
+  await new SchemaRegistry([{ url }]).register('shared-value', content)
+  await Promise.all([fill(source, 'shared', ['a']), fill(target, 'renamed', ['a'])])
+  const args = `shared --as renamed --from-registry ${url} --to-registry ${url}`
+  expect(await verify(args).finally(end)).toEqual(verdict(0, 'verified'))
 })
 
 test('--all also compares quotas', async () => {

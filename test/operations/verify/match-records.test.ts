@@ -48,6 +48,8 @@ test.each([
   ['b1', 'a1 b1', { foreign: 1, stale: 1 }],
   ['b1', 'a1 a- b1', { foreign: 2 }],
   ['b1', 'b1 c1', { foreign: 1 }],
+  ['a2 b1', 'a2 a1 b1', { foreign: 1, superseded: 1 }],
+  ['a2 b1', 'a2 b1 a-', { foreign: 1, superseded: 1 }],
 ])('with compaction, %j against %j', (source, target, expected) => {
   expect(match(source, target, { isCompacted: true })).toEqual(expected)
 })
