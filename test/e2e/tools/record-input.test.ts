@@ -116,6 +116,12 @@ test.each([
   ['a partition that a new topic lacks', 'jackdaw produce T -p 3 a', '', /--partitions 4/],
   ['a line that is too large', piped, `a\n${'x'.repeat(1_100_000)}`, /record 2 is too large/],
   ['a file that is too large', 'jackdaw produce T --file in', 'x'.repeat(1_100_000), /too large/],
+  [
+    'a record that is too large for the broker',
+    `${piped} --command-property max.request.size=2000000`,
+    'x'.repeat(1_100_000),
+    /--config max.message.bytes=/,
+  ],
   ['UTF-16 without a byte-order mark', piped, 'a\0\r\0\n\0', /--input-encoding/],
   ['an array in Latin-1', piped, '["K\xf6ln"]', /--input-encoding/],
   ['half a surrogate pair in an array', piped, '["a","\\ud800"]', /Element 2.*surrogate/],

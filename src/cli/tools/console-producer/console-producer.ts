@@ -41,7 +41,13 @@ import { Failures } from './failures.ts'
 import { Feed } from './feed.ts'
 import { InputReader, rejectInput, type Source, sourceFromRecords } from './input.ts'
 import { LookAhead } from './look-ahead.ts'
-import { checkHead, planPartitions } from './preflight.ts'
+import {
+  checkHead,
+  type Demands,
+  ensureNewTopicFits,
+  noDemands,
+  planPartitions,
+} from './preflight.ts'
 import {
   listGivenRecords,
   parsePartition,
@@ -116,18 +122,21 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
   let source = encoding?.draft ?? opened
   const { isJson } = source
   const makeParts = isJson ? () => new JsonParts() : makeLineParts
-  let highestPartition = -1
+  let demands = noDemands
   // Kafka's tool sends the lines before a faulty one, and typed lines can't wait.
   if (isForPerson(machine) && (isJson || machine.verb !== undefined) && !stdin.isTerminal) {
-    ;({ source, highestPartition } = await checkSource(source, makeParts(), {
+    ;({ source, demands } = await checkSource(source, makeParts(), {
       options,
       machine,
       producer,
     }))
   }
+  // The topic's limit applies after compression.
+  if (configs.get('compression.type') === 'none')
+    await ensureNewTopicFits(cluster, topic, demands.largestBytes)
   const createTopic = await planPartitions({
     ...{ cluster, topic, warn },
-    partition: partition ?? highestPartition,
+    partition: partition ?? demands.highestPartition,
     isOption: partition !== undefined,
     mayCreate: server.kind === 'local',
   })
@@ -171,8 +180,8 @@ async function checkSource(
   source: Source,
   parts: Parts | LateParts,
   { options, machine, producer }: { options: Options; machine: Machine; producer: Producer },
-): Promise<{ source: Source; highestPartition: number }> {
-  if ('isLate' in parts) return { source, highestPartition: -1 }
+): Promise<{ source: Source; demands: Demands }> {
+  if ('isLate' in parts) return { source, demands: noDemands }
   let { input, head } = source
   if (head === undefined) {
     const ahead = new LookAhead(input, machine.clock)
@@ -180,10 +189,10 @@ async function checkSource(
     input = ahead
   }
   try {
-    const highestPartition = checkHead(head, source.makeCutter(), parts, producer.settings)
+    const demands = checkHead(head, source.makeCutter(), parts, producer.settings)
     return {
       source: { input, makeCutter: source.makeCutter, isJson: source.isJson },
-      highestPartition,
+      demands,
     }
   } catch (error) {
     const isDetected = options.text('input') === 'auto'

@@ -3,7 +3,12 @@ import { plural } from '../../../base/format.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
-import { sizeError, sizeMargin, spanSizeMax } from '../../../client/producer/record-size.ts'
+import {
+  sizeError,
+  sizeMargin,
+  sizesOf,
+  spanSizeMax,
+} from '../../../client/producer/record-size.ts'
 import { orThrow } from '../../../client/result.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import type { CutLines, Cutter, Parts } from '../../../record-input/parts.ts'
@@ -15,22 +20,39 @@ const createdPartitionsMax = 1000
 
 type SizeLimits = Parameters<typeof sizeError>[1]
 
-/** Returns the highest partition that the head names, or −1. Throws the head's first fault. */
+/** Only larger records are worth a request for the topic's limit. */
+const usualBytesMax = 1024 * 1024
+
+export interface Demands {
+  /** −1 if the input names no partition. */
+  readonly highestPartition: number
+  /** The key and value of the largest record. Small records may not be counted. */
+  readonly largestBytes: number
+}
+
+export const noDemands: Demands = { highestPartition: -1, largestBytes: 0 }
+
+/** Returns what the head requires of the topic. Throws the head's first fault. */
 export function checkHead(
   { chunks, isComplete }: Head,
   cutter: Cutter,
   parts: Parts,
   limits: SizeLimits,
-): number {
+): Demands {
   let highest = -1
+  let largestBytes = 0
   let recordCount = 0
   const sizeMax = Math.min(limits.maxRequestSize, limits.bufferMemory)
   const check = (lines: CutLines) => {
-    const mayBeLarge = lines.bounds[lines.count * 2 - 1]! - lines.bounds[0]! + sizeMargin > sizeMax
+    const mayBeLarge =
+      lines.bounds[lines.count * 2 - 1]! - lines.bounds[0]! + sizeMargin >
+      Math.min(sizeMax, usualBytesMax)
     const { slices, partitions, fault } = parts.take(lines)
     for (let i = 0; mayBeLarge && i < slices.count; i++) {
       const size = spanSizeMax(slices.spans, i)
       if (size > sizeMax) throw rejectSize(recordCount + i + 1, size, limits)
+      const { keySize, valueSize } = sizesOf(slices.spans, i)
+      largestBytes = Math.max(largestBytes, keySize + valueSize)
     }
     recordCount += slices.count
     if (fault !== undefined) throw fault
@@ -41,7 +63,7 @@ export function checkHead(
   for (const chunk of chunks) for (const lines of cutter.push(Buffer.from(chunk))) check(lines)
   const last = isComplete ? cutter.finish() : null
   if (last !== null) check(last)
-  return highest
+  return { highestPartition: highest, largestBytes }
 }
 
 function rejectSize(number: number, size: number, limits: SizeLimits): ToolError {
@@ -50,6 +72,25 @@ function rejectSize(number: number, size: number, limits: SizeLimits): ToolError
     `record ${number} is too large: ${sizeError(size, limits)!.message} Nothing was sent.`,
     {
       hint: `Add --command-property ${setting}=${size}, and make sure that the topic's max.message.bytes is at least as high.`,
+    },
+  )
+}
+
+/** Throws if a missing topic would be created only to reject a record of this size. */
+export async function ensureNewTopicFits(
+  cluster: Cluster,
+  topic: string,
+  bytes: number,
+): Promise<void> {
+  if (bytes <= usualBytesMax || !(await isMissing(topic, cluster))) return
+  const usual = (await createTopics(cluster, [{ name: topic }], { validateOnly: true })).get(topic)!
+  const limit = usual.ok ? usual.value.configs.get('max.message.bytes') : null
+  if (limit == null || bytes <= Number(limit)) return
+  const wanted = (Math.floor(bytes / usualBytesMax) + 2) * usualBytesMax
+  throw new ToolError(
+    `a record has ${bytes} bytes, but a new topic accepts at most ${limit}. Nothing was sent.`,
+    {
+      hint: `Run "jackdaw topics --create --topic ${plainWord(topic)} --config max.message.bytes=${wanted}".`,
     },
   )
 }
