@@ -1,4 +1,5 @@
 /** Checks that the target has the source's ACLs, and none that let more users read a copy. */
+import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import {
   type Acl,
   aclOperations,
@@ -9,18 +10,22 @@ import {
   wildcard,
 } from '../../protocol/acls.ts'
 import { aclCount, aclKey, aclText, readAcls } from '../cluster-settings.ts'
+import { readPolicy } from '../copy/access-policy.ts'
 import type { Sides } from '../copy/sides.ts'
 import type { Findings, TopicPair } from './findings.ts'
 
 /** Returns the number of the source's ACLs that were compared. */
 export async function compareAcls(
   { source, target }: Sides,
-  { topics, isAll }: { topics: readonly TopicPair[]; isAll: boolean },
+  { topics, isAll, local }: { topics: readonly TopicPair[]; isAll: boolean; local: LocalCluster },
   findings: Findings,
 ): Promise<number> {
   const originals = await readAcls(source.cluster)
   if (originals === null) return 0
   const copies = await readAcls(target.cluster)
+  const [wasOpen, isOpen] = await Promise.all(
+    [source, target].map(async (side) => (await readPolicy(side, local))?.allowsWithoutAcl ?? null),
+  )
   const present = new Set(copies?.map(aclKey))
   const compared = new Set(isAll ? originals : [])
   const missing = new Set([...compared].filter((acl) => !present.has(aclKey(acl))))
@@ -31,11 +36,17 @@ export async function compareAcls(
       compared.add(acl)
       if (!rules.has(describeRule(acl))) missing.add(acl)
     }
-    if (before.length === 0) {
+    if (before.length === 0 && wasOpen === true) continue
+    if (before.length === 0 && (wasOpen === null || (after.length === 0 && isOpen === null))) {
       findings.notes.add(
         'access to topics without ACLs depends on allow.everyone.if.no.acl.found, which was not compared',
       )
       continue
+    }
+    if (before.length === 0 && after.length === 0 && isOpen) {
+      findings.differences.add(
+        `${name}: everyone can read it in ${target.name}, but only super users in ${source.name}`,
+      )
     }
     for (const acl of after) {
       const isReader = hasRule([acl], aclPermissions.ALLOW, acl)

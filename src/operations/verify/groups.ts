@@ -15,6 +15,8 @@ type Position = TopicPartition & {
   /** `end`: a share group has finished all records, whatever its stored start offset is. */
   readonly offset: bigint | 'end'
   readonly metadata: string
+  /** The number of records that a share group hasn't finished. */
+  readonly lag?: bigint | null
 }
 
 /** By partition. */
@@ -72,7 +74,7 @@ async function listPositions(
     for (const { topic, partition, startOffset, lag } of offsets.ok ? offsets.value : []) {
       if (startOffset === null || startOffset < 0n) continue
       const offset = lag === 0n ? 'end' : startOffset
-      positions.push({ topic, partition, group, isShare: true, offset, metadata: '' })
+      positions.push({ topic, partition, group, isShare: true, offset, metadata: '', lag })
     }
   }
   return positions
@@ -110,6 +112,15 @@ function describeProblem(
   const ahead =
     countBefore(alignment.target, offset) -
     countBefore(alignment.source, resolve(original, 'source'))
+  if (ahead > 0 && original.offset !== 'end' && typeof original.lag === 'bigint') {
+    const finished = alignment.highWatermarks.source - original.offset - original.lag
+    if (ahead <= finished) {
+      return (
+        `is ${plural(ahead, 'record')} past its start offset in the source, which doesn't tell ` +
+        'whether these are among the records that the group has acknowledged'
+      )
+    }
+  }
   if (ahead > 0) return `is past ${plural(ahead, 'record')} that it hasn't consumed in the source`
   if (ahead < 0) return `would consume ${plural(-ahead, 'record')} again`
   return copy.metadata === original.metadata ? null : 'has different offset metadata'

@@ -34,7 +34,7 @@ import {
 
 export type VerifyRequest = Pick<
   CopyRequest,
-  'one' | 'isSample' | 'slice' | 'options' | 'registries' | 'reporter'
+  'one' | 'isSample' | 'slice' | 'options' | 'registries' | 'local' | 'reporter'
 >
 
 type Job = VerifyRequest & {
@@ -89,7 +89,7 @@ function withInventories<T>(
 
 /** Returns what was compared, such as `3 topics`. */
 async function compareAll(job: Job): Promise<string[]> {
-  const { sides, one, isSample, options, inventories, findings } = job
+  const { sides, one, isSample, options, local, inventories, findings } = job
   const isAll = one === null
   const topics = isAll ? await listUserTopics(sides.source) : [one]
   // A group can't be past the end of a log that is read after its position.
@@ -108,7 +108,11 @@ async function compareAll(job: Job): Promise<string[]> {
   const skipsAcls = isSample || options.acls === false
   const acls = skipsAcls
     ? 0
-    : await orDifference(compareAcls(sides, { topics, isAll }, findings), 'the ACLs', findings)
+    : await orDifference(
+        compareAcls(sides, { topics, isAll, local }, findings),
+        'the ACLs',
+        findings,
+      )
   const subjects =
     inventories && (await compareSubjects(inventories, { one, there: sides.target.name }, findings))
   const optional = { group: groups.length, ACL: acls, subject: subjects }

@@ -164,6 +164,21 @@ test('the target must have the ACLs of the topic, and no more readers', async ()
   expect(await verify('salaries --no-acls')).toEqual(verdict(0, 'verified'))
 })
 
+test('a topic that is closed by default must not be open in the target', async () => {
+  await Promise.all([fill(source, 'closed', []), fill(target, 'closed', [])])
+  expect(await verify('closed')).toEqual(verdict(0, 'verified'))
+  const rule = { principal: 'User:eve', host: '*', isAllowed: true, operation: 'READ' } as const
+  await createAcls(target, [aclOf({ ...rule, type: 'TOPIC', name: 'closed', isPrefix: false })])
+  expect(await verify('closed')).toEqual(verdict(1, 'only new has the ACL: allow User:eve READ'))
+  await session.sh('jackdaw topics --create --topic closed')
+  const { address } = (await session.status()).brokers[0]!
+  const open = `jackdaw copy closed --from-cluster old --to-bootstrap-server ${address} --verify`
+  expect(await session.sh(open)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('closed: everyone can read it'),
+  })
+})
+
 test('a schema ID may differ only in a value with a subject, and must mean the same', async () => {
   const register = async (cluster: Cluster, subject: string, schema: string) => {
     const options = { address: '127.0.0.1', ports: [0], readOnly: false, warn() {} }

@@ -84,7 +84,7 @@ export async function copy(
             }
       if (options.verify) {
         const { verifyCopy } = await import('../../../operations/verify/verify-copy.ts')
-        const request = { one, isSample, slice, options, registries, reporter }
+        const request = { one, isSample, slice, options, registries, local: context, reporter }
         return (await verifyCopy({ source, target }, request)) ? 0 : 1
       }
       const isComplete = await copyCluster(
