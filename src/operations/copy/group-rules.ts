@@ -25,6 +25,8 @@ export type Position = {
   readonly log: Range
   /** The group's offset in the target. */
   readonly current: bigint | null
+  /** The target's commit has to be replaced even if its offset is right. */
+  readonly hasStaleMetadata?: boolean
 }
 
 /**
@@ -32,7 +34,16 @@ export type Position = {
  * `findRecord` returns the first record in ranges of the target.
  */
 export async function decideOffset(
-  { translation, sliceStart, present, shared, markerFrom, log, current }: Position,
+  {
+    translation,
+    sliceStart,
+    present,
+    shared,
+    markerFrom,
+    log,
+    current,
+    hasStaleMetadata,
+  }: Position,
   findRecord: (gaps: readonly Range[]) => Promise<bigint | null>,
 ): Promise<Outcome> {
   const { offset, firstUnread, afterRead } = translation
@@ -53,7 +64,7 @@ export async function decideOffset(
   const isMixed = afterRead !== null && afterRead > wanted
   const isAhead = without({ start: sliceStart, end: offset }, present).length > 0
   return {
-    offset: wanted === current ? null : wanted,
+    offset: wanted === current && !hasStaleMetadata ? null : wanted,
     remark: isMixed ? 'mixed' : isAhead ? 'ahead' : null,
   }
 }

@@ -185,7 +185,7 @@ export async function copyGroups(
   )
   for (const [group, ofGroup] of groupBy(places, (place) => place.group)) {
     const there = ofTarget.get(group.id)
-    const current = new Map(there?.offsets.map((each) => [keyOf(each), each.offset]))
+    const current = new Map(there?.offsets.map((commit) => [keyOf(commit), commit]))
     const offsets: Offset[] = []
     const unplanned = new Set<string>()
     const remarked: { remark: Remark; key: string }[] = []
@@ -200,7 +200,8 @@ export async function copyGroups(
         shared: sharedOffsets(journals, topic.link, partition),
         markerFrom: journals.target.copied(topic.link, partition).markerFrom,
         log: logs.get(topic)!.get(partition)!,
-        current: current.get(key) ?? null,
+        current: current.get(key)?.offset ?? null,
+        hasStaleMetadata: !there?.isActive && current.get(key)?.metadata !== at.metadata,
       }
       const { offset, remark } = await decideOffset(position, (gaps) =>
         findFirstRecord(sides.target.cluster, { topic: topic.name, partition }, gaps),
