@@ -15,6 +15,7 @@ import { ensureJournalsComplete, ensureNoRollback } from './continuity.ts'
 import { backwards, type Journals, type Link, linkTopics, presentOffsets } from './journal.ts'
 import {
   type Bounds,
+  type CopyRange,
   countOffsetsBefore,
   findMissingRanges,
   listPartitions,
@@ -226,12 +227,31 @@ function warnAboutTombstones(
   ]
 }
 
+/** The size of the topic's partitions that receive the ranges, or 0 if it's unknown. */
+async function measurePartitions(
+  { cluster }: Side,
+  { name, partitions: existing }: TopicDescription,
+  ranges: readonly CopyRange[],
+): Promise<number> {
+  const receiving = new Set(ranges.map(({ partition }) => partition))
+  const partitions = existing.map(({ partition }) => partition).filter((id) => receiving.has(id))
+  if (partitions.length === 0) return 0
+  const bounds = await readBounds(cluster, { topic: name, partitions }, {})
+  const { bytes } = await planRecords(
+    cluster,
+    bounds,
+    findMissingRanges(bounds, () => []),
+  )
+  return bytes ?? 0
+}
+
 /** Retention depends on the timestamps in the records, not on the time of the copy. */
 async function warnAboutRetention(
   { source, target: side }: Sides,
-  { name, records: { ranges, firstTime, bytes }, target: { effective } }: TopicPlan,
+  { name, records, isContinued, target: { effective, existing } }: TopicPlan,
   { clock }: TopicOptions,
 ): Promise<string[]> {
+  const { ranges, firstTime, bytes } = records
   if (ranges.length === 0 || !parsePolicies(effective).includes('delete')) return []
   const broker = side.isLocal ? 'the local broker' : side.name
   const hint = (config: string) =>
@@ -244,6 +264,14 @@ async function warnAboutRetention(
       `these records exceed retention.bytes (${sizeText(retentionBytes)}) of ${name}: ${broker} ` +
         `can delete the oldest ones within minutes\n${hint('retention.bytes')}`,
     )
+  } else if (retentionBytes >= 0 && existing !== null && !isContinued) {
+    const ownBytes = await measurePartitions(side, existing, ranges)
+    if (ownBytes > 0 && ownBytes + (bytes ?? 0) > retentionBytes * partitions) {
+      warnings.push(
+        `with these records, ${name} exceeds its retention.bytes (${sizeText(retentionBytes)}): ` +
+          `${broker} can delete the topic's existing records within minutes\n${hint('retention.bytes')}`,
+      )
+    }
   }
   const retentionMs = Number(effective.get('retention.ms') ?? -1)
   const limit = clock.now() - retentionMs
@@ -252,8 +280,8 @@ async function warnAboutRetention(
   if (retentionMs < 0 || !keepsTimestamps || firstTime === null || firstTime >= limit)
     return warnings
   const old = await countOffsetsBefore(source.cluster, ranges, limit)
-  if (old === 0n) return warnings
-  const which = `${exactText(old)} of these records ${old === 1n ? 'is' : 'are'}`
+  // The search by time stops at a recent record before the ranges, which the target won't have.
+  const which = `${old === 0n ? 'some' : exactText(old)} of these records ${old === 1n ? 'is' : 'are'}`
   return [
     `${which} older than retention.ms (${durationText(retentionMs)}) of ${name}: ${broker} ` +
       `deletes them within minutes\n${hint('retention.ms')}`,

@@ -5,6 +5,7 @@ import { createAcls, deleteAcls, describeAcls } from '../../../src/client/admin/
 import { rollBack, takeCheckpoint } from '../../../src/client/admin/checkpoints.ts'
 import { describeCluster } from '../../../src/client/admin/cluster.ts'
 import { describeTopics } from '../../../src/client/admin/describe-topics.ts'
+import { alterGroupOffsets, groupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { deleteRecords } from '../../../src/client/admin/offsets.ts'
 import { alterClientQuotas } from '../../../src/client/admin/quotas.ts'
 import { createTopics, deleteTopics, listTopics } from '../../../src/client/admin/topics.ts'
@@ -652,5 +653,43 @@ describe('schema IDs that are free in the target', () => {
     }
     await expectExactCopy('pruned')
     expect(await target.listSubjects()).toContain('pruned-key-copied')
+  })
+})
+
+describe('what the target does after a copy', () => {
+  useClusters()
+
+  test('old records cause a warning, even if a recent one precedes them in the source', async () => {
+    await create(a, 'backfill')
+    const old = { value: Buffer.from('old'), timestamp: Date.now() - 30 * 86_400_000 }
+    await write(a, 'backfill', ['recent', old, old])
+    const { text } = await copy('backfill', { dryRun: true }, { slice: { last: 2 } })
+    expect(text).toContain('some of these records are older than retention.ms')
+  })
+
+  test("a copy that pushes out the target's own records causes a warning", async () => {
+    const fill = async (side: Side) => {
+      await create(side, 'capped', { 'retention.bytes': '15000' })
+      await write(side, 'capped', [{ value: Buffer.alloc(10_000) }])
+    }
+    await Promise.all([fill(a), fill(b)])
+    const warning = "can delete the topic's existing records"
+    expect((await copy('capped', { dryRun: true })).text).toContain(warning)
+    expect((await copy('capped', { dryRun: true, keep: true })).text).not.toContain(warning)
+  })
+
+  test('a group gets new metadata, even if its offset stays', async () => {
+    await create(a, 'noted')
+    await write(a, 'noted', numbers(0, 3))
+    for (const metadata of ['first', 'second']) {
+      const commit = { topic: 'noted', partition: 0, offset: 1n, metadata }
+      await alterGroupOffsets(a.cluster, 'noting', [commit])
+      expect(await copy('noted')).toEqual(outcome('complete'))
+      const found = await groupOffsets(b.cluster, new Map([['noting', null]]))
+      expect(orThrow(orThrow(found.get('noting')!)[0]!.result)).toMatchObject({
+        offset: 1n,
+        metadata,
+      })
+    }
   })
 })
