@@ -34,6 +34,8 @@ const escapes: readonly (Uint8Array | null)[] = Array.from({ length: 128 }, (_, 
 
 export class RecordJsonWriter {
   readonly #embedsJson: boolean
+  #hasDecodedValue = false
+  #hasPlainValue = false
   #topic = ''
   #partition = -1
   #leaderEpoch = -1
@@ -71,8 +73,16 @@ export class RecordJsonWriter {
     if (keyText !== null) out.text(`,"keyText":${JSON.stringify(keyText)}`)
     if (valueText !== null) out.text(`,"valueText":${JSON.stringify(valueText)}`)
     const { origins, keyFormat, valueFormat } = record
-    if (origins?.key) out.text(`,"keySchema":${origins.key()}`)
-    if (origins?.value) out.text(`,"valueSchema":${origins.value()}`)
+    if (origins !== undefined && !(this.#embedsJson && origins.areImplied())) {
+      if (origins.key) out.text(`,"keySchema":${origins.key()}`)
+      if (origins.value) out.text(`,"valueSchema":${origins.value()}`)
+    }
+    if (this.#embedsJson && cursor.valueStart >= 0) {
+      if (origins?.value) this.#hasDecodedValue = true
+      else this.#hasPlainValue = true
+      // Without their origins, decoded values look like any other JSON.
+      if (this.#hasDecodedValue && this.#hasPlainValue) out.text(',"mixedSchemas":true')
+    }
     if (keyFormat !== undefined) out.text(`,"keyFormat":${JSON.stringify(keyFormat)}`)
     if (valueFormat !== undefined) out.text(`,"valueFormat":${JSON.stringify(valueFormat)}`)
     out.all(lineEnd)

@@ -43,7 +43,7 @@ const fields = new Set([
 ])
 
 /** Only a producer that has a schema registry can write a record with these. */
-const schemaFields = new Set(['keySchema', 'valueSchema'])
+const schemaFields = new Set(['keySchema', 'valueSchema', 'mixedSchemas'])
 
 /** The consumer printed these parts in a format that doesn't keep their bytes. */
 const formatFields = new Set(['keyFormat', 'valueFormat'])

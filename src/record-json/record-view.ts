@@ -22,7 +22,10 @@ export type RecordView = {
 }
 
 /** For each decoded part, returns the JSON with which a producer can restore its bytes. */
-export type Origins = { readonly [part in 'key' | 'value']: (() => string) | undefined }
+export type Origins = { readonly [part in 'key' | 'value']: (() => string) | undefined } & {
+  /** Whether a producer can restore the bytes from the subject of the topic alone. */
+  readonly areImplied: () => boolean
+}
 
 export interface SchemaName {
   /** The short name and the version, such as `Order v3`. */

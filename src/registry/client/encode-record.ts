@@ -15,7 +15,7 @@ import { valueKey } from '../../schemas/json/value-text.ts'
 import { JsonError, parseJson } from '../../schemas/json-value.ts'
 import { encodeValue } from './encode-value.ts'
 import { findIdHeader, guidEnd, headOf, readIdHeader, readPrefix, type Side } from './frames.ts'
-import { decodeText, type Origin, parseOrigin } from './origin.ts'
+import { decodeText, fitsExactly, type Origin, parseOrigin } from './origin.ts'
 
 export interface RegisteredSchema {
   readonly id: number
@@ -101,6 +101,8 @@ export class RecordEncoder {
   #encodeRecord(given: Members, line?: string): string {
     const members = new Map(given).set('value', given.get('value') ?? 'null')
     const [keyOrigin, valueOrigin] = sides.map((side) => takeOrigin(members, `${side}Schema`))
+    if (members.delete('mixedSchemas') && this.#targets.value.choice !== 'file')
+      throw mixedInput('value')
     const origins = { key: keyOrigin, value: valueOrigin }
     const isDecoded = keyOrigin !== undefined || valueOrigin !== undefined
     this.#hasRestored ||= isDecoded
@@ -145,9 +147,19 @@ export class RecordEncoder {
     if (choice === 'implied' && (base64In(json) !== null || (isConsumed && this.#hasRestored))) {
       return undefined
     }
+    const implied = isConsumed && side === 'value' ? this.#findImplied(part) : undefined
+    if (implied !== undefined) return implied
     if (isConsumed && choice !== 'file') this.#converted = side
     if (this.#hasRestored && this.#converted !== undefined) throw mixedInput(this.#converted)
     return schema
+  }
+
+  /** `--output objects` leaves out the origin of a value if this finds its schema. */
+  #findImplied({ json, bytes }: Part): RegisteredSchema | undefined {
+    const { choice, versions, message } = this.#targets.value
+    if (choice !== 'latest' || message !== undefined || !/^[[{]/.test(json)) return undefined
+    const text = Buffer.from(bytes).toString()
+    return versions.findLast(({ parsed }) => fitsExactly(text, parsed.codec))
   }
 
   /** Whether the bytes have a schema of the subject already. Throws if they have another one. */

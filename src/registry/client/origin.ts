@@ -26,20 +26,47 @@ export function decodeText(codec: SchemaCodec, data: Uint8Array): string {
 }
 
 /** `text` is what `decodeText` returned for the data. */
+type Decoded = { readonly data: Uint8Array; readonly text: string }
+
 export function describeOrigin(
   origin: Origin,
   codec: SchemaCodec,
-  { data, text }: { readonly data: Uint8Array; readonly text: string },
+  { data, text }: Decoded,
 ): string {
-  const json = /^\s*[[{]/.test(text) ? text : JSON.stringify(Buffer.from(text).toString())
-  let again: Uint8Array | null = null
-  try {
-    again = encodeValue(json, codec, origin.message)
-  } catch (error) {
-    if (!(error instanceof DataError)) throw error
-  }
+  const again = tryEncode(text, codec, origin.message)
   if (again !== null && Buffer.compare(again, data) === 0) return JSON.stringify(origin)
   return JSON.stringify({ ...origin, base64: Buffer.from(data).toString('base64') })
+}
+
+/**
+ * Whether a producer restores the data without being told its origin. It then takes the newest
+ * version of the subject that `fitsExactly`.
+ */
+export function isOriginImplied(
+  codec: SchemaCodec,
+  newer: readonly SchemaCodec[],
+  { data, text }: Decoded,
+): boolean {
+  // Text in a string would also be what jsonl prints for a record without a schema.
+  const again = /^[[{]/.test(text) ? tryEncode(text, codec) : null
+  if (again === null || Buffer.compare(again, data) !== 0) return false
+  return !newer.some((other) => fitsExactly(text, other))
+}
+
+/** Whether the schema stores the text without adding, dropping or converting anything. */
+export function fitsExactly(text: string, codec: SchemaCodec): boolean {
+  const data = tryEncode(text, codec)
+  return data !== null && decodeText(codec, data) === text
+}
+
+function tryEncode(text: string, codec: SchemaCodec, message?: string): Uint8Array | null {
+  const json = /^\s*[[{]/.test(text) ? text : JSON.stringify(Buffer.from(text).toString())
+  try {
+    return encodeValue(json, codec, message)
+  } catch (error) {
+    if (error instanceof DataError) return null
+    throw error
+  }
 }
 
 /** Throws if the JSON isn't what `describeOrigin` writes. */

@@ -14,9 +14,9 @@ import {
   type SchemaName,
   withParts,
 } from '../../record-json/record-view.ts'
-import { DataError, type Schema } from '../../schemas/format.ts'
+import { DataError, type Schema, type SchemaCodec } from '../../schemas/format.ts'
 import { type Framed, readIdHeader, readPrefix, type Side } from './frames.ts'
-import { decodeText, describeOrigin } from './origin.ts'
+import { decodeText, describeOrigin, isOriginImplied } from './origin.ts'
 import type { RegistryError, SchemaRegistry } from './schema-registry.ts'
 
 /** No record waits longer for the registry. */
@@ -28,16 +28,22 @@ const keptMs = 10_000
 /** Bytes that only look like ids must not cause a request for each record. */
 const unknownMax = 100
 
+/** A record whose subject has more newer versions always names its origin. */
+const newerVersionsMax = 16
+
 const headerMark = '_schema_id'
 
 interface KnownSchema extends FetchedSchema {
   readonly name: SchemaName
+  /** The later versions of its subject. Null if they aren't known. */
+  readonly newer: readonly SchemaCodec[] | null
 }
 
 interface DecodedPart {
   readonly text: string
   readonly name: SchemaName
   readonly describeOrigin: () => string
+  readonly isOriginImplied: () => boolean
 }
 
 export interface DecoderOptions {
@@ -103,7 +109,11 @@ export class SchemaDecoder implements RecordDecoder {
       value: decodedValue?.text ?? recordValue(record.cursor),
       schema: decodedValue?.name,
       keySchema: decodedKey?.name,
-      origins: { key: decodedKey?.describeOrigin, value: decodedValue?.describeOrigin },
+      origins: {
+        key: decodedKey?.describeOrigin,
+        value: decodedValue?.describeOrigin,
+        areImplied: () => decodedKey === null && decodedValue!.isOriginImplied(),
+      },
     })
   }
 
@@ -148,6 +158,10 @@ export class SchemaDecoder implements RecordDecoder {
         message === undefined || message === parsed.name ? known.name : nameSchema(message, known),
       describeOrigin: () =>
         describeOrigin({ id, version, guid, message }, parsed.codec, { data, text }),
+      isOriginImplied: () =>
+        known.newer !== null &&
+        known.subject === `${record.topic}-value` &&
+        isOriginImplied(parsed.codec, known.newer, { data, text }),
     }
   }
 
@@ -216,7 +230,25 @@ async function fetchSchema(
   topic: string,
 ): Promise<KnownSchema> {
   const fetched = await fetchParsed(registry, schema, topic)
-  return { ...fetched, name: nameSchema(fetched.parsed.name, fetched) }
+  const newer = await fetchNewer(registry, fetched).catch((error) => {
+    if (error instanceof UserError || error.name === 'SchemaError') return null
+    throw error
+  })
+  return { ...fetched, name: nameSchema(fetched.parsed.name, fetched), newer }
+}
+
+async function fetchNewer(
+  registry: SchemaRegistry,
+  { subject, version }: FetchedSchema,
+): Promise<SchemaCodec[] | null> {
+  if (version === undefined) return null
+  const all = await registry.listVersions(subject)
+  const newer = all.filter((number) => number > version)
+  if (!all.includes(version) || newer.length > newerVersionsMax) return null
+  const { parseContent } = await import('./parse-schema.ts')
+  const parse = async (number: number) =>
+    (await parseContent(registry, await registry.getVersion(subject, number))).codec
+  return Promise.all(newer.map(parse))
 }
 
 function nameSchema(fullName: string | undefined, { subject, version }: FetchedSchema): SchemaName {

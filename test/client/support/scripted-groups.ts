@@ -47,7 +47,7 @@ export class ScriptedGroups {
       memberUuid: () => `${++this.#ids}`,
       heard: () => {},
     }
-    const broker = { groups, checkpoints: { exists: false } } as unknown as Broker
+    const broker = { groups, rollback: { hasOccurred: false } } as unknown as Broker
     for (const { api, handle } of served) {
       cluster.brokers.get(cluster.coordinator)!.on(api, async (request, call) => {
         if (this.isSilent(api.name)) return new Promise(() => {})

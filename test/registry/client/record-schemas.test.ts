@@ -90,9 +90,9 @@ test.each([
   expect(recordHeaders(cursor)).toEqual(headers)
   expect([cursor.offset(), cursor.timestamp(), decoded.leaderEpoch]).toEqual([5n, 7n, 3])
   expect(decoded.schema).toEqual({ title, subject: 'orders-value', version: 1 })
-  // The schema is known now.
+  // The schema and the versions of its subject are known now.
   expect(decoder.decode(recordOf({ value }))).not.toBeInstanceOf(Promise)
-  expect(served.requests).toHaveLength(1)
+  expect(served.requests).toHaveLength(2)
   expect(reasons).toEqual([])
 })
 
@@ -117,7 +117,7 @@ test('a record that cannot be decoded stays as it is, and the reason comes once'
     'orders 0:5 stays as bytes: schema 77: the registry refuses: Schema 77 not found',
     expect.stringContaining('orders 0:5 does not fit Order v1: customer: '),
   ])
-  expect(served.requests).toHaveLength(2)
+  expect(served.requests).toHaveLength(3)
 })
 
 test('records that name no schema cause no request', async () => {

@@ -152,6 +152,26 @@ test('JSON without a schema keeps its whitespace in keys, values and headers', a
   expect(String(readRecordJson(line.replace('{"a":1}', '{"a":2}')).value)).toBe('{"a":2}')
 })
 
+describe('with --output objects', () => {
+  const order = (fields: string, doc = '') =>
+    `{"type":"record","name":"Order","doc":"${doc}","fields":[{"name":"id","type":"int"}${fields}]}`
+  const data = Buffer.of(2)
+
+  test('a value names its schema only if the subject has a newer one that fits it too', async () => {
+    for (const [newer, isNamed] of [
+      [order(',{"name":"city","type":"string","default":""}'), false],
+      [order('', 'documented'), true],
+    ] as const) {
+      const topic = newTopic()
+      const { id } = register(`${topic}-value`, 'AVRO', order('', topic))
+      register(`${topic}-value`, 'AVRO', newer)
+      const line = await consume(topic, { value: frame(id, data) })
+      expect(line.includes('valueSchema')).toBe(isNamed)
+      expect(toHex((await produce(topic, line))[0]!.value)).toBe(toHex(frame(id, data)))
+    }
+  })
+})
+
 describe('a decoded record', () => {
   const spaced = Buffer.from('{"a": 1.0}')
   async function prepare() {
