@@ -147,7 +147,7 @@ describe('docs/reference/compatibility.md (npm run clients -- --write)', () => {
 describe('docs/reference/configuration.md calls a configuration obeyed if the broker reads it', () => {
   // These sources name configurations without obeying them.
   const others =
-    /^(protocol\/configs|cli\/|client\/|operations\/|registry\/|broker\/configs\/supported-configs\.ts|metadata\/thread-count-rules\.ts)/
+    /^(protocol\/configs|cli\/|client\/|operations\/|registry\/|cluster\/node-access\.ts|broker\/configs\/supported-configs\.ts|metadata\/thread-count-rules\.ts)/
   const text = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.ts') && !others.test(path.replaceAll('\\', '/')))
     .map((path) => readFileSync(join(root, 'src', path), 'utf8'))
