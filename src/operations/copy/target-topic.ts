@@ -24,7 +24,7 @@ import {
   withConfigs,
 } from './config-rules.ts'
 import { listPartitions, type Plan, readOffsets } from './plan.ts'
-import { readRange } from './read-range.ts'
+import { findFirstRecord, readRange } from './read-range.ts'
 import type { Side, Sides } from './sides.ts'
 import { readTopicConfigs, setTopicConfigs, toEffective } from './topic-configs.ts'
 import { type CopiedSettings, settingsForCopy } from './topic-settings.ts'
@@ -186,7 +186,7 @@ async function planExisting(
       entries.filter((entry) => entry.source === 'DYNAMIC_TOPIC_CONFIG').map((entry) => entry.name),
     ),
     hasRecords: offsets > 0n,
-    ageMs: records.ranges.length === 0 ? null : now - (records.firstTime ?? now),
+    ageMs: (await mayHaveRecords(source, records)) ? now - (records.firstTime ?? now) : null,
   })
   const harmful = [...conflicts, ...pinned]
   if (own === null || (sourceConfigs === null && harmful.length > 0)) {
@@ -215,6 +215,16 @@ async function planExisting(
     partitions: Math.max(existing.partitions.length, origin.partitions.length),
     settings: { configs: Object.fromEntries(differing), omitted: [] },
   }
+}
+
+/** After a copy in the other direction, the only new offsets may be its transaction markers. */
+async function mayHaveRecords({ cluster }: Side, { ranges }: Plan): Promise<boolean> {
+  if (ranges.some(({ start, end }) => end - start > 1n)) return true
+  for (const range of ranges) {
+    const { topic, partition } = range
+    if ((await findFirstRecord(cluster, { topic, partition }, [range])) !== null) return true
+  }
+  return false
 }
 
 /** Producers hash a key by the partition count, so another count separates a key's records. */

@@ -678,6 +678,16 @@ describe('what the target does after a copy', () => {
     expect((await copy('capped', { dryRun: true, keep: true })).text).not.toContain(warning)
   })
 
+  test('a copy back into a LogAppendTime topic is only refused if it has records', async () => {
+    await create(a, 'stamped', { 'message.timestamp.type': 'LogAppendTime' })
+    await write(a, 'stamped', numbers(0, 3))
+    expect(await copy('stamped')).toEqual(outcome('complete'))
+    const back = { from: b, to: a }
+    expect(await copy('stamped', {}, back)).toEqual(outcome('complete'))
+    await write(b, 'stamped', ['new'])
+    expect(await copy('stamped', {}, back)).toEqual(outcome('refused', 'changes the timestamps'))
+  })
+
   test('a group gets new metadata, even if its offset stays', async () => {
     await create(a, 'noted')
     await write(a, 'noted', numbers(0, 3))
