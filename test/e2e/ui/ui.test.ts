@@ -37,6 +37,7 @@ describe.skipIf(!hasBrowser)(
         `jackdaw start --brokers 3 &&
       topics --create --topic orders --partitions 6 --replication-factor 3 &&
       topics --create --topic letters --partitions 1 --replication-factor 3 &&
+      topics --create --topic counts --partitions 1 --replication-factor 3 &&
       topics --create --topic clicks --partitions 4 --replication-factor 3`,
       )
       expect(started).toMatchObject({ code: 0 })
@@ -193,7 +194,7 @@ describe.skipIf(!hasBrowser)(
       await page.getByText('Broker 2 is stopped').first().waitFor()
       await page.getByText(/Broker [13] leads .*, taking over from broker 2/).waitFor()
       expect(await leaders(2)).toBe(0)
-      expect((await leaders(1)) + (await leaders(3))).toBe(11)
+      expect((await leaders(1)) + (await leaders(3))).toBe(12)
       await page.getByRole('button', { name: 'Start broker 2' }).click()
       await page.getByText('Broker 2 is running again').waitFor()
       await page.getByRole('button', { name: 'Kill broker 2' }).waitFor()
