@@ -6,6 +6,7 @@ import { orThrow } from '../../client/result.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { startOfLast } from '../../inspect/messages/last-records.ts'
 import type { Slice } from '../copy/plan.ts'
+import { min } from '../copy/ranges.ts'
 import type { Sides } from '../copy/sides.ts'
 import { DigestTable } from './digest-table.ts'
 import type { Findings, TopicPair } from './findings.ts'
@@ -136,10 +137,8 @@ async function readExtent(cluster: Cluster, { topic, partition }: TopicPartition
   const start = await findOffset(cluster, at, 'earliest')
   const highWatermark = await findOffset(cluster, at, 'latest')
   const stable = await findOffset(cluster, at, 'latest', 'read_committed')
-  return { span: { cluster, ...at, start, end: lesser(stable, highWatermark) }, highWatermark }
+  return { span: { cluster, ...at, start, end: min(stable, highWatermark) }, highWatermark }
 }
-
-const lesser = (a: bigint, b: bigint): bigint => (a < b ? a : b)
 
 async function selectSource({ sides, topic, partition, slice }: PartitionJob) {
   const { cluster } = sides.source
@@ -147,7 +146,7 @@ async function selectSource({ sides, topic, partition, slice }: PartitionJob) {
   const { span, highWatermark } = await readExtent(cluster, at)
   const findTime = async (time: bigint) => {
     const offset = await findOffset(cluster, at, time < 0n ? 0n : time)
-    return offset < 0n ? highWatermark : lesser(offset, highWatermark)
+    return offset < 0n ? highWatermark : min(offset, highWatermark)
   }
   const stop = slice.to === undefined ? highWatermark : await findTime(BigInt(Math.floor(slice.to)))
   let start = slice.from === undefined ? span.start : await findTime(BigInt(Math.floor(slice.from)))
@@ -157,15 +156,15 @@ async function selectSource({ sides, topic, partition, slice }: PartitionJob) {
     firstOffset = await startOfLast(cluster, at, bounds)
     // Earlier records of the same millisecond may be identical, and would look like duplicates.
     let timestamp = -1n
-    const first = { ...span, start: firstOffset, end: lesser(firstOffset + 1n, span.end) }
+    const first = { ...span, start: firstOffset, end: min(firstOffset + 1n, span.end) }
     await visitRecords(first, 'read_uncommitted', (record) => {
       timestamp = record.timestamp()
     })
-    start = timestamp < 0n ? firstOffset : lesser(await findTime(timestamp), firstOffset)
+    start = timestamp < 0n ? firstOffset : min(await findTime(timestamp), firstOffset)
   }
   const stableEnd = span.end > firstOffset ? span.end : firstOffset
   return {
-    span: { ...span, start, end: lesser(stop, span.end) },
+    span: { ...span, start, end: min(stop, span.end) },
     ...{ highWatermark, firstOffset, stableEnd, heldBack: stop - stableEnd },
   }
 }
