@@ -32,7 +32,7 @@ export class Column<T extends Uint32Array | Float64Array> {
   }
 }
 
-/** Numbers distinct byte strings from 1, by the first 96 bits of their SHA-256. */
+/** Interns byte strings as integers from 1, keyed by the first 96 bits of their SHA-256. */
 export class DigestTable {
   /** Three words for each number. */
   readonly #words = new Column(Uint32Array)
