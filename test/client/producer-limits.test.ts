@@ -509,6 +509,32 @@ describe('a producer', () => {
     expect(partition!.values).toEqual(['first', 'second'])
     await play(cluster.clock, producer.close())
   })
+
+  test('sends a batch when a throttle ends between two readings of the clock', async () => {
+    for (let readings = 1; readings <= 20; readings++) {
+      const cluster = await ScriptedCluster.start(1)
+      const [partition] = cluster.addTopic('t', [1])
+      const { producer, topic } = await begin(cluster)
+      const broker = cluster.brokers.get(1)!
+      const answer = broker.scriptOf(produce)!
+      let throttledAt = 0
+      broker.on(produce, async (request, call) => {
+        const response = (await answer(request, call)) as object
+        throttledAt = cluster.clock.monotonic()
+        return { ...response, throttleTimeMs: 2000 } as never
+      })
+      topic.append(1, null, bytes('first'))
+      await play(cluster.clock, producer.flush())
+      cluster.clock.advance(throttledAt + 1900 - cluster.clock.monotonic())
+      topic.append(1, null, bytes('second'))
+      const monotonic = cluster.clock.monotonic.bind(cluster.clock)
+      let count = 0
+      cluster.clock.monotonic = () => monotonic() + (++count > readings ? 200 : 0)
+      void producer.flush()
+      await pass(cluster.clock, 500)
+      expect(partition!.values, `after ${readings} readings`).toEqual(['first', 'second'])
+    }
+  })
 })
 
 test.each([

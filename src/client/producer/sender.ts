@@ -377,8 +377,9 @@ export class Sender {
   }
 
   #wakeAt(at: number): void {
+    // An overdue timer stays too: nothing else would send what it was set for.
+    if (this.#timerAt <= at) return
     const now = this.#now()
-    if (this.#timerAt > now && this.#timerAt <= at) return
     this.#cancelTimer()
     this.#timerAt = at
     const { clock } = this.#cluster.settings.host
