@@ -56,6 +56,8 @@ const one = { maxRecords: 1, shareAcquireMode: 1 }
 beforeAll(async () => {
   session = newSession()
   const overrides = [
+    // Raw sessions don't follow a leader that moves back to a restarted broker.
+    'auto.leader.rebalance.enable=false',
     'offsets.topic.num.partitions=1',
     'share.coordinator.state.topic.num.partitions=2',
     'group.share.max.record.lock.duration.ms=3600000',
