@@ -18,6 +18,7 @@ import {
   staticLeaveEpoch,
   staticMember,
 } from './state.ts'
+import { awaitsRegex } from './subscriptions.ts'
 import { revokeTimer, sessionTimer } from './timers.ts'
 import { updateMember } from './update-member.ts'
 import {
@@ -32,6 +33,9 @@ import {
 } from './validate.ts'
 
 type Heartbeat = GroupRequest<'consumer-heartbeat'>
+
+/** How soon a member comes back for the topics of its regular expression. */
+const regexWaitMs = 100
 
 /** All checks come before the first change of the group. */
 export function consumerHeartbeat(step: Step, event: Heartbeat): void {
@@ -60,7 +64,9 @@ export function consumerHeartbeat(step: Step, event: Heartbeat): void {
     message: null,
     memberId: member.id,
     memberEpoch: member.epoch,
-    heartbeatIntervalMs,
+    heartbeatIntervalMs: awaitsRegex(group.consumer!, member)
+      ? Math.min(heartbeatIntervalMs, regexWaitMs)
+      : heartbeatIntervalMs,
     assignment: needsAssignment(event, before, member) ? listOf(member.assigned) : null,
   })
 }

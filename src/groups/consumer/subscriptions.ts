@@ -50,15 +50,14 @@ export function hashOfTopics(names: ReadonlySet<string>, topics: Topics): bigint
 const subscribes = (group: ConsumerGroup, wanted: string): boolean =>
   [...group.members.values()].some(({ regex }) => regex === wanted)
 
-/**
- * Resolves the regular expression of a member that joined or changed, and deletes unused ones.
- * Returns whether a new expression was resolved.
- */
-export function updateRegexes(step: Step, group: ConsumerGroup, member: Member): boolean {
-  deleteUnusedRegexes(step, group)
-  if (member.regex === '' || group.regexes.has(member.regex)) return false
+export const awaitsRegex = (group: ConsumerGroup, { regex }: Member): boolean =>
+  regex !== '' && !group.regexes.has(regex)
+
+/** Resolves the member's expression if it's new. Returns whether that has found any topics. */
+export function resolveNewRegex(step: Step, group: ConsumerGroup, member: Member): boolean {
+  if (!awaitsRegex(group, member)) return false
   resolve(step, member.regex)
-  return true
+  return group.regexes.get(member.regex)!.topics.length > 0
 }
 
 export function deleteUnusedRegexes(step: Step, group: ConsumerGroup): void {

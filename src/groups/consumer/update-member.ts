@@ -7,7 +7,14 @@ import type { PartitionSet } from './assign/assignor.ts'
 import { persistCurrentAssignment, persistGroupEpoch, persistMember } from './persist.ts'
 import { reconcile } from './reconcile.ts'
 import { type ConsumerGroup, isHeld, type Member } from './state.ts'
-import { metadataHash, refreshRegexes, topicIdsOf, updateRegexes } from './subscriptions.ts'
+import {
+  awaitsRegex,
+  deleteUnusedRegexes,
+  metadataHash,
+  refreshRegexes,
+  resolveNewRegex,
+  topicIdsOf,
+} from './subscriptions.ts'
 import { assign, mayAssign } from './target.ts'
 import { revokeTimer } from './timers.ts'
 
@@ -25,15 +32,19 @@ export interface MemberChange {
 /** Returns the member after its reconciliation. */
 export function updateMember(step: Step, change: MemberChange): Member {
   const { before, after, reported, keepsTarget = false } = change
-  if (!step.group.consumer?.members.has(after.id) || !sameMetadata(before, after)) {
-    persistMember(step, after)
-  }
+  const isNew = !step.group.consumer?.members.has(after.id)
+  if (isNew || !sameMetadata(before, after)) persistMember(step, after)
   // The record of the first member creates the group.
   const group = step.group.consumer!
   const namesChanged = !sameNames(before.topicNames, after.topicNames)
-  const subscriptionChanged = namesChanged || before.regex !== after.regex
-  const regexChanged = before.regex !== after.regex && updateRegexes(step, group, after)
-  updateGroupEpoch(step, group, subscriptionChanged || regexChanged)
+  const regexChanged = before.regex !== after.regex
+  const subscriptionChanged = namesChanged || regexChanged
+  if (regexChanged) deleteUnusedRegexes(step, group)
+  // As in Kafka, a member that joins with a new expression gets its topics one heartbeat later. One
+  // that changes its expression doesn't wait, so it keeps the partitions that both match.
+  const hasFoundTopics = !isNew && resolveNewRegex(step, group, after)
+  const hasOtherRegex = regexChanged && !awaitsRegex(group, after)
+  updateGroupEpoch(step, group, namesChanged || hasOtherRegex || hasFoundTopics)
   if (!keepsTarget && mayAssign(step, group)) assign(step, group)
   return reconcileMember(step, group, { id: after.id, reported, subscriptionChanged })
 }

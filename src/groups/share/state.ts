@@ -59,9 +59,10 @@ export interface ShareGroup {
 export function newShareGroup(id: string): ShareGroup {
   return {
     id,
-    epoch: 0,
+    // A member's epoch is 0 until it has joined, so a group starts at 1.
+    epoch: 1,
     metadataHash: 0n,
-    targetEpoch: 0,
+    targetEpoch: 1,
     targetSince: 0,
     members: new Map(),
     targets: new Map(),

@@ -63,9 +63,8 @@ export function streamsHeartbeat(step: Step, event: Heartbeat): void {
   const { sessionTimeoutMs, heartbeatIntervalMs } = config.streams(group.id)
   arm(step, sessionTimer(member.id), sessionTimeoutMs)
   const isJoining = event.memberEpoch === joinEpoch
-  // A member reports its tasks after a lost response. That response may have had new ones.
-  const isBehind = reported !== null && !sameTasks(reported, member.assigned)
-  const knowsEndpoints = !isJoining && event.endpointEpoch === group.endpointEpoch
+  const isBehind = trackLostTasks(group, member, reported)
+  const knowsEndpoints = event.endpointEpoch === group.endpointEpoch
   reply(step, event.requestId, {
     error: 'NONE',
     message: null,
@@ -79,6 +78,17 @@ export function streamsHeartbeat(step: Step, event: Heartbeat): void {
       missingTopics: change.configured.missingTopics,
     },
   })
+}
+
+/**
+ * Whether to resend the member's tasks. It reports them after a lost response, which may have had
+ * new ones. While a new target is due, resending waits, because the tasks are about to change.
+ */
+function trackLostTasks(group: StreamsGroup, member: Member, reported: Tasks | null): boolean {
+  const { membersBehind } = group
+  if (reported !== null && sameTasks(reported, member.assigned)) membersBehind.delete(member.id)
+  else if (reported !== null) membersBehind.add(member.id)
+  return group.epoch === group.targetEpoch && membersBehind.delete(member.id)
 }
 
 interface SetUp {

@@ -19,6 +19,7 @@ export function removeMember(
   disarm(step, revokeTimer(member.id))
   addToHistory(step, { ...how, member: identityOf(member) })
   deleteMember(step, member.id)
+  group.membersBehind.delete(member.id)
   raiseGroupEpoch(step, group)
   if (member.endpoint !== null) group.endpointEpoch++
   if (group.members.size > 0) return

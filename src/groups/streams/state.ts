@@ -81,6 +81,8 @@ export interface StreamsGroup {
   shutdownBy: string | null
   /** Rises with each change of the tasks of a member that has an endpoint. */
   endpointEpoch: number
+  /** Members that reported other tasks than they have been assigned, and weren't told yet. */
+  readonly membersBehind: Set<string>
 }
 
 const firstEpoch = 1
@@ -106,6 +108,7 @@ export function newStreamsGroup(id: string): StreamsGroup {
     awaitsMembers: false,
     shutdownBy: null,
     endpointEpoch: 0,
+    membersBehind: new Set(),
   }
 }
 

@@ -228,16 +228,16 @@ class Portions {
 
   /**
    * One bad record can make a member fail with all that it has. So records that have been delivered
-   * several times come alone and in smaller and smaller portions, the last time one by one
-   * (KIP-1203).
+   * several times come alone. Their portion is the size of their first delivery, halved for each
+   * delivery from half the limit on, and the last time they come one by one.
    */
-  #portionEnd({ first, last, deliveryCount }: RecordRange, max: number): number {
+  #portionEnd({ first, deliveryCount, firstDeliverySize }: RecordRange, max: number): number {
     const { deliveryCountMax } = this.#limits
     const suspiciousCount = Math.max(suspiciousCountMin, Math.ceil(deliveryCountMax / 2))
     if (deliveryCount < suspiciousCount) return this.endOf(this.wanted, first, max)
     if (this.#taken.length > 0) return first
-    const half = Math.floor((last + 1 - first) / 2)
-    const portion = deliveryCount === deliveryCountMax - 1 ? 1 : Math.max(1, half)
+    const halved = Math.floor(firstDeliverySize / 2 ** (deliveryCount - suspiciousCount + 1))
+    const portion = deliveryCount === deliveryCountMax - 1 ? 1 : Math.max(1, halved)
     const end = Math.min(max, first + Math.min(portion, this.wanted))
     this.wanted = 0
     return end
@@ -245,6 +245,7 @@ class Portions {
 
   #take(range: RecordRange): void {
     range.state = recordStates.acquired
+    if (range.deliveryCount === 0) range.firstDeliverySize = range.last + 1 - range.first
     range.deliveryCount++
     range.memberId = this.#request.memberId
     range.acquiredAt = this.#now

@@ -9,6 +9,8 @@ export interface RecordRange {
   state: RecordState
   /** How often the records have been delivered. */
   deliveryCount: number
+  /** How many records were first delivered together with these. A split doesn't change it. */
+  firstDeliverySize: number
   /** The member that has acquired the records, or was the last one. Empty: none is known. */
   memberId: string
   /** When that member has acquired them. A renewal does not change it. */
@@ -87,6 +89,7 @@ export function newRange(
     last,
     state,
     deliveryCount,
+    firstDeliverySize: last + 1 - first,
     memberId: '',
     acquiredAt: 0,
     lockedUntil: 0,

@@ -297,6 +297,8 @@ test('a subscription by regular expression follows created and deleted topics', 
   const harness = new GroupHarness()
   harness.topic('logs-a', 1)
   const a = new ConsumerClient(harness, 'a').join({ topicNames: null, regex: 'logs-.*' })
+  expect(a.held).toEqual({})
+  a.heartbeat()
   expect(a.held).toEqual({ 'logs-a': [0] })
   const regex = harness.records.find(({ kind }) => kind === 'regex')!
   expect(regex.value).toEqual({ topics: ['logs-a'], version: 77n, timestamp: 1_000_000n })
@@ -310,6 +312,15 @@ test('a subscription by regular expression follows created and deleted topics', 
   expect(harness.group.consumer!.regexes.has('logs-.*')).toBe(false)
   a.leave()
   expect(harness.group.consumer!.regexes.size).toBe(0)
+})
+
+test('a member that joins with a new regular expression is asked back at once', () => {
+  const harness = new GroupHarness()
+  const byRegex = { topicNames: null, regex: 't' }
+  const first = { memberEpoch: 1, assignment: [], heartbeatIntervalMs: 100 }
+  expect(join(harness, 'a', byRegex)).toMatchObject(first)
+  expect(join(harness, 'a', byRegex)).toMatchObject({ memberEpoch: 2, heartbeatIntervalMs: 5000 })
+  expect(join(harness, 'b', byRegex)).toMatchObject({ memberEpoch: 3, heartbeatIntervalMs: 5000 })
 })
 
 test('a new topic reaches a member although another one left right after its creation', () => {

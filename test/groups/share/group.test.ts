@@ -20,21 +20,21 @@ function started() {
 test('the first member gets its partitions when their share state is initialized', () => {
   const harness = new GroupHarness()
   const joined = joinShare(harness, 'a')
-  expect(joined).toMatchObject({ error: 'NONE', memberEpoch: 1 })
+  expect(joined).toMatchObject({ error: 'NONE', memberEpoch: 2 })
   expect(held(joined)).toEqual({})
   const partitions = [0, 1, 2].map((partition) => ({ topicId: topicId('t'), partition }))
   expect(joined.initialize).toEqual({
-    stateEpoch: 1,
+    stateEpoch: 2,
     partitions: partitions.map((each) => ({ ...each, startOffset: -1n })),
   })
-  const waiting = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 1 })
-  expect(waiting).toMatchObject({ memberEpoch: 1, assignment: null, initialize: null })
+  const waiting = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 2 })
+  expect(waiting).toMatchObject({ memberEpoch: 2, assignment: null, initialize: null })
   answerInitialization(harness, joined.initialize!)
-  const next = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 1 })
-  expect(next).toMatchObject({ memberEpoch: 2, initialize: null, heartbeatIntervalMs: 5000 })
+  const next = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 2 })
+  expect(next).toMatchObject({ memberEpoch: 3, initialize: null, heartbeatIntervalMs: 5000 })
   expect(held(next)).toEqual({ t: [0, 1, 2] })
-  const later = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 2 })
-  expect(later).toMatchObject({ memberEpoch: 2, assignment: null })
+  const later = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 3 })
+  expect(later).toMatchObject({ memberEpoch: 3, assignment: null })
   expect(harness.kinds()).toEqual([
     ...['shareMember', 'shareGroupEpoch', 'shareTarget', 'shareTargetEpoch', 'shareCurrent'],
     ...['shareState', 'shareState'],
@@ -113,7 +113,7 @@ test('partitions that a share coordinator refuses are tried again', () => {
   const harness = new GroupHarness()
   const { initialize } = joinShare(harness, 'a')
   answerInitialization(harness, initialize!, (partition) => partition === 1)
-  const next = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 1 })
+  const next = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 2 })
   expect(held(next)).toEqual({ t: [0, 2] })
   expect(next.initialize?.partitions).toMatchObject([{ partition: 1 }])
 })
@@ -122,9 +122,9 @@ test('an initialization without an answer is repeated in a new epoch, and the ol
   const harness = new GroupHarness()
   const first = joinShare(harness, 'a').initialize!
   harness.advance(29_000)
-  expect(shareHeartbeat(harness, { memberId: 'a', memberEpoch: 1 }).initialize).toBeNull()
+  expect(shareHeartbeat(harness, { memberId: 'a', memberEpoch: 2 }).initialize).toBeNull()
   harness.advance(1000)
-  const second = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 1 }).initialize!
+  const second = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 2 }).initialize!
   expect(second.partitions).toEqual(first.partitions)
   expect(second.stateEpoch).toBeGreaterThan(first.stateEpoch)
   answerInitialization(harness, first)
@@ -179,7 +179,7 @@ test('a member that drops a topic loses its partitions at once, even without a n
   const harness = new GroupHarness({ share: () => config })
   answerInitialization(harness, joinShare(harness, 'a', 't', 'u').initialize!)
   harness.advance(1000)
-  const { memberEpoch } = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 1 })
+  const { memberEpoch } = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 2 })
   const changed = shareHeartbeat(harness, { memberId: 'a', memberEpoch, topicNames: ['u'] })
   expect(held(changed)).toEqual({ u: [0, 1] })
   expect(changed.memberEpoch).toBe(memberEpoch)
@@ -213,7 +213,7 @@ describe('a heartbeat is refused', () => {
     [
       'FENCED_MEMBER_EPOCH',
       { memberId: 'a', memberEpoch: 9 },
-      'has a greater member epoch (9) than the one known by the group coordinator (1). The',
+      'has a greater member epoch (9) than the one known by the group coordinator (2). The',
     ],
   ])('with %s for %j', (error, given, message, config = {}) => {
     const harness = new GroupHarness(config)

@@ -55,7 +55,7 @@ test('altering offsets creates an unknown group, and does what it can', () => {
       { name: 'none', partitions: [{ partition: 0, ...missing }] },
     ],
     initialize: {
-      stateEpoch: 0,
+      stateEpoch: 1,
       partitions: [{ topicId: t.topicId, partition: 1, startOffset: 7n }],
     },
   })

@@ -122,6 +122,25 @@ test('a member whose response was lost gets its tasks with the next one', () => 
   expect(a.active).toBe('0:0 0:1 0:2')
 })
 
+test('tasks are resent only after the next assignment if one is due', () => {
+  const harness = streamsHarness({ assignmentIntervalMs: 1000 })
+  const a = stableThreads(harness, 'a')[0]!
+  const beat = (fields = {}) =>
+    streamsHeartbeat(harness, { memberId: 'a', memberEpoch: a.epoch, ...fields }).accepted!
+  // Another rack raises the group epoch, and leaves the tasks as they are.
+  harness.advance(1000)
+  a.beat({ rackId: 'one' })
+  expect(beat({ rackId: 'two', ...reporting(noTasks) }).tasks).toBeNull()
+  harness.advance(1000)
+  expect(beat().tasks).not.toBeNull()
+})
+
+test('a member that rejoins with the current endpoint epoch gets no endpoints', () => {
+  const harness = streamsHarness()
+  expect(new Thread(harness, 'a').beat({ endpointEpoch: -1 }).endpoints).toEqual([])
+  expect(new Thread(harness, 'a').beat({ endpointEpoch: 0 }).endpoints).toBeNull()
+})
+
 test('a member that keeps a task beyond its rebalance timeout is removed, also after a load', () => {
   const harness = streamsHarness()
   const a = stableThreads(harness, 'a')[0]!

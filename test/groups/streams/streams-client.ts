@@ -117,7 +117,14 @@ export function stableThreads(harness: GroupHarness, ...ids: string[]): Thread[]
 
 /** What must be the same after a load. */
 export function durable({ streams }: GroupHarness['group']) {
-  const { configured, seenTopicsVersion, awaitsMembers, shutdownBy, endpointEpoch, ...rest } =
-    streams!
+  const {
+    configured,
+    seenTopicsVersion,
+    awaitsMembers,
+    shutdownBy,
+    endpointEpoch,
+    membersBehind,
+    ...rest
+  } = streams!
   return rest
 }

@@ -80,6 +80,18 @@ test.each([
   },
 )
 
+test('later portions are sized by the first delivery, not by what is left', () => {
+  const partition = opened()
+  const sizes = Array.from({ length: 56 }, () => {
+    const got = fetch(partition, { end: 100, batchSize: 100 }, { recordsMax: 100 })
+    const [first, last] = got.split(/[-×]/).map(Number) as [number, number]
+    say(partition, 'release', [first, last])
+    write(partition)
+    return last + 1 - first
+  })
+  expect(sizes).toEqual([100, 100, 100, 50, ...Array(50).fill(1), 50, 1])
+})
+
 test('a suspicious record comes without any other', () => {
   const partition = opened(0, [
     [0, 3, 0, 1],
