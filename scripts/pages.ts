@@ -9,6 +9,7 @@ import { alterFaults } from '../src/protocol/apis/alter-faults.ts'
 import { completeRollback } from '../src/protocol/apis/complete-rollback.ts'
 import { describeDeliveries } from '../src/protocol/apis/describe-deliveries.ts'
 import { describeHistory } from '../src/protocol/apis/describe-history.ts'
+import { describeTimeline } from '../src/protocol/apis/describe-timeline.ts'
 import { forgetGivenUp } from '../src/protocol/apis/forget-given-up.ts'
 import { apis } from '../src/protocol/apis/index.ts'
 import { prepareRollback } from '../src/protocol/apis/prepare-rollback.ts'
@@ -72,6 +73,7 @@ const ownApis: readonly (readonly [AnyApi, string])[] = [
   [describeDeliveries, deliveries],
   [forgetGivenUp, deliveries],
   [adoptGivenUp, deliveries],
+  [describeTimeline, '[The client timeline](../guides/troubleshooting.md)'],
 ]
 
 function range({ versions: [lowest, highest], stable }: AnyApi): string {

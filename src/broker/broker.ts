@@ -11,7 +11,6 @@ import type { Settings } from './configs/settings.ts'
 import type { Faults } from './faults/faults.ts'
 import type { FaultyNet } from './faults/faulty-net.ts'
 import type { FetchSessions } from './fetching/fetch-sessions.ts'
-import type { FetchStarts } from './fetching/fetch-starts.ts'
 import type { GroupCoordinator } from './groups/group-coordinator.ts'
 import type { LineFileOptions } from './groups/line-file.ts'
 import type { Logger } from './logger.ts'
@@ -19,13 +18,13 @@ import type { AliveBroker, Endpoint } from './metadata/endpoints.ts'
 import type { NewTopic } from './metadata/internal-topics.ts'
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts'
 import type { ClientQuotas } from './quotas/client-quotas.ts'
-import type { Refusals } from './refusals.ts'
 import type { HandOver } from './replication/hand-over.ts'
 import type { LeaderCatchUp } from './replication/leader-catch-up.ts'
 import type { Replicas } from './replication/replicas.ts'
 import type { Replication } from './replication/replication.ts'
 import type { ShareLeader } from './share/partitions/share-leader.ts'
 import type { ShareStates } from './share/state/share-states.ts'
+import type { ClientTimeline } from './timeline/timeline.ts'
 import type { ProducerIds } from './transactions/producer-ids.ts'
 import type { TransactionCoordinator } from './transactions/transaction-coordinator.ts'
 
@@ -53,9 +52,8 @@ export interface Broker {
   /** Where the records that share groups give up are noted. Null: only in memory. */
   readonly givenUpFile: LineFileOptions | null
   readonly fetchSessions: FetchSessions
-  readonly fetchStarts: FetchStarts
   readonly faults: Faults
-  readonly refusals: Refusals
+  readonly timeline: ClientTimeline
   /** Null: every client has full access. */
   readonly authorizer: ClusterAuthorizer | null
   readonly quotas: ClientQuotas

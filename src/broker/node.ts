@@ -34,7 +34,6 @@ import { coordinatorJournal } from './coordinators/journal.ts'
 import { Faults } from './faults/faults.ts'
 import { FaultyNet } from './faults/faulty-net.ts'
 import { FetchSessions } from './fetching/fetch-sessions.ts'
-import { FetchStarts } from './fetching/fetch-starts.ts'
 import { GroupCoordinator } from './groups/group-coordinator.ts'
 import { historyFile } from './groups/history-file.ts'
 import { givenUpPath } from './groups/line-file.ts'
@@ -61,7 +60,6 @@ import type { Authorize } from './quorum/options.ts'
 import { QuorumPeers } from './quorum/peers.ts'
 import { diskFiles } from './quorum/quorum-files.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
-import { Refusals } from './refusals.ts'
 import { HandOver } from './replication/hand-over.ts'
 import { LeaderCatchUp } from './replication/leader-catch-up.ts'
 import { Replicas } from './replication/replicas.ts'
@@ -70,6 +68,7 @@ import type { PeerSecurity } from './security/peer-security.ts'
 import type { ShareLeader } from './share/partitions/share-leader.ts'
 import { ShareStates } from './share/state/share-states.ts'
 import { type BrokerProcess, openingPartitions } from './status-file.ts'
+import { ClientTimeline } from './timeline/timeline.ts'
 import { ProducerIds, producerIdBlock } from './transactions/producer-ids.ts'
 import { TransactionCoordinator } from './transactions/transaction-coordinator.ts'
 
@@ -117,8 +116,7 @@ export class BrokerNode implements Broker {
   readonly givenUpFile: Broker['givenUpFile']
   readonly fetchSessions: FetchSessions
   readonly faults = new Faults()
-  readonly refusals = new Refusals()
-  readonly fetchStarts = new FetchStarts()
+  readonly timeline: ClientTimeline
   readonly authorizer: ClusterAuthorizer | null
   readonly quotas: ClientQuotas
   readonly network: FaultyNet
@@ -171,6 +169,7 @@ export class BrokerNode implements Broker {
     this.id = brokerId
     this.clusterId = logs.clusterId
     this.clock = clock
+    this.timeline = new ClientTimeline(clock)
     this.random = random
     this.logger = logger
     this.settings = settings

@@ -8,7 +8,7 @@ import { Faults } from '../../src/broker/faults/faults.ts'
 import { CloseConnection } from '../../src/broker/handlers/handler.ts'
 import { handlers, servedOn } from '../../src/broker/handlers/index.ts'
 import { dispatch, type Origin } from '../../src/broker/network/dispatch.ts'
-import { Refusals } from '../../src/broker/refusals.ts'
+import { ClientTimeline } from '../../src/broker/timeline/timeline.ts'
 import { applyRecord } from '../../src/metadata/apply.ts'
 import { Authorizer } from '../../src/metadata/authorizer.ts'
 import { emptyImage } from '../../src/metadata/image.ts'
@@ -155,7 +155,7 @@ test('a controller gives producer ids only to nodes of the cluster', async () =>
   const broker = {
     image,
     faults: new Faults(),
-    refusals: new Refusals(),
+    timeline: new ClientTimeline({ now: () => 0 }),
     quotas: { isActive: false },
     authorizer: { accessOf: () => accessWith([]) },
     quorum: {

@@ -15,7 +15,7 @@ import {
   handler,
 } from '../../src/broker/handlers/handler.ts'
 import { Server, type ServerOptions } from '../../src/broker/network/server.ts'
-import { Refusals } from '../../src/broker/refusals.ts'
+import { ClientTimeline } from '../../src/broker/timeline/timeline.ts'
 import { type Clock, systemClock } from '../../src/host/clock.ts'
 import { type Socket, type SocketEvents, systemNet } from '../../src/host/net.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
@@ -68,7 +68,7 @@ async function serve(
       clock: systemClock,
       logger,
       faults: new Faults(),
-      refusals: new Refusals(),
+      timeline: new ClientTimeline({ now: () => 0 }),
       quotas: { isActive: false },
       ...broker,
     } as unknown as Broker,

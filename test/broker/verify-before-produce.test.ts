@@ -45,7 +45,9 @@ test.each([
     })
     const leaderCatchUp = { append: (_: unknown, append: () => unknown) => append() }
     const transactions = { verification }
-    const broker = { image, clock, replicas, leaderCatchUp, transactions } as unknown as Broker
+    const timeline = { recordProduce() {} }
+    const parts = { image, clock, replicas, leaderCatchUp, transactions, timeline }
+    const broker = parts as unknown as Broker
     const producer = { producerId: 7n, producerEpoch: 0, baseSequence: 0, transactional: true }
     const partitionData = [{ index: 0, records: batch({ records: ['a=1'], ...producer }) }]
     const topicData = [{ name: 't', topicId, partitionData }]

@@ -48,6 +48,7 @@ import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
 import { describeProducers } from '../../protocol/apis/describe-producers.ts'
 import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
 import { describeShareGroupOffsets } from '../../protocol/apis/describe-share-group-offsets.ts'
+import { describeTimeline } from '../../protocol/apis/describe-timeline.ts'
 import { describeTopicPartitions } from '../../protocol/apis/describe-topic-partitions.ts'
 import { describeTransactions } from '../../protocol/apis/describe-transactions.ts'
 import { describeUserScramCredentials } from '../../protocol/apis/describe-user-scram-credentials.ts'
@@ -182,6 +183,7 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(saslAuthenticate, everyone),
   entry(alterFaults, onlyOwner),
   entry(describeHistory, onlyOwner),
+  entry(describeTimeline, onlyOwner),
   entry(describeDeliveries, onlyOwner),
   entry(forgetGivenUp, onlyOwner),
   entry(adoptGivenUp, onlyOwner),

@@ -14,6 +14,7 @@ export default handler(completeRollback, async (broker, request) => {
     await quorum.until(hasMetadata, timeoutMs)
     if (!hasMetadata()) throw new KafkaError('REQUEST_TIMED_OUT', 'this broker lags behind')
     rollback.complete()
+    broker.timeline.forgetOffsets(null)
     await groups.restoreOffsets(request.groups, timeoutMs)
     await restoreShareGroups(broker, request)
     await forgetLaterNotes(broker)

@@ -3,11 +3,11 @@ import { code } from '../../protocol/errors.ts'
 import type { Noted } from '../groups/history.ts'
 import type { Move } from '../groups/moves.ts'
 import type { OffsetSeries } from '../groups/offset-history.ts'
-import type { Refusal } from '../refusals.ts'
+import type { ClientTimeline } from '../timeline/timeline.ts'
 import { handler } from './handler.ts'
 
 export default handler(describeHistory, (broker, { groupId, since, topics }) => {
-  const { groups, clock, refusals } = broker
+  const { groups, clock, timeline } = broker
   const from = Number(since)
   const wanted = new Map(topics.map(({ name, partitions }) => [name, new Set(partitions)]))
   const ends = groups.offsets
@@ -22,19 +22,26 @@ export default handler(describeHistory, (broker, { groupId, since, topics }) => 
     events: notes.filter(({ at }) => at >= from).map(eventOf),
     committed: byTopic(groupId === null ? [] : groups.offsets.committed(groupId, from)),
     ends: byTopic(ends),
-    fetchStarts: topics
-      .flatMap(({ name, partitions }) => broker.fetchStarts.list(name, partitions))
-      .map(({ at, ...start }) => ({ ...start, timestamp: BigInt(at) })),
-    refusals: groupId === null && topics.length === 0 ? refusals.since(from).map(refusalOf) : [],
+    fetchStarts: listFetchStarts(timeline, wanted),
   }
 })
 
-const refusalOf = ({ throttledMs, firstAt, lastAt, ...refusal }: Refusal) => ({
-  ...refusal,
-  throttledMs: BigInt(throttledMs),
-  firstAt: BigInt(firstAt),
-  lastAt: BigInt(lastAt),
-})
+/** Until a group commits, nothing else shows whether its member has skipped to the end. */
+const listFetchStarts = (timeline: ClientTimeline, wanted: Map<string, Set<number>>) =>
+  timeline.connections
+    .filter(({ closedAt }) => wanted.size > 0 && closedAt < 0)
+    .flatMap(({ activities, clientId, origin }) =>
+      activities
+        .filter(({ key }) => key.kind === 'fetch' && wanted.get(key.topic)?.has(key.partition))
+        .map(({ key: { topic, partition }, firstAt, lowest }) => ({
+          topic,
+          partition,
+          clientId: clientId ?? '',
+          clientHost: origin.host,
+          timestamp: BigInt(firstAt),
+          offset: BigInt(lowest),
+        })),
+    )
 
 /** The fields of all kinds of notes. */
 type Parts = {

@@ -45,9 +45,7 @@ export default handler(fetch, async (broker, request, call) => {
     replicaId === null ? null : { replicaId, replicaEpoch, isAllowed: mayFollow(call) }
   const plan = broker.fetchSessions.plan(request, { byId: call.apiVersion >= idsSince, follower })
   if (plan.error !== 'NONE') return { errorCode: code(plan.error), sessionId: 0, responses: [] }
-  const receivedAt = clock.now()
   const result = await readPartitions({ broker, request, call, ...plan })
-  if (follower === null) broker.fetchStarts.record(call, result.partitions, receivedAt)
   if (call.disconnected.aborted) broker.fetchSessions.abandon(plan)
   const news = newsIn(call, plan, result)
   const response = responseOf(broker, call, plan, news)
@@ -55,6 +53,10 @@ export default handler(fetch, async (broker, request, call) => {
   if (throttleTimeMs > 0) {
     broker.fetchSessions.abandon(plan)
     return { throttleTimeMs, sessionId: plan.incremental ? plan.sessionId : 0, responses: [] }
+  }
+  // Tools that look up a single record wait for nothing. They aren't consumers.
+  if (follower === null && (request.minBytes > 0 || request.maxWaitMs > 0)) {
+    broker.timeline.recordFetch(call, request.isolationLevel === 1, result.partitions)
   }
   for (const { target, outcome } of news) {
     remember(target, outcome)

@@ -22,6 +22,7 @@ import describeGroups from './describe-groups.ts'
 import describeHistory from './describe-history.ts'
 import describeLogDirs from './describe-log-dirs.ts'
 import describeProducers from './describe-producers.ts'
+import describeTimeline from './describe-timeline.ts'
 import describeTopicPartitions from './describe-topic-partitions.ts'
 import describeTransactions from './describe-transactions.ts'
 import describeUserScramCredentials from './describe-user-scram-credentials.ts'
@@ -104,6 +105,7 @@ export const handlers: readonly Handler[] = [
   ...shareFetchHandlers,
   alterFaults,
   describeHistory,
+  describeTimeline,
   ...deliveryHandlers,
   saveCheckpoint,
   prepareRollback,
@@ -138,6 +140,7 @@ export function servedOn(
 const ownKeys = [
   alterFaults,
   describeHistory,
+  describeTimeline,
   saveCheckpoint,
   prepareRollback,
   completeRollback,

@@ -148,15 +148,18 @@ function appendInTransaction(
 
 function appendNow(
   broker: Broker,
-  { acks, timeoutMs }: ProduceRequest,
-  { apiVersion }: Call,
+  request: ProduceRequest,
+  call: Call,
   at: TopicPartition,
   records: Uint8Array,
 ): PartitionResponse | Promise<PartitionResponse> {
+  const { acks, timeoutMs } = request
+  const { apiVersion } = call
   const index = at.partition
   const outcome = broker.replicas.append(at, records, { acks, origin: 'client', apiVersion })
   if (!outcome.ok) return afterHandOver(broker, at, refused(index, outcome))
   const { appended } = outcome
+  broker.timeline.recordProduce(call, request, at, records, appended)
   const response = {
     index,
     errorCode: 0,

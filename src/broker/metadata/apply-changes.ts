@@ -12,6 +12,7 @@ import type { GroupCoordinator } from '../groups/group-coordinator.ts'
 import type { Replicas } from '../replication/replicas.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { ShareStates } from '../share/state/share-states.ts'
+import type { ClientTimeline } from '../timeline/timeline.ts'
 
 export interface MetadataUsers {
   readonly settings: Settings
@@ -21,6 +22,7 @@ export interface MetadataUsers {
   readonly logs: Pick<LogManager, 'settings' | 'removeFromCheckpoints'>
   readonly replication: Pick<Replication, 'featuresChanged'>
   readonly configWarnings: ConfigWarnings
+  readonly timeline: Pick<ClientTimeline, 'forgetOffsets'>
 }
 
 export function applyChanges(
@@ -39,6 +41,7 @@ export function applyChanges(
   }
   if (deleted.length > 0) {
     groups.onTopicsDeleted(deleted)
+    users.timeline.forgetOffsets(deleted)
     shareStates.topicsDeleted()
   }
   const brokerChanged = delta.configs.has(resourceTypes.broker) || delta.features

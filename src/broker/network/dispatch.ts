@@ -25,6 +25,7 @@ import { unsupportedApiVersions } from '../handlers/api-versions.ts'
 import { encodeResponse } from '../handlers/encode-response.ts'
 import { type Call, CloseConnection, type Handler } from '../handlers/handler.ts'
 import { RequestMeter } from '../quotas/request-meter.ts'
+import { observe } from '../timeline/observe.ts'
 
 /** The pieces of an encoded response; null if there is none. */
 export type EncodedResponse = readonly Uint8Array[] | null
@@ -75,11 +76,11 @@ export function dispatch(
       : handleFaulty(broker, { handler: found, request, call, fault })
   meter?.handled()
   const answered = { api, apiVersion: version, correlationId }
-  // Not the request itself: its batches would stay in memory while replicas are pending.
-  const { groupId = '' } = request as { readonly groupId?: string | null }
+  // The batches of a Produce request would stay in memory while replicas are pending.
+  const kept = key === produce.key ? null : request
   const respond = (settled: unknown) => {
     const throttled = meter === null ? settled : meter.throttled(settled as object | null)
-    broker.refusals.observe({ api, group: groupId ?? '', call, response: throttled, broker })
+    observe(broker, api, call, kept, throttled)
     const encoded = throttled === null ? null : encodeResponse(answered, throttled as object)
     meter?.encoded()
     return encoded

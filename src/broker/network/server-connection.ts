@@ -14,7 +14,9 @@
 import { ReusableBuffers, returnBuffer } from '../../base/reusable-buffers.ts'
 import type { Cancel } from '../../host/clock.ts'
 import { type Address, HandshakeFailed, type Socket, type SocketEvents } from '../../host/net.ts'
+import type { ConnectionError } from '../../protocol/apis/describe-timeline.ts'
 import { produce } from '../../protocol/apis/produce.ts'
+import { vote } from '../../protocol/apis/vote.ts'
 import { anonymous } from '../../protocol/principal.ts'
 import { FrameReader, FrameTooLarge } from '../../wire/frames.ts'
 import type { Broker } from '../broker.ts'
@@ -95,11 +97,24 @@ export class ServerConnection implements SocketEvents {
     this.whenClosed = new Promise((resolve) => {
       this.#resolveClosed = resolve
     })
+    // Only nodes connect to a listener of the quorum, which serves Vote requests.
+    if (!options.handlers.has(vote.key)) {
+      options.broker.timeline.open(this.#disconnected.signal, {
+        host: this.#clientHost,
+        listener: options.name,
+        isUnixSocket: 'path' in options.address,
+      })
+    }
     options.ready.then(() => void this.#run())
   }
 
   get lastActiveAt(): number {
     return this.#lastActiveAt
+  }
+
+  /** A unix socket has no remote address. Kafka's tools show 127.0.0.1 for a local client. */
+  get #clientHost(): string {
+    return this.#socket.remoteHost === '' ? '127.0.0.1' : this.#socket.remoteHost
   }
 
   room(): Uint8Array | null {
@@ -144,7 +159,9 @@ export class ServerConnection implements SocketEvents {
         client: this.#socket.remoteHost,
         reason: cause.message,
       })
+      this.#recordRefusal('TLS_HANDSHAKE_FAILED', cause.message)
     }
+    this.#options.broker.timeline.close(this.#disconnected.signal)
     this.#closed = true
     this.#cancelUnmute()
     this.#disconnected.abort()
@@ -282,11 +299,9 @@ export class ServerConnection implements SocketEvents {
 
   #dispatch(frame: Uint8Array): PendingResponse {
     const { broker, handlers, name, address } = this.#options
-    // A unix socket has no remote address. Kafka's tools show 127.0.0.1 for a local client.
-    const clientHost = this.#socket.remoteHost === '' ? '127.0.0.1' : this.#socket.remoteHost
     const disconnected = this.#disconnected.signal
     const origin = {
-      clientHost,
+      clientHost: this.#clientHost,
       principal: anonymous,
       isOwner: 'path' in address,
       listener: name,
@@ -366,12 +381,21 @@ export class ServerConnection implements SocketEvents {
       const isTls = error instanceof FrameTooLarge && error.size >>> 16 === startOfTls
       const reason = isTls ? 'the client speaks TLS, which this listener does not' : error.message
       log.add('warn', 'connection closed', { client, reason })
+      const isLogin = this.#session?.isLoggedIn === false || Boolean(this.#session?.refusal)
+      const kind = isTls ? 'TLS_HANDSHAKE_FAILED' : isLogin ? 'LOGIN_FAILED' : 'CONNECTION_CLOSED'
+      this.#recordRefusal(kind, reason)
     } else {
       const reason = 'a request failed with an unexpected error'
       log.add('error', 'connection closed', { client, error, reason })
     }
     this.#finishing = true
     this.#socket.end()
+  }
+
+  #recordRefusal(error: ConnectionError, reason: string): void {
+    const { timeline } = this.#options.broker
+    const connection = timeline.find({ disconnected: this.#disconnected.signal })
+    if (connection) timeline.recordRefusal(connection, { api: 'Connection', error, reason })
   }
 }
 

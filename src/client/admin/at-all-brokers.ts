@@ -11,14 +11,14 @@ const patienceMs = 5000
 /** The answer of each broker by its id. Null for a broker that is down or does not answer. */
 export async function requestAtAllBrokers<T>(
   cluster: Cluster,
-  request: (connection: Connection) => Promise<T>,
+  request: (connection: Connection, brokerId: number) => Promise<T>,
 ): Promise<Map<number, T | null>> {
   const { nodes } = await describeCluster(cluster, { includeFenced: true })
   await cluster.metadata([])
   const ask = async (id: number): Promise<T | null> => {
     if (!cluster.cache.brokers.has(id)) return null
     try {
-      const asked = cluster.broker(id).then(request)
+      const asked = cluster.broker(id).then((connection) => request(connection, id))
       const answer = await within(cluster.settings.host.clock, patienceMs, asked)
       return answer.ended ? answer.value : null
     } catch (error) {

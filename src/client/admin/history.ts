@@ -12,6 +12,7 @@ import { requestAtCoordinators } from './at-coordinators.ts'
 import { requestAtLeaders } from './at-leaders.ts'
 import { describeCluster } from './cluster.ts'
 import type { Results } from './request-each.ts'
+import { describeTimelines } from './timeline.ts'
 import type { TimeoutOption } from './topics.ts'
 
 type HistoryResponse = ResponseOf<typeof describeHistory>
@@ -163,24 +164,19 @@ export async function fetchStarts(
 export type Refusal = HistoryResponse['refusals'][number] & { readonly brokerId: number }
 
 /** From all brokers that answer. */
-export async function recentRefusals(
-  cluster: Cluster,
-  { since, timeoutMs }: SinceOption,
-): Promise<Refusal[]> {
-  const { nodes } = await describeCluster(cluster, { timeoutMs })
-  const request = { groupId: null, since: BigInt(since), topics: [] }
-  const found = await Promise.all(
-    nodes.map(async ({ id }) => {
-      try {
-        const { refusals } = await sendDescribeHistory(await cluster.broker(id), request)
-        return refusals.map((each) => ({ ...each, brokerId: id }))
-      } catch (error) {
-        if (error instanceof KafkaError) return []
-        throw error
-      }
-    }),
+export async function recentRefusals(cluster: Cluster, { since }: SinceOption): Promise<Refusal[]> {
+  const { timelines = [] } = (await describeTimelines(cluster, { topics: [] })) ?? {}
+  return timelines.flatMap(({ refusals, brokerId }) =>
+    refusals
+      .filter(({ lastAt }) => lastAt >= since)
+      .map(({ throttledMs, firstAt, lastAt, ...refusal }) => ({
+        ...refusal,
+        brokerId,
+        throttledMs: BigInt(throttledMs),
+        firstAt: BigInt(firstAt),
+        lastAt: BigInt(lastAt),
+      })),
   )
-  return found.flat()
 }
 
 function sendDescribeHistory(

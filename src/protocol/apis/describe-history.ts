@@ -73,7 +73,7 @@ export const describeHistory = api({
     }),
     committed: trails,
     ends: trails,
-    /** Only for a request without a group and topics. */
+    /** Always empty: DescribeTimeline has them. The field keeps its place for older tools. */
     refusals: since(
       2,
       structs({

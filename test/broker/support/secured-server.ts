@@ -9,8 +9,8 @@ import { handler } from '../../../src/broker/handlers/handler.ts'
 import { saslHandlers } from '../../../src/broker/handlers/sasl.ts'
 import type { SecurityProtocol } from '../../../src/broker/network/security-protocols.ts'
 import { Server } from '../../../src/broker/network/server.ts'
-import { Refusals } from '../../../src/broker/refusals.ts'
 import { ListenerSecurity } from '../../../src/broker/security/listener-security.ts'
+import { ClientTimeline } from '../../../src/broker/timeline/timeline.ts'
 import type { Clock } from '../../../src/host/clock.ts'
 import { systemClock } from '../../../src/host/clock.ts'
 import { systemDisk } from '../../../src/host/disk.ts'
@@ -57,7 +57,7 @@ export async function securedServer({
     logger,
     image,
     faults: new Faults(),
-    refusals: new Refusals(),
+    timeline: new ClientTimeline({ now: () => 0 }),
     authorizer: null,
     quotas: { isActive: false },
     quorum: { kraftVersion: 1, hasCaughtUp: true },

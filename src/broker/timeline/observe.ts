@@ -1,0 +1,174 @@
+/**
+ * Adds an answered request to the client timeline. Fetched and produced offsets are recorded by
+ * their handlers, which know more than the response does.
+ */
+import { apiVersions } from '../../protocol/apis/api-versions.ts'
+import { consumerGroupHeartbeat } from '../../protocol/apis/consumer-group-heartbeat.ts'
+import type { ActivityKind } from '../../protocol/apis/describe-timeline.ts'
+import { endTxn } from '../../protocol/apis/end-txn.ts'
+import { fetch } from '../../protocol/apis/fetch.ts'
+import { findCoordinator } from '../../protocol/apis/find-coordinator.ts'
+import { heartbeat } from '../../protocol/apis/heartbeat.ts'
+import { initProducerId } from '../../protocol/apis/init-producer-id.ts'
+import { joinGroup } from '../../protocol/apis/join-group.ts'
+import { metadata } from '../../protocol/apis/metadata.ts'
+import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
+import { offsetFetch } from '../../protocol/apis/offset-fetch.ts'
+import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
+import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
+import { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
+import { readSubscription } from '../../protocol/records/member-bytes.ts'
+import type { AnyApi, RequestOf, SentResponseOf } from '../../protocol/schema.ts'
+import type { Broker } from '../broker.ts'
+import { followerOf } from '../fetching/read-partitions.ts'
+import type { Call } from '../handlers/handler.ts'
+import { type ClientConnection, clip } from './client-connection.ts'
+import { findRefusals, findTopicName, mayHaveRefusals } from './find-refusals.ts'
+
+type Observer = Pick<Broker, 'timeline' | 'clock' | 'image'>
+type Observed = { readonly broker: Observer; readonly connection: ClientConnection }
+
+/** `request` is null for Produce, whose batches must not stay in memory until the response. */
+export function observe(
+  broker: Observer,
+  api: AnyApi,
+  call: Call,
+  request: unknown,
+  response: unknown,
+): void {
+  const connection = broker.timeline.find(call)
+  if (connection === undefined) return
+  connection.clientId ??= clip(call.clientId ?? '')
+  connection.principal = call.principal
+  if (response === null) return
+  if (api.key === fetch.key && followerOf(request as never, call) !== null) return
+  recorders.get(api.key)?.({ broker, connection }, request as never, response as never)
+  if (!mayHaveRefusals(api, response)) return
+  for (const refused of findRefusals({ api, request, response }, broker.image)) {
+    broker.timeline.recordRefusal(connection, refused)
+  }
+}
+
+type Recorder<A> = (observed: Observed, request: RequestOf<A>, response: SentResponseOf<A>) => void
+
+const on = <A extends AnyApi>(api: A, recorder: Recorder<A>) =>
+  [api.key, recorder as (observed: Observed, request: never, response: never) => void] as const
+
+const namesMax = 32
+const clipAll = (names: readonly string[]): string[] => names.slice(0, namesMax).map(clip)
+
+function recordNamed(observed: Observed, kind: ActivityKind, name: string, value = 0): void {
+  const key = { kind, name, topic: '', partition: -1 }
+  observed.broker.timeline.record(observed.connection, key, value)
+}
+
+/** KIP-848 and its relatives send a setting only when it changes. */
+function recordHeartbeat(
+  { broker, connection }: Observed,
+  request: Pick<RequestOf<typeof consumerGroupHeartbeat>, 'groupId' | 'memberId' | 'memberEpoch'> &
+    Partial<RequestOf<typeof consumerGroupHeartbeat>>,
+  response: { readonly errorCode: number; readonly memberId?: string | null | undefined },
+): void {
+  if (response.errorCode || request.memberEpoch < 0) return
+  const { groupId, rebalanceTimeoutMs = -1, subscribedTopicNames, serverAssignor } = request
+  const memberId = response.memberId || request.memberId
+  const membership = connection.hear(groupId, memberId, broker.clock.now())
+  if (rebalanceTimeoutMs >= 0) membership.rebalanceTimeoutMs = rebalanceTimeoutMs
+  if (subscribedTopicNames) membership.topics = clipAll(subscribedTopicNames)
+  if (serverAssignor) membership.assignors = [clip(serverAssignor)]
+}
+
+type Topics<Partition> = readonly {
+  readonly name?: string | undefined
+  readonly topicId?: string | undefined
+  readonly partitions: readonly (Partition & { readonly partitionIndex: number })[]
+}[]
+
+function recordCommits(
+  kind: ActivityKind,
+  { broker, connection }: Observed,
+  request: { readonly groupId: string; readonly topics: Topics<{ committedOffset: bigint }> },
+  response: { readonly topics: Topics<{ readonly errorCode: number }> },
+): void {
+  // The response needn't be in the order of the request.
+  const failed = new Set<string>()
+  for (const answered of response.topics) {
+    for (const { partitionIndex, errorCode } of answered.partitions) {
+      if (errorCode) failed.add(`${findTopicName(answered, broker.image)} ${partitionIndex}`)
+    }
+  }
+  for (const requested of request.topics) {
+    const topic = findTopicName(requested, broker.image)
+    for (const { partitionIndex: partition, committedOffset } of requested.partitions) {
+      if (failed.size > 0 && failed.has(`${topic} ${partition}`)) continue
+      const key = { kind, name: request.groupId, topic, partition }
+      broker.timeline.record(connection, key, Number(committedOffset))
+    }
+  }
+}
+
+function recordResumes(
+  { broker, connection }: Observed,
+  name: string,
+  topics: Topics<{ readonly committedOffset: bigint; readonly errorCode: number }>,
+): void {
+  for (const answered of topics) {
+    const topic = findTopicName(answered, broker.image)
+    for (const { partitionIndex: partition, committedOffset, errorCode } of answered.partitions) {
+      if (errorCode) continue
+      const key = { kind: 'resume' as const, name, topic, partition }
+      broker.timeline.record(connection, key, Number(committedOffset))
+    }
+  }
+}
+
+const recorders = new Map([
+  on(apiVersions, ({ connection }, { clientSoftwareName, clientSoftwareVersion }) => {
+    connection.library = clip(clientSoftwareName)
+    connection.libraryVersion = clip(clientSoftwareVersion)
+  }),
+  on(metadata, ({ broker, connection }) => {
+    connection.metadataAt = broker.clock.now()
+  }),
+  on(findCoordinator, (observed, { keyType, key, coordinatorKeys }) => {
+    // On the unix socket, it is nearly always one of our tools that looks at a group.
+    if (keyType !== 0 || observed.connection.origin.isUnixSocket || coordinatorKeys.length > 1)
+      return
+    recordNamed(observed, 'find-group', coordinatorKeys[0] ?? key)
+  }),
+  on(joinGroup, ({ broker, connection }, request, { errorCode, memberId }) => {
+    if (errorCode) return
+    const { groupId, protocols, protocolType } = request
+    const membership = connection.hear(groupId, memberId, broker.clock.now())
+    membership.sessionTimeoutMs = request.sessionTimeoutMs
+    membership.rebalanceTimeoutMs = request.rebalanceTimeoutMs
+    membership.assignors = clipAll(protocols.map(({ name }) => name))
+    if (protocolType !== 'consumer' || protocols.length === 0) return
+    membership.topics = clipAll(readSubscription(protocols[0]!.metadata)?.topics ?? [])
+  }),
+  on(heartbeat, ({ broker, connection }, { groupId, memberId }, { errorCode }) => {
+    if (!errorCode) connection.hear(groupId, memberId, broker.clock.now())
+  }),
+  on(consumerGroupHeartbeat, recordHeartbeat),
+  on(shareGroupHeartbeat, recordHeartbeat),
+  on(streamsGroupHeartbeat, recordHeartbeat),
+  on(offsetCommit, (...answered) => recordCommits('commit', ...answered)),
+  on(txnOffsetCommit, (...answered) => recordCommits('commit-in-transaction', ...answered)),
+  // A consumer names its partitions. Tools ask for all of a group's offsets.
+  on(offsetFetch, (observed, { groupId, topics, groups }, response) => {
+    if (groups.length === 0) {
+      if (topics !== null) recordResumes(observed, groupId, response.topics ?? [])
+    } else if (groups.length === 1 && groups[0]!.topics !== null) {
+      recordResumes(observed, groups[0]!.groupId, response.groups?.[0]?.topics ?? [])
+    }
+  }),
+  on(initProducerId, (observed, { transactionalId, transactionTimeoutMs }, { errorCode }) => {
+    if (errorCode || transactionalId === null) return
+    observed.connection.transactionalId = clip(transactionalId)
+    observed.connection.transactionTimeoutMs = transactionTimeoutMs
+    recordNamed(observed, 'init-producer', transactionalId)
+  }),
+  on(endTxn, (observed, { transactionalId, committed }, { errorCode }) => {
+    if (!errorCode) recordNamed(observed, 'end-transaction', transactionalId, committed ? 1 : 0)
+  }),
+])
