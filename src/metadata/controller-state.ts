@@ -73,6 +73,8 @@ export interface Controller {
   readonly leaderlessMs: WeakMap<PartitionImage, number>
   /** When leadership was last moved back to the preferred replicas. */
   balancedAt: number
+  /** When partitions without a leader were last checked for an unclean election. */
+  leaderlessCheckedAt: number
   sweptAt: number
   /** When expired delegation tokens were last removed. */
   tokensCheckedAt: number

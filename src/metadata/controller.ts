@@ -68,6 +68,7 @@ export function newController(options: {
     ),
     leaderlessMs: new WeakMap(),
     balancedAt: now,
+    leaderlessCheckedAt: now,
     sweptAt: now,
     tokensCheckedAt: now,
   }

@@ -29,6 +29,7 @@ export function sweep(step: Step, gone: number | null = null): number {
   }
   // The time in which this process was suspended does not count.
   if (gone === null) electAddedReplicas(step, Math.min(elapsedMs, intervalMs))
+  electUncleanlyIfDue(step)
   balance(step)
   removeExpiredTokens(step)
   return now + intervalMs
@@ -47,13 +48,25 @@ function forgive({ controller, now }: Step, lateMs: number, lateMaxMs: number): 
   }
 }
 
+/** A local cluster checks the balance every few seconds, and its users shouldn't wait longer. */
+function electUncleanlyIfDue(step: Step): void {
+  const { controller, now } = step
+  const configs = brokerConfigs(step)
+  const intervalMs = Math.min(
+    Number(configs.get('unclean.leader.election.interval.ms')),
+    Number(configs.get('leader.imbalance.check.interval.seconds')) * 1000,
+  )
+  if (now - controller.leaderlessCheckedAt < intervalMs) return
+  controller.leaderlessCheckedAt = now
+  electUncleanly(step)
+}
+
 function balance(step: Step): void {
   const { controller, now } = step
   const configs = brokerConfigs(step)
   const intervalMs = Number(configs.get('leader.imbalance.check.interval.seconds')) * 1000
   if (now - controller.balancedAt < intervalMs) return
   controller.balancedAt = now
-  electUncleanly(step)
   if (configs.get('auto.leader.rebalance.enable')) preferLeaders(step)
 }
 

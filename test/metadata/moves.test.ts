@@ -356,8 +356,11 @@ test('a topic that allows unclean elections gets an unclean leader automatically
   expect(cluster.partition('t')).toMatchObject({ leader: 2, isr: [2], leaderRecoveryState: 1 })
 })
 
-test('a topic that allows unclean elections later gets an unclean leader at the next check', () => {
-  const cluster = new Cluster({ 'leader.imbalance.check.interval.seconds': '10' }).brokers(2)
+test.each<Record<string, string>>([
+  { 'leader.imbalance.check.interval.seconds': '10' },
+  { 'unclean.leader.election.interval.ms': '10000' },
+])('a topic that allows unclean elections later gets a leader at the next check: %j', (file) => {
+  const cluster = new Cluster(file).brokers(2)
   cluster.create('t', { replicas: [[1, 2]] })
   cluster.event({ kind: 'broker-gone', id: 2 })
   cluster.event({ kind: 'broker-gone', id: 1 })
