@@ -42,12 +42,13 @@ export function changeScramCredentials(
     ...deletions.map((each) => ({ user: each.name, make: () => deletion(step, each) })),
     ...upsertions.map((each) => ({ user: each.name, make: () => upsertion(each) })),
   ]
-  const users = changes.map(({ user }) => user)
   const results = new Map<string, Fault>()
+  const records = new Map<string, MetadataRecord>()
   for (const { user, make } of changes) {
-    if (results.has(user)) continue
+    // A user's first error stands, even if the request names the user again.
+    if ((results.get(user)?.errorCode ?? 0) !== 0) continue
     const result = attempt(() => {
-      if (users.indexOf(user) !== users.lastIndexOf(user)) {
+      if (records.delete(user)) {
         refuse(
           'DUPLICATE_RESOURCE',
           'A user credential cannot be altered twice in the same request',
@@ -56,10 +57,11 @@ export function changeScramCredentials(
       if (recordVersions(step.image).level < leastLevel) {
         refuse('UNSUPPORTED_VERSION', 'The current metadata.version does not support SCRAM')
       }
-      addRecord(step, make())
+      records.set(user, make())
     })
     results.set(user, result)
   }
+  for (const made of records.values()) addRecord(step, made)
   return { throttleTimeMs: 0, results: [...results].map(([user, result]) => ({ user, ...result })) }
 }
 
