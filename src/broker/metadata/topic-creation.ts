@@ -45,9 +45,12 @@ export class TopicCreation {
    */
   async autoCreate(names: readonly string[], client: Requester): Promise<void> {
     const { settings } = this.#options
+    // −1 leaves the choice to the controller.
+    const getCount = (name: 'num.partitions' | 'default.replication.factor') =>
+      settings.broker.text(name) === undefined ? -1 : settings.get(name)
     const counts = {
-      numPartitions: settings.get('num.partitions'),
-      replicationFactor: settings.get('default.replication.factor'),
+      numPartitions: getCount('num.partitions'),
+      replicationFactor: getCount('default.replication.factor'),
       configs: [],
     }
     await Promise.allSettled(names.map((name) => this.#ensure({ name, ...counts }, client)))
