@@ -2,7 +2,7 @@ import type { Clock } from '../host/clock.ts'
 import type { Random } from '../host/random.ts'
 import type { LogManager } from '../log/log-manager.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import type { Properties } from '../protocol/configs/effective.ts'
+import type { BrokerConfigs } from '../protocol/configs/effective.ts'
 import type { Requester } from '../protocol/principal.ts'
 import type { ClusterAuthorizer } from './authorization/cluster-authorizer.ts'
 import type { Checkpoints } from './checkpoints/checkpoints.ts'
@@ -14,6 +14,7 @@ import type { FetchSessions } from './fetching/fetch-sessions.ts'
 import type { GroupCoordinator } from './groups/group-coordinator.ts'
 import type { LineFileOptions } from './groups/line-file.ts'
 import type { Logger } from './logger.ts'
+import type { Loggers } from './loggers.ts'
 import type { AliveBroker, Endpoint } from './metadata/endpoints.ts'
 import type { NewTopic } from './metadata/internal-topics.ts'
 import type { MetadataQuorum } from './quorum/metadata-quorum.ts'
@@ -34,7 +35,9 @@ export interface Broker {
   readonly clusterId: string
   readonly clock: Clock
   readonly random: Random
+  /** For listeners and connections. */
   readonly logger: Logger
+  readonly loggers: Loggers
   readonly settings: Settings
   /** The committed metadata. */
   readonly image: MetadataImage
@@ -68,10 +71,8 @@ export interface Broker {
   fencedBrokers(listener: string): AliveBroker[]
   /** Creates the topic of a coordinator unless it exists. */
   ensureInternalTopic(name: string): Promise<void>
-  /**
-   * Why its listeners could not use these dynamic configurations of this broker. Null: they can.
-   */
-  listenersFault(dynamic: Properties): Promise<string | null>
+  /** Why its listeners could not use these configurations. Null: they can. */
+  listenersFault(configs: BrokerConfigs): Promise<string | null>
   /** Creates ordinary topics for `auto.create.topics.enable`. */
   autoCreateTopics(names: readonly string[], client: Requester): Promise<void>
   /**

@@ -12,31 +12,20 @@ export interface Logger {
 
 export type LogOutput = Pick<Output, 'write'>
 
-const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent']
-
 /** Writes to standard output. A logging library would take a tenth of the time of a start. */
 export function fileLogger(options: {
-  level: string
   nodeId: number
   clock: Pick<Clock, 'now'>
   output?: LogOutput | undefined
 }): Logger {
   const { nodeId, clock, output = standardOutput } = options
-  const least = levels.indexOf(options.level)
-  if (least < 0) {
-    const why = `${options.level} is not one of ${levels.join(', ')}`
-    throw new KafkaError('INVALID_CONFIG', `jackdaw.log.level: ${why}`)
-  }
-  const at = (level: string) => {
-    if (levels.indexOf(level) < least) return () => {}
-    return (fields: object, message: string) => {
-      const time = new Date(clock.now()).toISOString()
-      const line = { level, time, node: nodeId, ...fields, msg: message }
-      try {
-        output.write(`${JSON.stringify(line, loggable)}\n`)
-      } catch {
-        // A full disk or a closed pipe must not end the broker.
-      }
+  const at = (level: string) => (fields: object, message: string) => {
+    const time = new Date(clock.now()).toISOString()
+    const line = { level, time, node: nodeId, ...fields, msg: message }
+    try {
+      output.write(`${JSON.stringify(line, loggable)}\n`)
+    } catch {
+      // A full disk or a closed pipe must not end the broker.
     }
   }
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') }

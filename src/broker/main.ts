@@ -16,6 +16,7 @@ import { KafkaError } from '../protocol/errors.ts'
 import { own } from './configs/jackdaw-configs.ts'
 import { lookUpVariables, textOf } from './configs/properties-file.ts'
 import { fileLogger, type Logger, type LogOutput } from './logger.ts'
+import { Loggers } from './loggers.ts'
 import { BrokerNode } from './node.ts'
 import { PeerProcesses } from './peer-processes.ts'
 import type { RegistryPort } from './registry-port.ts'
@@ -46,13 +47,9 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
   try {
     const properties = await withLogins(await lookUpVariables(readProperties(args), process.env))
     const nodeId = Number(properties.get('node.id') ?? properties.get('broker.id') ?? 1)
-    const logger = fileLogger({
-      level: own(properties, 'jackdaw.log.level'),
-      nodeId,
-      clock: systemClock,
-      output: options.log,
-    })
-    return await serve(properties, logger, options)
+    const output = fileLogger({ nodeId, clock: systemClock, output: options.log })
+    const loggers = new Loggers(output, own(properties, 'jackdaw.log.level'))
+    return await serve(properties, loggers, options)
   } catch (error) {
     // "jackdaw start" finds this line in the log and prints it.
     process.stderr.write(`jackdaw broker: ${(error as Error).message}\n`)
@@ -63,9 +60,10 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
 
 async function serve(
   properties: Properties,
-  logger: Logger,
+  loggers: Loggers,
   { onRunning, isAttached = false }: RunOptions,
 ): Promise<number> {
+  const logger = loggers.get('node')
   const signalled = signal()
   const statusFile = own(properties, 'jackdaw.card.file')
   const startedAt = systemClock.now()
@@ -73,7 +71,7 @@ async function serve(
     ? { starter: { pid: process.ppid, identity: systemProcesses.identity(process.ppid) } }
     : {}
   const isPaused = statusFile === null ? undefined : pausedPeers(statusFile)
-  const node = await BrokerNode.open({ host: { ...host, isPaused }, logger, properties })
+  const node = await BrokerNode.open({ host: { ...host, isPaused }, loggers, properties })
   let state: BrokerProcess['state'] = 'starting'
   const writeStatus = (next: BrokerProcess['state']) => {
     state = next

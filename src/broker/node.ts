@@ -3,7 +3,7 @@
  * It reaches the machine only through `host`, so that a simulation can run many brokers.
  */
 
-import { dirname } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { assert } from '../base/assert.ts'
 import { type Deferred, deferred } from '../base/deferred.ts'
 import { uuidFrom, zeroUuid } from '../base/uuid.ts'
@@ -14,7 +14,7 @@ import type { Random } from '../host/random.ts'
 import { LogManager } from '../log/log-manager.ts'
 import { type BrokerImage, emptyImage, type MetadataImage } from '../metadata/image.ts'
 import { compressionOf } from '../protocol/batch/compression/codecs.ts'
-import { BrokerConfigs, type Properties } from '../protocol/configs/effective.ts'
+import type { BrokerConfigs, Properties } from '../protocol/configs/effective.ts'
 import { resourceTypes } from '../protocol/configs/resource-types.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import type { Requester } from '../protocol/principal.ts'
@@ -38,6 +38,7 @@ import { GroupCoordinator } from './groups/group-coordinator.ts'
 import { historyFile } from './groups/history-file.ts'
 import { givenUpPath } from './groups/line-file.ts'
 import type { Logger } from './logger.ts'
+import type { Loggers } from './loggers.ts'
 import { applyAll, applyChanges } from './metadata/apply-changes.ts'
 import {
   type AliveBroker,
@@ -83,7 +84,7 @@ export interface Host {
 
 export interface NodeOptions {
   readonly host: Host
-  readonly logger: Logger
+  readonly loggers: Loggers
   /** The properties file with the overrides of the command line. */
   readonly properties: Properties
 }
@@ -103,6 +104,7 @@ export class BrokerNode implements Broker {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
+  readonly loggers: Loggers
   readonly settings: Settings
   readonly logs: LogManager
   readonly replicas: Replicas
@@ -141,19 +143,23 @@ export class BrokerNode implements Broker {
    * another process has locked a directory.
    */
   static async open(options: NodeOptions): Promise<BrokerNode> {
-    const { host, logger } = options
+    const { host, loggers } = options
     const properties = withDefaults(options.properties)
-    for (const warning of checkProperties(properties)) logger.warn({}, warning)
+    for (const warning of checkProperties(properties)) loggers.get('node').warn({}, warning)
     const metadata = { image: emptyImage() }
     const brokerId = nodeId(properties)
     const settings = new Settings({ brokerId, fixed: properties, image: () => metadata.image })
     const remote = readRemoteAccess(host.disk, properties)
     if (remote !== null) settings.remote = remote
+    const metadataDirectory = settings.get('metadata.log.dir')
     const logs = await LogManager.open({
       ...host,
-      logger,
-      directories: settings.get('log.dirs') ?? settings.get('log.dir'),
-      metadataDirectory: settings.get('metadata.log.dir'),
+      logger: loggers.get('logs'),
+      cleanerLogger: loggers.get('cleaner'),
+      directories: (settings.get('log.dirs') ?? settings.get('log.dir')).map((path) =>
+        resolve(path),
+      ),
+      metadataDirectory: metadataDirectory && resolve(metadataDirectory),
       nodeId: brokerId,
       clusterId: own(properties, 'jackdaw.cluster.id'),
       settings: settings.broker,
@@ -162,7 +168,7 @@ export class BrokerNode implements Broker {
   }
 
   private constructor(options: NodeOptions, { brokerId, settings, logs, metadata }: Parts) {
-    const { logger, properties } = options
+    const { loggers, properties } = options
     const { clock, random } = options.host
     this.network = new FaultyNet({ ...options.host, brokerId })
     const host = { ...options.host, net: this.network }
@@ -171,13 +177,15 @@ export class BrokerNode implements Broker {
     this.clock = clock
     this.timeline = new ClientTimeline(clock)
     this.random = random
-    this.logger = logger
+    this.logger = loggers.get('network')
+    this.loggers = loggers
     this.settings = settings
     this.logs = logs
     const authorizing = authorizerSettings(properties)
-    this.authorizer = authorizing === null ? null : new ClusterAuthorizer(authorizing, logger)
+    this.authorizer =
+      authorizing === null ? null : new ClusterAuthorizer(authorizing, loggers.get('authorizer'))
     this.authorizer?.trustNodes(settings.remote?.principal ?? null)
-    this.configWarnings = new ConfigWarnings({ logger, brokerId })
+    this.configWarnings = new ConfigWarnings({ logger: loggers.get('node'), brokerId })
     this.#options = options
     this.#metadata = metadata
     const image = () => metadata.image
@@ -188,12 +196,19 @@ export class BrokerNode implements Broker {
     const { disk } = host
     this.checkpoints = new Checkpoints({ path, disk, clock, image, quorum, replica })
     const { folder } = this.checkpoints
-    this.rollback = new Rollback({ folder, logs, clock, logger, image, replica })
+    this.rollback = new Rollback({
+      folder,
+      logs,
+      clock,
+      logger: loggers.get('replicas'),
+      image,
+      replica,
+    })
     this.replicas = new Replicas({
       brokerId,
       logs,
       clock,
-      logger,
+      logger: loggers.get('replicas'),
       settings,
       image,
       rollback: this.rollback,
@@ -234,7 +249,7 @@ export class BrokerNode implements Broker {
     this.replication = new Replication({
       brokerId,
       clock,
-      logger,
+      logger: loggers.get('replication'),
       settings,
       image,
       connections: toBrokers('fetcher'),
@@ -248,7 +263,9 @@ export class BrokerNode implements Broker {
     this.producerIds = new ProducerIds(() => producerIdBlock(this.quorum, this.id))
     const historyPath = own(properties, 'jackdaw.history.file')
     this.givenUpFile =
-      historyPath === null ? null : { path: givenUpPath(historyPath), disk: host.disk, logger }
+      historyPath === null
+        ? null
+        : { path: givenUpPath(historyPath), disk: host.disk, logger: loggers.get('shares') }
     this.groups = new GroupCoordinator({
       journal: coordinatorJournal(this, {
         topic: offsetsTopic,
@@ -257,18 +274,18 @@ export class BrokerNode implements Broker {
       }),
       clock,
       random,
-      logger,
+      logger: loggers.get('groups'),
       settings,
       image,
       hosted: () => this.replicas.all(),
       sharePositions: () => this.shareStates.positions(),
       endsSessions: own(properties, 'jackdaw.end.sessions'),
-      historyFile: historyFile(historyPath, host.disk, logger),
+      historyFile: historyFile(historyPath, host.disk, loggers.get('groups')),
     })
     this.transactions = new TransactionCoordinator({
       host,
       brokerId,
-      logger,
+      logger: loggers.get('transactions'),
       settings,
       image,
       replicas: this.replicas,
@@ -280,7 +297,7 @@ export class BrokerNode implements Broker {
     this.shareStates = new ShareStates({
       ...host,
       brokerId,
-      logger,
+      logger: loggers.get('shares'),
       settings,
       image,
       replicas: this.replicas,
@@ -341,7 +358,7 @@ export class BrokerNode implements Broker {
 
   /** Joins the quorum, registers the broker and opens its replicas. Then clients are served. */
   async start(): Promise<void> {
-    const { host, logger, properties } = this.#options
+    const { host, loggers, properties } = this.#options
     const log = this.logs.metadataLog()
     await this.#listeners.bind({ hasMetadata: log.logEndOffset > 0n })
     const root = dirname(log.directory)
@@ -351,7 +368,7 @@ export class BrokerNode implements Broker {
     const quorum = await MetadataQuorum.open({
       clock: host.clock,
       random: host.random,
-      logger,
+      logger: loggers.get('quorum'),
       log,
       files: diskFiles(host.disk, log.directory, failed),
       rootFiles: diskFiles(host.disk, root, failed),
@@ -382,6 +399,7 @@ export class BrokerNode implements Broker {
       void this.#updateListeners()
       quorum.onCommitted((delta) => {
         applyChanges(this, this.image, delta)
+        if (delta.snapshot || delta.configs.has(resourceTypes.broker)) quorum.configsChanged()
         if (delta.snapshot || delta.configs.has(resourceTypes.broker)) void this.#updateListeners()
         else if (delta.clientQuotas) void this.#listeners.limitsChanged()
       })
@@ -391,11 +409,12 @@ export class BrokerNode implements Broker {
     this.replicas.putStraysAside()
     this.replication.start()
     this.#ready.resolve()
-    logger.info({ endpoints: this.#listeners.endpoints() }, 'ready')
+    loggers.get('node').info({ endpoints: this.#listeners.endpoints() }, 'ready')
   }
 
   async #openLogs(): Promise<void> {
-    const { clock, logger, logs } = this
+    const { clock, logs } = this
+    const logger = this.loggers.get('logs')
     let cancel: Cancel = () => {}
     const report = () => {
       cancel = clock.schedule(reportIntervalMs, () => {
@@ -545,11 +564,8 @@ export class BrokerNode implements Broker {
     return this.#topics.start(topic, client, backOffMs)
   }
 
-  listenersFault(dynamic: Properties): Promise<string | null> {
-    const { fixed, clusterDefault } = this.settings.broker
-    return this.#listeners.configsFault(
-      new BrokerConfigs({ fixed, clusterDefault, broker: dynamic }),
-    )
+  listenersFault(configs: BrokerConfigs): Promise<string | null> {
+    return this.#listeners.configsFault(configs)
   }
 
   /** A broker cannot run without its metadata log, or with every log directory offline. */

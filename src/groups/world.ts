@@ -25,8 +25,6 @@ export interface CoordinatorConfig {
   /** Names of server-side assignors. The first one is the default. */
   readonly groupConsumerAssignors: readonly string[]
   readonly groupConsumerMigrationPolicy: 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional'
-  /** Set if the cluster does not support the consumer protocol (KIP-848). */
-  readonly consumerProtocolDisabled: boolean
   readonly groupShareMaxSize: number
   readonly groupShareInitializeRetryIntervalMs: number
   readonly groupStreamsMaxSize: number
@@ -61,6 +59,8 @@ export interface Topics {
   names(): Iterable<string>
   /** Increases with every change of a topic, and of the ACLs that decide who may see it. */
   readonly version: number
+  /** Increases only with what a regular expression depends on: the names of topics, and ACLs. */
+  readonly namesVersion: number
   /** The last applied offset of the metadata log. The regex record has it as its version. */
   readonly offset: bigint
 }

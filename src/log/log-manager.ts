@@ -1,5 +1,5 @@
 /** All partitions of a broker, in its log directories. */
-import { dirname } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { zeroUuid } from '../base/uuid.ts'
 import { type Clock, takeInSlices } from '../host/clock.ts'
 import type { Disk } from '../host/disk.ts'
@@ -25,6 +25,8 @@ export interface LogManagerOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
+  /** By default, `logger`. */
+  readonly cleanerLogger?: Logger
   /** `log.dirs`. */
   readonly directories: readonly string[]
   /** `metadata.log.dir`; null for the first of `log.dirs`. */
@@ -109,6 +111,7 @@ export class LogManager {
       clock,
       random,
       logger,
+      cleanerLogger: options.cleanerLogger ?? logger,
       settings: () => this.settings,
       directories: this.#directories,
       metadataLog: () => this.#metadataLog,
@@ -339,7 +342,7 @@ export class LogManager {
   /** Whether the directory accepts no new replicas (KIP-1066). */
   #isCordoned(path: string): boolean {
     const cordoned = this.settings.get('cordoned.log.dirs')
-    return cordoned.includes(path) || cordoned.includes('*')
+    return cordoned.some((entry) => entry === '*' || resolve(entry) === path)
   }
 
   /**

@@ -12,6 +12,7 @@ export interface MaintenanceOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
+  readonly cleanerLogger: Logger
   readonly settings: () => BrokerConfigs
   readonly directories: readonly LogDirectory[]
   /** The metadata log has no checkpoints. Its start comes from a snapshot of the metadata. */
@@ -52,7 +53,7 @@ export class Maintenance {
     this.#options = options
     const isCompacted = ({ config }: PartitionLog) => config.cleanupPolicies.includes('compact')
     const applyRetention = () => this.#applyRetention(options.clock.now(), isCompacted)
-    this.#cleaner = new Cleaner({ ...options, applyRetention })
+    this.#cleaner = new Cleaner({ ...options, logger: options.cleanerLogger, applyRetention })
   }
 
   start(): void {

@@ -33,17 +33,19 @@ export function alterIncrementally(
   request: IncrementalRequest,
 ): SentResponseOf<typeof incrementalAlterConfigs> {
   return alterEach(step, request, (kind, resource: IncrementalResource) => {
-    checkNames(resource.configs)
-    checkValues(
-      resource.configs.filter(({ configOperation }) => configOperation !== operations.delete),
-    )
+    checkChanges(resource.configs)
     const current = configsOf(step.image, kind, resource.resourceName)
     const wanted = new Map<string, string | null>()
     for (const change of resource.configs) {
-      wanted.set(change.name, changedValue(kind, change, current.get(change.name)))
+      wanted.set(change.name, applyOperation(kind, change, current.get(change.name)))
     }
     return configChanges(step, kind, resource.resourceName, wanted)
   })
+}
+
+export function checkChanges(changes: IncrementalResource['configs']): void {
+  checkNames(changes)
+  checkValues(changes.filter(({ configOperation }) => configOperation !== operations.delete))
 }
 
 type WholeRequest = RequestOf<typeof alterConfigs>
@@ -140,7 +142,8 @@ function checkValues(configs: readonly { name: string; value: string | null }[])
   refuse('INVALID_REQUEST', `Null value not supported for : ${nulls.join(', ')}`)
 }
 
-function changedValue(
+/** The value after the change. Null: the configuration is reset. */
+export function applyOperation(
   kind: ResourceKind,
   { name, configOperation, value }: IncrementalResource['configs'][number],
   current: string | undefined,

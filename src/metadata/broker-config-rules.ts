@@ -1,9 +1,11 @@
 /** The rules for dynamic configurations of one broker or of all brokers (KIP-226, KIP-966). */
+
 import { connectionOverridesFault } from '../protocol/configs/connection-overrides.ts'
 import { BrokerConfigs, brokerConfig } from '../protocol/configs/effective.ts'
 import { parseConfig } from '../protocol/configs.ts'
 import type { Step } from './controller-state.ts'
 import { refuse } from './faults.ts'
+import { recordVersions } from './features.ts'
 import { configsOf, elrEnabled } from './image.ts'
 import { threadCountFault } from './thread-count-rules.ts'
 
@@ -49,6 +51,12 @@ export function checkBrokerConfigs(
   }
   const threads = threadCountFault(...beforeAndAfter(step, resourceName, result))
   if (threads !== null) refuse('INVALID_REQUEST', threads)
+  if (wanted.has('cordoned.log.dirs') && !recordVersions(image).cordons) {
+    refuse(
+      'INVALID_CONFIG',
+      'The cordoned.log.dirs configuration value cannot be set because it requires metadata.version >= 4.3-IV0',
+    )
+  }
   if (!elrEnabled(image) || !wanted.has(minInSync)) return
   if (forOne) {
     refuse(

@@ -122,7 +122,7 @@ function changeDirectories(step: Step, brokerId: number, request: Request): void
   const versions = recordVersions(step.image)
   if (versions.directories && offlineLogDirs.length > 0) markOffline(step, brokerId, offlineLogDirs)
   const broker = step.image.brokers.get(brokerId)!
-  if (versions.registerBroker < 4 || cordonedLogDirs === null) return
+  if (!versions.cordons || cordonedLogDirs === null) return
   const known = broker.cordonedLogDirs ?? []
   const isKnown = cordonedLogDirs.every((each) => known.includes(each))
   if (isKnown && known.length === cordonedLogDirs.length) return

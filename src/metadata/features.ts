@@ -87,6 +87,8 @@ export interface RecordVersions {
   readonly controllers: boolean
   /** Records name the directories of replicas (KIP-858). */
   readonly directories: boolean
+  /** Whether log directories can be cordoned (KIP-1066). */
+  readonly cordons: boolean
   /**
    * A smaller in-sync set starts a new leader epoch. Brokers before 3.6 need that (KAFKA-15021).
    */
@@ -104,6 +106,7 @@ export function recordVersions(image: MetadataImage): RecordVersions {
     partition,
     controllers: level >= 15,
     directories: level >= 17,
+    cordons: registerBroker >= 4,
     epochBumpOnShrink: level < 12,
   }
 }

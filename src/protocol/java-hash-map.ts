@@ -47,3 +47,17 @@ export function topicPartitionHash(at: {
 }): number {
   return (Math.imul(31, 31 + at.partition) + javaHashCode(at.topic)) | 0
 }
+
+const goldenRatio = 0x9e3779b97f4a7c15n
+
+/**
+ * Sorts items as Kafka's TimelineHashMap holds them. It takes the slot from the highest bits of a
+ * Fibonacci hash, so the order of the slots doesn't depend on the size of the table.
+ */
+export function sortLikeTimelineMap<T>(items: readonly T[], getKey: (item: T) => string): T[] {
+  const hash = (item: T) => BigInt.asUintN(64, BigInt(javaHashCode(getKey(item))) * goldenRatio)
+  return items
+    .map((item) => ({ item, place: Number(hash(item)) }))
+    .sort((a, b) => a.place - b.place)
+    .map(({ item }) => item)
+}

@@ -43,6 +43,9 @@ const topicId = 'topictopictopictopicAA'
 /** A cluster with the topic `t`. */
 const image = emptyImage()
 applyRecord(image, record('topic', 0, { name: 't', topicId }))
+for (const name of ['group.version', 'share.version', 'streams.version']) {
+  applyRecord(image, record('featureLevel', 0, { name, featureLevel: 1 }))
+}
 const partition = { topicId, partitionId: 0, replicas: [1], isr: [1], leader: 1 }
 applyRecord(
   image,
@@ -90,19 +93,22 @@ function sample(fields: Shape): Record<string, unknown> {
 interface Options {
   version?: number
   isFromQuorum?: boolean
+  /** The value of `group.coordinator.rebalance.protocols`. */
+  protocols?: readonly string[]
   response?: object
 }
 
 /** Returns the response, and the request that the handler got. Null: it got none. */
 function ask(api: AnyApi, request: object, needs: readonly Need[], options: Options = {}) {
   const { version = api.stable, isFromQuorum = false, response = {} } = options
+  const { protocols = ['consumer', 'streams'] } = options
   let handled: Record<string, unknown> | null = null
   const asked = {
     request: { ...sample(api.request.fields), ...request } as never,
     access: accessWith(needs),
     apiVersion: version,
     image,
-    settings: { get: () => true as never },
+    settings: { get: (name: string) => (name.endsWith('.protocols') ? protocols : true) as never },
     isFromQuorum,
   }
   const answer = authorizeAndHandle(api, asked, (allowed) => {
@@ -693,3 +699,8 @@ test.each(['ConsumerGroupDescribe', 'ShareGroupDescribe'])(
     expect(groups('DESCRIBE GROUP g', 'DESCRIBE TOPIC t')).toEqual([group])
   },
 )
+
+test('a client without rights learns that the consumer protocol is turned off', () => {
+  const { answer, handled } = ask(api('ConsumerGroupHeartbeat'), {}, [], { protocols: [] })
+  expect([errorsIn(answer), handled]).toEqual([['UNSUPPORTED_VERSION'], null])
+})

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { deferred } from '../../src/base/deferred.ts'
 import type { Broker } from '../../src/broker/broker.ts'
-import { alterEach } from '../../src/broker/handlers/alter-configs.ts'
+import { alterEach, refuseOtherBroker } from '../../src/broker/handlers/alter-configs.ts'
 import deleteTopics from '../../src/broker/handlers/delete-topics.ts'
 import describeTopicPartitions from '../../src/broker/handlers/describe-topic-partitions.ts'
 import type { Call } from '../../src/broker/handlers/handler.ts'
@@ -143,10 +143,14 @@ describe('a broker that gets changes of configurations', () => {
       resource('broker', '1'),
     ]
     const decided: string[] = []
-    const answers = await alterEach(1, resources, async (left) => {
-      decided.push(...left.map(({ resourceName }) => resourceName))
-      return left.map((each) => ({ ...each, ...outcome('NONE') }))
-    })
+    const answers = await alterEach(
+      resources,
+      (resource) => refuseOtherBroker(1, resource),
+      async (left) => {
+        decided.push(...left.map(({ resourceName }) => resourceName))
+        return left.map((each) => ({ ...each, ...outcome('NONE') }))
+      },
+    )
     expect(decided).toEqual(['b', 'a', '1'])
     expect(answers.map((each) => [each.resourceName, errorName(each.errorCode)])).toEqual([
       ['b', 'NONE'],
@@ -158,8 +162,10 @@ describe('a broker that gets changes of configurations', () => {
 
   test('forwards a repeated resource, which the controller refuses', async () => {
     const resources = [resource('broker', '7'), resource('broker', '7')]
-    const answers = await alterEach(1, resources, async (left) =>
-      left.map((each) => ({ ...each, errorCode: 42, errorMessage: 'twice' })),
+    const answers = await alterEach(
+      resources,
+      (resource) => refuseOtherBroker(1, resource),
+      async (left) => left.map((each) => ({ ...each, errorCode: 42, errorMessage: 'twice' })),
     )
     expect(answers.map(({ errorMessage }) => errorMessage)).toEqual(['twice', 'twice'])
   })

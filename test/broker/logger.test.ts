@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest'
 import { fileLogger } from '../../src/broker/logger.ts'
+import { Loggers } from '../../src/broker/loggers.ts'
 import { KafkaError } from '../../src/protocol/errors.ts'
 
 function logger(level = 'info') {
   const lines: string[] = []
   const clock = { now: () => 1_800_000_000_000 }
   const output = { write: (text: string | Uint8Array) => void lines.push(String(text)) }
-  return { lines, logger: fileLogger({ level, nodeId: 3, clock, output }) }
+  const loggers = new Loggers(fileLogger({ nodeId: 3, clock, output }), level)
+  return { lines, loggers, logger: loggers.get('replicas') }
 }
 
 test('a message is one line of JSON', () => {
@@ -39,12 +41,24 @@ test('messages below the level are left out', () => {
   expect(() => logger('loud')).toThrow('jackdaw.log.level: loud is not one of trace, debug, info')
 })
 
+test('a logger follows its nearest ancestor that has a level', () => {
+  const { lines, loggers, logger: replicas } = logger('warn')
+  loggers.setLevel('kafka', 'DEBUG')
+  replicas.debug({}, 'by its ancestor')
+  loggers.get('groups').info({}, 'still by the root')
+  loggers.setLevel('kafka.server.ReplicaManager', 'ERROR')
+  replicas.warn({}, 'by its own level')
+  loggers.setLevel('kafka.server.ReplicaManager', null)
+  replicas.debug({}, 'again')
+  expect(lines.map((line) => JSON.parse(line).msg)).toEqual(['by its ancestor', 'again'])
+})
+
 test('a log that cannot be written does not end the broker', () => {
   const output = {
     write: () => {
       throw new Error('ENOSPC')
     },
   }
-  const log = fileLogger({ level: 'info', nodeId: 1, clock: { now: () => 0 }, output })
+  const log = fileLogger({ nodeId: 1, clock: { now: () => 0 }, output })
   expect(() => log.info({}, 'one')).not.toThrow()
 })

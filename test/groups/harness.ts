@@ -30,7 +30,6 @@ export const defaults: CoordinatorConfig = {
   groupConsumerMaxSize: 2_147_483_647,
   groupConsumerAssignors: ['uniform', 'range'],
   groupConsumerMigrationPolicy: 'bidirectional',
-  consumerProtocolDisabled: false,
   groupShareMaxSize: 200,
   groupShareInitializeRetryIntervalMs: 30_000,
   consumer: () => memberDefaults,
@@ -96,6 +95,7 @@ export class GroupHarness {
         byId: (id) => [...this.topics.values()].find((each) => each.id === id),
         names: () => this.topics.keys(),
         version: this.topicsVersion,
+        namesVersion: this.topicsVersion,
         offset: 77n,
       },
     }

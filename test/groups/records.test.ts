@@ -83,6 +83,7 @@ test.each([
       byName: (name: string) => (name === 'plain' ? plain : undefined),
       byId: () => plain,
       names: () => ['plain'],
+      namesVersion: 1,
       version: 1,
       offset: 1n,
     }

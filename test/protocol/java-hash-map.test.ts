@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { javaHashMapOrder } from '../../src/protocol/java-hash-map.ts'
+import { javaHashMapOrder, sortLikeTimelineMap } from '../../src/protocol/java-hash-map.ts'
 import { javaHashCode } from '../../src/protocol/names.ts'
 
 test.each([
@@ -33,4 +33,9 @@ test.each([
   },
 ])('javaHashMapOrder returns Java’s order: $why', ({ keys, capacity, order }) => {
   expect(javaHashMapOrder(keys, { capacity })).toEqual(order)
+})
+
+test("groups are listed in the order of the slots of Kafka's TimelineHashMap", () => {
+  const sorted = sortLikeTimelineMap([1, 2, 3, 4, 5, 6], (number) => `grp-${number}`)
+  expect(sorted).toEqual([2, 4, 1, 6, 3, 5])
 })

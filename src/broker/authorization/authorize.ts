@@ -1,7 +1,27 @@
 /** Applies the rule of an API to a request, before and after its handler. */
+
+import { consumerGroupDescribe } from '../../protocol/apis/consumer-group-describe.ts'
+import { consumerGroupHeartbeat } from '../../protocol/apis/consumer-group-heartbeat.ts'
+import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
+import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
+import { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
+import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
+import { code } from '../../protocol/errors.ts'
 import type { AnyApi } from '../../protocol/schema.ts'
+import { errorResponse } from '../faults/error-response.ts'
+import { type GroupProtocol, isProtocolEnabled } from '../groups/protocols.ts'
 import type { AnyAsked } from './rule.ts'
 import { rules } from './rules.ts'
+
+/** While the protocol of such an API is turned off, every client is told so, whatever its ACLs. */
+const protocols = new Map<number, GroupProtocol>([
+  [consumerGroupHeartbeat.key, 'consumer'],
+  [consumerGroupDescribe.key, 'consumer'],
+  [shareGroupHeartbeat.key, 'share'],
+  [shareGroupDescribe.key, 'share'],
+  [streamsGroupHeartbeat.key, 'streams'],
+  [streamsGroupDescribe.key, 'streams'],
+])
 
 /** Handles what the client may do, and refuses the rest in the response. */
 export function authorizeAndHandle(
@@ -11,6 +31,10 @@ export function authorizeAndHandle(
   handle: (request: any) => any,
   // biome-ignore lint/suspicious/noExplicitAny: requests and responses of any API
 ): any {
+  const protocol = protocols.get(api.key)
+  if (protocol !== undefined && !isProtocolEnabled(asked, protocol)) {
+    return errorResponse(api, asked.request, code('UNSUPPORTED_VERSION'))
+  }
   const verdict = rules.get(api.key)!(asked)
   if (verdict === null) return handle(asked.request)
   if ('refused' in verdict) return verdict.refused

@@ -3,6 +3,7 @@
  * (KIP-113, KIP-858). `partition/directory-move.ts` has the rules. Here the replicas are copied one
  * after the other, a piece at a time, within `replica.alter.log.dirs.io.max.bytes.per.second`.
  */
+import { resolve } from 'node:path'
 import { type Clock, pause } from '../../host/clock.ts'
 import { appendCopied } from '../../log/append-copied.ts'
 import { futureFolderFits } from '../../log/directories/names.ts'
@@ -60,15 +61,17 @@ export class DirectoryMoves {
   /** Starts the move of one partition. `hosted`: the replica, if this broker has one. */
   start(
     at: { topic: string; partition: number },
-    path: string,
+    destination: string,
     hosted: HostedReplica | undefined,
   ): ErrorName | 'NONE' {
     const { logs, image, logger } = this.#options
     const { topic, partition } = at
     if (!futureFolderFits(topic, partition)) return 'INVALID_TOPIC_EXCEPTION'
-    const directory = logs.directoryPlaces().find((each) => each.path === path)
+    const path = resolve(destination)
+    const directory = logs.directoryPlaces().find((place) => place.path === path)
     if (directory === undefined) return 'LOG_DIR_NOT_FOUND'
     if (!directory.online) return 'KAFKA_STORAGE_ERROR'
+    if (directory.cordoned) return 'INVALID_REPLICA_ASSIGNMENT'
     if (hosted === undefined) {
       logs.futures.prefer(topic, partition, path)
       const isKnown = image().topicsByName.get(topic)?.partitions[partition] !== undefined

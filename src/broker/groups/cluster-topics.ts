@@ -11,6 +11,7 @@ export class ClusterTopics implements Topics {
   readonly #image: () => MetadataImage
   readonly #hashes = new Map<string, bigint>()
   version = 0
+  namesVersion = 0
 
   constructor(image: () => MetadataImage) {
     this.#image = image
@@ -37,7 +38,11 @@ export class ClusterTopics implements Topics {
    * expression may find other topics.
    */
   changed(delta: MetadataDelta | null): void {
-    if (delta === null || delta.snapshot || delta.brokers.size > 0) {
+    const isUnknown = delta === null || delta.snapshot
+    if (isUnknown || delta.topicsCreated.size + delta.topicsDeleted.size + delta.acls.size > 0) {
+      this.namesVersion++
+    }
+    if (isUnknown || delta.brokers.size > 0) {
       this.#hashes.clear()
     } else {
       const { partitions, topicsCreated, topicsDeleted, acls } = delta

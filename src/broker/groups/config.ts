@@ -47,9 +47,6 @@ export function coordinatorConfig(settings: Settings): CoordinatorConfig {
     get groupConsumerMigrationPolicy() {
       return migrationPolicy(settings.get('group.consumer.migration.policy'))
     },
-    get consumerProtocolDisabled() {
-      return !settings.get('group.coordinator.rebalance.protocols').includes('consumer')
-    },
     get groupShareMaxSize() {
       return settings.get('group.share.max.size')
     },

@@ -12,6 +12,7 @@ import type { Random } from '../../host/random.ts'
 import type { MetadataDelta } from '../../metadata/delta.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { sortLikeTimelineMap } from '../../protocol/java-hash-map.ts'
 import { coordinatorPartition } from '../../protocol/names.ts'
 import type { Settings } from '../configs/settings.ts'
 import type { CoordinatorJournal, JournalMarker } from '../coordinators/journal.ts'
@@ -145,7 +146,11 @@ export class GroupCoordinator {
     if (!shards.every(({ isActive }) => isActive)) return loading
     const groups = await Promise.all(shards.map((each) => each.summaries()))
     const isComplete = shards.every(({ isActive }) => isActive)
-    return isComplete ? { error: 'NONE', groups: groups.flat() } : loading
+    if (!isComplete) return loading
+    const sorted = groups.flatMap((ofShard) =>
+      sortLikeTimelineMap(ofShard, ({ groupId }) => groupId),
+    )
+    return { error: 'NONE', groups: sorted }
   }
 
   isCoordinatorOf(groupId: string): boolean {

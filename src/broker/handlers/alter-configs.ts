@@ -1,96 +1,146 @@
+/** AlterConfigs and IncrementalAlterConfigs: what a node checks besides the controller. */
+import { applyOperation, checkChanges } from '../../metadata/alter-configs.ts'
+import { attempt, type Fault, fault } from '../../metadata/faults.ts'
+import { configsOf } from '../../metadata/image.ts'
 import { alterConfigs } from '../../protocol/apis/alter-configs.ts'
 import { incrementalAlterConfigs } from '../../protocol/apis/incremental-alter-configs.ts'
-import type { Properties } from '../../protocol/configs/effective.ts'
+import { BrokerConfigs, type Properties } from '../../protocol/configs/effective.ts'
 import { resourceTypes } from '../../protocol/configs/resource-types.ts'
-import { code } from '../../protocol/errors.ts'
+import { findCordonFault } from '../../protocol/configs/rules.ts'
 import type { Broker } from '../broker.ts'
-import { type Handler, handler } from './handler.ts'
+import { alterLoggers } from './alter-loggers.ts'
+import { type Call, type Handler, handler, isOnControllerListener } from './handler.ts'
 
 export const alterConfigsHandlers: readonly Handler[] = [
-  handler(alterConfigs, async (broker, request, call) => {
-    const forward = async (resources: typeof request.resources, validateOnly: boolean) => {
-      const changed = { ...request, resources, validateOnly }
-      return (await broker.quorum.forwardFrom(call, alterConfigs, changed)).responses
-    }
-    const resultOf = ({ configs }: (typeof request.resources)[number]) =>
-      new Map(configs.map(({ name, value }) => [name, value ?? '']))
-    return answer(broker, request, { forward, resultOf })
-  }),
-  handler(incrementalAlterConfigs, async (broker, request, call) => {
-    const forward = async (resources: typeof request.resources, validateOnly: boolean) => {
-      const changed = { ...request, resources, validateOnly }
-      return (await broker.quorum.forwardFrom(call, incrementalAlterConfigs, changed)).responses
-    }
-    const resultOf = ({ configs }: (typeof request.resources)[number]) => {
-      const result = new Map(broker.settings.broker.broker)
-      for (const { name, value, configOperation } of configs) {
-        if (configOperation === deletion) result.delete(name)
-        else result.set(name, value ?? '')
-      }
-      return result
-    }
-    return answer(broker, request, { forward, resultOf })
-  }),
+  handler(alterConfigs, (broker, request, call) =>
+    answer(broker, request, {
+      call,
+      async forward(resources, validateOnly) {
+        const changed = { resources, validateOnly }
+        return (await broker.quorum.forwardFrom(call, alterConfigs, changed)).responses
+      },
+      predict: ({ configs }) => new Map(configs.map(({ name, value }) => [name, value ?? ''])),
+    }),
+  ),
+  handler(incrementalAlterConfigs, (broker, request, call) =>
+    answer(broker, request, {
+      call,
+      async forward(resources, validateOnly) {
+        const changed = { resources, validateOnly }
+        return (await broker.quorum.forwardFrom(call, incrementalAlterConfigs, changed)).responses
+      },
+      predict({ resourceName, configs }) {
+        const result = new Map(configsOf(broker.image, 'broker', resourceName))
+        for (const change of configs) {
+          const value = applyOperation('broker', change, result.get(change.name))
+          if (value === null) result.delete(change.name)
+          else result.set(change.name, value)
+        }
+        return result
+      },
+      decideLocally(resource) {
+        if (resource.resourceType !== resourceTypes.brokerLogger) return null
+        const malformed = attempt(() => checkChanges(resource.configs))
+        if (malformed.errorCode !== 0) return malformed
+        return alterLoggers(broker, resource, { call, validateOnly: request.validateOnly })
+      },
+    }),
+  ),
 ]
-
-/** The number of AlterConfigOp that resets a configuration. */
-const deletion = 1
-
-interface Deciding<R> {
-  readonly forward: (resources: R[], validateOnly: boolean) => Promise<readonly Outcome[]>
-  /** The dynamic configurations of this broker after the change. */
-  readonly resultOf: (resource: R) => Properties
-}
-
-async function answer<R extends Resource & { readonly configs: readonly { name: string }[] }>(
-  broker: Broker,
-  { resources, validateOnly }: { resources: readonly R[]; validateOnly: boolean },
-  { forward, resultOf }: Deciding<R>,
-) {
-  const responses = await alterEach(broker.id, resources, async (accepted) => {
-    const isOfListeners = ({ configs }: R) => configs.some(({ name }) => ofListeners.test(name))
-    if (!accepted.some(isOfListeners)) return forward(accepted, validateOnly)
-    // The controller says first whether this client may change them. Only then does the broker read
-    // the files that they name.
-    const outcomes = [...(await forward(accepted, true))]
-    const good: R[] = []
-    for (const [i, resource] of accepted.entries()) {
-      if (outcomes[i]!.errorCode !== 0) continue
-      const errorMessage = isOfListeners(resource)
-        ? await broker.listenersFault(resultOf(resource))
-        : null
-      if (errorMessage === null) good.push(resource)
-      else outcomes[i] = { ...outcomes[i]!, errorCode: code('INVALID_REQUEST'), errorMessage }
-    }
-    if (validateOnly || good.length === 0) return outcomes
-    const bad = outcomes.filter(({ errorCode }) => errorCode !== 0)
-    return [...bad, ...(await forward(good, false))]
-  })
-  return { throttleTimeMs: 0, responses }
-}
-
-/** Those that a running listener may be unable to take over. Limits always fit. */
-const ofListeners =
-  /^(?:ssl|sasl)\.|^listener\.(?:security\.protocol\.map$|name\.[^.]+\.(?!max\.conn|num\.network))/
 
 interface Resource {
   readonly resourceType: number
   readonly resourceName: string
 }
 
-interface Outcome extends Resource {
-  readonly errorCode: number
-  readonly errorMessage: string | null
+interface Outcome extends Resource, Fault {}
+
+interface Deciding<R> {
+  readonly call: Call
+  readonly forward: (resources: R[], validateOnly: boolean) => Promise<readonly Outcome[]>
+  /** The dynamic configurations of a broker after a change that the controller has validated. */
+  readonly predict: (resource: R) => Properties
+  /** The outcome of a resource that the controller has no say in. Null for all others. */
+  readonly decideLocally?: (resource: R) => Fault | null
 }
 
+async function answer<R extends Resource & { readonly configs: readonly { name: string }[] }>(
+  broker: Broker,
+  { resources, validateOnly }: { resources: readonly R[]; validateOnly: boolean },
+  { call, forward, predict, decideLocally }: Deciding<R>,
+) {
+  // A controller takes changes for any broker, even one that is down (KIP-919).
+  const decideEarly = (resource: R) =>
+    decideLocally?.(resource) ??
+    (isOnControllerListener(call) ? null : refuseOtherBroker(broker.id, resource))
+  const needsCheck = ({ resourceType, configs }: R) =>
+    resourceType === resourceTypes.broker &&
+    configs.some(({ name }) => name === cordons || ofListeners.test(name))
+  const responses = await alterEach(resources, decideEarly, async (accepted) => {
+    if (!accepted.some(needsCheck)) return forward(accepted, validateOnly)
+    // The controller says first whether this client may change them. Only then does the broker look
+    // at the files and directories that they name.
+    const validated = new Map((await forward(accepted, true)).map((one) => [keyOf(one), one]))
+    const outcomes: Outcome[] = []
+    const good: R[] = []
+    for (const resource of accepted) {
+      const outcome = validated.get(keyOf(resource))!
+      const ownFault =
+        outcome.errorCode === 0 && needsCheck(resource)
+          ? await findOwnFault(broker, resource, predict(resource))
+          : null
+      if (outcome.errorCode === 0 && ownFault === null && !validateOnly) good.push(resource)
+      else outcomes.push({ ...outcome, ...ownFault })
+    }
+    return good.length === 0 ? outcomes : [...outcomes, ...(await forward(good, false))]
+  })
+  return { throttleTimeMs: 0, responses }
+}
+
+const cordons = 'cordoned.log.dirs'
+
+/** Those that a running listener may be unable to take over. Limits always fit. */
+const ofListeners =
+  /^(?:ssl|sasl)\.|^listener\.(?:security\.protocol\.map$|name\.[^.]+\.(?!max\.conn|num\.network))/
+
+/** The checks that need a broker's properties file or disk, which the controller doesn't have. */
+async function findOwnFault(
+  broker: Broker,
+  { resourceName, configs }: Resource & { readonly configs: readonly { name: string }[] },
+  dynamic: Properties,
+): Promise<Fault | null> {
+  if (resourceName !== '' && Number(resourceName) !== broker.id) {
+    // Without knowing that broker's directories, this node can only lift cordons.
+    const before = splitCordons(configsOf(broker.image, 'broker', resourceName))
+    if (splitCordons(dynamic).every((path) => before.includes(path))) return null
+    return fault(
+      'INVALID_CONFIG',
+      `When updating ${cordons} via controllers,  the new value must be a subset of the current configuration value.`,
+    )
+  }
+  const names = configs.map(({ name }) => name)
+  const { fixed, clusterDefault, broker: own } = broker.settings.broker
+  const next =
+    resourceName === ''
+      ? new BrokerConfigs({ fixed, clusterDefault: dynamic, broker: own })
+      : new BrokerConfigs({ fixed, clusterDefault, broker: dynamic })
+  const cordonFault = names.includes(cordons) ? findCordonFault(next) : null
+  if (cordonFault !== null) return fault('INVALID_REQUEST', `requirement failed: ${cordonFault}`)
+  if (!names.some((name) => ofListeners.test(name))) return null
+  const listenersFault = await broker.listenersFault(next)
+  return listenersFault === null ? null : fault('INVALID_REQUEST', listenersFault)
+}
+
+const splitCordons = (dynamic: Properties): string[] =>
+  (dynamic.get(cordons) ?? '').split(',').flatMap((path) => path.trim() || [])
+
 /**
- * Forwards the resources to the controller, and returns the outcomes in the order of the request.
- * Refuses the configurations of another broker: a broker only changes its own and those for all
- * brokers (KIP-226).
+ * Forwards the resources that `decideEarly` has no outcome for, and returns all outcomes in the
+ * order of the request.
  */
 export async function alterEach<R extends Resource>(
-  brokerId: number,
   resources: readonly R[],
+  decideEarly: (resource: R) => Fault | null,
   decide: (resources: R[]) => Promise<readonly Outcome[]>,
 ): Promise<Outcome[]> {
   const seen = new Set<string>()
@@ -103,14 +153,11 @@ export async function alterEach<R extends Resource>(
   const outcomes = new Map<string, Outcome>()
   const accepted: R[] = []
   for (const resource of resources) {
-    const errorMessage = refusal(brokerId, resource)
     // The controller refuses all resources that are repeated.
-    if (errorMessage === null || repeated.has(keyOf(resource))) accepted.push(resource)
-    else {
-      const { resourceType, resourceName } = resource
-      const errorCode = code('INVALID_REQUEST')
-      outcomes.set(keyOf(resource), { resourceType, resourceName, errorCode, errorMessage })
-    }
+    const early = repeated.has(keyOf(resource)) ? null : decideEarly(resource)
+    const { resourceType, resourceName } = resource
+    if (early === null) accepted.push(resource)
+    else outcomes.set(keyOf(resource), { resourceType, resourceName, ...early })
   }
   const decided = accepted.length === 0 ? [] : await decide(accepted)
   for (const outcome of decided) outcomes.set(keyOf(outcome), outcome)
@@ -120,10 +167,16 @@ export async function alterEach<R extends Resource>(
 const keyOf = ({ resourceType, resourceName }: Resource): string =>
   `${resourceType} ${resourceName}`
 
-function refusal(brokerId: number, { resourceType, resourceName }: Resource): string | null {
+/** A broker only changes its own configurations and those for all brokers (KIP-226). */
+export function refuseOtherBroker(
+  brokerId: number,
+  { resourceType, resourceName }: Resource,
+): Fault | null {
   if (resourceType !== resourceTypes.broker || resourceName === '') return null
-  if (!/^[+-]?\d+$/.test(resourceName))
-    return `Node id must be an integer, but it is: ${resourceName}`
+  if (!/^[+-]?\d+$/.test(resourceName)) {
+    return fault('INVALID_REQUEST', `Node id must be an integer, but it is: ${resourceName}`)
+  }
   if (Number(resourceName) === brokerId) return null
-  return `Unexpected broker id, expected ${brokerId}, but received ${resourceName}`
+  const message = `Unexpected broker id, expected ${brokerId}, but received ${resourceName}`
+  return fault('INVALID_REQUEST', message)
 }

@@ -1,10 +1,22 @@
 import { setFrom } from '../../groups/consumer/partitions.ts'
 import { consumerGroupHeartbeat } from '../../protocol/apis/consumer-group-heartbeat.ts'
 import { code } from '../../protocol/errors.ts'
+import { isProtocolEnabled } from '../groups/protocols.ts'
 import { clientOf, topicViewer } from './group-client.ts'
 import { handler } from './handler.ts'
 
-export default handler(consumerGroupHeartbeat, async ({ groups }, request, call) => {
+const disabled = {
+  errorCode: code('UNSUPPORTED_VERSION'),
+  errorMessage: null,
+  memberId: null,
+  memberEpoch: 0,
+  heartbeatIntervalMs: 0,
+  assignment: null,
+}
+
+export default handler(consumerGroupHeartbeat, async (broker, request, call) => {
+  if (!isProtocolEnabled(broker, 'consumer')) return disabled
+  const { groups } = broker
   const { groupId, subscribedTopicNames, subscribedTopicRegex, topicPartitions, ...rest } = request
   const outcome = await groups.request(groupId, {
     kind: 'consumer-heartbeat',

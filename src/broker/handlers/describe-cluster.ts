@@ -1,9 +1,9 @@
+import { recordVersions } from '../../metadata/features.ts'
 import { describeCluster } from '../../protocol/apis/describe-cluster.ts'
-import { vote } from '../../protocol/apis/vote.ts'
 import { code } from '../../protocol/errors.ts'
 import { reachableBrokers } from '../metadata/failover.ts'
 import { clusterOperations, notRequested } from './authorized-operations.ts'
-import { handler } from './handler.ts'
+import { handler, isOnControllerListener } from './handler.ts'
 
 const endpointNames = new Map([
   [1, 'BROKER'],
@@ -13,8 +13,13 @@ const endpointNames = new Map([
 /** Lists brokers on a listener for clients, controllers on one of the quorum (KIP-919). */
 export default handler(describeCluster, (broker, request, call) => {
   const { clusterId } = broker
-  // Only a listener of the quorum serves Vote requests.
-  const own = call.served.has(vote.key) ? 'CONTROLLER' : 'BROKER'
+  const own = isOnControllerListener(call) ? 'CONTROLLER' : 'BROKER'
+  const { quorum } = broker
+  if (own === 'CONTROLLER' && quorum.hasCaughtUp && !recordVersions(quorum.image).controllers) {
+    const errorMessage =
+      'Direct-to-controller communication is not supported with the current MetadataVersion.'
+    return { errorCode: code('UNSUPPORTED_VERSION'), errorMessage, clusterId: '', brokers: [] }
+  }
   const wanted = endpointNames.get(request.endpointType)
   if (wanted !== own) {
     return {
@@ -30,7 +35,7 @@ export default handler(describeCluster, (broker, request, call) => {
     }
   }
   if (own === 'CONTROLLER') {
-    const { leaderId, image } = broker.quorum
+    const { leaderId, image } = quorum
     return {
       errorCode: 0,
       errorMessage: null,

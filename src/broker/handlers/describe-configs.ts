@@ -8,6 +8,7 @@ import {
   describeBroker,
   describeClusterDefault,
   describeGroup,
+  describeLogger,
   describePlain,
   describeTopic,
 } from '../../protocol/configs/describe.ts'
@@ -81,11 +82,12 @@ function entriesOf(broker: Broker, { resourceType, resourceName: name }: Resourc
     case resourceTypes.broker:
       if (name === '') return describeClusterDefault(settings.broker)
       checkIsThisBroker(broker, name, 'or empty string, ')
-      return describeBroker(settings.broker)
+      // Whatever starts the node sets this one. Its user doesn't.
+      return describeBroker(settings.broker).filter(({ name }) => name !== 'jackdaw.card.file')
     case resourceTypes.brokerLogger:
       if (name === '') throw new KafkaError('INVALID_REQUEST', 'Broker id must not be empty')
       checkIsThisBroker(broker, name, '')
-      return []
+      return broker.loggers.describe().map(describeLogger)
     case resourceTypes.clientMetrics: {
       if (name === '') throw invalid('Client metrics subscription name must not be empty')
       const given = configsOf(image, 'clientMetrics', name)

@@ -51,7 +51,7 @@ export default handler(describeLogDirs, (broker, request) => {
         totalBytes,
         usableBytes,
         // Before metadata.version 4.3-IV0 the controller does not know cordoned directories.
-        isCordoned: cordoned && recordVersions(broker.image).registerBroker >= 4,
+        isCordoned: cordoned && recordVersions(broker.image).cordons,
         topics: [...topics].map(([name, all]) => ({ name, partitions: all.map(partitionOf) })),
       }
     }),

@@ -1,12 +1,11 @@
 import { pause } from '../../host/clock.ts'
 import { fetch } from '../../protocol/apis/fetch.ts'
-import { vote } from '../../protocol/apis/vote.ts'
 import { code } from '../../protocol/errors.ts'
 import type { SentResponseOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
 import { backlogIn, paces } from '../fetching/backlog-pace.ts'
 import { type FetchPlan, hasNews, moveToEnd, remember } from '../fetching/fetch-sessions.ts'
-import { failedRead, type ReadOutcome } from '../fetching/read-partition.ts'
+import type { ReadOutcome } from '../fetching/read-partition.ts'
 import {
   type FetchedPartition,
   type FetchResult,
@@ -17,7 +16,7 @@ import {
 } from '../fetching/read-partitions.ts'
 import { isMetadataFetch, serveMetadataFetch } from '../quorum/raft-server.ts'
 import { encodeEarly } from './encode-response.ts'
-import { type Call, handler } from './handler.ts'
+import { type Call, handler, isOnControllerListener } from './handler.ts'
 import { currentLeader, nodeEndpoints } from './leader-hints.ts'
 
 type FetchResponse = SentResponseOf<typeof fetch>
@@ -27,14 +26,12 @@ type PartitionResponse = FetchResponse['responses'][number]['partitions'][number
 const leaderSince = 16
 /** The first version with the error KAFKA_STORAGE_ERROR (KIP-112). */
 const storageErrorSince = 6
-/** Clients support zstd from this version on (KIP-110). */
-const zstdSince = 10
 const lengthBytes = 4
 
 export default handler(fetch, async (broker, request, call) => {
-  // Only listeners of the quorum, which serve Vote requests, have the metadata log.
-  if (isMetadataFetch(request) && call.served.has(vote.key))
+  if (isMetadataFetch(request) && isOnControllerListener(call)) {
     return serveMetadataFetch(broker.quorum, request)
+  }
   const { clock } = broker
   const pace = paces.get(call.disconnected)
   const delayMs = Math.min(pace?.delayMs(clock.monotonic()) ?? 0, request.maxWaitMs)
@@ -113,13 +110,9 @@ function responseOf(
 
 /** Replaces an outcome that clients of the request's version cannot handle. */
 function outcomeFor({ apiVersion }: Call, outcome: ReadOutcome): ReadOutcome {
-  const { error, hosted } = outcome
-  if (apiVersion < storageErrorSince && error === 'KAFKA_STORAGE_ERROR') {
+  if (apiVersion < storageErrorSince && outcome.error === 'KAFKA_STORAGE_ERROR') {
     // With this error, clients look for the new leader. An unknown error would stop them.
     return { ...outcome, error: 'NOT_LEADER_OR_FOLLOWER' }
-  }
-  if (apiVersion < zstdSince && hosted?.log.config.compression === 'zstd') {
-    return failedRead('UNSUPPORTED_COMPRESSION_TYPE', hosted)
   }
   return outcome
 }

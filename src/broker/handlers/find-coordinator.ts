@@ -40,7 +40,9 @@ async function find(broker: Broker, topic: string | undefined, key: string, call
     await broker.ensureInternalTopic(topic)
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    broker.logger.warn({ topic, error }, 'cannot create the topic of a coordinator')
+    broker.loggers
+      .get('requests')
+      .warn({ topic, error }, 'cannot create the topic of a coordinator')
     return noCoordinator('COORDINATOR_NOT_AVAILABLE')
   }
   const partitionsOf = ({ topicsByName }: MetadataImage) => {

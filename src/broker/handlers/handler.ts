@@ -1,5 +1,6 @@
 import type { ReusableBuffers } from '../../base/reusable-buffers.ts'
 import type { Access } from '../../metadata/authorizer.ts'
+import { vote } from '../../protocol/apis/vote.ts'
 import type { Principal } from '../../protocol/principal.ts'
 import type { AnyApi, Api, RequestOf, SentResponseOf, Shape } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
@@ -29,6 +30,9 @@ export interface Call {
   /** For records that go into the response. Absent if nothing reports that they have been sent. */
   readonly buffers?: ReusableBuffers
 }
+
+/** Only a listener of the quorum serves Vote requests. */
+export const isOnControllerListener = ({ served }: Call): boolean => served.has(vote.key)
 
 export interface Handler {
   readonly api: AnyApi

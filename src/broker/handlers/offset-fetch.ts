@@ -85,20 +85,26 @@ function fetchOffsets(
   })
 }
 
+const isRefused = ({ partitions: [first] }: OutcomeOf<FetchOffsetsEvent>['topics'][number]) =>
+  first?.error === 'UNKNOWN_TOPIC_ID' || first?.error === 'TOPIC_AUTHORIZATION_FAILED'
+
 function response({ error, topics }: OutcomeOf<FetchOffsetsEvent>) {
   return {
     errorCode: code(error),
-    topics: topics.map(({ name, topicId, partitions }) => ({
-      name,
-      topicId,
-      partitions: partitions.map((each) => ({
-        partitionIndex: each.partition,
-        committedOffset: each.offset,
-        committedLeaderEpoch: each.leaderEpoch,
-        metadata: each.metadata,
-        errorCode: code(each.error),
-      })),
-    })),
+    // As in Kafka, the topics that the coordinator never sees come last.
+    topics: [...topics.filter((topic) => !isRefused(topic)), ...topics.filter(isRefused)].map(
+      ({ name, topicId, partitions }) => ({
+        name,
+        topicId,
+        partitions: partitions.map((each) => ({
+          partitionIndex: each.partition,
+          committedOffset: each.offset,
+          committedLeaderEpoch: each.leaderEpoch,
+          metadata: each.metadata,
+          errorCode: code(each.error),
+        })),
+      }),
+    ),
   }
 }
 

@@ -1,4 +1,5 @@
 /** StreamsGroupHeartbeat and StreamsGroupDescribe (KIP-1071). */
+
 import type {
   DescribeStreamsOutcome,
   StreamsHeartbeatEvent,
@@ -11,16 +12,13 @@ import type { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-he
 import { code } from '../../protocol/errors.ts'
 import type { RequestOf, SentResponseOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
+import { isProtocolEnabled } from '../groups/protocols.ts'
 import { groupOperations, notRequested } from './authorized-operations.ts'
 import { clientOf } from './group-client.ts'
 import type { Call } from './handler.ts'
 
 type HeartbeatRequest = RequestOf<typeof streamsGroupHeartbeat>
 type Accepted = NonNullable<StreamsHeartbeatOutcome['accepted']>
-
-const isEnabled = ({ image, settings }: Broker): boolean =>
-  (image.features.get('streams.version') ?? 0) > 0 &&
-  settings.get('group.coordinator.rebalance.protocols').includes('streams')
 
 const disabled = {
   error: 'UNSUPPORTED_VERSION',
@@ -35,7 +33,7 @@ export async function heartbeat(
   call: Call,
 ): Promise<SentResponseOf<typeof streamsGroupHeartbeat>> {
   const { groupId, memberId } = request
-  const { error, message, accepted } = isEnabled(broker)
+  const { error, message, accepted } = isProtocolEnabled(broker, 'streams')
     ? await broker.groups.request(groupId, eventOf(request, call))
     : disabled
   const response = {
@@ -138,7 +136,10 @@ export async function describe(
   { groupIds, includeAuthorizedOperations }: RequestOf<typeof streamsGroupDescribe>,
 ): Promise<SentResponseOf<typeof streamsGroupDescribe>> {
   const groups = groupIds.map(async (groupId) => {
-    const { error, message, described }: DescribeStreamsOutcome = isEnabled(broker)
+    const { error, message, described }: DescribeStreamsOutcome = isProtocolEnabled(
+      broker,
+      'streams',
+    )
       ? await broker.groups.request(groupId, { kind: 'streams-describe' })
       : disabled
     const constant = { taskOffsets: [], taskEndOffsets: [], isClassic: false }

@@ -2,6 +2,7 @@
  * Decodes a request, calls its handler and encodes the response. Throws `CloseConnection` for a
  * request that cannot be decoded.
  */
+
 import { pause } from '../../host/clock.ts'
 import { apiVersions } from '../../protocol/apis/api-versions.ts'
 import { describeAcls } from '../../protocol/apis/describe-acls.ts'
@@ -9,7 +10,6 @@ import { describeConfigs } from '../../protocol/apis/describe-configs.ts'
 import { describeDelegationToken } from '../../protocol/apis/describe-delegation-token.ts'
 import { describeUserScramCredentials } from '../../protocol/apis/describe-user-scram-credentials.ts'
 import { produce } from '../../protocol/apis/produce.ts'
-import { vote } from '../../protocol/apis/vote.ts'
 import { decodeFrom, requestHeaderVersion } from '../../protocol/codec.ts'
 import { errorName } from '../../protocol/errors.ts'
 import { requestHeader } from '../../protocol/headers.ts'
@@ -23,7 +23,12 @@ import { errorResponse } from '../faults/error-response.ts'
 import type { Fault } from '../faults/faults.ts'
 import { unsupportedApiVersions } from '../handlers/api-versions.ts'
 import { encodeResponse } from '../handlers/encode-response.ts'
-import { type Call, CloseConnection, type Handler } from '../handlers/handler.ts'
+import {
+  type Call,
+  CloseConnection,
+  type Handler,
+  isOnControllerListener,
+} from '../handlers/handler.ts'
 import { RequestMeter } from '../quotas/request-meter.ts'
 import { observe } from '../timeline/observe.ts'
 
@@ -105,7 +110,7 @@ interface Dispatched {
 function handle(broker: Broker, dispatched: Dispatched): unknown {
   const { handler, request, call } = dispatched
   const { api } = handler
-  const { access, apiVersion, served } = call
+  const { access, apiVersion } = call
   // Kafka also counts AllocateProducerIds, which brokers send to the controller themselves.
   const isForwarded = api.forwardable && api.listeners.includes('broker')
   const needsRights = access !== null && !isForwarded && !access.isSuperUser && !isForEveryone(api)
@@ -114,8 +119,7 @@ function handle(broker: Broker, dispatched: Dispatched): unknown {
   }
   if (access === null || isForwarded) return handler.handle(broker, request, call)
   const { image, settings } = broker
-  // Only a listener of the quorum serves Vote requests.
-  const isFromQuorum = served.has(vote.key)
+  const isFromQuorum = isOnControllerListener(call)
   const asked = { request: request as never, access, apiVersion, image, settings, isFromQuorum }
   return authorizeAndHandle(api, asked, (allowed) => handler.handle(broker, allowed, call))
 }

@@ -164,6 +164,17 @@ export class BrokerLifecycle {
   /** After an upgrade, the next heartbeat may have to repeat the registration. */
   featuresChanged(): void {
     if (this.#lacksDirectories()) this.#heartbeatNow()
+    else this.configsChanged()
+  }
+
+  /** Reports a cordon at once. Until then, the controller places replicas as it did before. */
+  configsChanged(): void {
+    const { image, brokerId, registration } = this.#options
+    if (!recordVersions(image).cordons) return
+    const known = image.brokers.get(brokerId)?.cordonedLogDirs ?? []
+    const cordoned = registration.cordonedLogDirs?.() ?? []
+    const isKnown = known.length === cordoned.length && cordoned.every((id) => known.includes(id))
+    if (!isKnown) this.#heartbeatNow()
   }
 
   #heartbeatNow(): void {

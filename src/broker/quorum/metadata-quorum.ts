@@ -267,6 +267,11 @@ export class MetadataQuorum {
     return this.#lifecycle.register()
   }
 
+  /** Called when the broker has applied a change of its dynamic configurations. */
+  configsChanged(): void {
+    this.#lifecycle.configsChanged()
+  }
+
   /** Gives the quorum the current endpoints of this node's controller. */
   async updateController(): Promise<void> {
     if (this.#options.isController !== true) return

@@ -7,11 +7,10 @@
  */
 import { fetch } from '../../protocol/apis/fetch.ts'
 import { produce } from '../../protocol/apis/produce.ts'
-import { vote } from '../../protocol/apis/vote.ts'
 import type { AnyApi, RequestOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
 import { followerOf } from '../fetching/read-partitions.ts'
-import type { Call } from '../handlers/handler.ts'
+import { type Call, isOnControllerListener } from '../handlers/handler.ts'
 
 export interface MeteredRequest {
   readonly api: AnyApi
@@ -89,7 +88,7 @@ export class RequestMeter {
  */
 function isExempt({ api, request, call }: MeteredRequest): boolean {
   // Only listeners of the quorum serve Vote requests.
-  if (api.clusterAction || call.served.has(vote.key)) return true
+  if (api.clusterAction || isOnControllerListener(call)) return true
   if (api.key === fetch.key) return followerOf(request as RequestOf<typeof fetch>, call) !== null
   return api.key === produce.key && (request as RequestOf<typeof produce>).acks === 0
 }

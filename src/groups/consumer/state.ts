@@ -93,6 +93,8 @@ export interface ConsumerGroup {
   readonly regexes: Map<string, ResolvedRegex>
   /** The `version` of the topics when `metadataHash` was last computed. Not in the log. */
   seenTopicsVersion: number
+  /** Their `namesVersion` when the regular expressions were last resolved. */
+  seenNamesVersion: number
 }
 
 /** A new group has an empty target in epoch 1. The first member raises the epoch to 2. */
@@ -115,6 +117,7 @@ export function newConsumerGroup(id: string): ConsumerGroup {
     holders: new Map(),
     regexes: new Map(),
     seenTopicsVersion: -1,
+    seenNamesVersion: -1,
   }
 }
 

@@ -70,6 +70,10 @@ export function deleteUnusedRegexes(step: Step, group: ConsumerGroup): void {
  * Resolves the expressions again after topics or ACLs have changed. Returns whether any result has.
  */
 export function refreshRegexes(step: Step, group: ConsumerGroup): boolean {
+  // Members may have different ACLs, so a needless refresh could change the group's topics.
+  const { namesVersion } = step.world.topics
+  if (group.seenNamesVersion === namesVersion) return false
+  group.seenNamesVersion = namesVersion
   let changed = false
   for (const [regex, { topics }] of [...group.regexes]) {
     const found = topicsMatching(regex, step.world)

@@ -54,7 +54,7 @@ function updateGroupEpoch(step: Step, group: ConsumerGroup, subscriptionsChanged
   const { topics } = step.world
   let raise = subscriptionsChanged
   const topicsChanged = topics.version !== group.seenTopicsVersion
-  if (topicsChanged && refreshRegexes(step, group)) raise = true
+  if (refreshRegexes(step, group)) raise = true
   if (!raise && !topicsChanged) return
   group.seenTopicsVersion = topics.version
   const hash = metadataHash(group, topics)

@@ -30,9 +30,6 @@ export function requestFault(
   config: CoordinatorConfig,
 ): Fault | null {
   const { memberEpoch, memberId, instanceId, serverAssignor } = event
-  if (config.consumerProtocolDisabled) {
-    return fault('UNSUPPORTED_VERSION', 'The consumer group protocol is not enabled.')
-  }
   if (groupId.trim() === '') return invalid("GroupId can't be empty.")
   if (instanceId?.trim() === '') return invalid("InstanceId can't be empty.")
   if (event.rackId?.trim() === '') return invalid("RackId can't be empty.")

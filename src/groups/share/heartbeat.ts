@@ -46,9 +46,9 @@ export function shareHeartbeat(step: Step, event: GroupRequest<'share-heartbeat'
   }
   // The record of the first member creates the group.
   const group = step.group.share!
-  updateShareEpoch(step, group, { subscriptionChanged })
+  const isEpochRaised = updateShareEpoch(step, group, { subscriptionChanged })
   assignIfDue(step, group)
-  const member = reconcileShareMember(step, group, { memberId, subscriptionChanged })
+  const member = reconcileShareMember(step, group, { memberId, isEpochRaised })
   arm(step, sessionTimer(memberId), step.world.config.share(id).sessionTimeoutMs)
   const initialize = initializeSubscribed(step, group, member.topicNames)
   const isFull = event.memberEpoch === joinEpoch || event.topicNames !== null

@@ -29,12 +29,12 @@ export function raiseShareEpoch(step: Step, group: ShareGroup): void {
   persistShareEpoch(step, group.epoch + 1, hash)
 }
 
-/** Raises the group epoch if a new target assignment is needed. */
+/** Raises the group epoch if a new target assignment is needed, and returns whether it did. */
 export function updateShareEpoch(
   step: Step,
   group: ShareGroup,
   { subscriptionChanged }: { subscriptionChanged: boolean },
-): void {
+): boolean {
   const { topics } = step.world
   const topicsChanged = topics.version !== group.seenTopicsVersion
   group.seenTopicsVersion = topics.version
@@ -43,6 +43,7 @@ export function updateShareEpoch(
     hasNewPartitions(group) ||
     (topicsChanged && hashOfTopics(subscribedNames(group), topics) !== group.metadataHash)
   if (needsTarget) raiseShareEpoch(step, group)
+  return needsTarget
 }
 
 /** Whether partitions were initialized that the target assignment does not have. */
@@ -114,11 +115,11 @@ function topicIdsOf({ topicNames }: ShareMember, topics: Topics): Set<string> {
 export function reconcileShareMember(
   step: Step,
   group: ShareGroup,
-  { memberId, subscriptionChanged }: { memberId: string; subscriptionChanged: boolean },
+  { memberId, isEpochRaised }: { memberId: string; isEpochRaised: boolean },
 ): ShareMember {
   const member = group.members.get(memberId)!
-  if (member.epoch === group.targetEpoch && !subscriptionChanged) return member
-  // The target may come from an older subscription.
+  if (member.epoch === group.targetEpoch && !isEpochRaised) return member
+  // The target may come from an older subscription, or have a topic that is deleted now.
   const topicIds = topicIdsOf(member, step.world.topics)
   const target: PartitionSet = group.targets.get(memberId) ?? new Map()
   const assigned = new Map([...target].filter(([topicId]) => topicIds.has(topicId)))

@@ -87,6 +87,17 @@ export function describeBroker(configs: BrokerConfigs): ConfigEntry[] {
     .sort(byName)
 }
 
+export const describeLogger = ({ name, level }: { name: string; level: string }): ConfigEntry => ({
+  name,
+  value: level,
+  readOnly: false,
+  configSource: configSources.DYNAMIC_BROKER_LOGGER_CONFIG,
+  isSensitive: false,
+  synonyms: [],
+  configType: 0,
+  documentation: null,
+})
+
 /** The cluster-wide dynamic defaults. The resource is the broker with an empty name. */
 export function describeClusterDefault(configs: BrokerConfigs): ConfigEntry[] {
   const { clusterDefault } = configs

@@ -2,6 +2,7 @@
  * Rules for several configurations together, with the messages of Kafka's LogConfig and GroupConfig
  * (INVALID_CONFIG).
  */
+import { resolve } from 'node:path'
 import { type Configs, own, parseConfig } from '../configs.ts'
 import type { BrokerConfigs, Properties } from './effective.ts'
 import { groupConfigs } from './group.ts'
@@ -77,7 +78,20 @@ export function brokerConfigsFault(broker: BrokerConfigs): string | null {
     ],
     ...(['consumer', 'share', 'streams'] as const).flatMap((kind) => groupRules(broker, kind)),
   ]
-  return rules.find(([holds]) => !holds)?.[1] ?? null
+  return rules.find(([holds]) => !holds)?.[1] ?? findCordonFault(broker)
+}
+
+/** Kafka's message if `cordoned.log.dirs` names anything but log directories, or null. */
+export function findCordonFault(broker: BrokerConfigs): string | null {
+  const cordoned = broker.get('cordoned.log.dirs')
+  if (cordoned.includes('*')) {
+    if (cordoned.length === 1) return null
+    return 'When cordoned.log.dirs is set to *, it must not contain other values'
+  }
+  const known = (broker.get('log.dirs') ?? broker.get('log.dir')).map((path) => resolve(path))
+  const missing = cordoned.filter((path) => !known.includes(resolve(path)))
+  if (missing.length === 0) return null
+  return `All entries in cordoned.log.dirs must be present in log.dirs or log.dir. Missing entries : ${missing.join(', ')}`
 }
 
 const dedupeBytesMin = 1024n * 1024n

@@ -154,6 +154,7 @@ export class ScriptedGroups {
         byName: (name) => topics.get(name),
         byId: (wanted) => all.find(({ id }) => id === wanted),
         names: () => topics.keys(),
+        namesVersion: all.reduce((sum, { partitionCount }) => sum + 1 + partitionCount, 0),
         version: all.reduce((sum, { partitionCount }) => sum + 1 + partitionCount, 0),
         offset: 1n,
       },

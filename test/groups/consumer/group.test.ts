@@ -502,9 +502,3 @@ test('a simple group that becomes a consumer group keeps its offsets', () => {
   expect(committed(harness)).toBe(3)
   expect(harness.replayed().classic).toBeNull()
 })
-
-test('heartbeats fail if the consumer protocol is disabled', () => {
-  expect(join(new GroupHarness({ consumerProtocolDisabled: true }), 'm').error).toBe(
-    'UNSUPPORTED_VERSION',
-  )
-})

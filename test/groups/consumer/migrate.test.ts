@@ -834,8 +834,12 @@ suite('a replay of the records gives the same group', () => {
     const client = new ConsumerClient(harness, 'm').join(joinEvent())
     const same = () => {
       const known = describe(harness)
-      const { seenTopicsVersion: _, ...live } = harness.group.consumer!
-      const { seenTopicsVersion: __, ...replayed } = harness.replayed().consumer!
+      const { seenTopicsVersion: _, seenNamesVersion: _a, ...live } = harness.group.consumer!
+      const {
+        seenTopicsVersion: __,
+        seenNamesVersion: _b,
+        ...replayed
+      } = harness.replayed().consumer!
       expect(replayed).toEqual(live)
       return known
     }

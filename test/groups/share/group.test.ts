@@ -185,6 +185,17 @@ test('a member that drops a topic loses its partitions at once, even without a n
   expect(changed.memberEpoch).toBe(memberEpoch)
 })
 
+test('a member loses a deleted topic at once, even without a new target', () => {
+  const config = { ...defaults.share('g'), assignmentIntervalMs: 1000 }
+  const harness = new GroupHarness({ share: () => config })
+  answerInitialization(harness, joinShare(harness, 'a', 't', 'u').initialize!)
+  harness.advance(1000)
+  const { memberEpoch } = shareHeartbeat(harness, { memberId: 'a', memberEpoch: 2 })
+  harness.deleteTopic('t')
+  const next = shareHeartbeat(harness, { memberId: 'a', memberEpoch })
+  expect([held(next), next.memberEpoch]).toEqual([{ u: [0, 1] }, memberEpoch])
+})
+
 describe('a heartbeat is refused', () => {
   const full = { groupShareMaxSize: 1 }
   test.each<[string, Partial<ShareHeartbeatEvent>, string, Partial<typeof defaults>?]>([

@@ -31,7 +31,7 @@ export async function ask<A extends AnyApi>(
   brokerId: number,
   api: A,
   request: SentRequestOf<A>,
-  options: CallOptions = {},
+  options: CallOptions & { readonly port?: number } = {},
 ): Promise<ResponseOf<A>> {
   const answers: ResponseOf<A>[] = []
   send(world, brokerId, api, request, options).then((response) => answers.push(response))

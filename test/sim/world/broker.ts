@@ -1,5 +1,7 @@
 /** A broker of the simulated world: the real broker on a simulated machine, disk and network. */
+
 import { uuidFrom } from '../../../src/base/uuid.ts'
+import { Loggers } from '../../../src/broker/loggers.ts'
 import { BrokerNode } from '../../../src/broker/node.ts'
 import { formatDirectory, isFormatted } from '../../../src/broker/quorum/format.ts'
 import { silentLogger } from '../../support/silent-logger.ts'
@@ -103,20 +105,23 @@ export class SimBroker {
         formatDirectory(host, node, { clusterId, voters: [] })
       }
     }
-    BrokerNode.open({ host, logger: silentLogger, properties }).then((node) => {
-      if (life.dead) return
-      this.node = node
-      node.failed.then(fail)
-      node.start().then(() => {
-        if (isLikeApache) {
-          node.quorum.peerGone = () => {}
-          node.leaderCatchUp.append = (_, append) => append()
-          node.handOver.successorReady = () => null
-        }
-        this.isReady = !life.dead
-        if (this.isReady) this.#trace('is ready')
-      }, fail)
-    }, fail)
+    BrokerNode.open({ host, loggers: new Loggers(silentLogger, 'info'), properties }).then(
+      (node) => {
+        if (life.dead) return
+        this.node = node
+        node.failed.then(fail)
+        node.start().then(() => {
+          if (isLikeApache) {
+            node.quorum.peerGone = () => {}
+            node.leaderCatchUp.append = (_, append) => append()
+            node.handOver.successorReady = () => null
+          }
+          this.isReady = !life.dead
+          if (this.isReady) this.#trace('is ready')
+        }, fail)
+      },
+      fail,
+    )
   }
 
   /** Kills the process, as `kill -9` does. The disk keeps all that was written. */

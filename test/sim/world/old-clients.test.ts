@@ -54,15 +54,8 @@ test.each([
   },
 )
 
-test.each([
-  { version: 9, type: 'zstd', error: 'UNSUPPORTED_COMPRESSION_TYPE', isRead: false },
-  { version: 10, type: 'zstd', error: 'NONE', isRead: true },
-  { version: 9, type: 'lz4', error: 'NONE', isRead: true },
-])(
-  'a broker responds to Fetch version $version with $error if the topic has compression.type=$type',
-  async (row) => {
-    const world = await withRecord({ 'compression.type': row.type })
-    const { error, bytes } = await fetched(world, 0, row.version)
-    expect({ error, isRead: bytes > 0 }).toEqual({ error: row.error, isRead: row.isRead })
-  },
-)
+test('as in Kafka 4, a Fetch from before zstd gets the records of a zstd topic', async () => {
+  const world = await withRecord({ 'compression.type': 'zstd' })
+  const { error, bytes } = await fetched(world, 0, 9)
+  expect({ error, isRead: bytes > 0 }).toEqual({ error: 'NONE', isRead: true })
+})

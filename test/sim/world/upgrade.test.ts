@@ -1,6 +1,11 @@
 /** Upgrades of metadata.version while the brokers run, and unregistered brokers. */
 import { expect, test } from 'vitest'
+import { describeCluster } from '../../../src/protocol/apis/describe-cluster.ts'
 import { unregisterBroker } from '../../../src/protocol/apis/unregister-broker.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
+import { ask } from './asking.ts'
+import { quorumPort } from './broker.ts'
+import { changeConfig } from './change-config.ts'
 import { formatAt, knowsAll, levels, upgradeTo } from './old-metadata.ts'
 import { soonMs, threeBrokers, withTopic, withTraceOnFailure } from './three.ts'
 import { ClusterWorld } from './world.ts'
@@ -94,3 +99,13 @@ test('a running broker that is unregistered does not register again until it res
   removed.stop(() => removed.start())
   await world.until(soonMs, 'it is back', () => isThere() && removed.isReady && world.inSync())
 }, 60_000)
+
+test('a cluster refuses what its metadata.version is too old for', async () => {
+  const world = await oldCluster(levels.beforeControllers)
+  const request = { includeClusterAuthorizedOperations: false, endpointType: 2 }
+  const { errorCode } = await ask(world, 1, describeCluster, request, { port: quorumPort })
+  expect(errorName(errorCode)).toBe('UNSUPPORTED_VERSION')
+  expect(
+    await changeConfig(world, 1, { id: 1, name: 'cordoned.log.dirs', value: '/data' }),
+  ).toEqual(['INVALID_CONFIG', expect.stringContaining('requires metadata.version >= 4.3-IV0')])
+})

@@ -2,9 +2,9 @@ import type { OutcomeOf } from '../../../groups/events.ts'
 import { refuse } from '../../../groups/refuse.ts'
 import type { ShareRequestEvent } from '../../../groups/share/events.ts'
 import type { Broker } from '../../broker.ts'
+import { isProtocolEnabled } from '../../groups/protocols.ts'
 
-export const hasShareGroups = ({ image }: Broker): boolean =>
-  (image.features.get('share.version') ?? 0) > 0
+export const hasShareGroups = (broker: Broker): boolean => isProtocolEnabled(broker, 'share')
 
 /** A client's request to a share group. The feature `share.version` can turn all of them off. */
 export function requestOfClient<E extends ShareRequestEvent>(

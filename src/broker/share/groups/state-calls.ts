@@ -12,7 +12,7 @@ export type Failure = SharePartition & ShareStateResult
 
 /** Returns the partitions that the group cannot use. */
 export async function initializeState(
-  { groups, shareStates, logger }: Broker,
+  { groups, shareStates, loggers }: Broker,
   groupId: string,
   { stateEpoch, partitions }: Initialization,
 ): Promise<Failure[]> {
@@ -31,7 +31,7 @@ export async function initializeState(
   if (failed.length > 0) {
     const { errorCode, errorMessage: why } = failed[0]!
     const facts = { groupId, partitions: failed.length, error: errorName(errorCode), why }
-    logger.warn(facts, 'cannot initialize the state of a share group')
+    loggers.get('shares').warn(facts, 'cannot initialize the state of a share group')
   }
   const event = { kind: 'share-initialized' as const, stateEpoch, done, failed }
   const { error, message } = await groups.request(groupId, event)
