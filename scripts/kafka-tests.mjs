@@ -1,0 +1,6 @@
+process.env.JACKDAW_FETCH ??= '1'
+await import('./ts.mjs')
+const { setCertificatesAside } = await import('../test/support/project.ts')
+setCertificatesAside()
+const { main } = await import('../test/kafka-tests/main.ts')
+process.exit(await main(process.argv.slice(2)))

@@ -1,0 +1,62 @@
+package jackdaw;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.List;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.requests.DeleteAclsRequest;
+import org.apache.kafka.metadata.authorizer.StandardAcl;
+import org.apache.kafka.server.authorizer.AclCreateResult;
+import org.apache.kafka.server.authorizer.AclDeleteResult;
+
+/** Stands in for Authorizer. */
+record Acls(Node node) {
+    List<AclBinding> acls(AclBindingFilter filter) {
+        return node.metadata.getImage().acls().acls().values().stream()
+                .map(StandardAcl::toBinding)
+                .filter(filter::matches)
+                .toList();
+    }
+
+    Object createAcls(Object context, List<AclBinding> acls) {
+        var request =
+                new CreateAclsRequestData()
+                        .setCreations(acls.stream().map(CreateAclsRequest::aclCreation).toList());
+        CreateAclsResponseData response =
+                node.findBroker().send(new CreateAclsRequest.Builder(request));
+        return response.results().stream()
+                .map(result -> Errors.forCode(result.errorCode()))
+                .map(
+                        error ->
+                                completedFuture(
+                                        error == Errors.NONE
+                                                ? AclCreateResult.SUCCESS
+                                                : new AclCreateResult(error.exception())))
+                .toList();
+    }
+
+    Object deleteAcls(Object context, List<AclBindingFilter> filters) {
+        var request =
+                new DeleteAclsRequestData()
+                        .setFilters(
+                                filters.stream().map(DeleteAclsRequest::deleteAclsFilter).toList());
+        DeleteAclsResponseData response =
+                node.findBroker().send(new DeleteAclsRequest.Builder(request));
+        return response.filterResults().stream()
+                .map(result -> Errors.forCode(result.errorCode()))
+                .map(
+                        error ->
+                                completedFuture(
+                                        error == Errors.NONE
+                                                ? new AclDeleteResult(List.of())
+                                                : new AclDeleteResult(error.exception())))
+                .toList();
+    }
+}
