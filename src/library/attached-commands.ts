@@ -8,6 +8,7 @@ import { describeError } from '../protocol/describe-error.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { elementsOf, membersOf } from '../record-json/json-text.ts'
 import { readRecordJson } from '../record-json/record-json.ts'
+import type { ExistingKafka } from './existing-kafka.ts'
 import type { AttachedKafka } from './kafka.ts'
 import type {
   Failure,
@@ -28,15 +29,24 @@ interface Request {
 /** Returns what the answer has besides the name of the command. `json` is the whole line. */
 type Run = (request: Request, json: string) => Promise<unknown>
 
+/** Libraries skip a test that gets this code. */
+const existingClusterCode = 'EXISTING_CLUSTER'
+
+class ExistingClusterError extends Error {}
+
 export class AttachedCommands {
-  readonly #cluster: AttachedCluster
+  readonly #cluster: AttachedCluster | ExistingKafka
   readonly #failures = new Map<number, Failure>()
+  /** Brokers forget a failure when it ends. */
+  readonly #finalHits = new Map<unknown, number>()
   #kafka: AttachedKafka | null = null
   #lastFailure = 0
+  /** The number of failures that `recover` has ended on all brokers. */
+  #recoveredCount = 0
   /** Commands without an id run one after the other. */
   #last: Promise<object> = Promise.resolve({})
 
-  constructor(cluster: AttachedCluster) {
+  constructor(cluster: AttachedCluster | ExistingKafka) {
     this.#cluster = cluster
   }
 
@@ -61,46 +71,66 @@ export class AttachedCommands {
       }
       return { id, done: command, ...((await this.#commands[command]!(request, json)) as object) }
     } catch (error) {
+      if (error instanceof ExistingClusterError) {
+        const text = `"${command}" requires a cluster that Jackdaw started, not the existing one`
+        return {
+          id,
+          error: `${text} at ${this.#cluster.bootstrapServers}`,
+          code: existingClusterCode,
+        }
+      }
       const code = error instanceof KafkaError ? error.error : undefined
       return { id, error: describeError(error), code }
     }
   }
 
   readonly #commands: { readonly [name: string]: Run } = {
-    checkpoint: async () => (await this.#loaded()).checkpoint(),
-    rollback: async () => (await this.#loaded()).rollback(),
+    checkpoint: async () => (await this.#loadControls()).checkpoint(),
+    rollback: async () => (await this.#loadControls()).rollback(),
     createTopics: async ({ topics }) => {
       if (typeof topics !== 'object' || topics === null) throw missing('topics', '{"orders": 3}')
-      await (await this.#loaded()).createTopics(topics as NonNullable<KafkaOptions['topics']>)
+      await (await this.#loadClient()).createTopics(topics as NonNullable<KafkaOptions['topics']>)
     },
     produce: async ({ topic, records }, json) => {
       if (!Array.isArray(records)) throw missing('records', '[{"value": "…"}]')
       const text = membersOf(json).findLast(({ name }) => name === 'records')!.text
-      await (await this.#loaded()).produce(nameOf(topic), elementsOf(text).map(newRecord))
+      await (await this.#loadClient()).produce(nameOf(topic), elementsOf(text).map(newRecord))
     },
     records: async ({ topic, ...options }) => {
-      const records = await (await this.#loaded()).records(nameOf(topic), options as ReadOptions)
+      const records = await (await this.#loadClient()).records(
+        nameOf(topic),
+        options as ReadOptions,
+      )
       return { records: records.map(recordJson) }
     },
     fail: async ({ id: _, command: __, ...options }) => {
-      const failure = await (await this.#loaded()).fail(options as unknown as FailureOptions)
+      const failure = await (await this.#loadControls()).fail(options as unknown as FailureOptions)
       this.#failures.set(++this.#lastFailure, failure)
       return { failure: this.#lastFailure }
     },
-    hits: async ({ failure }) => ({ hits: await this.#failure(failure).hits() }),
+    hits: async ({ failure }) => ({
+      hits: this.#finalHits.get(failure) ?? (await this.#failure(failure).hits()),
+    }),
     endFailures: async ({ failure }) => {
-      const ended = failure === undefined ? [...this.#failures.values()] : [this.#failure(failure)]
-      await Promise.all(ended.map((each) => each.end()))
+      await this.#endFailures(failure === undefined ? [...this.#failures.keys()] : [failure])
     },
-    kill: async ({ brokers }) => (await this.#loaded()).kill(...idsOf(brokers)),
-    stop: async ({ brokers }) => (await this.#loaded()).stop(...idsOf(brokers)),
-    start: async ({ brokers = [] }) => (await this.#loaded()).start(...idsOf(brokers, 0)),
+    recover: async () => {
+      if (this.#existing !== null) return
+      await (await this.#loadControls()).reviveBrokers()
+      await this.#endFailures([...this.#failures.keys()].slice(this.#recoveredCount))
+      this.#recoveredCount = this.#failures.size
+    },
+    keepRecords: async () => this.#requireExisting().keepRecords(),
+    hideRecords: async () => this.#requireExisting().hideRecords(),
+    kill: async ({ brokers }) => (await this.#loadControls()).kill(...idsOf(brokers)),
+    stop: async ({ brokers }) => (await this.#loadControls()).stop(...idsOf(brokers)),
+    start: async ({ brokers = [] }) => (await this.#loadControls()).start(...idsOf(brokers, 0)),
     pause: async ({ brokers }) => {
-      const kafka = await this.#loaded()
+      const kafka = await this.#loadControls()
       for (const id of idsOf(brokers)) await kafka.pause(id)
     },
     resume: async ({ brokers }) => {
-      const kafka = await this.#loaded()
+      const kafka = await this.#loadControls()
       for (const id of idsOf(brokers)) await kafka.resume(id)
     },
   }
@@ -111,10 +141,33 @@ export class AttachedCommands {
     return failure
   }
 
+  async #endFailures(ids: readonly unknown[]): Promise<void> {
+    for (const id of ids) {
+      const failure = this.#failure(id)
+      if (!this.#finalHits.has(id)) this.#finalHits.set(id, await failure.hits())
+      await failure.end()
+    }
+  }
+
+  get #existing(): ExistingKafka | null {
+    return 'hideRecords' in this.#cluster ? this.#cluster : null
+  }
+
+  #requireExisting(): ExistingKafka {
+    if (this.#existing !== null) return this.#existing
+    throw new Error('this command requires --existing; use checkpoint and rollback instead')
+  }
+
+  async #loadClient(): Promise<AttachedKafka | ExistingKafka> {
+    return this.#existing ?? this.#loadControls()
+  }
+
   /** The cluster starts sooner without the code of the clients. */
-  async #loaded(): Promise<AttachedKafka> {
+  async #loadControls(): Promise<AttachedKafka> {
+    const cluster = this.#cluster
+    if ('hideRecords' in cluster) throw new ExistingClusterError()
     const { AttachedKafka } = await import('./kafka.ts')
-    this.#kafka ??= new AttachedKafka(this.#cluster)
+    this.#kafka ??= new AttachedKafka(cluster)
     return this.#kafka
   }
 }

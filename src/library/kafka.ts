@@ -8,9 +8,10 @@ import { parseBootstrap } from '../client/bootstrap.ts'
 import { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { AttachedCluster } from '../cluster/attached.ts'
-import { ClusterError } from '../cluster/brokers.ts'
+import { ClusterError, statusOf } from '../cluster/brokers.ts'
 import { clusterHost } from '../cluster/system-host.ts'
-import { type NewDecoder, readTopic } from './read.ts'
+import { listNewTopics } from './new-topics.ts'
+import { createDecoderFactory, readTopic } from './read.ts'
 import type {
   Failure,
   FailureOptions,
@@ -21,7 +22,6 @@ import type {
   NetworkFailureOptions,
   NewRecord,
   ReadOptions,
-  TopicOptions,
 } from './types.ts'
 import { writeRecords } from './write.ts'
 
@@ -49,14 +49,6 @@ export class AttachedKafka implements Kafka {
     this.#cluster = cluster
   }
 
-  /** After a rollback an id may refer to another schema, so each reader gets its own decoder. */
-  readonly #newDecoder: NewDecoder = async () => {
-    const { registryUrl } = this.#cluster
-    if (registryUrl === null) return null
-    const { createDecoder } = await import('../registry/client/record-schemas.ts')
-    return createDecoder(registryUrl, clusterHost.clock)
-  }
-
   get bootstrapServers(): string {
     return this.#cluster.bootstrapServers
   }
@@ -78,12 +70,9 @@ export class AttachedKafka implements Kafka {
   }
 
   async #createTopics(topics: NonNullable<KafkaOptions['topics']>): Promise<void> {
-    const wanted = Array.isArray(topics)
-      ? topics.map((name) => ({ name }))
-      : Object.entries(topics).map(([name, options]) => ({ name, ...topicSettings(options) }))
     const cluster = new Cluster(this.#connecting)
     try {
-      const created = await createTopics(cluster, wanted)
+      const created = await createTopics(cluster, listNewTopics(topics))
       for (const result of created.values()) orThrow(result)
     } finally {
       cluster.close()
@@ -99,7 +88,8 @@ export class AttachedKafka implements Kafka {
   }
 
   records(topic: string, options: ReadOptions = {}): Promise<KafkaRecord[]> {
-    return this.#untilStopped(() => readTopic(this.#connecting, topic, options, this.#newDecoder))
+    const newDecoder = createDecoderFactory(this.#cluster.registryUrl, clusterHost.clock)
+    return this.#untilStopped(() => readTopic(this.#connecting, topic, options, { newDecoder }))
   }
 
   kill(...brokers: number[]): Promise<void> {
@@ -116,6 +106,13 @@ export class AttachedKafka implements Kafka {
 
   resume(broker: number): Promise<void> {
     return this.#untilStopped(() => this.#cluster.resume(broker))
+  }
+
+  /** Resumes the paused brokers, and starts the stopped ones. */
+  async reviveBrokers(): Promise<void> {
+    const statuses = statusOf(clusterHost, this.#cluster.home)
+    for (const { id, state } of statuses) if (state === 'paused') await this.resume(id)
+    if (statuses.some(({ state }) => state !== 'running' && state !== 'paused')) await this.start()
   }
 
   fail(options: FailureOptions | NetworkFailureOptions): Promise<Failure> {
@@ -176,16 +173,6 @@ export class AttachedKafka implements Kafka {
 
   get #connecting() {
     return { bootstrap: parseBootstrap(this.bootstrapServers), clientId: 'jackdaw-test' }
-  }
-}
-
-function topicSettings(options: number | TopicOptions) {
-  if (typeof options === 'number') return { partitions: options }
-  const { partitions, replicas, config = {} } = options
-  return {
-    ...(partitions === undefined ? {} : { partitions }),
-    ...(replicas === undefined ? {} : { replicationFactor: replicas }),
-    configs: Object.fromEntries(Object.entries(config).map(([name, value]) => [name, `${value}`])),
   }
 }
 

@@ -1,19 +1,40 @@
 import { nearest } from '../base/nearest.ts'
-import { describeTopics } from '../client/admin/describe-topics.ts'
+import { describeTopics, type TopicDescription } from '../client/admin/describe-topics.ts'
 import { listTopics, noSuchTopic } from '../client/admin/topics.ts'
 import { Cluster } from '../client/cluster.ts'
 import type { RecordRun } from '../client/consumer/record-run.ts'
 import { Consumer } from '../client/consumer.ts'
 import { orThrow } from '../client/result.ts'
 import type { ClientOptions } from '../client/settings.ts'
-import { pause } from '../host/clock.ts'
+import { type Clock, pause } from '../host/clock.ts'
 import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { mayHaveSchema, type RecordDecoder, type RecordView } from '../record-json/record-view.ts'
 import type { KafkaRecord, ReadOptions } from './types.ts'
 
 /** Called for the first record that may have a schema. Null: there is no registry. */
-export type NewDecoder = () => Promise<RecordDecoder | null>
+type NewDecoder = () => Promise<RecordDecoder | null>
+
+/** After a rollback an ID may refer to another schema, so each read gets its own decoder. */
+export const createDecoderFactory =
+  (registryUrl: string | null, clock: Clock): NewDecoder =>
+  async () => {
+    if (registryUrl === null) return null
+    const { createDecoder } = await import('../registry/client/record-schemas.ts')
+    return createDecoder(registryUrl, clock)
+  }
+
+/** `end` is exclusive. */
+export interface OffsetRange {
+  readonly start: bigint
+  readonly end: bigint
+}
+
+interface ReadSettings {
+  readonly newDecoder?: NewDecoder
+  /** The offsets to leave out, in ascending order. */
+  readonly findHidden?: (topic: TopicDescription, partition: number) => readonly OffsetRange[]
+}
 
 /** With a count, fetches wait for new records. Otherwise the broker answers at once. */
 const waiting = { pollMs: 1000, fetchMaxWaitMs: 500 }
@@ -28,7 +49,7 @@ export async function readTopic(
   options: ClientOptions,
   topic: string,
   { count, timeoutMs = 10_000, committedOnly = false }: ReadOptions,
-  newDecoder: NewDecoder | null = null,
+  { newDecoder, findHidden = () => [] }: ReadSettings = {},
 ): Promise<KafkaRecord[]> {
   const cluster = new Cluster(options)
   const isolationLevel = committedOnly ? 'read_committed' : 'read_uncommitted'
@@ -43,9 +64,14 @@ export async function readTopic(
   const records: KafkaRecord[] = []
   let decoder: RecordDecoder | null = null
   try {
-    const partitions = await findPartitions(cluster, topic, count ? deadline : null)
-    const all = partitions.map(({ partition }) => ({ topic, partition }))
+    const described = await findTopic(cluster, topic, count ? deadline : null)
+    if (described === null) return []
+    const all = described.partitions.map(({ partition }) => ({ topic, partition }))
     consumer.assign(all)
+    for (const at of all) {
+      const [first] = findHidden(described, at.partition)
+      if (first?.start === 0n) consumer.seek(at, first.end)
+    }
     const isRead = (at: (typeof all)[number]) => {
       const position = consumer.position(at)
       const end = consumer.endOffset(at)
@@ -57,8 +83,10 @@ export async function readTopic(
       if (leftMs <= 0) throw tooFew(topic, records, { count, timeoutMs })
       const run = await consumer.poll(Math.min(leftMs, pollMs))
       if (run === null) continue
+      const hidden = findHidden(described, run.partition)
       while (run.next()) {
-        const isSimple = newDecoder === null || !mayHaveSchema(run.cursor)
+        if (hidden.some(({ start, end }) => run.offset() >= start && run.offset() < end)) continue
+        const isSimple = newDecoder === undefined || !mayHaveSchema(run.cursor)
         decoder ??= isSimple ? null : await newDecoder()
         records.push(await recordOf(run, isSimple ? null : decoder))
       }
@@ -72,17 +100,17 @@ export async function readTopic(
 
 /**
  * Waits for a missing topic until the deadline, because the tested program may create it. Without a
- * deadline, a missing topic is empty, unless its name looks like a typo.
+ * deadline, a missing topic is null, unless its name looks like a typo.
  */
-async function findPartitions(cluster: Cluster, topic: string, deadline: number | null) {
+async function findTopic(cluster: Cluster, topic: string, deadline: number | null) {
   const { clock } = cluster.settings.host
   for (;;) {
     const described = (await describeTopics(cluster, [topic])).get(topic)!
     const isMissing = !described.ok && described.error.error === 'UNKNOWN_TOPIC_OR_PARTITION'
-    if (!isMissing) return orThrow(described).partitions
+    if (!isMissing) return orThrow(described)
     if (deadline === null) {
       const names = (await listTopics(cluster)).map(({ name }) => name)
-      if (nearest(topic, names) === null) return []
+      if (nearest(topic, names) === null) return null
     }
     if (deadline === null || clock.monotonic() > deadline) {
       throw new KafkaError(described.error.error, await noSuchTopic(cluster, topic))

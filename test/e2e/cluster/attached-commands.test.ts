@@ -125,3 +125,17 @@ test.each([
   const { error } = await ask(request)
   expect(error).toContain(reason)
 })
+
+test('recover revives the broker and ends failures, which keep their hits', async () => {
+  await ask({ command: 'createTopics', topics: ['recovered'] })
+  const produce = { command: 'produce', topic: 'recovered', records: [{ value: 'a' }] }
+  const fail = { command: 'fail', api: 'Produce', error: 'INVALID_RECORD', times: 100 }
+  const { failure } = await ask(fail)
+  expect(await ask(produce)).toMatchObject({ code: 'INVALID_RECORD' })
+  for (const command of ['pause', 'kill']) {
+    await ask({ command, brokers: [1] })
+    expect(await ask({ command: 'recover' })).toEqual({ done: 'recover' })
+    expect(await ask(produce)).toEqual({ done: 'produce' })
+  }
+  expect(await ask({ command: 'hits', failure })).toMatchObject({ hits: 1 })
+})

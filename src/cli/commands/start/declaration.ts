@@ -45,6 +45,10 @@ export const startCommand: Command = {
       description:
         'Start a temporary cluster for another program: print its addresses as JSON, and stop it when stdin closes',
     },
+    {
+      flags: '--existing <addresses>',
+      description: 'With --attached, use this running cluster instead of starting one',
+    },
   ],
   shared: localOptions,
   examples: [
@@ -53,7 +57,7 @@ export const startCommand: Command = {
     { does: 'Add TLS and SASL authentication', command: 'jackdaw start --secure' },
   ],
   async run(context, { ids, ...options }) {
-    if (options.attached)
+    if (options.attached || options.existing !== undefined)
       return (await import('./start-attached.ts')).startAttached(context, options, ids)
     return (await import('../../local/start.ts')).start(context, options, ids)
   },

@@ -19,6 +19,9 @@ export interface AttachedStartOptions {
   readonly registry?: boolean
   /** A file with topics that are created before the address is printed. */
   readonly apply?: string
+  readonly attached?: boolean
+  /** The bootstrap servers of a running cluster to use instead of a new one. */
+  readonly existing?: string
 }
 
 /**
@@ -26,22 +29,16 @@ export interface AttachedStartOptions {
  * cluster stops when the test closes our standard input or dies.
  */
 export async function startAttached(
-  { machine, host, home }: Context,
-  {
-    brokers,
-    override = [],
-    home: named,
-    port,
-    restart,
-    secure,
-    registry,
-    apply,
-  }: AttachedStartOptions,
+  context: Context,
+  options: AttachedStartOptions,
   ids: readonly string[],
 ): Promise<number> {
+  const { machine, host, home } = context
+  const { brokers, override = [], home: named, port, restart, secure, registry, apply } = options
   if (ids.length > 0 || port !== undefined || restart) {
     throw new ClusterError('--attached cannot be used with broker IDs, --port or --restart')
   }
+  if (options.existing !== undefined) return attachExisting(machine, options.existing, options)
   const introduced = deferred<AttachedCommands>()
   const ended = answerLines(machine, async (line) => (await introduced.promise).run(line))
   const { cluster, login } = await startAttachedCluster(
@@ -63,6 +60,26 @@ export async function startAttached(
   } finally {
     await cluster.end()
   }
+}
+
+async function attachExisting(
+  machine: Machine,
+  addresses: string,
+  { attached, brokers, override = [], home, secure, registry, apply }: AttachedStartOptions,
+): Promise<number> {
+  if (!attached) throw new ClusterError('--existing requires --attached')
+  if ([brokers, override[0], home, secure, registry, apply].some((set) => set !== undefined)) {
+    throw new ClusterError("--existing can't be used with options that configure a new cluster")
+  }
+  const { ExistingKafka } = await import('../../../library/existing-kafka.ts')
+  const kafka = await ExistingKafka.connect(addresses, machine.env.SCHEMA_REGISTRY_URL || null)
+  const { bootstrapServers, registryUrl } = kafka
+  const schemaRegistryUrl = registryUrl ?? undefined
+  const line = JSON.stringify({ bootstrapServers, schemaRegistryUrl, brokers: kafka.brokers })
+  machine.stdout.write(`${line}\n`)
+  const commands = new AttachedCommands(kafka)
+  const signal = await answerLines(machine, (request) => commands.run(request))
+  return signal === null ? 0 : exitCodeOf[signal]
 }
 
 const introduction = ({ cluster, login }: PrivateCluster) => ({
