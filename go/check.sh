@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# Checks the formatting of the Go module and its example, vets them, and runs their tests.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+export JACKDAW_BIN=$PWD/bin/jackdaw
+unset JACKDAW_EXISTING_CLUSTER
+
+for module in go examples/go; do
+  differences=$(gofmt -s -d "$module" || true)
+  [ -z "$differences" ] || { echo "$differences"; exit 1; }
+  go -C "$module" vet ./...
+  go -C "$module" test -count=1 ./...
+done
+echo "the Go checks took $SECONDS s"

@@ -1,0 +1,132 @@
+package jackdaw
+
+import (
+	"testing"
+	"time"
+)
+
+// RequestFault selects requests to fail or delay.
+type RequestFault struct {
+	// API is the name of the request in Kafka's protocol, such as "Produce".
+	API string
+	// Error is the error in the response, such as "NOT_ENOUGH_REPLICAS".
+	Error string
+	Delay time.Duration
+	// Times is the number of affected requests on each broker. The default is 1.
+	Times int
+	// Topic and ClientID narrow the selection unless they are empty.
+	Topic, ClientID string
+}
+
+// NetworkFault disconnects a broker or adds latency. Set CutOff or Latency.
+type NetworkFault struct {
+	// CutOff is the ID of a broker to disconnect from the other brokers.
+	CutOff int
+	// FromClients disconnects that broker from clients as well.
+	FromClients bool
+	// Latency delays everything that the brokers send.
+	Latency time.Duration
+	// Broker limits the latency to one broker.
+	Broker int
+	// Duration ends the fault automatically unless it is zero.
+	Duration time.Duration
+}
+
+// Fault is an injected fault. It lasts until [Fault.End] or [Kafka.Rollback].
+type Fault struct {
+	process *process
+	id      int
+}
+
+// FailRequests fails or delays requests, to test how a client retries.
+func (k *Kafka) FailRequests(t testing.TB, fault RequestFault) *Fault {
+	t.Helper()
+	options := object{"api": fault.API}
+	setUnlessZero(options, "error", fault.Error)
+	setUnlessZero(options, "delayMs", fault.Delay.Milliseconds())
+	setUnlessZero(options, "times", fault.Times)
+	setUnlessZero(options, "topic", fault.Topic)
+	setUnlessZero(options, "client", fault.ClientID)
+	return k.inject(t, options)
+}
+
+// FailNetwork disconnects a broker or adds latency.
+func (k *Kafka) FailNetwork(t testing.TB, fault NetworkFault) *Fault {
+	t.Helper()
+	if (fault.CutOff == 0) == (fault.Latency == 0) {
+		t.Fatalf("jackdaw: a NetworkFault requires either CutOff or Latency")
+	}
+	options := object{}
+	setUnlessZero(options, "cutOff", fault.CutOff)
+	setUnlessZero(options, "slowMs", fault.Latency.Milliseconds())
+	setUnlessZero(options, "broker", fault.Broker)
+	setUnlessZero(options, "forMs", fault.Duration.Milliseconds())
+	if fault.FromClients {
+		options["from"] = "everybody"
+	}
+	return k.inject(t, options)
+}
+
+func (k *Kafka) inject(t testing.TB, options object) *Fault {
+	t.Helper()
+	var response struct{ Failure int }
+	check(t, k.process.call("fail", options, &response))
+	return &Fault{process: k.process, id: response.Failure}
+}
+
+// Hits returns the number of requests that the fault has affected, also after
+// it has ended.
+func (f *Fault) Hits(t testing.TB) int {
+	t.Helper()
+	var response struct{ Hits int }
+	check(t, f.process.call("hits", object{"failure": f.id}, &response))
+	return response.Hits
+}
+
+// End ends the fault.
+func (f *Fault) End(t testing.TB) {
+	t.Helper()
+	check(t, f.process.call("endFailures", object{"failure": f.id}, nil))
+}
+
+// KillBroker ends a broker as a crash would.
+func (k *Kafka) KillBroker(t testing.TB, id int) {
+	t.Helper()
+	k.controlBroker(t, "kill", id)
+}
+
+// StopBroker shuts a broker down gracefully.
+func (k *Kafka) StopBroker(t testing.TB, id int) {
+	t.Helper()
+	k.controlBroker(t, "stop", id)
+}
+
+// StartBroker starts a killed or stopped broker on its previous port.
+func (k *Kafka) StartBroker(t testing.TB, id int) {
+	t.Helper()
+	k.controlBroker(t, "start", id)
+}
+
+// PauseBroker makes a broker hang: it keeps its connections, but doesn't respond.
+func (k *Kafka) PauseBroker(t testing.TB, id int) {
+	t.Helper()
+	k.controlBroker(t, "pause", id)
+}
+
+// ResumeBroker lets a paused broker continue.
+func (k *Kafka) ResumeBroker(t testing.TB, id int) {
+	t.Helper()
+	k.controlBroker(t, "resume", id)
+}
+
+func (k *Kafka) controlBroker(t testing.TB, command string, id int) {
+	t.Helper()
+	check(t, k.process.call(command, object{"brokers": []int{id}}, nil))
+}
+
+func setUnlessZero[T comparable](options object, name string, value T) {
+	var zero T
+	if value != zero {
+		options[name] = value
+	}
+}

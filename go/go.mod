@@ -1,0 +1,3 @@
+module jackdaw
+
+go 1.24
