@@ -74,6 +74,16 @@ export async function withContents(names, write) {
   }
 }
 
+/** The Node of a platform's archive and its license, without building anything else. */
+export function fetchNode(platform) {
+  temporary = mkdtempSync(join(tmpdir(), 'jackdaw-node-'))
+  try {
+    return nodeFiles(platform)
+  } finally {
+    rmSync(temporary, { recursive: true })
+  }
+}
+
 const contentsOf = (platform) =>
   [...ownFiles(), ...launchers(platform), ...nodeFiles(platform), ...nativeFiles(platform)].sort(
     (one, other) => (one.path < other.path ? -1 : 1),

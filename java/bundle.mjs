@@ -1,0 +1,129 @@
+// Writes the files that the jars carry. Maven runs this script, and Bundle.java reads the result.
+//   node bundle.mjs program TARGET           Jackdaw, with native code for every platform
+//   node bundle.mjs node TARGET PLATFORMS    Node.js for "host", "all" or a comma-separated list
+import { spawnSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { gzipSync } from 'node:zlib'
+import { nativePackages } from '../scripts/lazy-packages.mjs'
+
+const root = fileURLToPath(new URL('..', import.meta.url))
+const [kind, target, wantedPlatforms] = process.argv.slice(2)
+
+if (!existsSync(join(root, 'node_modules', 'esbuild'))) runNpm(root, 'ci')
+// This module needs the packages that were just installed.
+const { fetchNode, filesIn, platforms } = await import('../scripts/package/contents.mjs')
+
+for (const name of ['classes/jackdaw-bundles', 'platforms', 'native']) {
+  rmSync(join(target, name), { recursive: true, force: true })
+}
+if (kind === 'program') bundleProgram()
+else for (const platform of listPlatforms()) bundleNode(platform)
+
+function bundleProgram() {
+  if (isBuildStale()) runNpm(root, 'run', 'build')
+  // Compiled code belongs to this machine's Node, and dotfiles to a build in progress.
+  const built = readdirSync(join(root, 'dist'))
+    .filter((name) => name !== 'compiled' && !name.startsWith('.'))
+    .map((name) => `dist/${name}`)
+  const own = ['LICENSE', 'package.json', ...built].map((path) => ({
+    path,
+    bytes: readFileSync(join(root, path)),
+  }))
+  writeBundle(join(target, 'classes'), 'jackdaw', [...own, ...installNativePackages()])
+}
+
+function isBuildStale() {
+  // The build writes this file last.
+  const builtAt = statSync(join(root, 'dist', 'index.d.ts'), { throwIfNoEntry: false })?.mtimeMs
+  const sources = ['src', 'scripts'].flatMap((directory) =>
+    readdirSync(join(root, directory), { recursive: true }).map((name) => join(directory, name)),
+  )
+  return ['package-lock.json', ...sources].some(
+    (path) => !(statSync(join(root, path)).mtimeMs <= builtAt),
+  )
+}
+
+/** Without the "os" and "cpu" fields in the lock file, npm installs the code of all platforms. */
+function installNativePackages() {
+  const locked = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages
+  const isSupported = (name) => /-(linux-(x64|arm64)-(gnu|musl)|darwin-(x64|arm64))$/.test(name)
+  const names = nativePackages.flatMap((name) => [
+    name,
+    ...Object.keys(locked[`node_modules/${name}`].optionalDependencies).filter(isSupported),
+  ])
+  const dependencies = {}
+  const packages = { '': { dependencies } }
+  for (const name of names) {
+    const { version, integrity } = locked[`node_modules/${name}`]
+    dependencies[name] = version
+    packages[`node_modules/${name}`] = { version, integrity }
+  }
+  const directory = join(target, 'native')
+  mkdirSync(directory, { recursive: true })
+  writeFileSync(join(directory, 'package.json'), JSON.stringify({ dependencies }))
+  const lock = { lockfileVersion: 3, packages }
+  writeFileSync(join(directory, 'package-lock.json'), JSON.stringify(lock))
+  runNpm(directory, 'ci', '--ignore-scripts')
+  return filesIn(directory).filter(({ path, bytes }) => bytes && /^node_modules\/[^.]/.test(path))
+}
+
+function listPlatforms() {
+  const known = Object.keys(platforms)
+  if (wantedPlatforms === 'all') return known
+  if (wantedPlatforms === 'host') {
+    // On any other platform, the library needs a Node on the PATH.
+    return known.filter((name) => name === `${process.platform}-${process.arch}`)
+  }
+  const names = wantedPlatforms.split(',')
+  const unknown = names.find((name) => !known.includes(name))
+  if (unknown === undefined) return names
+  console.error(`There is no Node.js for "${unknown}". Use host, all, or ${known.join(', ')}.`)
+  process.exit(1)
+}
+
+/** Each platform gets its own jar, and is also part of the jar without a classifier. */
+function bundleNode(platform) {
+  const files = fetchNode(platform).map(({ path, bytes }) => ({
+    path: path === 'lib/node' ? 'bin/node' : 'LICENSE',
+    bytes,
+  }))
+  const directory = join(target, 'platforms', platform)
+  writeBundle(directory, `node-${platform}`, files)
+  cpSync(directory, join(target, 'classes'), { recursive: true })
+}
+
+function writeBundle(classes, name, files) {
+  const directory = join(classes, 'jackdaw-bundles', name)
+  // Bundle.java takes a size of 0 to mean that a file is missing.
+  const sorted = files
+    .filter(({ bytes }) => bytes.length > 0)
+    .sort((one, other) => (one.path < other.path ? -1 : 1))
+  const hash = createHash('sha256')
+  const index = sorted.map(({ path, bytes }) => {
+    const line = `${bytes.length} ${path}`
+    hash.update(line).update(bytes)
+    const file = join(directory, `${path}.gz`)
+    mkdirSync(dirname(file), { recursive: true })
+    writeFileSync(file, gzipSync(bytes, { level: 4 }))
+    return line
+  })
+  writeFileSync(join(directory, 'index'), [hash.digest('hex').slice(0, 16), ...index].join('\n'))
+}
+
+function runNpm(cwd, ...args) {
+  const options = ['--no-audit', '--no-fund']
+  const { status, error } = spawnSync('npm', [...args, ...options], { cwd, stdio: 'inherit' })
+  if (status !== 0) throw new Error(`npm ${args.join(' ')} failed`, { cause: error })
+}

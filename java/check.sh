@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# Lints and builds the jars, installs them into an empty local repository, and runs the library's
+# tests and the Spring Boot example against them, without Node.js on the PATH.
+# "check.sh all" adds Spring Boot 3 with JUnit 5, and the Gradle example, which requires gradle.
+set -euo pipefail
+cd "$(dirname "$0")"
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+cheapJvm='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
+export MAVEN_OPTS="${MAVEN_OPTS:-} $cheapJvm"
+repository=-Dmaven.repo.local=$work/repository
+maven() { mvn --batch-mode --no-transfer-progress "$repository" "$@"; }
+
+maven --quiet -Plint install
+echo "installed the jars after $SECONDS s"
+
+# Node.js may share its directory with everything else, so link all the other programs.
+mkdir "$work/bin"
+IFS=: read -ra directories <<< "$PATH"
+for directory in "${directories[@]}"; do
+  # This fails for the names that an earlier directory already has.
+  [[ $directory == /* ]] && { ln -s "$directory"/* "$work/bin" 2> /dev/null || true; }
+done
+rm -f "$work/bin/node"
+export PATH=$work/bin XDG_CACHE_HOME="$work/a cache"
+unset JACKDAW_EXISTING_CLUSTER
+
+# The examples have to build outside the repository.
+mkdir "$work/my projects"
+cp -R ../examples/spring-boot ../examples/junit "$work/my projects"
+rm -rf "$work/my projects"/*/{target,build,.gradle}
+
+maven -f "$work/my projects/spring-boot" -DargLine="$cheapJvm" test
+maven -f tests test
+if [ "${1:-}" = all ]; then
+  maven -f tests -Pboot3 test
+  gradle --no-daemon --console=plain "$repository" -p "$work/my projects/junit" test
+fi
+echo "the Java checks took $SECONDS s"

@@ -1,0 +1,135 @@
+package jackdaw;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs the bundled {@code jackdaw} command with a suitable Node.js. */
+final class Launcher {
+  private static final int NODE_MAJOR_MIN = 20;
+  private static final int NODE_MINOR_MIN = 19;
+  private static final Pattern NODE_VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\.\\S+");
+  private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(30);
+
+  private static List<String> command;
+
+  private Launcher() {}
+
+  static ProcessBuilder prepare(List<String> arguments) {
+    List<String> words = new ArrayList<>(findCommand());
+    words.addAll(arguments);
+    ProcessBuilder builder = new ProcessBuilder(words);
+    // These are meant for the project's own Node.js programs, such as a debugger's hooks.
+    builder.environment().remove("NODE_OPTIONS");
+    builder.environment().remove("FORCE_COLOR");
+    return builder;
+  }
+
+  /** Runs a short command, and returns what it printed. */
+  static String capture(ProcessBuilder builder, Duration timeout) throws IOException {
+    // Unlike a pipe, a file never blocks either side.
+    Path output = Files.createTempFile("jackdaw-", ".out");
+    Process process = null;
+    try {
+      process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+      process.getOutputStream().close();
+      if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new IOException("no result within " + timeout.toSeconds() + " s");
+      }
+      return new String(Files.readAllBytes(output), UTF_8).strip();
+    } catch (InterruptedException e) {
+      throw JackdawException.interrupted(e);
+    } finally {
+      if (process != null) {
+        process.destroyForcibly();
+      }
+      Files.delete(output);
+    }
+  }
+
+  private static synchronized List<String> findCommand() {
+    if (command == null) {
+      if (System.getProperty("os.name").startsWith("Windows")) {
+        throw new JackdawException(
+            "Jackdaw can't run natively on Windows. Run the tests in WSL 2.");
+      }
+      Path program = Bundle.unpack("jackdaw");
+      if (program == null) {
+        throw new JackdawException(
+            "Jackdaw's files aren't on the class path. Build the jar with \"mvn install\".");
+      }
+      command = List.of(findNode().toString(), program.resolve("dist/jackdaw.cjs").toString());
+    }
+    return command;
+  }
+
+  private static Path findNode() {
+    List<String> problems = new ArrayList<>();
+    for (String directory : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)) {
+      File node = new File(directory, "node");
+      if (node.isAbsolute() && node.isFile() && isSuitable(node.toPath(), problems)) {
+        return node.toPath();
+      }
+    }
+    if (problems.isEmpty()) {
+      problems.add("There is no node on the PATH.");
+    }
+    String platform = detectPlatform();
+    Path bundled = Bundle.unpack("node-" + platform);
+    if (bundled == null) {
+      problems.add("The class path has no jackdaw:jackdaw-node jar for " + platform + ".");
+    } else if (isSuitable(bundled.resolve("bin/node"), problems)) {
+      return bundled.resolve("bin/node");
+    } else {
+      problems.add(
+          "The bundled Node.js needs glibc on Linux, and a cache that allows executables.");
+    }
+    throw new JackdawException(
+        "Jackdaw requires Node.js %d.%d or later. Put it on the PATH%s.%n  %s"
+            .formatted(
+                NODE_MAJOR_MIN,
+                NODE_MINOR_MIN,
+                bundled == null
+                    ? ", or add jackdaw:jackdaw-node with the classifier " + platform
+                    : "",
+                String.join("\n  ", problems)));
+  }
+
+  private static boolean isSuitable(Path node, List<String> problems) {
+    try {
+      ProcessBuilder builder = new ProcessBuilder(node.toString(), "--version");
+      builder.environment().remove("NODE_OPTIONS");
+      String output = capture(builder, VERSION_TIMEOUT);
+      Matcher version = NODE_VERSION.matcher(output);
+      if (version.matches()) {
+        int major = Integer.parseInt(version.group(1));
+        int minor = Integer.parseInt(version.group(2));
+        if (major > NODE_MAJOR_MIN || (major == NODE_MAJOR_MIN && minor >= NODE_MINOR_MIN)) {
+          return true;
+        }
+      }
+      problems.add(node + " --version printed: " + output);
+    } catch (IOException e) {
+      problems.add(node + " doesn't run: " + e.getMessage());
+    }
+    return false;
+  }
+
+  private static String detectPlatform() {
+    String system = System.getProperty("os.name").toLowerCase(Locale.ROOT);
+    String processor = System.getProperty("os.arch").replaceAll("amd64|x86_64", "x64");
+    return (system.startsWith("mac") ? "darwin" : system)
+        + "-"
+        + processor.replace("aarch64", "arm64");
+  }
+}

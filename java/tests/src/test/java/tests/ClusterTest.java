@@ -1,0 +1,120 @@
+package tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static tests.Runs.listValues;
+
+import jackdaw.ActiveFault;
+import jackdaw.Jackdaw;
+import jackdaw.JackdawException;
+import jackdaw.KafkaRecord;
+import jackdaw.NetworkFault;
+import jackdaw.NewRecord;
+import jackdaw.RequestFault;
+import jackdaw.Topic;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterTest {
+  @Test
+  void recordsComeBackAsWritten() {
+    try (Jackdaw kafka = Jackdaw.builder().topics(Topic.named("orders").partitions(2)).start()) {
+      String text = "\"ä\" \\ \n\t\u0001 \u2028 🐦".repeat(10_000);
+      byte[] bytes = {(byte) 0xff, 0};
+      var waiting = CompletableFuture.supplyAsync(() -> kafka.records("orders", 3, Runs.TIMEOUT));
+      kafka.produce(
+          "orders",
+          NewRecord.of(text).header("a", "1").header("b", (String) null).partition(1),
+          NewRecord.of(bytes).key(bytes).timestamp(Instant.ofEpochMilli(5)).partition(1),
+          NewRecord.tombstone("gone").partition(1));
+
+      List<KafkaRecord> records = waiting.join();
+      assertThat(records.get(0).value()).isEqualTo(text);
+      assertThat(records.get(0).headers()).containsEntry("a", "1").containsEntry("b", null);
+      assertThat(records.get(1).keyBytes()).isEqualTo(bytes);
+      assertThat(records.get(1).valueBytes()).isEqualTo(bytes);
+      assertThat(records.get(1).timestamp()).isEqualTo(Instant.ofEpochMilli(5));
+      assertThat(records.get(2)).hasToString("orders-1@2 gone: null");
+      assertThatThrownBy(() -> kafka.createTopic("orders"))
+          .isInstanceOfSatisfying(
+              JackdawException.class, e -> assertThat(e.code()).contains("TOPIC_ALREADY_EXISTS"));
+    }
+  }
+
+  @Test
+  void rollbackUndoesRecordsFaultsAndCrashes() {
+    try (Jackdaw kafka =
+        Jackdaw.builder().brokers(3).topics(Topic.named("orders").replicas(3)).start()) {
+      kafka.produce("orders", "seed");
+      kafka.checkpoint();
+      kafka.produce("orders", "undone");
+      ActiveFault fault = kafka.fail(RequestFault.on("Produce").error("INVALID_RECORD").times(9));
+      assertThatThrownBy(() -> kafka.produce("orders", "x")).isInstanceOf(JackdawException.class);
+      assertThat(fault.hits()).isEqualTo(1);
+      kafka.fail(NetworkFault.latency(Duration.ofMillis(1))).close();
+      kafka.killBroker(2);
+      kafka.pauseBroker(3);
+
+      kafka.rollback();
+
+      kafka.produce("orders", "next");
+      assertThat(listValues(kafka.records("orders", 2, Runs.TIMEOUT)))
+          .containsExactly("seed", "next");
+    }
+  }
+
+  @Test
+  void secureClusterAcceptsKafkasClientAndDecodesSchemas(@TempDir Path directory) throws Exception {
+    Path file = Files.writeString(directory.resolve("my topics.yaml"), "topics:\n  orders: {}\n");
+    try (Jackdaw kafka = Jackdaw.builder().secure().apply(file).start()) {
+      Map<String, Object> properties = kafka.clientProperties();
+      assertThat(properties).containsEntry("security.protocol", "SASL_SSL");
+      try (Admin admin = Admin.create(properties)) {
+        assertThat(admin.listTopics().names().get()).contains("orders");
+      }
+
+      HttpRequest register =
+          HttpRequest.newBuilder(
+                  URI.create(kafka.schemaRegistryUrl() + "/subjects/orders-value/versions"))
+              .version(HttpClient.Version.HTTP_1_1)
+              .header("Content-Type", "application/json")
+              .POST(HttpRequest.BodyPublishers.ofString("{\"schema\":\"\\\"int\\\"\"}"))
+              .build();
+      assertThat(HttpClient.newHttpClient().send(register, BodyHandlers.ofString()).body())
+          .contains("\"id\":1");
+      byte[] avro = ByteBuffer.allocate(6).put((byte) 0).putInt(1).put((byte) 14).array();
+      kafka.produce("orders", NewRecord.of(avro));
+      assertThat(kafka.records("orders").get(0).value()).isEqualTo("7");
+    }
+  }
+
+  @Test
+  void failedStartReportsJackdawsMessage() {
+    assertThatThrownBy(() -> Jackdaw.builder().config("num.partitions", "many").start())
+        .isInstanceOf(JackdawException.class)
+        .hasMessageContaining("num.partitions");
+  }
+
+  @Test
+  void closeDeletesTheFilesEvenOnAnInterruptedThread() {
+    Jackdaw kafka = Jackdaw.start();
+    Thread.currentThread().interrupt();
+    kafka.close();
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(kafka.home()).doesNotExist();
+    assertThatThrownBy(kafka::checkpoint).hasMessage("The cluster is closed");
+  }
+}

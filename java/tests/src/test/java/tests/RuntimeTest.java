@@ -1,0 +1,98 @@
+package tests;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import jackdaw.Jackdaw;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts clusters in other JVMs, which have neither JUnit nor a suitable Node.js. */
+class RuntimeTest {
+  @TempDir Path directory;
+
+  private final List<Process> started = new ArrayList<>();
+
+  /** Prints the cluster's directory, and waits until its input closes. */
+  static final class Main {
+    public static void main(String[] arguments) throws IOException {
+      Jackdaw kafka = Jackdaw.start();
+      kafka.produce("orders", "a");
+      kafka.pauseBroker(1);
+      System.out.println(kafka.home());
+      System.in.read();
+    }
+  }
+
+  @AfterEach
+  void killJvms() {
+    started.forEach(Process::destroyForcibly);
+  }
+
+  @Test
+  void jvmsShareTheCacheAndLeaveNothingBehindWhenKilled() throws Exception {
+    List<Process> jvms = List.of(startJvm(true), startJvm(true), startJvm(true));
+    for (Process jvm : jvms) {
+      Path home = Path.of(jvm.inputReader().readLine());
+      assertThat(home).isDirectory();
+      List<ProcessHandle> children = jvm.descendants().toList();
+      assertThat(children).hasSizeGreaterThan(1);
+      jvm.toHandle().destroyForcibly();
+      // An orphan that has exited has no command, even if nobody collects its exit code.
+      await()
+          .atMost(60, SECONDS)
+          .until(() -> children.stream().noneMatch(child -> child.info().command().isPresent()));
+      assertThat(home).doesNotExist();
+    }
+
+    Path damaged;
+    try (Stream<Path> files = Files.walk(directory)) {
+      damaged = files.filter(file -> file.endsWith("dist/broker.js")).findAny().orElseThrow();
+    }
+    Files.writeString(damaged, "truncated");
+    Process next = startJvm(true);
+    Path home = Path.of(next.inputReader().readLine());
+    assertThat(home).isDirectory();
+    next.getOutputStream().close();
+    await().atMost(60, SECONDS).until(() -> !next.isAlive() && !Files.exists(home));
+  }
+
+  @Test
+  void missingNodeIsExplained() throws Exception {
+    assertThat(new String(startJvm(false).getInputStream().readAllBytes()))
+        .contains("requires Node.js 20.19 or later", "printed: v18.20.0", "jackdaw:jackdaw-node");
+  }
+
+  private Process startJvm(boolean withNodeJar) throws IOException {
+    Path oldNode = directory.resolve("node");
+    if (!Files.exists(oldNode)) {
+      Files.writeString(oldNode, "#!/bin/sh\necho v18.20.0\n").toFile().setExecutable(true);
+    }
+    String classPath =
+        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(
+                entry ->
+                    entry.matches(".*(test-classes|/jackdaw-[\\d.]+\\.jar)")
+                        || (withNodeJar && entry.contains("jackdaw-node")))
+            .collect(Collectors.joining(File.pathSeparator));
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    ProcessBuilder builder = new ProcessBuilder(java, "-cp", classPath, Main.class.getName());
+    builder.environment().remove("JAVA_TOOL_OPTIONS");
+    builder.environment().put("PATH", directory.toString());
+    builder.environment().put("XDG_CACHE_HOME", directory.resolve("a cache").toString());
+    Process jvm = builder.redirectErrorStream(true).start();
+    started.add(jvm);
+    return jvm;
+  }
+}
