@@ -65,7 +65,8 @@ test("the README links to every page, except those that the CLI reference's inde
 })
 
 test('docs/reference/environment-variables.md lists every JACKDAW_* variable that Jackdaw uses', () => {
-  const sources = ['src', 'bin', 'python/src', 'scripts/package'].flatMap((directory) =>
+  const libraries = ['python/src', 'java/jackdaw/src', 'go']
+  const sources = ['src', 'bin', 'scripts/package', ...libraries].flatMap((directory) =>
     readdirSync(join(root, directory), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile() && !entry.name.endsWith('.pyc'))
       .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'utf8')),
