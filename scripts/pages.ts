@@ -42,11 +42,11 @@ export function protocolPage(): string {
   return [
     '# Protocol',
     generated,
-    `Jackdaw declares every broker and controller API of Apache Kafka 4.3 once, as data. The codecs, the types, the ApiVersions
+    `Jackdaw declares every broker and controller API of Apache Kafka 4.4 once, as data. The codecs, the types, the ApiVersions
 response and this table are all derived from those declarations. Tests compare the declarations with Kafka's schemas, and the
 encoded bytes with the output of Kafka's own classes.`,
     '## Kafka APIs',
-    `The broker supports ${apis.filter(({ key }) => served.has(key)).length} of ${apis.length} APIs and doesn't advertise the rest. A version in parentheses is unstable in Kafka 4.3 and isn't advertised.`,
+    `The broker supports ${apis.filter(({ key }) => served.has(key)).length} of ${apis.length} APIs and doesn't advertise the rest. A version in parentheses is unstable in Kafka 4.4 and isn't advertised.`,
     table(['Key', 'API', 'Versions', 'Listeners', 'Supported', 'Source'], rows),
     '## Jackdaw extensions',
     `Jackdaw adds a few APIs of its own, which are only available on the broker's Unix socket:`,
@@ -89,7 +89,7 @@ export function configsPage(): string {
   return [
     '# Configuration',
     generated,
-    `Jackdaw knows the name, type, default and valid values of every broker, topic and group config in Apache Kafka 4.3. It
+    `Jackdaw knows the name, type, default and valid values of every broker, topic and group config in Apache Kafka 4.4. It
 rejects invalid values with the same messages as Kafka. Each config falls into one of three categories:
 
 - **Supported** configs change the broker's behaviour.

@@ -86,7 +86,7 @@ export class ShareConsumer {
       throw new KafkaError('INVALID_REQUEST', text)
     }
     this.#collect()
-    this.#held = this.#held.filter(({ run }) => !run.isOver)
+    this.#held = this.#held.filter(({ run }) => !run.isOver || run.hasRenewed)
     for (let isLate = false; ; isLate = this.#now() >= deadline) {
       this.#ensureOpen()
       this.#throwError()

@@ -42,6 +42,8 @@ export interface ConsumerConfig {
 
 export interface StreamsConfig extends ConsumerConfig {
   readonly standbyReplicas: number
+  /** The keys of the client tags that every member should have. */
+  readonly rackAwareTags: readonly string[]
   readonly initialRebalanceDelayMs: number
 }
 

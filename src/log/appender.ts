@@ -283,6 +283,7 @@ function batchRules(config: LogConfig, topicPartition: string): BatchRules {
     timestampBeforeMaxMs: config.timestampBeforeMaxMs,
     timestampAfterMaxMs: config.timestampAfterMaxMs,
     messageBytesMax: config.messageBytesMax,
+    recordBytesMax: config.recordBytesMax,
     compacted: config.cleanupPolicies.includes('compact'),
     compression: config.compression,
     ...(level ? { compressionLevel: config.compressionLevels[config.compression as 'gzip'] } : {}),

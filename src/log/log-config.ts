@@ -18,6 +18,8 @@ export interface LogConfig {
   readonly flushMessages: number
   readonly flushMs: number
   readonly messageBytesMax: number
+  /** For one record of a compressed batch, after decompression. */
+  readonly recordBytesMax: number
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
   readonly timestampBeforeMaxMs: bigint
   readonly timestampAfterMaxMs: bigint
@@ -52,6 +54,7 @@ export function logConfig(get: (kafkaName: never) => unknown): LogConfig {
     flushMessages: number('flush.messages'),
     flushMs: number('flush.ms'),
     messageBytesMax: number('max.message.bytes'),
+    recordBytesMax: number('max.decompressed.message.bytes'),
     timestampType: value('message.timestamp.type') as LogConfig['timestampType'],
     timestampBeforeMaxMs: BigInt(value('message.timestamp.before.max.ms') as bigint),
     timestampAfterMaxMs: BigInt(value('message.timestamp.after.max.ms') as bigint),

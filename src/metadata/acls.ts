@@ -1,5 +1,7 @@
 /** CreateAcls and DeleteAcls (KIP-140, KIP-801). */
+
 import { uuidFrom } from '../base/uuid.ts'
+import { isRange, parseRange } from '../protocol/acl-hosts.ts'
 import {
   type Acl,
   type AclFilter,
@@ -19,6 +21,7 @@ import { AclIndex } from './acl-index.ts'
 import { addRecord, type Step } from './controller-state.ts'
 import { batchFault, recordsMax } from './create-topics.ts'
 import { attempt, fault, noFault, refuse } from './faults.ts'
+import { recordVersions } from './features.ts'
 import { record } from './records.ts'
 
 /** These numbers are only for filters. Kafka fails a request that creates an entry with one. */
@@ -50,6 +53,7 @@ export function addAcls(
   const results = acls.map((acl) =>
     attempt(() => {
       check(acl)
+      checkHost(step, acl.host)
       if (!known.has(acl)) {
         addRecord(step, record('accessControlEntry', 0, { id: uuidFrom(step.chance), ...acl }))
       }
@@ -80,6 +84,18 @@ function check(acl: Acl): void {
       `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`,
     )
   }
+}
+
+function checkHost({ image }: Step, host: string): void {
+  if (host === '') refuse('INVALID_REQUEST', 'Host pattern cannot be null or empty')
+  if (!isRange(host)) return
+  if (!recordVersions(image).aclHostRanges) {
+    const message = 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.'
+    refuse('UNSUPPORTED_VERSION', message)
+  }
+  const range = parseRange(host)
+  if (typeof range === 'string')
+    refuse('INVALID_REQUEST', `Invalid CIDR notation '${host}': ${range}`)
 }
 
 type Filters = RequestOf<typeof deleteAcls>['filters']

@@ -2,6 +2,7 @@
  * IncrementalAlterConfigs and AlterConfigs (KIP-133, KIP-339): which configurations can be set for
  * which resource, and the records of a change.
  */
+
 import type { alterConfigs } from '../protocol/apis/alter-configs.ts'
 import type { incrementalAlterConfigs } from '../protocol/apis/incremental-alter-configs.ts'
 import { clientMetricsConfigs, clientMetricsFault } from '../protocol/configs/client-metrics.ts'
@@ -16,7 +17,7 @@ import type { RequestOf, SentResponseOf } from '../protocol/schema.ts'
 import { checkBrokerConfigs } from './broker-config-rules.ts'
 import { addRecord, brokerConfigs, type Step } from './controller-state.ts'
 import { attempt, refuse } from './faults.ts'
-import { recordVersions } from './features.ts'
+import { hasDeadLetterTopics, recordVersions } from './features.ts'
 import { configsOf, elrEnabled, type MetadataImage } from './image.ts'
 import { type MetadataRecord, record } from './records.ts'
 
@@ -268,7 +269,7 @@ function check(
       return objection === null ? undefined : refuse('INVALID_CONFIG', objection)
     }
     case 'group': {
-      const objection = groupConfigsFault(broker, result)
+      const objection = groupConfigsFault(broker, result) ?? findDeadLetterLevelFault(step, wanted)
       return objection === null ? undefined : refuse('INVALID_CONFIG', objection)
     }
     case 'clientMetrics': {
@@ -278,4 +279,17 @@ function check(
     case 'broker':
       return checkBrokerConfigs(step, resourceName, wanted, result)
   }
+}
+
+/** Kafka accepts the topic at any level, and then silently writes no dead letters. */
+function findDeadLetterLevelFault(
+  { image }: Step,
+  wanted: ReadonlyMap<string, string | null>,
+): string | null {
+  if (!wanted.get('errors.deadletterqueue.topic.name')?.trim() || hasDeadLetterTopics(image))
+    return null
+  return (
+    'Dead-letter topics require share.version 2. Run "jackdaw features upgrade --release-version 4.4" first. ' +
+    "After that, the cluster can't move to Kafka 4.3 or earlier."
+  )
 }

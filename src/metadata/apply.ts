@@ -52,6 +52,9 @@ export function applyRecord(
       return setFenced(image, record.value.id, false, delta)
     case 'registerController':
       return registerController(image, record.value)
+    case 'unregisterController':
+      image.controllers.delete(record.value.controllerId)
+      return
     case 'featureLevel':
       delta.features = true
       return setFeature(image, record.value)

@@ -3,6 +3,7 @@
  * everything, then DENY comes before ALLOW, and without any entry for a resource the configured
  * default counts.
  */
+import { coversHost } from '../protocol/acl-hosts.ts'
 import {
   type Acl,
   type AclOperation,
@@ -189,8 +190,8 @@ export class Access {
     return allowed & ~denied
   }
 
-  #isFromHost({ host }: Acl): boolean {
-    return host === wildcard || host === this.#client.host
+  #isFromHost(acl: Acl): boolean {
+    return coversHost(acl, this.#client.host)
   }
 
   /**

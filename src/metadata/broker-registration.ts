@@ -1,7 +1,9 @@
-/** Registers brokers and controllers, and removes brokers (KIP-631, 919). */
+/** Registers and unregisters brokers and controllers (KIP-631, 919, 1312). */
+
 import type { brokerRegistration } from '../protocol/apis/broker-registration.ts'
 import type { controllerRegistration } from '../protocol/apis/controller-registration.ts'
 import type { unregisterBroker } from '../protocol/apis/unregister-broker.ts'
+import type { unregisterController } from '../protocol/apis/unregister-controller.ts'
 import type { RequestOf, SentResponseOf } from '../protocol/schema.ts'
 import { leaveInSyncSets, leaveUncleanly } from './broker-changes.ts'
 import {
@@ -149,6 +151,31 @@ export function registerController(
         features,
       }),
     )
+  })
+  return { throttleTimeMs: 0, ...answered }
+}
+
+export function removeController(
+  step: Step,
+  { controllerId }: RequestOf<typeof unregisterController>,
+): SentResponseOf<typeof unregisterController> {
+  const answered = attempt(() => {
+    if (controllerId === step.controller.settings.nodeId) {
+      refuse('INVALID_REQUEST', 'Controller cannot unregister itself while it is active.')
+    }
+    if (!recordVersions(step.image).controllerUnregistration) {
+      refuse(
+        'UNSUPPORTED_VERSION',
+        'The current MetadataVersion is too old to support controller unregistration.',
+      )
+    }
+    if (!step.image.controllers.has(controllerId)) {
+      refuse(
+        'CONTROLLER_ID_NOT_REGISTERED',
+        `Controller ID ${controllerId} is not currently registered.`,
+      )
+    }
+    addRecord(step, record('unregisterController', 0, { controllerId }))
   })
   return { throttleTimeMs: 0, ...answered }
 }

@@ -1,4 +1,5 @@
 /** The APIs that the active controller answers, and the function for each. */
+
 import { assert } from '../base/assert.ts'
 import { allocateProducerIds } from '../protocol/apis/allocate-producer-ids.ts'
 import { alterClientQuotas } from '../protocol/apis/alter-client-quotas.ts'
@@ -23,13 +24,19 @@ import { listPartitionReassignments } from '../protocol/apis/list-partition-reas
 import { renewDelegationToken } from '../protocol/apis/renew-delegation-token.ts'
 import { rollBackMetadata } from '../protocol/apis/roll-back-metadata.ts'
 import { unregisterBroker } from '../protocol/apis/unregister-broker.ts'
+import { unregisterController } from '../protocol/apis/unregister-controller.ts'
 import { updateFeatures } from '../protocol/apis/update-features.ts'
 import type { AnyApi, RequestOf, SentResponseOf } from '../protocol/schema.ts'
 import { addAcls, removeAcls } from './acls.ts'
 import { alterIncrementally, alterWholly } from './alter-configs.ts'
 import { alterInSync } from './alter-partition.ts'
 import { heartbeat } from './broker-heartbeat.ts'
-import { registerBroker, registerController, unregister } from './broker-registration.ts'
+import {
+  registerBroker,
+  registerController,
+  removeController,
+  unregister,
+} from './broker-registration.ts'
 import type { Step } from './controller-state.ts'
 import { extendTopics } from './create-partitions.ts'
 import { makeTopics } from './create-topics.ts'
@@ -63,6 +70,7 @@ const entries: readonly Entry[] = [
   rule(controllerRegistration, registerController),
   rule(brokerHeartbeat, heartbeat),
   rule(unregisterBroker, unregister),
+  rule(unregisterController, removeController),
   rule(alterPartition, alterInSync),
   rule(electLeaders, elect),
   rule(alterPartitionReassignments, reassign),

@@ -1,8 +1,16 @@
 /**
  * The features that this software supports (KIP-584), and the meaning of each metadata.version.
- * Source: Apache Kafka 4.3.1.
+ * Source: Apache Kafka 4.4.0.
  */
+
 import { KafkaError } from '../protocol/errors.ts'
+import {
+  metadataVersion,
+  metadataVersionDefault,
+  metadataVersionMax,
+  metadataVersionMin,
+  metadataVersions,
+} from '../protocol/features.ts'
 import type { MetadataImage, SupportedFeature } from './image.ts'
 
 /**
@@ -10,10 +18,15 @@ import type { MetadataImage, SupportedFeature } from './image.ts'
  * a new cluster.
  */
 export const features = [
-  { name: 'metadata.version', lowest: 7, highest: 30, initial: 30 },
+  {
+    name: 'metadata.version',
+    lowest: metadataVersionMin,
+    highest: metadataVersionMax,
+    initial: metadataVersionDefault,
+  },
   { name: 'eligible.leader.replicas.version', lowest: 0, highest: 1, initial: 1 },
   { name: 'group.version', lowest: 0, highest: 1, initial: 1 },
-  { name: 'share.version', lowest: 0, highest: 1, initial: 1 },
+  { name: 'share.version', lowest: 0, highest: 2, initial: 1 },
   { name: 'streams.version', lowest: 0, highest: 1, initial: 1 },
   { name: 'transaction.version', lowest: 0, highest: 2, initial: 2 },
   // The quorum writes this level. It is never in a FeatureLevelRecord.
@@ -38,46 +51,15 @@ export function setFeature(
 ): void {
   const known = features.find((each) => each.name === name)
   if (featureLevel > (known?.highest ?? 0)) {
-    const knows = known === undefined ? 'does not know it' : `knows it up to ${known.highest}`
+    const supported = known === undefined ? "doesn't support it" : `supports up to ${known.highest}`
     throw new KafkaError(
       'UNSUPPORTED_VERSION',
-      `the metadata in this log directory have ${name} at level ${featureLevel}, and Jackdaw ${knows}: lower it with the Kafka that wrote it (kafka-features downgrade), or give another directory in log.dirs`,
+      `this log directory has ${name} at level ${featureLevel}, but Jackdaw ${supported}: upgrade Jackdaw, run the directory with the Kafka release that wrote it, or set log.dirs to another directory`,
     )
   }
   if (featureLevel === 0) levels.delete(name)
   else levels.set(name, featureLevel)
 }
-
-/**
- * For each level: its name, the versions of RegisterBrokerRecord and of partition records, and
- * whether a downgrade to the level before loses information.
- */
-const metadataVersions = [
-  [7, '3.3-IV3', 1, 0, true],
-  [8, '3.4-IV0', 2, 0, true],
-  [9, '3.5-IV0', 2, 0, false],
-  [10, '3.5-IV1', 2, 0, false],
-  [11, '3.5-IV2', 2, 0, true],
-  [12, '3.6-IV0', 2, 0, false],
-  [13, '3.6-IV1', 2, 0, true],
-  [14, '3.6-IV2', 2, 0, true],
-  [15, '3.7-IV0', 2, 0, true],
-  [16, '3.7-IV1', 2, 0, false],
-  [17, '3.7-IV2', 3, 1, true],
-  [18, '3.7-IV3', 3, 1, false],
-  [19, '3.7-IV4', 3, 1, false],
-  [20, '3.8-IV0', 3, 1, false],
-  [21, '3.9-IV0', 3, 1, false],
-  [22, '4.0-IV0', 3, 1, false],
-  [23, '4.0-IV1', 3, 2, true],
-  [24, '4.0-IV2', 3, 2, false],
-  [25, '4.0-IV3', 3, 2, false],
-  [26, '4.1-IV0', 3, 2, false],
-  [27, '4.1-IV1', 3, 2, false],
-  [28, '4.2-IV0', 3, 2, false],
-  [29, '4.2-IV1', 3, 2, false],
-  [30, '4.3-IV0', 4, 2, true],
-] as const
 
 export interface RecordVersions {
   readonly level: number
@@ -93,28 +75,37 @@ export interface RecordVersions {
    * A smaller in-sync set starts a new leader epoch. Brokers before 3.6 need that (KAFKA-15021).
    */
   readonly epochBumpOnShrink: boolean
+  /** The host of an ACL can be an address range (KIP-1276). */
+  readonly aclHostRanges: boolean
+  /** UnregisterControllerRecord exists (KIP-1312). */
+  readonly controllerUnregistration: boolean
 }
 
 /** The record versions that every member of the cluster can read. */
 export function recordVersions(image: MetadataImage): RecordVersions {
   const level = image.features.get('metadata.version') ?? 7
-  const found = metadataVersions.find(([each]) => each === level) ?? metadataVersions.at(-1)!
-  const [, , registerBroker, partition] = found
+  const { registerBrokerRecord, partitionRecord } = metadataVersion(level)!
   return {
     level,
-    registerBroker,
-    partition,
+    registerBroker: registerBrokerRecord,
+    partition: partitionRecord,
     controllers: level >= 15,
     directories: level >= 17,
-    cordons: registerBroker >= 4,
+    cordons: registerBrokerRecord >= 4,
     epochBumpOnShrink: level < 12,
+    aclHostRanges: level >= 32,
+    controllerUnregistration: level >= 33,
   }
 }
+
+/** Whether share groups can have dead-letter topics (KIP-1191). */
+export const hasDeadLetterTopics = (image: MetadataImage): boolean =>
+  (image.features.get('share.version') ?? 0) >= 2
 
 /** Whether a downgrade between these levels would lose information in newer records. */
 export function metadataChangesBetween(lower: number, higher: number): boolean {
   return metadataVersions.some(
-    ([level, , , , changed]) => changed && level > lower && level <= higher,
+    ({ level, metadataChanged }) => metadataChanged && level > lower && level <= higher,
   )
 }
 

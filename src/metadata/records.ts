@@ -34,6 +34,7 @@ export const recordSchemas = {
   removeDelegationToken: security.removeDelegationTokenRecord,
   registerController: schemas.registerControllerRecord,
   clearElr: schemas.clearElrRecord,
+  unregisterController: schemas.unregisterControllerRecord,
 } as const
 
 export type RecordKind = keyof typeof recordSchemas

@@ -40,6 +40,7 @@ const limits: readonly Limit[] = [
   { name: 'max.compaction.lag.ms', effect: 'deletes', policy: 'compact' },
   { name: 'delete.retention.ms', effect: 'deletes', policy: 'compact' },
   { name: 'max.message.bytes', effect: 'rejects' },
+  { name: 'max.decompressed.message.bytes', effect: 'rejects' },
   { name: timestampBefore, effect: 'rejects', alias: timestampDifference },
   { name: 'message.timestamp.after.max.ms', effect: 'rejects', alias: timestampDifference },
   { name: timestampDifference, effect: 'rejects', alias: timestampBefore },

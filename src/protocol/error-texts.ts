@@ -179,6 +179,11 @@ export const errorTexts = {
   STREAMS_INVALID_TOPOLOGY_EPOCH: 'The supplied topology epoch is invalid.',
   STREAMS_TOPOLOGY_FENCED: 'The supplied topology epoch is outdated.',
   SHARE_SESSION_LIMIT_REACHED: 'The limit of share sessions has been reached.',
+  GROUP_DELETION_FAILED:
+    'DeleteGroups could not complete; see the error message on the per-group result for details.',
+  STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED:
+    'The broker could not process the topology description update; see the error message for details.',
+  CONTROLLER_ID_NOT_REGISTERED: 'The given controller ID was not registered.',
 } satisfies { readonly [name: string]: string }
 
 export type ErrorName = keyof typeof errorTexts

@@ -1,6 +1,6 @@
 /**
  * The feature levels of a cluster (KIP-584, KIP-1022): what each metadata.version adds, and the
- * other features. `freshFeatures` are those of a new cluster of Kafka 4.3.
+ * other features. `freshFeatures` are those of a new cluster.
  */
 export interface MetadataVersion {
   readonly level: number
@@ -49,6 +49,9 @@ export const metadataVersions: readonly MetadataVersion[] = [
   row(29, '4.2-IV1', false, 18, 11, 3, 0, 2),
   row(30, '4.3-IV0', true, 18, 11, 4, 0, 2),
   row(31, '4.4-IV0', false, 18, 11, 4, 0, 2),
+  row(32, '4.4-IV1', true, 18, 11, 4, 0, 2),
+  row(33, '4.4-IV2', true, 18, 11, 4, 0, 2),
+  row(34, '4.5-IV0', false, 18, 11, 4, 0, 2),
 ]
 
 function row(
@@ -75,8 +78,13 @@ function row(
 
 /** The lowest level of Kafka 4. Lower levels need ZooKeeper. */
 export const metadataVersionMin = 7
-/** The highest stable level, which `kafka-storage format` writes. */
-export const metadataVersionMax = 30
+/** The highest stable level. */
+export const metadataVersionMax = 33
+/**
+ * The level of a new cluster. Kafka can't downgrade from level 32, so a cluster that started at the
+ * highest level could never move to Kafka 4.3.
+ */
+export const metadataVersionDefault = 30
 
 export function metadataVersion(level: number): MetadataVersion | undefined {
   return metadataVersions.find((each) => each.level === level)
@@ -116,7 +124,7 @@ export const features: readonly Feature[] = [
     since: [7, 26],
     needs: { 1: { 'metadata.version': 23 } },
   },
-  { name: 'share.version', minimum: 0, maximum: 1, since: [7, 28] },
+  { name: 'share.version', minimum: 0, maximum: 2, since: [7, 28, 31] },
   { name: 'streams.version', minimum: 0, maximum: 1, since: [7, 29] },
 ]
 
@@ -129,7 +137,7 @@ export function freshLevel({ since }: Feature, metadataVersionLevel: number): nu
  * The levels that `kafka-storage format` writes as FeatureLevelRecords. kraft.version is not one of
  * them: it is a control record of the quorum, and 0 with static voters.
  */
-export function freshFeatures(level = metadataVersionMax): ReadonlyMap<string, number> {
+export function freshFeatures(level = metadataVersionDefault): ReadonlyMap<string, number> {
   const levels = new Map([['metadata.version', level]])
   for (const feature of features) {
     if (feature.name === 'kraft.version') continue

@@ -1,5 +1,16 @@
 /** Structs that several messages and records about streams groups have (KIP-1071). */
-import { array, int16, int32, int64, string, struct, structs, uint16 } from './schema.ts'
+import {
+  array,
+  int8,
+  int16,
+  int32,
+  int64,
+  optional,
+  string,
+  struct,
+  structs,
+  uint16,
+} from './schema.ts'
 
 export const keyValues = structs({ key: string, value: string })
 
@@ -28,4 +39,19 @@ export const subtopologies = structs({
     sourceTopicRegex: array(int16),
     repartitionSourceTopics: array(int16),
   }),
+})
+
+const topologyNode = struct({
+  name: string,
+  nodeType: int8,
+  sourceTopics: array(string),
+  sinkTopic: optional(string),
+  stores: array(string),
+  successors: array(string),
+})
+
+/** The processor graph of an application (KIP-1331). */
+export const topologyDescription = struct({
+  subtopologies: structs({ subtopologyId: string, nodes: array(topologyNode) }),
+  globalStores: structs({ source: topologyNode, processor: topologyNode }),
 })

@@ -20,11 +20,13 @@ export type Exchange = (
   version: number,
 ) => Promise<Uint8Array>
 
+/** Version 5 only adds a check that we don't ask for, and costs a round trip before Kafka 4.4. */
+const newest = 4
+
 export async function negotiate(
   exchange: Exchange,
   software: { name: string; version: string },
 ): Promise<ApiVersionsAnswer> {
-  const newest = apiVersions.versions[1]
   const first = await requestVersions(exchange, newest, software)
   if (first.errorCode !== code('UNSUPPORTED_VERSION')) return throwOnError(first)
   return throwOnError(

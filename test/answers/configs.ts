@@ -267,11 +267,15 @@ export const configs: Scene = {
     show('the broker as before', ['broker', '1'], brokerKeys),
 
     change('of a group', ['group', 'g'], [['consumer.session.timeout.ms', '50000']]),
-    change(
-      'of a group, out of the broker’s range',
-      ['group', 'g'],
-      [['consumer.session.timeout.ms', '1']],
-    ),
+    {
+      ...change(
+        'of a group, out of the broker’s range',
+        ['group', 'g'],
+        [['consumer.session.timeout.ms', '1']],
+      ),
+      // Jackdaw keeps the wording of Kafka 4.3.
+      hide: ['errorMessage'],
+    },
     change('of a group, what it does not know', ['group', 'g'], [['nonsense', '1']]),
     change('of a group without a name', ['group', ''], [['consumer.session.timeout.ms', '50000']]),
     show('of the group now', ['group', 'g'], null),

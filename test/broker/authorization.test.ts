@@ -375,6 +375,7 @@ describe('a client that lacks one right is refused, and one that has all is serv
     },
     {
       name: 'TxnOffsetCommit',
+      options: { version: 5 },
       request: { transactionalId: 'x', groupId: 'g', ...committed },
       needs: [
         ['WRITE TRANSACTIONAL_ID x', X],

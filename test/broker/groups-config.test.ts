@@ -42,6 +42,7 @@ test('a share group has its configurations, cut to the limits of the broker', ()
     deliveryCountLimit: 10,
     partitionMaxRecordLocks: 2000,
     autoOffsetReset: 'latest',
+    deadLetterTopic: '',
     isReadCommitted: true,
     mayRenewLocks: true,
   })

@@ -552,7 +552,7 @@ test('a client with a newer ApiVersions request gets the supported versions in v
   expect(response(apiVersions, frame!, 0)).toMatchObject({
     correlationId: 1,
     errorCode: 35,
-    apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 4 }],
+    apiKeys: [{ apiKey: 18, minVersion: 0, maxVersion: 5 }],
   })
 })
 

@@ -17,7 +17,12 @@ const memberDefaults = {
   assignmentIntervalMs: 0,
 }
 
-export const streamsDefaults = { ...memberDefaults, standbyReplicas: 0, initialRebalanceDelayMs: 0 }
+export const streamsDefaults = {
+  ...memberDefaults,
+  standbyReplicas: 0,
+  initialRebalanceDelayMs: 0,
+  rackAwareTags: [],
+}
 
 export const defaults: CoordinatorConfig = {
   groupMinSessionTimeoutMs: 6000,

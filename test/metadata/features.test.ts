@@ -19,7 +19,7 @@ interface Facts {
   }[]
 }
 
-test('the features and their levels are those of Kafka 4.3', () => {
+test('the features and their levels are those of Kafka 4.4', () => {
   const facts = referenceJson<Facts>('protocol/features.json').features
   const levels = facts.map(({ feature, minimum, latestProduction }) => [
     feature,
@@ -48,7 +48,7 @@ test.each([
     feature: 'metadata.version',
     level: 999,
     message:
-      'Invalid update version 999 for feature metadata.version. Local controller 1 only supports versions 7-30',
+      'Invalid update version 999 for feature metadata.version. Local controller 1 only supports versions 7-33',
   },
   {
     feature: 'nonsense',
@@ -198,13 +198,15 @@ test('only the registered incarnation of a broker gets blocks of producer ids', 
 })
 
 test.each([
-  { name: 'metadata.version', featureLevel: 31, knows: 'knows it up to 30' },
-  { name: 'share.version', featureLevel: 2, knows: 'knows it up to 1' },
-  { name: 'moon.version', featureLevel: 1, knows: 'does not know it' },
+  { name: 'metadata.version', featureLevel: 34, knows: 'supports up to 33' },
+  { name: 'share.version', featureLevel: 3, knows: 'supports up to 2' },
+  { name: 'moon.version', featureLevel: 1, knows: "doesn't support it" },
 ])('metadata of a newer Kafka is refused: $name $featureLevel', ({ knows, ...value }) => {
   const image = emptyImage()
   const apply = () => applyRecord(image, { kind: 'featureLevel', version: 0, value })
   expect(apply).toThrow(KafkaError)
-  expect(apply).toThrow(`${value.name} at level ${value.featureLevel}, and Jackdaw ${knows}: lower`)
+  expect(apply).toThrow(
+    `${value.name} at level ${value.featureLevel}, but Jackdaw ${knows}: upgrade`,
+  )
   expect(image.features.size).toBe(0)
 })

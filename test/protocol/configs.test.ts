@@ -291,7 +291,7 @@ describe('DescribeConfigs', () => {
     const overrides = properties({ 'retention.ms': '1000', 'cleanup.policy': 'compact,delete' })
     const lines = describeTopic(configs.topic(overrides)).map(shown)
     expect(lines).toContain(line)
-    expect(lines).toHaveLength(33)
+    expect(lines).toHaveLength(37)
   })
 
   test('describes a broker without passwords and unknown values', () => {

@@ -83,7 +83,7 @@ test('the other features have Kafka’s levels and dependencies', () => {
   }
 })
 
-test('a new cluster has the latest level of each feature', () => {
+test('a new cluster has the levels of Kafka 4.3', () => {
   expect(Object.fromEntries(freshFeatures())).toEqual({
     'metadata.version': 30,
     'transaction.version': 2,
@@ -93,5 +93,5 @@ test('a new cluster has the latest level of each feature', () => {
     'streams.version': 1,
   })
   expect(Object.fromEntries(freshFeatures(21))).toEqual({ 'metadata.version': 21 })
-  expect(supportedFeatures()[0]).toEqual({ name: 'metadata.version', minimum: 7, maximum: 30 })
+  expect(supportedFeatures()[0]).toEqual({ name: 'metadata.version', minimum: 7, maximum: 33 })
 })

@@ -22,6 +22,8 @@ export type ApacheOptions = {
    * own port.
    */
   listeners?: Readonly<Record<string, string>>
+  /** More arguments for `kafka-storage format`. */
+  format?: readonly string[]
   /** Java's flags for the brokers. */
   java?: readonly string[]
 }
@@ -101,7 +103,7 @@ export async function startApacheKafka(options: ApacheOptions = {}): Promise<Apa
     await runChecked(
       java(
         ...['kafka.tools.StorageTool', 'format', '--cluster-id', clusterId],
-        ...['--config', propertiesOf(id)],
+        ...['--config', propertiesOf(id), ...(options.format ?? [])],
       ),
       { timeoutMs: 60_000 },
     )

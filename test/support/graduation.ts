@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { parseBootstrap } from '../../src/client/bootstrap.ts'
 import { Producer } from '../../src/client/producer.ts'
 import { newSession, type Session } from '../e2e/session.ts'
-import { apacheJava } from './apache-cluster.ts'
+import { type ApacheRelease, apacheJava } from './apache-cluster.ts'
 import { apacheClasspath, serverLogging } from './apache-tools.ts'
 import { type Command, end, type Running, runChecked, start } from './processes.ts'
 import { retryUntil } from './retry-until.ts'
@@ -24,13 +24,16 @@ export const smallTopics = [
 export class Scene {
   readonly session: Session = newSession()
   readonly #kind: Kind
+  readonly #release: ApacheRelease | undefined
   readonly #nodes = new Map<number, Running>()
   readonly #processes: Running[] = []
   /** The ids of the new nodes. */
   ids: number[] = []
 
-  constructor(kind: Kind) {
+  /** `release`: for Apache's nodes. By default the one that all tests compare with. */
+  constructor(kind: Kind, release?: ApacheRelease) {
     this.#kind = kind
+    this.#release = release
   }
 
   /** Runs a line that must succeed, and returns its output. */
@@ -90,6 +93,8 @@ export class Scene {
       this.#nodes.set(id, this.start(`jackdaw broker --config ${file} ${options}`))
       return
     }
+    const java = (...args: string[]) =>
+      this.#release ? apacheJava(this.#release, args) : usualJava(...args)
     if (!existsSync(join(folder, `node${id}`, 'meta.properties'))) {
       const [, clusterId] = /cluster\.id=(.+)/.exec(readFileSync(file, 'utf8'))!
       const options = [`--cluster-id=${clusterId}`, '--config', file, '--no-initial-controllers']
@@ -146,7 +151,7 @@ export class Scene {
   }
 }
 
-function java(...args: string[]): Command {
+function usualJava(...args: string[]): Command {
   const logging = [`-Dlog4j2.configurationFile=${serverLogging()}`]
   return apacheJava({ classpath: apacheClasspath()!, logging }, args)
 }

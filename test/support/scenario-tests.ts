@@ -1,5 +1,7 @@
 /** Runs transcripts as tests, one for each scenario. Scenarios share clusters. */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { withListsOfKafka44 } from './release-lists.ts'
 import { replay } from './replay-transcript.ts'
 import { type OwnedCluster, report, type Scenario, type Stage, stageKey } from './scenarios.ts'
 import type { Verdict } from './session-results.ts'
@@ -85,7 +87,8 @@ function inLanes(
 }
 
 async function differences(scenario: Scenario, cluster: OwnedCluster): Promise<string> {
-  return report(scenario.name, await replay(scenario.transcript, jackdawTools(), cluster))
+  const { transcript } = withListsOfKafka44(scenario, { hasNewTools: true, hasNewBroker: true })
+  return report(scenario.name, await replay(transcript, jackdawTools(), cluster))
 }
 
 function jackdawTools() {

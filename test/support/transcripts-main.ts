@@ -2,6 +2,7 @@
  * `npm run transcripts`: replays the transcripts with the tools of one maker against the broker of
  * one, or in all four combinations.
  */
+
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { archiveBrokerClasses } from './apache-cluster.ts'
@@ -9,6 +10,7 @@ import { runInSharedJava } from './apache-tools.ts'
 import { run, type StartOptions } from './processes.ts'
 import { setCertificatesAside } from './project.ts'
 import { record } from './record-transcript.ts'
+import { withListsOfKafka44 } from './release-lists.ts'
 import type { Tools } from './replay-transcript.ts'
 import { type Replayed, replayAll, report, type Scenario, scenariosIn } from './scenarios.ts'
 import { type Combination, combinations, Verdicts } from './session-results.ts'
@@ -115,6 +117,12 @@ async function playIn(
     .filter((scenario) => isPlayable(scenario, combination.tools, combination.broker))
     .filter((scenario) => isToDiffer(scenario, combination.broker) === values.differences)
     .map((scenario) => asAnsweredBy(combination.tools, scenario))
+    .map((scenario) =>
+      withListsOfKafka44(scenario, {
+        hasNewTools: combination.tools === 'jackdaw',
+        hasNewBroker: combination.broker === 'jackdaw',
+      }),
+    )
   const play = (some: readonly Scenario[], jobs: number, played: Tools) =>
     replayAll({ scenarios: some, tools: played, cluster: cluster.value, jobs, onResult: tell })
   const first = combination.tools === 'apache' ? inSharedJava(tools.value) : tools.value

@@ -5,9 +5,10 @@ import type { consumerGroupHeartbeat } from '../../protocol/apis/consumer-group-
 import type { describeGroups } from '../../protocol/apis/describe-groups.ts'
 import { findCoordinator } from '../../protocol/apis/find-coordinator.ts'
 import type { listGroups } from '../../protocol/apis/list-groups.ts'
-import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
+import type { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import type { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import type { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
+import type { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
 import { code, type ErrorName } from '../../protocol/errors.ts'
 import type { SentResponseOf } from '../../protocol/schema.ts'
 import { notRequested } from '../handlers/authorized-operations.ts'
@@ -72,29 +73,36 @@ export const mayJoinGroup = (api: Heartbeat): Rule<Heartbeat> =>
   )
 
 /** READ on the group and on each topic. An unknown topic id is no secret. */
-export const mayCommitOffsets: Rule<typeof offsetCommit> = inOrder(
-  needs('READ', 'GROUP', ({ groupId }) => groupId, everywhere(offsetCommit)),
-  forEach(
-    offsetCommit,
-    { list: 'topics', results: 'topics' },
-    {
-      errorOf: (topic, { access, image, apiVersion }) => {
-        const name = requestedTopic(image, topic, hasTopicIds(apiVersion))
-        return name === null || access.allows('READ', 'TOPIC', name)
-          ? null
-          : 'TOPIC_AUTHORIZATION_FAILED'
+export const mayCommitOffsets = <A extends typeof offsetCommit | typeof txnOffsetCommit>(
+  api: A,
+): Rule<A> =>
+  // The two APIs have the same fields for the group and its topics.
+  mayCommit(api as typeof offsetCommit) as unknown as Rule<A>
+
+const mayCommit = (api: typeof offsetCommit): Rule<typeof offsetCommit> =>
+  inOrder(
+    needs('READ', 'GROUP', ({ groupId }) => groupId, everywhere(api)),
+    forEach(
+      api,
+      { list: 'topics', results: 'topics' },
+      {
+        errorOf: (topic, { access, image, apiVersion }) => {
+          const name = requestedTopic(image, topic, hasTopicIds(apiVersion, api))
+          return name === null || access.allows('READ', 'TOPIC', name)
+            ? null
+            : 'TOPIC_AUTHORIZATION_FAILED'
+        },
+        refused: ({ name, topicId, partitions }, error) => ({
+          name,
+          topicId,
+          partitions: partitions.map(({ partitionIndex }) => ({
+            partitionIndex,
+            errorCode: code(error),
+          })),
+        }),
       },
-      refused: ({ name, topicId, partitions }, error) => ({
-        name,
-        topicId,
-        partitions: partitions.map(({ partitionIndex }) => ({
-          partitionIndex,
-          errorCode: code(error),
-        })),
-      }),
-    },
-  ),
-)
+    ),
+  )
 
 /** DESCRIBE on the cluster shows all groups, even those that a DENY hides. */
 export function visibleGroups(

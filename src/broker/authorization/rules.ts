@@ -93,9 +93,11 @@ import { shareGroupDescribe } from '../../protocol/apis/share-group-describe.ts'
 import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
 import { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
 import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
+import { streamsGroupTopologyDescriptionUpdate } from '../../protocol/apis/streams-group-topology-description-update.ts'
 import { syncGroup } from '../../protocol/apis/sync-group.ts'
 import { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
 import { unregisterBroker } from '../../protocol/apis/unregister-broker.ts'
+import { unregisterController } from '../../protocol/apis/unregister-controller.ts'
 import { updateFeatures } from '../../protocol/apis/update-features.ts'
 import { updateRaftVoter } from '../../protocol/apis/update-raft-voter.ts'
 import { vote } from '../../protocol/apis/vote.ts'
@@ -294,6 +296,7 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   ),
   entry(listPartitionReassignments, needsCluster('DESCRIBE', atTop(listPartitionReassignments))),
   entry(unregisterBroker, needsCluster('ALTER', atTop(unregisterBroker))),
+  entry(unregisterController, needsCluster('ALTER', atTop(unregisterController))),
   entry(updateFeatures, needsCluster('ALTER', atTop(updateFeatures))),
   entry(describeQuorum, needsCluster('DESCRIBE', atTop(describeQuorum))),
   entry(addRaftVoter, needsCluster('ALTER', atTop(addRaftVoter))),
@@ -371,8 +374,9 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(leaveGroup, readsGroup(leaveGroup)),
   entry(streamsGroupHeartbeat, mayJoinStreamsGroup),
   entry(streamsGroupDescribe, mayDescribeStreamsGroups),
+  entry(streamsGroupTopologyDescriptionUpdate, readsGroup(streamsGroupTopologyDescriptionUpdate)),
   entry(consumerGroupHeartbeat, mayJoinGroup(consumerGroupHeartbeat)),
-  entry(offsetCommit, mayCommitOffsets),
+  entry(offsetCommit, mayCommitOffsets(offsetCommit)),
   entry(offsetFetch, inHandler),
   entry(
     offsetDelete,
@@ -440,11 +444,7 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
     txnOffsetCommit,
     inOrder<typeof txnOffsetCommit>(
       needs('WRITE', 'TRANSACTIONAL_ID', transactionalIdOf, everywhere(txnOffsetCommit)),
-      needs('READ', 'GROUP', ({ groupId }) => groupId, everywhere(txnOffsetCommit)),
-      forEach(txnOffsetCommit, topicsIn, {
-        errorOf: unlessAllowed('READ', 'TOPIC', nameOf),
-        refused: onEachPartition({}),
-      }),
+      mayCommitOffsets(txnOffsetCommit),
     ),
   ),
   entry(endTxn, needs('WRITE', 'TRANSACTIONAL_ID', transactionalIdOf, atTop(endTxn))),

@@ -49,6 +49,7 @@ const refused: { readonly [K in ConfigKind]: readonly Reason[] } = {
     {
       why: 'Java classes cannot be loaded',
       names: [
+        'group.streams.topology.description.plugin.class',
         'principal.builder.class',
         'sasl.client.callback.handler.class',
         'sasl.login.class',
@@ -93,6 +94,11 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       why: 'share groups always use the simple assignor and the __share_group_state topic',
       names: ['group.share.assignors', 'group.share.persister.class.name'],
     },
+    {
+      why: 'dead letters are always written to a topic',
+      names: ['group.share.dlq.manager.class.name'],
+    },
+    { why: 'no warm-up tasks are assigned', names: ['group.streams.max.warmup.replicas'] },
     {
       why: noTieredStorage,
       names: ['follower.fetch.last.tiered.offset.enable', 'remote.*'],
@@ -195,7 +201,7 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       names: ['controlled.shutdown.enable'],
     },
     {
-      why: 'only stable features of Apache Kafka 4.3 are supported',
+      why: 'only stable features of Apache Kafka 4.4 are supported',
       names: [
         'transaction.two.phase.commit.enable',
         'unstable.api.versions.enable',
@@ -218,12 +224,25 @@ const unused: { readonly [K in ConfigKind]: readonly Reason[] } = {
       names: [
         'local.retention.bytes',
         'local.retention.ms',
+        'remote.copy.lag.bytes',
+        'remote.copy.lag.ms',
         'remote.log.copy.disable',
         'remote.log.delete.on.disable',
       ],
     },
   ],
-  group: [],
+  group: [
+    {
+      why: 'the broker has no thread pools',
+      names: [
+        'consumer.assignor.offload.enable',
+        'share.assignor.offload.enable',
+        'streams.assignor.offload.enable',
+      ],
+    },
+    { why: 'no warm-up tasks are assigned', names: ['streams.num.warmup.replicas'] },
+    { why: 'sticky is the only task assignor', names: ['streams.assignor.name'] },
+  ],
 }
 
 const tables: { readonly [K in ConfigKind]: Configs } = {

@@ -76,7 +76,15 @@ export function checkAssignors(properties: Properties): void {
     const message = `group.consumer.assignors: there is no ${name} here, only ${known}`
     throw new KafkaError('INVALID_CONFIG', message)
   }
+  const other = configs.get('group.streams.assignors').find((name) => !stickyNames.test(name))
+  if (other === undefined) return
+  throw new KafkaError(
+    'INVALID_CONFIG',
+    `group.streams.assignors: only sticky is supported, not ${other}`,
+  )
 }
+
+const stickyNames = /^(sticky|org\.apache\.kafka\.coordinator\.group\..*\.StickyTaskAssignor)$/
 
 const policies = ['disabled', 'upgrade', 'downgrade', 'bidirectional'] as const
 
@@ -130,6 +138,7 @@ function streamsConfig(settings: Settings, groupId: string): StreamsConfig {
       settings.get('group.streams.min.assignment.interval.ms'),
       settings.get('group.streams.max.assignment.interval.ms'),
     ),
+    rackAwareTags: group.get('streams.rack.aware.assignment.tags'),
     standbyReplicas: Math.min(
       group.get('streams.num.standby.replicas'),
       settings.get('group.streams.max.standby.replicas'),

@@ -57,6 +57,10 @@ export function shareGroupConfig(settings: Settings, groupId: string) {
     get isReadCommitted() {
       return settings.group(groupId).get('share.isolation.level') === 'read_committed'
     },
+    /** Empty if the group has none. */
+    get deadLetterTopic() {
+      return settings.group(groupId).get('errors.deadletterqueue.topic.name')
+    },
     get mayRenewLocks() {
       return settings.group(groupId).get('share.renew.acknowledge.enable')
     },

@@ -11,11 +11,16 @@ type ApiVersionsResponse = SentResponseOf<typeof apiVersions>
 const namePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 
 export default handler(apiVersions, (broker, request, call) => {
-  const { clientSoftwareName, clientSoftwareVersion } = request
+  const { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId } = request
   if (isLibrdkafka(clientSoftwareName)) paces.set(call.disconnected, new BacklogPace())
   const named = namePattern.test(clientSoftwareName) && namePattern.test(clientSoftwareVersion)
-  if (call.apiVersion >= 3 && !named) {
+  if ((call.apiVersion >= 3 && !named) || (clusterId === null) !== (nodeId === -1)) {
     return { errorCode: code('INVALID_REQUEST'), apiKeys: [] }
+  }
+  // After a reset, another cluster answers at the same address (KIP-1242). Controllers don't check.
+  const isMisrouted = clusterId !== null && (clusterId !== broker.clusterId || nodeId !== broker.id)
+  if (isMisrouted && call.served.has(produce.key)) {
+    return { errorCode: code('REBOOTSTRAP_REQUIRED'), apiKeys: [] }
   }
   const { features, offset } = broker.image
   const finalized = [...features, ['kraft.version', broker.quorum.kraftVersion] as const]

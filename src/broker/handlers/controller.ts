@@ -1,4 +1,5 @@
 /** Handlers for requests that the active controller decides on, and that need nothing else here. */
+
 import { addRaftVoter } from '../../protocol/apis/add-raft-voter.ts'
 import { allocateProducerIds } from '../../protocol/apis/allocate-producer-ids.ts'
 import { alterClientQuotas } from '../../protocol/apis/alter-client-quotas.ts'
@@ -17,6 +18,7 @@ import { listPartitionReassignments } from '../../protocol/apis/list-partition-r
 import { removeRaftVoter } from '../../protocol/apis/remove-raft-voter.ts'
 import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
 import { unregisterBroker } from '../../protocol/apis/unregister-broker.ts'
+import { unregisterController } from '../../protocol/apis/unregister-controller.ts'
 import { updateFeatures } from '../../protocol/apis/update-features.ts'
 import { updateRaftVoter } from '../../protocol/apis/update-raft-voter.ts'
 import { code, KafkaError } from '../../protocol/errors.ts'
@@ -36,6 +38,7 @@ export const controllerHandlers: readonly Handler[] = [
   forwarded(removeRaftVoter),
   forwarded(rollBackMetadata),
   forwarded(unregisterBroker),
+  forwarded(unregisterController),
   forwarded(updateFeatures),
   controllerOnly(allocateProducerIds, {
     throttleTimeMs: 0,

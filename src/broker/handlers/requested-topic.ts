@@ -1,7 +1,10 @@
 /** The topic in a request. Newer versions of an API have topic ids instead of names (KIP-516). */
+
 import { zeroUuid } from '../../base/uuid.ts'
 import type { TopicRef } from '../../groups/events.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
+import { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
+import type { AnyApi } from '../../protocol/schema.ts'
 
 /** The name of the topic. Null: no topic has this id. */
 export function requestedTopic(
@@ -13,14 +16,16 @@ export function requestedTopic(
   return topicId === zeroUuid ? null : (image.topicsById.get(topicId)?.name ?? null)
 }
 
-/** OffsetCommit and OffsetFetch have topic ids instead of names from this version on. */
-const idsSince = 10
+/** The first versions with topic IDs instead of names. OffsetFetch follows OffsetCommit. */
+const idsSince = { offsetCommit: 10, txnOffsetCommit: 6 }
 
-export const hasTopicIds = (apiVersion: number): boolean => apiVersion >= idsSince
+export const hasTopicIds = (apiVersion: number, api?: AnyApi): boolean =>
+  apiVersion >= (api === txnOffsetCommit ? idsSince.txnOffsetCommit : idsSince.offsetCommit)
 
 export function topicRef(
   { name, topicId }: { name: string; topicId: string },
   apiVersion: number,
+  api?: AnyApi,
 ): TopicRef {
-  return hasTopicIds(apiVersion) ? { topicId } : { name }
+  return hasTopicIds(apiVersion, api) ? { topicId } : { name }
 }

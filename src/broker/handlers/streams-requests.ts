@@ -7,7 +7,10 @@ import type {
 } from '../../groups/streams/events.ts'
 import { statusCodes } from '../../groups/streams/status.ts'
 import { clusterResource } from '../../protocol/acls.ts'
-import type { streamsGroupDescribe } from '../../protocol/apis/streams-group-describe.ts'
+import {
+  descriptionStatuses,
+  type streamsGroupDescribe,
+} from '../../protocol/apis/streams-group-describe.ts'
 import type { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
 import { code } from '../../protocol/errors.ts'
 import type { RequestOf, SentResponseOf } from '../../protocol/schema.ts'
@@ -42,7 +45,7 @@ export async function heartbeat(
     memberId: '',
     memberEpoch: 0,
     heartbeatIntervalMs: 0,
-    acceptableRecoveryLag: 0,
+    acceptableRecoveryLagLegacy: 0,
     taskOffsetIntervalMs: 0,
     status: [],
     endpointInformationEpoch: 0,
@@ -53,6 +56,7 @@ export async function heartbeat(
   return {
     ...response,
     ...accepted.tasks,
+    ...(call.apiVersion > 0 && readReportingConfigs(broker, groupId)),
     memberId,
     memberEpoch: accepted.memberEpoch,
     heartbeatIntervalMs: accepted.heartbeatIntervalMs,
@@ -68,9 +72,22 @@ export async function heartbeat(
   }
 }
 
+/** Tells a member how often to report its task offsets, and when its state counts as caught up. */
+function readReportingConfigs({ settings }: Broker, groupId: string) {
+  const group = settings.group(groupId)
+  return {
+    acceptableRecoveryLag: group.get('streams.acceptable.recovery.lag'),
+    taskOffsetIntervalMs: Math.max(
+      group.get('streams.task.offset.interval.ms'),
+      settings.get('group.streams.min.task.offset.interval.ms'),
+    ),
+  }
+}
+
 const eventOf = (request: HeartbeatRequest, call: Call): StreamsHeartbeatEvent => ({
   kind: 'streams-heartbeat',
   client: clientOf(call),
+  apiVersion: call.apiVersion,
   memberId: request.memberId,
   memberEpoch: request.memberEpoch,
   endpointEpoch: request.endpointInformationEpoch,
@@ -133,7 +150,11 @@ function firstOf(texts: readonly string[], countMax: number): string {
 
 export async function describe(
   broker: Broker,
-  { groupIds, includeAuthorizedOperations }: RequestOf<typeof streamsGroupDescribe>,
+  {
+    groupIds,
+    includeAuthorizedOperations,
+    includeTopologyDescription,
+  }: RequestOf<typeof streamsGroupDescribe>,
 ): Promise<SentResponseOf<typeof streamsGroupDescribe>> {
   const groups = groupIds.map(async (groupId) => {
     const { error, message, described }: DescribeStreamsOutcome = isProtocolEnabled(
@@ -142,7 +163,6 @@ export async function describe(
     )
       ? await broker.groups.request(groupId, { kind: 'streams-describe' })
       : disabled
-    const constant = { taskOffsets: [], taskEndOffsets: [], isClassic: false }
     return {
       groupId,
       errorCode: code(error),
@@ -151,7 +171,12 @@ export async function describe(
       groupEpoch: described?.epoch ?? 0,
       assignmentEpoch: described?.targetEpoch ?? 0,
       topology: described?.topology ?? null,
-      members: described?.members.map((member) => ({ ...member, ...constant })) ?? [],
+      members: described?.members.map((member) => ({ ...member, isClassic: false })) ?? [],
+      assignorName: described && 'sticky',
+      topologyDescriptionStatus:
+        descriptionStatuses[
+          described !== null && includeTopologyDescription ? 'notStored' : 'notRequested'
+        ],
       authorizedOperations:
         described !== null && includeAuthorizedOperations ? groupOperations : notRequested,
     }

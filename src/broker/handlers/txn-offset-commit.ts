@@ -5,6 +5,7 @@ import type { RequestOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
 import { offsetsTopic } from '../metadata/internal-topics.ts'
 import { handler } from './handler.ts'
+import { topicRef } from './requested-topic.ts'
 import { verificationError } from './transaction-errors.ts'
 
 /** Brokers add the partition to the transaction from this version on (KIP-890). */
@@ -17,8 +18,9 @@ type Request = RequestOf<typeof txnOffsetCommit>
 export default handler(txnOffsetCommit, async (broker, request, { apiVersion }) => {
   const topics = await commit(broker, request, apiVersion)
   return {
-    topics: topics.map(({ name, partitions }) => ({
+    topics: topics.map(({ name, topicId, partitions }) => ({
       name,
+      topicId,
       partitions: partitions.map(({ partition, error }) => {
         const isUnknown = error === 'COORDINATOR_LOAD_IN_PROGRESS' && apiVersion < loadingSince
         const returned = isUnknown ? 'COORDINATOR_NOT_AVAILABLE' : error
@@ -31,9 +33,9 @@ export default handler(txnOffsetCommit, async (broker, request, { apiVersion }) 
 async function commit(broker: Broker, request: Request, apiVersion: number) {
   const { groupId, transactionalId, producerId, producerEpoch } = request
   const producer = { producerId, producerEpoch }
-  const topics = request.topics.map(({ name, partitions }) => ({
-    topic: { name },
-    partitions: partitions.map((each) => ({
+  const topics = request.topics.map((topic) => ({
+    topic: topicRef(topic, apiVersion, txnOffsetCommit),
+    partitions: topic.partitions.map((each) => ({
       partition: each.partitionIndex,
       offset: each.committedOffset,
       leaderEpoch: each.committedLeaderEpoch,
@@ -61,7 +63,7 @@ async function commit(broker: Broker, request: Request, apiVersion: number) {
         apiVersion,
         memberId: request.memberId,
         instanceId: request.groupInstanceId,
-        generation: request.generationId,
+        generation: request.generationIdOrMemberEpoch,
         retentionMs: -1n,
         producer,
         topics,

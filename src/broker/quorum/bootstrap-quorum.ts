@@ -2,7 +2,7 @@
 import { zeroUuid } from '../../base/uuid.ts'
 import type { MetadataRecord } from '../../metadata/records.ts'
 import type { Voter, VoterSet } from '../../raft/voters.ts'
-import { bootstrapRecords, formatVoters, kraftVersions } from './format.ts'
+import { bootstrapRecords, formatVoters, kraftVersions, readBootstrapSnapshot } from './format.ts'
 import { voterEndpoint } from './node-addresses.ts'
 import type { QuorumOptions } from './options.ts'
 import { staticVoterIds } from './quorum-state.ts'
@@ -28,7 +28,11 @@ export function bootstrapQuorum(options: QuorumOptions): Bootstrap {
     },
     kraftVersion: kraftVersions,
   }
-  const { records, fresh } = bootstrapRecords(rootFiles, clock.now())
+  const formatted = readBootstrapSnapshot(files)
+  const { records, fresh } =
+    formatted.length > 0
+      ? { records: formatted, fresh: false }
+      : bootstrapRecords(rootFiles, clock.now())
   const isEmpty = fresh && log.logEndOffset === 0n && snapshotsIn(files).length === 0
   if (isEmpty && options.fresh === 'standalone') formatVoters(files, [own], clock.now())
   const alone = options.fresh === 'join' ? [] : [nodeId]

@@ -4,6 +4,7 @@
  * bootstrap.checkpoint has the first records of the cluster. The folder of the metadata log may
  * have an empty snapshot, 00000000000000000000-0000000000.checkpoint, which names the first voters
  * (KIP-853). It is missing if the voters are static or if the directory is to join a quorum.
+ * Kafka 4.4 writes the first records into that snapshot instead (KIP-1170).
  */
 import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
@@ -17,7 +18,7 @@ import type { MetadataRecord } from '../../metadata/records.ts'
 import type { Voter } from '../../raft/voters.ts'
 import { socketVoterEndpoint } from './node-addresses.ts'
 import { diskFiles, type QuorumFiles } from './quorum-files.ts'
-import { readSnapshot, snapshotBytes, snapshotName } from './snapshots.ts'
+import { readSnapshot, readWholeSnapshot, snapshotBytes, snapshotName } from './snapshots.ts'
 
 const bootstrapFile = 'bootstrap.checkpoint'
 
@@ -42,11 +43,19 @@ export function bootstrapRecords(
   return { records, fresh: true }
 }
 
+const bootstrapSnapshot = snapshotName({ endOffset: 0n, epoch: 0 })
+
+/** The first records of a cluster that Kafka 4.4 has formatted. Empty for any other directory. */
+export function readBootstrapSnapshot(files: QuorumFiles): MetadataRecord[] {
+  const bytes = files.read(bootstrapSnapshot)
+  return (bytes && readWholeSnapshot(bytes))?.records ?? []
+}
+
 /** Writes the snapshot with the first voters. `files`: the folder of the metadata log. */
 export function formatVoters(files: QuorumFiles, voters: readonly Voter[], now: number): void {
   const voterSet = { offset: -1n, kraftVersion: kraftVersions.max, voters }
   const bytes = snapshotBytes([], { lastContained: BigInt(now), now, epoch: 0, voterSet })
-  files.replace(snapshotName({ endOffset: 0n, epoch: 0 }), bytes)
+  files.replace(bootstrapSnapshot, bytes)
 }
 
 export interface NewNode {

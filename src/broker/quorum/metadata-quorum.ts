@@ -380,7 +380,12 @@ export class MetadataQuorum {
       isOver = true
       this.#changes.notify()
     }
-    const request = { clientSoftwareName: '', clientSoftwareVersion: '' }
+    const request = {
+      clientSoftwareName: '',
+      clientSoftwareVersion: '',
+      clusterId: null,
+      nodeId: -1,
+    }
     const options = { timeoutMs: this.#requestTimeoutMs() }
     this.#peers.call(id, apiVersions, request, options).then(end, (error) => {
       // Without an address, the end of the process would not be noticed either.

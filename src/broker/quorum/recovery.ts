@@ -8,7 +8,7 @@ import type { VoterControlRecord } from '../../raft/messages.ts'
 import { voterSetsOf } from '../../raft/voter-history.ts'
 import type { VoterSet } from '../../raft/voters.ts'
 import { summarize } from './metadata-batches.ts'
-import { type MetadataLog, readIntact } from './metadata-log.ts'
+import { type MetadataLog, readIntact, readLog } from './metadata-log.ts'
 import type { QuorumFiles } from './quorum-files.ts'
 import {
   readWholeSnapshot,
@@ -37,7 +37,9 @@ export function recover(log: MetadataLog, files: QuorumFiles, configured: VoterS
   const newest = snapshots.findLast((id) => {
     const snapshot = readWholeSnapshot(files.read(snapshotName(id))!)
     if (snapshot === null) return false
-    loader.reset(snapshot, id)
+    // The records of a bootstrap snapshot aren't committed until a controller writes them.
+    const isBootstrap = id.endOffset === 0n && snapshot.records.length > 0 && !lacksBootstrap(log)
+    loader.reset(isBootstrap ? { ...snapshot, records: [] } : snapshot, id)
     base = votersOf(snapshot, id, configured)
     return true
   })
@@ -60,6 +62,21 @@ export function recover(log: MetadataLog, files: QuorumFiles, configured: VoterS
   const { view, bytesSinceSnapshot, voterRecords } = scanned
   const voterSets = [base, ...voterSetsOf({ voterSets: [base] }, voterRecords)]
   return { loader, view, bytesSinceSnapshot, voterSets }
+}
+
+/**
+ * Whether the log continues from the bootstrap snapshot without repeating its records. Releases of
+ * Jackdaw that predate KIP-1170 wrote such logs.
+ */
+function lacksBootstrap(log: MetadataLog): boolean {
+  for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
+    for (const { records, lastOffset } of readLog(log, offset, log.logEndOffset)) {
+      const kind = records[0]?.kind
+      if (kind !== undefined) return kind !== 'beginTransaction' && kind !== 'featureLevel'
+      offset = lastOffset + 1n
+    }
+  }
+  return false
 }
 
 /** The voters at the end of a snapshot. */

@@ -158,7 +158,12 @@ export class VoterRequests {
 
   async #supportedLevels(id: number): Promise<Voter['kraftVersion']> {
     const { peers, requestTimeoutMs } = this.#options
-    const request = { clientSoftwareName: 'jackdaw', clientSoftwareVersion: '1' }
+    const request = {
+      clientSoftwareName: 'jackdaw',
+      clientSoftwareVersion: '1',
+      clusterId: null,
+      nodeId: -1,
+    }
     const versions = await peers.call(id, apiVersions, request, { timeoutMs: requestTimeoutMs() })
     if (versions.errorCode !== 0) throw new KafkaError('UNSUPPORTED_VERSION')
     const level = versions.supportedFeatures.find(({ name }) => name === feature)

@@ -177,7 +177,10 @@ function signed(
   }
   const issuer = configs.get('sasl.oauthbearer.expected.issuer')
   const audiences = configs.get('sasl.oauthbearer.expected.audience')
-  if (issuer === null || audiences.length === 0) {
+  const isUnverified =
+    (issuer === null && !configs.get('sasl.oauthbearer.allow.unverified.issuer')) ||
+    (audiences.length === 0 && !configs.get('sasl.oauthbearer.allow.unverified.audience'))
+  if (isUnverified) {
     logger.warn(
       { listener },
       'tokens for other services are accepted, too: set sasl.oauthbearer.expected.issuer and sasl.oauthbearer.expected.audience',

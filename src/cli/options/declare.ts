@@ -1,6 +1,6 @@
 /**
  * Declares an option as data. The parser, `--help`, shell completion and the pages in
- * docs/reference/cli use the declaration. Names, types and defaults are those of Apache Kafka 4.3.
+ * docs/reference/cli use the declaration. Names, types and defaults are those of Apache Kafka 4.4.
  * The descriptions are our own.
  */
 export type OptionDeclaration = {

@@ -2,6 +2,7 @@ import { alterPartitionReassignments as alterReassignmentsApi } from '../../prot
 import { describeCluster as describeClusterApi } from '../../protocol/apis/describe-cluster.ts'
 import { listPartitionReassignments as listReassignmentsApi } from '../../protocol/apis/list-partition-reassignments.ts'
 import { unregisterBroker as unregisterBrokerApi } from '../../protocol/apis/unregister-broker.ts'
+import { unregisterController as unregisterControllerApi } from '../../protocol/apis/unregister-controller.ts'
 import type { Cluster } from '../cluster.ts'
 import { endpointTypes } from '../controllers.ts'
 import { ensureNone, orThrow, type Result, resultOf } from '../result.ts'
@@ -129,6 +130,16 @@ export async function unregisterBroker(
     const connection = await cluster.controller()
     attempt.begin()
     const response = await connection.call(unregisterBrokerApi, { brokerId })
+    ensureNone(response.errorCode, response.errorMessage)
+  })
+}
+
+/** Removes a controller that has left the quorum from the metadata (KIP-1312). */
+export async function unregisterController(cluster: Cluster, controllerId: number): Promise<void> {
+  await cluster.retrying({ callName: 'unregisterController' }, async (attempt) => {
+    const connection = await cluster.controller()
+    attempt.begin()
+    const response = await connection.call(unregisterControllerApi, { controllerId })
     ensureNone(response.errorCode, response.errorMessage)
   })
 }

@@ -14,7 +14,12 @@ export type Subtopology = NonNullable<
   NonNullable<DescribedGroup['topology']>['subtopologies']
 >[number]
 
-export type StreamsGroupDescription = {
+export type TopologyDescription = NonNullable<DescribedGroup['topologyDescription']>
+
+export type StreamsGroupDescription = Pick<
+  DescribedGroup,
+  'topologyDescription' | 'topologyDescriptionStatus'
+> & {
   readonly groupId: string
   readonly state: string
   readonly coordinator: BrokerMetadata
@@ -30,18 +35,22 @@ export type StreamsGroupDescription = {
 export async function describeStreamsGroups(
   cluster: Cluster,
   groupIds: readonly string[],
-  { timeoutMs }: TimeoutOption = {},
+  { timeoutMs, includeTopology }: TimeoutOption & { includeTopology?: boolean } = {},
 ): Promise<Map<string, Result<StreamsGroupDescription>>> {
   const call = { callName: 'describeStreamsGroups', api: 'STREAMS_GROUP_DESCRIBE', timeoutMs }
-  return requestAtCoordinators(cluster, call, groupIds, describeStreamsAtCoordinator)
+  return requestAtCoordinators(cluster, call, groupIds, (at) =>
+    describeStreamsAtCoordinator(at, includeTopology),
+  )
 }
 
 export async function describeStreamsAtCoordinator(
   at: Omit<AtCoordinator, 'attempt'>,
+  includeTopologyDescription = false,
 ): Promise<Map<string, Result<StreamsGroupDescription>>> {
   const response = await at.connection.call(streamsGroupDescribe, {
     groupIds: at.groupIds,
     includeAuthorizedOperations: false,
+    includeTopologyDescription,
   })
   return new Map(
     response.groups.map((group) => [
@@ -55,6 +64,8 @@ export async function describeStreamsAtCoordinator(
         topologyEpoch: group.topology?.epoch ?? null,
         subtopologies: group.topology?.subtopologies ?? [],
         members: group.members,
+        topologyDescription: group.topologyDescription,
+        topologyDescriptionStatus: group.topologyDescriptionStatus,
       })),
     ]),
   )

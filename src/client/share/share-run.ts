@@ -8,8 +8,11 @@ import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { RecordRun } from '../consumer/record-run.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 
-/** A released record is delivered again. An accepted or a rejected one is not. */
-export type AcknowledgeType = 'accept' | 'release' | 'reject'
+/**
+ * A released record is delivered again, and an accepted or rejected one is not. A renewed record
+ * stays with this member, which has to acknowledge it again (KIP-1222).
+ */
+export type AcknowledgeType = 'accept' | 'release' | 'reject' | 'renew'
 
 /** A ShareFetch and a ShareAcknowledge name topics by their ids. */
 export type SharePartition = TopicPartition & { readonly topicId: string }
@@ -26,9 +29,10 @@ export type AcquiredRecords = {
   readonly deliveryCount: number
 }
 
-const typeIds = { gap: 0, accept: 1, release: 2, reject: 3 } as const
+export const acknowledgeTypeIds = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 const unacknowledged = -1
 const taken = -2
+const renewed = -3
 
 /** Offsets relative to the first acquired one. */
 type Span = { first: number; last: number }
@@ -85,7 +89,7 @@ export class ShareRun {
   next(): boolean {
     while (!this.isOver && this.#nextInBatches()) {
       const offset = this.#relativeOffset()
-      this.#skipTo(offset, typeIds.gap)
+      this.#skipTo(offset, acknowledgeTypeIds.gap)
       const range = this.#ahead.at(-1)
       if (range === undefined || offset < range.first) continue
       if (range.first++ === range.last) this.#ahead.pop()
@@ -94,7 +98,7 @@ export class ShareRun {
       this.#types.push(unacknowledged)
       return true
     }
-    this.#skipTo(Number.POSITIVE_INFINITY, typeIds.gap)
+    this.#skipTo(Number.POSITIVE_INFINITY, acknowledgeTypeIds.gap)
     return false
   }
 
@@ -119,19 +123,23 @@ export class ShareRun {
   acknowledge(type: AcknowledgeType, offset = this.offset()): void {
     const index = this.#offsets.lastIndexOf(Number(offset - this.#base))
     assert(index >= 0 && this.#types[index] !== taken, `offset ${offset} is not held`)
-    this.#types[index] = typeIds[type]
+    this.#types[index] = acknowledgeTypeIds[type]
   }
 
   /** Acknowledges all records that `next` has given and that have no acknowledgement yet. */
   acknowledgeAll(type: AcknowledgeType): void {
     const types = this.#types
     for (let i = 0; i < types.length; i++) {
-      if (types[i] === unacknowledged) types[i] = typeIds[type]
+      if (types[i] === unacknowledged) types[i] = acknowledgeTypeIds[type]
     }
   }
 
   get hasUnacknowledged(): boolean {
     return this.#types.includes(unacknowledged)
+  }
+
+  get hasRenewed(): boolean {
+    return this.#types.includes(renewed)
   }
 
   /** The acknowledgements since the last call, in any order. */
@@ -143,7 +151,7 @@ export class ShareRun {
       const type = this.#types[i]!
       if (type < 0) continue
       const offset = this.#offsets[i]!
-      this.#types[i] = taken
+      this.#types[i] = type === acknowledgeTypeIds.renew ? renewed : taken
       if (span !== null && span.type === type && span.last === offset - 1) span.last = offset
       else {
         span = { first: offset, last: offset, type }
@@ -161,7 +169,7 @@ export class ShareRun {
     try {
       return this.#records.next()
     } catch (error) {
-      this.#skipTo(Number.POSITIVE_INFINITY, typeIds.release)
+      this.#skipTo(Number.POSITIVE_INFINITY, acknowledgeTypeIds.release)
       throw error
     }
   }

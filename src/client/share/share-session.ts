@@ -12,7 +12,12 @@ import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { ensureNone, errorOf } from '../result.ts'
 import type { ShareSettings } from './settings.ts'
-import { type AcknowledgementBatch, type SharePartition, ShareRun } from './share-run.ts'
+import {
+  type AcknowledgementBatch,
+  acknowledgeTypeIds,
+  type SharePartition,
+  ShareRun,
+} from './share-run.ts'
 
 const openEpoch = 0
 const closeEpoch = -1
@@ -91,8 +96,12 @@ export class ShareSession {
   /** Acquires records of these partitions, and sends the collected acknowledgements. */
   fetch(partitions: readonly SharePartition[]): void {
     const wanted = byKey(partitions)
-    // In a ShareFetch, an acknowledgement would add its partition to the session.
-    if ([...this.#unsent.keys()].some((key) => !wanted.has(key))) void this.acknowledge()
+    // In a ShareFetch, an acknowledgement would add its partition to the session, and a renewal
+    // would forbid fetching.
+    const needsOwnRequest = [...this.#unsent].some(
+      ([key, unsent]) => !wanted.has(key) || hasRenewal(unsent),
+    )
+    if (needsOwnRequest) void this.acknowledge()
     const sent = this.#takeUnsent()
     void this.#enqueue(() => this.#fetch(wanted, sent))
   }
@@ -215,7 +224,7 @@ export class ShareSession {
       const response = await connection.call(shareAcknowledge, {
         ...this.#member,
         shareSessionEpoch: closes ? closeEpoch : this.#epoch,
-        isRenewAck: false,
+        isRenewAck: sent.some(hasRenewal),
         topics: requestTopics(sent),
       })
       ensureNone(response.errorCode, response.errorMessage)
@@ -277,6 +286,9 @@ export class ShareSession {
     this.retryAt = host.clock.monotonic() + retryBackoffMs
   }
 }
+
+const hasRenewal = ({ batches }: Acknowledgements): boolean =>
+  batches.some(({ acknowledgeTypes }) => acknowledgeTypes.includes(acknowledgeTypeIds.renew))
 
 const errorOrNull = (errorCode: number, message: string | null | undefined) =>
   errorCode === 0 ? null : errorOf(errorCode, message)

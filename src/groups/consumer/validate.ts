@@ -108,7 +108,7 @@ export const unknownMember = (memberId: string, groupId: string): Fault =>
 
 /** A static member that is not joining must own its instance id (KIP-345). */
 export function instanceFault(
-  group: ConsumerGroup,
+  group: Pick<ConsumerGroup, 'staticMembers'>,
   { memberId, instanceId }: { memberId: string; instanceId: string },
 ): Fault | null {
   const owner = group.staticMembers.get(instanceId)
@@ -126,7 +126,10 @@ export function instanceFault(
  * A static member can only be replaced after it has left temporarily. Otherwise it may still
  * consume.
  */
-export function unreleasedFault(memberId: string, known: Member): Fault | null {
+export function unreleasedFault(
+  memberId: string,
+  known: Pick<Member, 'id' | 'epoch' | 'instanceId'>,
+): Fault | null {
   if (known.epoch === staticLeaveEpoch || known.id === memberId) return null
   return fault(
     'UNRELEASED_INSTANCE_ID',

@@ -41,17 +41,16 @@ function commitError({ group, world }: Step, event: GroupRequest<'commit'>): Err
   if (isAnonymousInTransaction(event)) return null
   if (group.consumer !== null) {
     const error = consumerCommitError(group.consumer, event, world.topics)
-    // TxnOffsetCommit does not have STALE_MEMBER_EPOCH.
-    const isStale = error === 'STALE_MEMBER_EPOCH' && event.producer !== undefined
-    return isStale ? 'ILLEGAL_GENERATION' : error
+    return error === 'STALE_MEMBER_EPOCH' && !knowsEpochErrors(event) ? 'ILLEGAL_GENERATION' : error
   }
   if (group.classic !== null) return classicCommitError(group.classic, event)
   if (event.generation < 0) return null
-  // GROUP_ID_NOT_FOUND exists since the consumer protocol, in version 9.
-  return event.apiVersion >= 9 && event.producer === undefined
-    ? 'GROUP_ID_NOT_FOUND'
-    : 'ILLEGAL_GENERATION'
+  return knowsEpochErrors(event) ? 'GROUP_ID_NOT_FOUND' : 'ILLEGAL_GENERATION'
 }
+
+/** STALE_MEMBER_EPOCH and GROUP_ID_NOT_FOUND came with OffsetCommit 9 and TxnOffsetCommit 6. */
+export const knowsEpochErrors = ({ apiVersion, producer }: CommitEvent): boolean =>
+  apiVersion >= (producer === undefined ? 9 : 6)
 
 function classicCommitError(group: ClassicGroup, event: GroupRequest<'commit'>): ErrorName | null {
   const { generation } = event

@@ -31,7 +31,10 @@ export function initializeSubscribed(
     const all = Array.from({ length: topic.partitionCount }, (_, partition) => partition)
     missing.set(topic.id, { name, partitions: new Set(all.filter((each) => !known.has(each))) })
   }
-  return missing.size === 0 ? null : initialize(step, group, missing, () => -1n)
+  // A partition that was added to a known topic is read from its start, so that the records that
+  // arrived before this heartbeat aren't skipped (KAFKA-20742).
+  const startOffset = (topicId: string) => (group.initialized.has(topicId) ? 0n : -1n)
+  return missing.size === 0 ? null : initialize(step, group, missing, startOffset)
 }
 
 export function initialize(

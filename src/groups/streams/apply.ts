@@ -52,7 +52,7 @@ function applyMember(
   value: ContentOf<'streamsMember'> | null,
 ): void {
   if (value === null) return replaceMember(group, memberId, null)
-  const { instanceId: _, userEndpoint: endpoint, clientTags: tags, ...rest } = value
+  const { userEndpoint: endpoint, clientTags: tags, ...rest } = value
   const known = group.members.get(memberId) ?? newMember(memberId)
   replaceMember(group, memberId, { ...known, ...rest, endpoint, tags })
 }

@@ -2,6 +2,8 @@
  * The sticky task assignor of streams groups (KIP-1071). Tasks stay where their state is, as far as
  * the members are loaded equally.
  */
+import { groupBy } from '../../base/group-by.ts'
+import type { TaskOffset } from './state.ts'
 import type { Tasks } from './tasks.ts'
 
 export interface TaskMember {
@@ -9,6 +11,8 @@ export interface TaskMember {
   readonly processId: string
   /** The member's previous target assignment. */
   readonly previous: Pick<Tasks, 'active' | 'standby'>
+  /** The state that the member has on its disk, even from before a restart. */
+  readonly taskOffsets?: readonly TaskOffset[]
 }
 
 export interface TaskAssignment {
@@ -35,6 +39,7 @@ export function assignTasks(given: TaskAssignment): Map<string, Tasks> {
   const totalQuota = new Quota(all.length + stateful.length * standbyReplicas, members.size)
   const formerActive = ownersOf(workers, 'active')
   const formerStandby = ownersOf(workers, 'standby')
+  const stateHolders = findStateHolders(workers, members)
 
   const assignActive = (worker: Worker, task: Task) => {
     give(worker, 'active', task)
@@ -51,6 +56,13 @@ export function assignTasks(given: TaskAssignment): Map<string, Tasks> {
   for (const owners of [formerActive, formerStandby]) {
     rest = rest.filter((task) => !staysWith(owners, task))
   }
+  rest = rest.filter((task) => {
+    const worker = stateHolders
+      .get(keyOf(task))
+      ?.find(({ taskCount }) => taskCount < activeQuota.perMember)
+    if (worker !== undefined) assignActive(worker, task)
+    return worker === undefined
+  })
   spread(rest.sort(bySubtopology), workers, assignActive)
 
   const assignStandby = (worker: Worker, task: Task) => {
@@ -60,7 +72,7 @@ export function assignTasks(given: TaskAssignment): Map<string, Tasks> {
   const missingCopies: Task[] = []
   for (const task of stateful.sort(byPartition).reverse()) {
     for (let copy = 0; copy < standbyReplicas; copy++) {
-      const worker = [formerActive, formerStandby]
+      const worker = [formerActive, formerStandby, stateHolders]
         .map((owners) => leastLoaded(withoutTask(owners.get(keyOf(task)) ?? [], task)))
         .find((each) => each !== undefined && each.taskCount < totalQuota.perMember)
       if (worker === undefined) missingCopies.push(task)
@@ -140,6 +152,17 @@ function ownersOf(workers: readonly Worker[], role: 'active' | 'standby'): Owner
     }
   }
   return owners
+}
+
+/** Task → the members that have its state on disk, the most advanced first. */
+function findStateHolders(workers: readonly Worker[], members: TaskAssignment['members']): Owners {
+  const reports = workers
+    .flatMap((worker) =>
+      (members.get(worker.memberId)!.taskOffsets ?? []).map((task) => ({ worker, task })),
+    )
+    .sort((a, b) => Number(b.task.offset - a.task.offset))
+  const byTask = groupBy(reports, ({ task }) => keyOf(task))
+  return new Map([...byTask].map(([key, found]) => [key, found.map(({ worker }) => worker)]))
 }
 
 const withoutTask = (workers: readonly Worker[], task: Task): Worker[] =>

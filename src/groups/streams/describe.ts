@@ -5,7 +5,7 @@ import type { Topics } from '../world.ts'
 import type { DescribedMember, DescribedSubtopology } from './events.ts'
 import { listedTasks } from './persist.ts'
 import { setUp } from './set-up.ts'
-import { type Member, type StreamsGroup, stateOf } from './state.ts'
+import { type Member, noOffsets, type StreamsGroup, stateOf } from './state.ts'
 import { noTasks } from './tasks.ts'
 import type { TopicInfo, Topology } from './topology.ts'
 
@@ -49,9 +49,11 @@ function describedSubtopologies(topology: Topology, topics: Topics): DescribedSu
   }))
 }
 
-const describedMember = ({ targets }: StreamsGroup, member: Member): DescribedMember => ({
+const describedMember = ({ targets, offsets }: StreamsGroup, member: Member): DescribedMember => ({
   memberId: member.id,
   memberEpoch: member.epoch,
+  instanceId: member.instanceId,
+  ...(offsets.get(member.id) ?? noOffsets),
   rackId: member.rackId,
   clientId: member.clientId,
   clientHost: member.clientHost,

@@ -1,6 +1,6 @@
 /** The requests for streams groups, and their outcomes. */
 import type { ErrorName } from '../../protocol/errors.ts'
-import type { Endpoint, KeyValue } from './state.ts'
+import type { Endpoint, KeyValue, ReportedOffsets, TaskOffset } from './state.ts'
 import type { Status } from './status.ts'
 import type { Role, TaskIds } from './tasks.ts'
 import type { Subtopology, TopicInfo, Topology } from './topology.ts'
@@ -9,8 +9,9 @@ import type { Subtopology, TopicInfo, Topology } from './topology.ts'
 export interface StreamsHeartbeatEvent {
   readonly kind: 'streams-heartbeat'
   readonly client: { readonly clientId: string; readonly clientHost: string }
+  readonly apiVersion: number
   readonly memberId: string
-  /** 0: the member joins. -1: it leaves. */
+  /** 0: the member joins. -1: it leaves. -2: a static member leaves temporarily. */
   readonly memberEpoch: number
   /** The member knows the partitions of all endpoints as they were at this epoch. */
   readonly endpointEpoch: number
@@ -24,8 +25,8 @@ export interface StreamsHeartbeatEvent {
   readonly processId: string | null
   readonly endpoint: Endpoint | null
   readonly tags: readonly KeyValue[] | null
-  readonly taskOffsets: readonly unknown[] | null
-  readonly taskEndOffsets: readonly unknown[] | null
+  readonly taskOffsets: readonly TaskOffset[] | null
+  readonly taskEndOffsets: readonly TaskOffset[] | null
   readonly shutdownApplication: boolean
 }
 
@@ -64,8 +65,9 @@ export interface StreamsHeartbeatOutcome {
 
 export type DescribedSubtopology = Omit<Subtopology, 'sourceTopicRegex' | 'copartitionGroups'>
 
-export interface DescribedMember {
+export interface DescribedMember extends ReportedOffsets {
   readonly memberId: string
+  readonly instanceId: string | null
   readonly memberEpoch: number
   readonly rackId: string | null
   readonly clientId: string

@@ -53,6 +53,8 @@ function handleInGroup(step: Step, group: StreamsGroup, event: GroupEvent): void
     case 'timeout':
       return timedOut(step, group, event.timer)
     case 'disconnected':
+      // A static member is expected to come back within its session timeout.
+      if (group.members.get(event.memberId)?.instanceId !== null) return
       return removeSilent(step, group, event.memberId, 'its program has ended')
     case 'loaded':
       deleteOffsetsOfDeletedTopics(step, null)

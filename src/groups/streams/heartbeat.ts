@@ -1,10 +1,18 @@
 /** StreamsGroupHeartbeat: a member joins, stays or leaves (KIP-1071). */
+
 import { hashOfTopics } from '../consumer/subscriptions.ts'
 import { sessionTimer } from '../consumer/timers.ts'
 import type { Fault } from '../consumer/validate.ts'
 import { addToHistory, arm, persist, reply, type Step } from '../effects.ts'
 import type { GroupRequest } from '../events.ts'
-import { armRevocation, identityOf, removeMember } from './members.ts'
+import { memberIdentity } from '../history-events.ts'
+import {
+  armRevocation,
+  leaveTemporarily,
+  removeMember,
+  replaceStaticMember,
+  succeed,
+} from './members.ts'
 import { partitionsByEndpoint } from './partitions.ts'
 import {
   type Conditions,
@@ -16,15 +24,17 @@ import {
 import { reconcile } from './reconcile.ts'
 import { type ConfiguredTopology, setUp } from './set-up.ts'
 import {
+  findStaticMember,
   isHeldByOther,
   joinEpoch,
-  leaveEpoch,
   type Member,
   newMember,
+  noOffsets,
   notValidated,
   type StreamsGroup,
+  staticLeaveEpoch,
 } from './state.ts'
-import { type Status, shutdownBy, staleTopology } from './status.ts'
+import { missingTags, type Status, shutdownBy, staleTopology } from './status.ts'
 import { assignIfDue, awaitMembers } from './target.ts'
 import { noTasks, sameTasks, type Tasks } from './tasks.ts'
 import { requiredTopics, type Topology } from './topology.ts'
@@ -47,10 +57,11 @@ export function streamsHeartbeat(step: Step, event: Heartbeat): void {
   const wrong =
     requestFault(step.group.id, event) ?? groupFault(step, event) ?? memberFault(step, event)
   if (wrong !== null) return refuse(step, event, wrong)
-  if (event.memberEpoch === leaveEpoch) return leave(step, step.group.streams!, event)
+  if (event.memberEpoch < joinEpoch) return leave(step, step.group.streams!, event)
   const change = planChange(step, event)
   if ('error' in change) return refuse(step, event, change)
   const group = applyChange(step, change)
+  noteOffsets(group, event)
   const delay = assignIfDue(step, group)
   const reported = reportedTasks(event)
   const { before } = change
@@ -71,7 +82,7 @@ export function streamsHeartbeat(step: Step, event: Heartbeat): void {
     accepted: {
       memberEpoch: member.epoch,
       heartbeatIntervalMs,
-      statuses: statusesOf(group, member, delay),
+      statuses: [...statusesOf(group, member, delay), ...checkTags(step, member, event)],
       tasks: isJoining || hasOtherTasks || isBehind ? listedTasks(member.assigned) : null,
       endpointEpoch: group.endpointEpoch,
       endpoints: knowsEndpoints ? null : partitionsByEndpoint(group, topics),
@@ -97,6 +108,8 @@ interface SetUp {
 }
 
 interface Change extends SetUp {
+  /** The static member whose place this one takes. */
+  readonly former: Member | null
   readonly before: Member
   /** The member with the fields of its request. Null: the group has it like this. */
   readonly after: Member | null
@@ -111,7 +124,9 @@ function planChange(step: Step, event: Heartbeat): Change | Fault {
   const topology = known ?? event.topology
   // The record of the topology is skipped if it is damaged.
   if (topology === null) return { error: 'FENCED_MEMBER_EPOCH', message: noTopology }
-  const stored = streams?.members.get(memberId)
+  const owner = findStaticMember(streams, event.instanceId)
+  const former = owner !== undefined && owner.id !== memberId ? owner : null
+  const stored = former === null ? streams?.members.get(memberId) : succeed(former, memberId)
   const before = stored ?? newMember(memberId)
   const after = withRequestFields(before, event)
   const value = memberContent(after)
@@ -125,7 +140,7 @@ function planChange(step: Step, event: Heartbeat): Change | Fault {
   if (wrong !== null) return wrong
   const current = currentSetUp(step, topology)
   if ('error' in current) return current
-  const change = { ...current, before, after: isChanged ? after : null, topology }
+  const change = { ...current, former, before, after: isChanged ? after : null, topology }
   return tasksFault(current.configured, before, event) ?? change
 }
 
@@ -137,11 +152,12 @@ function withRequestFields(before: Member, event: Heartbeat): Member {
   return {
     ...before,
     ...event.client,
+    instanceId: event.instanceId ?? before.instanceId,
     rackId: event.rackId ?? before.rackId,
     rebalanceTimeoutMs: rebalanceTimeoutMs === -1 ? before.rebalanceTimeoutMs : rebalanceTimeoutMs,
     topologyEpoch: event.topology?.epoch ?? before.topologyEpoch,
     processId: event.processId ?? before.processId,
-    endpoint: event.endpoint ?? before.endpoint,
+    endpoint: event.endpoint ?? (event.memberEpoch === joinEpoch ? null : before.endpoint),
     tags: event.tags ?? before.tags,
   }
 }
@@ -166,29 +182,69 @@ function currentSetUp({ group: { streams }, world }: Step, topology: Topology): 
 
 /** Writes the member and the topology, and raises the group epoch if a new assignment is needed. */
 function applyChange(step: Step, change: Change): StreamsGroup {
-  const { after, topology, configured, metadataHash } = change
+  const { former, before, after, topology, configured, metadataHash } = change
   const { id: groupId, classic, streams } = step.group
   const wasEmpty = (streams?.members.size ?? 0) === 0
   // The streams group replaces an empty classic group and keeps its offsets.
   if (classic !== null) persist(step, 'classicGroup', { group: groupId }, null)
   if (!streams?.topology) persist(step, 'streamsTopology', { groupId }, topology)
   const group = step.group.streams!
+  if (former !== null) replaceStaticMember(step, group, former, before)
+  const isNew = !group.members.has(before.id)
   if (after !== null) {
-    const joined = { kind: 'joined', member: identityOf(after), reason: 'first heartbeat' } as const
-    if (!group.members.has(after.id)) addToHistory(step, joined)
+    const joined = {
+      kind: 'joined',
+      member: memberIdentity(after),
+      reason: 'first heartbeat',
+    } as const
+    if (isNew) addToHistory(step, joined)
     persist(step, 'streamsMember', { groupId, memberId: after.id }, memberContent(after))
   }
   group.configured = configured
   group.seenTopicsVersion = step.world.topics.version
-  const { standbyReplicas } = step.world.config.streams(groupId)
+  const { standbyReplicas, rackAwareTags } = step.world.config.streams(groupId)
   const conditions = {
     metadataHash,
     validatedTopologyEpoch: configured.obstacle === null ? topology.epoch : notValidated,
-    assignmentConfigs: [{ key: 'num.standby.replicas', value: String(standbyReplicas) }],
+    assignmentConfigs: [
+      { key: 'num.standby.replicas', value: String(standbyReplicas) },
+      ...(rackAwareTags.length > 0
+        ? [{ key: 'rack.aware.assignment.tags', value: rackAwareTags.join(',') }]
+        : []),
+    ],
   }
-  if (after !== null || !sameConditions(group, conditions)) raiseGroupEpoch(step, group, conditions)
+  const needsAssignment = after !== null && (isNew || affectsAssignment(before, after))
+  if (needsAssignment || !sameConditions(group, conditions))
+    raiseGroupEpoch(step, group, conditions)
   if (wasEmpty) awaitMembers(step, group)
   return group
+}
+
+/** A static member that restarts with another address or client ID keeps its tasks. */
+const affectsAssignment = (before: Member, after: Member): boolean =>
+  after.instanceId === null ||
+  (['topologyEpoch', 'rackId', 'tags', 'processId'] as const).some(
+    (field) => !isSame(before[field], after[field]),
+  )
+
+/** The offsets are only a hint for the assignor, so they aren't written to the log. */
+function noteOffsets(
+  { offsets }: StreamsGroup,
+  { memberId, taskOffsets, taskEndOffsets }: Heartbeat,
+): void {
+  if (taskOffsets === null && taskEndOffsets === null) return
+  const known = offsets.get(memberId) ?? noOffsets
+  offsets.set(memberId, {
+    taskOffsets: taskOffsets ?? known.taskOffsets,
+    taskEndOffsets: taskEndOffsets ?? known.taskEndOffsets,
+  })
+}
+
+/** Clients of version 0 fail on a status that they don't know. */
+function checkTags({ group, world }: Step, { tags }: Member, { apiVersion }: Heartbeat): Status[] {
+  const { rackAwareTags } = world.config.streams(group.id)
+  const missing = rackAwareTags.filter((required) => !tags.some(({ key }) => key === required))
+  return apiVersion > 0 && missing.length > 0 ? [missingTags(missing)] : []
 }
 
 const sameConditions = (a: Conditions, b: Conditions): boolean =>
@@ -236,9 +292,11 @@ function leave(step: Step, group: StreamsGroup, event: Heartbeat): void {
   const member = group.members.get(event.memberId)!
   if (event.shutdownApplication) group.shutdownBy ??= member.id
   const reason = event.shutdownApplication ? 'it shut down the application' : 'it left'
-  removeMember(step, group, member, { kind: 'left', reason })
+  const { memberEpoch } = event
+  if (memberEpoch === staticLeaveEpoch) leaveTemporarily(step, member)
+  else removeMember(step, group, member, { kind: 'left', reason })
   const nothing = { statuses: [], tasks: null, endpoints: null, missingTopics: [] }
-  const accepted = { memberEpoch: leaveEpoch, heartbeatIntervalMs: 0, endpointEpoch: 0, ...nothing }
+  const accepted = { memberEpoch, heartbeatIntervalMs: 0, endpointEpoch: 0, ...nothing }
   reply(step, event.requestId, { error: 'NONE', message: null, accepted })
 }
 
@@ -246,7 +304,7 @@ function refuse(step: Step, event: Heartbeat, { error, message }: Fault): void {
   const member = step.group.streams?.members.get(event.memberId)
   if (error === 'FENCED_MEMBER_EPOCH' && member !== undefined) {
     const reason = `it sent epoch ${event.memberEpoch}, but its epoch is ${member.epoch}`
-    addToHistory(step, { kind: 'fenced', member: identityOf(member), reason })
+    addToHistory(step, { kind: 'fenced', member: memberIdentity(member), reason })
   }
   reply(step, event.requestId, { error, message, accepted: null })
 }

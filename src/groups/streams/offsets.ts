@@ -2,7 +2,7 @@
 import type { ErrorName } from '../../protocol/errors.ts'
 import { memberEpochVersion } from '../consumer/commit.ts'
 import type { CommitEvent, FetchOffsetsEvent } from '../events.ts'
-import { isAnonymousInTransaction } from '../offsets/commit.ts'
+import { isAnonymousInTransaction, knowsEpochErrors } from '../offsets/commit.ts'
 import { resolve } from '../offsets/topics.ts'
 import type { Topics } from '../world.ts'
 import type { Member, StreamsGroup } from './state.ts'
@@ -20,8 +20,7 @@ export function streamsCommitError(
   if (apiVersion < memberEpochVersion && producer === undefined) return 'UNSUPPORTED_VERSION'
   if (generation === member.epoch) return null
   if (generation < member.epoch && wereActiveSince(group, member, event, topics)) return null
-  // TxnOffsetCommit does not have STALE_MEMBER_EPOCH.
-  return producer === undefined ? 'STALE_MEMBER_EPOCH' : 'ILLEGAL_GENERATION'
+  return knowsEpochErrors(event) ? 'STALE_MEMBER_EPOCH' : 'ILLEGAL_GENERATION'
 }
 
 /**

@@ -7,7 +7,7 @@ import { type Member, memberStates, type StreamsGroup } from './state.ts'
 import { type OwnedTasks, type Tasks, taskIdsOf } from './tasks.ts'
 
 export const memberContent = (member: Member): ContentOf<'streamsMember'> => ({
-  instanceId: null,
+  instanceId: member.instanceId,
   rackId: member.rackId,
   clientId: member.clientId,
   clientHost: member.clientHost,
@@ -27,7 +27,9 @@ export type Conditions = Pick<
 export function raiseGroupEpoch(step: Step, group: StreamsGroup, now: Conditions = group): void {
   const { metadataHash, validatedTopologyEpoch } = now
   const lastAssignmentConfigs = [...now.assignmentConfigs]
-  const value = { metadataHash, validatedTopologyEpoch, lastAssignmentConfigs }
+  // Topology descriptions need a Java plugin (KIP-1331), so none is ever stored.
+  const descriptions = { storedDescriptionTopologyEpoch: -1, failedDescriptionTopologyEpoch: -1 }
+  const value = { metadataHash, validatedTopologyEpoch, lastAssignmentConfigs, ...descriptions }
   persist(step, 'streamsGroupEpoch', { groupId: group.id }, { epoch: group.epoch + 1, ...value })
 }
 

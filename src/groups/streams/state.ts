@@ -34,8 +34,25 @@ export interface Endpoint {
   readonly port: number
 }
 
+/** The sum of the offsets in a task's changelogs. */
+export interface TaskOffset {
+  readonly subtopologyId: string
+  readonly partition: number
+  readonly offset: bigint
+}
+
+/** How far the state on a member's disk has got, and how far it could. */
+export interface ReportedOffsets {
+  readonly taskOffsets: readonly TaskOffset[]
+  readonly taskEndOffsets: readonly TaskOffset[]
+}
+
+export const noOffsets: ReportedOffsets = { taskOffsets: [], taskEndOffsets: [] }
+
 export interface Member {
   readonly id: string
+  /** Null unless the member is static (KIP-345). */
+  readonly instanceId: string | null
   readonly rackId: string | null
   readonly clientId: string
   readonly clientHost: string
@@ -71,6 +88,10 @@ export interface StreamsGroup {
   // The fields below are not in the log.
   /** Task → the members that have it in any role, or must still give it up. */
   readonly holders: Map<string, Set<string>>
+  /** Instance ID → member ID. */
+  readonly staticMembers: Map<string, string>
+  /** By member ID. */
+  readonly offsets: Map<string, ReportedOffsets>
   /** Computed again by the first heartbeat after a load. */
   configured: ConfiguredTopology | null
   /** The `version` of the topics when `configured` was last checked. */
@@ -87,6 +108,8 @@ export interface StreamsGroup {
 
 const firstEpoch = 1
 export const leaveEpoch = -1
+/** A static member that has left temporarily. It keeps its tasks until its session times out. */
+export const staticLeaveEpoch = -2
 export const joinEpoch = 0
 export const notValidated = -1
 
@@ -103,6 +126,8 @@ export function newStreamsGroup(id: string): StreamsGroup {
     members: new Map(),
     targets: new Map(),
     holders: new Map(),
+    staticMembers: new Map(),
+    offsets: new Map(),
     configured: null,
     seenTopicsVersion: -1,
     awaitsMembers: false,
@@ -115,6 +140,7 @@ export function newStreamsGroup(id: string): StreamsGroup {
 export function newMember(id: string): Member {
   return {
     id,
+    instanceId: null,
     rackId: null,
     clientId: '',
     clientHost: '',
@@ -154,9 +180,19 @@ function* taskKeysOf(member: Member | null | undefined): Iterable<string> {
   }
 }
 
+export const findStaticMember = (
+  group: StreamsGroup | null,
+  instanceId: string | null,
+): Member | undefined =>
+  instanceId === null ? undefined : group?.members.get(group.staticMembers.get(instanceId) ?? '')
+
 /** Adds, changes or, with null, removes a member. */
 export function replaceMember(group: StreamsGroup, id: string, member: Member | null): void {
-  const { members, holders } = group
+  const { members, holders, staticMembers, offsets } = group
+  const former = members.get(id)?.instanceId ?? null
+  if (former !== null && staticMembers.get(former) === id) staticMembers.delete(former)
+  if (member?.instanceId != null) staticMembers.set(member.instanceId, id)
+  if (member === null) offsets.delete(id)
   for (const key of taskKeysOf(members.get(id))) {
     holders.get(key)?.delete(id)
     if (holders.get(key)?.size === 0) holders.delete(key)

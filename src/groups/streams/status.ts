@@ -11,6 +11,7 @@ export const statusCodes = {
   missingInternalTopics: 3,
   shutdownApplication: 4,
   assignmentDelayed: 5,
+  missingClientTags: 6,
 } as const
 
 export const status = (kind: keyof typeof statusCodes, detail: string): Status => ({
@@ -42,4 +43,11 @@ export const shutdownBy = (memberId: string): Status =>
     'shutdownApplication',
     `Streams group member ${memberId} encountered a fatal error and requested a shutdown for the ` +
       'entire application.',
+  )
+
+export const missingTags = (keys: readonly string[]): Status =>
+  status(
+    'missingClientTags',
+    `Missing required client tags for rack-aware standby assignment: [${keys.join(', ')}]. ` +
+      "Configure them via 'client.tag.<tagKey>' in your Streams config.",
   )

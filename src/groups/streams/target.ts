@@ -43,7 +43,8 @@ function assign(step: Step, group: StreamsGroup): void {
   const { config, now, topics } = step.world
   const { id: groupId, targets } = group
   const members = [...group.members.values()].map(
-    ({ id, processId }) => [id, { processId, previous: targets.get(id) ?? noTasks }] as const,
+    ({ id, processId }) =>
+      [id, { processId, previous: targets.get(id) ?? noTasks, ...group.offsets.get(id) }] as const,
   )
   const assignment = assignTasks({
     members: new Map(members),

@@ -1,15 +1,20 @@
 /** The checks of a StreamsGroupHeartbeat, in Kafka's order and with Kafka's messages. */
 import { isInternalTopic, topicNameFault } from '../../protocol/names.ts'
-import { type Fault, fault, unknownMember } from '../consumer/validate.ts'
+import {
+  type Fault,
+  fault,
+  instanceFault,
+  unknownMember,
+  unreleasedFault,
+} from '../consumer/validate.ts'
 import type { Step } from '../effects.ts'
 import { encodeRecord, type GroupRecord } from '../records.ts'
 import type { StreamsHeartbeatEvent } from './events.ts'
 import type { ConfiguredTopology } from './set-up.ts'
-import { joinEpoch, leaveEpoch, type Member } from './state.ts'
+import { findStaticMember, joinEpoch, type Member, staticLeaveEpoch } from './state.ts'
 import { contains, forEachRole, type Role, roles, type Tasks, tasksFrom } from './tasks.ts'
 import { namedTopics, sameTopology, type Topology } from './topology.ts'
 
-const staticLeaveEpoch = -2
 /** The time to set up a topology grows with the square of this number. */
 const subtopologiesMax = 2000
 /** One member may get all tasks. Its record needs 8 bytes for each, and may have 1 MB. */
@@ -55,19 +60,26 @@ function listed(names: readonly string[]): string {
 }
 
 function unsupportedFault(event: StreamsHeartbeatEvent): Fault | null {
-  if (event.instanceId !== null) return invalid('Static membership is not yet supported.')
-  if (event.taskOffsets !== null) return invalid('TaskOffsets are not supported yet.')
-  if (event.taskEndOffsets !== null) return invalid('TaskEndOffsets are not supported yet.')
-  if (event.reported.warmup?.length) return invalid('WarmupTasks are not supported yet.')
+  // Version 0 is answered as by Kafka 4.3, whose clients send none of these.
+  if (event.apiVersion === 0) {
+    if (event.instanceId !== null) return invalid('Static membership is not yet supported.')
+    if (event.taskOffsets !== null) return invalid('TaskOffsets are not supported yet.')
+    if (event.taskEndOffsets !== null) return invalid('TaskEndOffsets are not supported yet.')
+    if (event.reported.warmup?.length) return invalid('WarmupTasks are not supported yet.')
+  }
   if (event.topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0)) {
     return invalid('Regular expressions for source topics are not supported yet.')
   }
   return null
 }
 
-function emptyIdFault(groupId: string, { memberId, rackId }: StreamsHeartbeatEvent): Fault | null {
+function emptyIdFault(
+  groupId: string,
+  { memberId, instanceId, rackId }: StreamsHeartbeatEvent,
+): Fault | null {
   if (memberId.trim() === '') return invalid("MemberId can't be empty.")
   if (groupId.trim() === '') return invalid("GroupId can't be empty.")
+  if (instanceId?.trim() === '') return invalid("InstanceId can't be empty.")
   return rackId?.trim() === '' ? invalid("RackId can't be empty.") : null
 }
 
@@ -109,8 +121,14 @@ function shapeFault({ subtopologies }: Topology): Fault | null {
   return invalidTopology(`The topology has two subtopologies ${listed([repeated.subtopologyId])}.`)
 }
 
-function stayingFault({ memberEpoch, reported, topology }: StreamsHeartbeatEvent): Fault | null {
-  if (memberEpoch === staticLeaveEpoch) return invalid("InstanceId can't be null.")
+function stayingFault({
+  memberEpoch,
+  instanceId,
+  reported,
+  topology,
+}: StreamsHeartbeatEvent): Fault | null {
+  if (memberEpoch === staticLeaveEpoch && instanceId === null)
+    return invalid("InstanceId can't be null.")
   if (memberEpoch < staticLeaveEpoch) {
     return invalid(`MemberEpoch is ${memberEpoch}, but must be greater than or equal to -2.`)
   }
@@ -130,23 +148,27 @@ export function groupFault({ group }: Step, { memberEpoch }: StreamsHeartbeatEve
   }
   if (isJoining) return null
   // Kafka looks for the group of a leaving member in another way.
-  const what = memberEpoch === leaveEpoch ? 'Group' : 'Streams group'
+  const what = memberEpoch < joinEpoch ? 'Group' : 'Streams group'
   return fault('GROUP_ID_NOT_FOUND', `${what} ${id} not found.`)
 }
 
 export function memberFault({ group, world }: Step, event: StreamsHeartbeatEvent): Fault | null {
   if (group.streams === null) return null
   const { members } = group.streams
-  const { memberId, memberEpoch } = event
+  const { memberId, memberEpoch, instanceId } = event
   if (memberEpoch === joinEpoch) {
+    const former = findStaticMember(group.streams, instanceId)
+    if (former !== undefined) return unreleasedFault(memberId, former)
     const sizeMax = world.config.groupStreamsMaxSize
     if (members.size < sizeMax) return null
     const message = `The streams group has reached its maximum capacity of ${sizeMax} members.`
     return fault('GROUP_MAX_SIZE_REACHED', message)
   }
+  const wrong = instanceId === null ? null : instanceFault(group.streams, { memberId, instanceId })
+  if (wrong !== null) return wrong
   const member = members.get(memberId)
   if (member === undefined) return unknownMember(memberId, group.id)
-  return memberEpoch === leaveEpoch ? null : epochFault(member, event)
+  return memberEpoch < joinEpoch ? null : epochFault(member, event)
 }
 
 function epochFault(member: Member, event: StreamsHeartbeatEvent): Fault | null {

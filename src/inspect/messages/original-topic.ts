@@ -1,11 +1,15 @@
 /** Finds the topic from which a dead letter came. */
+
 import type { Header } from '../../protocol/batch/headers.ts'
+import { deadLetterHeaders } from '../../protocol/dead-letters.ts'
 
 /** The headers in which libraries put the name of that topic. */
 const originHeaders = [
   // Spring Kafka: DeadLetterPublishingRecoverer, and topics for retries.
   'kafka_dlt-original-topic',
   'kafka_original-topic',
+  // The broker, for share groups.
+  deadLetterHeaders.topic,
   // Kafka Connect, with errors.deadletterqueue.context.headers.enable.
   '__connect.errors.topic',
   // Kafka Streams (KIP-1034).

@@ -1,4 +1,5 @@
 /** Decides from ACLs who can read a topic, and what the user who copies would lose. */
+import { coversHost } from '../../protocol/acl-hosts.ts'
 import {
   type Acl,
   type AclOperation,
@@ -61,7 +62,7 @@ function canRead(policy: Policy, topic: string, principal: string, host: string)
   const covering = findCovering(policy.acls, { type: 'TOPIC', name: topic })
   if (covering.length === 0) return policy.allowsWithoutAcl
   const matching = covering.filter(
-    (acl) => concerns(acl, 'READ', principal) && (acl.host === wildcard || acl.host === host),
+    (acl) => concerns(acl, 'READ', principal) && coversHost(acl, host),
   )
   return matching.length > 0 && !matching.some(isDeny)
 }

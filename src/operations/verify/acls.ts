@@ -1,5 +1,7 @@
 /** Checks that the target has the source's ACLs, and none that let more users read a copy. */
+
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
+import { coversHost } from '../../protocol/acl-hosts.ts'
 import {
   type Acl,
   aclOperations,
@@ -7,7 +9,6 @@ import {
   aclResourceTypes,
   everyUser,
   fitsPattern,
-  wildcard,
 } from '../../protocol/acls.ts'
 import { aclCount, aclKey, aclText, readAcls } from '../cluster-settings.ts'
 import { readPolicy } from '../copy/access-policy.ts'
@@ -82,5 +83,5 @@ const hasRule = (acls: readonly Acl[], permission: number, { principal, host }: 
       acl.permissionType === permission &&
       (acl.operation === aclOperations.READ || acl.operation === aclOperations.ALL) &&
       (acl.principal === principal || acl.principal === everyUser) &&
-      (acl.host === host || acl.host === wildcard),
+      coversHost(acl, host),
   )

@@ -27,6 +27,7 @@ const limits: Readonly<Record<string, string | null>> = {
   'delete.retention.ms': 'compact',
   'min.compaction.lag.ms': 'compact',
   'max.message.bytes': null,
+  'max.decompressed.message.bytes': null,
 }
 
 function readLimit(configs: TopicConfigs, name: string): number {
@@ -63,7 +64,8 @@ export function diffTopicConfigs(
       return []
     }
     const harms = value !== null && isHarmful(name, value)
-    const matters = Object.hasOwn(limits, name) || name === 'cleanup.policy'
+    // A config that the target doesn't report is one that its release of Kafka doesn't have.
+    const matters = (Object.hasOwn(limits, name) && target.has(name)) || name === 'cleanup.policy'
     // Other defaults differ between any two distributions of Kafka.
     if (!harms && !matters && original.source !== 'DYNAMIC_TOPIC_CONFIG') return []
     return [{ text: `${name} is ${value ?? 'not set'}, not ${original.value}`, isHarmful: harms }]

@@ -5,6 +5,7 @@ import {
   int16,
   int32,
   int64,
+  nullableString,
   since,
   string,
   structs,
@@ -13,17 +14,19 @@ import {
 
 /**
  * The APIs and versions that a broker supports. v3: software name, features (KIP-511, KIP-584); v4:
- * minimum version 0 of features.
+ * minimum version 0 of features; v5: the cluster and node that the client expects (KIP-1242).
  */
 export const apiVersions = api({
   key: 18,
   name: 'ApiVersions',
-  versions: [0, 4],
+  versions: [0, 5],
   flexible: 3,
   listeners: ['broker', 'controller'],
   request: {
     clientSoftwareName: ignorable(since(3, string)),
     clientSoftwareVersion: ignorable(since(3, string)),
+    clusterId: ignorable(since(5, nullableString, null)),
+    nodeId: ignorable(since(5, int32, -1)),
   },
   response: {
     errorCode: int16,

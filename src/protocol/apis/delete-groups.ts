@@ -1,10 +1,21 @@
-import { api, array, defaulted, int16, int32, string, structs } from '../schema.ts'
+import {
+  api,
+  array,
+  defaulted,
+  ignorable,
+  int16,
+  int32,
+  nullableString,
+  since,
+  string,
+  structs,
+} from '../schema.ts'
 
 /** Deletes groups without members (KIP-229). */
 export const deleteGroups = api({
   key: 42,
   name: 'DeleteGroups',
-  versions: [0, 2],
+  versions: [0, 3],
   flexible: 2,
   request: {
     groupsNames: array(string),
@@ -14,6 +25,7 @@ export const deleteGroups = api({
     results: structs({
       groupId: string,
       errorCode: int16,
+      errorMessage: ignorable(since(3, nullableString, null)),
     }),
   },
 })

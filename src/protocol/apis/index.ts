@@ -80,16 +80,18 @@ import { shareGroupDescribe } from './share-group-describe.ts'
 import { shareGroupHeartbeat } from './share-group-heartbeat.ts'
 import { streamsGroupDescribe } from './streams-group-describe.ts'
 import { streamsGroupHeartbeat } from './streams-group-heartbeat.ts'
+import { streamsGroupTopologyDescriptionUpdate } from './streams-group-topology-description-update.ts'
 import { syncGroup } from './sync-group.ts'
 import { txnOffsetCommit } from './txn-offset-commit.ts'
 import { unregisterBroker } from './unregister-broker.ts'
+import { unregisterController } from './unregister-controller.ts'
 import { updateFeatures } from './update-features.ts'
 import { updateRaftVoter } from './update-raft-voter.ts'
 import { vote } from './vote.ts'
 import { writeShareGroupState } from './write-share-group-state.ts'
 import { writeTxnMarkers } from './write-txn-markers.ts'
 
-/** Every API of Kafka 4.3's broker and controller listeners, by key. */
+/** Every API of Kafka 4.4's broker and controller listeners, by key. */
 export const apis: readonly AnyApi[] = [
   produce,
   fetch,
@@ -180,6 +182,8 @@ export const apis: readonly AnyApi[] = [
   describeShareGroupOffsets,
   alterShareGroupOffsets,
   deleteShareGroupOffsets,
+  streamsGroupTopologyDescriptionUpdate,
+  unregisterController,
 ]
 
 export const apiByKey: ReadonlyMap<number, AnyApi> = new Map(apis.map((each) => [each.key, each]))

@@ -3,24 +3,45 @@ import {
   array,
   boolean,
   defaulted,
+  ignorable,
+  int8,
   int16,
   int32,
+  nullable,
+  nullableString,
   optional,
+  since,
   string,
   struct,
   structs,
 } from '../schema.ts'
-import { keyValues, taskIds, taskOffsets, topicInfos, userEndpoint } from '../streams-structs.ts'
+import {
+  keyValues,
+  taskIds,
+  taskOffsets,
+  topicInfos,
+  topologyDescription,
+  userEndpoint,
+} from '../streams-structs.ts'
+
+/** Whether a group's `topologyDescription` is there, and why not (KIP-1331). */
+export const descriptionStatuses = {
+  notRequested: 0,
+  notStored: 1,
+  error: 2,
+  available: 3,
+} as const
 
 /** State and members of streams groups (KIP-1071). */
 export const streamsGroupDescribe = api({
   key: 89,
   name: 'StreamsGroupDescribe',
-  versions: [0, 0],
+  versions: [0, 1],
   flexible: 0,
   request: {
     groupIds: array(string),
     includeAuthorizedOperations: boolean,
+    includeTopologyDescription: since(1, boolean),
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),
@@ -71,6 +92,9 @@ export const streamsGroupDescribe = api({
         isClassic: boolean,
       }),
       authorizedOperations: defaulted(int32, -2147483648),
+      topologyDescription: since(1, nullable(topologyDescription), null),
+      topologyDescriptionStatus: since(1, int8),
+      assignorName: ignorable(since(1, nullableString, null)),
     }),
   },
 })

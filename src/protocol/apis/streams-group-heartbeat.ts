@@ -3,14 +3,18 @@ import {
   array,
   boolean,
   defaulted,
+  ignorable,
   int8,
   int16,
   int32,
+  int64,
   nullable,
   optional,
+  since,
   string,
   struct,
   structs,
+  until,
 } from '../schema.ts'
 import { keyValues, subtopologies, taskIds, taskOffsets, userEndpoint } from '../streams-structs.ts'
 
@@ -18,7 +22,7 @@ import { keyValues, subtopologies, taskIds, taskOffsets, userEndpoint } from '..
 export const streamsGroupHeartbeat = api({
   key: 88,
   name: 'StreamsGroupHeartbeat',
-  versions: [0, 0],
+  versions: [0, 1],
   flexible: 0,
   request: {
     groupId: string,
@@ -51,8 +55,9 @@ export const streamsGroupHeartbeat = api({
     memberId: string,
     memberEpoch: int32,
     heartbeatIntervalMs: int32,
-    acceptableRecoveryLag: int32,
+    acceptableRecoveryLagLegacy: until(0, int32),
     taskOffsetIntervalMs: int32,
+    acceptableRecoveryLag: ignorable(since(1, int64, -1n)),
     status: nullable(
       structs({
         statusCode: int8,
@@ -62,6 +67,7 @@ export const streamsGroupHeartbeat = api({
     activeTasks: optional(taskIds),
     standbyTasks: optional(taskIds),
     warmupTasks: optional(taskIds),
+    topologyDescriptionRequired: since(1, boolean),
     endpointInformationEpoch: int32,
     partitionsByUserEndpoint: optional(
       structs({

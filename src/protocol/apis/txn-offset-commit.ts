@@ -9,24 +9,27 @@ import {
   since,
   string,
   structs,
+  until,
+  uuid,
 } from '../schema.ts'
 
-/** Commits offsets of a group inside a transaction (KIP-98, KIP-447). */
+/** Commits offsets of a group inside a transaction (KIP-98, KIP-447). v6: topic IDs (KIP-1319). */
 export const txnOffsetCommit = api({
   key: 28,
   name: 'TxnOffsetCommit',
-  versions: [0, 5],
+  versions: [0, 6],
   flexible: 3,
   request: {
     transactionalId: string,
     groupId: string,
     producerId: int64,
     producerEpoch: int16,
-    generationId: since(3, int32, -1),
+    generationIdOrMemberEpoch: since(3, int32, -1),
     memberId: since(3, string),
     groupInstanceId: since(3, nullableString, null),
     topics: structs({
-      name: string,
+      name: ignorable(until(5, string)),
+      topicId: ignorable(since(6, uuid)),
       partitions: structs({
         partitionIndex: int32,
         committedOffset: int64,
@@ -38,7 +41,8 @@ export const txnOffsetCommit = api({
   response: {
     throttleTimeMs: defaulted(int32, 0),
     topics: structs({
-      name: string,
+      name: ignorable(until(5, string)),
+      topicId: ignorable(since(6, uuid)),
       partitions: structs({
         partitionIndex: int32,
         errorCode: int16,

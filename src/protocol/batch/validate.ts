@@ -1,3 +1,4 @@
+import { readVarint } from '../../base/varint.ts'
 import { type ErrorName, KafkaError } from '../errors.ts'
 import type { Compression } from './compression/codecs.ts'
 import { RecordCursor } from './cursor.ts'
@@ -25,6 +26,8 @@ export type BatchRules = {
   timestampAfterMaxMs: bigint
   /** max.message.bytes */
   messageBytesMax: number
+  /** max.decompressed.message.bytes */
+  recordBytesMax?: number
   /** cleanup.policy contains compact */
   compacted: boolean
   /** compression.type, where `uncompressed` is `none` */
@@ -71,6 +74,7 @@ export function validateBatch(bytes: Uint8Array, rules: BatchRules): Accepted | 
         : { decompressedBytesMax: rules.decompressedBytesMax },
     ).open(batch)
     const walk = walkRecords(batch, cursor, rules)
+    if (cursor.bytes !== batch) checkRecordSizes(cursor, rules)
     return walk.errors.length > 0
       ? refusedRecords(walk.errors)
       : accepted(batch, cursor, walk, rules)
@@ -158,6 +162,23 @@ function checkCounts(batch: Uint8Array, topicPartition: string): void {
     throw invalid(
       `Invalid sequence number ${baseSequence} in record batch with producerId ${producerId} ${inPartition}`,
     )
+  }
+}
+
+/** The cursor has the decompressed records, which are known to be well-formed. */
+function checkRecordSizes(
+  { bytes }: RecordCursor,
+  { recordBytesMax = bytes.length }: BatchRules,
+): void {
+  const place = { bytes, position: 0, end: bytes.length }
+  while (place.end - place.position > recordBytesMax) {
+    const size = readVarint(place)
+    if (size > recordBytesMax) {
+      throw invalid(
+        `Invalid record size: ${size} exceeds the configured maximum record size of ${recordBytesMax}.`,
+      )
+    }
+    place.position += size
   }
 }
 

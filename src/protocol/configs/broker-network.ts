@@ -77,6 +77,8 @@ export const networkConfigs = table({
   'sasl.login.retry.backoff.ms': long(100n, low, readOnly),
   'sasl.mechanism.controller.protocol': string('GSSAPI', high, readOnly),
   'sasl.mechanism.inter.broker.protocol': string('GSSAPI', perBroker),
+  'sasl.oauthbearer.allow.unverified.audience': boolean(false, readOnly),
+  'sasl.oauthbearer.allow.unverified.issuer': boolean(false, readOnly),
   'sasl.oauthbearer.assertion.algorithm': string('RS256', readOnly, oneOfAnyCase('ES256', 'RS256')),
   'sasl.oauthbearer.assertion.claim.aud': string(null, readOnly),
   'sasl.oauthbearer.assertion.claim.exp.seconds': int(300, low, readOnly, between(0, 86_400)),

@@ -19,11 +19,13 @@ import { atLeast, between, distinct, oneOf, oneOfAnyCase } from './validators.ts
  * meaning and default.
  */
 export const commonClientConfigs = table({
+  'bootstrap.resolve.timeout.ms': long(0n, high, atLeast(0)),
   'client.dns.lookup': string(
     'use_all_dns_ips',
     oneOf('use_all_dns_ips', 'resolve_canonical_bootstrap_servers_only'),
   ),
   'config.providers': list([], low, distinct),
+  'metadata.cluster.check.enable': boolean(true, low),
   'metadata.max.age.ms': long(300_000n, low, atLeast(0)),
   'metadata.recovery.rebootstrap.trigger.ms': long(300_000n, low, atLeast(0)),
   'metadata.recovery.strategy': string('rebootstrap', low, oneOfAnyCase('REBOOTSTRAP', 'NONE')),
@@ -54,6 +56,8 @@ export const commonClientConfigs = table({
   'sasl.login.retry.backoff.max.ms': long(10_000n, low),
   'sasl.login.retry.backoff.ms': long(100n, low),
   'sasl.mechanism': string('GSSAPI'),
+  'sasl.oauthbearer.allow.unverified.audience': boolean(false),
+  'sasl.oauthbearer.allow.unverified.issuer': boolean(false),
   'sasl.oauthbearer.assertion.algorithm': string('RS256', oneOfAnyCase('ES256', 'RS256')),
   'sasl.oauthbearer.assertion.claim.aud': string(null),
   'sasl.oauthbearer.assertion.claim.exp.seconds': int(300, low, between(0, 86_400)),

@@ -22,6 +22,8 @@ const topic: Texts = {
   'compression.zstd.level': 'The zstd level if the broker compresses.',
   'delete.retention.ms':
     'How long a compacted topic keeps tombstones. Slow readers need them to see that a key was deleted.',
+  'errors.deadletterqueue.group.enable':
+    'Whether share groups may use this topic as their dead-letter topic.',
   'file.delete.delay.ms': 'How long the files of a deleted segment stay on the disk.',
   'flush.messages': 'The number of records after which the log is forced to the disk.',
   'flush.ms': 'The time after which written records are forced to the disk.',
@@ -36,6 +38,8 @@ const topic: Texts = {
   'local.retention.ms':
     'How long records stay on the broker after they were copied to remote storage. -2 stands for retention.ms.',
   'max.compaction.lag.ms': 'The longest time before a record is compacted.',
+  'max.decompressed.message.bytes':
+    'The largest size of a record in a compressed batch, after decompression.',
   'max.message.bytes': 'The size of the largest batch that the topic accepts, after compression.',
   'message.timestamp.after.max.ms':
     'How far in the future the timestamp of a record may be. Later records are refused.',
@@ -49,6 +53,9 @@ const topic: Texts = {
   'min.insync.replicas':
     'The number of in-sync replicas that a write with acks=all needs. With fewer, the producer gets an error.',
   preallocate: 'Whether a new segment gets its full size on the disk immediately.',
+  'remote.copy.lag.bytes':
+    'How far the log must have grown past a segment before it is copied to remote storage.',
+  'remote.copy.lag.ms': 'How old a segment must be before it is copied to remote storage.',
   'remote.log.copy.disable':
     'Whether nothing more is copied to remote storage. Copied records stay there.',
   'remote.log.delete.on.disable':
@@ -73,6 +80,10 @@ const group: Texts = {
   'consumer.heartbeat.interval.ms': 'The time between two heartbeats of a member.',
   'consumer.session.timeout.ms':
     'The time without a heartbeat after which a member loses its partitions.',
+  'errors.deadletterqueue.copy.record.enable':
+    'Whether a dead letter has the key and value of the original record, or only headers that point to it.',
+  'errors.deadletterqueue.topic.name':
+    'The topic that receives the records that a share group rejects or fails to process. Empty means none.',
   'share.assignment.interval.ms':
     'The shortest time between two assignments of partitions to a share group.',
   'share.auto.offset.reset':
@@ -92,12 +103,15 @@ const group: Texts = {
     'The time without a heartbeat after which a member leaves a share group.',
   'streams.assignment.interval.ms':
     'The shortest time between two assignments of tasks to a streams group.',
+  'streams.assignor.name': 'The task assignor of a streams group.',
   'streams.heartbeat.interval.ms':
     'The time between two heartbeats of a member of a streams group.',
   'streams.initial.rebalance.delay.ms':
     'How long a new streams group waits for more members before it assigns tasks.',
   'streams.num.standby.replicas':
     'The number of copies that a streams group keeps of its state, to recover faster from a failure.',
+  'streams.rack.aware.assignment.tags':
+    'The client tags that every member of a streams group should set.',
   'streams.session.timeout.ms':
     'The time without a heartbeat after which a member leaves a streams group.',
 }

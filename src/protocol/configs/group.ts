@@ -1,7 +1,7 @@
-import { boolean, from, int, string, table } from '../configs.ts'
-import { atLeast, oneOf, shareOffsetReset } from './validators.ts'
+import { boolean, from, int, internal, list, long, low, string, table } from '../configs.ts'
+import { atLeast, distinct, oneOf, shareOffsetReset } from './validators.ts'
 
-/** The configurations of a group (KIP-848, KIP-932, KIP-1071). */
+/** The configurations of a group (KIP-848, KIP-932, KIP-1071, KIP-1191). */
 export const groupConfigs = table({
   'consumer.session.timeout.ms': int(45_000, atLeast(1), from('group.consumer.session.timeout.ms')),
   'consumer.heartbeat.interval.ms': int(
@@ -48,4 +48,46 @@ export const groupConfigs = table({
     atLeast(0),
     from('group.streams.assignment.interval.ms'),
   ),
+  'consumer.assignor.offload.enable': boolean(
+    true,
+    internal,
+    from('group.consumer.assignor.offload.enable'),
+  ),
+  'share.assignor.offload.enable': boolean(
+    true,
+    internal,
+    from('group.share.assignor.offload.enable'),
+  ),
+  'streams.assignor.offload.enable': boolean(
+    true,
+    internal,
+    from('group.streams.assignor.offload.enable'),
+  ),
+  'streams.task.offset.interval.ms': int(
+    60_000,
+    internal,
+    atLeast(1),
+    from('group.streams.task.offset.interval.ms'),
+  ),
+  'streams.num.warmup.replicas': int(
+    2,
+    internal,
+    atLeast(0),
+    from('group.streams.num.warmup.replicas'),
+  ),
+  'streams.rack.aware.assignment.tags': list(
+    [],
+    low,
+    distinct,
+    from('group.streams.rack.aware.assignment.tags'),
+  ),
+  'streams.acceptable.recovery.lag': long(
+    10_000n,
+    internal,
+    atLeast(0),
+    from('group.streams.acceptable.recovery.lag'),
+  ),
+  'streams.assignor.name': string(null, from('group.streams.assignors')),
+  'errors.deadletterqueue.topic.name': string(''),
+  'errors.deadletterqueue.copy.record.enable': boolean(false),
 })

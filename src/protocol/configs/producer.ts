@@ -1,4 +1,15 @@
-import { boolean, className, high, int, list, long, low, string, table } from '../configs.ts'
+import {
+  boolean,
+  className,
+  high,
+  int,
+  internal,
+  list,
+  long,
+  low,
+  string,
+  table,
+} from '../configs.ts'
 import { commonClientConfigs } from './client.ts'
 import {
   atLeast,
@@ -7,6 +18,7 @@ import {
   gzipLevel,
   notEmpty,
   oneOf,
+  oneOfAnyCase,
   someDistinct,
 } from './validators.ts'
 
@@ -18,6 +30,12 @@ export const producerConfigs = {
     'batch.size': int(16_384, atLeast(0)),
     'bootstrap.servers': list(undefined, high, someDistinct),
     'buffer.memory': long(33_554_432n, high, atLeast(0)),
+    'buffer.memory.allocation.strategy': string(
+      'full',
+      internal,
+      oneOfAnyCase('FULL', 'INCREMENTAL'),
+    ),
+    'client.rack': string('', low),
     'client.id': string(''),
     'compression.gzip.level': int(-1, gzipLevel),
     'compression.lz4.level': int(9, between(1, 17)),
@@ -38,6 +56,7 @@ export const producerConfigs = {
     'partitioner.availability.timeout.ms': long(0n, low, atLeast(0)),
     'partitioner.class': className(null),
     'partitioner.ignore.keys': boolean(false),
+    'partitioner.rack.aware': boolean(false, low),
     'receive.buffer.bytes': int(32_768, atLeast(-1)),
     retries: int(2_147_483_647, high, between(0, 2_147_483_647)),
     'transaction.timeout.ms': int(60_000, low),

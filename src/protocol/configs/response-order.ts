@@ -1,7 +1,9 @@
 /** The order of Kafka's response. The tests of some client libraries compare whole lists. */
 export const orderOfTopics = [
   'compression.type',
+  'errors.deadletterqueue.group.enable',
   'remote.log.delete.on.disable',
+  'remote.copy.lag.bytes',
   'leader.replication.throttled.replicas',
   'remote.storage.enable',
   'min.insync.replicas',
@@ -15,6 +17,7 @@ export const orderOfTopics = [
   'segment.bytes',
   'retention.ms',
   'compression.gzip.level',
+  'remote.copy.lag.ms',
   'flush.messages',
   'compression.zstd.level',
   'max.compaction.lag.ms',
@@ -30,6 +33,7 @@ export const orderOfTopics = [
   'retention.bytes',
   'delete.retention.ms',
   'message.timestamp.after.max.ms',
+  'max.decompressed.message.bytes',
   'message.timestamp.before.max.ms',
   'segment.ms',
   'segment.index.bytes',

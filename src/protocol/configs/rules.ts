@@ -139,6 +139,32 @@ export function groupConfigsFault(broker: BrokerConfigs, overrides: Properties):
       return `${session} must be greater than ${heartbeat}`
     }
   }
+  const interval = 'streams.task.offset.interval.ms'
+  const intervalMin = broker.get('group.streams.min.task.offset.interval.ms')
+  if (overrides.has(interval) && group.get(interval) < intervalMin) {
+    return `${interval} must be greater than or equal to ${intervalMin}`
+  }
+  const warmupsMax = broker.get('group.streams.max.warmup.replicas')
+  if (
+    overrides.has('streams.num.warmup.replicas') &&
+    group.get('streams.num.warmup.replicas') > warmupsMax
+  ) {
+    return `streams.num.warmup.replicas must be less than or equal to ${warmupsMax}`
+  }
+  const tagsName = 'streams.rack.aware.assignment.tags'
+  const tags =
+    overrides
+      .get(tagsName)
+      ?.split(',')
+      .map((tag) => tag.trim()) ?? []
+  if (new Set(tags).size < tags.length) return `${tagsName} must not contain duplicate tag keys.`
+  const assignor = overrides.get('streams.assignor.name')?.trim() ?? 'sticky'
+  if (assignor !== 'sticky') {
+    return `streams.assignor.name '${assignor}' is not a registered task assignor. Registered assignors are: [sticky].`
+  }
+  if (group.get('errors.deadletterqueue.topic.name').startsWith('__')) {
+    return "errors.deadletterqueue.topic.name: DLQ topic name must not start with '__'"
+  }
   return null
 }
 

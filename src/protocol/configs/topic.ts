@@ -2,6 +2,8 @@ import { boolean, double, from, int, internal, list, long, string, table } from 
 import { atLeast, between, gzipLevel, listOf, oneOf, throttledReplicas } from './validators.ts'
 
 const longMax = 0x7fffffffffffffffn
+/** The largest array in Java. */
+const recordBytesMax = 2_147_483_639
 
 /**
  * The configurations of a topic, in the order in which Kafka checks them: only the first error is
@@ -33,6 +35,11 @@ export const topicConfigs = table({
     ),
   ),
   'max.message.bytes': int(1_048_588, atLeast(0), from('message.max.bytes')),
+  'max.decompressed.message.bytes': int(
+    recordBytesMax,
+    between(1, recordBytesMax),
+    from('max.decompressed.message.bytes'),
+  ),
   'index.interval.bytes': int(4096, atLeast(0), from('log.index.interval.bytes')),
   'delete.retention.ms': long(86_400_000n, atLeast(0), from('log.cleaner.delete.retention.ms')),
   'min.compaction.lag.ms': long(0n, atLeast(0), from('log.cleaner.min.compaction.lag.ms')),
@@ -71,7 +78,10 @@ export const topicConfigs = table({
   'remote.storage.enable': boolean(false),
   'local.retention.ms': long(-2n, atLeast(-2), from('log.local.retention.ms')),
   'local.retention.bytes': long(-2n, atLeast(-2), from('log.local.retention.bytes')),
+  'remote.copy.lag.ms': long(0n, atLeast(-1), from('log.remote.copy.lag.ms')),
+  'remote.copy.lag.bytes': long(-1n, atLeast(-1), from('log.remote.copy.lag.bytes')),
   'remote.log.copy.disable': boolean(false),
   'remote.log.delete.on.disable': boolean(false),
+  'errors.deadletterqueue.group.enable': boolean(false),
   'internal.segment.bytes': int(null, internal),
 })

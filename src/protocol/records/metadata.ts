@@ -275,3 +275,13 @@ export const clearElrRecord = record({
     topicName: string,
   },
 })
+
+export const unregisterControllerRecord = record({
+  name: 'UnregisterControllerRecord',
+  type: 29,
+  versions: [0, 0],
+  flexible: 0,
+  fields: {
+    controllerId: int32,
+  },
+})

@@ -25,6 +25,8 @@ export const streamsGroupMetadata = keyedRecord({
     metadataHash: int64,
     validatedTopologyEpoch: tagged(0, 0, int32, -1),
     lastAssignmentConfigs: tagged(1, 0, nullable(keyValues)),
+    storedDescriptionTopologyEpoch: tagged(2, 0, int32, -1),
+    failedDescriptionTopologyEpoch: tagged(3, 0, int32, -1),
   },
 })
 

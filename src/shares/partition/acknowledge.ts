@@ -60,6 +60,7 @@ export function acknowledge(
   memberId: string,
   batches: readonly AcknowledgementBatch[],
   renewedUntil: number,
+  rejectedState: RecordState = recordStates.archived,
 ): number | Refusal | null {
   for (const batch of batches) {
     const refusal = refusalOf(partition, memberId, batch)
@@ -77,7 +78,8 @@ export function acknowledge(
       let to = types.length === 1 ? end : from + 1
       while (to < end && types[to - first] === type) to++
       if (to > partition.start) {
-        hasChanged = change(partition, { from, to }, type, renewedUntil) || hasChanged
+        hasChanged =
+          change(partition, { from, to }, type, { renewedUntil, rejectedState }) || hasChanged
       }
       from = to
     }
@@ -92,9 +94,9 @@ function change(
   partition: SharePartition,
   { from, to }: { from: number; to: number },
   type: number,
-  renewedUntil: number,
+  { renewedUntil, rejectedState }: { renewedUntil: number; rejectedState: RecordState },
 ): boolean {
-  const next = stateAfter.get(type)
+  const next = type === acknowledgeTypes.reject ? rejectedState : stateAfter.get(type)
   const start = splitAt(partition, Math.max(from, partition.start))
   const end = splitAt(partition, to)
   for (const range of partition.ranges.slice(start, end)) {

@@ -1,6 +1,7 @@
 /** How records get back from a member that has not accepted them. */
 import {
   type ExhaustedRecords,
+  failedState,
   joinRanges,
   offsetAt,
   type RecordRange,
@@ -9,7 +10,7 @@ import {
   type SharePartition,
 } from './share-partition.ts'
 
-type DeliveryLimit = Pick<ShareLimits, 'deliveryCountMax'>
+type DeliveryLimit = Pick<ShareLimits, 'deliveryCountMax' | 'hasDeadLetters'>
 
 /**
  * Makes the records available again. After the last delivery that is allowed, it archives them, and
@@ -18,15 +19,16 @@ type DeliveryLimit = Pick<ShareLimits, 'deliveryCountMax'>
 export function releaseRange(
   partition: SharePartition,
   range: RecordRange,
-  { deliveryCountMax }: DeliveryLimit,
+  limits: DeliveryLimit,
 ): ExhaustedRecords | null {
   range.next = null
-  if (range.deliveryCount < deliveryCountMax) {
+  range.isRejected = false
+  if (range.deliveryCount < limits.deliveryCountMax) {
     range.state = recordStates.available
     partition.availableFrom = Math.min(partition.availableFrom, range.first)
     return null
   }
-  range.state = recordStates.archived
+  range.state = failedState(limits)
   return givenUp(partition, range)
 }
 

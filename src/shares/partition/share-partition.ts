@@ -1,5 +1,11 @@
-/** The ids are those of the share state. */
-export const recordStates = { available: 0, acquired: 1, acknowledged: 2, archived: 4 } as const
+/** The ids are those of the share state. `archiving` records wait for their dead letters. */
+export const recordStates = {
+  available: 0,
+  acquired: 1,
+  acknowledged: 2,
+  archiving: 3,
+  archived: 4,
+} as const
 export type RecordState = (typeof recordStates)[keyof typeof recordStates]
 
 /** Offsets are numbers, relative to `base` of the partition. */
@@ -47,7 +53,19 @@ export interface ShareLimits {
   /** The maximum number of offsets between `start` and `end`. */
   readonly recordLocksMax: number
   readonly lockDurationMs: number
+  /** Whether the group has a dead-letter topic (KIP-1191). */
+  readonly hasDeadLetters?: boolean
 }
+
+/** The state of records that were rejected or have used up their deliveries. */
+export const failedState = ({
+  hasDeadLetters,
+}: Pick<ShareLimits, 'hasDeadLetters'>): RecordState =>
+  hasDeadLetters ? recordStates.archiving : recordStates.archived
+
+/** Whether a state counts as finished in the group's lag. */
+export const isFinalState = (state: number): boolean =>
+  state === recordStates.acknowledged || state === recordStates.archived
 
 /** Records that the group gives up: they were rejected, or delivered as often as allowed. */
 export interface ExhaustedRecords {
@@ -73,7 +91,7 @@ export const relativeTo = ({ base }: SharePartition, offset: bigint): number =>
   Number(offset - base)
 
 export const isDone = ({ state, next }: RecordRange): boolean =>
-  next === null && (state === recordStates.acknowledged || state === recordStates.archived)
+  next === null && isFinalState(state)
 
 export const isAvailable = ({ state, next }: RecordRange): boolean =>
   next === null && state === recordStates.available
@@ -119,9 +137,8 @@ export function openSharePartition(
     const last = relativeTo(partition, lastOffset)
     if (last < first) continue
     addMissing(partition, first, recordStates.available)
-    const isFinal =
-      deliveryState === recordStates.acknowledged || deliveryState === recordStates.archived
-    const state = isFinal ? deliveryState : recordStates.available
+    const isKept = isFinalState(deliveryState) || deliveryState === recordStates.archiving
+    const state = isKept ? (deliveryState as RecordState) : recordStates.available
     partition.ranges.push(newRange(first, last, state, deliveryCount))
     partition.end = last + 1
   }

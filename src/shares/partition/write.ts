@@ -7,6 +7,8 @@ import { givenUp, releaseRange } from './release.ts'
 import {
   advanceStart,
   type ExhaustedRecords,
+  failedState,
+  isFinalState,
   joinRanges,
   offsetAt,
   type RecordRange,
@@ -35,7 +37,7 @@ export function beginWrite(partition: SharePartition, limits: ShareLimits): Shar
   let deliveryCompleteCount = 0
   for (const range of partition.ranges) {
     const { state: deliveryState, deliveryCount } = storedAs(range, limits)
-    if (deliveryState !== recordStates.available) {
+    if (isFinalState(deliveryState)) {
       deliveryCompleteCount += range.last - range.first + 1
     }
     if (range.write !== number) continue
@@ -62,13 +64,13 @@ export function beginWrite(partition: SharePartition, limits: ShareLimits): Shar
  */
 function storedAs(
   { state, next, deliveryCount }: RecordRange,
-  { deliveryCountMax }: ShareLimits,
+  limits: ShareLimits,
 ): { state: RecordState; deliveryCount: number } {
   if (state === recordStates.acquired && next === null) {
     return { state: recordStates.available, deliveryCount: deliveryCount - 1 }
   }
-  const isExhausted = next === recordStates.available && deliveryCount >= deliveryCountMax
-  return { state: isExhausted ? recordStates.archived : (next ?? state), deliveryCount }
+  const isExhausted = next === recordStates.available && deliveryCount >= limits.deliveryCountMax
+  return { state: isExhausted ? failedState(limits) : (next ?? state), deliveryCount }
 }
 
 /**
@@ -102,7 +104,7 @@ export function endWrite(
     } else if (next === null) {
       range.write = partition.write
       // It holds the start back, and at the limit of records nothing else would cause a write.
-      if (range.state === recordStates.archived) partition.isChanged = true
+      if (range.state >= recordStates.archiving) partition.isChanged = true
     } else {
       range.next = null
       if (range.lockedUntil > now) continue

@@ -25,6 +25,7 @@ const facts = referenceJson<{ [kind in Kind]: { name: string }[] }>('protocol/co
 const others: readonly [RegExp, string][] = [
   [/^bootstrap\./, 'the tools take the addresses from the command line'],
   [/^(key|value)\.(de)?serializer$/, 'the tools set their own'],
+  [/^client\.rack$/, 'a producer only needs it for partitioner.rack.aware, which is ignored'],
   [/^config\.providers$/, 'read before there are any other settings'],
   [/^sasl\.(kerberos|login)\./, 'of a mechanism that is refused'],
   [/^sasl\.oauthbearer\./, 'the tools fetch no tokens; a file with one is read for OAUTHBEARER'],

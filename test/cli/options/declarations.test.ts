@@ -30,6 +30,21 @@ const reference = {
   ...read('more-tools-options.json'),
 } as Record<string, ToolReference>
 
+// What Kafka 4.4 adds.
+const added: Record<string, string[]> = {
+  'kafka-cluster': ['unregister-controller', 'api-versions'],
+  'kafka-metadata-quorum': ['unregister'],
+  'kafka-share-groups': ['to-offset', 'to-current', 'from-file', 'export'],
+  'kafka-streams-groups': ['topology'],
+  'kafka-producer-perf-test': ['key-distribution', 'record-key-range', 'random-seed'],
+  'kafka-verifiable-consumer': ['close-timeout'],
+  'kafka-verifiable-share-consumer': ['ack-pattern'],
+}
+const withoutAdded = <T extends { name: string }>(
+  { kafkaName }: ToolDeclaration,
+  all: readonly T[],
+) => all.filter(({ name }) => !added[kafkaName]?.includes(name))
+
 const tools = await loadDeclarations()
 
 // The tool supports this option, but the help of Kafka 4.3.1 and so the reference lack it.
@@ -46,21 +61,28 @@ describe.each(tools.filter(hasCommands))('$kafkaName', (tool) => {
   const subcommands = reference[tool.kafkaName]!.subcommands!
 
   test('has the commands of Kafka 4.3.1', () => {
-    expect(tool.commands!.map(({ name }) => name)).toEqual(Object.keys(subcommands))
+    expect(withoutAdded(tool, tool.commands!).map(({ name }) => name)).toEqual(
+      Object.keys(subcommands),
+    )
   })
 
-  test.each(tool.commands!)('$name has the options of Kafka 4.3.1', ({ name, options }) => {
-    const wanted = subcommands[name]!.options.filter((each) => each.name !== '--help')
-    const shapes = options.map(shape).map(untyped)
-    expect(shapes.sort(byName)).toEqual(wanted.map(referenceShape).sort(byName))
-  })
+  test.each(withoutAdded(tool, tool.commands!))(
+    '$name has the options of Kafka 4.3.1',
+    ({ name, options }) => {
+      const wanted = subcommands[name]!.options.filter((each) => each.name !== '--help')
+      const shapes = withoutAdded(tool, options).map(shape).map(untyped)
+      expect(shapes.sort(byName)).toEqual(wanted.map(referenceShape).sort(byName))
+    },
+  )
 })
 
 describe.each(tools.filter(isListed))('$kafkaName', (tool) => {
   const theirs = reference[tool.kafkaName]!.options
 
   test('has every option of Kafka 4.3.1 with the same declaration', () => {
-    const ours = tool.options.filter((each) => !each.ours && !unlisted.includes(each.name))
+    const ours = withoutAdded(tool, tool.options).filter(
+      (each) => !each.ours && !unlisted.includes(each.name),
+    )
     const shapes = ours.map(shape).sort(byName)
     const isArgparse = reference[tool.kafkaName]!.parser === 'argparse4j'
     const typed = isArgparse ? shapes.map(untyped) : shapes

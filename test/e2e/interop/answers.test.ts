@@ -1,14 +1,16 @@
 /**
- * Our broker gives the answers that Apache Kafka gave. `JACKDAW_FETCH=1 JACKDAW_RECORD=1 npx vitest
- * run test/e2e/interop/answers.test.ts` asks Apache Kafka again and records its answers. A commit
- * that changes a recording says why it changed.
+ * Our broker gives the answers that Apache Kafka 4.4 gave. `JACKDAW_FETCH=1 JACKDAW_RECORD=1 npx
+ * vitest run test/e2e/interop/answers.test.ts` asks Apache Kafka again and records its answers. A
+ * commit that changes a recording says why it changed.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
 import { scenes } from '../../answers/index.ts'
 import { type Answers, play } from '../../answers/scene.ts'
 import { startApacheKafka } from '../../support/apache-cluster.ts'
+import { apacheRelease } from '../../support/apache-releases.ts'
 import { startJackdaw } from '../../support/jackdaw-cluster.ts'
 import { projectRoot } from '../../support/project.ts'
 
@@ -23,7 +25,14 @@ afterEach(async () => {
 
 if (process.env.JACKDAW_RECORD === '1') {
   test.each(scenes)('recording: $name', { timeout: 300_000 }, async (scene) => {
-    const kafka = await startApacheKafka({ config: { ...config, ...scene.config } })
+    const release = apacheRelease('4.4')
+    if (!release.ok) throw new Error(release.reason)
+    const kafka = await startApacheKafka({
+      ...(!scene.followsKafka43 && { release: release.value }),
+      // The levels of a new Jackdaw cluster.
+      format: ['--release-version', '4.3'],
+      config: { ...config, ...scene.config },
+    })
     end = kafka.stop
     // The broker applies a decision of its controller a little later.
     const settle = () => new Promise<void>((resolve) => setTimeout(resolve, 200))

@@ -101,7 +101,10 @@ test('new partitions of a topic are assigned after they have share state', () =>
   const { harness, epoch } = started()
   harness.topic('t', 5)
   const grown = shareHeartbeat(harness, { memberId: 'a', memberEpoch: epoch })
-  expect(grown.initialize?.partitions.map(({ partition }) => partition)).toEqual([3, 4])
+  // Records that arrived before this heartbeat must not be skipped.
+  expect(grown.initialize?.partitions).toMatchObject(
+    [3, 4].map((partition) => ({ partition, startOffset: 0n })),
+  )
   answerInitialization(harness, grown.initialize!)
   const { memberEpoch } = grown
   expect(held(shareHeartbeat(harness, { memberId: 'a', memberEpoch }))).toEqual({

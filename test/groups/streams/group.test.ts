@@ -60,7 +60,7 @@ test('a group gets tasks when its sources and then its internal topics exist', (
 })
 
 test('members that join within the initial delay share the first assignment', () => {
-  const harness = streamsHarness({ initialRebalanceDelayMs: 3000 })
+  const harness = streamsHarness({ initialRebalanceDelayMs: 3000, rackAwareTags: [] })
   const [a, b] = [new Thread(harness, 'a'), new Thread(harness, 'b')]
   const delayed = ['Assignment delayed due to the configured initial rebalance delay.']
   expect(details(a)).toEqual(delayed)

@@ -42,6 +42,7 @@ export const joining: Given = {
 export function streamsHeartbeat(harness: GroupHarness, given: Given): StreamsHeartbeatOutcome {
   return harness.request({
     kind: 'streams-heartbeat',
+    apiVersion: 0,
     client: { clientId: 'c', clientHost: '/127.0.0.1' },
     memberId: 'm',
     memberEpoch: 0,
@@ -124,6 +125,7 @@ export function durable({ streams }: GroupHarness['group']) {
     shutdownBy,
     endpointEpoch,
     membersBehind,
+    offsets,
     ...rest
   } = streams!
   return rest

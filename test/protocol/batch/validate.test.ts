@@ -115,6 +115,14 @@ const refusals: Row[] = [
       'The record batch size in the append to facts-0 is 70 bytes which exceeds the maximum configured value of 69.',
   },
   {
+    why: 'a compressed record is larger than max.decompressed.message.bytes',
+    fields: { compression: 'gzip' },
+    sent: [record(), record({ value: Buffer.alloc(2000) })],
+    rules: { recordBytesMax: 2007 },
+    error: 'INVALID_RECORD',
+    message: 'Invalid record size: 2008 exceeds the configured maximum record size of 2007.',
+  },
+  {
     why: 'too large after the topic’s codec has replaced the producer’s',
     fields: { compression: 'gzip' },
     sent: [record({ value: Buffer.alloc(2000) })],
@@ -152,6 +160,17 @@ test.each(refusals)('refused: $why', ({ fields, sent, rules, error, message, rec
 
 const acceptances: Omit<Row, 'error' | 'message'>[] = [
   { why: 'a record may have no timestamp', sent: [record({ timestamp: -1n })] },
+  {
+    why: 'each compressed record has exactly max.decompressed.message.bytes',
+    fields: { compression: 'gzip' },
+    sent: [record(), record()],
+    rules: { recordBytesMax: 8 },
+  },
+  {
+    why: 'max.decompressed.message.bytes is not for uncompressed records',
+    sent: [record()],
+    rules: { recordBytesMax: 1 },
+  },
   { why: 'exactly max.message.bytes', sent: [record()], rules: { messageBytesMax: 70 } },
   {
     why: 'exactly as old as message.timestamp.before.max.ms',

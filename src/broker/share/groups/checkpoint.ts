@@ -5,7 +5,7 @@ import { pause } from '../../../host/clock.ts'
 import type { saveCheckpoint } from '../../../protocol/apis/save-checkpoint.ts'
 import { code, type ErrorName, errorName, KafkaError } from '../../../protocol/errors.ts'
 import type { RequestOf } from '../../../protocol/schema.ts'
-import { recordStates } from '../../../shares/partition/share-partition.ts'
+import { isFinalState } from '../../../shares/partition/share-partition.ts'
 import type { Broker } from '../../broker.ts'
 import { shareGroupConfig } from '../../groups/share-config.ts'
 import type { TopicPartition } from '../../replication/replicas.ts'
@@ -158,7 +158,7 @@ async function restoredEnds<P extends TopicPartition>(
 
 const completeCount = (batches: SavedPartition['batches']): number =>
   batches
-    .filter(({ deliveryState }) => deliveryState !== recordStates.available)
+    .filter(({ deliveryState }) => isFinalState(deliveryState))
     .reduce((sum, { firstOffset, lastOffset }) => sum + Number(lastOffset - firstOffset) + 1, 0)
 
 const resultOf = (error: ErrorName, errorMessage: string | null = null): ShareStateResult => ({

@@ -1,29 +1,24 @@
 /** What this broker has of one share group: the sessions of its members, and its partitions. */
 
-import type { Clock } from '../../../host/clock.ts'
-import type { MetadataImage } from '../../../metadata/image.ts'
+import { hasDeadLetterTopics } from '../../../metadata/features.ts'
 import {
   type ExhaustedRecords,
   isDone,
+  recordStates,
   type SharePartition,
 } from '../../../shares/partition/share-partition.ts'
-import type { Settings } from '../../configs/settings.ts'
 import type { LineFileOptions } from '../../groups/line-file.ts'
 import { shareGroupConfig } from '../../groups/share-config.ts'
-import type { Logger } from '../../logger.ts'
 import type { HostedReplica } from '../../replication/hosted-replica.ts'
 import type { SharePersister } from '../state/persister.ts'
+import type { DeadLetterBroker } from './dead-letters.ts'
 import type { GivenUpNotes } from './given-up-notes.ts'
 import { LedPartition, notLeader, type ShareConfig } from './led-partition.ts'
 import { partitionKey, type ShareSession } from './session.ts'
 
 /** The parts of the broker that share groups need on a leader. */
-export interface LeadingBroker {
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly settings: Settings
-  readonly image: MetadataImage
-  readonly shareStates: { readonly persister: SharePersister }
+export interface LeadingBroker extends DeadLetterBroker {
+  readonly shareStates: DeadLetterBroker['shareStates'] & { readonly persister: SharePersister }
   readonly givenUpFile?: LineFileOptions | null
 }
 
@@ -61,6 +56,7 @@ export class LedGroup {
       autoOffsetReset: config.autoOffsetReset,
       isReadCommitted: config.isReadCommitted,
       mayRenewLocks: config.mayRenewLocks,
+      hasDeadLetters: config.deadLetterTopic !== '' && hasDeadLetterTopics(this.#broker.image),
     }
     this.#config = { metadataOffset, values }
     return values
@@ -80,6 +76,12 @@ export class LedGroup {
       persister: shareStates.persister,
       config: this.config,
       onGivenUp: (records) => this.#givenUp(led, records),
+      writeDeadLetters: async (records) => {
+        if (!this.config().hasDeadLetters) return
+        const { writeDeadLetters } = await import('./dead-letters.ts')
+        const source = { groupId: this.id, log: hosted.log, isClosed: () => led.failure !== null }
+        await writeDeadLetters(this.#broker, source, records)
+      },
       onLoaded: (state, isNew) => this.#forgetUndone(led, state, isNew),
       onSettled: () => {
         if (led.failure === null) return this.#closeIfUnused(led)
@@ -144,7 +146,7 @@ export class LedGroup {
     const { topicId, partition } = key
     const base = Number(state.base)
     const undone = state.ranges
-      .filter((range) => !isDone(range))
+      .filter((range) => !isDone(range) && range.state !== recordStates.archiving)
       .map(({ first, last }) => ({ topicId, partition, first: base + first, last: base + last }))
     const first = isNew ? 0 : base + state.end
     const rest = { topicId, partition, first, last: Number.MAX_SAFE_INTEGER }

@@ -5,6 +5,7 @@
  * It lives for as long as this broker leads without interruption. After `close`, the next fetch
  * reads the share state again.
  */
+
 import { isoDuration } from '../../../base/duration.ts'
 import type { Cancel, Clock } from '../../../host/clock.ts'
 import { type ErrorName, errorName, KafkaError } from '../../../protocol/errors.ts'
@@ -21,9 +22,11 @@ import {
   lastAcquirable,
   nextAcquirable,
 } from '../../../shares/partition/acquire.ts'
+import { endArchiving, listArchiving } from '../../../shares/partition/archive.ts'
 import { nextLockEnd, releaseExpired, releaseMember } from '../../../shares/partition/release.ts'
 import {
   type ExhaustedRecords,
+  failedState,
   offsetAt,
   openSharePartition,
   type ShareLimits,
@@ -49,6 +52,8 @@ export interface LedPartitionOptions {
   /** The current configurations of the group. */
   readonly config: () => ShareConfig
   readonly onGivenUp: (records: readonly ExhaustedRecords[]) => void
+  /** Resolves when the dead letters are written, or have failed for good. */
+  readonly writeDeadLetters: (records: readonly ExhaustedRecords[]) => Promise<void>
   /** Called when the share state is read. `isNew`: the group has done nothing here yet. */
   readonly onLoaded: (state: SharePartition, isNew: boolean) => void
   /** Called when a read or write of the share state has ended, and after `close`. */
@@ -99,6 +104,7 @@ export class LedPartition {
   #isStartVolatile = false
   #lockTimer: { readonly at: number; readonly cancel: Cancel } | null = null
   #isWakeDue = false
+  #isArchiving = false
 
   constructor(options: LedPartitionOptions) {
     this.#options = options
@@ -110,15 +116,15 @@ export class LedPartition {
     void this.#load()
   }
 
-  /** Whether the share state is being read or written. */
+  /** Whether the share state is being read or written, or dead letters are. */
   get isBusy(): boolean {
-    return this.failure === null && (this.state?.isWriting ?? true)
+    return this.failure === null && (this.#isArchiving || (this.state?.isWriting ?? true))
   }
 
   /** Whether no fetch waits, and the share state has everything that is in memory. */
   get isIdle(): boolean {
     const { state } = this
-    if (state === null || state.isWriting || state.isChanged || this.#isStartVolatile) return false
+    if (state === null || this.isBusy || state.isChanged || this.#isStartVolatile) return false
     return this.waiting.size === 0 && nextLockEnd(state) === null
   }
 
@@ -176,7 +182,8 @@ export class LedPartition {
     memberId: string,
     batches: readonly AcknowledgementBatch[],
   ): Acknowledged | Promise<Acknowledged> {
-    const { mayRenewLocks, lockDurationMs } = this.#options.config()
+    const config = this.#options.config()
+    const { mayRenewLocks, lockDurationMs } = config
     if (!mayRenewLocks && hasRenewal(batches)) {
       const message = 'Renewing acquisition locks is not enabled for the group.'
       return { error: 'INVALID_RECORD_STATE', message }
@@ -187,7 +194,7 @@ export class LedPartition {
       return { error: 'INVALID_RECORD_STATE', message }
     }
     const renewedUntil = this.#options.clock.monotonic() + lockDurationMs
-    const outcome = acknowledge(this.state, memberId, batches, renewedUntil)
+    const outcome = acknowledge(this.state, memberId, batches, renewedUntil, failedState(config))
     // The group may have shorter locks now than when the records were acquired.
     this.#endLocksAt(renewedUntil)
     if (typeof outcome !== 'number') return outcome
@@ -242,6 +249,7 @@ export class LedPartition {
     this.#stateEpoch = stored.stateEpoch
     this.#isStartVolatile = isNew && autoOffsetReset.toLowerCase() !== 'earliest'
     this.#replicaChanged()
+    void this.#archive()
     onSettled()
   }
 
@@ -308,6 +316,23 @@ export class LedPartition {
     if (hasFailed) this.#endLocksAt(nextLockEnd(state))
     this.#answer(number, refusal)
     this.#changed(exhausted)
+    void this.#archive()
+    onSettled()
+  }
+
+  /** Every write of the share state is followed by this, so no record is left waiting. */
+  async #archive(): Promise<void> {
+    const { config, writeDeadLetters, onSettled } = this.#options
+    if (this.#isArchiving || this.failure !== null) return
+    const records = listArchiving(this.state!, config())
+    if (records.length === 0) return
+    this.#isArchiving = true
+    await writeDeadLetters(records)
+    this.#isArchiving = false
+    if (this.failure !== null) return
+    endArchiving(this.state!, records)
+    void this.#write()
+    void this.#archive()
     onSettled()
   }
 

@@ -10,10 +10,13 @@ import { isForPerson, type Machine } from '../../run/machine.ts'
 import type { ClientConfigs } from './client-configs.ts'
 
 export const ignoredConfigs: { readonly [name: string]: string | null } = {
+  'bootstrap.resolve.timeout.ms': '0',
+  'buffer.memory.allocation.strategy': null,
   'client.dns.lookup': 'use_all_dns_ips',
   'compression.lz4.level': null,
   'connections.max.idle.ms': null,
   'enable.metrics.push': 'false',
+  'metadata.cluster.check.enable': 'false',
   'metadata.max.idle.ms': null,
   'metadata.recovery.rebootstrap.trigger.ms': null,
   'metadata.recovery.strategy': 'rebootstrap',
@@ -21,6 +24,7 @@ export const ignoredConfigs: { readonly [name: string]: string | null } = {
   'metrics.recording.level': null,
   'metrics.sample.window.ms': null,
   'partitioner.availability.timeout.ms': '0',
+  'partitioner.rack.aware': 'false',
   'receive.buffer.bytes': null,
   'security.providers': '',
   'send.buffer.bytes': null,

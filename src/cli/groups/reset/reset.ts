@@ -145,9 +145,15 @@ export async function commit(
 export async function planTargets(
   group: string,
   partitions: readonly TopicPartition[],
-  { admin, options, machine, groupIds, time }: Reset & Pick<Scene, 'time'>,
+  {
+    admin,
+    options,
+    machine,
+    groupIds,
+    time,
+    committed = () => readCommittedOffsets(admin, group),
+  }: Reset & Pick<Scene, 'time'> & Partial<Pick<Scene, 'committed'>>,
 ): Promise<Target[]> {
-  const committed = () => readCommittedOffsets(admin, group)
   const scene = sceneOf({ admin, machine, time, committed })
   if (options.has('from-file')) {
     const isOnly = groupIds.length === 1 && options.all('group').length === 1

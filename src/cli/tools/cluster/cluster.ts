@@ -1,7 +1,9 @@
+import { brokerVersions } from '../../../client/admin/api-versions.ts'
 import {
   type ClusterDescription,
   describeCluster,
   unregisterBroker,
+  unregisterController,
 } from '../../../client/admin/cluster.ts'
 import { addressOf, addressText } from '../../../client/bootstrap.ts'
 import {
@@ -44,27 +46,49 @@ const unregister: Command = ({ withCluster, options }) =>
       await unregisterBroker(cluster, id)
       machine.stdout.write(`Broker ${id} is no longer registered.\n`)
     } catch (error) {
-      throw unregisterFailure(id, error, machine)
+      throw unregisterFailure({ id, kind: 'broker' }, error, machine)
     }
   })
 
 // Kafka's client logs this refusal with its exception before the tool reports it.
-function unregisterFailure(id: number, error: unknown, machine: Machine): unknown {
+function unregisterFailure(
+  { id, kind }: { id: number; kind: 'broker' | 'controller' },
+  error: unknown,
+  machine: Machine,
+): unknown {
   if (!(error instanceof KafkaError)) return error
   if (error.error === 'UNSUPPORTED_VERSION') {
-    const stdout = 'The target cluster does not support the broker unregistration API.\n'
+    const stdout = `The target cluster does not support the ${kind} unregistration API.\n`
     return new ToolError(error.message, {
       output: { stdout },
       code: failureCode(machine),
       cause: error,
     })
   }
-  const text = `Unregister broker request for broker ID ${id} failed: ${error.message}`
+  const text = `Unregister ${kind} request for ${kind} ID ${id} failed: ${error.message}`
   const log = adminEvent(machine.clock, text, {
     of: 'org.apache.kafka.clients.admin.KafkaAdminClient',
   })
   return traced(executionError(error), { log })
 }
+
+const unregisterControllerCommand: Command = ({ withCluster, options }) =>
+  withCluster(async (cluster, machine) => {
+    const id = options.integer('id')!
+    try {
+      await unregisterController(cluster, id)
+      machine.stdout.write(`Controller ${id} is no longer registered.\n`)
+    } catch (error) {
+      throw unregisterFailure({ id, kind: 'controller' }, error, machine)
+    }
+  })
+
+const apiVersions: Command = ({ withCluster, form }) =>
+  withCluster(async (cluster, machine) => {
+    const { formatApiVersions } = await import('../../output/api-versions.ts')
+    const nodes = await wrapErrors(brokerVersions(cluster))
+    await show(formatApiVersions(nodes.sort((a, b) => a.node.id - b.node.id)), { form, machine })
+  })
 
 const listEndpoints: Command = async ({ withCluster, options, form }) => {
   const includeFenced = options.has('include-fenced-brokers')
@@ -112,7 +136,13 @@ function endpoints({ nodes }: ClusterDescription, type: 'broker' | 'controller')
 }
 
 export const tool = commandTool(clusterDeclaration, {
-  commands: { 'cluster-id': clusterId, unregister, 'list-endpoints': listEndpoints },
+  commands: {
+    'cluster-id': clusterId,
+    unregister,
+    'unregister-controller': unregisterControllerCommand,
+    'list-endpoints': listEndpoints,
+    'api-versions': apiVersions,
+  },
   failure: (error) => traced(error),
   helpCode: 1,
   configFile: (options, { stdout }) => {

@@ -61,12 +61,33 @@ export const clusterDeclaration = {
       alternatives,
     },
     {
+      name: 'unregister-controller',
+      summary: 'Unregister a controller.',
+      options: [
+        ...connection,
+        {
+          name: 'id',
+          short: 'i',
+          description: 'The id of a controller that has left the quorum.',
+          argument: { type: 'Integer', name: 'ID' },
+          required: true,
+        },
+      ],
+      alternatives,
+    },
+    {
       name: 'list-endpoints',
       summary: 'List endpoints',
       options: [
         ...connection,
         { name: 'include-fenced-brokers', description: 'Also show fenced brokers.' },
       ],
+      alternatives,
+    },
+    {
+      name: 'api-versions',
+      summary: 'Get information about the api versions of the brokers or controllers.',
+      options: connection,
       alternatives,
     },
   ],

@@ -15,8 +15,8 @@ import { type Shown, show } from '../../output/show.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'
 import { featuresDeclaration } from './declaration.ts'
 import {
+  defaultVersion,
   type Levels,
-  latestVersion,
   levelsOf,
   levelText,
   needsOf,
@@ -134,7 +134,7 @@ async function change(
 
 const versionMapping: Command = async ({ options, form, machine }) => {
   const asked = options.text('release-version')
-  const version = asked === undefined ? latestVersion() : versionNamed(asked)
+  const version = asked === undefined ? defaultVersion() : versionNamed(asked)
   const levels = [...levelsOf(version)]
   const note = (name: string) => (name === 'metadata.version' ? ` (${asked ?? version.name})` : '')
   await show(

@@ -6,7 +6,7 @@ import {
   freshLevel,
   type MetadataVersion,
   metadataVersion,
-  metadataVersionMax,
+  metadataVersionDefault,
   metadataVersionOf,
   metadataVersions,
 } from '../../../protocol/features.ts'
@@ -76,7 +76,7 @@ export function levelsOf({ level }: MetadataVersion): Levels {
   ])
 }
 
-export const latestVersion = (): MetadataVersion => metadataVersion(metadataVersionMax)!
+export const defaultVersion = (): MetadataVersion => metadataVersion(metadataVersionDefault)!
 
 /** `metadata.version` is written by name, other levels as numbers. */
 export function levelText(feature: string, level: number): string {

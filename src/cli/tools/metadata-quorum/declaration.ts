@@ -62,6 +62,7 @@ export const metadataQuorumDeclaration = {
           required: true,
         },
         dryRun,
+        { name: 'unregister', description: 'Also remove the controller’s registration.' },
       ],
     },
   ],

@@ -1,4 +1,4 @@
-import { describeCluster } from '../../../client/admin/cluster.ts'
+import { describeCluster, unregisterController } from '../../../client/admin/cluster.ts'
 import { addRaftVoter, describeQuorum, removeRaftVoter } from '../../../client/admin/quorum.ts'
 import {
   exceptionOf,
@@ -72,10 +72,28 @@ const removeController: Command = async ({ options, withCluster }) => {
   const directoryId = directoryOf(options.text('controller-directory-id')!)
   await withCluster(async (cluster, { stdout }) => {
     const isDry = options.has('dry-run')
-    if (!isDry) await removeRaftVoter(cluster, { id, directoryId })
+    const unregisters = options.has('unregister')
+    const explain = (failed: string, { message }: Error) =>
+      new ToolError(
+        `${failed} ${id}: ${message}. To unregister the controller from the cluster, run ` +
+          `\`kafka-cluster.sh unregister-controller --id ${id}\`.`,
+      )
+    if (!isDry) {
+      await removeRaftVoter(cluster, { id, directoryId }).catch((error) => {
+        const isNoVoter = ['UNSUPPORTED_VERSION', 'VOTER_NOT_FOUND'].includes(error.error)
+        throw unregisters && isNoVoter ? explain('Failed to remove KRaft voter', error) : error
+      })
+    }
     stdout.write(
       `${isDry ? 'DRY RUN of removing ' : 'Removed '} KRaft controller ${id} with directory id ${directoryId}\n`,
     )
+    if (!unregisters) return
+    if (!isDry) {
+      await unregisterController(cluster, id).catch((error) => {
+        throw explain('Failed to unregister controller', error)
+      })
+    }
+    stdout.write(`${isDry ? 'DRY RUN of unregistering' : 'Unregistered'} KRaft controller ${id}\n`)
   })
 }
 

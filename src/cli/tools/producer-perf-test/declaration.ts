@@ -84,6 +84,23 @@ export const producerPerfTestDeclaration = {
       argument: { type: 'Long', name: 'INTERVAL-MS' },
     },
     {
+      name: 'key-distribution',
+      description:
+        'The keys: none, which is the default, range for one after the other, or random.',
+      argument: { type: 'String', name: 'KEY-DISTRIBUTION', oneOf: ['none', 'range', 'random'] },
+    },
+    {
+      name: 'record-key-range',
+      description:
+        'With --key-distribution, the keys are the numbers from 0 to one less than this.',
+      argument: { type: 'Integer', name: 'KEY-RANGE' },
+    },
+    {
+      name: 'random-seed',
+      description: 'The seed of random keys and values (0).',
+      argument: { type: 'Long', name: 'RANDOM-SEED' },
+    },
+    {
       name: 'record-size',
       description: 'The size of each value in bytes.',
       argument: { type: 'Integer', name: 'RECORD-SIZE' },

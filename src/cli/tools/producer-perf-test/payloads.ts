@@ -4,20 +4,37 @@ import { illegalArgument } from '../../../compat/exceptions.ts'
 import { javaPattern } from '../../../compat/java/regex/pattern.ts'
 import { SplittableRandom } from '../../../compat/java/splittable-random.ts'
 import { readBinaryFile } from '../../../host/files.ts'
-import type { Random } from '../../../host/random.ts'
 import { readNamed } from '../../connect/settings/file.ts'
 import type { Options } from '../../options/options.ts'
 
-/** Returns the value of a record by its number. */
-export type Payloads = (number: number) => Uint8Array
+/** Returns the key or the value of a record by its number. A record's value is asked for first. */
+export interface Payloads {
+  value(number: number): Uint8Array
+  key(number: number): Uint8Array | null
+}
 
-export function payloadsOf(
+export function createPayloads(options: Options, write: (text: string) => void): Payloads {
+  // Kafka's tool draws values and keys from one generator, so a seed gives the same records.
+  const random = new SplittableRandom(options.long('random-seed') ?? 0n)
+  const keyCount = options.integer('record-key-range')
+  const isRandom = options.text('key-distribution') === 'random'
+  return {
+    value: createValues(options, random, write),
+    key: (number) =>
+      keyCount === undefined
+        ? null
+        : Buffer.from(String(isRandom ? random.nextInt(keyCount) : number % keyCount)),
+  }
+}
+
+function createValues(
   options: Options,
-  { random, write }: { random: Random; write: (text: string) => void },
-): Payloads {
+  random: SplittableRandom,
+  write: (text: string) => void,
+): Payloads['value'] {
   const file = options.text('payload-file')
   if (file !== undefined)
-    return fromFile(file, options.text('payload-delimiter') ?? '\\n', { random, write })
+    return fromFile(file, options.text('payload-delimiter') ?? '\n', { random, write })
   if (options.has('payload-monotonic')) return (number) => Buffer.from(String(number))
   return letters(options.integer('record-size')!, random)
 }
@@ -31,17 +48,16 @@ const poolSize = 1024 * 1024
  * reduces them. The first mebibyte is identical to that of Kafka's tool. Later records are random
  * parts of it, because generating more letters would be the slowest part of the test.
  */
-function letters(size: number, random: Random): Payloads {
+function letters(size: number, random: SplittableRandom): Payloads['value'] {
   const pool = Buffer.alloc(poolSize + size)
-  const kafkas = new SplittableRandom(0n)
   let made = 0
   return () => {
     if (made >= poolSize) {
-      const start = Math.floor(random.number() * poolSize)
+      const start = random.nextInt(poolSize)
       return pool.subarray(start, start + size)
     }
     const start = made
-    for (; made < start + size; made++) pool[made] = letterFirst + kafkas.nextInt(letterCount)
+    for (; made < start + size; made++) pool[made] = letterFirst + random.nextInt(letterCount)
     return pool.subarray(start, made)
   }
 }
@@ -49,15 +65,15 @@ function letters(size: number, random: Random): Payloads {
 function fromFile(
   path: string,
   delimiter: string,
-  { random, write }: { random: Random; write: (text: string) => void },
-): Payloads {
+  { random, write }: { random: SplittableRandom; write: (text: string) => void },
+): Payloads['value'] {
   write(`Reading payloads from: ${resolve(path)}\n`)
   const values = javaPattern(delimiter)
     .tokens(readPayloads(path))
     .map((each) => Buffer.from(each))
   if (values.length === 0) throw noFile()
   write(`Number of records read: ${values.length}\n`)
-  return () => values[Math.floor(random.number() * values.length)]!
+  return () => values[random.nextInt(values.length)]!
 }
 
 /** Payloads can be any bytes. The file is only decoded as UTF-16 if it has a byte-order mark. */

@@ -3,7 +3,6 @@ import type { Delivery, DeliveryFailure } from '../../../client/producer/setting
 import type { Producer, ProducerTopic } from '../../../client/producer.ts'
 import { javaText } from '../../../compat/exceptions.ts'
 import { pause } from '../../../host/clock.ts'
-import { systemRandom } from '../../../host/random.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { openTopic } from '../../connect/missing-topics.ts'
 import { openProducer } from '../../connect/producer.ts'
@@ -22,7 +21,7 @@ import { uncaught } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
 import { ThroughputThrottle } from '../../time/throughput-throttle.ts'
 import { producerPerfTestDeclaration as declaration } from './declaration.ts'
-import { type Payloads, payloadsOf } from './payloads.ts'
+import { createPayloads, type Payloads } from './payloads.ts'
 import { ensureSensible, propertiesOf } from './settings.ts'
 import { StartTimes } from './start-times.ts'
 import { Stats } from './stats.ts'
@@ -60,10 +59,7 @@ async function measure(options: Options, server: Server, machine: Machine): Prom
   const form = chosenForm(options, machine)
   const properties = propertiesOf(options, machine)
   properties.delete('bootstrap.servers')
-  const payloads = payloadsOf(options, {
-    random: systemRandom,
-    write: (text) => talk({ form, machine }, text),
-  })
+  const payloads = createPayloads(options, (text) => talk({ form, machine }, text))
   const count = Number(options.long('num-records'))
   const warmup = Number(options.long('warmup-records') ?? 0n)
   if (warmup > 0) {
@@ -139,7 +135,8 @@ class PerfTest {
     const transaction = this.#transactionOf(producer)
     let topic: ProducerTopic | null = null
     for (let number = 0; number < count && stopped.signal === null; number++) {
-      const value = payloads(number)
+      const value = payloads.value(number)
+      const key = payloads.key(number)
       if (warmup > 0 && number === warmup)
         this.#steady = new Stats(count - warmup, clock.monotonic())
       topic ??= await this.#topicOf(producer)
@@ -148,7 +145,7 @@ class PerfTest {
         continue
       }
       this.#starts.add(clock.monotonic(), value.length)
-      const hasRoom = topic.append(clock.now(), null, value)
+      const hasRoom = topic.append(clock.now(), key, value)
       if (!hasRoom) await producer.room()
       unsent += value.length
       // Lets the event loop send the records.

@@ -37,6 +37,15 @@ export function ensureSensible(options: Options, { needsServer }: { needsServer:
   }
   refuseBoth(options, 'command-property', 'producer-props')
   refuseBoth(options, 'command-config', 'producer.config')
+  ensurePositive(options, 'record-key-range')
+  const hasKeys = (options.text('key-distribution') ?? 'none') !== 'none'
+  if (hasKeys === options.has('record-key-range')) return
+  throw fault(
+    declaration,
+    hasKeys
+      ? "--record-key-range is required when --key-distribution is 'range' or 'random'."
+      : "--key-distribution must be 'range' or 'random' when --record-key-range is specified.",
+  )
 }
 
 function ensurePositive(options: Options, name: string): void {

@@ -6,7 +6,9 @@ import type { Options } from '../../options/options.ts'
 const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const
 export type Action = (typeof actions)[number]
 
-const scenarios = ['to-datetime', 'to-earliest', 'to-latest']
+/** Usage errors name these as Kafka 4.3 does. */
+const namedScenarios = ['to-datetime', 'to-earliest', 'to-latest']
+const scenarios = [...namedScenarios, 'to-offset', 'to-current', 'from-file']
 
 /** Checks the command line in the order of Kafka's tool. */
 export function ensureSensible(
@@ -53,7 +55,9 @@ function ensureResettable(options: Options): void {
   if (!options.has('group')) {
     throw usageError('Option [reset-offsets] takes the option: [group]', 'add --group NAME')
   }
-  if (!options.has('topic') && !options.has('all-topics')) {
+  refuseTogether(options, 'topic', ['from-file'])
+  refuseTogether(options, 'all-topics', ['from-file'])
+  if (!['topic', 'all-topics', 'from-file'].some((scope) => options.has(scope))) {
     throw usageError(
       'Option [reset-offsets] takes one of these options: [all-topics], [topic]',
       'add --topic NAME or --all-topics',
@@ -61,8 +65,8 @@ function ensureResettable(options: Options): void {
   }
   if (!scenarios.some((scenario) => options.has(scenario))) {
     throw usageError(
-      `Option [reset-offsets] takes one of these options: ${scenarios.map((each) => `[${each}]`).join(', ')}`,
-      'add --to-earliest, --to-latest or --to-datetime TIME',
+      `Option [reset-offsets] takes one of these options: ${namedScenarios.map((each) => `[${each}]`).join(', ')}`,
+      'add --to-earliest, --to-latest, --to-datetime TIME, --to-offset N or --from-file FILE',
     )
   }
   ensureOneScenario(options, scenarios)

@@ -19,7 +19,7 @@ export const shareGroupsDeclaration = {
     {
       name: 'reset-offsets',
       description:
-        'Let a group without members begin at another offset. Choose the partitions (--topic, --all-topics), the offset (--to-…), and --dry-run or --execute.',
+        'Let a group without members begin at another offset. Choose the partitions (--topic, --all-topics), the offset (--to-…, --from-file), and --dry-run or --execute.',
     },
     {
       name: 'group',
@@ -63,6 +63,26 @@ export const shareGroupsDeclaration = {
     },
     { name: 'to-earliest', description: 'Begin at the oldest record.' },
     { name: 'to-latest', description: 'Begin after the last record.' },
+    {
+      name: 'to-offset',
+      description: 'Begin at this offset.',
+      argument: { type: 'Long', name: 'offset' },
+    },
+    {
+      name: 'to-current',
+      description: 'Begin at the current start offset, and forget what was done after it.',
+    },
+    {
+      name: 'from-file',
+      description:
+        'Begin at the offsets in this CSV file, such as one that consumer-groups --export wrote.',
+      argument: { type: 'String', name: 'path to CSV file', completes: 'file' },
+    },
+    {
+      name: 'export',
+      description: 'Print the plan as CSV, for --from-file.',
+      availableIf: ['reset-offsets'],
+    },
     {
       name: 'wait',
       description: 'Wait for the group’s members to leave before --reset-offsets resets it.',

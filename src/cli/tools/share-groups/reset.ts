@@ -3,6 +3,8 @@ import {
   describeShareGroups,
   shareGroupOffsets,
 } from '../../../client/admin/share-groups.ts'
+import { orThrow } from '../../../client/result.ts'
+import { keyOf } from '../../../client/topic-partition.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
@@ -10,38 +12,43 @@ import type { Run } from '../../groups/requests.ts'
 import { findLiveGroups, whoIsThere } from '../../groups/reset/active-groups.ts'
 import { choosePartitions, ensurePartitions } from '../../groups/reset/partitions.ts'
 import { plainPlan } from '../../groups/reset/plan.ts'
-import { playScenario, type Target } from '../../groups/reset/scenarios.ts'
-import { sceneOf } from '../../groups/reset/scene.ts'
+import { exportText, planTargets } from '../../groups/reset/reset.ts'
+import type { Target } from '../../groups/reset/scenarios.ts'
 import { resetTime } from '../../groups/reset/time.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
+import { failureCode } from '../../run/machine.ts'
 
 /** `--reset-offsets`. With `--execute` an unknown group is created. */
-export async function resetOffsets(run: Run): Promise<undefined> {
+export async function resetOffsets(run: Run): Promise<number> {
   const { options, admin, machine } = run
   const group = options.text('group')!
   await ensureEmpty(group, run)
-  const partitions = await choosePartitions(run, async () => {
-    const results = await shareGroupOffsets(admin.cluster, [group], admin)
-    const offsets = results.get(group)!
-    if (!offsets.ok) throw offsets.error
-    return offsets.value
-  })
+  const readOffsets = async () =>
+    orThrow((await shareGroupOffsets(admin.cluster, [group], admin)).get(group)!)
+  const partitions = await choosePartitions(run, readOffsets)
   await ensurePartitions(admin, partitions)
-  const scene = sceneOf({
-    admin,
-    machine,
+  const targets = await planTargets(group, partitions, {
+    ...run,
+    groupIds: [group],
     time: () => resetTime(options, machine),
-    committed: async () => new Map(),
+    committed: async () =>
+      new Map(
+        (await readOffsets()).flatMap(({ startOffset: offset, leaderEpoch, ...at }) =>
+          offset === null ? [] : [[keyOf(at), { offset, leaderEpoch }] as const],
+        ),
+      ),
   })
-  const targets = (await playScenario(options, partitions, scene)) ?? []
+  if (options.has('from-file') && targets.length === 0) return failureCode(machine)
   if (options.has('execute')) {
     await confirmNewNames('group', [group], { cluster: admin.cluster, machine })
     await alter(run, group, targets)
   }
   const plan = targets.map((target) => ({ ...target, group }))
   const isJson = chosenForm(options, machine) === 'json'
-  machine.stdout.write(isJson ? jsonLine(plan) : plainPlan(plan))
+  const text = options.has('export') ? exportText(plan, options) : plainPlan(plan)
+  machine.stdout.write(isJson ? jsonLine(plan) : text)
+  return 0
 }
 
 async function ensureEmpty(group: string, { options, admin, machine }: Run): Promise<void> {

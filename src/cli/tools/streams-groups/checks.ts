@@ -18,6 +18,14 @@ export function ensureSensible(
 ): Action {
   if (needsServer) requireOptions(options, 'bootstrap-server')
   if (options.has('describe')) ensureDescribable(options)
+  if (
+    options.has('topology') &&
+    ['members', 'offsets', 'state'].some((view) => options.has(view))
+  ) {
+    throw usageError(
+      'Option [describe] takes at most one of these options: [members], [offsets], [state], [topology]',
+    )
+  }
   if (options.has('delete')) ensureDeletable(options)
   if (options.has('delete-offsets')) ensureOffsetsDeletable(options)
   if (options.has('reset-offsets')) {

@@ -50,6 +50,11 @@ export const streamsGroupsDeclaration = {
       description: 'With --reset-offsets --execute: also delete this topic. May be repeated.',
       argument: { type: 'String', completes: 'topic' },
     },
+    {
+      name: 'topology',
+      description: 'Describe the processor graph, if the broker has a plugin that stores it.',
+      availableIf: ['describe'],
+    },
     ...asInShareGroups('offsets', 'members', 'state', 'verbose', 'timeout', 'dry-run', 'execute'),
     ...asInConsumerGroups(
       'export',

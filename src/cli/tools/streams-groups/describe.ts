@@ -15,8 +15,9 @@ import { describeGroup } from './requests.ts'
 import type { View } from './view.ts'
 
 /** `--describe`: prints offsets, members or state, one group after the other. */
-export async function describe(run: Run): Promise<undefined> {
+export async function describe(run: Run): Promise<number> {
   const { options, admin, machine } = run
+  if (options.has('topology')) return (await import('./topology.ts')).describeTopologies(run)
   const how = { verbose: options.has('verbose'), form: chosenForm(options, machine), machine }
   const objects: object[] = []
   for (const groupId of await selectGroups(run, 'streams')) {
@@ -29,6 +30,7 @@ export async function describe(run: Run): Promise<undefined> {
     else machine.stdout.write(how.form === 'plain' ? view.plain() : await view.table())
   }
   if (how.form === 'json') machine.stdout.write(jsonLine(objects))
+  return 0
 }
 
 function stateView(group: Group, { verbose, machine }: Show): View {

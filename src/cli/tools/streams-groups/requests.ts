@@ -10,8 +10,11 @@ import { type Admin, readCommittedOffsets } from '../../groups/requests.ts'
 export async function describeGroup(
   { cluster, timeoutMs }: Admin,
   group: string,
+  { includeTopology = false } = {},
 ): Promise<StreamsGroupDescription> {
-  const result = (await describeStreamsGroups(cluster, [group], { timeoutMs })).get(group)!
+  const result = (
+    await describeStreamsGroups(cluster, [group], { timeoutMs, includeTopology })
+  ).get(group)!
   if (result.ok) return result.value
   throw executionError(result.error)
 }

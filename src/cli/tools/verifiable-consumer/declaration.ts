@@ -61,6 +61,11 @@ export const verifiableConsumerDeclaration = {
       argument: { type: 'String', name: 'ASSIGNMENT-STRATEGY' },
     },
     {
+      name: 'close-timeout',
+      description: 'How long to wait for the consumer to close, in milliseconds (30000).',
+      argument: { type: 'Integer', name: 'CLOSE-TIMEOUT-MS' },
+    },
+    {
       name: 'consumer.config',
       description: 'File with configurations of the consumer.',
       argument: { type: 'String', name: 'CONFIG-FILE', completes: 'file' },

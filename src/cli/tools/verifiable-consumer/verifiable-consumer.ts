@@ -127,7 +127,8 @@ class Run {
       else if (error instanceof KafkaError || isException(error)) this.#logEnd(error)
       else throw error
     }
-    await consumer.close()
+    const timeoutMs = this.#options.integer('close-timeout')
+    await consumer.close(timeoutMs === undefined ? {} : { timeoutMs })
     consumer.cluster.close()
     if (this.#isReaderGone) return 0
     this.#printEvent({ name: 'shutdown_complete' })

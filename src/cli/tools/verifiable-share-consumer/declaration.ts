@@ -29,6 +29,12 @@ export const verifiableShareConsumerDeclaration = {
       description: 'First set the group’s share.auto.offset.reset: earliest or latest.',
       argument: { type: 'String', name: 'OFFSET-RESET-STRATEGY' },
     },
+    {
+      name: 'ack-pattern',
+      description:
+        'A cycle of accept, release, reject and renew, separated by commas. A record’s offset selects the entry, and a renewed record gets the next one. Requires --acknowledgement-mode sync or async.',
+      argument: { type: 'String', name: 'ACK-PATTERN' },
+    },
     ...asInVerifiableConsumer('command-config', 'bootstrap-server'),
     ...ownOptions,
   ],

@@ -1,6 +1,6 @@
 import { incrementalAlterConfigs } from '../../../client/admin/configs.ts'
 import { orThrow } from '../../../client/result.ts'
-import type { ShareRun } from '../../../client/share/share-run.ts'
+import type { AcknowledgeType, ShareRun } from '../../../client/share/share-run.ts'
 import type { Acknowledged } from '../../../client/share/share-session.ts'
 import type { ShareConsumer } from '../../../client/share-consumer.ts'
 import { illegalArgument, isException, textOf } from '../../../compat/exceptions.ts'
@@ -19,6 +19,7 @@ import { exitCodeOf, failureCode, isForPerson, type Machine } from '../../run/ma
 import { uncaught } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
 import { printEvent, recordData } from '../verifiable-consumer/events.ts'
+import { countAckTypes, parseAckPattern } from './ack-pattern.ts'
 import { verifiableShareConsumerDeclaration as declaration } from './declaration.ts'
 
 export const tool: Tool = {
@@ -47,14 +48,16 @@ async function run(machine: Machine): Promise<number> {
   const server = await findServer(options, machine)
   if (server.kind === 'none') throw serverMissing(declaration, null)
   const mode = modeOf(options.text('acknowledgement-mode') ?? 'auto')
+  const pattern = parseAckPattern(options.text('ack-pattern') ?? '', { isAuto: mode === 'auto' })
   const file = options.text('command-config')
   const properties = new Map(file === undefined ? [] : readArgumentFile(file, declaration))
   const group = options.text('group-id')!
   properties.set('group.id', group)
+  if (pattern.length > 0) properties.set('share.acknowledgement.mode', 'explicit')
   if (!properties.has('client.id')) properties.set('client.id', `consumer-${group}-1`)
   const at = { tool: declaration.name, server, options, machine }
   const consumer = await openShareConsumer(at, properties, options.text('topic')!)
-  return new Run(consumer, { options, machine, mode }).play()
+  return new Run(consumer, { options, machine, mode, pattern }).play()
 }
 
 function modeOf(text: string): Mode {
@@ -66,12 +69,17 @@ function modeOf(text: string): Mode {
   )
 }
 
-type Parts = { options: Options; machine: Machine; mode: Mode }
+type Parts = { options: Options; machine: Machine; mode: Mode; pattern: readonly AcknowledgeType[] }
+
+/** A delivered record, and its position in the pattern. */
+type Delivery = { readonly offset: bigint; readonly index: number; readonly event: object | null }
 
 /** Reads and acknowledges records, and prints each event as JSON. */
 class Run {
   readonly #consumer: ShareConsumer
   readonly #parts: Parts
+  /** The records that come again with the next poll. */
+  readonly #renewed = new WeakMap<ShareRun, Delivery[]>()
   #acknowledged = 0
   /** Set when the tool is to end. */
   #code: number | null = null
@@ -134,25 +142,43 @@ class Run {
     while (this.#code === null) {
       const runs = await consumer.poll(pollMs)
       if (this.#code !== null) return
-      const partitions = runs.map((run) => this.#take(run)).filter(({ count }) => count > 0)
+      const taken = runs.map((run) => ({ run, deliveries: this.#take(run) }))
+      const partitions = taken.flatMap(({ run: { topic, partition }, deliveries }) => {
+        const offsets = deliveries.map(({ offset }) => Number(offset))
+        return offsets.length === 0 ? [] : { topic, partition, count: offsets.length, offsets }
+      })
       if (partitions.length === 0) continue
       const count = partitions.reduce((sum, each) => sum + each.count, 0)
       this.#print({ name: 'records_consumed', count, partitions })
       // Records that nobody has read about are released.
       if (this.#code !== null) return
-      for (const run of runs) run.acknowledgeAll('accept')
+      for (const { run, deliveries } of taken) this.#acknowledge(run, deliveries)
       if (mode === 'sync') await consumer.commit()
       else if (mode === 'async') void consumer.commit()
     }
   }
 
-  #take(run: ShareRun) {
-    const offsets: number[] = []
+  #take(run: ShareRun): Delivery[] {
+    const { options, pattern } = this.#parts
+    const deliveries = this.#renewed.get(run) ?? []
     while (run.next()) {
-      offsets.push(Number(run.offset()))
-      if (this.#parts.options.has('verbose')) this.#print(recordData(run))
+      const offset = run.offset()
+      const index = Number(offset % BigInt(pattern.length || 1))
+      deliveries.push({ offset, index, event: options.has('verbose') ? recordData(run) : null })
     }
-    return { topic: run.topic, partition: run.partition, count: offsets.length, offsets }
+    for (const { event } of deliveries) if (event !== null) this.#print(event)
+    return deliveries
+  }
+
+  #acknowledge(run: ShareRun, deliveries: readonly Delivery[]): void {
+    const { pattern } = this.#parts
+    if (pattern.length === 0) return run.acknowledgeAll('accept')
+    for (const { offset, index } of deliveries) run.acknowledge(pattern[index]!, offset)
+    const renewed = deliveries.filter(({ index }) => pattern[index] === 'renew')
+    this.#renewed.set(
+      run,
+      renewed.map((delivery) => ({ ...delivery, index: (delivery.index + 1) % pattern.length })),
+    )
   }
 
   #tellAcknowledged({ topic, partition, batches, error }: Acknowledged): void {
@@ -169,6 +195,8 @@ class Run {
       partitions: [{ topic, partition, count, offsets }],
       success: error === null,
       ...(error !== null && { error: textOf(error) }),
+      ...(error === null &&
+        this.#parts.pattern.length > 0 && { ackTypeCounts: countAckTypes({ batches }) }),
     })
     if (error === null) this.#acknowledged += count
     const max = this.#parts.options.integer('max-messages') ?? -1

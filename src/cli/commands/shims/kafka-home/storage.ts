@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 import { uuidFrom } from '../../../../base/uuid.ts'
 import { ClusterError } from '../../../../cluster/brokers.ts'
 import { formatStorage } from '../../../../cluster/format-storage.ts'
-import { metadataVersion, metadataVersionMax } from '../../../../protocol/features.ts'
+import { metadataVersion, metadataVersionDefault } from '../../../../protocol/features.ts'
 import type { KafkaHome } from './kafka-home.ts'
 
 export async function storage(
@@ -39,7 +39,7 @@ export async function storage(
     ignoresFormatted: options['ignore-formatted'] === true,
     users: options['add-scram'] ?? [],
   })
-  const version = metadataVersion(metadataVersionMax)!.name
+  const version = metadataVersion(metadataVersionDefault)!.name
   for (const directory of formatted) {
     stdout.write(`Formatting metadata directory ${directory} with metadata.version ${version}.\n`)
   }

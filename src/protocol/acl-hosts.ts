@@ -1,0 +1,65 @@
+/** The host of an ACL: the wildcard, an address, or a range in CIDR notation (KIP-1276). */
+import { type Acl, aclPermissions, wildcard } from './acls.ts'
+import { addressBytes } from './address-bytes.ts'
+
+interface AddressRange {
+  readonly bytes: Uint8Array
+  readonly prefixBits: number
+}
+
+export const isRange = (host: string): boolean => host.includes('/')
+
+/**
+ * Whether the ACL applies to a client's address, or to every address of a range. A DENY with a
+ * malformed range applies everywhere, because ignoring it could grant access.
+ */
+export function coversHost({ host, permissionType }: Acl, address: string): boolean {
+  if (host === wildcard || host === address) return true
+  if (!isRange(host)) return false
+  const outer = parseRange(host)
+  if (typeof outer === 'string') return permissionType === aclPermissions.DENY
+  const inner = parseRange(
+    isRange(address) ? address : `${address}/${address.includes(':') ? 128 : 32}`,
+  )
+  return typeof inner !== 'string' && contains(outer, inner)
+}
+
+function contains(outer: AddressRange, inner: AddressRange): boolean {
+  if (outer.bytes.length !== inner.bytes.length || outer.prefixBits > inner.prefixBits) return false
+  return outer.bytes.every((byte, index) => {
+    const ignoredBits = 8 - Math.min(Math.max(outer.prefixBits - 8 * index, 0), 8)
+    return byte >> ignoredBits === inner.bytes[index]! >> ignoredBits
+  })
+}
+
+/** Returns Kafka's message for a malformed range. */
+export const parseRange = (text: string): AddressRange | string =>
+  text.includes(':') ? parseRangeV6(text) : parseRangeV4(text)
+
+function parseRangeV4(text: string): AddressRange | string {
+  if (!/^(\d{1,3}\.){3}\d{1,3}\/\d{1,2}$/.test(text)) return `Could not parse [${text}]`
+  const numbers = text.split(/[./]/).map(Number)
+  const prefixBits = numbers.pop()!
+  const tooLarge = numbers.find((number) => number > 255)
+  if (tooLarge !== undefined) return `Value [${tooLarge}] not in range [0,255]`
+  if (prefixBits > 32) return `Value [${prefixBits}] not in range [0,32]`
+  return { bytes: Uint8Array.from(numbers), prefixBits }
+}
+
+function parseRangeV6(text: string): AddressRange | string {
+  const slash = text.indexOf('/')
+  const [given, prefix] = [text.slice(0, slash), text.slice(slash + 1)]
+  if (!/^[+-]?\d{1,9}$/.test(prefix)) return `Could not parse [${text}] - invalid prefix length`
+  const prefixBits = Number(prefix)
+  if (prefixBits < 0 || prefixBits > 128) {
+    return `Could not parse [${text}] - prefix length must be between 0 and 128`
+  }
+  // Java accepts brackets and a zone.
+  const address = given.replace(/^\[(.*)\]$/, '$1').replace(/%.+$/, '')
+  if (!/^[\da-f:.]+$/i.test(address) || !URL.canParse(`http://[${address}]`)) {
+    return `Could not parse [${given}]`
+  }
+  const bytes = addressBytes(address)
+  const isMappedV4 = bytes.subarray(0, 12).every((byte, index) => byte === (index < 10 ? 0 : 255))
+  return isMappedV4 ? `Could not parse [${given}] - not an IPv6 address` : { bytes, prefixBits }
+}

@@ -1,0 +1,107 @@
+/**
+ * Dead-letter topics of share groups (KIP-1191), with three brokers. The tests build on each other.
+ */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { newSession, type Session } from '../session.ts'
+
+let session: Session
+
+async function run(line: string): Promise<string> {
+  const said = await session.sh(line, 180_000)
+  expect(said, `${line}: ${said.stderr}`).toMatchObject({ code: 0 })
+  return said.stdout
+}
+
+const parseLines = (text: string) =>
+  text
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line))
+
+/** Such as `1 job-1 #2 rejected`: the original offset, the value, the deliveries and the reason. */
+async function readLetters(topic: string, count: number): Promise<string[]> {
+  const line = `console-consumer --topic ${topic} --from-beginning --max-messages ${count} --formatter-property print.headers=true`
+  return [...(await run(line)).matchAll(/offset:(\d+).*count:(\d+).*message:Offset (\w+).*\t(.*)/g)]
+    .map(([, offset, deliveries, reason, value]) => `${offset} ${value} #${deliveries} ${reason}`)
+    .sort()
+}
+
+const configure = (group: string, configs: string) =>
+  `configs --alter --group ${group} --add-config share.auto.offset.reset=earliest,share.delivery.count.limit=2,${configs}`
+const work = (group: string, pattern: string, count: number) =>
+  `verifiable-share-consumer --topic jobs --group-id ${group} --acknowledgement-mode sync --ack-pattern ${pattern} --max-messages ${count}`
+const awaitNoLag = (group: string) =>
+  session.until(`share-groups --describe --group ${group}`, (text) => / 0 *\n/.test(text))
+
+beforeAll(async () => {
+  session = newSession()
+  const overrides = [
+    'offsets.topic.num.partitions=1',
+    'share.coordinator.state.topic.num.partitions=1',
+    'auto.leader.rebalance.enable=false',
+  ].map((setting) => `--override ${setting}`)
+  await run(`jackdaw start --brokers 3 --no-registry ${overrides.join(' ')} &&
+    topics --create --topic jobs --replica-assignment 1:2 &&
+    topics --create --topic dlq.jobs --replica-assignment 3:2 --config errors.deadletterqueue.group.enable=true &&
+    seq -f 'job-%g' 0 3 | jackdaw produce jobs`)
+})
+
+afterAll(() => session?.end())
+
+test('a new cluster refuses a dead-letter topic, and names the command that allows it', async () => {
+  const line = configure(
+    'workers',
+    'errors.deadletterqueue.topic.name=dlq.jobs,errors.deadletterqueue.copy.record.enable=true',
+  )
+  const { code, stderr } = await session.sh(line)
+  expect(code).toBe(1)
+  await run(/Run "(.*?)"/.exec(stderr)![1]!)
+  await run(line)
+})
+
+test('rejected and exhausted records reach a topic that another broker leads', async () => {
+  const events = parseLines(await run(work('workers', 'accept,reject,release,renew', 6)))
+  const counts = events.flatMap(({ ackTypeCounts = {} }) => Object.entries<number>(ackTypeCounts))
+  const total = (name: string) =>
+    counts.reduce((sum, [type, count]) => sum + (type === name ? count : 0), 0)
+  expect(['ACCEPT', 'REJECT', 'RELEASE', 'RENEW'].map(total)).toEqual([2, 1, 2, 1])
+  expect(await readLetters('dlq.jobs', 2)).toEqual(['1 job-1 #1 rejected', '2 job-2 #2 delivery'])
+  await awaitNoLag('workers')
+  expect(await run('get-offsets --topic dlq.jobs')).toBe('dlq.jobs:0:2\n')
+})
+
+test('a missing topic is created if the broker allows it, and gets only headers by default', async () => {
+  await run(`configs --alter --broker-defaults --add-config errors.deadletterqueue.auto.create.topics.enable=true &&
+    ${configure('auto', 'errors.deadletterqueue.topic.name=dlq.auto')} && ${work('auto', 'reject,accept', 4)}`)
+  await awaitNoLag('auto')
+  expect(await readLetters('dlq.auto', 2)).toEqual(['0 null #1 rejected', '2 null #1 rejected'])
+})
+
+test('a topic that does not accept dead letters gets none, and the group goes on', async () => {
+  await run(`topics --create --topic dlq.closed && ${configure('closed', 'errors.deadletterqueue.topic.name=dlq.closed')} &&
+    ${work('closed', 'reject', 4)}`)
+  await awaitNoLag('closed')
+  expect(await run('get-offsets --topic dlq.closed')).toBe('dlq.closed:0:0\n')
+})
+
+test('a share group starts at the offsets of a consumer group', async () => {
+  await run(`consumer-groups --reset-offsets --group old --topic jobs --to-offset 3 --execute --export > plan.csv &&
+    share-groups --reset-offsets --group new --from-file plan.csv --execute`)
+  expect(
+    await run(
+      'share-groups --reset-offsets --group new --all-topics --to-current --dry-run --export',
+    ),
+  ).toBe('jobs,0,3\n\n')
+  expect(await run('console-share-consumer --topic jobs --group new --max-messages 1')).toBe(
+    'job-3\n',
+  )
+})
+
+test('a new leader writes the dead letters that the killed one could not', async () => {
+  await run(`topics --create --topic dlq.late --replica-assignment 3 --config errors.deadletterqueue.group.enable=true &&
+    ${configure('late', 'errors.deadletterqueue.topic.name=dlq.late,errors.deadletterqueue.copy.record.enable=true')} &&
+    jackdaw fail Produce NOT_ENOUGH_REPLICAS --topic dlq.late --times 100000 && ${work('late', 'accept,accept,accept,reject', 4)} &&
+    jackdaw kill --hard 1 && jackdaw fail --end`)
+  await run(`echo job-4 | jackdaw produce jobs && ${work('late', 'accept', 1)}`)
+  expect(await readLetters('dlq.late', 1)).toEqual(['3 job-3 #1 rejected'])
+})
