@@ -73,7 +73,10 @@ const ownApis: readonly (readonly [AnyApi, string])[] = [
   [describeDeliveries, deliveries],
   [forgetGivenUp, deliveries],
   [adoptGivenUp, deliveries],
-  [describeTimeline, '[The client timeline](../guides/troubleshooting.md)'],
+  [
+    describeTimeline,
+    '[The client timeline](../guides/troubleshooting.md#what-did-the-consumers-do)',
+  ],
 ]
 
 function range({ versions: [lowest, highest], stable }: AnyApi): string {

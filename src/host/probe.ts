@@ -34,6 +34,20 @@ export function exchange(address: Address, bytes: Uint8Array, timeoutMs: number)
   })
 }
 
+/** Connects and hangs up. Rejects if it can't connect. */
+export function connectOnly(address: Address, timeoutMs: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const socket = net.connect(address, () => {
+      socket.destroy()
+      resolve()
+    })
+    socket.setTimeout(timeoutMs, () => {
+      socket.destroy(Object.assign(new Error('timed out'), { code: 'ETIMEDOUT', ...address }))
+    })
+    socket.on('error', reject)
+  })
+}
+
 /**
  * The name in the certificate of a TLS server, whoever signed it. Null if the server does not speak
  * TLS.

@@ -109,6 +109,14 @@ export class GroupSamples {
     })
   }
 
+  get events(): readonly MemberEvent[] {
+    return this.#events
+  }
+
+  getHints(at: TopicPartition): LagHints | undefined {
+    return this.#hints.get(keyOf(at))
+  }
+
   setHints(at: TopicPartition, hints: LagHints): void {
     this.#hints.set(keyOf(at), hints)
   }

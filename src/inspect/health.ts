@@ -10,6 +10,7 @@ import { listTopics } from '../client/admin/topics.ts'
 import { Cluster } from '../client/cluster.ts'
 import { partitionKey, type TopicPartition } from '../client/topic-partition.ts'
 import type { BrokerStatus } from '../cluster/brokers.ts'
+import { describeTimeline } from '../protocol/apis/describe-timeline.ts'
 import { KafkaError } from '../protocol/errors.ts'
 
 export interface BrokerHealth {
@@ -52,6 +53,8 @@ export interface Answers {
    */
   readonly ends: ReadonlyMap<number, ReadonlyMap<string, bigint>>
   readonly quorum: Quorum | null
+  /** The advertised addresses that clients on this machine can't use, as sentences. */
+  readonly addressNotes?: readonly string[]
 }
 
 const askTimeoutMs = 5000
@@ -60,8 +63,36 @@ const oneTimeoutMs = 1000
 /** Enough for two attempts to read the end offsets. */
 const endsTimeoutMs = 2 * oneTimeoutMs
 
+/** Asks only the running brokers, because a paused one would delay the answer. */
+async function listAddressNotes(
+  cluster: Cluster,
+  running: readonly BrokerStatus[],
+): Promise<string[]> {
+  const { checkListeners } = await import('./why/check-listeners.ts')
+  const { describeListener } = await import('./why/listener-causes.ts')
+  const request = { afterSequence: 0, topics: null, includeClients: false }
+  const notes = running.map(async ({ id: brokerId, brokerProcess }) => {
+    try {
+      const { listeners } = await (await cluster.broker(brokerId)).call(describeTimeline, request)
+      const options = {
+        clock: cluster.settings.host.clock,
+        clusterId: brokerProcess?.clusterId ?? null,
+      }
+      const checked = await checkListeners([{ brokerId, listeners }], options)
+      return checked.filter(({ verdict }) => verdict !== 'reachable').map(describeListener)
+    } catch (error) {
+      if (error instanceof KafkaError) return []
+      throw error
+    }
+  })
+  return (await Promise.all(notes)).flat()
+}
+
 /** Sends the requests to the running brokers. */
-export async function askCluster(brokers: readonly BrokerStatus[]): Promise<Answers | null> {
+export async function askCluster(
+  brokers: readonly BrokerStatus[],
+  { checksAddresses = false } = {},
+): Promise<Answers | null> {
   const running = brokers.filter(({ state }) => state === 'running')
   const bootstrap = running.flatMap(({ brokerProcess }) =>
     brokerProcess !== null && brokerProcess.socket !== '' ? [{ path: brokerProcess.socket }] : [],
@@ -86,7 +117,11 @@ export async function askCluster(brokers: readonly BrokerStatus[]): Promise<Answ
       if (!each.ok && !gone(each.error.error)) throw each.error
       return each.ok ? [each.value] : []
     })
-    return { controllerId, topics, quorum, ends: await readEnds(cluster, topics, running) }
+    const [ends, addressNotes] = await Promise.all([
+      readEnds(cluster, topics, running),
+      checksAddresses ? listAddressNotes(cluster, running) : [],
+    ])
+    return { controllerId, topics, quorum, ends, addressNotes }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     return null

@@ -43,7 +43,7 @@ export type Client = {
   prepare(): Available<Command>
 }
 
-type Program = 'member' | 'producer' | 'writer' | 'transactions' | 'login' | 'workers'
+type Program = 'actor' | 'member' | 'producer' | 'writer' | 'transactions' | 'login' | 'workers'
 
 /** The command of another program of the same client. */
 export function otherProgram(client: Command, program: Program): Command {

@@ -1,16 +1,17 @@
 import { terminalText } from '../../base/terminal-text.ts'
-import type { Answer } from '../../inspect/why/cause.ts'
+import type { ShownFinding } from '../../inspect/why/cause.ts'
+import { listDetailLines } from '../../inspect/why/finding-lines.ts'
 import type { Machine } from '../run/machine.ts'
 import { colours } from './table.ts'
 
 export function causeLines(
-  { text, evidence, command }: Answer['causes'][number],
+  finding: ShownFinding,
   { mark, machine }: { readonly mark: string; readonly machine: Machine },
 ): string[] {
   const colour = colours(machine)
   return [
-    `${mark}${colour.bold(terminalText(text))}`,
-    ...evidence.map((each) => `   ${terminalText(each)}`),
-    `   ${colour.cyan(command)}`,
+    `${mark}${colour.bold(terminalText(finding.text))}`,
+    ...listDetailLines(finding).map((line) => `   ${terminalText(line)}`),
+    `   ${colour.cyan(finding.command)}`,
   ]
 }

@@ -13,6 +13,7 @@ import { dayTime } from './clock-time.ts'
 import { GivenUpView, InWorkView } from './delivery-views.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid } from './grid.ts'
+import { GroupFindings } from './group-findings.ts'
 import { ListView } from './list-view.ts'
 import { type Line, Pages } from './pages.ts'
 import { resetForm } from './reset-form.ts'
@@ -55,11 +56,15 @@ const keys: readonly KeyHelp[] = [
   { keys: 's', short: 'sort', help: 'sort by the next column' },
 ]
 
-/** A table below some sentences that explain the lag. */
+/** `y` shows the rest. */
+const findingsMax = 3
+
+/** A table below the findings of `jackdaw why`, or else below a description of the lag. */
 abstract class GroupListView<Row> extends ListView<Row> {
   readonly keys = keys
   readonly title: string
   readonly tabs: Tabs
+  readonly #findings: GroupFindings
 
   constructor(
     console: Console,
@@ -69,6 +74,11 @@ abstract class GroupListView<Row> extends ListView<Row> {
     super(console, list)
     this.title = id
     this.tabs = tabs
+    this.#findings = new GroupFindings(console, id)
+  }
+
+  close(): void {
+    this.#findings.close()
   }
 
   override draw(grid: Grid, area: Area): void {
@@ -81,9 +91,10 @@ abstract class GroupListView<Row> extends ListView<Row> {
     const group = watch.view.groups.find(({ id }) => id === this.title)
     const detail = watch.group(this.title)
     if (group === undefined || detail === null) return area
-    const tone = group.lag === 0n ? 'good' : 'warning'
+    const { texts } = this.#findings
+    const tone = group.lag === 0n && texts.length === 0 ? 'good' : 'warning'
     const old = oldGroup(watch.view, detail) ?? []
-    const lines = [old, whyLag(group, detail)]
+    const lines = [old, texts.length > 0 ? texts.slice(0, findingsMax) : whyLag(group, detail)]
       .flat()
       .flatMap((reason) => folded(reason, area.width))
     for (const [i, line] of lines.entries()) {

@@ -1,6 +1,7 @@
 /** The answer of `jackdaw why` for a topic, a group or the whole cluster. */
 import { timeText } from '../../base/format.ts'
 import type { Answer } from '../../inspect/why/cause.ts'
+import { listDetailLines } from '../../inspect/why/finding-lines.ts'
 import { folded } from './characters.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid, Style } from './grid.ts'
@@ -52,12 +53,13 @@ export class WhyView implements View {
     this.#pages.draw(grid, area, [
       ...text(`${about}, ${age} ago`, { tone: 'dim' }),
       ...(answer.causes.length === 0 ? [...text(answer.news, { tone: 'good' }), []] : []),
-      ...answer.causes.flatMap((cause) => [
-        ...text(cause.text, { isBold: true }),
-        ...cause.evidence.flatMap((each) => text(each, {}, '   ')),
-        ...command(cause.command),
+      ...[...answer.causes, ...answer.notes].flatMap((finding, index) => [
+        ...text(`${index < answer.causes.length ? '' : 'Note: '}${finding.text}`, { isBold: true }),
+        ...listDetailLines(finding).flatMap((line) => text(line, {}, '   ')),
+        ...command(finding.command),
         [],
       ]),
+      ...answer.limits.flatMap((limit) => [...text(limit, { tone: 'dim' }), []]),
       ...(answer.possible.length === 0 ? [] : text("Causes that a broker can't detect:")),
       ...answer.possible.flatMap((each) => [
         ...text(each.text, {}, '   '),

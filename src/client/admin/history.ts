@@ -12,7 +12,6 @@ import { requestAtCoordinators } from './at-coordinators.ts'
 import { requestAtLeaders } from './at-leaders.ts'
 import { describeCluster } from './cluster.ts'
 import type { Results } from './request-each.ts'
-import { describeTimelines } from './timeline.ts'
 import type { TimeoutOption } from './topics.ts'
 
 type HistoryResponse = ResponseOf<typeof describeHistory>
@@ -158,25 +157,6 @@ export async function fetchStarts(
     return new Map(some.map((at) => [at, done(found.get(keyOf(at)) ?? [])]))
   })
   return new Map([...results].map(([at, result]) => [keyOf(at), result.ok ? result.value : []]))
-}
-
-/** A client that got an error, or had to wait because of a quota. */
-export type Refusal = HistoryResponse['refusals'][number] & { readonly brokerId: number }
-
-/** From all brokers that answer. */
-export async function recentRefusals(cluster: Cluster, { since }: SinceOption): Promise<Refusal[]> {
-  const { timelines = [] } = (await describeTimelines(cluster, { topics: [] })) ?? {}
-  return timelines.flatMap(({ refusals, brokerId }) =>
-    refusals
-      .filter(({ lastAt }) => lastAt >= since)
-      .map(({ throttledMs, firstAt, lastAt, ...refusal }) => ({
-        ...refusal,
-        brokerId,
-        throttledMs: BigInt(throttledMs),
-        firstAt: BigInt(firstAt),
-        lastAt: BigInt(lastAt),
-      })),
-  )
 }
 
 function sendDescribeHistory(

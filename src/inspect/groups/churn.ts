@@ -22,48 +22,52 @@ export type MemberEvent = {
   readonly kind: string
   /** The client id of the member. */
   readonly name: string | null
+  readonly memberId?: string | null
   readonly reason?: string | null
 }
 
 export const memberEvents = (events: readonly HistoryEvent[]): MemberEvent[] =>
-  events.map(({ timestamp, kind, clientId, groupInstanceId, reason }) => ({
+  events.map(({ timestamp, kind, memberId, clientId, groupInstanceId, reason }) => ({
     at: Number(timestamp),
     kind,
     name: groupInstanceId ?? clientId,
+    memberId,
     reason,
   }))
 
 export const churnWindowMs = 5 * 60_000
-/** Members that left once, for example to be updated, are no constant change. */
 const departuresMin = 3
-/** After this time without a departure, the members count as settled. */
-const settledMs = 90_000
+/** In a rolling restart, the members that replace the old ones stay. */
+const replacementsLeftMin = 2
+/** The members count as settled after a few of their usual cycles without a departure. */
+const settledMs = { min: 20_000, max: 90_000 }
 
-const departures = ['left', 'timed-out', 'fenced']
+export const isDeparture = ({ kind }: { readonly kind: string }): boolean =>
+  kind === 'left' || kind === 'timed-out' || kind === 'fenced'
 
 export const lastDeparture = (events: readonly MemberEvent[]): MemberEvent | undefined =>
-  events.findLast(({ kind }) => departures.includes(kind))
+  events.findLast(isDeparture)
 
-/**
- * The client that came back and left again since this time, as programs do that fail and start
- * again. Null if there is none.
- */
-export function returningClient(events: readonly MemberEvent[], since: number): string | null {
-  const joined = new Map<string, number>()
-  for (const { at, kind, name } of events) {
-    if (name === null) continue
-    if (kind === 'joined') joined.set(name, (joined.get(name) ?? 0) + 1)
-    const isBack = (joined.get(name) ?? 0) > 1
-    if (kind === 'left' && at > since && isBack) return name
+/** How many members joined after the first departure, and have left again. */
+function countReplacementsLeft(events: readonly MemberEvent[]): number {
+  const joined = new Set<string | null>()
+  let count = 0
+  for (const event of events.slice(events.findIndex(isDeparture))) {
+    const member = event.memberId ?? event.name
+    if (event.kind === 'joined') joined.add(member)
+    else if (isDeparture(event) && joined.delete(member)) count++
   }
-  return null
+  return count
 }
 
 /** Expects the oldest event first. Null if the members stay. */
 export function churnOf(events: readonly MemberEvent[], now: number): Churn | null {
   const recent = events.filter(({ at }) => at > now - churnWindowMs)
-  const gone = recent.filter(({ kind }) => departures.includes(kind)).reverse()
-  if (gone.length < departuresMin || gone[0]!.at < now - settledMs) return null
+  const gone = recent.filter(isDeparture).reverse()
+  if (gone.length < departuresMin || countReplacementsLeft(recent) < replacementsLeftMin)
+    return null
+  const cycleMs = (gone[0]!.at - gone.at(-1)!.at) / (gone.length - 1)
+  if (now - gone[0]!.at > Math.min(settledMs.max, Math.max(settledMs.min, 3 * cycleMs))) return null
   const first = recent[0]!.at
   let pausedMs = 0
   let beganAt: number | null = null
@@ -102,8 +106,8 @@ export function eventsBetween(before: Observed, after: Observed, at: number): Me
   const is = rebalancing.includes(after.state)
   const hasChanged = left.length + joined.length > 0
   return [
-    ...left.map(({ clientId }) => ({ at, kind: 'left', name: clientId })),
-    ...joined.map(({ clientId }) => ({ at, kind: 'joined', name: clientId })),
+    ...left.map(({ clientId, memberId }) => ({ at, kind: 'left', name: clientId, memberId })),
+    ...joined.map(({ clientId, memberId }) => ({ at, kind: 'joined', name: clientId, memberId })),
     ...(is && !was ? [{ at, kind: 'rebalance-began', name: null }] : []),
     ...(!is && (was || hasChanged) && after.members.length > 0
       ? [{ at, kind: 'assigned', name: null }]

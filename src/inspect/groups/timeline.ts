@@ -25,6 +25,9 @@ export interface Timeline {
   readonly missing: string | null
 }
 
+export const noHistoryText =
+  "These brokers don't record group history. Only local Jackdaw brokers do, for clients on the same machine."
+
 export async function readTimeline(
   cluster: Cluster,
   group: string,
@@ -39,9 +42,7 @@ export async function readTimeline(
     return { events: timelineOf(events.get(group)!), missing }
   } catch (error) {
     if (!(error instanceof KafkaError) || error.error !== 'UNSUPPORTED_VERSION') throw error
-    const missing =
-      "These brokers don't record group history. Only local Jackdaw brokers do, for clients on the same machine."
-    return { events: [], missing }
+    return { events: [], missing: noHistoryText }
   }
 }
 

@@ -1,6 +1,9 @@
+import { countText, timeText } from '../../base/format.ts'
+
 /** The most likely cause comes first. */
 export const kinds = [
   'unreachable',
+  'advertised-address',
   'missing',
   // A failed disk leaves its partitions without a leader.
   'disk-full',
@@ -9,46 +12,84 @@ export const kinds = [
   'too-few-in-sync',
   'no-coordinator',
   'open-transaction',
+  'aborted',
   'never-written',
+  'offset-out-of-range',
+  'poll-timeout',
   'fails-on-record',
   'given-up',
   'started-at-end',
   'rebalances',
   'stuck',
+  'no-commits',
   'no-member',
   'no-partition',
   'throttled',
   'too-slow',
   'deleted',
+  'unsubscribed',
   'behind',
   'not-written',
   'no-group',
 ] as const
 
-export interface Cause {
-  readonly kind: (typeof kinds)[number]
+export type Kind = (typeof kinds)[number]
+
+/** An explanation that the evidence allows but doesn't prove. */
+export interface Candidate {
+  readonly text: string
+  /** How to tell whether this is the one. */
+  readonly check: string
+}
+
+export interface Finding {
+  readonly kind: Kind
   readonly topic: string | null
   readonly group: string | null
-  /** Names the cause in a sentence. */
+  /** States only what the evidence establishes. */
   readonly text: string
+  /** What was seen. */
   readonly evidence: readonly string[]
-  /** The words after `jackdaw` that mend it, or show more. */
+  /** The possible reasons, most likely first. Absent if `text` already gives the reason. */
+  readonly candidates?: readonly Candidate[]
+  /** The words after `jackdaw` that fix it, or show more. */
   readonly command: readonly string[]
+  /** A healthy system can look the same, so it doesn't affect the exit code. */
+  readonly isNote?: boolean
+}
+
+export type ShownFinding = Omit<Finding, 'command' | 'candidates' | 'isNote'> & {
+  readonly candidates: readonly Candidate[]
+  /** Ready to paste. */
+  readonly command: string
+}
+
+/** What `jackdaw why`, `top` and the web UI show. */
+export interface Answer {
+  readonly causes: readonly ShownFinding[]
+  readonly notes: readonly ShownFinding[]
+  /** A sentence for the case that there is no cause. */
+  readonly news: string
+  /** What couldn't be checked on this cluster. */
+  readonly limits: readonly string[]
+  /** What no broker can see, and the commands that check it. */
+  readonly possible: readonly { readonly text: string; readonly command: string }[]
 }
 
 /** In whole seconds, and at least one. */
-export const roundedMs = (ms: number): number => Math.max(1, Math.round(ms / 1000)) * 1000
+export const secondsText = (ms: number): string =>
+  timeText(Math.max(1, Math.round(ms / 1000)) * 1000)
+
+export const recordsText = (count: number | bigint): string =>
+  `${countText(count)} ${Number(count) === 1 ? 'record' : 'records'}`
+
+export const waitText = (count: number | bigint, where = ''): string =>
+  `${recordsText(count)}${where} ${Number(count) === 1 ? 'is' : 'are'} waiting`
+
+export const timesText = (count: number): string =>
+  count === 1 ? 'once' : count === 2 ? 'twice' : `${countText(count)} times`
 
 export const alterTopic = (name: string, config: string): string[] => [
   ...['configs', '--alter', '--entity-type', 'topics', '--entity-name', name],
   ...['--add-config', config],
 ]
-
-/** What `jackdaw why` and the consoles show. The commands are ready to paste. */
-export interface Answer {
-  readonly causes: readonly (Omit<Cause, 'command'> & { readonly command: string })[]
-  /** A sentence for the case that there is no cause. */
-  readonly news: string
-  /** What no broker can see, and the commands that check it. */
-  readonly possible: readonly { readonly text: string; readonly command: string }[]
-}

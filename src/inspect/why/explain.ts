@@ -4,8 +4,8 @@ import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { ConnectOptions } from '../connect-options.ts'
-import type { Answer } from './cause.ts'
-import { causesOf, goodNews } from './causes.ts'
+import type { Answer, Finding, ShownFinding } from './cause.ts'
+import { diagnose } from './diagnose.ts'
 import { readFacts } from './read-facts.ts'
 
 /** Long enough to see two commits of a consumer, if the brokers have no history. */
@@ -19,12 +19,24 @@ export async function explain(
 ): Promise<Answer> {
   const facts = await readFacts(cluster, asked, { patienceMs: options.patienceMs ?? patienceMs })
   const topic = facts.topics.find(({ isInternal }) => !isInternal)?.name ?? null
+  const { causes, notes, news, limits } = diagnose(facts)
+  const show = ({
+    kind,
+    topic,
+    group,
+    text,
+    evidence,
+    candidates = [],
+    command,
+  }: Finding): ShownFinding => ({
+    ...{ kind, topic, group, text, evidence, candidates },
+    command: commandText(command, options),
+  })
   return {
-    causes: causesOf(facts).map((each) => ({
-      ...each,
-      command: commandText(each.command, options),
-    })),
-    news: goodNews(facts),
+    causes: causes.map(show),
+    notes: notes.map(show),
+    news,
+    limits,
     possible: asked === null ? [] : possibilities(topic, options),
   }
 }

@@ -1,5 +1,8 @@
-/** What `jackdaw why` knows of a cluster at one moment. `causes.ts` draws the conclusions. */
-import type { Refusal } from '../../client/admin/history.ts'
+/**
+ * What `jackdaw why` has observed of a cluster. It's plain data, so it can be recorded and
+ * replayed. `diagnose.ts` draws the conclusions.
+ */
+import type { BrokerTimeline } from '../../client/admin/timeline.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { MemberEvent } from '../groups/churn.ts'
 import type { GroupDetail, GroupView } from '../types.ts'
@@ -10,7 +13,11 @@ export interface Facts {
   readonly asked: string | null
   /** An existing name that is similar to the one that was asked for. */
   readonly similar: string | null
+  /** Empty if none can be reached. Then only `listeners` is known. */
   readonly brokers: readonly BrokerFacts[]
+  readonly listeners: readonly ListenerFacts[]
+  /** All topics of the cluster. */
+  readonly topicNames: readonly string[]
   /** Also the internal topics, since groups and transactions depend on them. */
   readonly topics: readonly TopicFacts[]
   readonly groups: readonly GroupFacts[]
@@ -18,8 +25,8 @@ export interface Facts {
   readonly otherGroups?: readonly GroupView[]
   /** Groups whose coordinator does not answer. */
   readonly silentGroups: readonly string[]
-  /** Only Jackdaw's brokers remember them. */
-  readonly refusals: readonly Refusal[]
+  /** One for each broker that responded. Null if the cluster serves none. */
+  readonly timelines: readonly BrokerTimeline[] | null
   readonly quotas: readonly Quota[]
 }
 
@@ -30,6 +37,18 @@ export interface BrokerFacts {
   readonly fullDirectories: readonly string[]
 }
 
+/** An address that a broker advertises, and what a client on this machine finds there. */
+export interface ListenerFacts {
+  readonly brokerId: number
+  /** Null if the cluster doesn't say. */
+  readonly name: string | null
+  readonly address: string
+  /** `elsewhere`: the address belongs to another network, so it wasn't tried. */
+  readonly verdict: 'reachable' | 'unreachable' | 'elsewhere'
+  /** Why it isn't reachable. */
+  readonly reason: string
+}
+
 export interface TopicFacts {
   readonly name: string
   readonly isInternal: boolean
@@ -38,7 +57,10 @@ export interface TopicFacts {
   readonly inSyncMin: number
   /** `max.message.bytes` */
   readonly bytesMax: number | null
+  readonly isCompacted: boolean
   readonly transactions: readonly OpenTransaction[]
+  /** Whether the topic has records, and all of them belong to aborted transactions. */
+  readonly hasOnlyAborted: boolean
 }
 
 export interface PartitionFacts {
@@ -62,17 +84,37 @@ export interface OpenTransaction extends TopicPartition {
   readonly writtenAt: number
 }
 
+/** An offset from this time on. */
+export type Point = { readonly at: number; readonly offset: number }
+
 export interface GroupFacts {
   readonly group: GroupView
   readonly detail: GroupDetail
-  /** Since when the committed offset of a partition is the same, by `keyOf`. */
-  readonly standsSince: ReadonlyMap<string, number>
+  readonly partitions: readonly WatchedPartition[]
+  /** When `why` first looked at the group. */
+  readonly watchedSince: number
   /** Since when the group has had members without a break. Null if that is unknown. */
   readonly readsSince: number | null
   /** Whether it had no committed offset when its members came. False if that is unknown. */
   readonly isNew: boolean
-  /** Members that joined and left, the oldest event first. Empty without a history. */
+  /** Whether only consumers that use `assign()`, or tools, have committed its offsets. */
+  readonly hasNeverJoined: boolean
+  /** Joins, leaves and rebalances, oldest first. Without a history, only those that `why` saw. */
   readonly events: readonly MemberEvent[]
+}
+
+/** A partition of a group, as `why` has seen it itself. */
+export interface WatchedPartition extends TopicPartition {
+  /** Each look that found another offset than the one before. */
+  readonly commits: readonly Point[]
+  readonly ends: readonly Point[]
+  /**
+   * The first record that a `read_committed` consumer would get, after any markers and aborted
+   * records. `none`: there is no such record. Null if that wasn't looked up.
+   */
+  readonly nextRecord: bigint | 'none' | null
+  /** The timestamp of the first waiting record. Only looked up without a timeline. */
+  readonly oldestAt: number | null
 }
 
 export interface Quota {

@@ -1,6 +1,6 @@
 /**
- * Measures groups until it is known whether they read. With the history of Jackdaw's brokers, that
- * is known immediately. Other brokers must be asked for some seconds.
+ * Looks at groups until it's known whether they make progress. With a client timeline, one look is
+ * enough. Other clusters must be watched for some seconds.
  */
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
@@ -12,6 +12,7 @@ import {
   type OffsetHistory,
 } from '../../client/admin/history.ts'
 import type { GroupListing } from '../../client/admin/list-groups.ts'
+import { recordTimes } from '../../client/admin/record-times.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, partitionKey, type TopicPartition } from '../../client/topic-partition.ts'
 import { pause } from '../../host/clock.ts'
@@ -20,12 +21,14 @@ import { GroupSamples, type LogOffsets, updateHints } from '../group-samples.ts'
 import { memberEvents } from '../groups/churn.ts'
 import { type Position, readShareProgress } from '../groups/positions.ts'
 import { offsetAt } from '../lag/past-lag.ts'
-import type { GroupFacts } from './facts.ts'
+import type { GroupFacts, Point, WatchedPartition } from './facts.ts'
+import { isRebalancing } from './member-causes.ts'
 
 export type MeasureOptions = {
   readonly timeoutMs: number
   /** How long to measure groups whose speed is not known yet. */
   readonly patienceMs: number
+  readonly hasTimeline: boolean
   /** Only groups that read this topic. Null: all. */
   readonly topic: string | null
   readonly readLogs: (partitions: readonly TopicPartition[]) => Promise<Map<string, LogOffsets>>
@@ -39,16 +42,20 @@ const wholeHistoriesMax = 20
 const historyMs = 5 * 60_000
 /** The number of a share group's ranges of records that each broker lists. */
 const rangesMax = 200
+/** Each partition of a group costs a fetch of one batch. */
+const oldestMax = 20
 
 export async function measureGroups(
   cluster: Cluster,
   listings: readonly GroupListing[],
-  { timeoutMs, patienceMs, topic, readLogs }: MeasureOptions,
+  { timeoutMs, patienceMs, hasTimeline, topic, readLogs }: MeasureOptions,
 ): Promise<{ groups: GroupFacts[]; silent: string[] }> {
   const { clock } = cluster.settings.host
   const samples = new Map(listings.map((each) => [each.groupId, new GroupSamples(each, -1)]))
   const silent = new Set<string>()
   const histories = new Map<string, GroupHistory>()
+  const trails = new Map([...samples.keys()].map((id) => [id, new Map<string, Trail>()]))
+  const watchedSince = clock.now()
   const deadline = clock.monotonic() + patienceMs
   for (let round = 0; samples.size > 0; round++) {
     const ids = [...samples.keys()]
@@ -65,6 +72,7 @@ export async function measureGroups(
         continue
       }
       group.describe(clock.now(), description.value)
+      group.listing = { ...group.listing, state: description.value.state }
       group.coordinator = description.value.coordinator.id
       const places = [...known, ...assignedTo(group)]
       if (topic !== null && !places.some((each) => each.topic === topic)) samples.delete(id)
@@ -81,23 +89,88 @@ export async function measureGroups(
     if (round === 0) await replayHistories(cluster, { samples, histories, logOf, timeoutMs })
     await updateHints({ cluster, timeoutMs }, samples, requests)
     const at = clock.now()
-    for (const [id, group] of samples) group.measure(at, committed.get(id)!, logOf)
-    if ([...samples.values()].every(isKnown) || clock.monotonic() >= deadline) break
+    for (const [id, group] of samples) {
+      group.measure(at, committed.get(id)!, logOf)
+      if (!hasTimeline) extendTrails(trails.get(id)!, group, at)
+    }
+    const isDone = [...samples.values()].every(
+      (group) =>
+        (hasTimeline && !group.isShareGroup) || isKnown(group, trails.get(group.listing.groupId)!),
+    )
+    if (isDone || clock.monotonic() >= deadline) break
     await pause(clock, roundMs)
   }
+  const oldest = hasTimeline ? null : await readOldestTimes(cluster, samples, timeoutMs)
   const groups = [...samples].map(([id, group]): GroupFacts => {
     const { events = [], committed = [] } = histories.get(id) ?? {}
     const since = readsSince(events)
     return {
       group: group.view(),
       detail: group.detail(),
-      standsSince: new Map(committed.map((each) => [keyOf(each), each.points.at(-1)!.at])),
+      partitions: group.detail().partitions.map(({ topic, partition }): WatchedPartition => {
+        const key = partitionKey(topic, partition)
+        const { commits = [], ends = [] } = trails.get(id)!.get(key) ?? {}
+        const gap = group.getHints({ topic, partition })?.gap
+        const nextRecord = gap === undefined ? null : gap.isBounded ? gap.to : 'none'
+        return {
+          topic,
+          partition,
+          commits,
+          ends,
+          nextRecord,
+          oldestAt: oldest?.get(`${key} ${id}`) ?? null,
+        }
+      }),
+      watchedSince,
+      hasNeverJoined:
+        group.description?.type === 'classic' && group.description.protocolType === '',
       readsSince: since,
-      events: memberEvents(events),
+      events: histories.has(id) ? memberEvents(events) : group.events,
       isNew: since !== null && committed.every(({ points }) => points[0]!.at >= since),
     }
   })
   return { groups, silent: [...silent] }
+}
+
+type Trail = { readonly commits: Point[]; readonly ends: Point[] }
+
+function extendTrails(trails: Map<string, Trail>, group: GroupSamples, at: number): void {
+  for (const { committed, end, ...partition } of group.detail().partitions) {
+    const trail = trails.get(keyOf(partition)) ?? { commits: [], ends: [] }
+    trails.set(keyOf(partition), trail)
+    for (const [points, value] of [
+      [trail.commits, committed],
+      [trail.ends, end],
+    ] as const) {
+      if (value !== null && Number(value) !== points.at(-1)?.offset)
+        points.push({ at, offset: Number(value) })
+    }
+  }
+}
+
+/** The timestamps of the first waiting records, by partition key and group. */
+async function readOldestTimes(
+  cluster: Cluster,
+  samples: ReadonlyMap<string, GroupSamples>,
+  timeoutMs: number,
+): Promise<Map<string, number>> {
+  const positions = [...samples].flatMap(([id, group]) =>
+    group.view().members === 0
+      ? []
+      : group
+          .unread()
+          .slice(0, oldestMax)
+          .map((position) => ({ ...position, id })),
+  )
+  if (positions.length === 0) return new Map()
+  const times = await recordTimes(cluster, positions, { timeoutMs })
+  return new Map(
+    [...times].flatMap(([position, time]) =>
+      time.ok && time.value !== null && time.value >= 0n
+        ? [[`${keyOf(position)} ${position.id}`, Number(time.value)]]
+        : [],
+    ),
+  )
 }
 
 const shareGroupsIn = (samples: ReadonlyMap<string, GroupSamples>): string[] =>
@@ -133,9 +206,19 @@ async function readPositions(
 const assignedTo = ({ description }: GroupSamples): TopicPartition[] =>
   description?.members.flatMap(({ assignment }) => assignment) ?? []
 
-function isKnown(group: GroupSamples): boolean {
+function isKnown(group: GroupSamples, trails: ReadonlyMap<string, Trail>): boolean {
   const { lag, trend, members, state } = group.view()
-  if (members === 0 || lag === 0n || state === 'NotReady') return true
+  if (state === 'NotReady') return true
+  if (members === 0) {
+    // Only its commits reveal a consumer that uses assign().
+    const mayBeManual =
+      group.description?.type === 'classic' && group.description.protocolType === ''
+    return (
+      !mayBeManual || lag === 0n || [...trails.values()].some(({ commits }) => commits.length > 1)
+    )
+  }
+  if (isRebalancing(group.view())) return false
+  if (lag === 0n) return true
   const isRead = group.detail().partitions.some(({ read }) => read !== null)
   return (state === 'Stable' && lag === null) || (trend !== null && isRead)
 }

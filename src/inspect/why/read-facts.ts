@@ -3,26 +3,29 @@ import { nearest } from '../../base/nearest.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
-import { recentRefusals } from '../../client/admin/history.ts'
 import { listGroups, readsTopics } from '../../client/admin/list-groups.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
 import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
 import { describeClientQuotas, type QuotaEntityType } from '../../client/admin/quotas.ts'
+import { findFirstRecords } from '../../client/admin/record-times.ts'
+import { describeTimelines } from '../../client/admin/timeline.ts'
 import { listTopics } from '../../client/admin/topics.ts'
 import { describeProducers, listTransactions } from '../../client/admin/transactions.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { LogOffsets } from '../group-samples.ts'
+import { checkBrokers, checkListeners } from './check-listeners.ts'
 import type { BrokerFacts, Facts, OpenTransaction, Quota, TopicFacts } from './facts.ts'
 import { measureGroups } from './measure-groups.ts'
 
 const timeoutMs = 4000
-const refusalsMs = 5 * 60_000
 /** A disk with less room than the largest batch that a topic accepts by default counts as full. */
 const roomMinBytes = 1n << 20n
 /** Each needs a request of its own. */
 const transactionsMax = 20
+/** Each partition costs a fetch of one batch. */
+const abortChecksMax = 200
 const otherGroupsMax = 100
 /** If somebody asks for everything, old groups of the console do not matter. */
 const fleetingGroup = /^console-(consumer-\d+|share-consumer)$/
@@ -34,7 +37,32 @@ export async function readFacts(
   { patienceMs }: { readonly patienceMs: number },
 ): Promise<Facts> {
   const { clock } = cluster.settings.host
-  const [{ nodes }, listed, { groups: listings }] = await Promise.all([
+  const outline = await describeTimelines(cluster, { includeClients: false })
+  const hasTimeline = outline !== null
+  const brokerAddresses = hasTimeline ? [] : await checkBrokers(cluster, timeoutMs)
+  if (
+    brokerAddresses.length > 0 &&
+    brokerAddresses.every(({ verdict }) => verdict !== 'reachable')
+  ) {
+    // No request that needs a particular broker can succeed.
+    const nothing = {
+      brokers: [],
+      topicNames: [],
+      topics: [],
+      groups: [],
+      silentGroups: [],
+      quotas: [],
+    }
+    return {
+      ...nothing,
+      now: clock.now(),
+      asked,
+      similar: null,
+      listeners: brokerAddresses,
+      timelines: null,
+    }
+  }
+  const [{ nodes, clusterId }, listed, { groups: listings }] = await Promise.all([
     describeCluster(cluster, { timeoutMs, includeFenced: true }),
     listTopics(cluster, { timeoutMs }),
     listGroups(cluster, { timeoutMs }),
@@ -85,6 +113,7 @@ export async function readFacts(
   const measured = await measureGroups(cluster, wantedGroups, {
     timeoutMs,
     patienceMs,
+    hasTimeline,
     topic: isTopic && !isGroup ? asked : null,
     readLogs,
   })
@@ -99,6 +128,7 @@ export async function readFacts(
   const others = await measureGroups(cluster, active.slice(0, otherGroupsMax), {
     timeoutMs,
     patienceMs: 0,
+    hasTimeline,
     topic: null,
     readLogs,
   })
@@ -108,8 +138,17 @@ export async function readFacts(
       isInternal || asked === null || name === asked || (isGroup && ofGroups.has(name)),
   )
   // A broker that hangs lets each of them wait for its timeout.
-  const [refusals, brokers, topics] = await Promise.all([
-    recentRefusals(cluster, { since: clock.now() - refusalsMs, timeoutMs }),
+  // The timeline is read after the offsets, so that it covers every commit that those include.
+  const isNarrow = isTopic || isGroup
+  const [found, listeners, brokers, topics] = await Promise.all([
+    hasTimeline
+      ? describeTimelines(cluster, {
+          topics: isNarrow
+            ? [...new Set([...relevant.map(({ name }) => name), ...ofGroups])]
+            : null,
+        })
+      : null,
+    hasTimeline ? checkListeners(outline.timelines, { clock, clusterId }) : brokerAddresses,
     Promise.all(
       nodes.map(
         async ({ id, isFenced }): Promise<BrokerFacts> => ({
@@ -121,6 +160,9 @@ export async function readFacts(
     ),
     topicFacts(cluster, relevant, offsets),
   ])
+  const isThrottled = found?.timelines.some(({ refusals }) =>
+    refusals.some(({ throttledMs }) => throttledMs > 0),
+  )
   return {
     now: clock.now(),
     asked,
@@ -129,12 +171,14 @@ export async function readFacts(
         ? null
         : nearest(asked, [...names, ...listings.map(({ groupId }) => groupId)]),
     brokers,
+    listeners,
+    topicNames: names,
     topics,
     groups,
     otherGroups: others.groups.map(({ group }) => group),
     silentGroups: measured.silent,
-    refusals,
-    quotas: refusals.some(({ throttledMs }) => throttledMs > 0n) ? await readQuotas(cluster) : [],
+    timelines: found?.timelines ?? null,
+    quotas: isThrottled ? await readQuotas(cluster) : [],
   }
 }
 
@@ -154,7 +198,8 @@ async function topicFacts(
     .flatMap(({ name, partitions }) =>
       partitions.map(({ partition }) => ({ topic: name, partition })),
     )
-  const [ends, stable, newest, configs] = await Promise.all([
+  const [starts, ends, stable, newest, configs] = await Promise.all([
+    offsets(partitions, 'earliest'),
     offsets(partitions, 'latest'),
     offsets(partitions, 'latest', 'read_committed'),
     offsets(partitions, 'max-timestamp'),
@@ -165,7 +210,15 @@ async function topicFacts(
     return last !== undefined && end !== undefined && last.offset < end.offset
   })
   const transactions = await openTransactions(cluster, held.slice(0, transactionsMax))
+  const filled = partitions.flatMap((at) => {
+    const [start, end] = [starts.get(keyOf(at))?.offset, stable.get(keyOf(at))?.offset]
+    return start !== undefined && end !== undefined && end > start
+      ? { ...at, offset: start, end }
+      : []
+  })
+  const aborted = await findOnlyAborted(cluster, filled.slice(0, abortChecksMax))
   return topics.map(({ name, isInternal, partitions: described }) => {
+    const logs = filled.filter(({ topic }) => topic === name)
     const config = (key: string) => configs.get(name)?.get(key)
     const bytesMax = config('max.message.bytes')
     return {
@@ -173,6 +226,8 @@ async function topicFacts(
       isInternal,
       inSyncMin: Number(config('min.insync.replicas') ?? 1),
       bytesMax: bytesMax === undefined ? null : Number(bytesMax),
+      isCompacted: config('cleanup.policy')?.includes('compact') ?? false,
+      hasOnlyAborted: logs.length > 0 && logs.every((log) => aborted.has(keyOf(log))),
       transactions: transactions.filter(({ topic }) => topic === name),
       partitions: described.map(({ partition, leader, replicas, isr }) => {
         const key = keyOf({ topic: name, partition })
@@ -191,12 +246,34 @@ async function topicFacts(
   })
 }
 
+/** The keys of the partitions that have records, but none for a `read_committed` consumer. */
+async function findOnlyAborted(
+  cluster: Cluster,
+  logs: readonly (TopicPartition & { readonly offset: bigint; readonly end: bigint })[],
+): Promise<Set<string>> {
+  const findFirst = (some: typeof logs, isolationLevel: IsolationLevel) =>
+    orEmpty(async () =>
+      some.length === 0
+        ? []
+        : [...(await findFirstRecords(cluster, some, { timeoutMs, isolationLevel }))],
+    )
+  const hidden = (await findFirst(logs, 'read_committed')).flatMap(([log, first]) =>
+    first.ok && first.value.timestamp === null && first.value.offset >= log.end ? log : [],
+  )
+  const written = await findFirst(hidden, 'read_uncommitted')
+  return new Set(
+    written.flatMap(([log, first]) =>
+      first.ok && first.value.timestamp !== null && first.value.offset < log.end ? keyOf(log) : [],
+    ),
+  )
+}
+
 async function readConfigs(
   cluster: Cluster,
   topics: readonly TopicDescription[],
 ): Promise<Map<string, Map<string, string | null>>> {
   const resources = topics.map(({ name }) => ({ type: 'topic' as const, name }))
-  const names = ['min.insync.replicas', 'max.message.bytes']
+  const names = ['min.insync.replicas', 'max.message.bytes', 'cleanup.policy']
   const found = await describeConfigs(cluster, resources, { timeoutMs, names })
   return new Map(
     [...found].flatMap(([{ name }, result]) =>

@@ -1,141 +1,365 @@
-/** Explains the errors that brokers have sent to clients. */
-
+/** Explains the errors that brokers have sent to clients, unless those have succeeded since. */
 import { bytesText, plural, timeText } from '../../base/format.ts'
-import type { Refusal } from '../../client/admin/history.ts'
-import { alterTopic, type Cause, roundedMs } from './cause.ts'
-import type { Facts, TopicFacts } from './facts.ts'
+import { nearest } from '../../base/nearest.ts'
+import { alterTopic, type Candidate, type Finding, secondsText, timesText } from './cause.ts'
+import { type Clients, describeClient, type Refusal } from './clients.ts'
+import type { Facts } from './facts.ts'
+
+export type RefusalFinding = Finding & { readonly refusal: Refusal }
 
 type Explained = {
   readonly why: string
   readonly command: readonly string[]
-  /** Whether a later record shows that the error has passed. */
-  readonly passes?: boolean
+  readonly evidence?: readonly string[]
+  readonly candidates?: readonly Candidate[]
+  /** The rejected records stay lost, even if the client's other records are accepted. */
+  readonly isFinal?: boolean
 }
 
-const throttledAgoMs = 60_000
-const throttledMinMs = 1000n
+const recentMs = 5 * 60_000
+/** A client that is still trying does so within this time. */
+const ongoingMs = 60_000
+const throttledMinMs = 1000
+/** An error that clients retry, such as for a new leader, is a cause only if it persists. */
+const persistent = { count: 5, forMs: 10_000, agoMs: 5000 }
 
-export function refusalCauses(facts: Facts): Cause[] {
-  const { asked, topics, groups, refusals, now } = facts
-  const clients = new Set(
-    groups.flatMap(({ detail }) => detail.members.map(({ clientId }) => clientId)),
+export const isConnectionRefusal = ({ api }: Refusal): boolean => api === 'Connection'
+export const isProducerRefusal = ({ api, reason }: Refusal): boolean =>
+  ['Produce', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'].includes(api) ||
+  reason.startsWith('Produce')
+export const isJoinRefusal = ({ api }: Refusal): boolean =>
+  api === 'JoinGroup' || api === 'FindCoordinator' || api.endsWith('GroupHeartbeat')
+const isCommitRefusal = ({ api }: Refusal): boolean => api.endsWith('OffsetCommit')
+
+/** The requests that move records. Errors of admin requests are reported by their tools. */
+const isOfDataPath = (refusal: Refusal): boolean =>
+  isConnectionRefusal(refusal) ||
+  isProducerRefusal(refusal) ||
+  isJoinRefusal(refusal) ||
+  isCommitRefusal(refusal) ||
+  /^(Fetch|Share(Fetch|Acknowledge)|Metadata|ListOffsets|OffsetFetch|SyncGroup|Heartbeat|AddOffsetsToTxn)$/.test(
+    refusal.api,
   )
-  const isAsked = ({ topic, group, clientId }: Refusal) =>
-    asked === null ||
-    topics.some(({ name, isInternal }) => name === topic && !isInternal) ||
-    group === asked ||
-    (topic === '' && group === '' && clients.has(clientId))
-  const causes = new Map<string, Cause>()
-  for (const refusal of [...refusals].reverse().filter(isAsked)) {
-    const topic = topics.find(({ name }) => name === refusal.topic)
-    const cause =
-      refusal.error === 'NONE' ? throttled(refusal, facts) : refused(refusal, { topic, now })
-    if (cause !== null && !causes.has(cause.text)) causes.set(cause.text, cause)
+
+/** All of the cluster, most recent first. */
+export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
+  const findings = new Map<string, RefusalFinding>()
+  for (const refusal of clients.refusals) {
+    if (refusal.lastAt < facts.now - recentMs || !isOfDataPath(refusal)) continue
+    const finding =
+      refusal.error === 'NONE'
+        ? describeThrottling(refusal, facts)
+        : (describeUnknownTopic(refusal, facts) ?? describeRefusal(refusal, facts, clients))
+    if (finding !== null && !findings.has(finding.text))
+      findings.set(finding.text, { ...finding, refusal })
   }
-  return [...causes.values()]
+  return [...findings.values()]
 }
 
-function refused(
-  refusal: Refusal,
-  { topic, now }: { readonly topic: TopicFacts | undefined; readonly now: number },
-): Cause | null {
-  const explained = explain(refusal, topic)
-  if (explained === null) return null
-  const at = Number(refusal.lastAt)
-  const isWrittenSince = topic?.partitions.some(({ writtenAt }) => (writtenAt ?? 0) > at) ?? false
-  if (explained.passes && isWrittenSince) return null
-  const { clientId, clientHost, error, count, api } = refusal
+function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Finding | null {
+  const explained = explain(refusal, facts, clients)
+  if (explained === null || (!explained.isFinal && hasSucceededSince(refusal, clients))) return null
+  const { clientId, clientHost, error, count, api, lastAt, listener, connection } = refusal
+  const ago = `most recently ${secondsText(facts.now - lastAt)} ago`
+  const library = connection?.library ? ` (${connection.library} ${connection.libraryVersion})` : ''
+  const isConnection = isConnectionRefusal(refusal)
   return {
     kind: 'refused',
     topic: refusal.topic || null,
     group: refusal.group || null,
-    text: `The broker is rejecting requests from ${clientId || 'a client'}: ${explained.why}.`,
+    text: `The broker is rejecting ${isConnection ? 'connections' : 'requests'} from ${clientId || `a client on ${clientHost}`}: ${explained.why}.`,
     evidence: [
-      `${plural(count, `${api} request`)} from ${clientHost} failed with ${error}, most recently ${timeText(roundedMs(now - at))} ago.`,
+      isConnection
+        ? `It closed ${plural(count, 'connection')} from ${clientHost}${library} on listener ${listener}, ${ago}.`
+        : `${plural(count, `${api} request`)} from ${clientHost}${library} failed with ${error}, ${ago}.`,
+      ...(explained.evidence ?? []),
     ],
+    candidates: explained.candidates ?? [],
     command: explained.command,
+    isNote: isConnection && facts.now - lastAt > ongoingMs,
   }
 }
 
-function explain(refusal: Refusal, facts: TopicFacts | undefined): Explained | null {
-  const { api, topic, group, principal, error } = refusal
-  const isProducer = api === 'Produce' || api === 'InitProducerId'
+/**
+ * Whether the client has since done what it was refused. Many clients share their library's default
+ * id, so an older connection with the same id proves nothing.
+ */
+function hasSucceededSince(refusal: Refusal, clients: Clients): boolean {
+  const { clientId, clientHost, principal, listener, lastAt, topic, group } = refusal
+  return clients.connections.some((connection) => {
+    if (connection.host !== clientHost || connection.listener !== listener) return false
+    // A failed handshake has no client id.
+    if (connection.clientId !== clientId && (clientId !== '' || !isConnectionRefusal(refusal)))
+      return false
+    const isRetry = connection === refusal.connection
+    if (isConnectionRefusal(refusal))
+      return connection.openedAt > lastAt && connection.metadataAt >= 0
+    if (connection.principal !== principal && !(connection.openedAt > lastAt)) return false
+    const hasJoined = connection.memberships.some(
+      (member) => member.group === group && (isRetry ? member.heardAt : member.joinedAt) > lastAt,
+    )
+    if (hasJoined && (isJoinRefusal(refusal) || /Heartbeat|SyncGroup/.test(refusal.api)))
+      return true
+    return connection.activities.some(
+      (activity) =>
+        (isRetry ? activity.lastAt : activity.firstAt) > lastAt &&
+        (topic === '' || activity.topic === topic) &&
+        (group === '' || activity.name === group) &&
+        activity.kind.startsWith(findActivityKind(refusal)) &&
+        activity.kind !== 'find-group',
+    )
+  })
+}
+
+/** Empty if any activity on the topic or group shows success. */
+const findActivityKind = (refusal: Refusal): string =>
+  isProducerRefusal(refusal)
+    ? 'produce'
+    : isCommitRefusal(refusal)
+      ? 'commit'
+      : refusal.api === 'Fetch'
+        ? 'fetch'
+        : ''
+
+function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | null {
+  const { api, topic, group, principal, error, reason } = refusal
+  const topicFacts = facts.topics.find(({ name }) => name === topic)
   const describe = ['topics', '--describe', '--topic', topic]
+  const describeConfigs = [
+    'configs',
+    '--describe',
+    '--entity-type',
+    'topics',
+    '--entity-name',
+    topic,
+  ]
+  const members = ['consumer-groups', '--describe', '--group', group, '--members']
+  const brokerConfigs = ['configs', '--describe', '--all', '--entity-type', 'brokers']
   const allow = (...what: string[]) => ['acls', '--add', '--allow-principal', principal, ...what]
   switch (error) {
-    case 'TOPIC_AUTHORIZATION_FAILED': {
-      const may = { Produce: 'write to', Fetch: 'read' }[api] ?? 'describe'
-      const operation = { Produce: 'write', Fetch: 'read' }[api] ?? 'describe'
+    case 'LOGIN_FAILED':
+    case 'TLS_HANDSHAKE_FAILED':
       return {
-        why: `${principal} isn't authorized to ${may} ${topic}`,
-        command: allow('--operation', operation, '--topic', topic),
+        why: error === 'LOGIN_FAILED' ? reason : `the TLS handshake failed: ${reason}`,
+        evidence: ["To test the client's settings, pass them to this command:"],
+        command: ['doctor', '--command-config', 'client.properties'],
+      }
+    case 'CONNECTION_CLOSED':
+      // Without a client id, it never sent a valid request, like a port scanner or a health check.
+      return refusal.clientId === ''
+        ? null
+        : { why: reason, command: ['logs'], isFinal: isProducerRefusal(refusal) }
+    case 'TOPIC_AUTHORIZATION_FAILED': {
+      const operation = isProducerRefusal(refusal)
+        ? 'write'
+        : /Fetch$|Commit$/.test(api) && api !== 'OffsetFetch'
+          ? 'read'
+          : 'describe'
+      return {
+        why: `${principal} isn't authorized to ${operation === 'write' ? 'write to' : operation} ${topic || 'a topic'}`,
+        command:
+          topic === ''
+            ? ['acls', '--list', '--principal', principal]
+            : allow('--operation', operation, '--topic', topic),
       }
     }
     case 'GROUP_AUTHORIZATION_FAILED':
       return {
-        why: `${principal} isn't authorized to join group ${group}`,
+        why: `${principal} isn't authorized to ${isCommitRefusal(refusal) ? 'commit offsets for' : 'join'} group ${group}`,
         command: allow('--operation', 'read', '--group', group),
       }
     case 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED':
     case 'CLUSTER_AUTHORIZATION_FAILED':
       return {
-        why: `${principal} isn't authorized to initialize a producer`,
+        why: `${principal} isn't authorized to ${error.startsWith('CLUSTER') ? 'initialize a producer' : 'use its transactional.id'}`,
         command: ['acls', '--list', '--principal', principal],
+      }
+    case 'INCONSISTENT_GROUP_PROTOCOL': {
+      const assignor = facts.groups.find((known) => known.group.id === group)?.detail.assignor
+      return {
+        why: `it has no assignor or protocol in common with the members of group ${group}`,
+        evidence: [
+          `It offers ${reason || 'another protocol'}${assignor ? `, and the group uses ${assignor}` : ''}. To switch, first deploy all members with both in partition.assignment.strategy, or stop them all.`,
+        ],
+        command: members,
+      }
+    }
+    case 'UNSUPPORTED_ASSIGNOR':
+      return {
+        why: "its group.remote.assignor isn't in group.consumer.assignors",
+        command: brokerConfigs,
+      }
+    case 'INVALID_SESSION_TIMEOUT':
+      return {
+        why: 'its session.timeout.ms is outside group.min.session.timeout.ms and group.max.session.timeout.ms',
+        command: brokerConfigs,
+      }
+    case 'INVALID_TRANSACTION_TIMEOUT':
+      return {
+        why: 'its transaction.timeout.ms is above transaction.max.timeout.ms',
+        command: brokerConfigs,
+      }
+    case 'GROUP_MAX_SIZE_REACHED':
+      return { why: `group ${group} has reached its maximum size`, command: members }
+    case 'FENCED_INSTANCE_ID':
+    case 'UNRELEASED_INSTANCE_ID':
+      return {
+        why: `another member of group ${group} has the same group.instance.id`,
+        command: members,
+        isFinal: error === 'FENCED_INSTANCE_ID',
+      }
+    case 'OFFSET_METADATA_TOO_LARGE':
+      return {
+        why: 'the metadata of its commits exceeds offset.metadata.max.bytes',
+        command: brokerConfigs,
       }
     case 'MESSAGE_TOO_LARGE':
     case 'RECORD_LIST_TOO_LARGE': {
-      const limit = facts?.bytesMax ?? 1 << 20
+      const limit = topicFacts?.bytesMax ?? 1 << 20
       return {
         why: `its records are too large for ${topic} (max.message.bytes is ${bytesText(limit)})`,
         command: alterTopic(topic, `max.message.bytes=${limit * 10}`),
+        isFinal: true,
       }
     }
     case 'NOT_ENOUGH_REPLICAS':
     case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND':
-      return {
-        why: `${topic} has too few in-sync replicas for acks=all`,
-        command: describe,
-        passes: true,
-      }
+      return { why: `${topic} has too few in-sync replicas for acks=all`, command: describe }
     case 'KAFKA_STORAGE_ERROR':
       return {
         why: `the disk that holds ${topic} is full or has failed`,
         command: ['log-dirs', '--describe'],
-        passes: true,
       }
     case 'INVALID_RECORD':
       return {
-        why: `its records are invalid for ${topic}. A compacted topic requires a key on every record`,
-        command: ['configs', '--describe', '--entity-type', 'topics', '--entity-name', topic],
-      }
-    case 'INVALID_PRODUCER_EPOCH':
-    case 'PRODUCER_FENCED':
-      return {
-        why: 'it was fenced by another producer with the same transactional.id',
-        command: ['transactions', 'list'],
+        why: `its records are invalid for ${topic}${topicFacts?.isCompacted ? '. A compacted topic requires a key on every record' : ''}`,
+        command: describeConfigs,
+        isFinal: true,
       }
     case 'INVALID_TIMESTAMP':
+      return {
+        why: `the timestamps of its records are outside the limits of ${topic}`,
+        command: describeConfigs,
+        isFinal: true,
+      }
     case 'CORRUPT_MESSAGE':
     case 'UNSUPPORTED_COMPRESSION_TYPE':
     case 'INVALID_REQUIRED_ACKS':
-      return isProducer ? { why: `its records are invalid for ${topic}`, command: describe } : null
-    // The others are part of normal work, such as a new leader.
-    default:
+      return api === 'Produce'
+        ? { why: `its records are invalid for ${topic}`, command: describe, isFinal: true }
+        : null
+    case 'INVALID_TOPIC_EXCEPTION':
+      return {
+        why: `${topic} isn't a topic name that clients can use`,
+        command: ['topics', '--list'],
+      }
+    case 'INVALID_PRODUCER_EPOCH':
+    case 'PRODUCER_FENCED':
+      return explainFencing(refusal, clients)
+    // These are symptoms of causes that the other checks name.
+    case 'REBALANCE_IN_PROGRESS':
+    case 'OFFSET_OUT_OF_RANGE':
+    case 'UNKNOWN_TOPIC_OR_PARTITION':
+    case 'UNKNOWN_TOPIC_ID':
+    case 'UNSTABLE_OFFSET_COMMIT':
+    case 'CONCURRENT_TRANSACTIONS':
       return null
+    default:
+      return explainPersistent(refusal, facts)
   }
 }
 
-function throttled(refusal: Refusal, { quotas, now }: Facts): Cause | null {
+/** The broker also bumps a producer's epoch when it aborts a transaction that has timed out. */
+function explainFencing({ connection, firstAt }: Refusal, clients: Clients): Explained {
+  const command = ['transactions', 'list']
+  const starts = clients
+    .list('init-producer')
+    .filter(({ name }) => name === connection?.transactionalId)
+  const rivals = new Set(
+    starts.filter((start) => start.firstAt <= firstAt).map((start) => start.connection),
+  )
+  const last = [...rivals].sort((a, b) => a.openedAt - b.openedAt).at(-1)
+  const tookOver = starts.some(
+    (start) =>
+      start.connection === last &&
+      rivals.size > 1 &&
+      start.firstAt >
+        (connection!.activities.find(({ kind }) => kind !== 'find-group')?.firstAt ?? firstAt),
+  )
+  if (tookOver && last !== connection) {
+    return {
+      why: 'it was fenced by another producer with the same transactional.id',
+      evidence: [`${describeClient(last!)} initialized ${last!.transactionalId} after it.`],
+      command,
+      isFinal: true,
+    }
+  }
+  return {
+    why: 'its producer epoch is no longer valid',
+    candidates: [
+      {
+        text: 'Its transaction took longer than transaction.timeout.ms, so the broker aborted it.',
+        check: 'Compare the time from the first send to the commit with that setting.',
+      },
+      {
+        text: 'Another producer uses the same transactional.id.',
+        check: 'Each running instance needs its own.',
+      },
+    ],
+    command,
+  }
+}
+
+function explainPersistent(refusal: Refusal, { now }: Facts): Explained | null {
+  const { api, error, group, times, lastAt } = refusal
+  const isPersistent =
+    times.length >= persistent.count &&
+    lastAt - refusal.firstAt >= persistent.forMs &&
+    now - lastAt <= persistent.agoMs &&
+    now - times.at(-persistent.count)! <= ongoingMs / 2
+  if (!isPersistent) return null
+  if (isCommitRefusal(refusal) && error === 'UNKNOWN_MEMBER_ID') {
+    return {
+      why: `it commits offsets for group ${group} without being a member`,
+      evidence: [
+        "A consumer that uses assign() can't share its group.id with consumers that subscribe.",
+      ],
+      command: ['consumer-groups', '--describe', '--group', group, '--members'],
+    }
+  }
+  return { why: `its ${api} requests keep failing with ${error}`, command: ['status'] }
+}
+
+function describeUnknownTopic(refusal: Refusal, { topicNames, now }: Facts): Finding | null {
+  const { error, topic, count, lastAt, connection } = refusal
+  if (error !== 'UNKNOWN_TOPIC_OR_PARTITION' || topic === '' || topicNames.includes(topic))
+    return null
+  // A client may check once whether a topic exists, as our own tools do.
+  if (count < 2 || now - lastAt > ongoingMs || connection === undefined || connection.isUnixSocket)
+    return null
+  const similar = nearest(topic, topicNames)
+  return {
+    kind: 'missing',
+    topic,
+    group: null,
+    text: `${describeClient(connection)} is asking for topic ${topic}, which doesn't exist${similar === null ? '.' : `; did you mean ${similar}?`}`,
+    evidence: [`It asked ${timesText(count)}, most recently ${secondsText(now - lastAt)} ago.`],
+    command: similar === null ? ['topics', '--create', '--topic', topic] : ['topics', '--list'],
+    isNote: connection.closedAt >= 0,
+  }
+}
+
+function describeThrottling(refusal: Refusal, { quotas, now }: Facts): Finding | null {
   const { clientId, throttledMs, firstAt, lastAt, topic, count } = refusal
-  if (throttledMs < throttledMinMs || Number(lastAt) < now - throttledAgoMs) return null
-  const quota = quotas.find((each) => each.clientId === clientId) ?? quotas[0]
+  if (throttledMs < throttledMinMs || lastAt < now - ongoingMs) return null
+  const quota = quotas.find((candidate) => candidate.clientId === clientId) ?? quotas[0]
   return {
     kind: 'throttled',
     topic: topic || null,
     group: null,
     text: `A quota is throttling ${clientId || 'a client'}${topic === '' ? '' : ` on ${topic}`}.`,
     evidence: [
-      `The broker delayed ${plural(count, 'request')} by a total of ${timeText(Number(throttledMs))} over ${timeText(Math.max(1000, Number(lastAt - firstAt)))}.`,
+      `The broker delayed ${plural(count, 'request')} by a total of ${timeText(throttledMs)} over ${secondsText(lastAt - firstAt)}.`,
     ],
     command:
       quota === undefined

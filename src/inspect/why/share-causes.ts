@@ -1,18 +1,39 @@
 /** The causes that only a share group has: records that come back, are held, or were given up. */
-import { plural, timeText } from '../../base/format.ts'
+import { plural } from '../../base/format.ts'
 import { reasonText, workerText } from '../groups/deliveries.ts'
-import { type Cause, roundedMs } from './cause.ts'
-import type { Facts, GroupFacts } from './facts.ts'
-import { lagReasons } from './why-lag.ts'
+import type { GroupPartitionView } from '../types.ts'
+import { type Candidate, type Finding, recordsText, secondsText, waitText } from './cause.ts'
+import type { GroupCase } from './group-case.ts'
+import { resetToEarliest } from './offset-causes.ts'
+import { type LagReason, lagReasons } from './why-lag.ts'
 
 /** If somebody asks for everything, older given-up records do not matter. */
 const recentMs = 5 * 60_000
 /** From this delivery on, a record counts as failing. */
 const failingCount = 3
+/** Clients need some time from the assignment to the first fetch. */
+const firstFetchMs = 2000
+const backlogMs = 10_000
 
-export function shareCauses({ group, detail }: GroupFacts, { asked }: Facts): Cause[] {
-  const about = { topic: null, group: group.id }
-  const causes: Cause[] = []
+const handlerCandidates: readonly Candidate[] = [
+  {
+    text: 'The handler fails and releases the records.',
+    check: 'Their delivery counts rise, and its log shows errors.',
+  },
+  {
+    text: 'The handler hangs or is slow.',
+    check: 'The same member holds the records until their locks expire.',
+  },
+]
+
+export function findShareCauses(group: GroupCase): Finding[] {
+  const findings = findDeliveryCauses(group)
+  const isExplained = findings.some(({ kind }) => kind === 'fails-on-record')
+  return [...findings, ...findShareStart(group), ...(isExplained ? [] : findSharePace(group))]
+}
+
+function findDeliveryCauses({ about, group, detail, facts: { asked } }: GroupCase): Finding[] {
+  const causes: Finding[] = []
   if (detail.deliveries === undefined) return causes
   const { inFlight, partitions, givenUp, givenUpCount, deliveryCountMax } = detail.deliveries
   // In a queue, some work takes long, and some records need a second delivery.
@@ -26,8 +47,9 @@ export function shareCauses({ group, detail }: GroupFacts, { asked }: Facts): Ca
     causes.push({
       ...about,
       kind: 'fails-on-record',
-      text: `Group ${group.id} can't finish processing some records: its handler is failing on them or is slow.`,
+      text: `Group ${group.id} can't finish processing some records.`,
       evidence,
+      candidates: handlerCandidates,
       command: ['deliveries', group.id],
     })
   }
@@ -39,11 +61,85 @@ export function shareCauses({ group, detail }: GroupFacts, { asked }: Facts): Ca
       kind: 'given-up',
       text: `Group ${group.id} has archived ${plural(givenUpCount, 'record')}, which won't be delivered again.`,
       evidence: [
-        `The most recent, ${last.topic} ${last.partition}:${last.offset + BigInt(last.count - 1)}, was archived ${timeText(roundedMs(last.agoMs))} ago: ${reasonText(last)}${worker === null ? '' : ` (${worker})`}.`,
+        `The most recent, ${last.topic} ${last.partition}:${last.offset + BigInt(last.count - 1)}, was archived ${secondsText(last.agoMs)} ago: ${reasonText(last)}${worker === null ? '' : ` (${worker})`}.`,
         'This command prints the records. Add --send-to TOPIC to send them to a dead-letter topic.',
       ],
       command: ['given-up', group.id],
     })
   }
   return causes
+}
+
+/** A share group has no commits in the timeline, so its sampled progress is the evidence. */
+function findSharePace({ id, about, group, detail, showHistory }: GroupCase): Finding[] {
+  const reasons = lagReasons(group, detail)
+  const listTexts = (kind: LagReason['kind']) =>
+    reasons.filter((reason) => reason.kind === kind).map(({ text }) => text)
+  const name = (text: string) => `Group ${id}${text.slice('It'.length)}`
+  const command = ['lag', id, '--watch']
+  const waiting = detail.partitions.find(({ lag }) => (lag ?? 0n) > 0n)
+  if (waiting !== undefined && listTexts('stuck').length > 0) {
+    return [
+      {
+        ...about,
+        kind: 'stuck',
+        text: `Group ${id} isn't acknowledging records in ${waiting.topic} ${waiting.partition}.`,
+        evidence: [`${waitText(waiting.lag!)}.`, ...(detail.deliveries?.missing ?? [])],
+        candidates: handlerCandidates,
+        command: detail.deliveries?.isKnown ? ['deliveries', id] : showHistory,
+      },
+    ]
+  }
+  const [slow, ...advice] = listTexts('too-slow')
+  if (slow !== undefined) {
+    const isNote = group.trend !== 'growing'
+    return [
+      {
+        ...about,
+        kind: isNote ? 'behind' : 'too-slow',
+        text: name(slow),
+        evidence: advice,
+        command,
+        isNote,
+      },
+    ]
+  }
+  const [catchesUp] = listTexts('catches-up')
+  if (catchesUp === undefined || (group.drainedInMs ?? Infinity) <= backlogMs) return []
+  const evidence = ['New records are delivered after the backlog.']
+  return [{ ...about, kind: 'behind', text: name(catchesUp), evidence, command, isNote: true }]
+}
+
+/** A new share group at the end of older records has either consumed them or skipped them. */
+function findShareStart({
+  id,
+  about,
+  group,
+  detail,
+  facts,
+  isNew,
+  readsSince,
+}: GroupCase): Finding[] {
+  const filled = detail.partitions.filter(({ start, end }) => (end ?? 0n) > (start ?? 0n))
+  const isOlder = ({ topic, partition }: GroupPartitionView) => {
+    const log = facts.topics
+      .find(({ name }) => name === topic)
+      ?.partitions.find((known) => known.partition === partition)
+    return (log?.writtenAt ?? Infinity) < readsSince! + firstFetchMs
+  }
+  const isAtEnd = isNew && group.lag === 0n && group.members > 0 && filled.length > 0
+  if (facts.asked === null || !isAtEnd || !filled.every(isOlder)) return []
+  const count = filled.reduce((sum, { start, end }) => sum + end! - (start ?? 0n), 0n)
+  return [
+    {
+      ...about,
+      kind: 'started-at-end',
+      text: `Nothing has been produced since group ${id} started. If it started at the end, it skipped the ${recordsText(count)} already there.`,
+      evidence: [
+        'A new share group starts at the end (share.auto.offset.reset=latest). To consume the earlier records, stop its members and run:',
+      ],
+      command: resetToEarliest(group, filled[0]!.topic),
+      isNote: true,
+    },
+  ]
 }

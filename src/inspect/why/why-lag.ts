@@ -85,7 +85,19 @@ function deliveryReasons(deliveries: Deliveries): LagReason[] {
 }
 
 function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
-  const { members, partitions, churn } = detail
+  const { members, churn } = detail
+  // Offsets in a topic that no member reads say nothing about the members' pace.
+  const readTopics = new Set(members.flatMap(({ assigned }) => assigned.map(({ topic }) => topic)))
+  const partitions = detail.partitions.filter(
+    ({ topic }) => readTopics.size === 0 || readTopics.has(topic),
+  )
+  if (partitions.length < detail.partitions.length) {
+    const others = detail.partitions.filter(
+      ({ topic, lag }) => !readTopics.has(topic) && (lag ?? 0n) > 0n,
+    )
+    if (others.length > 0)
+      return [{ kind: 'unowned', text: `No member is assigned to ${namesOf(others)}.` }]
+  }
   const { lag, trend, drainedInMs } = group
   const isShared = group.type === 'share'
   const only = (kind: LagReason['kind'], text: string) => [{ kind, text }]
@@ -109,8 +121,12 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   }
   const waiting = partitions.filter((each) => each.lag !== null && each.lag > 0n)
   const [worst] = waiting
+  // Lag alone proves no hot key: a consumer may work through one partition after the other.
   const isSkewed =
-    !isShared && partitions.length > 1 && Number(worst?.lag ?? 0) > skewedShare * Number(lag)
+    !isShared &&
+    partitions.length > 1 &&
+    Number(worst?.lag ?? 0) > skewedShare * Number(lag) &&
+    (worst?.written ?? 0) > skewedShare * written
   const unowned = waiting.filter(({ memberId }) => memberId === null)
   const held = members.reduce((sum, { assigned }) => sum + assigned.length, 0)
   if (members.length === 0) {
@@ -125,8 +141,8 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
     add(
       'stuck',
       isShared
-        ? "Its members aren't acknowledging records: they are stuck or slow."
-        : `Its members own partitions but aren't committing: they are stuck, or slow to process a batch (${stuck[0]!.clientId}).`,
+        ? "Its members haven't acknowledged any records recently."
+        : `Its members own partitions but haven't committed recently (${stuck[0]!.clientId}).`,
     )
   } else if (trend === 'growing' && members.length > 0 && isReadKnown) {
     add(
@@ -158,7 +174,7 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
     ({ committed, start }) => (start ?? 0n) > (committed ?? start ?? 0n),
   )
   if (lost.length > 0) {
-    add('deleted', `Retention deleted records from ${namesOf(lost)} before they were consumed.`)
+    add('deleted', `Records were deleted from ${namesOf(lost)} before they were committed.`)
   }
   if (isSkewed) {
     const share = Math.round((100 * Number(worst!.lag)) / Number(lag))

@@ -18,6 +18,12 @@ import type { CallTable } from './console.ts'
 export function groupCalls(cluster: Cluster): CallTable {
   return {
     timeline: { run: ({ group }: { group: string }) => readTimeline(cluster, group) },
+    lanes: {
+      async run({ group }: { group: string }) {
+        const { readLanes } = await import('../../inspect/groups/lanes.ts')
+        return readLanes(cluster, group)
+      },
+    },
     previewReset: { run: (request: ResetRequest) => previewReset(cluster, request) },
     reset: { isChange: true, run: (preview: ResetPreview) => resetOffsets(cluster, preview) },
     sendGivenUp: {

@@ -32,3 +32,14 @@ export function useAnswer<Value>(name: string, input: unknown = null) {
   }, [name, toWire(input), round])
   return { ...state, askAgain: () => setRound((before) => before + 1) }
 }
+
+/** Sends the call again `pauseMs` after each answer. Give its component a `key` for each input. */
+export function useRepeatedAnswer<Value>(name: string, input: unknown, pauseMs: number) {
+  const answer = useAnswer<Value>(name, input)
+  useEffect(() => {
+    if (answer.isAsking) return
+    const timer = setInterval(() => document.hidden || answer.askAgain(), pauseMs)
+    return () => clearInterval(timer)
+  }, [answer.isAsking, answer.at])
+  return answer
+}

@@ -92,6 +92,9 @@ func main() {
 	case "member":
 		member(os.Args[2], os.Args[3], os.Args[4], os.Args[5])
 		return
+	case "actor":
+		actor(os.Args[2], os.Args[3:])
+		return
 	case "writer":
 		writer(os.Args[2], os.Args[3])
 		return

@@ -12,7 +12,7 @@ import { previewReset } from '../../../src/inspect/groups/reset.ts'
 import { computeLag } from '../../../src/inspect/lag/compute.ts'
 import { takeLagSample } from '../../../src/inspect/lag/sample.ts'
 import { produceMessage } from '../../../src/inspect/messages/produce.ts'
-import { causesOf } from '../../../src/inspect/why/causes.ts'
+import { diagnose } from '../../../src/inspect/why/diagnose.ts'
 import { readFacts } from '../../../src/inspect/why/read-facts.ts'
 import { startKafka } from '../../../src/library/kafka.ts'
 import type { Kafka } from '../../../src/library/types.ts'
@@ -179,7 +179,7 @@ test('the views show a streams group like any other, and say why one is not read
   const { refusal } = await previewReset(admin, { group: 'viewed', target: { to: 'latest' } })
   expect(refusal).toBe('Stop its members first: test on 127.0.0.1.')
   await heartbeat('unready', topology({ 0: { reads: ['absent'] } }))
-  const causes = causesOf(await readFacts(admin, 'unready', { patienceMs: 0 }))
+  const { causes } = diagnose(await readFacts(admin, 'unready', { patienceMs: 0 }))
   expect(causes[0]!.text).toMatch(/^Group unready has no tasks: a topic in its topology/)
 })
 

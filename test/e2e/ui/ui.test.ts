@@ -97,7 +97,7 @@ describe.skipIf(!hasBrowser)(
         '/topics/orders/settings': 'How long records are kept',
         '/topics/orders/groups': 'billing',
         '/groups': 'billing',
-        '/groups/billing': 'It has no active members',
+        '/groups/billing': 'has no active members',
         '/topics/nothing': 'Topic not found',
         '/nothing': 'Page not found',
       }

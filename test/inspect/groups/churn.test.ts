@@ -29,6 +29,12 @@ test('members that are replaced all the time are noticed, with the time that it 
 test.each([
   ['two members were replaced', replacements(2)],
   ['the members have stayed for two minutes', replacements(6, 120_000)],
+  [
+    'a rolling restart replaces each member once',
+    replacements(6).map((event) =>
+      event.kind === 'joined' ? { ...event, memberId: `new-${event.name}` } : event,
+    ),
+  ],
   ['members only joined', replacements(6).filter(({ kind }) => kind !== 'left')],
 ])('a group is settled if %s', (_, events) => {
   expect(churnOf(events, now)).toBeNull()
@@ -40,8 +46,8 @@ test('two descriptions of a group show who came and left', () => {
     members: ids.map((memberId) => ({ memberId, clientId: `client-${memberId}` })),
   })
   expect(eventsBetween(group('Stable', 'a'), group('PreparingRebalance', 'b'), 7)).toEqual([
-    { at: 7, kind: 'left', name: 'client-a' },
-    { at: 7, kind: 'joined', name: 'client-b' },
+    { at: 7, kind: 'left', name: 'client-a', memberId: 'a' },
+    { at: 7, kind: 'joined', name: 'client-b', memberId: 'b' },
     { at: 7, kind: 'rebalance-began', name: null },
   ])
   expect(eventsBetween(group('PreparingRebalance', 'b'), group('Stable', 'b'), 8)).toEqual([

@@ -102,9 +102,7 @@ test.each<[string, Given, string[]]>([
   [
     'the only member does not poll',
     { partitions: [[9n, 'a']], members: ['a'], written: 5, trend: 'growing' },
-    [
-      "Its members own partitions but aren't committing: they are stuck, or slow to process a batch (a).",
-    ],
+    ["Its members own partitions but haven't committed recently (a)."],
   ],
   [
     'there was no time for a commit yet',
@@ -131,10 +129,7 @@ test.each<[string, Given, string[]]>([
   [
     'retention deletes records faster than the group reads',
     { partitions: [[9n, null]], members: [], trend: 'growing', written: 5, start: 7n },
-    [
-      'It has no active members.',
-      'Retention deleted records from orders 0 before they were consumed.',
-    ],
+    ['It has no active members.', 'Records were deleted from orders 0 before they were committed.'],
   ],
   [
     'it catches up, and one partition has most of the lag',

@@ -45,8 +45,8 @@ test('a read-only console only runs calls that change nothing', () => {
   }
   const allowed = Object.keys(table).filter((name) => table[name]!.isChange !== true)
   expect(allowed.sort()).toEqual([
-    ...['fields', 'focus', 'messages', 'passages', 'previewRecords', 'previewReset', 'record'],
-    ...['recordLines', 'rules', 'settings', 'timeline', 'users', 'watch', 'why'],
+    ...['fields', 'focus', 'lanes', 'messages', 'passages', 'previewRecords', 'previewReset'],
+    ...['record', 'recordLines', 'rules', 'settings', 'timeline', 'users', 'watch', 'why'],
   ])
 })
 

@@ -1,3 +1,4 @@
+import { terminalText } from '../../../base/terminal-text.ts'
 import { addressIn } from '../../../cluster/addresses.ts'
 import { type BrokerStatus, statusOf } from '../../../cluster/brokers.ts'
 import { addressesOf, graduationNote, readGraduation } from '../../../cluster/graduation.ts'
@@ -47,7 +48,8 @@ async function look(
   drawn = inTurn,
 ): Promise<number> {
   const brokers = statusOf(host, home)
-  const answers = await askCluster(brokers)
+  const answers = await askCluster(brokers, { checksAddresses: true })
+  const notes = answers?.addressNotes ?? []
   const health = healthOf(brokers, answers, fullDisks(host.disk, brokers))
   const views = brokers.map((broker) => view(host, home, broker))
   const registry = runningRegistry(host, home)
@@ -64,6 +66,7 @@ async function look(
       health,
       brokers: views,
       schemaRegistryUrl,
+      ...(notes.length > 0 && { notes }),
       ...movedTo,
     }
     machine.stdout.write(
@@ -84,7 +87,10 @@ async function look(
       .filter(isInternalTopic)
       .reduce((sum, { partitions }) => sum + partitions.length, 0)
     const verdict = sentence(health, internal)
-    machine.stdout.write(drawn(`home ${home.root}\n${shown}${schemas}${moving}${verdict}\n`))
+    const noted = notes.map((note) => `note: ${terminalText(note)}\n`).join('')
+    machine.stdout.write(
+      drawn(`home ${home.root}\n${shown}${schemas}${moving}${noted}${verdict}\n`),
+    )
   }
   return views.length > 0 && health.verdict === 'healthy' ? 0 : 1
 }

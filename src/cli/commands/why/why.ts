@@ -3,7 +3,7 @@
 import { terminalText } from '../../../base/terminal-text.ts'
 import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
-import type { Answer } from '../../../inspect/why/cause.ts'
+import type { Answer, ShownFinding } from '../../../inspect/why/cause.ts'
 import { commandText, explain, possibilities } from '../../../inspect/why/explain.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { causeLines } from '../../output/cause-lines.ts'
@@ -19,10 +19,13 @@ export async function why(
   { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
 ): Promise<number> {
   const { machine } = context
-  const { causes, news, possible } = await examine(context, asked ?? null, options)
+  const { causes, notes, news, limits, possible } = await examine(context, asked ?? null, options)
   if (json) {
-    const named = causes.map(({ kind, ...each }) => ({ cause: kind, ...each }))
-    machine.stdout.write(jsonLine({ version: 1, asked: asked ?? null, causes: named, possible }))
+    const name = ({ kind, ...finding }: ShownFinding) => ({ cause: kind, ...finding })
+    const findings = { causes: causes.map(name), notes: notes.map(name) }
+    machine.stdout.write(
+      jsonLine({ version: 1, asked: asked ?? null, ...findings, limits, possible }),
+    )
     return causes.length === 0 ? 0 : 1
   }
   const colour = colours(machine)
@@ -30,6 +33,8 @@ export async function why(
     causeLines(cause, { mark: causes.length > 1 ? `${i + 1}. ` : '', machine }),
   )
   if (causes.length === 0) lines.push(colour.green(terminalText(news)))
+  lines.push(...notes.flatMap((note) => ['', ...causeLines(note, { mark: 'Note: ', machine })]))
+  if (limits.length > 0) lines.push('', ...limits.map((limit) => colour.dim(limit)))
   if (possible.length > 0) {
     const width = Math.max(...possible.map(({ command }) => command.length))
     lines.push('', "Causes that a broker can't detect:")
@@ -57,10 +62,12 @@ async function examine(
     const mend = paused.length > 0 ? ['resume', ...paused.map(({ id }) => `${id}`)] : ['start']
     const check = bootstrapServer === undefined ? mend : ['doctor', bootstrapServer]
     const command = commandText(name === undefined ? check : ['clusters'], options)
-    const about = { topic: null, group: null, evidence: [], command }
+    const about = { topic: null, group: null, evidence: [], candidates: [], command }
     return {
       causes: [{ kind: 'unreachable', text: error.message, ...about }],
+      notes: [],
       news: '',
+      limits: [],
       possible: asked === null ? [] : possibilities(null, options),
     }
   }

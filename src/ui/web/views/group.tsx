@@ -9,10 +9,14 @@ import {
 } from '../../../inspect/columns.ts'
 import type { Timeline } from '../../../inspect/groups/timeline.ts'
 import { oldGroup } from '../../../inspect/problems.ts'
-import type { GroupPartitionView } from '../../../inspect/types.ts'
+import type { GroupDetail, GroupPartitionView, GroupView } from '../../../inspect/types.ts'
+import type { Answer } from '../../../inspect/why/cause.ts'
+import { selectForGroup } from '../../../inspect/why/finding-lines.ts'
 import { whyLag } from '../../../inspect/why/why-lag.ts'
 import { addressOf, go, path } from '../address.ts'
+import { useRepeatedAnswer } from '../answer.ts'
 import { clockTime, day } from '../format.ts'
+import { Findings } from '../parts/findings.tsx'
 import { Empty, Facts, Header, NameLink } from '../parts/parts.tsx'
 import { Plot } from '../parts/plot.tsx'
 import { SortedTable, Table } from '../parts/table.tsx'
@@ -20,6 +24,7 @@ import { plain } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
 import { cluster, focus, groupDetail, groups, mayChange } from '../state.ts'
 import { DeliveryTables } from './deliveries.tsx'
+import { GroupLanes } from './lanes.tsx'
 import { DeleteGroup } from './removal.tsx'
 import { ResetOffsets } from './reset.tsx'
 
@@ -88,14 +93,9 @@ export function GroupPage() {
         ]}
       />
       {old !== null && <p class="problems">{old}</p>}
-      {detail !== null && (
-        <section class="reasons" aria-label="Why the group is lagging">
-          {whyLag(group, detail).map((reason) => (
-            <p key={reason}>{plain(reason)}</p>
-          ))}
-        </section>
-      )}
+      <Reasons key={`why ${id}`} group={group} detail={detail} />
       <Plot label="Lag in records" at={at} stepMs={stepMs} values={lags} format={exactText} />
+      <GroupLanes key={`lanes ${id}`} group={id} />
       {detail?.deliveries !== undefined && (
         <DeliveryTables group={id} deliveries={detail.deliveries} />
       )}
@@ -145,6 +145,23 @@ export function GroupPage() {
         />
       )}
     </div>
+  )
+}
+
+const diagnoseEveryMs = 5000
+
+/** The findings of `jackdaw why`, or a description of the lag if there are none. */
+function Reasons({ group, detail }: { group: GroupView; detail: GroupDetail | null }) {
+  const { value } = useRepeatedAnswer<Answer>('why', { asked: group.id }, diagnoseEveryMs)
+  const { causes = [], notes = [] } = value === undefined ? {} : selectForGroup(value)
+  if (causes.length + notes.length > 0) return <Findings causes={causes} notes={notes} />
+  if (detail === null) return null
+  return (
+    <section class="reasons" aria-label="Why the group is lagging">
+      {whyLag(group, detail).map((reason) => (
+        <p key={reason}>{plain(reason)}</p>
+      ))}
+    </section>
   )
 }
 

@@ -1,9 +1,10 @@
 /** The answer of `jackdaw why` for a topic, a group or the whole cluster. */
 import { useEffect } from 'preact/hooks'
 import type { Answer } from '../../../inspect/why/cause.ts'
-import { addressOf, path } from '../address.ts'
+import { path } from '../address.ts'
 import { useAnswer } from '../answer.ts'
 import { clockTime, sentence } from '../format.ts'
+import { Findings } from '../parts/findings.tsx'
 import { Header } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'
 import { focus } from '../state.ts'
@@ -36,23 +37,15 @@ export function WhyPage() {
   )
 }
 
-function Causes({ answer: { causes, news, possible } }: { answer: Answer }) {
+function Causes({ answer: { causes, notes, news, limits, possible } }: { answer: Answer }) {
   return (
     <>
       {causes.length === 0 && <p class="reasons">{plain(news)}</p>}
-      {causes.map(({ text, evidence, command, topic, group }) => (
-        <section key={text} class="problems" aria-label="Cause">
-          <strong>{plain(text)}</strong>
-          {evidence.map((line) => (
-            <p key={line}>{plain(line)}</p>
-          ))}
-          <code class="command">{command}</code>
-          {group !== null ? (
-            <a href={addressOf(['groups', group])}>Show the group</a>
-          ) : (
-            topic !== null && <a href={addressOf(['topics', topic])}>Show the topic</a>
-          )}
-        </section>
+      <Findings causes={causes} notes={notes} hasLinks />
+      {limits.map((limit) => (
+        <p key={limit} class="quiet">
+          {limit}
+        </p>
       ))}
       {possible.length > 0 && <h2>Causes that a broker can't detect</h2>}
       {possible.map(({ text, command }) => (

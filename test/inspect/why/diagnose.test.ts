@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Deliveries } from '../../../src/inspect/groups/deliveries.ts'
 import type { GroupPartitionView, MemberView } from '../../../src/inspect/types.ts'
-import { causesOf, goodNews } from '../../../src/inspect/why/causes.ts'
+import { diagnose } from '../../../src/inspect/why/diagnose.ts'
 import type { Facts, GroupFacts, TopicFacts } from '../../../src/inspect/why/facts.ts'
 
 const now = 10_000_000
@@ -14,6 +14,8 @@ const topic = (
   isInternal: false,
   inSyncMin: 1,
   bytesMax: 1000,
+  isCompacted: false,
+  hasOnlyAborted: false,
   transactions: [],
   partitions: [
     {
@@ -58,7 +60,9 @@ function group({ partition = {}, view, members = ['worker-1'], more }: Group = {
       ),
       partitions: [at],
     },
-    standsSince: new Map(),
+    partitions: [],
+    watchedSince: now - 12_000,
+    hasNeverJoined: false,
     readsSince: now - 600_000,
     isNew: false,
     events: [{ at: now - 600_000, kind: 'joined', name: holder }],
@@ -66,8 +70,15 @@ function group({ partition = {}, view, members = ['worker-1'], more }: Group = {
   }
 }
 
+const findCauses = (observed: Facts) => diagnose(observed).causes
+
+const withTimeline = (refusals: readonly object[] = [], connections: readonly object[] = []) => ({
+  timelines: [{ brokerId: 1, startedAt: now - 900_000, connections, refusals } as never],
+})
+
 const facts = (given: Partial<Facts>): Facts => ({
-  ...{ now, asked: 'orders', similar: null, silentGroups: [], refusals: [], quotas: [] },
+  ...{ now, asked: 'orders', similar: null, silentGroups: [], quotas: [] },
+  ...{ listeners: [], topicNames: ['orders'], ...withTimeline() },
   brokers: [{ id: 1, isRunning: true, fullDirectories: [] }],
   topics: [topic()],
   groups: [group()],
@@ -76,16 +87,16 @@ const facts = (given: Partial<Facts>): Facts => ({
 
 const refusal = (error: string, more = {}) => ({
   ...{ api: 'Produce', topic: 'orders', group: '', clientId: 'shop', clientHost: '10.0.0.8' },
-  ...{ principal: 'User:anna', error, count: 3, throttledMs: 0n, brokerId: 1 },
-  ...{ firstAt: BigInt(now - 30_000), lastAt: BigInt(now - 5000) },
+  ...{ principal: 'User:anna', error, count: 3, throttledMs: 0, reason: '', listener: 'PLAINTEXT' },
+  ...{ firstAt: now - 30_000, lastAt: now - 5000, times: [now - 5000], connectionId: 1 },
   ...more,
 })
 
 const behind = { lag: 60n, committed: 40n, timeLagMs: 100_000 }
 
 test('a topic and a group that work have no cause', () => {
-  expect(causesOf(facts({}))).toEqual([])
-  expect(goodNews(facts({}))).toBe(
+  expect(findCauses(facts({}))).toEqual([])
+  expect(diagnose(facts({})).news).toBe(
     'No problems found: records are arriving in orders and being consumed by billing. The produce rate is 10/s.',
   )
 })
@@ -106,59 +117,32 @@ test.each<[string, Partial<Facts>, string, RegExp, string]>([
     'configs --alter --entity-type topics --entity-name orders --add-config min.insync.replicas=1',
   ],
   [
-    'a group without a coordinator',
-    { asked: 'billing', groups: [], silentGroups: ['billing'] },
-    'no-coordinator',
-    /The coordinator of group billing is unavailable/,
-    'topics --describe --topic __consumer_offsets',
-  ],
-  [
     'a group that may not be joined',
-    { refusals: [refusal('GROUP_AUTHORIZATION_FAILED', { group: 'orders', topic: '' })] },
+    withTimeline([refusal('GROUP_AUTHORIZATION_FAILED', { group: 'orders', topic: '' })]),
     'refused',
     /User:anna isn't authorized to join group orders/,
     'acls --add --allow-principal User:anna --operation read --group orders',
   ],
   [
-    'two producers with one transactional id',
-    { refusals: [refusal('INVALID_PRODUCER_EPOCH')] },
+    'an old producer epoch, without a sign of a second producer',
+    withTimeline([refusal('INVALID_PRODUCER_EPOCH')]),
     'refused',
-    /it was fenced by another producer with the same transactional.id/,
+    /its producer epoch is no longer valid/,
     'transactions list',
   ],
   [
-    'a member that hangs',
+    'a member that has not committed for minutes',
     { groups: [group({ partition: { ...behind, read: 0, trend: 'growing' } })] },
-    'fails-on-record',
-    /is stuck at offset 40 of orders 0/,
+    'stuck',
+    /hasn't committed past offset 40 of orders 0/,
     'consume orders --partition 0 --offset 40 --max-messages 1',
-  ],
-  [
-    'a member that is too slow',
-    { groups: [group({ partition: { ...behind, read: 5, written: 50, trend: 'growing' } })] },
-    'too-slow',
-    /Group billing is consuming 5.0\/s, but producers are writing 50\/s/,
-    'consumer-groups --describe --group billing --watch',
-  ],
-  [
-    'a large backlog',
-    {
-      groups: [
-        group({
-          partition: { ...behind, read: 50, written: 5, trend: 'draining', drainedInMs: 60_000 },
-        }),
-      ],
-    },
-    'behind',
-    /Group billing is catching up: 50\/s consumed, 5.0\/s produced. Estimated time remaining: 1m/,
-    'consumer-groups --describe --group billing --watch',
   ],
   [
     'a rebalance that waits for a member',
     { groups: [group({ view: { state: 'PreparingRebalance' } })] },
     'rebalances',
-    /Group billing is rebalancing/,
-    'consumer-groups --history --group billing',
+    /Group billing has been rebalancing for at least 12s/,
+    'why billing --timeline',
   ],
   [
     'members that the broker removes',
@@ -176,14 +160,7 @@ test.each<[string, Partial<Facts>, string, RegExp, string]>([
     },
     'rebalances',
     /Group billing rebalanced 5 times in the last 1m/,
-    'consumer-groups --history --group billing',
-  ],
-  [
-    'a producer that has stopped',
-    { topics: [topic({ writtenAt: now - 300_000 })] },
-    'not-written',
-    /the newest record is 5m old/,
-    'find orders --limit 1',
+    'why billing --timeline',
   ],
   [
     'a topic that nobody reads',
@@ -193,23 +170,46 @@ test.each<[string, Partial<Facts>, string, RegExp, string]>([
     'consumer-groups --list',
   ],
 ])('%s is the first cause', (_, given, kind, text, command) => {
-  const [first] = causesOf(facts(given))
+  const [first] = findCauses(facts(given))
   expect(first).toMatchObject({ kind, text: expect.stringMatching(text) })
   expect(first!.command.join(' ')).toBe(command)
 })
 
-test('an error that has passed is no cause', () => {
+test('an error is no cause once its client has succeeded, or if clients retry it anyway', () => {
   const refusals = [refusal('NOT_ENOUGH_REPLICAS'), refusal('NOT_LEADER_OR_FOLLOWER')]
-  expect(causesOf(facts({ refusals }))).toEqual([])
-  const [cause] = causesOf(facts({ refusals, topics: [topic({ writtenAt: now - 20_000 })] }))
-  expect(cause).toMatchObject({ kind: 'refused', evidence: [expect.stringContaining('5s ago')] })
+  const produceAt = (lastAt: number) => ({
+    ...{ id: 1, clientId: 'shop', host: '10.0.0.8', listener: 'PLAINTEXT', principal: 'User:anna' },
+    ...{ memberships: [], transactionalId: null },
+    activities: [{ kind: 'produce', topic: 'orders', partition: 0, lastAt, steps: [] }],
+  })
+  expect(findCauses(facts(withTimeline(refusals, [produceAt(now - 1000)])))).toEqual([])
+  expect(findCauses(facts(withTimeline(refusals, [produceAt(now - 9000)])))).toMatchObject([
+    {
+      kind: 'refused',
+      evidence: [expect.stringContaining('NOT_ENOUGH_REPLICAS, most recently 5s')],
+    },
+  ])
+})
+
+test("a stranger's failed login is no cause for a topic that works", () => {
+  const login = refusal('LOGIN_FAILED', { api: 'Connection', topic: '', reason: 'wrong password' })
+  expect(findCauses(facts(withTimeline([login])))).toEqual([])
+  const [cause] = findCauses(facts({ ...withTimeline([login]), groups: [] }))
+  expect(cause).toMatchObject({ kind: 'refused', candidates: [{}, {}] })
+})
+
+test('without a timeline, the diagnosis says what it could not check', () => {
+  expect(diagnose(facts({})).limits).toEqual([])
+  expect(diagnose(facts({ timelines: null })).limits).toEqual([
+    expect.stringContaining('failed logins'),
+  ])
 })
 
 test('without a name, quiet topics and spare members are no cause', () => {
   const idle = [topic({ writtenAt: 1 }), topic({ end: 0n }, { name: 'empty' })]
   const spare = group({ members: ['worker-1', 'worker-2'] })
-  expect(causesOf(facts({ asked: null, topics: idle, groups: [spare] }))).toEqual([])
-  expect(causesOf(facts({ asked: 'billing', groups: [spare] }))).toMatchObject([
+  expect(findCauses(facts({ asked: null, topics: idle, groups: [spare] }))).toEqual([])
+  expect(findCauses(facts({ asked: 'billing', groups: [spare] }))).toMatchObject([
     {
       kind: 'no-partition',
       text: expect.stringContaining('No partitions are assigned to worker-2'),
@@ -248,5 +248,16 @@ test.each<[string, string | null, GroupFacts, string[]]>([
   ['an old one matters only to one who asks', null, shareGroup(givenUp(3_600_000)), []],
   ['Apache Kafka names no record', 'billing', shareGroup({ isKnown: false }, standing), ['stuck']],
 ])('a share group: %s', (_, asked, one, kinds) => {
-  expect(causesOf(facts({ asked, groups: [one] })).map(({ kind }) => kind)).toEqual(kinds)
+  expect(findCauses(facts({ asked, groups: [one] })).map(({ kind }) => kind)).toEqual(kinds)
+})
+
+test('a coordinator is called unavailable only if its partition has no leader', () => {
+  const findSilent = (leader: number | null) => {
+    const topics = [topic({ leader }, { name: '__consumer_offsets', isInternal: true })]
+    return diagnose(facts({ asked: 'billing', groups: [], silentGroups: ['billing'], topics }))
+  }
+  expect(findSilent(null).causes.at(-1)!.text).toMatch(
+    /coordinator of group billing is unavailable/,
+  )
+  expect(findSilent(1)).toMatchObject({ causes: [], notes: [{ kind: 'no-coordinator' }] })
 })

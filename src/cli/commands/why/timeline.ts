@@ -1,0 +1,43 @@
+/** `jackdaw why GROUP --timeline`: prints what the brokers saw each member do. */
+import { terminalText } from '../../../base/terminal-text.ts'
+import { UserError } from '../../../base/user-error.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { listLaneLines } from '../../../inspect/groups/lane-lines.ts'
+import { readLanes } from '../../../inspect/groups/lanes.ts'
+import { withNamedCluster } from '../../connect/cluster.ts'
+import { jsonLine } from '../../output/json.ts'
+import { colours } from '../../output/table.ts'
+import type { Context } from '../../run/context.ts'
+import { withoutStart } from '../../run/without-start.ts'
+
+/** Exits with 1 if there is nothing to show. */
+export async function printTimeline(
+  { machine }: Context,
+  group: string | undefined,
+  { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
+): Promise<number> {
+  if (group === undefined)
+    throw new UserError('--timeline requires a group: jackdaw why GROUP --timeline')
+  const lanes = await withNamedCluster(withoutStart(machine), options, (cluster) =>
+    readLanes(cluster, group),
+  )
+  const exitCode = lanes.lanes.length === 0 ? 1 : 0
+  if (json) {
+    machine.stdout.write(jsonLine({ version: 1, group, ...lanes }))
+    return exitCode
+  }
+  const colour = colours(machine)
+  const lines = listLaneLines(lanes).map((line) => ({ ...line, who: terminalText(line.who) }))
+  const width = lines.reduce((most, { who }) => Math.max(most, who.length), 0)
+  for (const { at, who, kind, text } of lines) {
+    const paint = kind === 'error' || kind === 'removed' ? colour.red : (plain: string) => plain
+    const time = colour.dim(new Date(at).toISOString())
+    machine.stdout.write(`${time}  ${who.padEnd(width)}  ${paint(terminalText(text))}\n`)
+  }
+  const isEmpty = lines.length === 0 && lanes.missing.length === 0
+  const remarks = isEmpty
+    ? [`The brokers have seen no client of a group named ${group}.`]
+    : lanes.missing
+  for (const remark of remarks) machine.stderr.write(`${terminalText(remark)}\n`)
+  return exitCode
+}

@@ -1,0 +1,44 @@
+/** Runs `jackdaw why` on a group for as long as its view is open. */
+import { Cluster } from '../../client/cluster.ts'
+import { selectForGroup } from '../../inspect/why/finding-lines.ts'
+import type { Console } from './view.ts'
+
+/** Passing through the tabs starts no diagnosis. */
+const firstMs = 500
+const pauseMs = 5000
+
+export class GroupFindings {
+  /** The sentences of the latest findings. */
+  texts: readonly string[] = []
+  readonly #console: Console
+  readonly #group: string
+  /** Its own connections, because a fetch of the console that waits would delay the diagnosis. */
+  readonly #cluster: Cluster
+  #cancel: () => void
+  #isClosed = false
+
+  constructor(console: Console, group: string) {
+    this.#console = console
+    this.#group = group
+    this.#cluster = new Cluster({ ...console.cluster.settings, warn: () => {} })
+    this.#cancel = console.clock.schedule(firstMs, () => void this.#diagnose())
+  }
+
+  async #diagnose(): Promise<void> {
+    const { where, clock, redraw } = this.#console
+    const { explain } = await import('../../inspect/why/explain.ts')
+    // The head of the screen already reports a cluster that doesn't respond.
+    const answer = await explain(this.#cluster, this.#group, where).catch(() => null)
+    if (this.#isClosed) return
+    const { causes = [], notes = [] } = answer === null ? {} : selectForGroup(answer)
+    this.texts = [...causes, ...notes].map(({ text }) => text)
+    redraw()
+    this.#cancel = clock.schedule(pauseMs, () => void this.#diagnose())
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#cancel()
+    this.#cluster.close()
+  }
+}

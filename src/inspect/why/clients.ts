@@ -1,0 +1,157 @@
+/** The brokers' timelines as one picture: which client did what, and for which group. */
+import { groupBy } from '../../base/group-by.ts'
+import type { BrokerTimeline } from '../../client/admin/timeline.ts'
+import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import type { ActivityKind } from '../../protocol/apis/describe-timeline.ts'
+import type { Point } from './facts.ts'
+
+export type Connection = BrokerTimeline['connections'][number] & { readonly brokerId: number }
+export type Activity = Connection['activities'][number] & { readonly connection: Connection }
+export type Membership = Connection['memberships'][number] & { readonly connection: Connection }
+export type Step = Activity['steps'][number]
+export type Refusal = BrokerTimeline['refusals'][number] & {
+  /** That of the last occurrence, unless the broker has forgotten it. */
+  readonly connection: Connection | undefined
+}
+
+/** `isCertain` is false if the fetches may be another consumer's with the same client id. */
+export type Fetcher = Activity & { readonly isCertain: boolean }
+
+/** A consumer fetches within this time after it has looked up its committed offset. */
+const firstFetchMs = 10_000
+
+export class Clients {
+  /** Nothing is known of the time before. */
+  readonly since: number
+  readonly connections: readonly Connection[]
+  readonly memberships: readonly Membership[]
+  /** The most recent one comes first. */
+  readonly refusals: readonly Refusal[]
+  readonly #byKind: Map<string, Activity[]>
+  readonly #byPartition: Map<string, Activity[]>
+
+  constructor(timelines: readonly BrokerTimeline[]) {
+    this.since = Math.max(0, ...timelines.map(({ startedAt }) => startedAt))
+    this.connections = timelines.flatMap(({ connections, brokerId }) =>
+      connections.map((connection) => ({ ...connection, brokerId })),
+    )
+    this.memberships = this.connections.flatMap((connection) =>
+      connection.memberships.map((membership) => ({ ...membership, connection })),
+    )
+    this.refusals = timelines
+      .flatMap(({ refusals, brokerId }) =>
+        refusals.map((refusal) => ({
+          ...refusal,
+          connection: this.connections.find(
+            (known) => known.id === refusal.connectionId && known.brokerId === brokerId,
+          ),
+        })),
+      )
+      .sort((a, b) => b.lastAt - a.lastAt)
+    const activities = this.connections.flatMap((connection) =>
+      connection.activities.map((activity) => ({ ...activity, connection })),
+    )
+    this.#byKind = groupBy(activities, ({ kind }) => kind)
+    this.#byPartition = groupBy(activities, (activity) => `${activity.kind} ${keyOf(activity)}`)
+  }
+
+  list(kind: ActivityKind, at?: TopicPartition): readonly Activity[] {
+    return (at ? this.#byPartition.get(`${kind} ${keyOf(at)}`) : this.#byKind.get(kind)) ?? []
+  }
+
+  listCommits(group: string, at?: TopicPartition): Activity[] {
+    return [...this.list('commit', at), ...this.list('commit-in-transaction', at)].filter(
+      ({ name }) => name === group,
+    )
+  }
+
+  /** The member's latest connection. */
+  findMembership(group: string, memberId: string | null | undefined): Membership | undefined {
+    return this.memberships
+      .filter((membership) => membership.group === group && membership.memberId === memberId)
+      .sort((a, b) => b.heardAt - a.heardAt)[0]
+  }
+
+  /** The ids of the clients that have joined the group, or tried to. */
+  listClientIds(group: string): Set<string> {
+    return new Set([
+      ...this.memberships.flatMap((member) =>
+        member.group === group ? member.connection.clientId : [],
+      ),
+      ...[...this.list('find-group'), ...this.listCommits(group)].flatMap((activity) =>
+        activity.name === group ? activity.connection.clientId : [],
+      ),
+    ])
+  }
+
+  /**
+   * The group's fetches from a partition. A Fetch request names no group, and many applications
+   * keep their library's default client id. But a consumer looks up its group's offset right before
+   * its first fetch, which ties the two connections together.
+   */
+  listFetchers(group: string, at: TopicPartition): Fetcher[] {
+    return this.list('fetch', at).flatMap((fetch) => {
+      const resumes = this.list('resume', at).filter(({ connection }) =>
+        isSameClient(connection, fetch.connection),
+      )
+      const firstOffset = fetch.steps[0]?.from
+      const leadsToFetch = ({ firstAt, from }: Step) =>
+        firstAt <= fetch.firstAt &&
+        firstAt >= fetch.firstAt - firstFetchMs &&
+        (from < 0 || from === firstOffset)
+      const groups = new Set(
+        resumes.flatMap(({ name, steps }) => (steps.some(leadsToFetch) ? name : [])),
+      )
+      if (groups.size > 0)
+        return groups.has(group) ? { ...fetch, isCertain: groups.size === 1 } : []
+      // A reconnect, a new leader or a seek.
+      const isPossible = resumes.some(
+        ({ name, firstAt, connection: { closedAt } }) =>
+          name === group && firstAt <= fetch.firstAt && (closedAt < 0 || closedAt > fetch.firstAt),
+      )
+      return isPossible ? { ...fetch, isCertain: false } : []
+    })
+  }
+
+  /** How the end of the log has moved, oldest first. Empty if nothing was produced. */
+  traceEnd(at: TopicPartition): Point[] {
+    return this.list('produce', at)
+      .flatMap(({ steps }) => steps)
+      .flatMap(({ firstAt, lastAt, from, to }) => [
+        { at: firstAt, offset: from },
+        { at: lastAt, offset: to },
+      ])
+      .sort((a, b) => a.offset - b.offset || a.at - b.at)
+  }
+
+  /** The commits that changed the group's offset, oldest first. */
+  traceCommits(group: string, at: TopicPartition): Point[] {
+    return this.listCommits(group, at)
+      .flatMap(({ steps }) => steps)
+      .flatMap(({ firstAt, lastAt, from, to }) => [
+        { at: firstAt, offset: from },
+        { at: lastAt, offset: to },
+      ])
+      .sort((a, b) => a.at - b.at)
+      .filter(({ offset }, index, points) => offset !== points[index - 1]?.offset)
+  }
+}
+
+const isSameClient = (a: Connection, b: Connection): boolean =>
+  a.clientId === b.clientId && a.host === b.host && a.library === b.library
+
+export const isOpen = ({ closedAt }: Connection): boolean => closedAt < 0
+
+/** Such as `billing-1 (librdkafka 2.16.1)`. */
+export function describeClient(
+  client: Pick<Connection, 'clientId'> & Partial<Pick<Connection, 'library' | 'libraryVersion'>>,
+): string {
+  const { clientId, library, libraryVersion } = client
+  return `${clientId || 'a client'}${library ? ` (${`${library} ${libraryVersion}`.trim()})` : ''}`
+}
+
+/** When the record at this offset was appended. −∞ if that was before the first point. */
+export function findAppendTime(ends: readonly Point[], offset: number): number {
+  const index = ends.findIndex((point) => point.offset > offset)
+  return index <= 0 ? Number.NEGATIVE_INFINITY : ends[index]!.at
+}

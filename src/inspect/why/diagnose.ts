@@ -1,0 +1,360 @@
+/**
+ * Turns the observations of `jackdaw why` into findings. It's a pure function, so recorded
+ * observations test it.
+ */
+import { plural, rateText } from '../../base/format.ts'
+import { nearest } from '../../base/nearest.ts'
+import { coordinatorPartition } from '../../protocol/names.ts'
+import { type Finding, type Kind, kinds } from './cause.ts'
+import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
+import type { Facts } from './facts.ts'
+import { buildGroupCase } from './group-case.ts'
+import { findGroupCauses } from './group-causes.ts'
+import { findListenerCauses } from './listener-causes.ts'
+import {
+  findRefusals,
+  isConnectionRefusal,
+  isJoinRefusal,
+  isProducerRefusal,
+  type RefusalFinding,
+} from './refusal-causes.ts'
+import { findFullDisks, findSilence, findTopicCauses } from './topic-causes.ts'
+
+export interface Diagnosis {
+  /** The most likely one comes first. */
+  readonly causes: readonly Finding[]
+  readonly notes: readonly Finding[]
+  /** A sentence for the case that there is no cause. */
+  readonly news: string
+  readonly limits: readonly string[]
+}
+
+export function diagnose(facts: Facts): Diagnosis {
+  if (facts.brokers.length === 0) {
+    return { causes: findListenerCauses(facts.listeners, null), notes: [], news: '', limits: [] }
+  }
+  const clients = facts.timelines === null ? null : new Clients(facts.timelines)
+  const allRefusals = clients === null ? [] : findRefusals(facts, clients)
+  const refusals = allRefusals.filter(({ refusal }) => concernsAsked(refusal, facts, clients!))
+  const found = [
+    ...findListenerCauses(facts.listeners, clients),
+    ...findMissing(facts, clients),
+    ...facts.topics.flatMap((topic) => findTopicCauses(topic, facts, clients)),
+    ...findFullDisks(facts),
+    ...refusals,
+    ...facts.silentGroups.map((group) => describeSilentGroup(group, facts)),
+    ...facts.groups.flatMap((group) => {
+      const isBlocked = refusals.some(({ refusal }) => blocksGroup(refusal, group, clients!))
+      return findGroupCauses(buildGroupCase(group, facts, clients), isBlocked)
+    }),
+    ...findSilence(facts, clients),
+  ]
+  const causes = found.filter(({ isNote }) => !isNote)
+  const strangers = allRefusals.filter((finding) => !refusals.includes(finding) && !finding.isNote)
+  const findings = found
+    .filter(
+      (finding) => !causes.some((cause) => cause !== finding && explains(cause, finding, clients)),
+    )
+    .map((finding) => addLockedOutClient(finding, strangers))
+    .sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind))
+  // An idle topic is worth a note only if nothing else is.
+  const isIdle = ({ kind }: Finding) => kind === 'not-written'
+  const notes = findings.filter(
+    (finding) => finding.isNote && (!isIdle(finding) || findings.every(isIdle)),
+  )
+  return {
+    causes: findings.filter(({ isNote }) => !isNote),
+    notes,
+    news: summarize(facts, findings),
+    limits: listLimits(facts),
+  }
+}
+
+function concernsAsked(
+  refusal: Refusal,
+  { asked, topics, groups }: Facts,
+  clients: Clients,
+): boolean {
+  const { topic, group, clientId, error, connection } = refusal
+  if (asked === null || asked === topic || asked === group) return true
+  if (group !== '') return groups.some((known) => known.group.id === group)
+  const isOfGroup = [asked, ...groups.map((known) => known.group.id)].some((id) =>
+    clients.listClientIds(id).has(clientId),
+  )
+  const isShown = (name: string) => topics.some((known) => known.name === name && !known.isInternal)
+  if (isShown(topic)) return isOfGroup || isShown(asked) || refusal.api !== 'Fetch'
+  if (topic === '') {
+    const hasUsedTopic = clients.connections.some(
+      (other) =>
+        (other === connection ||
+          (other.transactionalId !== null &&
+            other.transactionalId === connection?.transactionalId)) &&
+        other.activities.some((activity) => isShown(activity.topic)),
+    )
+    return hasUsedTopic || (error === 'NONE' && isOfGroup)
+  }
+  const isTypo =
+    error === 'UNKNOWN_TOPIC_OR_PARTITION' &&
+    nearest(
+      topic,
+      topics.map(({ name }) => name),
+    ) !== null
+  // Some libraries don't join their group until they can see a topic.
+  const isWaitingToJoin = groups.length === 0 && isOfGroup && !isProducerRefusal(refusal)
+  return isTypo || isWaitingToJoin
+}
+
+function blocksGroup(
+  refusal: Refusal,
+  { group, detail }: Facts['groups'][number],
+  clients: Clients,
+): boolean {
+  // A member that can't join doesn't hold up those that have.
+  if (refusal.group === group.id) return !isJoinRefusal(refusal) || detail.members.length === 0
+  if (refusal.group !== '' || !clients.listClientIds(group.id).has(refusal.clientId)) return false
+  return (
+    refusal.api.endsWith('Fetch') && (refusal.topic === '' || group.topics.includes(refusal.topic))
+  )
+}
+
+const isNotProduced = (kind: Kind): boolean => kind === 'never-written' || kind === 'not-written'
+const isNotConsumed = (kind: Kind): boolean => kind === 'no-member' || kind === 'no-group'
+/** The name that was asked for, as opposed to one that a client uses. */
+const isAskedMissing = ({ kind, topic }: Finding): boolean => kind === 'missing' && topic === null
+
+const findRefusal = (finding: Finding): Refusal | undefined =>
+  (finding as Partial<RefusalFinding>).refusal
+
+/** Whether `symptom` follows from `cause`, and so would only distract. */
+function explains(cause: Finding, symptom: Finding, clients: Clients | null): boolean {
+  const { kind } = symptom
+  const isSameTopic = cause.topic !== null && cause.topic === symptom.topic
+  const refusal = findRefusal(cause)
+  if (refusal !== undefined && cause.kind !== 'throttled') {
+    if (isAskedMissing(symptom)) return true
+    if (kind === 'never-written') {
+      return (
+        refusal.group === '' &&
+        (cause.kind === 'missing' ||
+          isProducerRefusal(refusal) ||
+          (isSameTopic && refusal.api === 'Metadata'))
+      )
+    }
+    if (kind === 'aborted') {
+      const hasWritten = refusal.connection?.activities.some(({ topic }) => topic === symptom.topic)
+      return isProducerRefusal(refusal) && (isSameTopic || hasWritten === true)
+    }
+    if (kind === 'no-group') return !isProducerRefusal(refusal)
+    const isOfGroup =
+      symptom.group !== null &&
+      (symptom.group === refusal.group ||
+        clients!.listClientIds(symptom.group).has(refusal.clientId))
+    return (
+      isOfGroup &&
+      (kind === 'no-partition'
+        ? refusal.api === 'Metadata' && cause.kind === 'refused'
+        : kind === 'no-member' && symptom.group === refusal.group)
+    )
+  }
+  switch (cause.kind) {
+    case 'advertised-address':
+      return (
+        isAskedMissing(symptom) ||
+        isNotProduced(kind) ||
+        isNotConsumed(kind) ||
+        kind === 'no-coordinator'
+      )
+    case 'no-leader':
+    case 'too-few-in-sync':
+      return (
+        isSameTopic &&
+        (isNotProduced(kind) ||
+          /^NOT_(ENOUGH|LEADER)|^LEADER_NOT/.test(findRefusal(symptom)?.error ?? ''))
+      )
+    case 'disk-full':
+      return isNotProduced(kind) || findRefusal(symptom)?.error === 'KAFKA_STORAGE_ERROR'
+    case 'no-partition':
+      return (
+        kind === 'missing' && symptom.topic !== null && cause.text.includes(` ${symptom.topic},`)
+      )
+    default:
+      return false
+  }
+}
+
+/**
+ * A client that is rejected before it names a topic or group may be the one that is missing. The
+ * broker can't know, so both facts are reported together, with the link as a candidate.
+ */
+function addLockedOutClient(finding: Finding, strangers: readonly RefusalFinding[]): Finding {
+  const { kind } = finding
+  const lacksConsumer = isNotConsumed(kind) || isAskedMissing(finding)
+  if ((!lacksConsumer && !isNotProduced(kind)) || (finding.isNote && lacksConsumer)) return finding
+  const stranger = strangers.find(({ refusal, kind }) => {
+    if (kind !== 'refused') return false
+    if (isConnectionRefusal(refusal)) return lacksConsumer ? !isProducerRefusal(refusal) : true
+    return lacksConsumer
+      ? finding.kind === 'no-group' && isJoinRefusal(refusal) && refusal.group !== ''
+      : isProducerRefusal(refusal) && refusal.topic === ''
+  })
+  if (stranger === undefined) return finding
+  const role = lacksConsumer ? 'consumer' : 'producer'
+  const { clientId, clientHost } = stranger.refusal
+  return {
+    ...finding,
+    kind: 'refused',
+    text: stranger.text,
+    evidence: [...stranger.evidence.slice(0, 1), finding.text],
+    candidates: [
+      {
+        text: `The rejected client is the ${role} that you're missing.`,
+        check: `Yours runs on ${clientHost}${clientId === '' ? '' : ` with client.id ${clientId}`}, and its log shows the error.`,
+      },
+      {
+        text: `The two are unrelated, and your ${role} isn't running or uses another name or cluster.`,
+        check: 'Its log shows no such error.',
+      },
+    ],
+    command: stranger.command,
+  }
+}
+
+function findMissing(facts: Facts, clients: Clients | null): Finding[] {
+  const { asked, similar, topics, groups, silentGroups } = facts
+  const exists =
+    asked === null ||
+    topics.some(({ name }) => name === asked) ||
+    groups.some(({ group }) => group.id === asked) ||
+    silentGroups.includes(asked)
+  if (exists) return []
+  const describeAll = (connections: readonly Parameters<typeof describeClient>[0][]) =>
+    [...new Set(connections.map(describeClient))].join(', ')
+  const askers = clients?.refusals.filter(({ topic }) => topic === asked) ?? []
+  const readers = (clients?.list('resume') ?? []).filter(
+    ({ name, connection }) => name === asked && isOpen(connection),
+  )
+  if (readers.length > 0) {
+    return [
+      {
+        kind: 'no-commits',
+        topic: null,
+        group: asked,
+        text: `Group ${asked} doesn't exist yet, because its consumer hasn't joined it or committed an offset.`,
+        evidence: [
+          `${describeAll(readers.map(({ connection }) => connection))} looked up its offsets without joining, as a consumer that uses assign() does.`,
+        ],
+        command: ['why', readers[0]!.topic],
+        isNote: true,
+      },
+    ]
+  }
+  return [
+    {
+      kind: 'missing',
+      topic: null,
+      group: null,
+      text: `No topic or group is named ${asked}${similar === null ? '' : `; did you mean ${similar}?`}`,
+      evidence: [
+        ...(askers.length > 0 ? [`${describeAll(askers)} requested a topic with this name.`] : []),
+        'A group is created when the first consumer with that group.id joins it.',
+      ],
+      command: similar === null ? ['topics', '--list'] : ['why', similar],
+    },
+  ]
+}
+
+function describeSilentGroup(group: string, { topics, brokers, timelines }: Facts): Finding {
+  const about = { kind: 'no-coordinator', topic: null, group } as const
+  const command = ['topics', '--describe', '--topic', '__consumer_offsets']
+  const offsets = topics.find(({ name }) => name === '__consumer_offsets')?.partitions ?? []
+  if (
+    offsets.some(
+      ({ partition, leader }) =>
+        leader === null && partition === coordinatorPartition(group, offsets.length),
+    )
+  ) {
+    const text = `The coordinator of group ${group} is unavailable, so its members can't consume.`
+    return {
+      ...about,
+      text,
+      evidence: ['Its partition of __consumer_offsets has no leader.'],
+      command,
+    }
+  }
+  return {
+    ...about,
+    text: `The coordinator of group ${group} didn't describe the group, so it couldn't be checked.`,
+    evidence: [],
+    candidates: [
+      { text: 'The broker is busy, paused or still loading.', check: 'Run the diagnosis again.' },
+      ...(timelines === null
+        ? [
+            {
+              text: "You aren't authorized to describe the group.",
+              check: 'Run "jackdaw acls --list".',
+            },
+          ]
+        : []),
+    ],
+    command,
+    isNote: timelines === null || timelines.length === brokers.length,
+  }
+}
+
+/** Notes that leave open whether records are being consumed. */
+const doubts: readonly Kind[] = [
+  'no-coordinator',
+  'stuck',
+  'no-commits',
+  'rebalances',
+  'no-member',
+  'no-partition',
+  'no-group',
+  'refused',
+  'missing',
+  'poll-timeout',
+]
+
+function summarize({ asked, topics, groups }: Facts, findings: readonly Finding[]): string {
+  if (findings.some(({ kind }) => doubts.includes(kind))) return 'No definite problem found.'
+  const shown = topics.filter(({ isInternal }) => !isInternal)
+  if (asked === null) {
+    return `No problems found in ${plural(shown.length, 'topic')} and ${plural(groups.length, 'group')}.`
+  }
+  const partitions = groups.flatMap(({ detail }) => detail.partitions)
+  const [topicNames, groupIds] = [
+    shown.map(({ name }) => name).join(', '),
+    groups.map(({ group }) => group.id).join(', '),
+  ]
+  const hasMarker = partitions.some(
+    ({ lag, committed, end }) => lag === 0n && committed !== null && committed < (end ?? 0n),
+  )
+  const markers = hasMarker
+    ? " The lag that Kafka's tools show is only transaction markers or aborted records."
+    : ''
+  if (findings.some(({ kind }) => kind === 'not-written')) {
+    const isDone = groups.every(({ group }) => group.lag === 0n)
+    return `No problems found: ${groupIds} ${isDone ? `${groups.length === 1 ? 'has' : 'have'} consumed everything in` : `${groups.length === 1 ? 'is' : 'are'} consuming`} ${topicNames}.${markers}`
+  }
+  const rate =
+    partitions.reduce((sum, { written }) => sum + (written ?? 0), 0) /
+    Math.max(1, shown.length === 1 ? groups.length : 1)
+  return `No problems found: records are arriving in ${topicNames} and being consumed by ${groupIds}.${rate > 0 ? ` The produce rate is ${rateText(rate)}.` : ''}${markers}`
+}
+
+function listLimits({ timelines, brokers }: Facts): string[] {
+  if (timelines === null) {
+    return [
+      "This cluster has no client timeline, so these can't be checked: failed logins, rejected and throttled requests, what consumers fetch, and why members leave. Only local Jackdaw brokers serve one, on their unix socket.",
+    ]
+  }
+  const silent = brokers.filter(({ id }) => !timelines.some(({ brokerId }) => brokerId === id))
+  return [
+    ...silent.map(({ id }) => `Broker ${id} didn't respond, so what its clients did is unknown.`),
+    ...(timelines.some(({ connections }) => connections.some(({ isComplete }) => !isComplete))
+      ? [
+          'Clients use more partitions than the timeline holds, so some of their requests are missing.',
+        ]
+      : []),
+  ]
+}

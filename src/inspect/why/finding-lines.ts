@@ -1,0 +1,17 @@
+import type { Answer, ShownFinding } from './cause.ts'
+
+/** The lines between a finding's sentence and its command, without indentation. */
+export function listDetailLines({ evidence, candidates }: ShownFinding): string[] {
+  if (candidates.length === 0) return [...evidence]
+  return [
+    ...evidence,
+    'Possible reasons:',
+    ...candidates.flatMap(({ text, check }) => [`- ${text}`, `  ${check}`]),
+  ]
+}
+
+/** What a group's page shows of `jackdaw why GROUP`: every cause, and the notes on the group. */
+export const selectForGroup = ({ causes, notes }: Answer): Pick<Answer, 'causes' | 'notes'> => ({
+  causes,
+  notes: notes.filter(({ group }) => group !== null),
+})

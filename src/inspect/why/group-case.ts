@@ -1,0 +1,124 @@
+/** A group's evidence, arranged by partition, for the functions that look for causes in it. */
+import { keyOf } from '../../client/topic-partition.ts'
+import type { GroupPartitionView } from '../types.ts'
+import { type Clients, type Fetcher, isOpen } from './clients.ts'
+import type { Facts, GroupFacts, Point, WatchedPartition } from './facts.ts'
+
+export interface GroupCase extends GroupFacts {
+  readonly id: string
+  readonly facts: Facts
+  /** Null without a timeline. */
+  readonly clients: Clients | null
+  readonly about: { readonly topic: null; readonly group: string }
+  readonly evidence: readonly PartitionCase[]
+  /** The client ids of running consumers that commit without having joined the group. */
+  readonly manualClients: readonly string[]
+  /** The command that shows what the group has done. */
+  readonly showHistory: readonly string[]
+}
+
+export interface PartitionCase extends GroupPartitionView, Pick<WatchedPartition, 'oldestAt'> {
+  /** A member id, or the client id of a consumer that has assigned itself the partition. */
+  readonly owner: string | null
+  /** The first record that the group hasn't committed. */
+  readonly nextOffset: number
+  /** How many records its consumer could get now. Not those behind an open transaction. */
+  readonly waiting: number
+  /** From the timeline if there is one, or else from `why`'s own looks. */
+  readonly commits: readonly Point[]
+  readonly ends: readonly Point[]
+  readonly fetchers: readonly Fetcher[]
+}
+
+export function buildGroupCase(
+  group: GroupFacts,
+  facts: Facts,
+  clients: Clients | null,
+): GroupCase {
+  const { id, type } = group.group
+  const watched = new Map(group.partitions.map((partition) => [keyOf(partition), partition]))
+  const manualClients = new Set<string>()
+  const evidence = group.detail.partitions.map((view): PartitionCase => {
+    const {
+      commits = [],
+      ends = [],
+      nextRecord = null,
+      oldestAt = null,
+    } = watched.get(keyOf(view)) ?? {}
+    const fetchers = clients?.listFetchers(id, view) ?? []
+    const manualClient = view.memberId === null ? findManualClient(id, view, clients) : null
+    if (manualClient !== null) manualClients.add(manualClient)
+    const isReadUncommitted =
+      fetchers.length > 0 && fetchers.every(({ connection }) => !connection.isReadCommitted)
+    const lag = Number(view.lag ?? 0)
+    const isHeldBack = nextRecord === 'none' && !isReadUncommitted
+    return {
+      ...view,
+      clientId: view.clientId ?? manualClient,
+      owner: view.memberId ?? manualClient,
+      nextOffset: typeof nextRecord === 'bigint' ? Number(nextRecord) : Number(view.end ?? 0) - lag,
+      waiting: isHeldBack ? 0 : lag,
+      commits: clients?.traceCommits(id, view) ?? commits,
+      ends: clients?.traceEnd(view) ?? ends,
+      fetchers,
+      oldestAt,
+    }
+  })
+  const showMembers =
+    type === 'share' || type === 'streams'
+      ? ['lag', id, '--members']
+      : ['consumer-groups', '--describe', '--group', id, '--members']
+  return {
+    ...group,
+    id,
+    facts,
+    clients,
+    about: { topic: null, group: id },
+    evidence,
+    manualClients: [...manualClients],
+    showHistory: clients === null ? showMembers : ['why', id, '--timeline'],
+  }
+}
+
+/** A consumer that uses `assign()` doesn't join, but looks up offsets, commits and fetches. */
+function findManualClient(
+  group: string,
+  at: GroupPartitionView,
+  clients: Clients | null,
+): string | null {
+  if (clients === null) return null
+  const resumes = clients.list('resume', at).filter(({ name }) => name === group)
+  const found = [...clients.listCommits(group, at), ...resumes].find(
+    ({ connection }) =>
+      isOpen(connection) &&
+      !connection.memberships.some((membership) => membership.group === group) &&
+      !isOtherConnectionOfMember(connection.clientId, group, clients) &&
+      clients
+        .list('fetch', at)
+        .some(
+          (fetch) => isOpen(fetch.connection) && fetch.connection.clientId === connection.clientId,
+        ),
+  )
+  return found?.connection.clientId ?? null
+}
+
+/** Some libraries join on one connection and commit on another. */
+const isOtherConnectionOfMember = (clientId: string, group: string, clients: Clients): boolean =>
+  clients.memberships.some(
+    (member) =>
+      member.group === group &&
+      member.connection.clientId === clientId &&
+      isOpen(member.connection),
+  )
+
+/** When the group's partitions were last assigned, at or before this time. −∞ if unknown. */
+export const findAssignmentTime = ({ events }: GroupFacts, before: number): number =>
+  events.findLast(({ kind, at }) => at <= before && (kind === 'assigned' || kind === 'taken-over'))
+    ?.at ?? Number.NEGATIVE_INFINITY
+
+export const sumWaiting = (partitions: readonly PartitionCase[]): number =>
+  partitions.reduce((sum, { waiting }) => sum + waiting, 0)
+
+/** The offset at this time. Before the first point, that of the first. Null without points. */
+export const findOffset = (points: readonly Point[], at: number): number | null =>
+  (points.findLast((point) => point.at <= at) ?? points[0])?.offset ?? null

@@ -1,0 +1,69 @@
+/** Reports advertised addresses that clients can't use, although the local tools work. */
+import type { Finding } from './cause.ts'
+import { type Clients, describeClient } from './clients.ts'
+import type { ListenerFacts } from './facts.ts'
+
+export function describeListener({ brokerId, address, verdict, reason }: ListenerFacts): string {
+  return verdict === 'elsewhere'
+    ? `broker ${brokerId} advertises ${address}, which is meant for another network: ${reason}`
+    : `broker ${brokerId} advertises ${address}, where clients on this machine can't reach it: ${reason}`
+}
+
+export function findListenerCauses(
+  listeners: readonly ListenerFacts[],
+  clients: Clients | null,
+): Finding[] {
+  const overTcp = clients?.connections.filter(({ isUnixSocket }) => !isUnixSocket) ?? []
+  const working = overTcp.filter(
+    ({ activities, memberships }) =>
+      memberships.length > 0 ||
+      activities.some(({ kind }) => kind === 'fetch' || kind === 'produce'),
+  )
+  return listeners.flatMap((listener): Finding[] => {
+    const { name, verdict, brokerId } = listener
+    if (verdict === 'reachable') return []
+    // Behind a port mapping, the address works for clients but not from here.
+    const isUsed = working.some(
+      (connection) => connection.listener === name && connection.brokerId === brokerId,
+    )
+    if (isUsed) return []
+    const stranded = overTcp.filter(
+      (connection) =>
+        connection.listener === name &&
+        connection.metadataAt >= 0 &&
+        connection.clientId !== probeClientId &&
+        !working.some(
+          ({ clientId, host }) => clientId === connection.clientId && host === connection.host,
+        ),
+    )
+    const isSpare =
+      working.length > 0 &&
+      !overTcp.some(
+        (connection) =>
+          connection.listener === name &&
+          connection.clientId !== probeClientId &&
+          connection.metadataAt >= 0,
+      )
+    const names = [...new Set(stranded.map(describeClient))].slice(0, 3)
+    return [
+      {
+        kind: 'advertised-address',
+        topic: null,
+        group: null,
+        text: `B${describeListener(listener).slice(1)}.`,
+        evidence: [
+          ...(names.length === 0
+            ? []
+            : [
+                `${names.join(', ')} got this address from the broker, and never came back to produce or consume.`,
+              ]),
+          `After the first connection, clients use the address in advertised.listeners${name === null ? '' : ` for ${name}`}.`,
+        ],
+        command: ['doctor'],
+        isNote: verdict === 'elsewhere' || isSpare,
+      },
+    ]
+  })
+}
+
+export const probeClientId = 'jackdaw-probe'

@@ -1,0 +1,167 @@
+/** Checks a group's offsets against the log and against its current assignment. */
+import { groupBy } from '../../base/group-by.ts'
+import type { GroupView } from '../types.ts'
+import { type Finding, recordsText, waitText } from './cause.ts'
+import { describeClient } from './clients.ts'
+import type { GroupCase, PartitionCase } from './group-case.ts'
+import { namesOf } from './why-lag.ts'
+
+export const isPastEnd = ({ committed, end }: PartitionCase): boolean =>
+  committed !== null && end !== null && committed > end
+
+/** A consumer that commits rarely may have fetched the records before they were deleted. */
+export function hasLostRecords({ committed, start, fetchers }: PartitionCase): boolean {
+  if (committed === null || start === null || committed >= start) return false
+  let reached = Number(committed)
+  const steps = fetchers.flatMap((fetcher) =>
+    fetcher.connection.closedAt < 0 ? fetcher.steps : [],
+  )
+  for (const { from, to } of steps) if (from <= reached) reached = Math.max(reached, to)
+  return reached < start
+}
+
+export function findOutOfRange(group: GroupCase): Finding[] {
+  const { id, about, evidence } = group
+  const [beyond, lost] = [evidence.filter(isPastEnd), evidence.filter(hasLostRecords)]
+  const findings: Finding[] = []
+  if (beyond.length > 0) {
+    const { topic, partition, committed, end } = beyond[0]!
+    findings.push({
+      ...about,
+      kind: 'offset-out-of-range',
+      text: `Group ${id} has committed an offset that is past the end of the log in ${namesOf(beyond)}.`,
+      evidence: [
+        `The committed offset in ${topic} ${partition} is ${committed}, but the log ends at ${end}.`,
+        ...describeReset(group, beyond[0]!),
+        'This happens when a log is truncated or a wrong offset is committed. To start over, stop the members and run:',
+      ],
+      command: resetToEarliest(group.group, topic),
+    })
+  }
+  if (lost.length > 0) {
+    const { topic, partition, committed, start } = lost[0]!
+    findings.push({
+      ...about,
+      kind: 'deleted',
+      text: `Records were deleted from ${namesOf(lost)} before group ${id} committed them.`,
+      evidence: [
+        `The committed offset in ${topic} ${partition} is ${committed}, but the log starts at ${start}.`,
+        ...describeReset(group, lost[0]!),
+        "Those records can't be recovered. If retention deleted them, increase retention.ms. To continue with the rest, stop the members and run:",
+      ],
+      command: resetToEarliest(group.group, topic),
+    })
+  }
+  return findings
+}
+
+/** What the consumer did about it shows its `auto.offset.reset`. */
+function describeReset({ clients }: GroupCase, at: PartitionCase): string[] {
+  const refusal = clients?.refusals.find(
+    ({ error, topic, clientId }) =>
+      error === 'OFFSET_OUT_OF_RANGE' && topic === at.topic && clientId === at.clientId,
+  )
+  if (refusal === undefined) return []
+  const next = at.fetchers
+    .flatMap(({ steps }) => steps)
+    .find(({ firstAt }) => firstAt >= refusal.lastAt)
+  const who = describeClient(refusal.connection ?? refusal)
+  return [
+    next === undefined
+      ? `${who} got OFFSET_OUT_OF_RANGE and hasn't fetched from the partition since, as with auto.offset.reset=error or none.`
+      : `${who} got OFFSET_OUT_OF_RANGE and continued at offset ${next.from}.`,
+  ]
+}
+
+/** Offsets in a topic that the members no longer read make the lag grow forever. */
+export function findUnsubscribed({
+  id,
+  about,
+  group,
+  evidence,
+  clients,
+  detail,
+}: GroupCase): Finding[] {
+  if (group.state !== 'Stable' || detail.members.every(({ assigned }) => assigned.length === 0))
+    return []
+  const subscribed = detail.members.flatMap(
+    (member) => clients?.findMembership(id, member.id)?.topics ?? [],
+  )
+  return [...groupBy(evidence, ({ topic }) => topic)].flatMap(([topic, partitions]): Finding[] => {
+    const lag = partitions.reduce((sum, partition) => sum + (partition.lag ?? 0n), 0n)
+    const isRead = subscribed.includes(topic) || partitions.some(({ owner }) => owner !== null)
+    if (isRead || lag === 0n) return []
+    const read = [...new Set(evidence.flatMap((at) => (at.owner === null ? [] : at.topic)))]
+    return [
+      {
+        ...about,
+        topic,
+        kind: 'unsubscribed',
+        text: `Group ${id} has offsets for ${topic}, but no member subscribes to it.`,
+        evidence: [
+          `Its members consume ${read.join(', ')}. ${waitText(lag, ` in ${topic}`)}, which counts as lag.`,
+          `If the group no longer needs ${topic}, delete those offsets:`,
+        ],
+        command: [
+          ...[toolFor(group), '--delete-offsets', '--group', id],
+          ...[topicOptionFor(group), topic],
+        ],
+      },
+    ]
+  })
+}
+
+/** Where a consumer without a committed offset began, if that is past the start of the log. */
+function findSkip({ id, clients }: GroupCase, at: PartitionCase): number {
+  const uncommitted = (clients?.list('resume', at) ?? [])
+    .filter(({ name }) => name === id)
+    .flatMap(({ steps }) => steps.find(({ from }) => from < 0) ?? [])
+  if (uncommitted.length === 0 || at.start === null) return 0
+  const since = Math.max(...uncommitted.map(({ firstAt }) => firstAt))
+  // If any candidate has fetched an earlier offset, that one may be the group's.
+  const offsets = at.fetchers.flatMap(({ steps }) =>
+    steps.flatMap(({ lastAt, from }) => (lastAt >= since ? from : [])),
+  )
+  return offsets.length === 0 ? 0 : Math.max(0, Math.min(...offsets) - Number(at.start))
+}
+
+export function findStartAtEnd(group: GroupCase): Finding[] {
+  const { id, about, evidence, facts } = group
+  const owned = evidence.filter(({ owner }) => owner !== null)
+  const skips = owned
+    .map((at) => ({ ...at, count: findSkip(group, at) }))
+    .filter(({ count }) => count > 0)
+  if (skips.length === 0) return []
+  const hasRecords = owned.some(
+    ({ fetchers, waiting }) =>
+      waiting > 0 || fetchers.some(({ steps }) => steps.some(({ from, to }) => to > from)),
+  )
+  // Starting at the end is the default, and often intended once new records arrive.
+  if (hasRecords && facts.asked === null) return []
+  const count = skips.reduce((sum, skip) => sum + skip.count, 0)
+  const first = skips[0]!
+  return [
+    {
+      ...about,
+      kind: 'started-at-end',
+      text: `Group ${id} started ${hasRecords ? 'in the middle' : 'at the end'} of ${namesOf(skips)} and skipped the ${recordsText(count)} already there.`,
+      evidence: [
+        `It had no committed offset, and its first fetch from ${first.topic} ${first.partition} was at offset ${Number(first.start) + first.count}.${hasRecords ? ' It has been getting newer records since.' : ''}`,
+        'A group without committed offsets starts at the end by default (auto.offset.reset=latest). To consume the earlier records, stop its members and run:',
+      ],
+      command: resetToEarliest(group.group, first.topic),
+      isNote: hasRecords,
+    },
+  ]
+}
+
+const toolFor = ({ type }: GroupView): string =>
+  type === 'share' || type === 'streams' ? `${type}-groups` : 'consumer-groups'
+
+const topicOptionFor = ({ type }: GroupView): string =>
+  type === 'streams' ? '--input-topic' : '--topic'
+
+export const resetToEarliest = (group: GroupView, topic: string): string[] => [
+  ...[toolFor(group), '--reset-offsets', '--group', group.id],
+  ...[topicOptionFor(group), topic, '--to-earliest', '--execute'],
+]

@@ -1,0 +1,150 @@
+/**
+ * Compares how fast a group consumes with how fast records are produced. Lag rises between any two
+ * commits, so it's measured only at the moments when a member commits.
+ */
+import { plural, rateText } from '../../base/format.ts'
+import { groupBy } from '../../base/group-by.ts'
+import { type Finding, secondsText, waitText } from './cause.ts'
+import {
+  findAssignmentTime,
+  findOffset,
+  type GroupCase,
+  type PartitionCase,
+  sumWaiting,
+} from './group-case.ts'
+
+const windowMs = 30_000
+const spanMinMs = 8000
+/** A member is too slow if it consumes less than this share of what is produced. */
+const slowShare = 0.9
+/** Lag that is worth fewer seconds of production is just records in flight. */
+const lagMinSeconds = 3
+/** A backlog that takes less time to consume isn't worth mentioning. */
+const backlogMinSeconds = 10
+const hotShare = 0.8
+
+type Rates = { readonly read: number; readonly written: number }
+
+type Pace = Rates & {
+  readonly partitions: readonly PartitionCase[]
+  readonly from: number
+  readonly to: number
+  /** At the last commit. */
+  readonly lag: number
+  readonly isFallingBehind: boolean
+}
+
+const findEnd = ({ ends, end }: PartitionCase, at: number): number =>
+  findOffset(ends, at) ?? Number(end)
+
+function findPosition({ commits, fetchers, end, lag }: PartitionCase, at: number): number {
+  const [first] = commits
+  if (first === undefined) return Number(end) - Number(lag)
+  if (first.at <= at) return findOffset(commits, at)!
+  return Math.min(first.offset, ...fetchers.flatMap(({ steps }) => steps[0]?.from ?? []))
+}
+
+function measureRates(partitions: readonly PartitionCase[], from: number, to: number): Rates {
+  const measure = (find: typeof findEnd) =>
+    (1000 * partitions.reduce((sum, at) => sum + Math.max(0, find(at, to) - find(at, from)), 0)) /
+    (to - from)
+  return { read: measure(findPosition), written: measure(findEnd) }
+}
+
+/** Null until the member has committed often enough. */
+function measurePace(group: GroupCase, partitions: readonly PartitionCase[]): Pace | null {
+  const { now } = group.facts
+  const assignedAt = findAssignmentTime(group, now)
+  // The first look of `why` finds an offset, but not the moment of its commit.
+  const all = partitions.flatMap(({ commits }) => commits.slice(group.clients === null ? 1 : 0))
+  const times = [...new Set(all.map(({ at }) => at))]
+    .filter((at) => at > assignedAt)
+    .sort((a, b) => a - b)
+  const to = times.at(-1) ?? 0
+  // A member that commits rarely needs a longer window.
+  const from = times.findLast((at) => at <= to - windowMs) ?? times[0] ?? 0
+  if (to - from < spanMinMs / 2 || now - to > Math.max(windowMs, to - from)) return null
+  const rates = measureRates(partitions, from, to)
+  const lag = partitions.reduce(
+    (sum, at) => sum + Math.max(0, findEnd(at, to) - findPosition(at, to)),
+    0,
+  )
+  const centre = (from + to) / 2
+  const middle = times.reduce((a, b) => (Math.abs(b - centre) < Math.abs(a - centre) ? b : a))
+  // A single burst makes the lag grow in one half only.
+  const isFallingBehind =
+    to - from >= spanMinMs &&
+    Math.min(middle - from, to - middle) >= (to - from) / 4 &&
+    lag > Math.max(lagMinSeconds * rates.written, lagMinSeconds * partitions.length) &&
+    [measureRates(partitions, from, middle), measureRates(partitions, middle, to)].every(
+      ({ read, written }) => read < slowShare * written,
+    )
+  return { ...rates, partitions, from, to, lag, isFallingBehind }
+}
+
+const sumRates = (paces: readonly Rates[]): Rates =>
+  paces.reduce((a, b) => ({ read: a.read + b.read, written: a.written + b.written }))
+
+/** `partitions` are the owned ones whose lag nothing else explains. */
+export function findPace(group: GroupCase, partitions: readonly PartitionCase[]): Finding[] {
+  const { id, about } = group
+  const waiting = sumWaiting(partitions)
+  if (waiting === 0) return []
+  const known = partitions.filter(({ lag }) => lag !== null)
+  const paces = [...groupBy(known, ({ owner }) => owner).values()].flatMap(
+    (owned) => measurePace(group, owned) ?? [],
+  )
+  const command = ['consumer-groups', '--describe', '--group', id, '--watch']
+  const slow = paces.filter(({ isFallingBehind }) => isFallingBehind)
+  if (slow.length > 0) {
+    const { read, written } = sumRates(slow)
+    const isWhole = slow.flatMap((pace) => pace.partitions).length === known.length
+    const names = [...new Set(slow.map((pace) => pace.partitions[0]!.clientId))].join(', ')
+    return [
+      {
+        ...about,
+        kind: 'too-slow',
+        text: `${isWhole ? `Group ${id}` : `In group ${id}, ${names}`} is consuming ${rateText(read)}, but producers are writing ${rateText(written)}.`,
+        evidence: [
+          `The lag has grown from commit to commit for ${secondsText(slow[0]!.to - slow[0]!.from)}. ${waitText(waiting)}.`,
+          adviseOnPace(group, known, slow[0]!),
+        ],
+        command,
+      },
+    ]
+  }
+  if (!paces.some(({ lag, read }) => lag > Math.max(1, read) * backlogMinSeconds)) return []
+  const { read, written } = sumRates(paces)
+  const rates = `${rateText(read)} consumed, ${rateText(written)} produced`
+  return [
+    {
+      ...about,
+      kind: 'behind',
+      text:
+        read * slowShare > written
+          ? `Group ${id} is catching up: ${rates}. Estimated time remaining: ${secondsText((1000 * waiting) / (read - written))}.`
+          : `Group ${id} is working through a backlog: ${rates}.`,
+      evidence: [`${waitText(waiting)}. New records are delivered after the backlog.`],
+      command,
+      isNote: true,
+    },
+  ]
+}
+
+function adviseOnPace(
+  { detail }: GroupCase,
+  partitions: readonly PartitionCase[],
+  { from, to }: Pace,
+): string {
+  const rates = partitions.map((at) => ({ at, written: measureRates([at], from, to).written }))
+  const { at, written } = rates.reduce((a, b) => (b.written > a.written ? b : a))
+  const siblings = rates.filter((rate) => rate.at.topic === at.topic)
+  const share = written / siblings.reduce((sum, rate) => sum + rate.written, 0)
+  if (siblings.length > 1 && share > hotShare) {
+    return `${Math.round(100 * share)}% of the records in ${at.topic} go to partition ${at.partition}, which only one member can consume. Check for a hot key or a fixed partition in the producer.`
+  }
+  const members = Math.max(1, detail.members.length)
+  return members < partitions.length
+    ? `Adding consumers would help: it has ${plural(members, 'member')} for ${plural(partitions.length, 'partition')}.`
+    : "Adding consumers won't help, because every partition already has its own. Add partitions or speed up processing."
+}

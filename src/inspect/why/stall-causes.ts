@@ -1,0 +1,256 @@
+/**
+ * Finds partitions whose committed offset stands still while records wait. A broker can't see the
+ * handler, so a hang and a consumer that commits rarely look alike. The group's own rhythm of
+ * commits decides how long is too long.
+ */
+import { groupBy } from '../../base/group-by.ts'
+import { type Candidate, type Finding, secondsText, waitText } from './cause.ts'
+import { describeClient, findAppendTime, isOpen } from './clients.ts'
+import {
+  findAssignmentTime,
+  findOffset,
+  type GroupCase,
+  type PartitionCase,
+  sumWaiting,
+} from './group-case.ts'
+import { printRecord } from './retry-causes.ts'
+import { namesOf } from './why-lag.ts'
+
+/** Two periods of the default auto-commit. A shorter wait isn't worth mentioning. */
+const noticeMs = 10_000
+/** The shortest stall that is a cause, however often the group usually commits. */
+const stallMinMs = 20_000
+/** Applies until the rhythm is known. It allows for consumers that commit once a minute. */
+const stallUnknownMs = 75_000
+/** Without a timeline: the default `max.poll.interval.ms`, compared with the record's timestamp. */
+const stallRemoteMs = 5 * 60_000
+/** Consumers fetch and send heartbeats more often than this. */
+const silentMs = 10_000
+/** Records that are younger than this at a commit aren't a backlog. */
+const inFlightMs = 2000
+const rhythmCommits = 10
+
+/** How long the group has taken to commit. Null if the timeline has none of its commits. */
+function measureRhythm(group: GroupCase): { waitedMs: number; gapMs: number } | null {
+  const intervals = group.evidence.flatMap(({ commits, ends }) =>
+    commits
+      .map(({ at }, index) => {
+        const before = commits[index - 1]
+        const from = Math.max(before?.at ?? 0, findAssignmentTime(group, at), group.clients!.since)
+        // While no record is waiting, there is nothing to commit.
+        const appendedAt = findAppendTime(ends, before?.offset ?? ends[0]?.offset ?? 0)
+        return { gapMs: at - from, waitedMs: at - Math.max(from, appendedAt) }
+      })
+      .slice(-rhythmCommits),
+  )
+  if (intervals.length === 0) return null
+  return intervals.reduce((a, b) => ({
+    gapMs: Math.max(a.gapMs, b.gapMs),
+    waitedMs: Math.max(a.waitedMs, b.waitedMs),
+  }))
+}
+
+/** A consumer may work through one partition's backlog before it turns to the next. */
+function findLastBacklogCommit(partitions: readonly PartitionCase[]): number {
+  const times = partitions.map(
+    ({ commits, ends, end }) =>
+      commits.findLast(
+        ({ at, offset }) => (findOffset(ends, at - inFlightMs) ?? Number(end)) > offset + 1,
+      )?.at ?? 0,
+  )
+  return Math.max(0, ...times)
+}
+
+type Stall = PartitionCase & { readonly forMs: number }
+
+function listStalls(group: GroupCase, partitions: readonly PartitionCase[]): Stall[] {
+  const { clients, facts, watchedSince } = group
+  const knownSince = Math.max(clients?.since ?? watchedSince, findAssignmentTime(group, facts.now))
+  return [...groupBy(partitions, ({ owner }) => owner).values()].flatMap((owned) => {
+    const busyUntil = findLastBacklogCommit(owned)
+    return owned
+      .filter(({ waiting }) => waiting > 0)
+      .map((at) => {
+        // A consumer that uses assign() has no assignment in the history.
+        const startedAt =
+          at.memberId === null ? Math.max(0, ...at.fetchers.map(({ firstAt }) => firstAt)) : 0
+        const appendedAt = findAppendTime(at.ends, at.nextOffset)
+        const since = Math.max(
+          knownSince,
+          startedAt,
+          busyUntil,
+          appendedAt,
+          at.commits.at(-1)?.at ?? 0,
+        )
+        return { ...at, forMs: facts.now - since }
+      })
+      .filter(({ forMs }) => forMs >= noticeMs)
+  })
+}
+
+/** Whether the group has always committed after the same number of records, and fewer are left. */
+function awaitsFullBatch({ commits, waiting }: PartitionCase): boolean {
+  const sizes = commits.slice(1).map(({ offset }, index) => offset - commits[index]!.offset)
+  return sizes.length >= 2 && sizes.every((size) => size === sizes[0] && size > waiting)
+}
+
+/** `partitions` are the owned ones whose lag nothing else explains. */
+export function findStalls(group: GroupCase, partitions: readonly PartitionCase[]): Finding[] {
+  const { id, about, clients, facts } = group
+  const stalls = listStalls(group, partitions).sort((a, b) => b.forMs - a.forMs)
+  if (stalls.length === 0) return []
+  const first = stalls[0]!
+  const rhythm = clients === null ? null : measureRhythm(group)
+  if (rhythm !== null && first.forMs < 1.5 * rhythm.waitedMs) return []
+  const limitMs =
+    rhythm === null
+      ? stallUnknownMs
+      : Math.max(stallMinMs, 2 * rhythm.waitedMs + 5000, Math.min(stallUnknownMs, 2 * rhythm.gapMs))
+  const isBatching = stalls.every(awaitsFullBatch)
+  const isCause =
+    clients === null
+      ? facts.now - (first.oldestAt ?? facts.now) > stallRemoteMs && first.committed !== null
+      : first.forMs >= limitMs && !isBatching
+  const hasNoOffsets = group.evidence.every(({ committed }) => committed === null)
+  const isOneBehind =
+    !isBatching &&
+    partitions.every(({ waiting }) => waiting <= 1) &&
+    stalls.every(({ committed }) => committed !== null)
+  const time = `${clients === null ? 'at least ' : ''}${secondsText(first.forMs)}`
+  const client = observeClient(group, first)
+  return [
+    {
+      ...about,
+      kind: hasNoOffsets ? 'no-commits' : 'stuck',
+      text: hasNoOffsets
+        ? `Group ${id} has committed nothing, although it has had records to consume for ${time}.`
+        : isOneBehind
+          ? `Group ${id} has stayed exactly one record behind in ${namesOf(stalls)} for ${time}.`
+          : `Group ${id} hasn't committed past offset ${first.nextOffset} of ${first.topic} ${first.partition} for ${time}.`,
+      evidence: [
+        `${waitText(sumWaiting(stalls), ` in ${namesOf(stalls)}`)} for a commit.${rhythm === null ? '' : ` Earlier commits came within ${secondsText(rhythm.waitedMs)}.`}`,
+        ...client.evidence,
+      ],
+      candidates: listCandidates(first, {
+        hasNoOffsets,
+        isOneBehind,
+        isBatching,
+        ...client,
+        isRemote: clients === null,
+        hasRhythm: rhythm !== null,
+      }),
+      command: hasNoOffsets ? group.showHistory : printRecord(first, first.nextOffset),
+      isNote: !isCause,
+    },
+  ]
+}
+
+type ClientState = {
+  readonly evidence: readonly string[]
+  /** Its heartbeats have stopped. */
+  readonly isSilent: boolean
+  /** The application is known to call `poll`. */
+  readonly isPolling: boolean
+  /** It still sends heartbeats, but no fetches. */
+  readonly hasStoppedFetching: boolean
+}
+
+function observeClient({ id, clients, facts: { now } }: GroupCase, at: PartitionCase): ClientState {
+  const unknown = { evidence: [], isSilent: false, isPolling: false, hasStoppedFetching: false }
+  const membership = clients?.findMembership(id, at.memberId)
+  if (membership !== undefined && now - membership.heardAt > silentMs) {
+    const who = describeClient(membership.connection)
+    const state = isOpen(membership.connection) ? 'is still connected' : 'has disconnected'
+    const evidence = [
+      `${who} ${state}, and sent its last heartbeat ${secondsText(now - membership.heardAt)} ago.`,
+    ]
+    return { ...unknown, evidence, isSilent: true }
+  }
+  const open = at.fetchers.filter(({ connection }) => isOpen(connection))
+  if (open.length !== 1 || !open[0]!.isCertain) return unknown
+  const { connection, lastAt, steps } = open[0]!
+  const who = describeClient(connection)
+  const reached = steps.length === 0 ? '' : ` up to offset ${steps.at(-1)!.to - 1}`
+  if (now - lastAt > silentMs) {
+    const evidence = [
+      `${who} fetched${reached}, and has sent no fetch for ${secondsText(now - lastAt)}.`,
+    ]
+    return { ...unknown, evidence, hasStoppedFetching: true }
+  }
+  // The Java client fetches only in poll(). Others fetch ahead in the background.
+  const isPolling = connection.library === 'apache-kafka-java'
+  const meaning = isPolling
+    ? 'so the application is calling poll()'
+    : 'but some libraries do that in the background even if the handler hangs'
+  return {
+    ...unknown,
+    isPolling,
+    evidence: [`${who} has fetched${reached} and is still fetching, ${meaning}.`],
+  }
+}
+
+type Signs = ClientState &
+  Readonly<
+    Record<'hasNoOffsets' | 'isOneBehind' | 'isBatching' | 'isRemote' | 'hasRhythm', boolean>
+  >
+
+function listCandidates({ nextOffset }: PartitionCase, signs: Signs): Candidate[] {
+  const {
+    hasNoOffsets,
+    isOneBehind,
+    isBatching,
+    isRemote,
+    hasRhythm,
+    isSilent,
+    isPolling,
+    hasStoppedFetching,
+  } = signs
+  const table: readonly (readonly [applies: boolean, text: string, check: string])[] = [
+    [
+      isSilent,
+      'The process is suspended, blocked or gone.',
+      'Check whether it runs. The broker removes it after session.timeout.ms.',
+    ],
+    [
+      isOneBehind,
+      'It commits the offset of the last record it processed, instead of that offset plus one.',
+      'It processes that record again after each restart.',
+    ],
+    [
+      !hasRhythm && !isOneBehind && !hasStoppedFetching && !isSilent,
+      'It processes the records but never commits.',
+      'Look for enable.auto.commit=false without a commit call.',
+    ],
+    [
+      (!hasRhythm || isBatching) && !isSilent && !hasStoppedFetching,
+      'It commits rarely, on a timer or after a number of records.',
+      'Check auto.commit.interval.ms. If so, the offset moves with its next commit.',
+    ],
+    [
+      isRemote && hasNoOffsets,
+      'It started at the end and skipped these records.',
+      'auto.offset.reset is latest, which is the default.',
+    ],
+    [
+      !isPolling,
+      `The handler hangs or is very slow, at offset ${nextOffset} or shortly after.`,
+      'Its log stops at that record, and a thread dump shows where.',
+    ],
+    [
+      !hasStoppedFetching && !isSilent && !hasNoOffsets,
+      'The handler fails and retries, or skips the commit after an error.',
+      "The consumer's log shows the errors.",
+    ],
+    [
+      isPolling,
+      'It hands records to worker threads, and those are stuck.',
+      'A thread dump shows where.',
+    ],
+    [
+      hasStoppedFetching,
+      'The application has paused the partition.',
+      'Look for pause() without resume().',
+    ],
+  ]
+  return table.flatMap(([applies, text, check]) => (applies ? { text, check } : []))
+}

@@ -1,0 +1,46 @@
+/** The causes and notes of `jackdaw why`. */
+import type { Answer } from '../../../inspect/why/cause.ts'
+import { addressOf } from '../address.ts'
+import { plain } from '../plain.ts'
+
+type FindingsOptions = Pick<Answer, 'causes' | 'notes'> & { readonly hasLinks?: boolean }
+
+export function Findings({ causes, notes, hasLinks = false }: FindingsOptions) {
+  return (
+    <>
+      {[...causes, ...notes].map(({ text, evidence, candidates, command, topic, group }, index) => {
+        const isNote = index >= causes.length
+        const link =
+          group !== null ? (
+            <a href={addressOf(['groups', group])}>Show the group</a>
+          ) : (
+            topic !== null && <a href={addressOf(['topics', topic])}>Show the topic</a>
+          )
+        return (
+          <section
+            key={index}
+            class={`finding ${isNote ? 'reasons' : 'problems'}`}
+            aria-label={isNote ? 'Note' : 'Cause'}
+          >
+            <strong>{plain(text)}</strong>
+            {evidence.map((line) => (
+              <p key={line}>{plain(line)}</p>
+            ))}
+            {candidates.length > 0 && <p>Possible reasons:</p>}
+            {candidates.length > 0 && (
+              <ul>
+                {candidates.map((candidate) => (
+                  <li key={candidate.text}>
+                    {plain(candidate.text)} <span class="quiet">{plain(candidate.check)}</span>
+                  </li>
+                ))}
+              </ul>
+            )}
+            <code class="command">{command}</code>
+            {hasLinks && link}
+          </section>
+        )
+      })}
+    </>
+  )
+}

@@ -1,0 +1,154 @@
+/** A group's client timeline: one lane for each member, over time. */
+import { useSignal } from '@preact/signals'
+import type { Lane, LaneEvent, Lanes } from '../../../inspect/groups/lanes.ts'
+import { useRepeatedAnswer } from '../answer.ts'
+import { clockTime } from '../format.ts'
+import { plain } from '../plain.ts'
+
+const refreshMs = 3000
+const spans = [
+  ['1 minute', 60_000],
+  ['5 minutes', 5 * 60_000],
+  ['1 hour', 60 * 60_000],
+  ['Everything', Number.POSITIVE_INFINITY],
+] as const
+const spanMinMs = 10_000
+const lanesMax = 24
+/** Marks of one kind that are closer than one of this many columns are drawn as one. */
+const columns = 200
+const ticks = [0, 0.25, 0.5, 0.75, 1]
+const legend = [
+  ['assigned', 'Assignment'],
+  ['fetch', 'Fetch'],
+  ['commit', 'Commit'],
+  ['error', 'Error or removal'],
+  ['rebalance', 'Rebalance'],
+] as const
+
+export function GroupLanes({ group }: { group: string }) {
+  const { value, error } = useRepeatedAnswer<Lanes>('lanes', { group }, refreshMs)
+  const spanMs = useSignal<number>(spans[1][1])
+  return (
+    <section class="lanes" aria-label="Timeline">
+      <div class="actions">
+        <h2>Timeline</h2>
+        <select
+          aria-label="Time range"
+          value={String(spanMs.value)}
+          onChange={({ currentTarget }) => {
+            spanMs.value = Number(currentTarget.value)
+          }}
+        >
+          {spans.map(([title, ms]) => (
+            <option key={title} value={String(ms)}>
+              {title}
+            </option>
+          ))}
+        </select>
+        {legend.map(([kind, title]) => (
+          <span key={kind} class="legend quiet">
+            <i class={`mark ${kind}`} /> {title}
+          </span>
+        ))}
+      </div>
+      {error !== null && <p class="error">{error}</p>}
+      {value !== undefined && <Chart {...value} spanMs={spanMs.value} />}
+      {value?.missing.map((text) => (
+        <p key={text} class="quiet">
+          {plain(text)}
+        </p>
+      ))}
+    </section>
+  )
+}
+
+function Chart({ now, lanes, rebalances, missing, spanMs }: Lanes & { spanMs: number }) {
+  const recent = lanes.filter(({ to }) => (to ?? now) >= now - spanMs)
+  if (recent.length === 0) {
+    return missing.length > 0 ? null : <p class="quiet">No clients in this time range.</p>
+  }
+  // Running members are never the ones that are left out.
+  const kept = new Set([...recent].sort((a, b) => (b.to ?? now) - (a.to ?? now)).slice(0, lanesMax))
+  const shown = recent.filter((lane) => kept.has(lane))
+  const first = shown[0]!.from
+  const start = Math.min(now - spanMinMs, Math.max(now - spanMs, first - (now - first) / 50))
+  const toShare = (at: number) => Math.min(1, Math.max(0, (at - start) / (now - start)))
+  const place = (from: number, to: number) => ({
+    left: `${100 * toShare(from)}%`,
+    width: `${100 * (toShare(to) - toShare(from))}%`,
+  })
+  return (
+    <div class="chart">
+      {shown.map((lane) => (
+        <div key={`${lane.name} ${lane.from}`} class="lane">
+          <div class="name" title={plain(`${lane.memberId ?? lane.name} on ${lane.host}`)}>
+            {plain(lane.name)} <span class="quiet">{plain(lane.library)}</span>
+          </div>
+          <div class="track" role="img" aria-label={summarize(lane)}>
+            {rebalances
+              .filter(({ to }) => (to ?? now) >= start)
+              .map(({ from, to, text }) => (
+                <i
+                  key={from}
+                  class="mark rebalance"
+                  style={place(from, to ?? now)}
+                  title={`${clockTime(from)} ${plain(text)}`}
+                />
+              ))}
+            <i class="mark life" style={place(lane.from, lane.to ?? now)} />
+            {mergeMarks(
+              lane.events.filter(({ until }) => until >= start),
+              toShare,
+            ).map((events, index) => (
+              <i
+                key={index}
+                class={`mark ${events[0]!.kind}`}
+                style={place(events[0]!.at, events.at(-1)!.until)}
+                title={describeMark(events)}
+              />
+            ))}
+          </div>
+        </div>
+      ))}
+      <div class="lane">
+        <span class="quiet">
+          {recent.length > shown.length && `and ${recent.length - shown.length} more`}
+        </span>
+        <div class="axis quiet">
+          {ticks.map((share) => (
+            <span key={share}>{clockTime(start + share * (now - start))}</span>
+          ))}
+        </div>
+      </div>
+    </div>
+  )
+}
+
+function mergeMarks(events: readonly LaneEvent[], toShare: (at: number) => number): LaneEvent[][] {
+  const marks = new Map<string, LaneEvent[]>()
+  for (const event of events) {
+    const key = `${event.kind} ${Math.round(columns * toShare(event.at))}`
+    const mark = marks.get(key)
+    if (mark === undefined) marks.set(key, [event])
+    else mark.push(event)
+  }
+  return [...marks.values()]
+}
+
+const linesMax = 6
+
+const describeMark = (events: readonly LaneEvent[]): string =>
+  [
+    ...events
+      .slice(0, linesMax)
+      .map(({ at, text }) => `${clockTime(at, { withMs: true })} ${plain(text)}`),
+    ...(events.length > linesMax ? [`and ${events.length - linesMax} more`] : []),
+  ].join('\n')
+
+/** For screen readers. */
+function summarize({ name, events }: Lane): string {
+  const last = events.at(-1)
+  return plain(
+    `${name}${last === undefined ? '' : `, last at ${clockTime(last.at)}: ${last.text}`}`,
+  )
+}
