@@ -342,7 +342,7 @@ const broken: readonly Situation[] = [
     build: consumeOld(
       30,
       {
-        workMs: 9000,
+        workMs: 14_000,
         'max.poll.records': 1,
         'max.poll.interval.ms': 7000,
         'group.protocol': 'consumer',

@@ -51,8 +51,9 @@ async function checkListener(
   if (gatewayName.test(host))
     return { verdict: 'elsewhere', reason: 'containers use this name for their host' }
   const found = await within(clock, lookUpMs, lookUpAddresses(host))
-  if (!found.ended || found.value.length === 0) {
-    return { verdict: 'elsewhere', reason: "this machine can't resolve the name" }
+  if (!found.ended) return { verdict: 'elsewhere', reason: 'looking up the name takes too long' }
+  if (found.value.length === 0) {
+    return { verdict: 'unresolved', reason: "this machine can't resolve the name" }
   }
   const own = ownAddresses()
   if (!found.value.some((address) => address.startsWith('127.') || own.includes(address))) {

@@ -125,9 +125,11 @@ export class Clients {
   }
 
   /** The commits that changed the group's offset, oldest first. */
-  traceCommits(group: string, at: TopicPartition): Point[] {
+  traceCommits(group: string, at: TopicPartition & { readonly committed: bigint | null }): Point[] {
+    // A commit that is ahead of the group's offset belongs to an open or aborted transaction.
+    const hasEffect = ({ to }: Step) => to <= (at.committed ?? -1)
     return this.listCommits(group, at)
-      .flatMap(({ steps }) => steps)
+      .flatMap(({ kind, steps }) => (kind === 'commit' ? steps : steps.filter(hasEffect)))
       .flatMap(({ firstAt, lastAt, from, to }) => [
         { at: firstAt, offset: from },
         { at: lastAt, offset: to },

@@ -66,7 +66,12 @@ export function diagnose(facts: Facts): Diagnosis {
     causes: findings.filter(({ isNote }) => !isNote),
     notes,
     news: summarize(facts, findings),
-    limits: listLimits(facts),
+    limits: [
+      ...listLimits(facts),
+      ...(facts.mayLackGroups
+        ? ["A broker didn't list its groups, so some may be unchecked."]
+        : []),
+    ],
   }
 }
 
@@ -227,6 +232,7 @@ function findMissing(facts: Facts, clients: Clients | null): Finding[] {
     groups.some(({ group }) => group.id === asked) ||
     silentGroups.includes(asked)
   if (exists) return []
+  if (facts.mayLackGroups) return [describeSilentGroup(asked, facts)]
   const describeAll = (connections: readonly Parameters<typeof describeClient>[0][]) =>
     [...new Set(connections.map(describeClient))].join(', ')
   const askers = clients?.refusals.filter(({ topic }) => topic === asked) ?? []

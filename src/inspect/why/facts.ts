@@ -23,6 +23,8 @@ export interface Facts {
   readonly groups: readonly GroupFacts[]
   /** Groups with members that nobody has asked for, if the one that was asked for has none. */
   readonly otherGroups?: readonly GroupView[]
+  /** Set if a broker didn't list its groups. */
+  readonly mayLackGroups?: true
   /** Groups whose coordinator does not answer. */
   readonly silentGroups: readonly string[]
   /** One for each broker that responded. Null if the cluster serves none. */
@@ -43,8 +45,8 @@ export interface ListenerFacts {
   /** Null if the cluster doesn't say. */
   readonly name: string | null
   readonly address: string
-  /** `elsewhere`: the address belongs to another network, so it wasn't tried. */
-  readonly verdict: 'reachable' | 'unreachable' | 'elsewhere'
+  /** An address that is `elsewhere` or `unresolved` may work from another network. */
+  readonly verdict: 'reachable' | 'unreachable' | 'elsewhere' | 'unresolved'
   /** Why it isn't reachable. */
   readonly reason: string
 }

@@ -1,4 +1,6 @@
-/** Runs the checks on one group, in an order that lets a cause suppress the symptoms it explains. */
+/**
+ * Runs the checks on one group, in an order that lets a cause suppress the symptoms it explains.
+ */
 import type { Finding } from './cause.ts'
 import type { GroupCase } from './group-case.ts'
 import {
@@ -21,7 +23,9 @@ import { findShareCauses } from './share-causes.ts'
 import { findStalls } from './stall-causes.ts'
 import { lagReasons } from './why-lag.ts'
 
-/** `isBlocked`: the broker rejects or throttles the group's requests, which explains a standstill. */
+/**
+ * `isBlocked`: the broker rejects or throttles the group's requests, which explains a standstill.
+ */
 export function findGroupCauses(group: GroupCase, isBlocked: boolean): Finding[] {
   const { id, about, detail } = group
   if (group.group.state === 'NotReady') {

@@ -4,8 +4,8 @@ import { type Clients, describeClient } from './clients.ts'
 import type { ListenerFacts } from './facts.ts'
 
 export function describeListener({ brokerId, address, verdict, reason }: ListenerFacts): string {
-  return verdict === 'elsewhere'
-    ? `broker ${brokerId} advertises ${address}, which is meant for another network: ${reason}`
+  return verdict !== 'unreachable'
+    ? `broker ${brokerId} advertises ${address}, which ${verdict === 'elsewhere' ? 'is' : 'may be'} meant for another network: ${reason}`
     : `broker ${brokerId} advertises ${address}, where clients on this machine can't reach it: ${reason}`
 }
 
@@ -44,13 +44,18 @@ export function findListenerCauses(
           connection.clientId !== probeClientId &&
           connection.metadataAt >= 0,
       )
+    // A client on this machine can't resolve the name either.
+    const isLocalFailure =
+      verdict === 'unresolved' &&
+      stranded.some(({ host }) => host.startsWith('127.') || host === '::1')
+    const seen = isLocalFailure ? { ...listener, verdict: 'unreachable' as const } : listener
     const names = [...new Set(stranded.map(describeClient))].slice(0, 3)
     return [
       {
         kind: 'advertised-address',
         topic: null,
         group: null,
-        text: `B${describeListener(listener).slice(1)}.`,
+        text: `B${describeListener(seen).slice(1)}.`,
         evidence: [
           ...(names.length === 0
             ? []
@@ -60,7 +65,7 @@ export function findListenerCauses(
           `After the first connection, clients use the address in advertised.listeners${name === null ? '' : ` for ${name}`}.`,
         ],
         command: ['doctor'],
-        isNote: verdict === 'elsewhere' || isSpare,
+        isNote: seen.verdict !== 'unreachable' || isSpare,
       },
     ]
   })

@@ -125,6 +125,9 @@ function findSkip({ id, clients }: GroupCase, at: PartitionCase): number {
   return offsets.length === 0 ? 0 : Math.max(0, Math.min(...offsets) - Number(at.start))
 }
 
+/** For how long a skip is worth a note, once the group gets newer records. */
+const startNoteMs = 2 * 60_000
+
 export function findStartAtEnd(group: GroupCase): Finding[] {
   const { id, about, evidence, facts } = group
   const owned = evidence.filter(({ owner }) => owner !== null)
@@ -137,7 +140,8 @@ export function findStartAtEnd(group: GroupCase): Finding[] {
       waiting > 0 || fetchers.some(({ steps }) => steps.some(({ from, to }) => to > from)),
   )
   // Starting at the end is the default, and often intended once new records arrive.
-  if (hasRecords && facts.asked === null) return []
+  const isOld = facts.now - (group.readsSince ?? 0) > startNoteMs
+  if (hasRecords && (facts.asked === null || isOld)) return []
   const count = skips.reduce((sum, skip) => sum + skip.count, 0)
   const first = skips[0]!
   return [

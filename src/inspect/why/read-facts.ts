@@ -62,7 +62,7 @@ export async function readFacts(
       timelines: null,
     }
   }
-  const [{ nodes, clusterId }, listed, { groups: listings }] = await Promise.all([
+  const [{ nodes, clusterId }, listed, { groups: listings, errors }] = await Promise.all([
     describeCluster(cluster, { timeoutMs, includeFenced: true }),
     listTopics(cluster, { timeoutMs }),
     listGroups(cluster, { timeoutMs }),
@@ -177,6 +177,7 @@ export async function readFacts(
     groups,
     otherGroups: others.groups.map(({ group }) => group),
     silentGroups: measured.silent,
+    ...(errors.length > 0 && { mayLackGroups: true }),
     timelines: found?.timelines ?? null,
     quotas: isThrottled ? await readQuotas(cluster) : [],
   }

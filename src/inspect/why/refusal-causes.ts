@@ -24,7 +24,8 @@ const throttledMinMs = 1000
 const persistent = { count: 5, forMs: 10_000, agoMs: 5000 }
 
 export const isConnectionRefusal = ({ api }: Refusal): boolean => api === 'Connection'
-export const isProducerRefusal = ({ api, reason }: Refusal): boolean =>
+export const isProducerRefusal = ({ api, error, reason }: Refusal): boolean =>
+  error === 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED' ||
   ['Produce', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'].includes(api) ||
   reason.startsWith('Produce')
 export const isJoinRefusal = ({ api }: Refusal): boolean =>

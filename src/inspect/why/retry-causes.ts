@@ -7,7 +7,9 @@ import { namesOf } from './why-lag.ts'
 
 /** A rebalance or a restart explains a second delivery. */
 const attemptsMin = 3
-/** A program that fails and is restarted is back within this time, or within a few of its cycles. */
+/**
+ * A program that fails and is restarted is back within this time, or within a few of its cycles.
+ */
 const backMs = 30_000
 /** A consumer that resumes from its committed offset fetches within this time. */
 const resumeMs = 3000

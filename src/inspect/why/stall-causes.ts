@@ -29,25 +29,40 @@ const silentMs = 10_000
 /** Records that are younger than this at a commit aren't a backlog. */
 const inFlightMs = 2000
 const rhythmCommits = 10
+const establishedCommits = 3
 
-/** How long the group has taken to commit. Null if the timeline has none of its commits. */
-function measureRhythm(group: GroupCase): { waitedMs: number; gapMs: number } | null {
-  const intervals = group.evidence.flatMap(({ commits, ends }) =>
+type Rhythm = {
+  /** The longest that a record has waited for its commit. */
+  readonly waitedMs: number
+  /** The stall from which on the group is behaving unlike itself. */
+  readonly limitMs: number
+}
+
+/** Null if the timeline has too few of the group's commits. */
+function measureRhythm(group: GroupCase): Rhythm | null {
+  const startedAt = Math.max(group.readsSince ?? 0, group.clients!.since)
+  const intervals = group.evidence.flatMap(({ commits, ends, memberId, fetchers }) =>
     commits
       .map(({ at }, index) => {
         const before = commits[index - 1]
-        const from = Math.max(before?.at ?? 0, findAssignmentTime(group, at), group.clients!.since)
-        // While no record is waiting, there is nothing to commit.
+        const fetchedAt = memberId === null ? (fetchers[0]?.firstAt ?? 0) : 0
+        const from = before?.at ?? Math.min(at, Math.max(startedAt, fetchedAt))
+        // While no record is waiting, or nobody owns the partition, there is nothing to commit.
         const appendedAt = findAppendTime(ends, before?.offset ?? ends[0]?.offset ?? 0)
-        return { gapMs: at - from, waitedMs: at - Math.max(from, appendedAt) }
+        const waitedMs = at - Math.max(from, appendedAt, findAssignmentTime(group, at))
+        return { gapMs: at - Math.max(from, Math.min(at, startedAt)), waitedMs }
       })
       .slice(-rhythmCommits),
   )
-  if (intervals.length === 0) return null
-  return intervals.reduce((a, b) => ({
-    gapMs: Math.max(a.gapMs, b.gapMs),
-    waitedMs: Math.max(a.waitedMs, b.waitedMs),
-  }))
+  const gapMs = intervals.reduce((most, interval) => Math.max(most, interval.gapMs), 0)
+  const waitedMs = intervals.reduce((most, interval) => Math.max(most, interval.waitedMs), 0)
+  const countMax = group.evidence.reduce((most, { commits }) => Math.max(most, commits.length), 0)
+  // A timer often fires once right at the start, which says nothing about its period.
+  if (countMax === 0 || (countMax === 1 && gapMs < inFlightMs)) return null
+  const minMs = countMax >= establishedCommits ? stallMinMs : 2 * stallMinMs
+  // A long gap may be a timer's period, or just an idle topic.
+  const timerMs = Math.min(stallUnknownMs, 2 * gapMs)
+  return { waitedMs, limitMs: Math.max(minMs, 2 * waitedMs + noticeMs / 2, timerMs) }
 }
 
 /** A consumer may work through one partition's backlog before it turns to the next. */
@@ -75,7 +90,14 @@ function listStalls(group: GroupCase, partitions: readonly PartitionCase[]): Sta
         const startedAt =
           at.memberId === null ? Math.max(0, ...at.fetchers.map(({ firstAt }) => firstAt)) : 0
         const appendedAt = findAppendTime(at.ends, at.nextOffset)
+        // A transaction or slow replication can keep a record from consumers long after its append.
+        const deliveries = at.fetchers
+          .flatMap(({ steps }) => steps)
+          .filter(({ from, to }) => from <= at.nextOffset && at.nextOffset < to)
+        const deliveredAt =
+          deliveries.length === 0 ? 0 : Math.min(...deliveries.map(({ firstAt }) => firstAt))
         const since = Math.max(
+          deliveredAt,
           knownSince,
           startedAt,
           busyUntil,
@@ -102,15 +124,11 @@ export function findStalls(group: GroupCase, partitions: readonly PartitionCase[
   const first = stalls[0]!
   const rhythm = clients === null ? null : measureRhythm(group)
   if (rhythm !== null && first.forMs < 1.5 * rhythm.waitedMs) return []
-  const limitMs =
-    rhythm === null
-      ? stallUnknownMs
-      : Math.max(stallMinMs, 2 * rhythm.waitedMs + 5000, Math.min(stallUnknownMs, 2 * rhythm.gapMs))
   const isBatching = stalls.every(awaitsFullBatch)
   const isCause =
     clients === null
       ? facts.now - (first.oldestAt ?? facts.now) > stallRemoteMs && first.committed !== null
-      : first.forMs >= limitMs && !isBatching
+      : first.forMs >= (rhythm?.limitMs ?? stallUnknownMs) && !isBatching
   const hasNoOffsets = group.evidence.every(({ committed }) => committed === null)
   const isOneBehind =
     !isBatching &&

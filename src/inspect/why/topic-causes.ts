@@ -228,7 +228,7 @@ export const findFullDisks = ({ brokers }: Facts): Finding[] =>
 
 /** Reports that nobody produces or consumes, which only matters to someone who passes a name. */
 export function findSilence(
-  { asked, topics, groups, silentGroups, now }: Facts,
+  { asked, topics, groups, silentGroups, mayLackGroups, now }: Facts,
   clients: Clients | null,
 ): Finding[] {
   if (asked === null) return []
@@ -267,7 +267,11 @@ export function findSilence(
       },
     ]
   })
-  if (topics.some(({ name }) => name === asked) && groups.length + silentGroups.length === 0) {
+  if (
+    topics.some(({ name }) => name === asked) &&
+    groups.length + silentGroups.length === 0 &&
+    !mayLackGroups
+  ) {
     const readers = [
       ...new Set(listReaders(asked, clients).map(({ connection }) => describeClient(connection))),
     ]

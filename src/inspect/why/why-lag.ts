@@ -121,12 +121,8 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   }
   const waiting = partitions.filter((each) => each.lag !== null && each.lag > 0n)
   const [worst] = waiting
-  // Lag alone proves no hot key: a consumer may work through one partition after the other.
   const isSkewed =
-    !isShared &&
-    partitions.length > 1 &&
-    Number(worst?.lag ?? 0) > skewedShare * Number(lag) &&
-    (worst?.written ?? 0) > skewedShare * written
+    !isShared && partitions.length > 1 && Number(worst?.lag ?? 0) > skewedShare * Number(lag)
   const unowned = waiting.filter(({ memberId }) => memberId === null)
   const held = members.reduce((sum, { assigned }) => sum + assigned.length, 0)
   if (members.length === 0) {
@@ -178,9 +174,12 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
   }
   if (isSkewed) {
     const share = Math.round((100 * Number(worst!.lag)) / Number(lag))
+    // Lag alone proves no hot key: a consumer may work through one partition after the other.
+    const isHot = (worst!.written ?? 0) > skewedShare * written
+    const advice = isHot ? ' It also gets most of the records, so check for a hot key.' : ''
     add(
       'skewed',
-      `${share}% of the lag is in ${worst!.topic} ${worst!.partition}, which only one member can consume. Check for a hot key: records with the same key go to the same partition.`,
+      `${share}% of the lag is in ${worst!.topic} ${worst!.partition}, which only one member can consume.${advice}`,
     )
   }
   const idle = members.filter(({ assigned }) => assigned.length === 0).length

@@ -90,7 +90,7 @@ describe('in a home of its own', () => {
     expect(existsSync(join(home, 'data'))).toBe(false)
   })
 
-  test('doctor reports a missing cluster, and an advertised address that does not answer', async () => {
+  test('doctor reports a missing cluster, and doctor, why and status a wrong advertised address', async () => {
     const { sh } = session
     expect((await sh('jackdaw doctor')).code).toBe(1)
     const [own, free] = await freePorts(2)
@@ -105,6 +105,10 @@ describe('in a home of its own', () => {
         'm',
       ),
     )
+    const address = `advertises 127.0.0.1:${free}, where clients on this machine can't reach it`
+    const stating = { stdout: expect.stringContaining(address) }
+    expect(await sh('jackdaw why')).toMatchObject({ code: 1, ...stating })
+    expect(await sh('jackdaw status')).toMatchObject({ code: 0, ...stating })
   })
 
   test('start warns that super.users has no effect without an authorizer', async () => {

@@ -145,6 +145,11 @@ describe('one broker', () => {
     expect(text).toContain('offset 7 of poisoned 0')
     const shown = await session.sh(command)
     expect(JSON.parse(shown.stdout)).toMatchObject({ offset: 7 })
+    const { stdout } = await session.sh('jackdaw why failing --timeline')
+    expect(stdout).toMatch(/Z {2}worker \(….{4}\) +joined from 127\.0\.0\.1.*session timeout 30s/)
+    expect(stdout).toMatch(
+      /fetched poisoned 0:0-19\n.*committed poisoned 0 at 7\n.*fetched poisoned 0:7-19/,
+    )
   })
 
   test('a group whose program now has another group.id', async () => {

@@ -133,7 +133,9 @@ describe.skipIf(!hasBrowser)(`two clusters in a browser${missingBrowser}`, () =>
 
   test('the page has the answer of jackdaw why, and says who has read a record', async () => {
     await open('/groups/billing')
+    await page.getByRole('region', { name: 'Cause' }).first().waitFor()
     await page.getByRole('main').getByRole('link', { name: 'Diagnose' }).click()
+    await page.getByRole('button', { name: 'Refresh' }).waitFor()
     const { causes } = JSON.parse((await session.sh('jackdaw why billing --json')).stdout)
     const cause = page.getByRole('region', { name: 'Cause' }).filter({ hasText: causes[0].text })
     expect(await cause.locator('code').innerText()).toBe(causes[0].command)

@@ -146,7 +146,7 @@ test.each<[string, Given, string[]]>([
     },
     [
       'It is catching up: 20/s consumed, 10/s produced. Estimated time remaining: 10s.',
-      '99% of the lag is in orders 0, which only one member can consume. Check for a hot key: records with the same key go to the same partition.',
+      '99% of the lag is in orders 0, which only one member can consume.',
       'No partitions are assigned to 1 member out of 3.',
     ],
   ],
