@@ -150,8 +150,6 @@ const healthy: readonly Omit<Situation, 'cause'>[] = [
   {
     name: 'open-transaction-read-uncommitted',
     library: 'librdkafka',
-    // Without a timeline, the isolation level is unknown, and the finding names its condition.
-    symptoms: ['open-transaction'],
     build: transact(
       { transactions: 'o', 'transaction.timeout.ms': 300_000 },
       { 'isolation.level': 'read_uncommitted' },

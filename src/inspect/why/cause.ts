@@ -86,8 +86,15 @@ export const recordsText = (count: number | bigint): string =>
 export const waitText = (count: number | bigint, where = ''): string =>
   `${recordsText(count)}${where} ${Number(count) === 1 ? 'is' : 'are'} waiting`
 
+const numberWords = ['three', 'four', 'five', 'six', 'seven', 'eight', 'nine']
+
+/** Small numbers are words, because they often follow an offset. */
 export const timesText = (count: number): string =>
-  count === 1 ? 'once' : count === 2 ? 'twice' : `${countText(count)} times`
+  count === 1
+    ? 'once'
+    : count === 2
+      ? 'twice'
+      : `${numberWords[count - 3] ?? countText(count)} times`
 
 export const alterTopic = (name: string, config: string): string[] => [
   ...['configs', '--alter', '--entity-type', 'topics', '--entity-name', name],

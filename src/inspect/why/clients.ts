@@ -49,7 +49,9 @@ export class Clients {
       )
       .sort((a, b) => b.lastAt - a.lastAt)
     const activities = this.connections.flatMap((connection) =>
-      connection.activities.map((activity) => ({ ...activity, connection })),
+      connection.activities
+        .filter(({ kind }) => !isOwnTool(connection) || (kind !== 'fetch' && kind !== 'resume'))
+        .map((activity) => ({ ...activity, connection })),
     )
     this.#byKind = groupBy(activities, ({ kind }) => kind)
     this.#byPartition = groupBy(activities, (activity) => `${activity.kind} ${keyOf(activity)}`)
@@ -62,6 +64,16 @@ export class Clients {
   listCommits(group: string, at?: TopicPartition): Activity[] {
     return [...this.list('commit', at), ...this.list('commit-in-transaction', at)].filter(
       ({ name }) => name === group,
+    )
+  }
+
+  /** Whether the producer on this connection has written to the topic, on any of its connections. */
+  hasWritten(producer: Connection | undefined, topic: string | null): boolean {
+    const id = producer?.transactionalId
+    return this.list('produce').some(
+      ({ connection, ...produce }) =>
+        produce.topic === topic &&
+        (connection === producer || (id != null && connection.transactionalId === id)),
     )
   }
 
@@ -138,6 +150,10 @@ export class Clients {
       .filter(({ offset }, index, points) => offset !== points[index - 1]?.offset)
   }
 }
+
+/** `top`, the web UI and `find` read records and offsets, but aren't anybody's consumers. */
+const isOwnTool = ({ library, clientId }: Connection): boolean =>
+  library === 'jackdaw' && /^(jackdaw(-test)?)?$/.test(clientId)
 
 const isSameClient = (a: Connection, b: Connection): boolean =>
   a.clientId === b.clientId && a.host === b.host && a.library === b.library

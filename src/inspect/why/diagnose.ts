@@ -89,13 +89,7 @@ function concernsAsked(
   const isShown = (name: string) => topics.some((known) => known.name === name && !known.isInternal)
   if (isShown(topic)) return isOfGroup || isShown(asked) || refusal.api !== 'Fetch'
   if (topic === '') {
-    const hasUsedTopic = clients.connections.some(
-      (other) =>
-        (other === connection ||
-          (other.transactionalId !== null &&
-            other.transactionalId === connection?.transactionalId)) &&
-        other.activities.some((activity) => isShown(activity.topic)),
-    )
+    const hasUsedTopic = topics.some(({ name }) => clients.hasWritten(connection, name))
     return hasUsedTopic || (error === 'NONE' && isOfGroup)
   }
   const isTypo =
@@ -146,8 +140,10 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
       )
     }
     if (kind === 'aborted') {
-      const hasWritten = refusal.connection?.activities.some(({ topic }) => topic === symptom.topic)
-      return isProducerRefusal(refusal) && (isSameTopic || hasWritten === true)
+      return (
+        isProducerRefusal(refusal) &&
+        (isSameTopic || clients!.hasWritten(refusal.connection, symptom.topic))
+      )
     }
     if (kind === 'no-group') return !isProducerRefusal(refusal)
     const isOfGroup =
@@ -321,8 +317,16 @@ const doubts: readonly Kind[] = [
   'poll-timeout',
 ]
 
-function summarize({ asked, topics, groups }: Facts, findings: readonly Finding[]): string {
-  if (findings.some(({ kind }) => doubts.includes(kind))) return 'No definite problem found.'
+function summarize(
+  { asked, topics, groups, timelines }: Facts,
+  findings: readonly Finding[],
+): string {
+  const isUnproven = ({ group, partitions }: Facts['groups'][number]) =>
+    timelines === null &&
+    (group.lag ?? 0n) > 0n &&
+    partitions.every(({ commits }) => commits.length < 2)
+  if (groups.some(isUnproven) || findings.some(({ kind }) => doubts.includes(kind)))
+    return 'No definite problem found.'
   const shown = topics.filter(({ isInternal }) => !isInternal)
   if (asked === null) {
     return `No problems found in ${plural(shown.length, 'topic')} and ${plural(groups.length, 'group')}.`

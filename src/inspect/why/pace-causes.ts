@@ -17,6 +17,7 @@ const windowMs = 30_000
 const spanMinMs = 8000
 /** A member is too slow if it consumes less than this share of what is produced. */
 const slowShare = 0.9
+const slowWatchedShare = 0.6
 /** Lag that is worth fewer seconds of production is just records in flight. */
 const lagMinSeconds = 3
 /** A backlog that takes less time to consume isn't worth mentioning. */
@@ -72,13 +73,23 @@ function measurePace(group: GroupCase, partitions: readonly PartitionCase[]): Pa
   const centre = (from + to) / 2
   const middle = times.reduce((a, b) => (Math.abs(b - centre) < Math.abs(a - centre) ? b : a))
   // A single burst makes the lag grow in one half only.
-  const isFallingBehind =
+  const isSlowTwice =
     to - from >= spanMinMs &&
     Math.min(middle - from, to - middle) >= (to - from) / 4 &&
-    lag > Math.max(lagMinSeconds * rates.written, lagMinSeconds * partitions.length) &&
     [measureRates(partitions, from, middle), measureRates(partitions, middle, to)].every(
       ({ read, written }) => read < slowShare * written,
     )
+  // A few seconds of watching may catch only two commits, each up to a second late.
+  const watchedMiddle = (group.watchedSince + now) / 2
+  const isSlowWhileWatched =
+    group.clients === null &&
+    [
+      measureRates(partitions, group.watchedSince, watchedMiddle),
+      measureRates(partitions, watchedMiddle, now),
+    ].every(({ written }) => rates.read < slowWatchedShare * written)
+  const isFallingBehind =
+    (isSlowTwice || isSlowWhileWatched) &&
+    lag > lagMinSeconds * Math.max(rates.written, partitions.length)
   return { ...rates, partitions, from, to, lag, isFallingBehind }
 }
 

@@ -1,6 +1,6 @@
 /** Causes in a topic's replicas, transactions and producers. */
 import { groupBy } from '../../base/group-by.ts'
-import type { TopicPartition } from '../../client/topic-partition.ts'
+import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { alterTopic, type Finding, secondsText, waitText } from './cause.ts'
 import { type Clients, describeClient, findAppendTime, isOpen } from './clients.ts'
 import type { Facts, PartitionFacts, TopicFacts } from './facts.ts'
@@ -81,10 +81,11 @@ const listReaders = (topic: string, clients: Clients | null) =>
   clients?.list('fetch').filter((fetch) => fetch.topic === topic && isOpen(fetch.connection)) ?? []
 
 /** Transactions make no difference to `read_uncommitted` consumers. */
-function describeIsolation(topic: string, clients: Clients | null) {
+function describeIsolation(topic: string, clients: Clients | null, isUncommitted = false) {
   const readers = listReaders(topic, clients)
   const isNote =
-    readers.length > 0 && readers.every(({ connection }) => !connection.isReadCommitted)
+    isUncommitted ||
+    (readers.length > 0 && readers.every(({ connection }) => !connection.isReadCommitted))
   return {
     isNote,
     evidence: isNote
@@ -95,7 +96,7 @@ function describeIsolation(topic: string, clients: Clients | null) {
 
 function findOpenTransactions(
   { name, transactions, partitions }: TopicFacts,
-  { now }: Facts,
+  { now, groups }: Facts,
   clients: Clients | null,
 ): Finding[] {
   const long = transactions
@@ -114,7 +115,13 @@ function findOpenTransactions(
   const oldest = long.reduce((a, b) => (b.since < a.since ? b : a))
   const { partition, producerId, transactionalId, firstOffset, writtenAt, since } = oldest
   const end = partitions.find((candidate) => candidate.partition === partition)!.end ?? firstOffset
-  const { isNote, evidence } = describeIsolation(name, clients)
+  // Without a timeline, only a commit past the transaction reveals the isolation level.
+  const offsets = groups.flatMap(({ detail }) =>
+    detail.partitions.filter((at) => keyOf(at) === keyOf(oldest)),
+  )
+  const isPassed =
+    offsets.length > 0 && offsets.every(({ committed }) => (committed ?? 0n) > firstOffset)
+  const { isNote, evidence } = describeIsolation(name, clients, clients === null && isPassed)
   const producers =
     clients?.connections.filter((connection) => connection.transactionalId === transactionalId) ??
     []
