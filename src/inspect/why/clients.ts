@@ -67,7 +67,7 @@ export class Clients {
     )
   }
 
-  /** Whether the producer on this connection has written to the topic, on any of its connections. */
+  /** Whether this producer has written to the topic, on any of its connections. */
   hasWritten(producer: Connection | undefined, topic: string | null): boolean {
     const id = producer?.transactionalId
     return this.list('produce').some(
