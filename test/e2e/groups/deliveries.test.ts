@@ -187,7 +187,7 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
       top.type('2')
       await top.until('workers')
       top.type('\r')
-      await top.until('It has archived 3 records.')
+      await top.until('has archived 3 records')
       top.type('\t')
       await top.until(/jobs +0 +7 +1 +anna anna/)
       top.type('\t')
