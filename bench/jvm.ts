@@ -28,7 +28,8 @@ await runChecked({ command: 'mvn', args: ['--batch-mode', 'package'], cwd, env }
 const directory = mkdtempSync(join(tmpdir(), 'jvm-benchmark-'))
 const classPath = [directory, sources, findJar('jackdaw'), spring.value].join(delimiter)
 const embedded =
-  '@org.springframework.kafka.test.context.EmbeddedKafka(topics = "orders", partitions = 1)\n' +
+  '@org.springframework.kafka.test.context.EmbeddedKafka' +
+  '(topics = "orders", partitions = 1, adminTimeout = 120)\n' +
   '@org.springframework.test.annotation.DirtiesContext'
 const sides = {
   jackdaw: { classPath, annotations: '@jackdaw.JackdawTest(topics = "orders")' },
@@ -55,7 +56,9 @@ try {
   const suites = await sideBySide(names, rounds, async (side) => {
     const began = performance.now()
     await runJava(side, 'bench.Suite', ...listClasses(side).map((name) => `bench.${name}`))
-    return (performance.now() - began) / 1000
+    const seconds = (performance.now() - began) / 1000
+    console.error(`${side}: ${seconds.toFixed(1)} s`)
+    return seconds
   })
   addRows(`${classCount} Spring Boot classes, s`, (side) => suites[side]!)
   print(['medians; "apache" is @EmbeddedKafka; a ratio above 1: ours is better'])

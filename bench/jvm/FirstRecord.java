@@ -22,7 +22,7 @@ public class FirstRecord {
       stop = kafka::close;
     } else {
       EmbeddedKafkaKraftBroker broker = new EmbeddedKafkaKraftBroker(1, 1, "orders");
-      broker.afterPropertiesSet();
+      broker.adminTimeout(120).afterPropertiesSet();
       servers = broker.getBrokersAsString();
       stop = broker::destroy;
     }

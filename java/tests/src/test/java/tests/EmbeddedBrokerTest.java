@@ -12,7 +12,7 @@ import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 class EmbeddedBrokerTest {
   private static EmbeddedKafkaKraftBroker start(Map<String, String> properties) {
     EmbeddedKafkaKraftBroker broker = new EmbeddedKafkaKraftBroker(1, 1);
-    broker.brokerProperties(properties).brokerListProperty("unused");
+    broker.brokerProperties(properties).brokerListProperty("unused").adminTimeout(60);
     broker.brokerProperty("num.io.threads", 2);
     broker.afterPropertiesSet();
     return broker;

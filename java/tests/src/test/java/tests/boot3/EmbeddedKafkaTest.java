@@ -9,6 +9,7 @@ import tests.Runs;
 
 @EmbeddedKafka(
     kraft = true,
+    adminTimeout = 60,
     count = 2,
     partitions = 3,
     topics = "orders",

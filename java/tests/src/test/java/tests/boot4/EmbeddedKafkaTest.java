@@ -4,6 +4,7 @@ import org.springframework.kafka.test.context.EmbeddedKafka;
 import tests.EmbeddedKafkaContract;
 
 @EmbeddedKafka(
+    adminTimeout = 60,
     count = 2,
     partitions = 3,
     topics = "orders",
