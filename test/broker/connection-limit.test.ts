@@ -119,6 +119,12 @@ describe('an address with too many', () => {
       '0 other is accepted',
     ])
   })
+
+  test('new connections per second stays open for half a second, however short its throttle time', () => {
+    const world = new World({ address: { perSecond: 10 } })
+    for (let count = 0; count <= 100; count++) world.arrive('a')
+    expect(world.log.at(-1)).toBe('0 a is closed in 500 ms: connection_creation_rate')
+  })
 })
 
 test('a broker that connects above max.connections takes the place of the client idle longest', () => {

@@ -64,6 +64,8 @@ export interface ConnectionLimitOptions {
 }
 
 const brokerRate = 'broker'
+/** Kafka looks for throttled connections to close this often, which slows a client's retries. */
+const closeIntervalMs = 500
 
 export class ConnectionLimit {
   readonly #options: ConnectionLimitOptions
@@ -170,12 +172,13 @@ export class ConnectionLimit {
   #enter(waiting: Waiting, limits: Limits, now: number): void {
     const { listener, host, isProtected } = waiting
     const limit = host === '' ? unlimited : limits.ofAddress(host)
-    const closeAfterMs = this.#recordNew(`address ${host}`, limit, now)
-    if (closeAfterMs > 0) {
+    const throttleMs = this.#recordNew(`address ${host}`, limit, now)
+    if (throttleMs > 0) {
       // A connection that is not accepted does not count for any rate.
       this.#takeBack(`address ${host}`, limit, now)
       this.#takeBack(`listener ${listener}`, limits.ofListener(listener), now)
       if (!isProtected) this.#takeBack(brokerRate, limits.broker, now)
+      const closeAfterMs = Math.ceil(throttleMs / closeIntervalMs) * closeIntervalMs
       return waiting.refuse('connection_creation_rate', closeAfterMs)
     }
     if (this.#openByHost.of(host) >= limit.connections) {
