@@ -4,6 +4,7 @@ import { networkInterfaces } from 'node:os'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { Broker } from '../../src/broker/broker.ts'
 import { Listeners } from '../../src/broker/network/listeners.ts'
+import { ClientTimeline } from '../../src/broker/timeline/timeline.ts'
 import { systemClock } from '../../src/host/clock.ts'
 import { systemDisk } from '../../src/host/disk.ts'
 import { type Net, systemNet } from '../../src/host/net.ts'
@@ -51,6 +52,7 @@ async function listen(
       },
     },
     image: emptyImage(),
+    timeline: new ClientTimeline(systemClock),
     quotas: { windows: { samples: 11, sampleMs: 1000 } },
   } as unknown as Broker
   const ready = Promise.resolve()
@@ -226,6 +228,20 @@ test('an address has the limit of its name, as soon as the limit is set', async 
     { level: 'info', message: 'connection refused: max.connections.per.ip is reached' },
   ])
   first.destroy()
+})
+
+test('the listener for brokers is exempt from max.connections once a second one is added', async () => {
+  settings.set('max.connections', '1')
+  const { listeners } = await listen(`PLAINTEXT://127.0.0.1:${port}`)
+  settings.set('listeners', `PLAINTEXT://127.0.0.1:${port},B://127.0.0.1:0`)
+  await listeners.reconfigure()
+  const other = listeners.endpoints().find(({ name }) => name === 'B')!
+  const client = net.connect({ host: '127.0.0.1', port: other.port })
+  await new Promise((resolve) => client.once('connect', resolve))
+  const broker = net.connect({ host: '127.0.0.1', port })
+  await new Promise((resolve) => client.once('close', resolve))
+  expect(broker.destroyed).toBe(false)
+  broker.destroy()
 })
 
 describe('a secured listener without its key store', () => {

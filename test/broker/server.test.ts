@@ -77,7 +77,7 @@ async function serve(
     address: { path },
     requestBytesMax: 100_000,
     limit: limitOf(() => 100),
-    isProtected: false,
+    isProtected: () => false,
     idleMsMax: -1,
     ready: Promise.resolve(),
     ...options,
@@ -842,7 +842,7 @@ test('max.connections: a lower limit closes the connections that were idle longe
   let max = 10
   const limit = limitOf(() => max)
   const { path } = await serve([alive], { limit })
-  const brokers = await serve([alive], { limit, isProtected: true })
+  const brokers = await serve([alive], { limit, isProtected: () => true })
   const peer = await connect(brokers.path)
   const clients = [await connect(path), await connect(path), await connect(path)]
   for (const client of [peer, clients[1]!, clients[2]!, clients[0]!]) {

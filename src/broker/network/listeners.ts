@@ -476,7 +476,7 @@ export class Listeners {
       handlers: servedOn(kind, { isSocket: 'path' in address }),
       requestBytesMax: settings.get('socket.request.max.bytes'),
       limit: kind === 'broker' ? this.#limit : this.#noLimit,
-      isProtected: this.#isInterBroker(name) && this.#hasSeveral(),
+      isProtected: () => this.#isInterBroker(name) && this.#hasSeveral(),
       idleMsMax: Number(settings.get('connections.max.idle.ms')),
       ready: kind === 'broker' ? ready : quorumReady,
     })

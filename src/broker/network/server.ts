@@ -22,8 +22,8 @@ export interface ServerOptions {
   readonly requestBytesMax: number
   /** Shared by all listeners of the broker. */
   readonly limit: ConnectionLimit
-  /** Brokers connect to each other here, without a wait for the limits of the broker. */
-  readonly isProtected: boolean
+  /** Whether brokers connect here without waiting for limits. New listeners can change that. */
+  readonly isProtected: () => boolean
   /** connections.max.idle.ms. Negative: no limit. */
   readonly idleMsMax: number
   /** Requests wait for this promise. */
@@ -105,13 +105,19 @@ export class Server {
     // The client has gone before its address was read. ACLs could not tell from where its requests
     // came.
     if (!('path' in this.#address) && socket.remoteHost === '') return refused(socket)
-    if (!isProtected && limit.waitingCount >= waitingMax) {
+    if (limit.waitingCount >= waitingMax && !isProtected()) {
       const reason = `${waitingMax} others are waiting`
       log.add('warn', 'connection refused', { client: socket.remoteHost, reason })
       return refused(socket)
     }
     let connection: ServerConnection | null = null
-    const arrival = { listener: name, host: socket.remoteHost, isProtected }
+    const arrival = {
+      listener: name,
+      host: socket.remoteHost,
+      get isProtected() {
+        return isProtected()
+      },
+    }
     const cancel = limit.arrive(arrival, {
       admit: () => {
         connection = this.#open(socket, arrival)

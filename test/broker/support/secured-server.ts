@@ -85,7 +85,7 @@ export async function securedServer({
     address: { host: '127.0.0.1', port: 0 },
     requestBytesMax: 10_000_000,
     limit: limitOf(() => 1000),
-    isProtected: false,
+    isProtected: () => false,
     idleMsMax: -1,
     ready: Promise.resolve(),
   })
