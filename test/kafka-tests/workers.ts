@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { constants, hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { getListPath } from './lists.ts'
+import { getListPath, suiteDirectory } from './lists.ts'
 import { getResultsPath } from './results.ts'
 
 export interface Run {
@@ -83,7 +83,10 @@ function startWorker(run: Run, scratch: string, id: number): ChildProcess {
     'log4j2.configurationFile': 'log4j2.properties',
   }
   const args = [
-    ...['-Xmx2G', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', run.classpath],
+    ...['-Xmx2G', '-XX:+UseSerialGC', '-cp', run.classpath],
+    // The optimizing compiler only pays off for cryptography: every test with TLS generates keys.
+    '-XX:+UnlockDiagnosticVMOptions',
+    `-XX:CompilerDirectivesFile=${join(suiteDirectory, 'compiler-directives.json')}`,
     ...Object.entries(properties).map(([name, value]) => `-D${name}=${value}`),
     'jackdaw.Worker',
   ]

@@ -28,8 +28,10 @@ import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.storage.internals.checkpoint.PartitionMetadataFile;
+import org.apache.kafka.storage.internals.log.FetchDataInfo;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.LogFileUtils;
+import org.apache.kafka.storage.internals.log.LogOffsetMetadata;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.OffsetResultHolder;
 import org.apache.kafka.storage.internals.log.ProducerStateEntry;
@@ -88,19 +90,7 @@ record Log(Node node, TopicPartition partition, File dir) {
         return Arrays.stream(dir.listFiles())
                 .filter(file -> file.getName().endsWith(".log"))
                 .sorted()
-                .map(
-                        file ->
-                                StandIns.create(
-                                        LogSegment.class,
-                                        new Object() {
-                                            int size() {
-                                                return (int) file.length();
-                                            }
-
-                                            FileRecords log() throws IOException {
-                                                return FileRecords.open(file, false);
-                                            }
-                                        }))
+                .map(file -> StandIns.create(LogSegment.class, new Segment(file)))
                 .toList();
     }
 
@@ -212,5 +202,24 @@ record Log(Node node, TopicPartition partition, File dir) {
                                         ListOffsetsRequest.DEBUGGING_REPLICA_ID)
                                 .setTargetTimes(List.of(topic)));
         return response.topics().get(0).partitions().get(0);
+    }
+
+    /** Stands in for LogSegment. */
+    private record Segment(File file) {
+        int size() {
+            return (int) file.length();
+        }
+
+        FileRecords log() throws IOException {
+            return FileRecords.open(file, false);
+        }
+
+        FetchDataInfo read(long offset, int maxBytes) throws IOException {
+            FileRecords records = log();
+            var start = records.searchForOffsetFromPosition(offset, 0);
+            if (start == null) return null;
+            return new FetchDataInfo(
+                    new LogOffsetMetadata(start.offset), records.slice(start.position, maxBytes));
+        }
     }
 }

@@ -17,9 +17,9 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.apache.kafka.controller.ResultOrError;
+import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.apache.kafka.raft.LogOffsetMetadata;
-import org.apache.kafka.raft.RaftClient;
 import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.FileRawSnapshotReader;
@@ -85,7 +85,7 @@ record Quorum(Node node) {
     }
 
     Object client() {
-        return StandIns.create(RaftClient.class, this);
+        return StandIns.create(KafkaRaftClient.class, this);
     }
 
     LeaderAndEpoch leaderAndEpoch() throws IOException {

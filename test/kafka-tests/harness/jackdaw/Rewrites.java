@@ -10,10 +10,12 @@ import static net.bytebuddy.matcher.ElementMatchers.not;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Properties;
 import java.util.stream.Stream;
 import kafka.api.QuotaTestClients;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.test.KafkaClusterTestKit;
+import scala.Tuple2;
 
 /** Everything that the harness changes in Kafka's classes. No test method is among it. */
 final class Rewrites {
@@ -88,6 +90,11 @@ final class Rewrites {
                     Node.discard((KafkaClusterTestKit) call.self());
                     return call.proceed();
                 });
+        Swap.replace(
+                "kafka.network.DynamicConnectionQuotaTest",
+                "SocketServer",
+                named("reconfigureServers"),
+                Rewrites::choosePorts);
         // Jackdaw serves no unreleased version of an API.
         Swap.replace(
                 "kafka.server.GroupCoordinatorBaseRequestTest",
@@ -147,6 +154,22 @@ final class Rewrites {
                                             call.args()[0].toString());
                             default -> null;
                         });
+    }
+
+    /** A change of `listeners` has port 0, but the harness has to know the ports. */
+    private static Object choosePorts(Swap.Call call) {
+        var changes = (Properties) ((Properties) call.args()[0]).clone();
+        if (!changes.containsKey("listeners")) return call.proceed();
+        String listeners =
+                Node.listRunning()
+                        .get(0)
+                        .findBroker()
+                        .choosePorts(changes.getProperty("listeners"));
+        changes.put("listeners", listeners);
+        call.args()[0] = changes;
+        if (((Tuple2<?, ?>) call.args()[2])._1().equals("listeners"))
+            call.args()[2] = new Tuple2<>("listeners", listeners);
+        return call.proceed();
     }
 
     /** The client's metric of the throttle times that the broker has sent to it. */

@@ -85,10 +85,12 @@ record Server(Swap.Call call, Node node, String role) {
 
     void shutdown() throws Exception {
         node.stop(role);
+        // Tests don't wait for the metadata of a node without a loader.
+        if (node.roles.isEmpty()) node.shared.loader_$eq(null);
     }
 
     void shutdown(Object timeout) throws Exception {
-        node.stop(role);
+        shutdown();
     }
 
     void awaitShutdown() {

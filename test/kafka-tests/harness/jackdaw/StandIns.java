@@ -3,6 +3,7 @@ package jackdaw;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import org.mockito.MockMakers;
 import org.mockito.Mockito;
 
@@ -12,7 +13,9 @@ import org.mockito.Mockito;
  */
 final class StandIns {
     static <T> T create(Class<T> type, Object standIn) {
-        var settings = Mockito.withSettings().mockMaker(MockMakers.SUBCLASS).stubOnly();
+        String maker =
+                Modifier.isFinal(type.getModifiers()) ? MockMakers.INLINE : MockMakers.SUBCLASS;
+        var settings = Mockito.withSettings().mockMaker(maker).stubOnly();
         return Mockito.mock(
                 type,
                 settings.defaultAnswer(
