@@ -90,7 +90,7 @@ export async function describeConfigs(
   )
 }
 
-type ResourceResponse = ResponseOf<typeof describeConfigsApi>['results'][number]
+export type ResourceResponse = ResponseOf<typeof describeConfigsApi>['results'][number]
 
 function entriesOf(
   configs: ResourceResponse['configs'],

@@ -1,7 +1,9 @@
 /** Copies records to a topic without changes, for example dead letters. */
+
 import { listOffsets } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
+import { deadLetterHeaders } from '../../protocol/dead-letters.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { findExistingTopic } from './existing-topic.ts'
 import { notSearched } from './not-searched.ts'
@@ -145,5 +147,12 @@ const idOf = ({ partition, offset }: Positions[number]): string => `${partition}
 function targetOf({ topic, to }: ResendRequest): (match: Match) => string | null {
   if (to !== undefined && 'topic' in to) return () => to.topic
   const names = to === undefined ? undefined : [to.header]
-  return (match) => originalTopic(messageOf(topic, match).headers, names)
+  return (match) => {
+    const { key, value, headers } = messageOf(topic, match)
+    // By default, a share group's dead letter only points to its record. Sending it back would
+    // write an empty record.
+    const isPointer =
+      key === null && value === null && originalTopic(headers, [deadLetterHeaders.topic]) !== null
+    return isPointer ? null : originalTopic(headers, names)
+  }
 }

@@ -1,4 +1,5 @@
 /** Which groups have read past a record, when, and which member did it. */
+
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
 import { type GroupHistory, groupHistories, type HistoryEvent } from '../../client/admin/history.ts'
 import { isShareGroup, listGroups } from '../../client/admin/list-groups.ts'
@@ -6,6 +7,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { Result } from '../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { findDeadLetter } from '../groups/dead-letters.ts'
 import { type OffsetRange, reasonText, workerText } from '../groups/deliveries.ts'
 import { offsetOfPosition, readShareProgress, type ShareProgress } from '../groups/positions.ts'
 import { logEnds } from '../lag/offsets.ts'
@@ -58,7 +60,27 @@ export async function passagesOf(
   const ofShares = [...shares].flatMap(([group, found]) =>
     found.ok ? (sharePassage(group, found.value, { ...place, end }) ?? []) : [],
   )
-  return [...passages, ...ofShares]
+  return [
+    ...passages,
+    ...(await Promise.all(ofShares.map((passage) => withDeadLetter(cluster, passage, place)))),
+  ]
+}
+
+/** A dead letter proves that the record was archived, even if the brokers don't say so. */
+async function withDeadLetter(
+  cluster: Cluster,
+  passage: Passage,
+  place: RecordPlace,
+): Promise<Passage> {
+  const isArchived = passage.at !== null
+  const letter =
+    isArchived || passage.hasPassed ? await findDeadLetter(cluster, passage.group, place) : null
+  if (letter === null) return passage
+  const fate = isArchived ? passage.delivery : 'has archived it'
+  return {
+    ...passage,
+    delivery: `${fate} (dead letter ${letter.topic} ${letter.partition}:${letter.offset})`,
+  }
 }
 
 /** Null if the group has no position in the partition. Exported for tests. */

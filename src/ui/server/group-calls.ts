@@ -1,5 +1,7 @@
 /** Calls for a group: its history, the reset of its offsets, and its given-up records. */
+
 import type { Cluster } from '../../client/cluster.ts'
+import { readDeadLetterTopic } from '../../inspect/groups/dead-letters.ts'
 import {
   forgetGivenUp,
   type GivenUpChoice,
@@ -26,6 +28,7 @@ export function groupCalls(cluster: Cluster): CallTable {
     },
     previewReset: { run: (request: ResetRequest) => previewReset(cluster, request) },
     reset: { isChange: true, run: (preview: ResetPreview) => resetOffsets(cluster, preview) },
+    deadLetterTopic: { run: ({ group }: { group: string }) => readDeadLetterTopic(cluster, group) },
     sendGivenUp: {
       isChange: true,
       run: (request: SendGivenUpRequest) => sendGivenUp(cluster, request),

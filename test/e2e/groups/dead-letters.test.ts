@@ -1,7 +1,11 @@
 /**
  * Dead-letter topics of share groups (KIP-1191), with three brokers. The tests build on each other.
  */
-import { afterAll, beforeAll, expect, test } from 'vitest'
+
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { resendMessages } from '../../../src/inspect/messages/resend.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -11,6 +15,8 @@ async function run(line: string): Promise<string> {
   expect(said, `${line}: ${said.stderr}`).toMatchObject({ code: 0 })
   return said.stdout
 }
+
+const why = async (words: string) => (await session.sh(`jackdaw why ${words}`)).stdout
 
 const parseLines = (text: string) =>
   text
@@ -70,11 +76,27 @@ test('rejected and exhausted records reach a topic that another broker leads', a
   expect(await run('get-offsets --topic dlq.jobs')).toBe('dlq.jobs:0:2\n')
 })
 
+test('find and why say where the dead letter of a record is', async () => {
+  const [first] = (await run('jackdaw find dlq.jobs job-1 --output jsonl')).split('\n')
+  const letter = `(dead letter dlq.jobs 0:${JSON.parse(first!).offset})`
+  expect(await why('jobs 0:1')).toContain(`workers has archived it: rejected ${letter}`)
+  const remote = `--bootstrap-server ${(await session.status()).brokers[0]!.address}`
+  expect(await why(`jobs 0:1 ${remote}`)).toContain(`workers has archived it ${letter}`)
+  expect(await why('jobs 0:0')).toContain('workers has finished processing it.')
+})
+
 test('a missing topic is created if the broker allows it, and gets only headers by default', async () => {
   await run(`configs --alter --broker-defaults --add-config errors.deadletterqueue.auto.create.topics.enable=true &&
     ${configure('auto', 'errors.deadletterqueue.topic.name=dlq.auto')} && ${work('auto', 'reject,accept', 4)}`)
   await awaitNoLag('auto')
   expect(await readLetters('dlq.auto', 2)).toEqual(['0 null #1 rejected', '2 null #1 rejected'])
+  const cluster = new Cluster({
+    bootstrap: parseBootstrap((await session.status()).brokers[0]!.address!),
+  })
+  onTestFinished(() => cluster.close())
+  const resend = (topic: string) => resendMessages(cluster, { topic, matching: {}, isDryRun: true })
+  expect(await resend('dlq.auto')).toMatchObject({ sent: [], withoutTarget: 2 })
+  expect(await resend('dlq.jobs')).toMatchObject({ sent: [{ topic: 'jobs', count: 2 }] })
 })
 
 test('a topic that does not accept dead letters gets none, and the group goes on', async () => {

@@ -1,7 +1,9 @@
 /** The records of a share group that are in work, and those that it has given up. */
+
 import { useState } from 'preact/hooks'
 import { exactText, plural } from '../../../base/format.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/columns.ts'
+import type { DeadLetterTopic } from '../../../inspect/groups/dead-letters.ts'
 import {
   type Deliveries,
   type GivenUp,
@@ -14,6 +16,7 @@ import {
 } from '../../../inspect/groups/deliveries.ts'
 import type { GivenUpChoice, SendGivenUpRequest } from '../../../inspect/groups/given-up.ts'
 import { addressOf, go } from '../address.ts'
+import { useAnswer } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field, NameLink } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'
@@ -74,7 +77,19 @@ export function DeliveryTables({ group, deliveries }: Shown) {
           <GivenUpTable key={group} group={group} deliveries={deliveries} />
         </>
       )}
+      <DeadLetters group={group} />
     </>
+  )
+}
+
+function DeadLetters({ group }: { group: string }) {
+  const topic = useAnswer<DeadLetterTopic | null>('deadLetterTopic', { group }).value
+  if (!topic) return null
+  return (
+    <p class={topic.fault === null ? 'quiet' : 'problems'}>
+      Dead-letter topic: <NameLink path="topics" name={topic.name} />
+      {topic.fault !== null && `. The broker can't write to it, because ${plain(topic.fault)}.`}
+    </p>
   )
 }
 

@@ -1,0 +1,127 @@
+/**
+ * The dead-letter topic of a share group (KIP-1191), from the cluster's configs and the topic
+ * itself.
+ */
+import { describeCluster } from '../../client/admin/cluster.ts'
+import { describeConfigs, type Resource } from '../../client/admin/configs.ts'
+import { describeFeatures } from '../../client/admin/features.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { orThrow } from '../../client/result.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
+import { deadLetterHeaders, findDeadLetterFault } from '../../protocol/dead-letters.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { messageOf } from '../messages/scan.ts'
+import { searchMatches } from '../messages/search.ts'
+
+export interface DeadLetterTopic {
+  readonly name: string
+  /** Why the broker can't write to it. Null if nothing is known to prevent that. */
+  readonly fault: string | null
+  /** The words after `jackdaw` that fix the fault. */
+  readonly fix: readonly string[]
+}
+
+type Place = TopicPartition & { readonly offset: bigint }
+
+const timeoutMs = 4000
+const enableConfig = 'errors.deadletterqueue.group.enable'
+const prefixConfig = 'errors.deadletterqueue.topic.name.prefix'
+
+async function readConfigs(
+  cluster: Cluster,
+  resource: Resource,
+): Promise<Map<string, string | null>> {
+  const described = await describeConfigs(cluster, [resource], { timeoutMs })
+  return new Map(orThrow(described.get(resource)!).map(({ name, value }) => [name, value]))
+}
+
+/** For configs that this user may not read, or that an older broker doesn't have. */
+function ignoreRefusal(error: unknown): null {
+  if (error instanceof KafkaError) return null
+  throw error
+}
+
+/** Null if the group has none, or if its configs can't be read. */
+export async function readDeadLetterTopic(
+  cluster: Cluster,
+  group: string,
+): Promise<DeadLetterTopic | null> {
+  const configs = await readConfigs(cluster, { type: 'group', name: group }).catch(ignoreRefusal)
+  const name = configs?.get('errors.deadletterqueue.topic.name')
+  if (!name) return null
+  const found = await findFault(cluster, name).catch(ignoreRefusal)
+  return { name, fault: null, fix: [], ...found }
+}
+
+async function findFault(cluster: Cluster, topic: string): Promise<Omit<DeadLetterTopic, 'name'>> {
+  const [{ features }, { nodes }] = await Promise.all([
+    describeFeatures(cluster),
+    describeCluster(cluster, { timeoutMs }),
+  ])
+  if ((features.find(({ name }) => name === 'share.version')?.level ?? 0) < 2) {
+    return {
+      fault: "the cluster doesn't have share.version 2",
+      fix: ['features', 'upgrade', '--release-version', '4.4'],
+    }
+  }
+  const broker = await readConfigs(cluster, { type: 'broker', name: String(nodes[0]!.id) })
+  const isEnabled = await readConfigs(cluster, { type: 'topic', name: topic }).then(
+    (configs) => configs.get(enableConfig) === 'true',
+    (error) => (error.error === 'UNKNOWN_TOPIC_OR_PARTITION' ? null : Promise.reject(error)),
+  )
+  const prefix = broker.get(prefixConfig) ?? ''
+  const createsTopic = broker.get('errors.deadletterqueue.auto.create.topics.enable') === 'true'
+  const fault = findDeadLetterFault({ topic, isEnabled, prefix, createsTopic })
+  if (!topic.startsWith(prefix)) {
+    return {
+      fault,
+      fix: ['configs', '--alter', '--broker-defaults', '--add-config', `${prefixConfig}=`],
+    }
+  }
+  const [tool, action, option] =
+    isEnabled === null ? ['topics', '--create', '--config'] : ['configs', '--alter', '--add-config']
+  return { fault, fix: [tool, action, '--topic', topic, option, `${enableConfig}=true`] }
+}
+
+/**
+ * Finds the newest dead letter of a record. Null if there is none, or if the search takes too long.
+ */
+export async function findDeadLetter(
+  cluster: Cluster,
+  group: string,
+  original: Place,
+): Promise<Place | null> {
+  const topic = (await readDeadLetterTopic(cluster, group))?.name
+  if (topic === undefined) return null
+  const wanted = Object.entries({ ...original, group }).flatMap(([name, value]) => {
+    const key = deadLetterHeaders[name as keyof typeof deadLetterHeaders]
+    return key === undefined ? [] : { key, value: String(value) }
+  })
+  let found: Place | null = null
+  const stop = new AbortController()
+  const cancel = cluster.settings.host.clock.schedule(timeoutMs, () => stop.abort())
+  const filter = { where: [`header.${deadLetterHeaders.offset}=${original.offset}`] }
+  await searchMatches(
+    cluster,
+    { topic, from: 'newest', filter },
+    {
+      signal: stop.signal,
+      onMatches(matches) {
+        const match = matches.find((candidate) => {
+          const { headers } = messageOf(topic, candidate)
+          return wanted.every(({ key, value }) =>
+            headers.some(
+              (header) => header.key === key && `${Buffer.from(header.value ?? [])}` === value,
+            ),
+          )
+        })
+        if (match === undefined) return
+        found ??= { topic, partition: match.partition, offset: match.offset }
+        stop.abort()
+      },
+    },
+  )
+    .catch(ignoreRefusal)
+    .finally(cancel)
+  return found
+}
