@@ -217,7 +217,7 @@ export const consumerGroups: Scene = {
   config: { ...longSessions, 'group.consumer.assignment.interval.ms': 0 },
   tooEarly,
   steps: [
-    createTopic('topics', 't', 'u'),
+    { ...createTopic('topics', 't', 'u'), hide: ['configs'] },
     whereIs('where are groups', 'any'),
     told('none', ['none', '']),
     beat('no group', '', { ...first, memberId: 'a' }),

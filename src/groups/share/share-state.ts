@@ -33,7 +33,10 @@ export function initializeSubscribed(
   }
   // A partition that was added to a known topic is read from its start, so that the records that
   // arrived before this heartbeat aren't skipped (KAFKA-20742).
-  const startOffset = (topicId: string) => (group.initialized.has(topicId) ? 0n : -1n)
+  const startOffset = (topicId: string, partition: number) => {
+    const known = group.initialized.get(topicId)?.partitions
+    return known !== undefined && [...known].every((older) => older < partition) ? 0n : -1n
+  }
   return missing.size === 0 ? null : initialize(step, group, missing, startOffset)
 }
 

@@ -3,8 +3,9 @@
  * itself.
  */
 import { describeCluster } from '../../client/admin/cluster.ts'
-import { describeConfigs, type Resource } from '../../client/admin/configs.ts'
+import { describeConfigs } from '../../client/admin/configs.ts'
 import { describeFeatures } from '../../client/admin/features.ts'
+import type { Resource } from '../../client/admin/resources.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
