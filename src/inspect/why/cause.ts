@@ -17,6 +17,7 @@ export const kinds = [
   'offset-out-of-range',
   'poll-timeout',
   'fails-on-record',
+  'no-dead-letters',
   'given-up',
   'started-at-end',
   'rebalances',

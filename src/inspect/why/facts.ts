@@ -2,9 +2,11 @@
  * What `jackdaw why` has observed of a cluster. It's plain data, so it can be recorded and
  * replayed. `diagnose.ts` draws the conclusions.
  */
+
 import type { BrokerTimeline } from '../../client/admin/timeline.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { MemberEvent } from '../groups/churn.ts'
+import type { DeadLetterTopic } from '../groups/dead-letters.ts'
 import type { GroupDetail, GroupView } from '../types.ts'
 
 export interface Facts {
@@ -92,6 +94,8 @@ export type Point = { readonly at: number; readonly offset: number }
 export interface GroupFacts {
   readonly group: GroupView
   readonly detail: GroupDetail
+  /** Only for a share group that has one. */
+  readonly deadLetterTopic?: DeadLetterTopic
   readonly partitions: readonly WatchedPartition[]
   /** When `why` first looked at the group. */
   readonly watchedSince: number

@@ -1,4 +1,5 @@
 /** Asks a cluster for everything that can explain why no records arrive. */
+
 import { nearest } from '../../base/nearest.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
@@ -15,8 +16,9 @@ import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { LogOffsets } from '../group-samples.ts'
+import { readDeadLetterTopic } from '../groups/dead-letters.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
-import type { BrokerFacts, Facts, OpenTransaction, Quota, TopicFacts } from './facts.ts'
+import type { BrokerFacts, Facts, GroupFacts, OpenTransaction, Quota, TopicFacts } from './facts.ts'
 import { measureGroups } from './measure-groups.ts'
 
 const timeoutMs = 4000
@@ -174,13 +176,19 @@ export async function readFacts(
     listeners,
     topicNames: names,
     topics,
-    groups,
+    groups: await Promise.all(groups.map((group) => withDeadLetterTopic(cluster, group))),
     otherGroups: others.groups.map(({ group }) => group),
     silentGroups: measured.silent,
     ...(errors.length > 0 && { mayLackGroups: true }),
     timelines: found?.timelines ?? null,
     quotas: isThrottled ? await readQuotas(cluster) : [],
   }
+}
+
+async function withDeadLetterTopic(cluster: Cluster, facts: GroupFacts): Promise<GroupFacts> {
+  if (facts.group.type !== 'share') return facts
+  const deadLetterTopic = await readDeadLetterTopic(cluster, facts.group.id)
+  return deadLetterTopic === null ? facts : { ...facts, deadLetterTopic }
 }
 
 type Offsets = (

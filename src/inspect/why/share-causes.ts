@@ -29,10 +29,37 @@ const handlerCandidates: readonly Candidate[] = [
 export function findShareCauses(group: GroupCase): Finding[] {
   const findings = findDeliveryCauses(group)
   const isExplained = findings.some(({ kind }) => kind === 'fails-on-record')
-  return [...findings, ...findShareStart(group), ...(isExplained ? [] : findSharePace(group))]
+  return [
+    ...findings,
+    ...checkDeadLetterTopic(group),
+    ...findShareStart(group),
+    ...(isExplained ? [] : findSharePace(group)),
+  ]
 }
 
-function findDeliveryCauses({ about, group, detail, facts: { asked } }: GroupCase): Finding[] {
+function checkDeadLetterTopic({ id, about, deadLetterTopic }: GroupCase): Finding[] {
+  if (deadLetterTopic?.fault == null) return []
+  const { name, fault, fix } = deadLetterTopic
+  return [
+    {
+      ...about,
+      kind: 'no-dead-letters',
+      text: `The broker can't write to ${name}, the dead-letter topic of group ${id}, because ${fault}.`,
+      evidence: [
+        'Records that the group rejects or fails to process are archived without a dead letter.',
+      ],
+      command: fix,
+    },
+  ]
+}
+
+function findDeliveryCauses({
+  about,
+  group,
+  detail,
+  deadLetterTopic,
+  facts: { asked },
+}: GroupCase): Finding[] {
   const causes: Finding[] = []
   if (detail.deliveries === undefined) return causes
   const { inFlight, partitions, givenUp, givenUpCount, deliveryCountMax } = detail.deliveries
@@ -62,7 +89,9 @@ function findDeliveryCauses({ about, group, detail, facts: { asked } }: GroupCas
       text: `Group ${group.id} has archived ${plural(givenUpCount, 'record')}, which won't be delivered again.`,
       evidence: [
         `The most recent, ${last.topic} ${last.partition}:${last.offset + BigInt(last.count - 1)}, was archived ${secondsText(last.agoMs)} ago: ${reasonText(last)}${worker === null ? '' : ` (${worker})`}.`,
-        'This command prints the records. Add --send-to TOPIC to send them to a dead-letter topic.',
+        deadLetterTopic?.fault === null
+          ? `Its dead-letter topic is ${deadLetterTopic.name}. This command prints the original records.`
+          : 'This command prints the records. Add --send-to TOPIC to send them to a dead-letter topic.',
       ],
       command: ['given-up', group.id],
     })

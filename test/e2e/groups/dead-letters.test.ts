@@ -104,6 +104,13 @@ test('a topic that does not accept dead letters gets none, and the group goes on
     ${work('closed', 'reject', 4)}`)
   await awaitNoLag('closed')
   expect(await run('get-offsets --topic dlq.closed')).toBe('dlq.closed:0:0\n')
+  const findCause = async () =>
+    JSON.parse(await why('closed --json')).causes.find(
+      ({ cause }: { cause: string }) => cause === 'no-dead-letters',
+    )
+  await run((await findCause()).command)
+  expect(await findCause()).toBeUndefined()
+  expect(await why('closed')).toContain('Its dead-letter topic is dlq.closed.')
 })
 
 test('a share group starts at the offsets of a consumer group', async () => {
