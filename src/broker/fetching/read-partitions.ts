@@ -115,6 +115,11 @@ function readAll(fetch: FetchCall): FetchResult {
     if (!isAllowed(name)) {
       return { target, name, outcome: failedRead('TOPIC_AUTHORIZATION_FAILED', null) }
     }
+    const stranger = replicaId === null ? null : refuseStranger(broker, name, requested, replicaId)
+    if (stranger !== null) {
+      urgent = true
+      return { target, name, outcome: stranger }
+    }
     const gone = asFollower ? null : goneReplica(fetch, name, requested)
     if (gone !== null) {
       urgent = true
@@ -143,6 +148,21 @@ function readAll(fetch: FetchCall): FetchResult {
   })
   for (const { target, outcome } of partitions) follower?.watch(target, outcome)
   return { partitions, bytes, urgent }
+}
+
+/** A leader refuses a broker that isn't among the replicas. The reassignment may be on its way. */
+function refuseStranger(
+  { replicas }: Broker,
+  topic: string,
+  { partition, currentLeaderEpoch }: FetchTarget['requested'],
+  replicaId: number,
+): ReadOutcome | null {
+  const hosted = replicas.leader(topic, partition, currentLeaderEpoch)
+  if (typeof hosted === 'string' || hosted.state.followers.has(replicaId)) return null
+  return failedRead(
+    currentLeaderEpoch < 0 ? 'NOT_LEADER_OR_FOLLOWER' : 'UNKNOWN_LEADER_EPOCH',
+    null,
+  )
 }
 
 /** Consumers need READ on each topic. */

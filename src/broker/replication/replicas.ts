@@ -102,11 +102,13 @@ export class Replicas {
   /** The replica if it is the leader, otherwise the error for the client. */
   leader(topic: string, partition: number, leaderEpoch = -1): HostedReplica | ErrorName {
     const hosted = this.get(topic, partition)
-    if (hosted?.leading !== true) {
+    if (hosted === undefined) {
       const known = this.#options.image().topicsByName.get(topic)?.partitions[partition]
       return known === undefined ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'NOT_LEADER_OR_FOLLOWER'
     }
-    return epochError(leaderEpoch, hosted.state.leaderEpoch) ?? hosted
+    // As in Kafka, a follower checks the epoch too, which tells a client whose metadata is older.
+    const error = epochError(leaderEpoch, hosted.state.leaderEpoch)
+    return error ?? (hosted.leading ? hosted : 'NOT_LEADER_OR_FOLLOWER')
   }
 
   /** The replica if consumers may read from it: the leader or a follower (KIP-392). */
