@@ -95,7 +95,7 @@ const healthy: readonly Omit<Situation, 'cause'>[] = [
     name: 'rare-commits-before-the-first',
     library: 'librdkafka',
     says: /has committed nothing[\s\S]*commits rarely/,
-    build: consumeStream(20, { 'auto.commit.interval.ms': 60_000 }, 25),
+    build: consumeStream(20, { 'auto.commit.interval.ms': 60_000 }, 20),
   },
   {
     name: 'rare-commits',
@@ -146,6 +146,11 @@ const healthy: readonly Omit<Situation, 'cause'>[] = [
     name: 'occasional-aborts',
     library: 'java',
     build: transact({ transactions: 'ccaca'.repeat(20) }, {}, 20),
+  },
+  {
+    name: 'long-transactions',
+    library: 'librdkafka',
+    build: transact({ transactions: 'c'.repeat(10), workMs: 24_000 }, { commit: 'auto' }, 38),
   },
   {
     name: 'open-transaction-read-uncommitted',
@@ -253,7 +258,7 @@ const broken: readonly Situation[] = [
     library: 'java',
     cause: 'fails-on-record',
     says: /offset 17 [\s\S]*without leaving/,
-    build: consumeOld(30, { ...eachRecord, retryAt: 17 }, 20),
+    build: consumeOld(30, { ...eachRecord, retryAt: 17 }, 35),
   },
   {
     name: 'handler-hangs',

@@ -1,11 +1,10 @@
 /** Runs `jackdaw why` on a group for as long as its view is open. */
 import { Cluster } from '../../client/cluster.ts'
-import { selectForGroup } from '../../inspect/why/finding-lines.ts'
+import { choosePauseMs, selectForGroup } from '../../inspect/why/finding-lines.ts'
 import type { Console } from './view.ts'
 
 /** Passing through the tabs starts no diagnosis. */
 const firstMs = 500
-const pauseMs = 5000
 
 export class GroupFindings {
   /** The sentences of the latest findings. */
@@ -33,7 +32,7 @@ export class GroupFindings {
     const { causes = [], notes = [] } = answer === null ? {} : selectForGroup(answer)
     this.texts = [...causes, ...notes].map(({ text }) => text)
     redraw()
-    this.#cancel = clock.schedule(pauseMs, () => void this.#diagnose())
+    this.#cancel = clock.schedule(choosePauseMs(answer), () => void this.#diagnose())
   }
 
   close(): void {

@@ -15,3 +15,7 @@ export const selectForGroup = ({ causes, notes }: Answer): Pick<Answer, 'causes'
   causes,
   notes: notes.filter(({ group }) => group !== null),
 })
+
+/** How long a group's page waits before it asks again. A remote cluster is asked less often. */
+export const choosePauseMs = (answer: Answer | null | undefined): number =>
+  answer?.limits.length ? 30_000 : 5000

@@ -273,24 +273,20 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
 /** The broker also bumps a producer's epoch when it aborts a transaction that has timed out. */
 function explainFencing({ connection, firstAt }: Refusal, clients: Clients): Explained {
   const command = ['transactions', 'list']
-  const starts = clients
+  // The broker fences the old producer first, and completes the new one's start only afterwards.
+  const rival = clients
     .list('init-producer')
-    .filter(({ name }) => name === connection?.transactionalId)
-  const rivals = new Set(
-    starts.filter((start) => start.firstAt <= firstAt).map((start) => start.connection),
-  )
-  const last = [...rivals].sort((a, b) => a.openedAt - b.openedAt).at(-1)
-  const tookOver = starts.some(
-    (start) =>
-      start.connection === last &&
-      rivals.size > 1 &&
-      start.firstAt >
-        (connection!.activities.find(({ kind }) => kind !== 'find-group')?.firstAt ?? firstAt),
-  )
-  if (tookOver && last !== connection) {
+    .find(
+      (start) =>
+        start.name === connection?.transactionalId &&
+        start.firstAt > (connection.activities[0]?.firstAt ?? firstAt) &&
+        start.connection !== connection &&
+        start.connection.openedAt <= firstAt,
+    )?.connection
+  if (rival !== undefined) {
     return {
       why: 'it was fenced by another producer with the same transactional.id',
-      evidence: [`${describeClient(last!)} initialized ${last!.transactionalId} after it.`],
+      evidence: [`${describeClient(rival)} initialized ${rival.transactionalId} after it.`],
       command,
       isFinal: true,
     }

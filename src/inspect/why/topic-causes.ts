@@ -3,13 +3,14 @@ import { groupBy } from '../../base/group-by.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { alterTopic, type Finding, secondsText, waitText } from './cause.ts'
 import { type Clients, describeClient, findAppendTime, isOpen } from './clients.ts'
-import type { Facts, PartitionFacts, TopicFacts } from './facts.ts'
+import type { Facts, OpenTransaction, PartitionFacts, TopicFacts } from './facts.ts'
 import { namesOf } from './why-lag.ts'
 
 /** Records that are older than this do not arrive "now". */
 const quietMs = 10_000
 /** Most transactions are shorter. */
 const transactionMs = 10_000
+const longTransactionMs = 75_000
 /** A healthy producer aborts now and then, but not this often in a row. */
 const abortsMin = 3
 const recentMs = 5 * 60_000
@@ -94,6 +95,25 @@ function describeIsolation(topic: string, clients: Clients | null, isUncommitted
   }
 }
 
+/** Some producers, such as Flink's, keep each transaction open for a long time on purpose. */
+function isRoutine(
+  { transactionalId, since, writtenAt }: OpenTransaction & { readonly since: number },
+  now: number,
+  clients: Clients | null,
+): boolean {
+  if (now - since > longTransactionMs) return false
+  // Without a timeline, the producer's earlier transactions are unknown.
+  if (now - writtenAt < (clients === null ? 3 * transactionMs : transactionMs)) return true
+  const times = [
+    ...(clients?.list('init-producer') ?? []),
+    ...(clients?.list('end-transaction') ?? []),
+  ]
+    .flatMap(({ name, steps }) => (name === transactionalId ? steps : []))
+    .map(({ lastAt }) => lastAt)
+    .sort((a, b) => a - b)
+  return times.length > 1 && now - since < 2 * (times.at(-1)! - times.at(-2)!)
+}
+
 function findOpenTransactions(
   { name, transactions, partitions }: TopicFacts,
   { now, groups }: Facts,
@@ -151,7 +171,7 @@ function findOpenTransactions(
               `${firstOffset}`,
             ]
           : ['transactions', 'forceTerminateTransaction', '--transactionalId', transactionalId],
-      isNote,
+      isNote: isNote || (!isGone && isRoutine(oldest, now, clients)),
     },
   ]
 }

@@ -33,12 +33,19 @@ export function useAnswer<Value>(name: string, input: unknown = null) {
   return { ...state, askAgain: () => setRound((before) => before + 1) }
 }
 
-/** Sends the call again `pauseMs` after each answer. Give its component a `key` for each input. */
-export function useRepeatedAnswer<Value>(name: string, input: unknown, pauseMs: number) {
+/** Sends the call again after each answer. Give its component a `key` for each input. */
+export function useRepeatedAnswer<Value>(
+  name: string,
+  input: unknown,
+  choosePauseMs: (value: Value | undefined) => number,
+) {
   const answer = useAnswer<Value>(name, input)
   useEffect(() => {
     if (answer.isAsking) return
-    const timer = setInterval(() => document.hidden || answer.askAgain(), pauseMs)
+    const timer = setInterval(
+      () => document.hidden || answer.askAgain(),
+      choosePauseMs(answer.value),
+    )
     return () => clearInterval(timer)
   }, [answer.isAsking, answer.at])
   return answer

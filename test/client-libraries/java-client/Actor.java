@@ -26,8 +26,13 @@ public class Actor {
         try (var consumer = new KafkaConsumer<>(config, bytes, bytes)) {
             if (options.containsKey("assign")) consumer.assign(List.of(new TopicPartition(topic, 0)));
             else consumer.subscribe(List.of(topic));
-            System.out.println("started");
+            boolean hasStarted = false;
             while (true) {
+                // On a busy machine, a JVM can take many seconds to join.
+                if (!hasStarted && (options.containsKey("assign") || consumer.groupMetadata().generationId() > 0)) {
+                    System.out.println("started");
+                    hasStarted = true;
+                }
                 for (var record : consumer.poll(Duration.ofMillis(200))) {
                     var partition = new TopicPartition(record.topic(), record.partition());
                     if (record.offset() == hangAt) Thread.sleep(3_600_000);

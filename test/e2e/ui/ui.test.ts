@@ -226,6 +226,11 @@ describe.skipIf(!hasBrowser)(
 
     test('a user previews a reset of offsets, and then executes it', async () => {
       await open('/groups/billing')
+      const timeline = page.getByRole('region', { name: 'Timeline' })
+      await timeline
+        .locator('.track [title*="committed orders"]')
+        .first()
+        .waitFor({ state: 'attached' })
       await page.getByRole('button', { name: 'Reset offsets' }).click()
       const dialog = page.getByRole('dialog')
       await dialog

@@ -198,6 +198,29 @@ test("a stranger's failed login is no cause for a topic that works", () => {
   expect(cause).toMatchObject({ kind: 'refused', candidates: [{}, {}] })
 })
 
+test.each([
+  ['an address for containers', 'elsewhere', '127.0.0.1', 'notes'],
+  ['an unknown name that a remote client got', 'unresolved', '10.0.0.8', 'notes'],
+  ['an unknown name that a local client got', 'unresolved', '127.0.0.1', 'causes'],
+  ['a closed port', 'unreachable', '10.0.0.8', 'causes'],
+] as const)('advertising %s', (_, verdict, host, list) => {
+  const listeners = [{ brokerId: 1, name: 'PLAINTEXT', address: 'kafka:9092', verdict, reason: '' }]
+  const stranded = {
+    clientId: 'shop',
+    host,
+    listener: 'PLAINTEXT',
+    metadataAt: now,
+    memberships: [],
+    activities: [],
+  }
+  const diagnosis = diagnose(facts({ listeners, ...withTimeline([], [stranded]) }))
+  expect(diagnosis).toMatchObject({
+    causes: [],
+    notes: [],
+    [list]: [{ kind: 'advertised-address' }],
+  })
+})
+
 test('without a timeline, the diagnosis says what it could not check', () => {
   expect(diagnose(facts({})).limits).toEqual([])
   expect(diagnose(facts({ timelines: null })).limits).toEqual([

@@ -11,7 +11,7 @@ import type { Timeline } from '../../../inspect/groups/timeline.ts'
 import { oldGroup } from '../../../inspect/problems.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../../../inspect/types.ts'
 import type { Answer } from '../../../inspect/why/cause.ts'
-import { selectForGroup } from '../../../inspect/why/finding-lines.ts'
+import { choosePauseMs, selectForGroup } from '../../../inspect/why/finding-lines.ts'
 import { whyLag } from '../../../inspect/why/why-lag.ts'
 import { addressOf, go, path } from '../address.ts'
 import { useRepeatedAnswer } from '../answer.ts'
@@ -148,11 +148,9 @@ export function GroupPage() {
   )
 }
 
-const diagnoseEveryMs = 5000
-
 /** The findings of `jackdaw why`, or a description of the lag if there are none. */
 function Reasons({ group, detail }: { group: GroupView; detail: GroupDetail | null }) {
-  const { value } = useRepeatedAnswer<Answer>('why', { asked: group.id }, diagnoseEveryMs)
+  const { value } = useRepeatedAnswer<Answer>('why', { asked: group.id }, choosePauseMs)
   const { causes = [], notes = [] } = value === undefined ? {} : selectForGroup(value)
   if (causes.length + notes.length > 0) return <Findings causes={causes} notes={notes} />
   if (detail === null) return null

@@ -26,7 +26,7 @@ const legend = [
 ] as const
 
 export function GroupLanes({ group }: { group: string }) {
-  const { value, error } = useRepeatedAnswer<Lanes>('lanes', { group }, refreshMs)
+  const { value, error } = useRepeatedAnswer<Lanes>('lanes', { group }, () => refreshMs)
   const spanMs = useSignal<number>(spans[1][1])
   return (
     <section class="lanes" aria-label="Timeline">
