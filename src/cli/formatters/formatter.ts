@@ -2,8 +2,10 @@ import type { OutputBuffer } from '../../base/output-buffer.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
 
 export interface Formatter {
+  /** Whether `write` uses `isAborted`, which takes extra requests to find out. */
+  readonly marksAborted?: true
   /** What `write` needs of others for this record. Undefined if it needs nothing. */
   prepare?(record: RecordView): Promise<void> | undefined
   /** Appends the text of the record. If it throws, the text before the fault has been appended. */
-  write(record: RecordView, out: OutputBuffer): void
+  write(record: RecordView, out: OutputBuffer, isAborted?: boolean): void
 }

@@ -21,7 +21,7 @@ export type PrettyOptions = {
   readonly isOfSeveral: boolean
 }
 
-const columns = ['time', 'place', 'key', 'schema'] as const
+const columns = ['time', 'place', 'state', 'key', 'schema'] as const
 type Column = (typeof columns)[number]
 const gap = '  '
 const indent = '  '
@@ -44,15 +44,16 @@ const binaryBytesMax = 32
  *   09:41:07.123  0:17  user-1  {"status": 200, "path": "/"}
  */
 export class PrettyFormatter implements Formatter {
+  readonly marksAborted = true
   readonly #options: PrettyOptions
   /** Columns grow with their content and never shrink, so that records stay aligned. */
-  readonly #widths = { time: 0, place: 0, key: 0, schema: 0 }
+  readonly #widths = { time: 0, place: 0, state: 0, key: 0, schema: 0 }
 
   constructor(options: PrettyOptions) {
     this.#options = options
   }
 
-  write(record: RecordView, out: OutputBuffer): void {
+  write(record: RecordView, out: OutputBuffer, isAborted = false): void {
     const { colour, now, isOfSeveral } = this.#options
     const { cursor, topic, partition } = record
     const width = this.#options.columns()
@@ -63,6 +64,7 @@ export class PrettyFormatter implements Formatter {
     const cells = {
       time: [timeText(cursor.timestamp(), now)],
       place: [isOfSeveral ? `${terminalText(topic)}:${place}` : place],
+      state: isAborted ? ['aborted'] : [],
       key: keyLines,
       schema:
         record.schema === undefined ? [] : folded(terminalText(record.schema.title), keyWidthMax),

@@ -177,6 +177,7 @@ function linesOf(
   return [
     ...fact('Topic', [`${topic}, partition ${partition}, offset ${offset}`]),
     ...fact('Time', [`${time}${isAppendTime ? ' (set by the broker)' : ''}`]),
+    ...(message.isAborted ? fact('State', ['aborted: read_committed consumers skip it']) : []),
     ...fact('Key', key === null ? ['no key'] : part(key)),
     ...headers.flatMap((header, i) => {
       const [first = '', ...others] =

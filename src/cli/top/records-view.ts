@@ -393,7 +393,8 @@ export class RecordsView implements View {
     const { value } = message
     const match = this.#matches.get(message)
     const end = x + width
-    const lead = match?.part === 'header' ? 'header' : value?.schema
+    const source = match?.part === 'header' ? 'header' : value?.schema
+    const lead = message.isAborted ? `aborted ${source ?? ''}`.trim() : source
     const start = lead === undefined ? x : grid.put(x, y, `${lead} `, { tone: 'dim' }, width)
     if (match === undefined || match.part === 'key') {
       const tone = value === null ? 'dim' : 'plain'

@@ -71,6 +71,15 @@ export class RecordRun {
     return this.#fetched.bytes.subarray(this.#batchStart, this.#batchEnd)
   }
 
+  /** Whether the current record was written in a transaction. */
+  get isTransactional(): boolean {
+    const { bytes } = this.#fetched
+    return (
+      layout.magicOf(bytes, this.#batchStart) >= 2 &&
+      layout.isTransactional(bytes, this.#batchStart)
+    )
+  }
+
   get isOver(): boolean {
     return this.#isOver
   }

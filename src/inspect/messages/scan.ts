@@ -23,6 +23,7 @@ export type Match = {
   readonly offset: bigint
   readonly timestamp: bigint
   readonly isAppendTime: boolean
+  readonly isTransactional: boolean
   readonly bytes: Uint8Array
   readonly keyStart: number
   readonly keyEnd: number
@@ -66,7 +67,7 @@ export async function scan(
     ...{ from: null, next: from, tested: 0, unreadable: 0, firstTime: null, lastTime: null },
   }
   const cursor = new RecordCursor()
-  const record = { topic, partition, leaderEpoch: -1, cursor }
+  const record = { topic, partition, leaderEpoch: -1, isTransactional: false, cursor }
   const decoded = filter?.decoded
   for (const at of layout.batches(bytes)) {
     const isOld = layout.magicOf(bytes, at) < 2
@@ -94,6 +95,7 @@ export async function scan(
         scanned.tested += layout.countOf(bytes, at)
       } else {
         record.leaderEpoch = isOld ? -1 : layout.leaderEpochOf(bytes, at)
+        record.isTransactional = !isOld && layout.isTransactional(bytes, at)
         while (cursor.next()) {
           const offset = cursor.offset()
           if (offset < from) continue
@@ -134,7 +136,7 @@ function hasSchemas(cursor: RecordCursor, decoder: RecordDecoder): boolean {
 const later = (one: bigint, other: bigint): bigint => (one > other ? one : other)
 
 /** Whether to skip the batch: it is a control batch, or its transaction was aborted. */
-function isHidden(
+export function isHidden(
   bytes: Uint8Array,
   at: number,
   {
@@ -162,16 +164,21 @@ function timesOf(bytes: Uint8Array, at: number): { first: number; last: number }
 type OpenRecord = {
   readonly partition: number
   readonly leaderEpoch: number
+  readonly isTransactional: boolean
   readonly cursor: RecordCursor
 }
 
-function matchOf({ partition, leaderEpoch, cursor }: OpenRecord, offset: bigint): Match {
+function matchOf(
+  { partition, leaderEpoch, isTransactional, cursor }: OpenRecord,
+  offset: bigint,
+): Match {
   return {
     partition,
     leaderEpoch,
     offset,
     timestamp: cursor.timestamp(),
     isAppendTime: cursor.appendTime !== null,
+    isTransactional,
     bytes: cursor.bytes,
     keyStart: cursor.keyStart,
     keyEnd: cursor.keyEnd,

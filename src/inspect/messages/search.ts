@@ -1,7 +1,9 @@
 /** Searches the records of a topic, and can follow it. */
+
 import { partitionForKey } from '../../base/murmur2.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
+import { AbortedRecords } from './aborted.ts'
 import { findExistingTopic } from './existing-topic.ts'
 import { type RecordFilter, recordFilter } from './filter.ts'
 import { follow } from './follow.ts'
@@ -61,6 +63,7 @@ export function searchMessages(
   const { topic, partBytesMax } = query
   const { decoder } = events
   decoder?.refresh()
+  const aborted = new AbortedRecords(cluster)
   return searchMatches(cluster, query, {
     ...events,
     onMatches: async (matches, skipped) => {
@@ -70,7 +73,9 @@ export function searchMessages(
         const record = recordOf(topic, match)
         const asked = decoder?.decode(record) ?? record
         const decoded = asked instanceof Promise ? await asked : asked
-        messages.push(decodedView(message, decoded, partBytesMax))
+        const view = decodedView(message, decoded, partBytesMax)
+        const isAborted = match.isTransactional && (await aborted.includes(message, match.offset))
+        messages.push(isAborted ? { ...view, isAborted } : view)
       }
       onFound(messages, { skipped })
     },

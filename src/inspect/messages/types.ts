@@ -34,6 +34,8 @@ export interface MessageView {
   readonly timestamp: bigint
   /** Whether the broker set the timestamp when it appended the record. */
   readonly isAppendTime: boolean
+  /** Set if the record's transaction was aborted, so `read_committed` consumers skip it. */
+  readonly isAborted?: true
   readonly leaderEpoch: number
   readonly key: PartView | null
   /** Null for a tombstone. */

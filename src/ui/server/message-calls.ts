@@ -194,6 +194,7 @@ function rowOf(
   const { partition, offset, timestamp, key, value } = message
   const match = filter === null ? null : matchOf(message, filter)
   return {
+    ...(message.isAborted && { isAborted: true }),
     partition,
     offset: String(offset),
     timestamp: Number(timestamp),

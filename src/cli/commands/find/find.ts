@@ -8,6 +8,7 @@ import { noSuchTopic } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { AbortedRecords } from '../../../inspect/messages/aborted.ts'
 import { filterOf } from '../../../inspect/messages/filter-text.ts'
 import { notSearched } from '../../../inspect/messages/not-searched.ts'
 import { recordOf } from '../../../inspect/messages/scan.ts'
@@ -67,6 +68,7 @@ export async function find(
     )
     const arePrintedDecoded =
       output === 'pretty' || options.registry !== undefined || formats !== null
+    const aborted = formatter.marksAborted ? new AbortedRecords(cluster) : null
     let first: RecordPlace | undefined
     const result = await searchMatches(cluster, query, {
       signal: stop.signal,
@@ -75,7 +77,8 @@ export async function find(
         for (const match of matches) {
           const record = recordOf(topic, match)
           first ??= { topic, partition: match.partition, offset: match.offset }
-          formatter.write(arePrintedDecoded ? await decoder.decode(record) : record, out)
+          const isAborted = match.isTransactional && (await aborted?.includes(record, match.offset))
+          formatter.write(arePrintedDecoded ? await decoder.decode(record) : record, out, isAborted)
         }
         status.clear()
         machine.stdout.write(out.take())

@@ -140,7 +140,12 @@ async function consume({
     selection && (await selectRanges(consumer, options, { selection, hasResetPolicy, warn }))
   if (selection === null) chooseRecords(consumer, options, settings)
   const progress = progressOf(machine, messagesMax)
+  const marksAborted =
+    formatter.marksAborted && consumer.settings.isolationLevel === 'read_uncommitted'
   const consumption = new Consumption({
+    aborted: marksAborted
+      ? new (await import('../../../inspect/messages/aborted.ts')).AbortedRecords(cluster)
+      : null,
     progress,
     consumer,
     formatter,

@@ -2,6 +2,7 @@ import type { RecordRun } from '../../../client/consumer/record-run.ts'
 import type { Consumer } from '../../../client/consumer.ts'
 import { javaError } from '../../../compat/exceptions.ts'
 import { isClosedPipe, type ToolError } from '../../../compat/tool-error.ts'
+import type { AbortedRecords } from '../../../inspect/messages/aborted.ts'
 import type { RecordDecoder, RecordView } from '../../../record-json/record-view.ts'
 import type { Condition } from '../../../record-json/where.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
@@ -13,6 +14,8 @@ import { RecordWriter } from './writer.ts'
 export type ConsumeOptions = {
   consumer: Consumer
   formatter: Formatter
+  /** Set if the formatter marks the records of aborted transactions. */
+  aborted?: AbortedRecords | null
   /** −1 for no limit. */
   messagesMax: number
   /** How long to wait for a record. Negative for no limit. */
@@ -132,6 +135,7 @@ export class Consumption {
    */
   async #write(run: RecordRun, written: { offset: bigint }): Promise<bigint | null> {
     const { formatter, messagesMax, skipsErrors, skipped, accepts, schemas } = this.#options
+    const { aborted = null } = this.#options
     const writer = this.#writer
     const { buffer } = writer
     let passed = written.offset
@@ -151,7 +155,9 @@ export class Consumption {
         try {
           const preparing = formatter.prepare?.(run)
           if (preparing !== undefined) await preparing
-          formatter.write(schemas?.arePrinted === true ? record : run, buffer)
+          const isAborted =
+            aborted !== null && run.isTransactional && (await aborted.includes(run, run.offset()))
+          formatter.write(schemas?.arePrinted === true ? record : run, buffer, isAborted)
         } catch (error) {
           if (!skipsErrors) throw error
           skipped(error)

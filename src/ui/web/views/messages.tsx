@@ -69,12 +69,23 @@ const cellsWith = (selected: Selected, fields: readonly string[]) => ({
   ),
   KEY: ({ key, match }: MessageRow) =>
     match?.part === 'key' ? <Marked match={match} /> : textCell(key, 'no key'),
-  VALUE: ({ value, schema, match }: MessageRow) =>
-    match === undefined || match.part === 'key' ? (
-      textCell(value, 'no value', schema)
-    ) : (
-      <Marked match={match} schema={schema} />
-    ),
+  VALUE: ({ value, schema, match, isAborted }: MessageRow) => (
+    <>
+      {isAborted && (
+        <span
+          class="quiet"
+          title="Its transaction was aborted, so read_committed consumers skip it."
+        >
+          aborted&nbsp;
+        </span>
+      )}
+      {match === undefined || match.part === 'key' ? (
+        textCell(value, 'no value', schema)
+      ) : (
+        <Marked match={match} schema={schema} />
+      )}
+    </>
+  ),
 })
 
 const keyOf = ({ partition, offset }: MessageRow): string => `${partition}-${offset}`
