@@ -2,7 +2,7 @@
 import { repeated } from '../base/repeated.ts'
 import { uuidFrom } from '../base/uuid.ts'
 import type { createTopics } from '../protocol/apis/create-topics.ts'
-import { describeTopic } from '../protocol/configs/describe.ts'
+import { describeNewTopic } from '../protocol/configs/describe.ts'
 import { topicNameFault } from '../protocol/names.ts'
 import type { RequestOf, SentResponseOf } from '../protocol/schema.ts'
 import { configChanges } from './alter-configs.ts'
@@ -91,7 +91,7 @@ function makeTopic(step: Step, topic: Topic, made: MetadataRecord[], quota: Muta
     errorMessage: null,
     numPartitions: assigned.length,
     replicationFactor: assigned[0]!.replicas.length,
-    configs: describeTopic(brokerConfigs(step).topic(overrides)),
+    configs: describeNewTopic(brokerConfigs(step).topic(overrides)),
   }
 }
 

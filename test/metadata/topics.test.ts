@@ -136,6 +136,12 @@ test('the response has the partitions, the replication factor and all configurat
   expect(configs.get('cleanup.policy')).toMatchObject({ value: 'delete', configSource: 5 })
 })
 
+test("the response counts a broker's setting in another unit as the source", () => {
+  const { configs } = new Cluster({ 'log.roll.hours': '2' }).brokers(1).create('orders')
+  const segmentMs = configs!.find(({ name }) => name === 'segment.ms')
+  expect(segmentMs).toMatchObject({ value: '7200000', configSource: 4 })
+})
+
 test('validateOnly returns no error and changes nothing', () => {
   const cluster = new Cluster().brokers(1)
   const made = cluster.records(() => {

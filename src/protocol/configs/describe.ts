@@ -55,6 +55,20 @@ export function describeTopic(effective: Effective<Configs>): ConfigEntry[] {
   return describeDerived(effective, configSources.DYNAMIC_TOPIC_CONFIG)
 }
 
+/**
+ * For CreateTopics. Its source counts a broker's setting in any unit, such as `log.roll.hours`,
+ * while that of DescribeConfigs doesn't.
+ */
+export function describeNewTopic(effective: Effective<Configs>): ConfigEntry[] {
+  const layers = listLayers(effective.brokerConfigs)
+  return describeTopic(effective).map((entry) => {
+    if (effective.overrides.has(entry.name)) return entry
+    const { brokerSynonyms = [] } = effective.table[entry.name]!
+    const layer = layers.find(([set]) => brokerSynonyms.some(({ name }) => set.has(name)))
+    return layer === undefined ? entry : { ...entry, configSource: layer[1] }
+  })
+}
+
 export function describeGroup(effective: Effective<Configs>): ConfigEntry[] {
   return describeDerived(effective, configSources.DYNAMIC_GROUP_CONFIG, withDefault)
 }
@@ -196,13 +210,8 @@ function synonymsOf(
   name: string,
   names: readonly string[],
 ): ConfigSynonym[] {
-  const layers: [Properties, number][] = [
-    [configs.broker, configSources.DYNAMIC_BROKER_CONFIG],
-    [configs.clusterDefault, configSources.DYNAMIC_DEFAULT_BROKER_CONFIG],
-    [configs.fixed, configSources.STATIC_BROKER_CONFIG],
-  ]
   const found: ConfigSynonym[] = []
-  for (const [properties, source] of layers) {
+  for (const [properties, source] of listLayers(configs)) {
     for (const each of names) {
       const value = properties.get(each)
       if (value !== undefined) found.push({ name: each, value, source })
@@ -216,6 +225,13 @@ function synonymsOf(
   const start = found.findIndex((each) => each.name === name)
   return start < 0 ? [] : found.slice(start)
 }
+
+/** Where a broker's settings come from, in order of precedence. */
+const listLayers = (configs: BrokerConfigs): [Properties, number][] => [
+  [configs.broker, configSources.DYNAMIC_BROKER_CONFIG],
+  [configs.clusterDefault, configSources.DYNAMIC_DEFAULT_BROKER_CONFIG],
+  [configs.fixed, configSources.STATIC_BROKER_CONFIG],
+]
 
 export const byName = (a: ConfigEntry, b: ConfigEntry) =>
   a.name < b.name ? -1 : a.name > b.name ? 1 : 0
