@@ -17,7 +17,9 @@ test.skipIf(!hasTerminals).each(readdirSync(folder))(
   async (name) => {
     const session = newSession()
     try {
-      expect(await playSession(session, readFileSync(join(folder, name), 'utf8'))).toEqual([])
+      const differences = await playSession(session, readFileSync(join(folder, name), 'utf8'))
+      // As the message, the differences also appear in the summary of a run.
+      expect(differences, differences.join('\n')).toEqual([])
     } finally {
       await session.end()
     }

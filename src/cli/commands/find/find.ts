@@ -101,20 +101,16 @@ export async function find(
   })
 }
 
-/** The search has ended, so the command waits only briefly for the groups. */
-const groupsTimeoutMs = 1000
 const groupsShownMax = 10
 
 /** Which groups have read past the first record that was found. */
 async function readersOf(cluster: Cluster, place: RecordPlace, found: number): Promise<string[]> {
   const { passagesOf } = await import('../../../inspect/why/passages.ts')
   const { passageLines } = await import('../../../inspect/why/passage-text.ts')
-  const passages = await passagesOf(cluster, place, { timeoutMs: groupsTimeoutMs }).catch(
-    (error) => {
-      if (error instanceof KafkaError) return []
-      throw error
-    },
-  )
+  const passages = await passagesOf(cluster, place).catch((error) => {
+    if (error instanceof KafkaError) return []
+    throw error
+  })
   if (passages.length === 0) return []
   const isAll = found === 1 && passages.length <= groupsShownMax
   const more = isAll ? '' : ` (for details, run "jackdaw why ${place.topic} PARTITION:OFFSET")`
