@@ -75,7 +75,7 @@ func TestRecordsComeBackAsWritten(t *testing.T) {
 	binary := jackdaw.NewRecord{
 		Key:       []byte("ä\n"),
 		Value:     []byte{0xff},
-		Headers:   []jackdaw.Header{{Key: "trace", Value: []byte("1")}},
+		Headers:   []jackdaw.Header{{Key: "trace", Value: []byte("1")}, {Key: "raw", Value: []byte{0x80}}, {Key: "null"}},
 		Timestamp: time.UnixMilli(5),
 	}
 	large := strings.Repeat("x", 200_000)
@@ -86,7 +86,8 @@ func TestRecordsComeBackAsWritten(t *testing.T) {
 	want := jackdaw.Record{
 		Topic: "orders", Partition: 1, Timestamp: time.UnixMilli(5),
 		Key: "ä\n", KeyBytes: binary.Key, Value: "\ufffd", ValueBytes: binary.Value,
-		Headers: map[string]string{"trace": "1"},
+		Headers:     map[string]string{"trace": "1", "raw": "\ufffd", "null": ""},
+		HeaderBytes: map[string][]byte{"trace": []byte("1"), "raw": {0x80}, "null": nil},
 	}
 	if !reflect.DeepEqual(got[0], want) {
 		t.Errorf("got %#v, want %#v", got[0], want)

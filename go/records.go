@@ -60,6 +60,8 @@ type Record struct {
 	KeyBytes, ValueBytes []byte
 	// Headers has the last value of each key.
 	Headers map[string]string
+	// HeaderBytes has the same values as they are stored, and nil for null.
+	HeaderBytes map[string][]byte
 	// Schema is the name and version of the value's schema, such as "Order v1".
 	Schema string
 }
@@ -140,7 +142,8 @@ func (k *Kafka) Records(t testing.TB, topic string, options ...ReadOption) []Rec
 			Offset, Timestamp    int64
 			Key, Value           *string
 			KeyBytes, ValueBytes *storedBytes
-			Headers              map[string]string
+			Headers              map[string]*string
+			HeaderBytes          map[string]*storedBytes
 			Schema               string
 		}
 	}
@@ -154,12 +157,16 @@ func (k *Kafka) Records(t testing.TB, topic string, options ...ReadOption) []Rec
 	var records []Record
 	for _, read := range response.Records {
 		record := Record{
-			Topic:     topic,
-			Partition: read.Partition,
-			Offset:    read.Offset,
-			Timestamp: time.UnixMilli(read.Timestamp),
-			Headers:   read.Headers,
-			Schema:    read.Schema,
+			Topic:       topic,
+			Partition:   read.Partition,
+			Offset:      read.Offset,
+			Timestamp:   time.UnixMilli(read.Timestamp),
+			Headers:     map[string]string{},
+			HeaderBytes: map[string][]byte{},
+			Schema:      read.Schema,
+		}
+		for key, text := range read.Headers {
+			record.Headers[key], record.HeaderBytes[key] = decodePart(text, read.HeaderBytes[key])
 		}
 		record.Key, record.KeyBytes = decodePart(read.Key, read.KeyBytes)
 		record.Value, record.ValueBytes = decodePart(read.Value, read.ValueBytes)
@@ -168,7 +175,7 @@ func (k *Kafka) Records(t testing.TB, topic string, options ...ReadOption) []Rec
 	return records
 }
 
-// storedBytes is only sent for a key or value that differs from its text.
+// storedBytes is only sent for a key, value or header that differs from its text.
 type storedBytes struct{ Base64 []byte }
 
 func encodeBytes(bytes []byte) any {

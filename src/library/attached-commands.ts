@@ -208,11 +208,15 @@ function newRecord(json: string): NewRecord {
 }
 
 /** Bytes are left out if they are the text in UTF-8. */
-function recordJson({ keyBytes, valueBytes, ...record }: KafkaRecord) {
+function recordJson({ keyBytes, valueBytes, headerBytes, ...record }: KafkaRecord) {
+  const binaryHeaders = Object.entries(headerBytes)
+    .filter(([name, bytes]) => !isText(record.headers[name]!, bytes))
+    .map(([name, bytes]) => [name, base64(bytes!)])
   return {
     ...record,
     ...(!isText(record.key, keyBytes) && { keyBytes: base64(keyBytes!) }),
     ...(!isText(record.value, valueBytes) && { valueBytes: base64(valueBytes!) }),
+    ...(binaryHeaders.length > 0 && { headerBytes: Object.fromEntries(binaryHeaders) }),
   }
 }
 

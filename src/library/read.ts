@@ -123,7 +123,7 @@ async function recordOf(run: RecordRun, decoder: RecordDecoder | null): Promise<
   const { cursor, topic, partition } = run
   const keyBytes = copied(recordKey(cursor))
   const valueBytes = copied(recordValue(cursor))
-  const headers = recordHeaders(cursor).map(({ key, value }) => [key, textOf(copied(value))])
+  const headers = recordHeaders(cursor).map(({ key, value }) => [key, copied(value)] as const)
   const decoded: RecordView = decoder === null ? run : await decoder.decode(run)
   const isDecoded = decoded !== run
   const record = {
@@ -133,14 +133,15 @@ async function recordOf(run: RecordRun, decoder: RecordDecoder | null): Promise<
     timestamp: Number(run.timestamp()),
     key: textOf(isDecoded ? copied(recordKey(decoded.cursor)) : keyBytes),
     value: textOf(isDecoded ? copied(recordValue(decoded.cursor)) : valueBytes),
-    headers: Object.fromEntries(headers),
+    headers: Object.fromEntries(headers.map(([name, bytes]) => [name, textOf(bytes)])),
     keyBytes,
     valueBytes,
     ...(decoded.schema !== undefined && { schema: decoded.schema.title }),
   }
   // Not enumerable, so that tests can compare a record with a plain object.
   const json = () => JSON.parse(record.value ?? 'null')
-  return Object.defineProperty(record, 'json', { value: json }) as KafkaRecord
+  const hidden = { json: { value: json }, headerBytes: { value: Object.fromEntries(headers) } }
+  return Object.defineProperties(record, hidden) as KafkaRecord
 }
 
 /** The consumer reuses its buffers, so the bytes must be copied. */

@@ -67,6 +67,8 @@ export interface KafkaRecord {
   headers: { [name: string]: string | null }
   keyBytes: Uint8Array | null
   valueBytes: Uint8Array | null
+  /** The original bytes of `headers`. */
+  readonly headerBytes: { [name: string]: Uint8Array | null }
   /** The value, parsed as JSON. Null for a record without a value. */
   json<Value = unknown>(): Value
 }

@@ -64,6 +64,12 @@ public final class KafkaRecord {
     return Collections.unmodifiableMap(headers);
   }
 
+  /** Returns the last value of a header as it is stored, or null. */
+  public byte[] headerBytes(String name) {
+    Map<String, Object> binary = Json.asObject(fields.getOrDefault("headerBytes", Map.of()));
+    return decode(binary.get(name), headers().get(name));
+  }
+
   /** Returns the name and version of the value's schema, such as {@code Order v1}. */
   public Optional<String> schema() {
     return Optional.ofNullable((String) fields.get("schema"));

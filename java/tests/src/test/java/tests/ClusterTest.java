@@ -38,7 +38,11 @@ class ClusterTest {
       kafka.produce(
           "orders",
           NewRecord.of(text).header("a", "1").header("b", (String) null).partition(1),
-          NewRecord.of(bytes).key(bytes).timestamp(Instant.ofEpochMilli(5)).partition(1),
+          NewRecord.of(bytes)
+              .key(bytes)
+              .header("c", bytes)
+              .timestamp(Instant.ofEpochMilli(5))
+              .partition(1),
           NewRecord.tombstone("gone").partition(1));
 
       List<KafkaRecord> records = waiting.join();
@@ -46,6 +50,9 @@ class ClusterTest {
       assertThat(records.get(0).headers()).containsEntry("a", "1").containsEntry("b", null);
       assertThat(records.get(1).keyBytes()).isEqualTo(bytes);
       assertThat(records.get(1).valueBytes()).isEqualTo(bytes);
+      assertThat(records.get(1).headerBytes("c")).isEqualTo(bytes);
+      assertThat(records.get(0).headerBytes("a")).containsExactly('1');
+      assertThat(records.get(0).headerBytes("b")).isNull();
       assertThat(records.get(1).timestamp()).isEqualTo(Instant.ofEpochMilli(5));
       assertThat(records.get(2)).hasToString("orders-1@2 gone: null");
       assertThatThrownBy(() -> kafka.createTopic("orders"))
