@@ -1,6 +1,6 @@
 /**
  * The Java library and the drop-in beside Spring's `@EmbeddedKafka`, each in a new JVM.
- *   npm run bench -- jvm    ROUNDS=3 as the environment
+ *   npm run bench -- jvm    ROUNDS=3 in the environment sets how often the suites run
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,6 +12,7 @@ import { sideBySide } from './support/measure.ts'
 import { print, row } from './support/table.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 3)
+const startRounds = 5
 const classCount = 10
 const limits = { timeoutMs: 900_000 }
 const sources = join(projectRoot, 'bench', 'jvm')
@@ -47,7 +48,7 @@ try {
   await compile()
   // The first start on a machine unpacks the jar, and saves V8's compiled code.
   await runJava('jackdaw', 'bench.Suite', `bench.${listClasses('jackdaw')[0]}`)
-  const starts = await sideBySide(names, 2 * rounds - 1, async (side) => {
+  const starts = await sideBySide(names, startRounds, async (side) => {
     const { stdout } = await runJava(side, 'bench.FirstRecord', side)
     return /^seconds (\S+) (\S+)$/m.exec(stdout.toString())!.slice(1).map(Number)
   })

@@ -46,6 +46,7 @@ final class ClusterProcess implements AutoCloseable {
     pending.put(INTRODUCTION_ID, firstLine);
     errorReader = startDaemon("jackdaw-stderr", this::readErrors);
     startDaemon("jackdaw-stdout", this::readResponses);
+    ClientPreloader.startOnce();
     try {
       introduction = await(firstLine);
     } catch (JackdawException e) {
