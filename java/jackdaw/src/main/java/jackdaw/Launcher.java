@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +21,7 @@ import java.util.regex.Pattern;
 final class Launcher {
   private static final int NODE_MAJOR_MIN = 20;
   private static final int NODE_MINOR_MIN = 19;
-  private static final Pattern NODE_VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\.\\S+");
+  private static final Pattern NODE_VERSION = Pattern.compile("(?m)^v(\\d+)\\.(\\d+)\\.\\S+$");
   private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(30);
 
   private static List<String> command;
@@ -28,11 +31,29 @@ final class Launcher {
   static ProcessBuilder prepare(List<String> arguments) {
     List<String> words = new ArrayList<>(findCommand());
     words.addAll(arguments);
+    for (String word : words) {
+      ensureEncodable(word);
+    }
     ProcessBuilder builder = new ProcessBuilder(words);
     // These are meant for the project's own Node.js programs, such as a debugger's hooks.
     builder.environment().remove("NODE_OPTIONS");
     builder.environment().remove("FORCE_COLOR");
     return builder;
+  }
+
+  /** Java silently replaces the characters of an argument that its encoding lacks. */
+  private static void ensureEncodable(String argument) {
+    Charset encoding =
+        Runtime.version().feature() < 18
+            ? Charset.defaultCharset()
+            : Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
+    if (!Arrays.equals(argument.getBytes(encoding), argument.getBytes(UTF_8))) {
+      // The value of a setting may be a password.
+      String subject = argument.replaceFirst("(?s)^--override=([^=]*)=.*", "the value of $1");
+      throw new JackdawException(
+          "Java can't pass %s to Jackdaw in %s. Run the tests with LC_ALL=C.UTF-8."
+              .formatted(subject, encoding));
+    }
   }
 
   /** Runs a short command, and returns what it printed. */
@@ -42,13 +63,8 @@ final class Launcher {
     Process process = null;
     try {
       process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
-      process.getOutputStream().close();
-      if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new IOException("no result within " + timeout.toSeconds() + " s");
-      }
+      awaitExit(process, timeout);
       return new String(Files.readAllBytes(output), UTF_8).strip();
-    } catch (InterruptedException e) {
-      throw JackdawException.interrupted(e);
     } finally {
       if (process != null) {
         process.destroyForcibly();
@@ -107,11 +123,9 @@ final class Launcher {
 
   private static boolean isSuitable(Path node, List<String> problems) {
     try {
-      ProcessBuilder builder = new ProcessBuilder(node.toString(), "--version");
-      builder.environment().remove("NODE_OPTIONS");
-      String output = capture(builder, VERSION_TIMEOUT);
+      String output = readVersion(node);
       Matcher version = NODE_VERSION.matcher(output);
-      if (version.matches()) {
+      if (version.find()) {
         int major = Integer.parseInt(version.group(1));
         int minor = Integer.parseInt(version.group(2));
         if (major > NODE_MAJOR_MIN || (major == NODE_MAJOR_MIN && minor >= NODE_MINOR_MIN)) {
@@ -123,6 +137,31 @@ final class Launcher {
       problems.add(node + " doesn't run: " + e.getMessage());
     }
     return false;
+  }
+
+  /** The output fits in a pipe. A temporary file would cost a new JVM more than the command. */
+  private static String readVersion(Path node) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(node.toString(), "--version");
+    builder.environment().remove("NODE_OPTIONS");
+    Process process = builder.redirectErrorStream(true).start();
+    try {
+      awaitExit(process, VERSION_TIMEOUT);
+      InputStream output = process.getInputStream();
+      return new String(output.readNBytes(output.available()), UTF_8).strip();
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private static void awaitExit(Process process, Duration timeout) throws IOException {
+    process.getOutputStream().close();
+    try {
+      if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new IOException("no result within " + timeout.toSeconds() + " s");
+      }
+    } catch (InterruptedException e) {
+      throw JackdawException.interrupted(e);
+    }
   }
 
   private static String detectPlatform() {

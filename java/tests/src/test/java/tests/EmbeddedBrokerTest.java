@@ -33,6 +33,18 @@ class EmbeddedBrokerTest {
     third.destroy();
   }
 
+  @Test
+  void existingClusterIsIgnored() {
+    System.setProperty("jackdaw.existing.cluster", "not an address");
+    try {
+      EmbeddedKafkaKraftBroker broker = start(Map.of());
+      assertThat(broker.getCluster().jackdaw().isExisting()).isFalse();
+      broker.destroy();
+    } finally {
+      System.clearProperty("jackdaw.existing.cluster");
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "listeners, SASL_SSL://localhost:0, @JackdawTest(secure = true)",

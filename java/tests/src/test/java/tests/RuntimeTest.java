@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import jackdaw.Jackdaw;
+import jackdaw.JackdawException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,11 +15,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts clusters in other JVMs, which have neither JUnit nor a suitable Node.js. */
+/** Starts clusters in other JVMs, which have no JUnit, no suitable Node.js and an ASCII locale. */
 class RuntimeTest {
   @TempDir Path directory;
 
@@ -28,10 +30,30 @@ class RuntimeTest {
   static final class Main {
     public static void main(String[] arguments) throws IOException {
       Jackdaw kafka = Jackdaw.start();
-      kafka.produce("orders", "a");
+      kafka.produce("orders", "ä 🐦");
+      if (!kafka.records("orders").get(0).value().equals("ä 🐦")) {
+        throw new AssertionError("The locale has changed a record");
+      }
+      // On macOS, Java always uses UTF-8.
+      try {
+        if (System.getProperty("os.name").equals("Linux")) {
+          Jackdaw.builder().config("broker.rack", "Köln").start();
+          throw new AssertionError("The locale has changed a setting");
+        }
+      } catch (JackdawException e) {
+        if (!e.getMessage().contains("the value of broker.rack")) {
+          throw e;
+        }
+      }
       kafka.pauseBroker(1);
       System.out.println(kafka.home());
       System.in.read();
+    }
+  }
+
+  static final class EmptyRun {
+    public static void main(String[] arguments) {
+      Runs.run();
     }
   }
 
@@ -74,6 +96,26 @@ class RuntimeTest {
         .contains("requires Node.js 20.19 or later", "printed: v18.20.0", "jackdaw:jackdaw-node");
   }
 
+  @Test
+  void apacheKafkaBeforeTheDropInStopsTheRun() throws IOException {
+    String kit = "package org.apache.kafka.common.test; public class KafkaClusterTestKit {}";
+    Path source = Files.writeString(directory.resolve("KafkaClusterTestKit.java"), kit);
+    ToolProvider.getSystemJavaCompiler()
+        .run(null, null, null, "-proc:none", "-cp", "", "-d", "" + directory, "" + source);
+    String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");
+    Process jvm = prepareJvm(classPath, EmptyRun.class).start();
+    started.add(jvm);
+    assertThat(new String(jvm.getInputStream().readAllBytes()))
+        .contains("declare jackdaw-embedded-kafka before them");
+  }
+
+  private static ProcessBuilder prepareJvm(String classPath, Class<?> main) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    ProcessBuilder builder = new ProcessBuilder(java, "-cp", classPath, main.getName());
+    builder.environment().remove("JAVA_TOOL_OPTIONS");
+    return builder.redirectErrorStream(true);
+  }
+
   private Process startJvm(boolean withNodeJar) throws IOException {
     Path oldNode = directory.resolve("node");
     if (!Files.exists(oldNode)) {
@@ -86,12 +128,11 @@ class RuntimeTest {
                     entry.matches(".*(test-classes|/jackdaw-[\\d.]+\\.jar)")
                         || (withNodeJar && entry.contains("jackdaw-node")))
             .collect(Collectors.joining(File.pathSeparator));
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    ProcessBuilder builder = new ProcessBuilder(java, "-cp", classPath, Main.class.getName());
-    builder.environment().remove("JAVA_TOOL_OPTIONS");
+    ProcessBuilder builder = prepareJvm(classPath, Main.class);
+    builder.environment().put("LC_ALL", "C");
     builder.environment().put("PATH", directory.toString());
     builder.environment().put("XDG_CACHE_HOME", directory.resolve("a cache").toString());
-    Process jvm = builder.redirectErrorStream(true).start();
+    Process jvm = builder.start();
     started.add(jvm);
     return jvm;
   }
