@@ -38,6 +38,9 @@ public final class Jackdaw implements AutoCloseable {
   /** The topic of the last read that timed out, which is the one to diagnose. */
   volatile String awaitedTopic;
 
+  /** Whether {@link JackdawTest} started this cluster, rather than a test's own code. */
+  volatile boolean managed;
+
   private Jackdaw(ClusterProcess process) {
     this.process = process;
     this.introduction = process.introduction();
@@ -303,6 +306,11 @@ public final class Jackdaw implements AutoCloseable {
 
   boolean isRunning() {
     return process.isRunning();
+  }
+
+  /** Whether a field with this value holds an injected cluster that has since been closed. */
+  static boolean isStale(Object value) {
+    return value instanceof Jackdaw kafka && kafka.managed && !kafka.isRunning();
   }
 
   Optional<String> findSchemaRegistryUrl() {

@@ -6,8 +6,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.BeforeTestExecutionCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
@@ -32,6 +34,7 @@ final class JackdawExtension
         BeforeAllCallback,
         TestInstancePostProcessor,
         BeforeEachCallback,
+        BeforeTestExecutionCallback,
         ParameterResolver,
         InvocationInterceptor,
         TestExecutionExceptionHandler {
@@ -84,6 +87,12 @@ final class JackdawExtension
   @Override
   public void beforeAll(ExtensionContext context) {
     Class<?> testClass = context.getRequiredTestClass();
+    if (usesSpring(context)) {
+      context
+          .getParent()
+          .flatMap(ExtensionContext::getTestClass)
+          .ifPresent(outer -> TestClasses.ensureSameOwner(testClass, outer));
+    }
     for (Field field : TestClasses.findClusterFields(testClass, true)) {
       StaticFields.Claim claim = StaticFields.claim(field, findCluster(context).kafka);
       context.getStore(NAMESPACE).put(field, new Scoped<>(claim, claim::release));
@@ -106,10 +115,23 @@ final class JackdawExtension
 
   @Override
   public void beforeEach(ExtensionContext context) throws IllegalAccessException {
-    beginTest(context);
-    for (Object instance : context.getRequiredTestInstances().getAllInstances()) {
-      injectFields(instance, context);
-    }
+    prepareTest(context);
+  }
+
+  /** With {@code @DirtiesContext}, Spring's callback may have replaced the cluster after ours. */
+  @Override
+  public void interceptBeforeEachMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> method,
+      ExtensionContext context)
+      throws Throwable {
+    prepareTest(context);
+    invocation.proceed();
+  }
+
+  @Override
+  public void beforeTestExecution(ExtensionContext context) throws IllegalAccessException {
+    prepareTest(context);
   }
 
   @Override
@@ -137,6 +159,10 @@ final class JackdawExtension
       return;
     }
     SharedCluster cluster = findCluster(context);
+    refreshStaticFields(context, cluster);
+    if (context.getTestInstance().isPresent()) {
+      injectFields(context.getRequiredTestInstance(), context);
+    }
     cluster.beginTurn(() -> settle(context), true);
     try {
       invocation.proceed();
@@ -165,18 +191,39 @@ final class JackdawExtension
     throw failure;
   }
 
+  private static void prepareTest(ExtensionContext context) throws IllegalAccessException {
+    refreshStaticFields(context, beginTest(context));
+    for (Object instance : context.getRequiredTestInstances().getAllInstances()) {
+      injectFields(instance, context);
+    }
+  }
+
+  private static void refreshStaticFields(ExtensionContext context, SharedCluster cluster) {
+    streamClasses(context)
+        .flatMap(type -> TestClasses.findClusterFields(type, true).stream())
+        .forEach(field -> StaticFields.refresh(field, cluster.kafka));
+  }
+
   private static void injectFields(Object instance, ExtensionContext context)
       throws IllegalAccessException {
     for (Field field : TestClasses.findClusterFields(instance.getClass(), false)) {
       field.setAccessible(true);
-      if (field.get(instance) == null) {
+      if (field.get(instance) == null || Jackdaw.isStale(field.get(instance))) {
         field.set(instance, provide(context));
       }
     }
   }
 
   private static Jackdaw provide(ExtensionContext context) {
-    return (context.getTestMethod().isPresent() ? beginTest(context) : findCluster(context)).kafka;
+    return (isSingleTest(context) ? beginTest(context) : findCluster(context)).kafka;
+  }
+
+  /** A {@code @MethodSource} runs in the context of a template, which contains several tests. */
+  private static boolean isSingleTest(ExtensionContext context) {
+    boolean isTemplate =
+        AnnotationSupport.isAnnotated(context.getTestMethod(), TestTemplate.class)
+            && context.getParent().flatMap(ExtensionContext::getTestMethod).isEmpty();
+    return context.getTestMethod().isPresent() && !isTemplate;
   }
 
   /** Gives the test its turn on a cluster, unless it already has it. */
@@ -184,7 +231,10 @@ final class JackdawExtension
     Store store = context.getStore(NAMESPACE);
     SharedCluster begun = unwrap(store.get(SharedCluster.class), SharedCluster.class);
     if (begun != null) {
-      return begun;
+      if (begun.kafka.isRunning() || !usesSpring(context) || findCluster(context) == begun) {
+        return begun;
+      }
+      ((Scoped<?>) store.remove(SharedCluster.class)).close();
     }
     if (usesSpring(context) || findBorrowed(context) != null) {
       SharedCluster cluster = findCluster(context);
@@ -214,10 +264,14 @@ final class JackdawExtension
     if (usesSpring(context)) {
       return SpringSupport.findCluster(context);
     }
-    SharedCluster borrowed = findBorrowed(context);
-    if (borrowed != null) {
-      return borrowed;
+    // Before JUnit 5.12, the constructors of parallel tests all run in the context of their class.
+    synchronized (context) {
+      SharedCluster borrowed = findBorrowed(context);
+      return borrowed == null ? borrow(context) : borrowed;
     }
+  }
+
+  private static SharedCluster borrow(ExtensionContext context) {
     ClusterPool pool = getPool(context);
     SharedCluster cluster = pool.take(findOptions(context));
     context

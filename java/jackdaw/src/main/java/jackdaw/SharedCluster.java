@@ -18,6 +18,7 @@ final class SharedCluster implements AutoCloseable {
   SharedCluster(JackdawTest options) {
     this.options = options;
     kafka = configure(options).start();
+    kafka.managed = true;
     turn = kafka.isExisting() ? EXISTING_CLUSTER_TURN : new ReentrantLock();
   }
 

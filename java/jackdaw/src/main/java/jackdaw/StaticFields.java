@@ -13,7 +13,8 @@ final class StaticFields {
     void release() {
       synchronized (CLAIMS) {
         CLAIMS.remove(this);
-        if (!CLAIMS.contains(this) && read(field) == kafka) {
+        boolean isClaimed = CLAIMS.stream().anyMatch(other -> other.field.equals(field));
+        if (!isClaimed && read(field) instanceof Jackdaw current && current.managed) {
           write(field, null);
         }
       }
@@ -40,6 +41,16 @@ final class StaticFields {
       Claim claim = new Claim(field, kafka);
       CLAIMS.add(claim);
       return claim;
+    }
+  }
+
+  /** Points the field to the cluster of a new Spring context, if the previous one was closed. */
+  static void refresh(Field field, Jackdaw kafka) {
+    synchronized (CLAIMS) {
+      field.setAccessible(true);
+      if (Jackdaw.isStale(read(field))) {
+        write(field, kafka);
+      }
     }
   }
 

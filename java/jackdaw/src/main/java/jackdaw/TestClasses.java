@@ -59,6 +59,21 @@ final class TestClasses {
     return prepares(outermost) ? outermost : null;
   }
 
+  /**
+   * Spring configures an inherited nested class from the class that declares it. So it wouldn't get
+   * the separate context of the subclass that runs it, and would use another cluster.
+   */
+  static void ensureSameOwner(Class<?> nested, Class<?> outer) {
+    if (findPreparingClass(nested) != findPreparingClass(outer)) {
+      throw new JackdawException(
+          "In Spring tests, @JackdawTest can't combine @BeforeAll with the inherited @Nested class "
+              + nested.getName()
+              + ". Use @BeforeEach instead, or declare the nested class in "
+              + outer.getName()
+              + ".");
+    }
+  }
+
   private static boolean prepares(Class<?> testClass) {
     return AnnotationSupport.findAnnotatedMethods(
                 testClass, BeforeAll.class, HierarchyTraversalMode.TOP_DOWN)

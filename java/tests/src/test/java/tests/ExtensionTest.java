@@ -11,6 +11,7 @@ import jackdaw.JackdawTest;
 import jackdaw.RequestFault;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class ExtensionTest {
   private static final Set<Jackdaw> CLUSTERS = ConcurrentHashMap.newKeySet();
@@ -73,9 +76,22 @@ class ExtensionTest {
     }
   }
 
+  static class Parameterized extends Base {
+    static List<String> listAddresses(Jackdaw kafka) {
+      return List.of(kafka.bootstrapServers(), kafka.bootstrapServers());
+    }
+
+    @ParameterizedTest
+    @MethodSource("listAddresses")
+    void test(String address, Jackdaw kafka) {
+      assertThat(kafka.bootstrapServers()).isEqualTo(address);
+      expectOnly(kafka);
+    }
+  }
+
   @Test
   void classesShareOneCleanClusterThatEndsWithTheRun() {
-    run(Injected.class, Vandal.class).assertPassed(5);
+    run(Injected.class, Vandal.class, Parameterized.class).assertPassed(7);
     assertThat(CLUSTERS).hasSize(1).map(Jackdaw::home).allSatisfy(ExtensionTest::expectDeleted);
   }
 

@@ -15,17 +15,21 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.messaging.handler.annotation.SendTo;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.annotation.DirtiesContext.ClassMode;
 import org.springframework.test.context.TestPropertySource;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 class SpringTest {
   private static final Set<Jackdaw> CLUSTERS = ConcurrentHashMap.newKeySet();
@@ -112,6 +116,64 @@ class SpringTest {
     String[] listSeeds() {
       return new String[] {"seed"};
     }
+  }
+
+  /** JUnit calls Jackdaw's extension first, and then Spring's, which closes the context. */
+  @JackdawTest(topics = "orders")
+  @SpringJUnitConfig(Dirtied.Empty.class)
+  @DirtiesContext(classMode = ClassMode.BEFORE_EACH_TEST_METHOD)
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  static class Dirtied {
+    static Jackdaw fromStaticField;
+    Jackdaw fromField;
+    @Autowired Environment environment;
+
+    static class Empty {}
+
+    @BeforeEach
+    void prepare() {
+      fromField.produce("orders", "prepared");
+    }
+
+    @Test
+    void test(Jackdaw kafka) {
+      assertThat(kafka).isSameAs(fromField).isSameAs(fromStaticField);
+      assertThat(environment.getProperty("jackdaw.bootstrap-servers"))
+          .isEqualTo(kafka.bootstrapServers());
+      assertThat(listValues(kafka.records("orders"))).containsExactly("prepared");
+    }
+  }
+
+  @Test
+  void testsGetTheClusterOfTheContextThatReplacesADirtyOne() {
+    run(Dirtied.class).assertPassed(1);
+    assertThat(Dirtied.fromStaticField).isNull();
+  }
+
+  @JackdawTest
+  @SpringJUnitConfig(Dirtied.Empty.class)
+  abstract static class Contract {
+    @BeforeAll
+    static void seed(Jackdaw kafka) {
+      kafka.produce("orders", "seed");
+    }
+
+    @Nested
+    class Inner {
+      @Test
+      void test(Jackdaw kafka) {
+        assertThat(kafka.records("orders")).hasSize(1);
+      }
+    }
+  }
+
+  static class Implementation extends Contract {}
+
+  @Test
+  void inheritedNestedClassThatWouldMissItsSetupIsRefused() {
+    assertThat(run(Implementation.class).failures)
+        .singleElement()
+        .satisfies(failure -> assertThat(failure).hasMessageContaining("inherited @Nested"));
   }
 
   @Test
