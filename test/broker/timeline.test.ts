@@ -18,7 +18,8 @@ function newBroker(limits?: TimelineLimits) {
   const clock = { time: 0, now: () => clock.time }
   const timeline = new ClientTimeline(clock, limits)
   const image = { topicsById: new Map([['id', { name: 'orders' }]]), brokers: new Map() }
-  const broker = { clock, timeline, image } as never
+  const settings = { log: () => ({ messageBytesMax: 1000 }) }
+  const broker = { clock, timeline, image, settings } as never
   function connect() {
     const { signal: disconnected } = new AbortController()
     timeline.open(disconnected, { host: '10.0.0.7', listener: 'PLAINTEXT', isUnixSocket: false })
@@ -65,7 +66,12 @@ test.each<[string, AnyApi, unknown, unknown, object]>([
         { name: 'orders', partitionResponses: [{ errorCode: code('MESSAGE_TOO_LARGE') }] },
       ],
     },
-    { api: 'Produce', topic: 'orders', error: 'MESSAGE_TOO_LARGE' },
+    {
+      api: 'Produce',
+      topic: 'orders',
+      error: 'MESSAGE_TOO_LARGE',
+      reason: 'max.message.bytes=1000',
+    },
   ],
   [
     'a topic that the request names by its id',
@@ -176,13 +182,16 @@ test('the timeline stays within its limits, and marks a connection that it cuts 
   expect(listSteps().length).toBeLessThanOrEqual(100)
 })
 
-test('the offsets of a deleted topic are forgotten', () => {
-  const { timeline, connect, listSteps } = newBroker()
+test('the offsets and errors of a deleted topic are forgotten', () => {
+  const { timeline, connect, describe, listSteps } = newBroker()
+  connect().answer(metadata, {}, { topics: [{ name: 'orders', ...hidden }] })
   connect().fetch(0, 10)
   timeline.forgetOffsets(['other'])
   expect(listSteps()).toHaveLength(1)
+  expect(describe().refusals).toHaveLength(1)
   timeline.forgetOffsets(['orders'])
   expect(listSteps()).toEqual([])
+  expect(describe().refusals).toEqual([])
 })
 
 test('only the unix socket serves the timeline', () => {

@@ -24,8 +24,9 @@ import { followerOf } from '../fetching/read-partitions.ts'
 import type { Call } from '../handlers/handler.ts'
 import { type ClientConnection, clip } from './client-connection.ts'
 import { findRefusals, findTopicName, mayHaveRefusals } from './find-refusals.ts'
+import type { RefusedRequest } from './refusals.ts'
 
-type Observer = Pick<Broker, 'timeline' | 'clock' | 'image'>
+type Observer = Pick<Broker, 'timeline' | 'clock' | 'image' | 'settings'>
 type Observed = { readonly broker: Observer; readonly connection: ClientConnection }
 
 /** `request` is null for Produce, whose batches must not stay in memory until the response. */
@@ -45,9 +46,15 @@ export function observe(
   recorders.get(api.key)?.({ broker, connection }, request as never, response as never)
   if (!mayHaveRefusals(api, response)) return
   for (const refused of findRefusals({ api, request, response }, broker.image)) {
-    broker.timeline.recordRefusal(connection, refused)
+    broker.timeline.recordRefusal(connection, addSizeLimit(refused, broker))
   }
 }
+
+/** The limit may have been raised by the time somebody reads the timeline. */
+const addSizeLimit = (refused: RefusedRequest, { settings }: Observer): RefusedRequest =>
+  refused.error === 'MESSAGE_TOO_LARGE' && refused.topic
+    ? { ...refused, reason: `max.message.bytes=${settings.log(refused.topic).messageBytesMax}` }
+    : refused
 
 type Recorder<A> = (observed: Observed, request: RequestOf<A>, response: SentResponseOf<A>) => void
 

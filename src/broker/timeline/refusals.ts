@@ -36,6 +36,10 @@ export class Refusals {
     return [...this.#refusals.values()]
   }
 
+  forgetTopics(topics: ReadonlySet<string>): void {
+    for (const [key, { topic }] of this.#refusals) if (topics.has(topic)) this.#refusals.delete(key)
+  }
+
   add(connection: ClientConnection, refused: RefusedRequest, at: number, sequence: number): void {
     const { api, error, reason = '', topic = '', group = '', throttledMs = 0 } = refused
     const identity = {

@@ -149,10 +149,12 @@ export class ClientTimeline {
 
   /**
    * Forgets the offsets in these topics, or in all. After a rollback or a deletion, the same
-   * offsets mean other records, and reading them again would look like a retry loop.
+   * offsets mean other records, and reading them again would look like a retry loop. A deleted
+   * topic's errors go too, since they say nothing about a new topic with its name.
    */
   forgetOffsets(topics: readonly string[] | null): void {
     const names = topics && new Set(topics)
+    if (names !== null) this.refusals.forgetTopics(names)
     for (const { activities } of this.connections) {
       for (const activity of activities) {
         if (names?.has(activity.key.topic) === false) continue

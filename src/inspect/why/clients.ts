@@ -23,10 +23,13 @@ const firstFetchMs = 10_000
 export class Clients {
   /** Nothing is known of the time before. */
   readonly since: number
+  /** False if a broker had no room for some of its clients' requests. */
+  readonly isComplete: boolean
   readonly connections: readonly Connection[]
   readonly memberships: readonly Membership[]
   /** The most recent one comes first. */
   readonly refusals: readonly Refusal[]
+  readonly #startTimes: Map<number, number>
   readonly #byKind: Map<string, Activity[]>
   readonly #byPartition: Map<string, Activity[]>
 
@@ -35,6 +38,8 @@ export class Clients {
     this.connections = timelines.flatMap(({ connections, brokerId }) =>
       connections.map((connection) => ({ ...connection, brokerId })),
     )
+    this.#startTimes = new Map(timelines.map(({ brokerId, startedAt }) => [brokerId, startedAt]))
+    this.isComplete = !this.connections.some(({ isComplete }) => isComplete === false)
     this.memberships = this.connections.flatMap((connection) =>
       connection.memberships.map((membership) => ({ ...membership, connection })),
     )
@@ -57,6 +62,13 @@ export class Clients {
     this.#byPartition = groupBy(activities, (activity) => `${activity.kind} ${keyOf(activity)}`)
   }
 
+  /** Whether a request to one of these brokers, at this time or later, would be known. */
+  covers(brokerIds: readonly number[], since: number): boolean {
+    return (
+      this.isComplete && brokerIds.every((id) => (this.#startTimes.get(id) ?? Infinity) <= since)
+    )
+  }
+
   list(kind: ActivityKind, at?: TopicPartition): readonly Activity[] {
     return (at ? this.#byPartition.get(`${kind} ${keyOf(at)}`) : this.#byKind.get(kind)) ?? []
   }
@@ -77,11 +89,18 @@ export class Clients {
     )
   }
 
-  /** The member's latest connection. */
+  /**
+   * The member's latest connection. After a reconnect or a move of the coordinator, a member just
+   * sends heartbeats, so its settings are those of the connection on which it joined.
+   */
   findMembership(group: string, memberId: string | null | undefined): Membership | undefined {
-    return this.memberships
+    const all = this.memberships
       .filter((membership) => membership.group === group && membership.memberId === memberId)
-      .sort((a, b) => b.heardAt - a.heardAt)[0]
+      .sort((a, b) => b.heardAt - a.heardAt)
+    const [latest] = all
+    const joined = all.find(({ rebalanceTimeoutMs }) => rebalanceTimeoutMs >= 0)
+    if (latest === undefined || joined === undefined) return latest
+    return { ...joined, connection: latest.connection, heardAt: latest.heardAt }
   }
 
   /** The ids of the clients that have joined the group, or tried to. */

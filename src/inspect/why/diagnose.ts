@@ -7,7 +7,7 @@ import { nearest } from '../../base/nearest.ts'
 import { coordinatorPartition } from '../../protocol/names.ts'
 import { type Finding, type Kind, kinds } from './cause.ts'
 import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
-import type { Facts } from './facts.ts'
+import { type Facts, isConsoleGroup } from './facts.ts'
 import { buildGroupCase } from './group-case.ts'
 import { findGroupCauses } from './group-causes.ts'
 import { findListenerCauses } from './listener-causes.ts'
@@ -44,7 +44,9 @@ export function diagnose(facts: Facts): Diagnosis {
     ...refusals,
     ...facts.silentGroups.map((group) => describeSilentGroup(group, facts)),
     ...facts.groups.flatMap((group) => {
-      const isBlocked = refusals.some(({ refusal }) => blocksGroup(refusal, group, clients!))
+      const isBlocked = refusals.some(
+        ({ refusal, isNote }) => !isNote && blocksGroup(refusal, group, clients!),
+      )
       return findGroupCauses(buildGroupCase(group, facts, clients), isBlocked)
     }),
     ...findSilence(facts, clients),
@@ -65,7 +67,7 @@ export function diagnose(facts: Facts): Diagnosis {
   return {
     causes: findings.filter(({ isNote }) => !isNote),
     notes,
-    news: summarize(facts, findings),
+    news: summarize(facts, findings, clients),
     limits: [
       ...listLimits(facts),
       ...(facts.mayLackGroups
@@ -108,8 +110,11 @@ function blocksGroup(
   { group, detail }: Facts['groups'][number],
   clients: Clients,
 ): boolean {
-  // A member that can't join doesn't hold up those that have.
-  if (refusal.group === group.id) return !isJoinRefusal(refusal) || detail.members.length === 0
+  if (refusal.group === group.id) {
+    // A client that can't join, or isn't a member, doesn't hold up the members.
+    const isMember = detail.members.some(({ clientId }) => clientId === refusal.clientId)
+    return detail.members.length === 0 || (isMember && !isJoinRefusal(refusal))
+  }
   if (refusal.group !== '' || !clients.listClientIds(group.id).has(refusal.clientId)) return false
   return (
     refusal.api.endsWith('Fetch') && (refusal.topic === '' || group.topics.includes(refusal.topic))
@@ -318,13 +323,19 @@ const doubts: readonly Kind[] = [
 ]
 
 function summarize(
-  { asked, topics, groups, timelines }: Facts,
+  { asked, topics, groups }: Facts,
   findings: readonly Finding[],
+  clients: Clients | null,
 ): string {
+  // Records are waiting, and nothing shows progress, for example right after a broker's restart.
   const isUnproven = ({ group, partitions }: Facts['groups'][number]) =>
-    timelines === null &&
     (group.lag ?? 0n) > 0n &&
-    partitions.every(({ commits }) => commits.length < 2)
+    (clients === null
+      ? partitions.every(({ commits }) => commits.length < 2)
+      : !clients.isComplete ||
+        (group.type !== 'share' &&
+          !isConsoleGroup(group.id) &&
+          clients.listCommits(group.id).length === 0))
   if (groups.some(isUnproven) || findings.some(({ kind }) => doubts.includes(kind)))
     return 'No definite problem found.'
   const shown = topics.filter(({ isInternal }) => !isInternal)

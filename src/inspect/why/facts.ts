@@ -9,6 +9,10 @@ import type { MemberEvent } from '../groups/churn.ts'
 import type { DeadLetterTopic } from '../groups/dead-letters.ts'
 import type { GroupDetail, GroupView } from '../types.ts'
 
+/** The groups that the console tools make up. */
+export const isConsoleGroup = (id: string): boolean =>
+  /^console-(consumer-\d+|share-consumer)$/.test(id)
+
 export interface Facts {
   readonly now: number
   /** The name of a topic or a group, or null for everything. */

@@ -116,6 +116,10 @@ export const findAssignmentTime = ({ events }: GroupFacts, before: number): numb
   events.findLast(({ kind, at }) => at <= before && (kind === 'assigned' || kind === 'taken-over'))
     ?.at ?? Number.NEGATIVE_INFINITY
 
+/** A full timeline may have left out the partition's commits or appends. */
+export const isUnrecorded = ({ clients }: GroupCase, { commits, ends }: PartitionCase): boolean =>
+  clients?.isComplete === false && (commits.length === 0 || ends.length === 0)
+
 export const sumWaiting = (partitions: readonly PartitionCase[]): number =>
   partitions.reduce((sum, { waiting }) => sum + waiting, 0)
 

@@ -2,7 +2,8 @@
  * Runs the checks on one group, in an order that lets a cause suppress the symptoms it explains.
  */
 import type { Finding } from './cause.ts'
-import type { GroupCase } from './group-case.ts'
+import { isConsoleGroup } from './facts.ts'
+import { type GroupCase, isUnrecorded } from './group-case.ts'
 import {
   findIdleMembers,
   findMissedHeartbeats,
@@ -36,7 +37,12 @@ export function findGroupCauses(group: GroupCase, isBlocked: boolean): Finding[]
   if (group.group.type === 'share') {
     return [...findShareCauses(group), ...findNoMember(group), ...findIdleMembers(group)]
   }
-  const findings = [...findOutOfRange(group), ...findUnsubscribed(group)]
+  const unsubscribed = findUnsubscribed(group)
+  // Retention sooner or later overtakes the offsets in a topic that the group no longer reads.
+  const subscribed = group.evidence.filter((at) =>
+    unsubscribed.every(({ topic }) => topic !== at.topic),
+  )
+  const findings = [...findOutOfRange({ ...group, evidence: subscribed }), ...unsubscribed]
   const hasWrongOffset = findings.some(({ kind }) => kind !== 'unsubscribed')
   // A consumer with auto.offset.reset=none exits on such an offset, and is restarted.
   const disruptions =
@@ -51,8 +57,11 @@ export function findGroupCauses(group: GroupCase, isBlocked: boolean): Finding[]
   }
   findings.push(...findStartAtEnd(group), ...findIdleMembers(group))
   if (isBlocked) return findings
+  // The console consumer doesn't commit unless it's given a group.
+  if (isConsoleGroup(id) && group.evidence.every(({ committed }) => committed === null))
+    return findings
   const consumed = group.evidence.filter(
-    (at) => at.owner !== null && !isPastEnd(at) && !hasLostRecords(at),
+    (at) => at.owner !== null && !isPastEnd(at) && !hasLostRecords(at) && !isUnrecorded(group, at),
   )
   const stalls = findStalls(group, consumed)
   return [

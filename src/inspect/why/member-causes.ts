@@ -56,7 +56,7 @@ export function findPollTimeouts(group: GroupCase): Finding[] {
   const isCertain = saysPollTimeout(last)
   if (!isCause && (!isCertain || facts.now - last.at > recentMs)) return []
   const who = describeClient(connection)
-  const limit = `max.poll.interval.ms (${secondsText(rebalanceTimeoutMs)})`
+  const limit = `max.poll.interval.ms${rebalanceTimeoutMs < 0 ? '' : ` (${secondsText(rebalanceTimeoutMs)})`}`
   const hasCommitted = evidence.some(({ commits }) =>
     commits.some(({ at }) => at > recent[0]!.at - recent[0]!.stayedMs),
   )
@@ -228,6 +228,7 @@ export function findIdleMembers({
   facts,
   clients,
   events,
+  showHistory,
 }: GroupCase): Finding[] {
   const { members } = detail
   const missing = [
@@ -271,6 +272,12 @@ export function findIdleMembers({
   }
   const hasEnough = detail.partitions.length >= members.length
   if (hasEnough && (hasJustChanged || clients === null)) return []
+  const { topic } = busy[0]!.assigned[0]!
+  // Kafka Streams fails if its source topics grow, and spare threads are standbys.
+  const needsPartitions =
+    group.type !== 'streams' &&
+    detail.assignor !== 'stream' &&
+    detail.partitions.filter((at) => at.topic === topic).length < members.length
   return [
     {
       ...about,
@@ -279,14 +286,9 @@ export function findIdleMembers({
       evidence: busy.map(
         ({ clientId, host, assigned }) => `${clientId} on ${host} owns ${namesOf(assigned)}.`,
       ),
-      command: [
-        'topics',
-        '--alter',
-        '--topic',
-        busy[0]!.assigned[0]!.topic,
-        '--partitions',
-        String(members.length),
-      ],
+      command: needsPartitions
+        ? ['topics', '--alter', '--topic', topic, '--partitions', String(members.length)]
+        : showHistory,
     },
   ]
 }

@@ -112,12 +112,17 @@ export function findUnsubscribed({
 }
 
 /** Where a consumer without a committed offset began, if that is past the start of the log. */
-function findSkip({ id, clients }: GroupCase, at: PartitionCase): number {
+function findSkip({ id, clients, facts }: GroupCase, at: PartitionCase): number {
   const uncommitted = (clients?.list('resume', at) ?? [])
     .filter(({ name }) => name === id)
     .flatMap(({ steps }) => steps.find(({ from }) => from < 0) ?? [])
   if (uncommitted.length === 0 || at.start === null) return 0
   const since = Math.max(...uncommitted.map(({ firstAt }) => firstAt))
+  // The first fetch may have gone to a leader that has since stopped or restarted.
+  const replicas = facts.topics
+    .find(({ name }) => name === at.topic)
+    ?.partitions.find(({ partition }) => partition === at.partition)?.replicas
+  if (!clients!.covers(replicas ?? [], since)) return 0
   // If any candidate has fetched an earlier offset, that one may be the group's.
   const offsets = at.fetchers.flatMap(({ steps }) =>
     steps.flatMap(({ lastAt, from }) => (lastAt >= since ? from : [])),

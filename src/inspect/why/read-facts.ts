@@ -18,7 +18,15 @@ import { KafkaError } from '../../protocol/errors.ts'
 import type { LogOffsets } from '../group-samples.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
-import type { BrokerFacts, Facts, GroupFacts, OpenTransaction, Quota, TopicFacts } from './facts.ts'
+import {
+  type BrokerFacts,
+  type Facts,
+  type GroupFacts,
+  isConsoleGroup,
+  type OpenTransaction,
+  type Quota,
+  type TopicFacts,
+} from './facts.ts'
 import { measureGroups } from './measure-groups.ts'
 
 const timeoutMs = 4000
@@ -29,8 +37,6 @@ const transactionsMax = 20
 /** Each partition costs a fetch of one batch. */
 const abortChecksMax = 200
 const otherGroupsMax = 100
-/** If somebody asks for everything, old groups of the console do not matter. */
-const fleetingGroup = /^console-(consumer-\d+|share-consumer)$/
 
 /** `patienceMs` limits the time for groups whose speed is not known yet. */
 export async function readFacts(
@@ -110,7 +116,7 @@ export async function readFacts(
   const wantedGroups = listings.filter(
     (each) =>
       readsTopics(each) &&
-      (asked === null ? !fleetingGroup.test(each.groupId) : isTopic || each.groupId === asked),
+      (asked === null ? !isConsoleGroup(each.groupId) : isTopic || each.groupId === asked),
   )
   const measured = await measureGroups(cluster, wantedGroups, {
     timeoutMs,

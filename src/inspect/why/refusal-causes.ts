@@ -3,7 +3,7 @@ import { bytesText, plural, timeText } from '../../base/format.ts'
 import { nearest } from '../../base/nearest.ts'
 import { alterTopic, type Candidate, type Finding, secondsText, timesText } from './cause.ts'
 import { type Clients, describeClient, type Refusal } from './clients.ts'
-import type { Facts } from './facts.ts'
+import type { Facts, Quota } from './facts.ts'
 
 export type RefusalFinding = Finding & { readonly refusal: Refusal }
 
@@ -14,6 +14,8 @@ type Explained = {
   readonly candidates?: readonly Candidate[]
   /** The rejected records stay lost, even if the client's other records are accepted. */
   readonly isFinal?: boolean
+  /** The cluster has changed, so the same request wouldn't fail for this reason now. */
+  readonly isResolved?: boolean
 }
 
 const recentMs = 5 * 60_000
@@ -30,6 +32,8 @@ export const isProducerRefusal = ({ api, error, reason }: Refusal): boolean =>
   reason.startsWith('Produce')
 export const isJoinRefusal = ({ api }: Refusal): boolean =>
   api === 'JoinGroup' || api === 'FindCoordinator' || api.endsWith('GroupHeartbeat')
+const isMove = ({ error }: Refusal): boolean =>
+  /^(NOT_LEADER_OR_FOLLOWER|NOT_COORDINATOR|FENCED_LEADER_EPOCH)$/.test(error)
 const isCommitRefusal = ({ api }: Refusal): boolean => api.endsWith('OffsetCommit')
 
 /** The requests that move records. Errors of admin requests are reported by their tools. */
@@ -59,16 +63,22 @@ export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
 
 function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Finding | null {
   const explained = explain(refusal, facts, clients)
-  if (explained === null || (!explained.isFinal && hasSucceededSince(refusal, clients))) return null
+  if (explained === null) return null
+  const hasSucceeded = hasSucceededSince(refusal, clients)
+  if (hasSucceeded && !explained.isFinal) return null
   const { clientId, clientHost, error, count, api, lastAt, listener, connection } = refusal
   const ago = `most recently ${secondsText(facts.now - lastAt)} ago`
   const library = connection?.library ? ` (${connection.library} ${connection.libraryVersion})` : ''
   const isConnection = isConnectionRefusal(refusal)
+  const isOld = facts.now - lastAt > ongoingMs
+  // A restart fences the old instance once. Two that compete keep fencing each other.
+  const isReplaced = /FENCED|PRODUCER_EPOCH/.test(error) && explained.isFinal === true
+  const isOver = explained.isResolved || (isOld && (isConnection || hasSucceeded || isReplaced))
   return {
     kind: 'refused',
     topic: refusal.topic || null,
     group: refusal.group || null,
-    text: `The broker is rejecting ${isConnection ? 'connections' : 'requests'} from ${clientId || `a client on ${clientHost}`}: ${explained.why}.`,
+    text: `The broker ${isOld || isOver ? 'rejected' : 'is rejecting'} ${isConnection ? 'connections' : 'requests'} from ${clientId || `a client on ${clientHost}`}: ${explained.why}.`,
     evidence: [
       isConnection
         ? `It closed ${plural(count, 'connection')} from ${clientHost}${library} on listener ${listener}, ${ago}.`
@@ -77,7 +87,7 @@ function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Find
     ],
     candidates: explained.candidates ?? [],
     command: explained.command,
-    isNote: isConnection && facts.now - lastAt > ongoingMs,
+    isNote: isOver,
   }
 }
 
@@ -92,7 +102,10 @@ function hasSucceededSince(refusal: Refusal, clients: Clients): boolean {
     // A failed handshake has no client id.
     if (connection.clientId !== clientId && (clientId !== '' || !isConnectionRefusal(refusal)))
       return false
-    const isRetry = connection === refusal.connection
+    // After a move, the client retries at another broker, where it may have a connection already.
+    const isRetry =
+      connection === refusal.connection ||
+      (isMove(refusal) && connection.brokerId !== refusal.connection?.brokerId)
     if (isConnectionRefusal(refusal))
       return connection.openedAt > lastAt && connection.metadataAt >= 0
     if (connection.principal !== principal && !(connection.openedAt > lastAt)) return false
@@ -164,11 +177,15 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
             : allow('--operation', operation, '--topic', topic),
       }
     }
-    case 'GROUP_AUTHORIZATION_FAILED':
+    case 'GROUP_AUTHORIZATION_FAILED': {
+      // Monitoring tools send these requests too.
+      const isLookup = api === 'FindCoordinator' || api === 'OffsetFetch'
+      const action = isLookup ? 'access' : isCommitRefusal(refusal) ? 'commit offsets for' : 'join'
       return {
-        why: `${principal} isn't authorized to ${isCommitRefusal(refusal) ? 'commit offsets for' : 'join'} group ${group}`,
+        why: `${principal} isn't authorized to ${action} group ${group}`,
         command: allow('--operation', 'read', '--group', group),
       }
+    }
     case 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED':
     case 'CLUSTER_AUTHORIZATION_FAILED':
       return {
@@ -214,9 +231,24 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
         why: 'the metadata of its commits exceeds offset.metadata.max.bytes',
         command: brokerConfigs,
       }
-    case 'MESSAGE_TOO_LARGE':
-    case 'RECORD_LIST_TOO_LARGE': {
-      const limit = topicFacts?.bytesMax ?? 1 << 20
+    case 'RECORD_LIST_TOO_LARGE':
+      return {
+        why: `its batches are larger than the segment.bytes of ${topic}`,
+        command: describeConfigs,
+        isFinal: true,
+      }
+    case 'MESSAGE_TOO_LARGE': {
+      const limit = Number(/=(\d+)$/.exec(reason)?.[1] ?? topicFacts?.bytesMax ?? 1 << 20)
+      const current = topicFacts?.bytesMax ?? limit
+      if (current > limit) {
+        return {
+          why: `its records were too large for ${topic} (max.message.bytes was ${bytesText(limit)})`,
+          evidence: [`The limit has since been raised to ${bytesText(current)}.`],
+          command: describeConfigs,
+          isFinal: true,
+          isResolved: true,
+        }
+      }
       return {
         why: `its records are too large for ${topic} (max.message.bytes is ${bytesText(limit)})`,
         command: alterTopic(topic, `max.message.bytes=${limit * 10}`),
@@ -224,8 +256,18 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
       }
     }
     case 'NOT_ENOUGH_REPLICAS':
-    case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND':
-      return { why: `${topic} has too few in-sync replicas for acks=all`, command: describe }
+    case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND': {
+      const isInSync = topicFacts?.partitions.every(
+        ({ isr, replicas }) => isr.length >= Math.min(topicFacts.inSyncMin, replicas.length),
+      )
+      // Fault injection causes this error with all replicas in sync.
+      const isResolved = isInSync === true && facts.now - refusal.lastAt > persistent.agoMs
+      return {
+        why: `${topic} ${isResolved ? 'had' : 'has'} too few in-sync replicas for acks=all`,
+        command: describe,
+        isResolved,
+      }
+    }
     case 'KAFKA_STORAGE_ERROR':
       return {
         why: `the disk that holds ${topic} is full or has failed`,
@@ -309,9 +351,12 @@ function explainFencing({ connection, firstAt }: Refusal, clients: Clients): Exp
 
 function explainPersistent(refusal: Refusal, { now }: Facts): Explained | null {
   const { api, error, group, times, lastAt } = refusal
+  // Each move of a leader brings a short burst of the same error.
+  const since =
+    times.findLast((at, index) => at - (times[index - 1] ?? at) > ongoingMs / 2) ?? refusal.firstAt
   const isPersistent =
     times.length >= persistent.count &&
-    lastAt - refusal.firstAt >= persistent.forMs &&
+    lastAt - since >= persistent.forMs &&
     now - lastAt <= persistent.agoMs &&
     now - times.at(-persistent.count)! <= ongoingMs / 2
   if (!isPersistent) return null
@@ -347,20 +392,27 @@ function describeUnknownTopic(refusal: Refusal, { topicNames, now }: Facts): Fin
 }
 
 function describeThrottling(refusal: Refusal, { quotas, now }: Facts): Finding | null {
-  const { clientId, throttledMs, firstAt, lastAt, topic, count } = refusal
+  const { clientId, principal, throttledMs, firstAt, lastAt, topic, count } = refusal
   if (throttledMs < throttledMinMs || lastAt < now - ongoingMs) return null
-  const quota = quotas.find((candidate) => candidate.clientId === clientId) ?? quotas[0]
+  const isForUser = ({ entity }: Quota) =>
+    entity.includes('users') && principal === `User:${entity.at(-1)}`
+  const quota =
+    quotas.find(isForUser) ??
+    quotas.find((candidate) => candidate.clientId === clientId) ??
+    quotas.find(({ entity }) => entity.includes('--entity-default'))
   return {
     kind: 'throttled',
     topic: topic || null,
     group: null,
-    text: `A quota is throttling ${clientId || 'a client'}${topic === '' ? '' : ` on ${topic}`}.`,
+    text: `${quota === undefined ? 'The broker throttled' : 'A quota is throttling'} ${clientId || 'a client'}${topic === '' ? '' : ` on ${topic}`}.`,
     evidence: [
       `The broker delayed ${plural(count, 'request')} by a total of ${timeText(throttledMs)} over ${secondsText(lastAt - firstAt)}.`,
+      ...(quota === undefined ? ['No quota for its user or client ID is set now.'] : []),
     ],
     command:
       quota === undefined
         ? ['configs', '--describe', '--entity-type', 'clients']
         : ['configs', '--alter', ...quota.entity, '--delete-config', quota.names.join(',')],
+    isNote: quota === undefined && now - lastAt > persistent.agoMs,
   }
 }

@@ -169,12 +169,20 @@ type ClientState = {
   readonly isSilent: boolean
   /** The application is known to call `poll`. */
   readonly isPolling: boolean
+  /** It's known to still fetch from the partition. */
+  readonly isFetching: boolean
   /** It still sends heartbeats, but no fetches. */
   readonly hasStoppedFetching: boolean
 }
 
 function observeClient({ id, clients, facts: { now } }: GroupCase, at: PartitionCase): ClientState {
-  const unknown = { evidence: [], isSilent: false, isPolling: false, hasStoppedFetching: false }
+  const unknown = {
+    evidence: [],
+    isSilent: false,
+    isPolling: false,
+    isFetching: false,
+    hasStoppedFetching: false,
+  }
   const membership = clients?.findMembership(id, at.memberId)
   if (membership !== undefined && now - membership.heardAt > silentMs) {
     const who = describeClient(membership.connection)
@@ -203,6 +211,7 @@ function observeClient({ id, clients, facts: { now } }: GroupCase, at: Partition
   return {
     ...unknown,
     isPolling,
+    isFetching: true,
     evidence: [`${who} has fetched${reached} and is still fetching, ${meaning}.`],
   }
 }
@@ -221,6 +230,7 @@ function listCandidates({ nextOffset }: PartitionCase, signs: Signs): Candidate[
     hasRhythm,
     isSilent,
     isPolling,
+    isFetching,
     hasStoppedFetching,
   } = signs
   const table: readonly (readonly [applies: boolean, text: string, check: string])[] = [
@@ -265,7 +275,7 @@ function listCandidates({ nextOffset }: PartitionCase, signs: Signs): Candidate[
       'A thread dump shows where.',
     ],
     [
-      hasStoppedFetching,
+      !isSilent && !isFetching,
       'The application has paused the partition.',
       'Look for pause() without resume().',
     ],

@@ -29,7 +29,7 @@ export function findTopicCauses(
 
 function findReplicaCauses(
   { name, partitions, inSyncMin }: TopicFacts,
-  { brokers }: Facts,
+  { brokers, timelines }: Facts,
 ): Finding[] {
   const about = { topic: name, group: null }
   const describe = (some: readonly PartitionFacts[]) =>
@@ -57,7 +57,9 @@ function findReplicaCauses(
       command: suggestFix(down),
     })
   }
-  const few = partitions.filter(({ leader, isr }) => leader !== null && isr.length < inSyncMin)
+  const belowMin = partitions.filter(({ leader, isr }) => leader !== null && isr.length < inSyncMin)
+  // Brokers cap min.insync.replicas at the replication factor.
+  const few = belowMin.filter(({ isr, replicas }) => isr.length < replicas.length)
   if (few.length > 0) {
     const { isr, replicas } = few[0]!
     const down = listDown(few)
@@ -69,10 +71,16 @@ function findReplicaCauses(
         `${isr.length} of ${replicas.length} replicas ${isr.length === 1 ? 'is' : 'are'} in sync, and min.insync.replicas is ${inSyncMin}.`,
         ...describeDown(down),
       ],
-      command:
-        replicas.length < inSyncMin
-          ? alterTopic(name, `min.insync.replicas=${replicas.length}`)
-          : suggestFix(down),
+      command: suggestFix(down),
+    })
+  } else if (belowMin.length > 0 && timelines === null) {
+    findings.push({
+      ...about,
+      kind: 'too-few-in-sync',
+      text: `${describe(belowMin)} fewer replicas than min.insync.replicas, which is ${inSyncMin}.`,
+      evidence: ['Kafka 4 accepts writes with acks=all anyway, but older versions may not.'],
+      command: alterTopic(name, `min.insync.replicas=${belowMin[0]!.replicas.length}`),
+      isNote: true,
     })
   }
   return findings
@@ -188,11 +196,10 @@ function findAborts(
   { now, asked }: Facts,
   clients: Clients | null,
 ): Finding[] {
-  const writers = new Set(
-    clients
-      ?.list('produce')
-      .flatMap(({ topic, connection }) => (topic === name ? connection.transactionalId : [])),
-  )
+  // Writes to a deleted topic, and those that were rolled back, have no steps.
+  const writes =
+    clients?.list('produce').filter(({ topic, steps }) => topic === name && steps.length > 0) ?? []
+  const writers = new Set(writes.map(({ connection }) => connection.transactionalId))
   const ended =
     clients?.list('end-transaction').filter((activity) => writers.has(activity.name)) ?? []
   const runs = [...groupBy(ended, (activity) => activity.name)].flatMap(([id, activities]) => {
@@ -203,6 +210,14 @@ function findAborts(
     const count = aborts.reduce((sum, step) => sum + step.count, 0)
     const isRecent = asked !== null || now - (aborts.at(-1)?.lastAt ?? 0) < recentMs
     if (count < (hasOnlyAborted ? 1 : abortsMin) || !isRecent) return []
+    const own = writes.filter(({ connection }) => connection.transactionalId === id)
+    const committedAt = steps.at(-aborts.length - 1)?.lastAt ?? 0
+    // The aborted transactions may have been about other topics only.
+    if (own.every(({ lastAt }) => lastAt <= committedAt)) return []
+    const isReplaced =
+      !own.some(({ connection }) => isOpen(connection)) &&
+      writes.some((write) => !own.includes(write) && write.firstAt > aborts.at(-1)!.lastAt)
+    if (isReplaced && !hasOnlyAborted) return []
     return {
       id,
       count,
@@ -302,20 +317,21 @@ export function findSilence(
     const readers = [
       ...new Set(listReaders(asked, clients).map(({ connection }) => describeClient(connection))),
     ]
+    const mayBeUnseen = clients === null || (!clients.isComplete && readers.length === 0)
     findings.push({
       kind: 'no-group',
       topic: asked,
       group: null,
       text: `No consumer group is consuming ${asked}.`,
       evidence: [
-        clients === null
+        mayBeUnseen
           ? "A consumer that uses assign() and doesn't commit can't be seen from here."
           : readers.length === 0
             ? 'No client is fetching from it either.'
             : `${readers.join(', ')} ${readers.length === 1 ? 'is' : 'are'} fetching from it without a group.`,
       ],
       command: ['consumer-groups', '--list'],
-      isNote: clients === null || readers.length > 0,
+      isNote: mayBeUnseen || readers.length > 0,
     })
   }
   return findings

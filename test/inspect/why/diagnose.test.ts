@@ -110,11 +110,11 @@ test.each<[string, Partial<Facts>, string, RegExp, string]>([
     'log-dirs --describe --broker-list 1',
   ],
   [
-    'more required replicas than there are',
-    { topics: [topic({}, { inSyncMin: 2 })] },
+    'a required replica that is down',
+    { topics: [topic({ replicas: [1, 2] }, { inSyncMin: 2 })] },
     'too-few-in-sync',
     /orders 0 has too few in-sync replicas/,
-    'configs --alter --entity-type topics --entity-name orders --add-config min.insync.replicas=1',
+    'start 2',
   ],
   [
     'a group that may not be joined',
@@ -283,4 +283,228 @@ test('a coordinator is called unavailable only if its partition has no leader', 
     /coordinator of group billing is unavailable/,
   )
   expect(findSilent(1)).toMatchObject({ causes: [], notes: [{ kind: 'no-coordinator' }] })
+})
+
+const connection = (clientId: string, more: object = {}) => ({
+  ...{ id: 1, clientId, host: '10.0.0.8', listener: 'PLAINTEXT', principal: 'User:anna' },
+  ...{ library: 'librdkafka', libraryVersion: '2', openedAt: now - 800_000, closedAt: -1 },
+  ...{ isComplete: true, transactionalId: null, memberships: [], activities: [] },
+  ...more,
+})
+
+/** Each step is the seconds before now, and its first and last offset. */
+function activity(kind: string, name: string, ...given: [number, number, number][]) {
+  const steps = given.map(([ago, from, to]) => {
+    const at = now - ago * 1000
+    return { firstAt: at, lastAt: at, count: 1, from, to }
+  })
+  const place = kind === 'end-transaction' ? { topic: '' } : { topic: 'orders', partition: 0 }
+  return { kind, name, ...place, firstAt: steps[0]?.firstAt, lastAt: steps.at(-1)?.lastAt, steps }
+}
+
+const timeline = (
+  brokerId: number,
+  upSeconds: number,
+  connections: object[],
+  refusals: object[] = [],
+) => ({ brokerId, startedAt: now - upSeconds * 1000, connections, refusals }) as never
+
+const producing = (ago: number, more: object = {}) =>
+  connection('shop', { activities: [activity('produce', '', [ago, 99, 100])], ...more })
+
+const ago = (seconds: number) => ({ lastAt: now - seconds * 1000, times: [now - seconds * 1000] })
+const stalled = { groups: [group({ partition: behind })] }
+const tooLarge = (limit: number, more = {}) =>
+  refusal('MESSAGE_TOO_LARGE', { reason: `max.message.bytes=${limit}`, ...more })
+const fenced = (seconds: number) =>
+  refusal('FENCED_INSTANCE_ID', {
+    ...{ api: 'Heartbeat', topic: '', group: 'billing', clientId: 'worker-1' },
+    ...ago(seconds),
+  })
+const throttled = refusal('NONE', { throttledMs: 9000, ...ago(20) })
+const quota = (clientId: string) => ({
+  entity: ['--entity-type', 'clients', '--entity-name', clientId],
+  clientId,
+  names: ['producer_byte_rate'],
+})
+const notLeader = (...seconds: number[]) => {
+  const times = seconds.map((second) => now - second * 1000)
+  return refusal('NOT_LEADER_OR_FOLLOWER', { times, firstAt: times[0], lastAt: times.at(-1) })
+}
+
+/** The coordinator, broker 1, saw the group start without an offset. Broker 2 is the leader. */
+const startedWith = (...leader: never[]): Partial<Facts> => ({
+  topics: [topic({ leader: 2, replicas: [2, 3], isr: [2, 3] })],
+  timelines: [
+    timeline(1, 900, [
+      connection('worker-1', { activities: [activity('resume', 'billing', [600, -1, -1])] }),
+    ]),
+    timeline(3, 900, []),
+    ...leader,
+  ],
+})
+const fetchingEnd = (seconds: number) =>
+  connection('worker-1', { activities: [activity('fetch', '', [seconds, 100, 100])] })
+
+const aborting = (produce: object, more: object = {}) =>
+  connection('pay', {
+    transactionalId: 'pay-1',
+    activities: [
+      produce,
+      activity('end-transaction', 'pay-1', [90, 1, 1], [80, 0, 0], [70, 0, 0], [60, 0, 0]),
+    ],
+    ...more,
+  })
+const abortedWrite = activity('produce', '', [61, 5, 6])
+
+function withOldTopic(): GroupFacts {
+  const { detail, ...rest } = group()
+  const old = {
+    ...detail.partitions[0]!,
+    ...{ topic: 'old', committed: 5n, start: 50n, lag: 50n, memberId: null, clientId: null },
+  }
+  return { ...rest, detail: { ...detail, partitions: [...detail.partitions, old] } }
+}
+
+const uncommitted = (id: string) => ({
+  groups: [group({ view: { id }, partition: { committed: null, lag: 100n } })],
+})
+
+test.each<[string, Partial<Facts>, string[]]>([
+  [
+    'min.insync.replicas above the replication factor',
+    { topics: [topic({}, { inSyncMin: 2 })] },
+    [],
+  ],
+  ['a size limit that still applies', withTimeline([tooLarge(1000)]), ['refused']],
+  ['a size limit that was raised', withTimeline([tooLarge(500)]), []],
+  [
+    'a large record just now, among others',
+    withTimeline([tooLarge(1000)], [producing(1)]),
+    ['refused'],
+  ],
+  [
+    'a large record minutes ago, among others',
+    withTimeline([tooLarge(1000, ago(200))], [producing(1)]),
+    [],
+  ],
+  ['replicas that are back in sync', withTimeline([refusal('NOT_ENOUGH_REPLICAS', ago(30))]), []],
+  ['a static member that was just fenced', withTimeline([fenced(5)]), ['refused']],
+  ['a static member that was replaced minutes ago', withTimeline([fenced(200)]), []],
+  ['a stall after that replacement', { ...stalled, ...withTimeline([fenced(200)]) }, ['stuck']],
+  [
+    'a stall while a monitoring tool is denied the group',
+    {
+      ...stalled,
+      ...withTimeline([
+        refusal('GROUP_AUTHORIZATION_FAILED', { api: 'OffsetFetch', topic: '', group: 'billing' }),
+      ]),
+    },
+    ['refused', 'stuck'],
+  ],
+  ["the client's quota", { ...withTimeline([throttled]), quotas: [quota('shop')] }, ['throttled']],
+  [
+    "a removed quota, and another client's",
+    { ...withTimeline([throttled]), quotas: [quota('x')] },
+    [],
+  ],
+  [
+    'a producer that never finds the leader',
+    withTimeline([notLeader(20, 15, 10, 5, 1)]),
+    ['refused'],
+  ],
+  [
+    'a leader that moves for the second time',
+    withTimeline([notLeader(500, 3, 2.5, 2, 1.5, 1)]),
+    [],
+  ],
+  [
+    'a producer that has found the new leader on an old connection',
+    {
+      timelines: [
+        timeline(1, 900, [connection('shop')], [notLeader(20, 15, 10, 5, 3)]),
+        timeline(2, 900, [
+          connection('shop', { activities: [activity('produce', '', [300, 0, 1], [1, 99, 100])] }),
+        ]),
+      ],
+    },
+    [],
+  ],
+  [
+    'a first fetch at the end',
+    startedWith(timeline(2, 900, [fetchingEnd(599)])),
+    ['started-at-end'],
+  ],
+  [
+    'a leader that has restarted since the first fetch',
+    startedWith(timeline(2, 30, [fetchingEnd(20)])),
+    [],
+  ],
+  ['a producer that keeps aborting', withTimeline([], [aborting(abortedWrite)]), ['aborted']],
+  ['aborts in other topics', withTimeline([], [aborting(activity('produce', '', [91, 5, 6]))]), []],
+  ['aborts in a deleted topic', withTimeline([], [aborting({ ...abortedWrite, steps: [] })]), []],
+  [
+    'aborts of a producer that has been replaced',
+    withTimeline([], [aborting(abortedWrite, { closedAt: now - 50_000 }), producing(1)]),
+    [],
+  ],
+  [
+    'expired records in a topic that the group has dropped',
+    { groups: [withOldTopic()] },
+    ['unsubscribed'],
+  ],
+  ['an application that never commits', uncommitted('billing'), ['no-commits']],
+  ['a console consumer, which never does', uncommitted('console-consumer-7'), []],
+  [
+    'lag whose commits a full timeline has left out',
+    { ...stalled, ...withTimeline([], [connection('worker-1', { isComplete: false })]) },
+    [],
+  ],
+])('the causes for %s', (_, given, kinds) => {
+  expect(findCauses(facts(given)).map(({ kind }) => kind)).toEqual(kinds)
+})
+
+test("a group with lag isn't called healthy right after a broker's restart", () => {
+  expect(diagnose(facts({ ...stalled, timelines: [timeline(1, 3, [])] }))).toMatchObject({
+    causes: [],
+    news: 'No definite problem found.',
+  })
+})
+
+test('a paused partition is a candidate unless the consumer is known to fetch from it', () => {
+  const [stall] = findCauses(facts(stalled))
+  expect(stall!.candidates!.at(-1)!.text).toMatch(/paused the partition/)
+})
+
+test('batches that are larger than a segment point to segment.bytes', () => {
+  const [cause] = findCauses(facts(withTimeline([refusal('RECORD_LIST_TOO_LARGE')])))
+  expect(cause!.text).toMatch(/segment\.bytes of orders/)
+})
+
+test('more partitions are suggested for a spare consumer, but not for a Streams thread', () => {
+  const suggest = (type: 'classic' | 'streams') =>
+    findCauses(facts({ groups: [group({ members: ['a', 'b'], view: { type } })] }))[0]!.command
+  expect(suggest('classic').join(' ')).toBe('topics --alter --topic orders --partitions 2')
+  expect(suggest('streams').join(' ')).toBe('why billing --timeline')
+})
+
+test('a member keeps its max.poll.interval.ms when its coordinator moves', () => {
+  const member = (rebalanceTimeoutMs: number, heardAt: number) =>
+    connection('worker-1', {
+      memberships: [{ group: 'billing', memberId: 'm', topics: [], rebalanceTimeoutMs, heardAt }],
+    })
+  const events = [
+    { at: now - 600_000, kind: 'joined', name: 'worker-1', memberId: 'm' },
+    { at: now - 9000, kind: 'left', name: 'worker-1', memberId: 'm', reason: 'not provided' },
+  ]
+  const [cause] = findCauses(
+    facts({
+      groups: [group({ members: [], partition: behind, more: { events } })],
+      timelines: [
+        timeline(1, 900, [member(30_000, now - 300_000)]),
+        timeline(2, 900, [member(-1, now - 10_000)]),
+      ],
+    }),
+  )
+  expect(cause).toMatchObject({ kind: 'poll-timeout', text: expect.stringContaining('(30s)') })
 })
