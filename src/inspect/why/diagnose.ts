@@ -240,6 +240,9 @@ function findMissing(facts: Facts, clients: Clients | null): Finding[] {
   const readers = (clients?.list('resume') ?? []).filter(
     ({ name, connection }) => name === asked && isOpen(connection),
   )
+  const seekers = (clients?.list('find-group') ?? []).flatMap(({ name, connection }) =>
+    name === asked && isOpen(connection) ? connection : [],
+  )
   if (readers.length > 0) {
     return [
       {
@@ -263,6 +266,11 @@ function findMissing(facts: Facts, clients: Clients | null): Finding[] {
       text: `No topic or group is named ${asked}${similar === null ? '' : `; did you mean ${similar}?`}`,
       evidence: [
         ...(askers.length > 0 ? [`${describeAll(askers)} requested a topic with this name.`] : []),
+        ...(seekers.length > 0
+          ? [
+              `${describeAll(seekers)} looked for a group with this name, but hasn't joined it. Some libraries wait until their subscription matches a topic.`,
+            ]
+          : []),
         'A group is created when the first consumer with that group.id joins it.',
       ],
       command: similar === null ? ['topics', '--list'] : ['why', similar],
@@ -355,7 +363,7 @@ function summarize(
     : ''
   if (findings.some(({ kind }) => kind === 'not-written')) {
     const isDone = groups.every(({ group }) => group.lag === 0n)
-    return `No problems found: ${groupIds} ${isDone ? `${groups.length === 1 ? 'has' : 'have'} consumed everything in` : `${groups.length === 1 ? 'is' : 'are'} consuming`} ${topicNames}.${markers}`
+    return `No problems found: ${groupIds} ${groups.length === 1 ? 'is' : 'are'} ${isDone ? 'caught up on' : 'consuming'} ${topicNames}.${markers}`
   }
   const rate =
     partitions.reduce((sum, { written }) => sum + (written ?? 0), 0) /

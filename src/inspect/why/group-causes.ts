@@ -5,6 +5,7 @@ import type { Finding } from './cause.ts'
 import { isConsoleGroup } from './facts.ts'
 import { type GroupCase, isUnrecorded } from './group-case.ts'
 import {
+  findDisconnected,
   findIdleMembers,
   findMissedHeartbeats,
   findNoMember,
@@ -66,7 +67,7 @@ export function findGroupCauses(group: GroupCase, isBlocked: boolean): Finding[]
   const stalls = findStalls(group, consumed)
   return [
     ...findings,
-    ...stalls,
+    ...(stalls.length > 0 ? stalls : findDisconnected(group)),
     ...(stalls.some(({ isNote }) => !isNote) ? [] : findPace(group, consumed)),
   ]
 }

@@ -220,6 +220,33 @@ export function findNoMember(group: GroupCase): Finding[] {
   ]
 }
 
+/** A member that crashes, or a static one that exits, keeps its partitions until it times out. */
+export function findDisconnected({
+  id,
+  about,
+  detail,
+  clients,
+  facts,
+  showHistory,
+}: GroupCase): Finding[] {
+  const gone = detail.members.flatMap((member) => {
+    const connection = clients?.findMembership(id, member.id)?.connection
+    if (connection === undefined || isOpen(connection) || member.assigned.length === 0) return []
+    return `${describeClient(connection)} owns ${namesOf(member.assigned)}, and disconnected ${secondsText(facts.now - connection.closedAt)} ago.`
+  })
+  if (gone.length === 0) return []
+  return [
+    {
+      ...about,
+      kind: 'no-member',
+      text: `A member of group ${id} has disconnected from its coordinator without leaving.`,
+      evidence: [...gone, 'Unless it comes back, the broker removes it after its session timeout.'],
+      command: showHistory,
+      isNote: true,
+    },
+  ]
+}
+
 export function findIdleMembers({
   id,
   about,

@@ -156,6 +156,11 @@ export function findStalls(group: GroupCase, partitions: readonly PartitionCase[
         ...client,
         isRemote: clients === null,
         hasRhythm: rhythm !== null,
+        // Such as a member that a new coordinator knows only from the log.
+        isUnheard:
+          clients !== null &&
+          first.memberId !== null &&
+          !clients.findMembership(id, first.memberId),
       }),
       command: hasNoOffsets ? group.showHistory : printRecord(first, first.nextOffset),
       isNote: !isCause,
@@ -218,7 +223,10 @@ function observeClient({ id, clients, facts: { now } }: GroupCase, at: Partition
 
 type Signs = ClientState &
   Readonly<
-    Record<'hasNoOffsets' | 'isOneBehind' | 'isBatching' | 'isRemote' | 'hasRhythm', boolean>
+    Record<
+      'hasNoOffsets' | 'isOneBehind' | 'isBatching' | 'isRemote' | 'hasRhythm' | 'isUnheard',
+      boolean
+    >
   >
 
 function listCandidates({ nextOffset }: PartitionCase, signs: Signs): Candidate[] {
@@ -235,7 +243,7 @@ function listCandidates({ nextOffset }: PartitionCase, signs: Signs): Candidate[
   } = signs
   const table: readonly (readonly [applies: boolean, text: string, check: string])[] = [
     [
-      isSilent,
+      isSilent || signs.isUnheard,
       'The process is suspended, blocked or gone.',
       'Check whether it runs. The broker removes it after session.timeout.ms.',
     ],

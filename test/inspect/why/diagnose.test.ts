@@ -508,3 +508,27 @@ test('a member keeps its max.poll.interval.ms when its coordinator moves', () =>
   )
   expect(cause).toMatchObject({ kind: 'poll-timeout', text: expect.stringContaining('(30s)') })
 })
+
+test("a group whose member has crashed isn't said to be consuming", () => {
+  const memberships = [{ group: 'billing', memberId: 'worker-1', topics: [], heardAt: now - 3000 }]
+  const diagnoseWith = (closedAt: number) =>
+    diagnose(facts(withTimeline([], [connection('worker-1', { memberships, closedAt })])))
+  expect(diagnoseWith(-1).notes).toEqual([])
+  expect(diagnoseWith(now - 2000)).toMatchObject({
+    causes: [],
+    notes: [{ kind: 'no-member' }],
+    news: 'No definite problem found.',
+  })
+})
+
+test('a stalled member that no broker has heard from may be gone', () => {
+  expect(findCauses(facts(stalled))[0]!.candidates![0]!.text).toMatch(/suspended, blocked or gone/)
+})
+
+test('a missing group names the client that is waiting to join it', () => {
+  const waiting = connection('worker-1', {
+    activities: [activity('find-group', 'audit', [9, 0, 0])],
+  })
+  const [cause] = findCauses(facts({ asked: 'audit', groups: [], ...withTimeline([], [waiting]) }))
+  expect(cause!.evidence[0]).toMatch(/^worker-1 .* hasn't joined it/)
+})
