@@ -45,6 +45,7 @@ test('a read-only console only runs calls that change nothing', () => {
   }
   const allowed = Object.keys(table).filter((name) => table[name]!.isChange !== true)
   expect(allowed.sort()).toEqual([
+    'deadLetterTopic',
     ...['fields', 'focus', 'lanes', 'messages', 'passages', 'previewRecords', 'previewReset'],
     ...['record', 'recordLines', 'rules', 'settings', 'timeline', 'users', 'watch', 'why'],
   ])
