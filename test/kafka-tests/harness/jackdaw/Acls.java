@@ -9,16 +9,26 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateAclsRequest;
 import org.apache.kafka.common.requests.DeleteAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.metadata.authorizer.StandardAcl;
 import org.apache.kafka.server.authorizer.AclCreateResult;
 import org.apache.kafka.server.authorizer.AclDeleteResult;
 
 /** Stands in for Authorizer. */
 record Acls(Node node) {
+    /** A broker is asked if it allows that, because its log has an ACL before it enforces it. */
     List<AclBinding> acls(AclBindingFilter filter) {
+        if (node.roles.contains("broker")) {
+            DescribeAclsResponseData response = node.send(new DescribeAclsRequest.Builder(filter));
+            if (response.errorCode() == Errors.NONE.code()) {
+                return DescribeAclsResponse.aclBindings(response.resources());
+            }
+        }
         return node.metadata.getImage().acls().acls().values().stream()
                 .map(StandardAcl::toBinding)
                 .filter(filter::matches)
