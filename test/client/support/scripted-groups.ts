@@ -47,7 +47,12 @@ export class ScriptedGroups {
       memberUuid: () => `${++this.#ids}`,
       heard: () => {},
     }
-    const broker = { groups, rollback: { hasOccurred: false } } as unknown as Broker
+    const broker = {
+      groups,
+      rollback: { hasOccurred: false },
+      image: { features: new Map([['group.version', 1]]) },
+      settings: new Map([['group.coordinator.rebalance.protocols', ['classic', 'consumer']]]),
+    } as unknown as Broker
     for (const { api, handle } of served) {
       cluster.brokers.get(cluster.coordinator)!.on(api, async (request, call) => {
         if (this.isSilent(api.name)) return new Promise(() => {})
