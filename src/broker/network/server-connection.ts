@@ -80,6 +80,7 @@ export class ServerConnection implements SocketEvents {
   /** No more requests are accepted. The connection ends after the responses to the others. */
   #finishing = false
   #closed = false
+  #isInTimeline = false
   /** The connection is closed for this reason when all requests before it are answered. */
   #fault: FrameTooLarge | null = null
   #drained: (() => void) | null = null
@@ -97,14 +98,6 @@ export class ServerConnection implements SocketEvents {
     this.whenClosed = new Promise((resolve) => {
       this.#resolveClosed = resolve
     })
-    // Only nodes connect to a listener of the quorum, which serves Vote requests.
-    if (!options.handlers.has(vote.key)) {
-      options.broker.timeline.open(this.#disconnected.signal, {
-        host: this.#clientHost,
-        listener: options.name,
-        isUnixSocket: 'path' in options.address,
-      })
-    }
     options.ready.then(() => void this.#run())
   }
 
@@ -297,7 +290,19 @@ export class ServerConnection implements SocketEvents {
     return frame.length > waitingBytesMax ? response : response.then(returnFrame)
   }
 
+  /** Called on first use, so that a client that never completes a request takes less memory. */
+  #enterTimeline(): void {
+    if (this.#isInTimeline || this.#closed) return
+    this.#isInTimeline = true
+    const { broker, handlers, name, address } = this.#options
+    // Only nodes connect to a listener of the quorum, which serves Vote requests.
+    if (handlers.has(vote.key)) return
+    const origin = { host: this.#clientHost, listener: name, isUnixSocket: 'path' in address }
+    broker.timeline.open(this.#disconnected.signal, origin)
+  }
+
   #dispatch(frame: Uint8Array): PendingResponse {
+    this.#enterTimeline()
     const { broker, handlers, name, address } = this.#options
     const disconnected = this.#disconnected.signal
     const origin = {
@@ -393,6 +398,7 @@ export class ServerConnection implements SocketEvents {
   }
 
   #recordRefusal(error: ConnectionError, reason: string): void {
+    this.#enterTimeline()
     const { timeline } = this.#options.broker
     const connection = timeline.find({ disconnected: this.#disconnected.signal })
     if (connection) timeline.recordRefusal(connection, { api: 'Connection', error, reason })
