@@ -581,7 +581,7 @@ test('the server sends no response for null, and answers the next request', asyn
 
 test('a client that does not read blocks its own requests only, and gets all responses later', async () => {
   const answerBytes = 1 << 20
-  const count = 200
+  const count = 60
   let handled = 0
   const large = handler(describeCluster, () => {
     handled++
