@@ -23,6 +23,7 @@ export interface DeadLetterTopic {
 }
 
 type Place = TopicPartition & { readonly offset: bigint }
+type DeadLetter = Place & { readonly timestamp: bigint }
 
 const timeoutMs = 4000
 const enableConfig = 'errors.deadletterqueue.group.enable'
@@ -50,11 +51,16 @@ export async function readDeadLetterTopic(
   const configs = await readConfigs(cluster, { type: 'group', name: group }).catch(ignoreRefusal)
   const name = configs?.get('errors.deadletterqueue.topic.name')
   if (!name) return null
-  const found = await findFault(cluster, name).catch(ignoreRefusal)
+  const copiesRecords = configs?.get('errors.deadletterqueue.copy.record.enable') === 'true'
+  const found = await findFault(cluster, name, copiesRecords).catch(ignoreRefusal)
   return { name, fault: null, fix: [], ...found }
 }
 
-async function findFault(cluster: Cluster, topic: string): Promise<Omit<DeadLetterTopic, 'name'>> {
+async function findFault(
+  cluster: Cluster,
+  topic: string,
+  copiesRecords: boolean,
+): Promise<Omit<DeadLetterTopic, 'name'>> {
   const [{ features }, { nodes }] = await Promise.all([
     describeFeatures(cluster),
     describeCluster(cluster, { timeoutMs }),
@@ -66,10 +72,10 @@ async function findFault(cluster: Cluster, topic: string): Promise<Omit<DeadLett
     }
   }
   const broker = await readConfigs(cluster, { type: 'broker', name: String(nodes[0]!.id) })
-  const isEnabled = await readConfigs(cluster, { type: 'topic', name: topic }).then(
-    (configs) => configs.get(enableConfig) === 'true',
-    (error) => (error.error === 'UNKNOWN_TOPIC_OR_PARTITION' ? null : Promise.reject(error)),
+  const configs = await readConfigs(cluster, { type: 'topic', name: topic }).catch((error) =>
+    error.error === 'UNKNOWN_TOPIC_OR_PARTITION' ? null : Promise.reject(error),
   )
+  const isEnabled = configs === null ? null : configs.get(enableConfig) === 'true'
   const prefix = broker.get(prefixConfig) ?? ''
   const createsTopic = broker.get('errors.deadletterqueue.auto.create.topics.enable') === 'true'
   const fault = findDeadLetterFault({ topic, isEnabled, prefix, createsTopic })
@@ -77,6 +83,12 @@ async function findFault(cluster: Cluster, topic: string): Promise<Omit<DeadLett
     return {
       fault,
       fix: ['configs', '--alter', '--broker-defaults', '--add-config', `${prefixConfig}=`],
+    }
+  }
+  if (fault === null && !copiesRecords && configs?.get('cleanup.policy')?.includes('compact')) {
+    return {
+      fault: "it is compacted, and the group's dead letters have no key",
+      fix: ['configs', '--alter', '--topic', topic, '--add-config', 'cleanup.policy=delete'],
     }
   }
   const [tool, action, option] =
@@ -91,14 +103,14 @@ export async function findDeadLetter(
   cluster: Cluster,
   group: string,
   original: Place,
-): Promise<Place | null> {
+): Promise<DeadLetter | null> {
   const topic = (await readDeadLetterTopic(cluster, group))?.name
   if (topic === undefined) return null
   const wanted = Object.entries({ ...original, group }).flatMap(([name, value]) => {
     const key = deadLetterHeaders[name as keyof typeof deadLetterHeaders]
     return key === undefined ? [] : { key, value: String(value) }
   })
-  let found: Place | null = null
+  let found: DeadLetter | null = null
   const stop = new AbortController()
   const cancel = cluster.settings.host.clock.schedule(timeoutMs, () => stop.abort())
   const filter = { where: [`header.${deadLetterHeaders.offset}=${original.offset}`] }
@@ -117,7 +129,8 @@ export async function findDeadLetter(
           )
         })
         if (match === undefined) return
-        found ??= { topic, partition: match.partition, offset: match.offset }
+        const { partition, offset, timestamp } = match
+        found ??= { topic, partition, offset, timestamp }
         stop.abort()
       },
     },

@@ -3,6 +3,7 @@
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
 import { type GroupHistory, groupHistories, type HistoryEvent } from '../../client/admin/history.ts'
 import { isShareGroup, listGroups } from '../../client/admin/list-groups.ts'
+import { recordTimes } from '../../client/admin/record-times.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Result } from '../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
@@ -62,21 +63,32 @@ export async function passagesOf(
   )
   return [
     ...passages,
-    ...(await Promise.all(ofShares.map((passage) => withDeadLetter(cluster, passage, place)))),
+    ...(await Promise.all(
+      ofShares.map((passage) => withDeadLetter(cluster, passage, place, timeoutMs)),
+    )),
   ]
 }
 
-/** A dead letter proves that the record was archived, even if the brokers don't say so. */
+/**
+ * A dead letter proves that the record was archived, even if the brokers don't say so. After a
+ * reset of its offsets, the group may still have accepted the record.
+ */
 async function withDeadLetter(
   cluster: Cluster,
   passage: Passage,
   place: RecordPlace,
+  timeoutMs: number,
 ): Promise<Passage> {
   const isArchived = passage.at !== null
   const letter =
     isArchived || passage.hasPassed ? await findDeadLetter(cluster, passage.group, place) : null
   if (letter === null) return passage
-  const fate = isArchived ? passage.delivery : 'has archived it'
+  if (!isArchived) {
+    // A dead letter that is older than the record belongs to a deleted topic with the same name.
+    const time = (await recordTimes(cluster, [place], { timeoutMs })).get(place)
+    if (time?.ok && time.value !== null && letter.timestamp < time.value) return passage
+  }
+  const fate = isArchived ? passage.delivery : 'has archived it at least once'
   return {
     ...passage,
     delivery: `${fate} (dead letter ${letter.topic} ${letter.partition}:${letter.offset})`,

@@ -18,6 +18,11 @@ async function run(line: string): Promise<string> {
 
 const why = async (words: string) => (await session.sh(`jackdaw why ${words}`)).stdout
 
+const findCause = async (group: string) =>
+  JSON.parse(await why(`${group} --json`)).causes.find(
+    ({ cause }: { cause: string }) => cause === 'no-dead-letters',
+  )
+
 const parseLines = (text: string) =>
   text
     .split('\n')
@@ -34,8 +39,8 @@ async function readLetters(topic: string, count: number): Promise<string[]> {
 
 const configure = (group: string, configs: string) =>
   `configs --alter --group ${group} --add-config share.auto.offset.reset=earliest,share.delivery.count.limit=2,${configs}`
-const work = (group: string, pattern: string, count: number) =>
-  `verifiable-share-consumer --topic jobs --group-id ${group} --acknowledgement-mode sync --ack-pattern ${pattern} --max-messages ${count}`
+const work = (group: string, pattern: string, count: number, topic = 'jobs') =>
+  `verifiable-share-consumer --topic ${topic} --group-id ${group} --acknowledgement-mode sync --ack-pattern ${pattern} --max-messages ${count}`
 const awaitNoLag = (group: string) =>
   session.until(`share-groups --describe --group ${group}`, (text) => / 0 *\n/.test(text))
 
@@ -81,7 +86,9 @@ test('find and why say where the dead letter of a record is', async () => {
   const letter = `(dead letter dlq.jobs 0:${JSON.parse(first!).offset})`
   expect(await why('jobs 0:1')).toContain(`workers has archived it: rejected ${letter}`)
   const remote = `--bootstrap-server ${(await session.status()).brokers[0]!.address}`
-  expect(await why(`jobs 0:1 ${remote}`)).toContain(`workers has archived it ${letter}`)
+  expect(await why(`jobs 0:1 ${remote}`)).toContain(
+    `workers has archived it at least once ${letter}`,
+  )
   expect(await why('jobs 0:0')).toContain('workers has finished processing it.')
 })
 
@@ -104,13 +111,31 @@ test('a topic that does not accept dead letters gets none, and the group goes on
     ${work('closed', 'reject', 4)}`)
   await awaitNoLag('closed')
   expect(await run('get-offsets --topic dlq.closed')).toBe('dlq.closed:0:0\n')
-  const findCause = async () =>
-    JSON.parse(await why('closed --json')).causes.find(
-      ({ cause }: { cause: string }) => cause === 'no-dead-letters',
-    )
-  await run((await findCause()).command)
-  expect(await findCause()).toBeUndefined()
+  await run((await findCause('closed')).command)
+  expect(await findCause('closed')).toBeUndefined()
   expect(await why('closed')).toContain('Its dead-letter topic is dlq.closed.')
+})
+
+test('a compacted topic gets the dead letters that have a key, and why reports headers-only ones', async () => {
+  await run(`topics --create --topic mixed && echo bare | jackdaw produce mixed &&
+    echo k:keyed | console-producer --topic mixed --reader-property parse.key=true --reader-property key.separator=: &&
+    topics --create --topic dlq.mixed --config errors.deadletterqueue.group.enable=true --config cleanup.policy=compact &&
+    ${configure('keys', 'errors.deadletterqueue.topic.name=dlq.mixed,errors.deadletterqueue.copy.record.enable=true')} &&
+    ${work('keys', 'reject', 2, 'mixed')}`)
+  await awaitNoLag('keys')
+  expect(await run('get-offsets --topic dlq.mixed')).toBe('dlq.mixed:0:1\n')
+  expect(await readLetters('dlq.mixed', 1)).toEqual(['1 keyed #1 rejected'])
+  expect(await findCause('keys')).toBeUndefined()
+  await run(configure('keys', 'errors.deadletterqueue.copy.record.enable=false'))
+  await run((await findCause('keys')).command)
+  expect(await findCause('keys')).toBeUndefined()
+})
+
+test('why ignores the dead letter of a deleted topic that had the same name', async () => {
+  await run(`topics --delete --topic mixed && topics --create --topic mixed &&
+    seq 2 | jackdaw produce mixed && ${work('keys', 'accept', 2, 'mixed')}`)
+  await awaitNoLag('keys')
+  expect(await why('mixed 0:1')).toContain('keys has finished processing it.')
 })
 
 test('a share group starts at the offsets of a consumer group', async () => {

@@ -62,9 +62,22 @@ export async function writeDeadLetters(
   const facts = { groupId, topic, source: `${log.topic}-${log.partition}` }
   try {
     await retry(broker, source, () => prepareTopic(broker, topic))
-    const send = (batch: readonly NewRecord[]) =>
-      retry(broker, source, () => append(broker, topic, log.partition, batch))
-    for (const batch of splitBySize(letters, broker.settings.log(topic).messageBytesMax)) {
+    const { cleanupPolicies, messageBytesMax } = broker.settings.log(topic)
+    const send = async (batch: readonly NewRecord[]) => {
+      // One record without a key would make a compacted topic refuse the whole batch.
+      const kept = cleanupPolicies.includes('compact')
+        ? batch.filter(({ key }) => key !== null)
+        : batch
+      if (kept.length < batch.length) {
+        broker.logger.warn(
+          { ...facts, count: batch.length - kept.length },
+          'the dead-letter topic is compacted; skipping dead letters without a key',
+        )
+      }
+      if (kept.length === 0) return
+      await retry(broker, source, () => append(broker, topic, log.partition, kept))
+    }
+    for (const batch of splitBySize(letters, messageBytesMax)) {
       await send(batch).catch((error) => {
         if (error.error !== 'MESSAGE_TOO_LARGE') throw error
         broker.logger.warn(
