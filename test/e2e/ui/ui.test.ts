@@ -108,6 +108,16 @@ describe.skipIf(!hasBrowser)(
       expect(visitor.faults).toEqual([])
     })
 
+    // This runs before a broker is killed, because a broker keeps its timeline in memory.
+    test("a group's page draws its commits", async () => {
+      await open('/groups/billing')
+      const timeline = page.getByRole('region', { name: 'Timeline' })
+      await timeline
+        .locator('.track [title*="committed orders"]')
+        .first()
+        .waitFor({ state: 'attached' })
+    })
+
     test('a user finds a record by its text, and sees all digits of its numbers', async () => {
       await open('/topics')
       await page.getByRole('link', { name: 'letters' }).click()
@@ -226,11 +236,6 @@ describe.skipIf(!hasBrowser)(
 
     test('a user previews a reset of offsets, and then executes it', async () => {
       await open('/groups/billing')
-      const timeline = page.getByRole('region', { name: 'Timeline' })
-      await timeline
-        .locator('.track [title*="committed orders"]')
-        .first()
-        .waitFor({ state: 'attached' })
       await page.getByRole('button', { name: 'Reset offsets' }).click()
       const dialog = page.getByRole('dialog')
       await dialog
