@@ -133,12 +133,16 @@ function planChange(target: Side, added: readonly Acl[]): SettingChange | null {
 }
 
 const rejectAcls =
-  ({ name }: Side) =>
+  ({ name, option }: Side) =>
   (cause: unknown): never => {
     if (!(cause instanceof KafkaError)) throw cause
+    const fix =
+      cause.error === 'UNSUPPORTED_VERSION'
+        ? `Upgrade it with "jackdaw features${option} upgrade --release-version 4.4"`
+        : 'Ask for ALTER permission on the cluster'
     throw new UserError(
       `${name} rejected the ACLs, so no records were copied: ${terminalText(cause.message)}\n` +
-        `Ask for ALTER permission on the cluster, ${skipHint}.`,
+        `${fix}, ${skipHint}.`,
       { cause },
     )
   }

@@ -5,6 +5,7 @@ import { createAcls, deleteAcls, describeAcls } from '../../../src/client/admin/
 import { rollBack, takeCheckpoint } from '../../../src/client/admin/checkpoints.ts'
 import { describeCluster } from '../../../src/client/admin/cluster.ts'
 import { describeTopics } from '../../../src/client/admin/describe-topics.ts'
+import { updateFeatures } from '../../../src/client/admin/features.ts'
 import { alterGroupOffsets, groupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { deleteRecords } from '../../../src/client/admin/offsets.ts'
 import { alterClientQuotas } from '../../../src/client/admin/quotas.ts'
@@ -29,7 +30,7 @@ import { readRange } from '../../../src/operations/copy/read-range.ts'
 import type { Side } from '../../../src/operations/copy/sides.ts'
 import { readTopicConfigs, toEffective } from '../../../src/operations/copy/topic-configs.ts'
 import { journalConfigs, journalTopic } from '../../../src/operations/journal-topic.ts'
-import { everyAcl } from '../../../src/protocol/acls.ts'
+import { aclPermissions, everyAcl } from '../../../src/protocol/acls.ts'
 import { compressionOf } from '../../../src/protocol/batch/layout.ts'
 import { SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
 import { type ServedRegistry, serveRegistry } from '../../../src/registry/server/serve.ts'
@@ -456,6 +457,26 @@ describe('ACLs, for a super user', () => {
       outcome('complete', `everyone could read ${name} in B`),
     )
     expect(await listAcls(b, name)).toEqual([])
+  })
+
+  test('no record is copied until the target can store a DENY for an address range', async () => {
+    const upgrade = async ({ cluster }: Side) => {
+      const levels = new Map([['metadata.version', 33]])
+      for (const result of (await updateFeatures(cluster, levels, { type: 'upgrade' })).values()) {
+        orThrow(result)
+      }
+    }
+    await upgrade(a)
+    await prepareClosed('ranged')
+    const deny = { host: '10.0.0.0/8', permissionType: aclPermissions.DENY }
+    const acls = [allow('ann', 'READ', 'ranged'), { ...allow('ann', 'READ', 'ranged'), ...deny }]
+    await grant(a, ...acls)
+    expect(await copy('ranged')).toEqual(
+      outcome('refused', /no records were copied.*\n.*features upgrade --release-version 4.4/),
+    )
+    await upgrade(b)
+    expect(await copy('ranged')).toEqual(outcome('complete', 'copied 3 records'))
+    expect(await listAcls(b, 'ranged')).toEqual(expect.arrayContaining(acls))
   })
 })
 
