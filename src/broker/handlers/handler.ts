@@ -32,7 +32,8 @@ export interface Call {
 }
 
 /** Only a listener of the quorum serves Vote requests. */
-export const isOnControllerListener = ({ served }: Call): boolean => served.has(vote.key)
+export const isOnControllerListener = ({ served }: Pick<Call, 'served'>): boolean =>
+  served.has(vote.key)
 
 export interface Handler {
   readonly api: AnyApi

@@ -16,11 +16,10 @@ import type { Cancel } from '../../host/clock.ts'
 import { type Address, HandshakeFailed, type Socket, type SocketEvents } from '../../host/net.ts'
 import type { ConnectionError } from '../../protocol/apis/describe-timeline.ts'
 import { produce } from '../../protocol/apis/produce.ts'
-import { vote } from '../../protocol/apis/vote.ts'
 import { anonymous } from '../../protocol/principal.ts'
 import { FrameReader, FrameTooLarge } from '../../wire/frames.ts'
 import type { Broker } from '../broker.ts'
-import { CloseConnection, type Handler } from '../handlers/handler.ts'
+import { CloseConnection, type Handler, isOnControllerListener } from '../handlers/handler.ts'
 import type { ClientSession } from './client-session.ts'
 import type { ConnectionLog } from './connection-log.ts'
 import { dispatch, type EncodedResponse } from './dispatch.ts'
@@ -295,8 +294,7 @@ export class ServerConnection implements SocketEvents {
     if (this.#isInTimeline || this.#closed) return
     this.#isInTimeline = true
     const { broker, handlers, name, address } = this.#options
-    // Only nodes connect to a listener of the quorum, which serves Vote requests.
-    if (handlers.has(vote.key)) return
+    if (isOnControllerListener({ served: handlers })) return
     const origin = { host: this.#clientHost, listener: name, isUnixSocket: 'path' in address }
     broker.timeline.open(this.#disconnected.signal, origin)
   }
