@@ -20,7 +20,7 @@ import { namesOf } from './why-lag.ts'
 const noticeMs = 10_000
 /** The shortest stall that is a cause, however often the group usually commits. */
 const stallMinMs = 20_000
-/** Applies until the rhythm is known. It allows for consumers that commit once a minute. */
+/** Applies until the commit interval is known. Some consumers commit only once a minute. */
 const stallUnknownMs = 75_000
 /** Without a timeline: the default `max.poll.interval.ms`, compared with the record's timestamp. */
 const stallRemoteMs = 5 * 60_000
@@ -174,7 +174,7 @@ type ClientState = {
   readonly isSilent: boolean
   /** The application is known to call `poll`. */
   readonly isPolling: boolean
-  /** It's known to still fetch from the partition. */
+  /** Whether the client is known to still be fetching from the partition. */
   readonly isFetching: boolean
   /** It still sends heartbeats, but no fetches. */
   readonly hasStoppedFetching: boolean
