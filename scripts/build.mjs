@@ -36,6 +36,14 @@ const commands = {
   library: 'src/library/index.ts',
 }
 
+/** What the processes of a temporary cluster load, in order. */
+const program = [commands.jackdaw, 'src/cli/program/program.ts']
+const temporaryClusterStarts = [
+  [...program, 'src/cli/commands/run/run.ts', 'src/broker/quorum/format.ts'],
+  [...program, 'src/cli/commands/start/start-attached.ts', 'src/broker/quorum/format.ts'],
+  [commands.broker, 'src/broker/registry-port.ts'],
+]
+
 /** Generates the entry point of each tool. */
 const toolEntries = {
   name: 'tool-entries',
@@ -68,7 +76,8 @@ const { outputFiles, metafile } = await build({
 const chunkName = (path) => basename(path, '.js')
 const texts = new Map(outputFiles.map(({ path, text }) => [chunkName(path), text]))
 const chunks = chunksOf(metafile)
-const files = new Map(sharedFiles(chunks).map((names) => [fileName(names), names]))
+const urgentStarts = temporaryClusterStarts.map((paths) => paths.map(findChunk))
+const files = new Map(sharedFiles(chunks, urgentStarts).map((names) => [fileName(names), names]))
 const fileOf = new Map([...files].flatMap(([file, names]) => names.map((name) => [name, file])))
 
 const isCommand = (file) => Object.hasOwn(commands, file)
@@ -125,6 +134,12 @@ async function packageText(name) {
     write: false,
   })
   return outputFiles[0].text
+}
+
+function findChunk(source) {
+  const found = Object.entries(metafile.outputs).find(([, output]) => output.entryPoint === source)
+  if (found === undefined) throw new Error(`${source} is neither a command nor loaded lazily`)
+  return chunkName(found[0])
 }
 
 function chunksOf({ outputs }) {

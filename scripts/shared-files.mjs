@@ -5,14 +5,16 @@
 
 /** Opening one more file takes a starting process as long as reading this many bytes of code. */
 const bytesPerFile = 30_000
+const urgentWeight = 40
 
 /**
  * Takes chunks `{ bytes, isCommand, isVariant, imports, lazyImports }` by their names, and returns
  * the names of the chunks of each file. A file has one command at most, because loading the file
  * runs the command. A variant loads the same as another command, so its start does not count.
+ * Each of `urgentStarts` lists the chunks that a process loads one after the other.
  */
-export function sharedFiles(chunks) {
-  const processes = processesOf(chunks)
+export function sharedFiles(chunks, urgentStarts = []) {
+  const processes = processesOf(chunks, urgentStarts)
   let files = Object.entries(chunks).map(([name, chunk]) =>
     fileOf(
       [name],
@@ -37,7 +39,7 @@ export function sharedFiles(chunks) {
  * The chunks that processes load: those of each command, alone and with one of the parts that it
  * may load later.
  */
-function processesOf(chunks) {
+function processesOf(chunks, urgentStarts) {
   const processes = new Map()
   const visit = (name, before) => {
     const added = closure(chunks, name, before)
@@ -50,7 +52,15 @@ function processesOf(chunks) {
   for (const [name, { isCommand, isVariant }] of Object.entries(chunks)) {
     if (isCommand && !isVariant) visit(name, new Set())
   }
-  return [...processes.values()]
+  // Every test run waits for these, so each counts as much as many other commands.
+  const urgent = urgentStarts.flatMap((steps) =>
+    steps.map((_, index) => {
+      const loaded = new Set()
+      for (const name of steps.slice(0, index + 1)) closure(chunks, name, new Set(), loaded)
+      return loaded
+    }),
+  )
+  return [...processes.values(), ...urgent.flatMap((loaded) => Array(urgentWeight).fill(loaded))]
 }
 
 /** The chunk and everything that it imports at once, without what the process has loaded before. */

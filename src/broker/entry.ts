@@ -12,5 +12,6 @@ const [, folder] = /^--attached=(.*)$/s.exec(args[0] ?? '') ?? []
 void (folder === undefined ? run(args) : runAttached(folder)).then((code) => process.exit(code))
 
 async function runAttached(folder: string): Promise<number> {
-  return run(JSON.parse(await endWithStarter(folder)), { isAttached: true })
+  const args = JSON.parse(await endWithStarter(folder))
+  return run(args, { isAttached: true, temporaryHome: folder || undefined })
 }

@@ -1,5 +1,6 @@
 /** The broker's process: its arguments, properties file, signals and status file. */
 
+import { resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
 import { parseProperties } from '../base/properties.ts'
 import { systemClock } from '../host/clock.ts'
@@ -9,6 +10,7 @@ import { systemProcesses } from '../host/processes.ts'
 import { systemRandom } from '../host/random.ts'
 import { watchTerminal } from '../host/stdio.ts'
 import { allowThreads } from '../host/threads.ts'
+import { withoutSyncs } from '../host/unsynced-disk.ts'
 import { syncsAtOnce } from '../log/flushing/flush-rounds.ts'
 import { scramCredentials } from '../metadata/scram.ts'
 import type { Properties } from '../protocol/configs/effective.ts'
@@ -22,7 +24,7 @@ import { PeerProcesses } from './peer-processes.ts'
 import type { RegistryPort } from './registry-port.ts'
 import { type BrokerProcess, formatStatus } from './status-file.ts'
 
-const host = { clock: systemClock, random: systemRandom, disk: systemDisk, net: systemNet }
+const host = { clock: systemClock, random: systemRandom, net: systemNet }
 
 export interface RunningBroker
   extends Pick<BrokerProcess, 'id' | 'roles' | 'authenticating' | 'authorizer'> {
@@ -37,6 +39,8 @@ export interface RunOptions {
   readonly onRunning?: OnRunning | undefined
   /** Whether the broker ends with the process that started it. */
   readonly isAttached?: boolean
+  /** The directory that is deleted when that process ends. */
+  readonly temporaryHome?: string | undefined
   /** Gets the lines of the log instead of standard output. */
   readonly log?: LogOutput | undefined
 }
@@ -61,7 +65,7 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
 async function serve(
   properties: Properties,
   loggers: Loggers,
-  { onRunning, isAttached = false }: RunOptions,
+  { onRunning, isAttached = false, temporaryHome }: RunOptions,
 ): Promise<number> {
   const logger = loggers.get('node')
   const signalled = signal()
@@ -71,7 +75,9 @@ async function serve(
     ? { starter: { pid: process.ppid, identity: systemProcesses.identity(process.ppid) } }
     : {}
   const isPaused = statusFile === null ? undefined : pausedPeers(statusFile)
-  const node = await BrokerNode.open({ host: { ...host, isPaused }, loggers, properties })
+  const isTemporary = temporaryHome !== undefined && storesOnlyIn(temporaryHome, properties)
+  const disk = isTemporary ? withoutSyncs(systemDisk) : systemDisk
+  const node = await BrokerNode.open({ host: { ...host, disk, isPaused }, loggers, properties })
   let state: BrokerProcess['state'] = 'starting'
   const writeStatus = (next: BrokerProcess['state']) => {
     state = next
@@ -115,6 +121,15 @@ async function serve(
     mayEnd()
     if (statusFile !== null) systemDisk.remove(statusFile)
   }
+}
+
+/** An override can put the data of a temporary cluster in a directory that outlives it. */
+function storesOnlyIn(home: string, properties: Properties): boolean {
+  const directories = ['log.dirs', 'log.dir', 'metadata.log.dir'].flatMap(
+    (name) => properties.get(name)?.split(',') ?? [],
+  )
+  const isInside = (directory: string) => resolve(directory.trim()).startsWith(resolve(home) + sep)
+  return directories.length > 0 && directories.every(isInside)
 }
 
 /** Null if this broker belongs to no local cluster, or to one without a registry. */

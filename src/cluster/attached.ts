@@ -2,6 +2,7 @@
  * A private cluster for a test or a command. It uses free ports, and ends with the process that
  * started it.
  */
+import { withoutSyncs } from '../host/unsynced-disk.ts'
 import { keepPorts } from './addresses.ts'
 import {
   answeringBrokers,
@@ -56,7 +57,7 @@ export class AttachedCluster {
     host: ClusterHost,
     { brokers, overrides, home, secure = false, registry }: AttachedOptions,
   ) {
-    this.#host = host
+    this.#host = home === undefined ? { ...host, disk: withoutSyncs(host.disk) } : host
     this.#all = Array.from({ length: brokers }, (_, index) => index + 1)
     this.#overrides = overrides
     this.#isTemporary = home === undefined

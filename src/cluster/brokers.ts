@@ -35,7 +35,7 @@ export class ClusterError extends Error {
 }
 
 /** The pause between two checks of another process. */
-export const pollMs = 5
+export const pollMs = 2
 const stopTimeoutMs = 60_000
 
 /** The brokers of this home, by id. */
@@ -102,6 +102,8 @@ const lives = ({ processes }: ClusterHost, brokerProcess: BrokerProcess): boolea
 
 /** Null if the file does not exist. It may disappear at any time. */
 function textOf({ disk }: ClusterHost, path: string): string | null {
+  // Creating the error would take most of the time of a poll.
+  if (disk.stat(path) === null) return null
   try {
     return Buffer.from(disk.readFile(path)).toString()
   } catch (error) {

@@ -98,7 +98,7 @@ export function startBrokers(
 ): Promise<BrokerProcess[]> {
   const { all, ids, overrides = [], restart = false, attached, port, onStarting } = start
   const { onWarning = () => {} } = start
-  const started = withHome(host, home, async () => {
+  const launch = async () => {
     assertNotGone(host, home)
     if (port !== undefined) assertNoneRuns(host, home)
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
@@ -124,7 +124,10 @@ export function startBrokers(
       // If the home could not be prepared, some processes still wait for their arguments.
       for (const { pid } of waiting.values()) host.processes.signal(pid, 'SIGKILL')
     }
-  })
+  }
+  // No other process knows a temporary home before its first start.
+  const isUnknown = attached?.removesHome === true && host.disk.stat(home.run) === null
+  const started = isUnknown ? launch() : withHome(host, home, launch)
   return started.catch((error) => {
     throw noSpace.test(String(error)) ? new ClusterError(fullDiskText(home)) : error
   })
@@ -464,11 +467,6 @@ function failure(
   return told?.replace('jackdaw broker: ', '') ?? `broker ${id} exited during startup; see ${path}`
 }
 
-// V8 counts received frames as old space. A young and small heap may have little of it, so the
-// garbage collector would search the whole heap eight times for each 100 MB. With this limit, the
-// short collections free the frames first, and the broker's memory does not grow.
-const roomBeforeCollectionMb = 64
-
 export function brokerCommand(
   host: ClusterHost,
   home: Home,
@@ -484,8 +482,7 @@ function brokerProgram(
   id: number,
   args: readonly string[],
 ): Detached {
-  const flag = `--initial-old-space-size=${roomBeforeCollectionMb}`
-  return command(home, id, [flag, bundle(host, 'broker'), ...args])
+  return command(home, id, [bundle(host, 'broker'), ...args])
 }
 
 /** The processes of attached brokers that do not have their arguments yet, by broker. */

@@ -19,6 +19,7 @@ import fs from 'node:fs'
 import net from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
+import { listenDirectly } from './listen-directly.ts'
 import { isAlive, startOf, systemProcesses } from './processes.ts'
 
 export interface DirectoryLock {
@@ -216,7 +217,7 @@ function takeSocket(name: string): net.Server | 'taken' | null {
   const server = net.createServer((connection) => connection.destroy())
   // `listening` tells at once whether the socket is ours. The error event comes later.
   server.on('error', () => {})
-  server.listen({ path: `\0jackdaw-directory-${name}` })
+  listenDirectly(server, { path: `\0jackdaw-directory-${name}` })
   if (!server.listening) return 'taken'
   server.unref()
   return server
@@ -241,9 +242,9 @@ function pidOf(text: string): number | null {
 /** `12: POSIX  ADVISORY  WRITE 4711 08:01:1835045 0 EOF` */
 function fileLockHolder(path: string): number | null {
   const stat = fs.statSync(path, { throwIfNoEntry: false })
-  const locks = readText('/proc/locks')
-  if (stat === undefined || locks === '') return null
-  for (const line of locks.split('\n')) {
+  // Reading /proc/locks waits for every CPU to pause, which takes 5 to 20 ms.
+  if (stat === undefined) return null
+  for (const line of readText('/proc/locks').split('\n')) {
     const [, , , access, pid, file = ''] = line.trim().split(/\s+/)
     if (access === 'WRITE' && file.endsWith(`:${stat.ino}`)) return Number(pid)
   }

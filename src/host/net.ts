@@ -1,6 +1,7 @@
 import { chmodSync } from 'node:fs'
 import net from 'node:net'
 import { CorkedWriter, writeNow } from './corked-writer.ts'
+import { listenDirectly } from './listen-directly.ts'
 import { openFilesFault } from './open-files.ts'
 import type { PortHolder } from './ports.ts'
 import { receiveFor, receivingInstead } from './receive-buffers.ts'
@@ -138,10 +139,11 @@ export async function listenRaw(
   })
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
-    server.listen(address, () => {
+    server.once('listening', () => {
       server.off('error', reject)
       resolve()
     })
+    listenDirectly(server, address)
   })
   if ('path' in address) chmodSync(address.path, 0o600)
   const bound = server.address()

@@ -1,4 +1,5 @@
 import type Crypto from 'node:crypto'
+import { closeSync, openSync, readSync } from 'node:fs'
 import { lazily } from '../base/lazy.ts'
 
 /** The only access to random numbers. */
@@ -8,12 +9,24 @@ export interface Random {
   bytes(size: number): Uint8Array
 }
 
-let crypto: typeof Crypto | null = null
-
 export const systemRandom: Random = {
   number: () => Math.random(),
-  bytes: (size) => {
-    crypto ??= lazily('node:crypto') as typeof Crypto
-    return crypto.randomBytes(size)
-  },
+  bytes: (size) => readDevice(size) ?? (lazily('node:crypto') as typeof Crypto).randomBytes(size),
+}
+
+/** Most processes need only a few UUIDs, and loading `node:crypto` takes 4 ms. */
+function readDevice(size: number): Buffer | null {
+  // On Windows, this path would be an ordinary file.
+  if (process.platform === 'win32') return null
+  try {
+    const descriptor = openSync('/dev/urandom', 'r')
+    try {
+      const bytes = Buffer.alloc(size)
+      return readSync(descriptor, bytes) === size ? bytes : null
+    } finally {
+      closeSync(descriptor)
+    }
+  } catch {
+    return null
+  }
 }
