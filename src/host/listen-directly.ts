@@ -7,6 +7,7 @@ interface BindingServer {
   _listen2?(address: string, port: number, family: number): void
 }
 
+/** `ipv6Only` makes no difference for these. */
 const loopbackFamilies = new Map([
   ['127.0.0.1', 4],
   ['::1', 6],
@@ -18,10 +19,10 @@ const loopbackFamilies = new Map([
  */
 export function listenDirectly(server: net.Server, address: ListenAddress): void {
   const bind = (server as BindingServer)._listen2?.bind(server)
-  const { path, host = '', port = -1, ipv6Only } = address
+  const { path, host = '', port = -1 } = address
   const family = loopbackFamilies.get(host)
   const isValidPort = port === (port & 0xffff)
   if (bind && path) bind(path, -1, -1)
-  else if (bind && family && isValidPort && !ipv6Only) bind(host, port, family)
+  else if (bind && family && isValidPort) bind(host, port, family)
   else server.listen(address)
 }
