@@ -17,11 +17,16 @@ type Client = {
   each?: number
   responseMs?: number
   release?: string
+  /** `queued.min.messages` */
+  queueRecords?: number
+  /** How long the process is suspended, by the number of records that it has fetched. */
+  stallsMs?: Record<number, number> | undefined
 }
 
 /** A model of librdkafka. `perMs` is the rate of the application. */
 function read(pace: BacklogPace | null, client: Client) {
   const { perMs, total = 2_000_000, each = 10_000, responseMs = 3, release = '2.2' } = client
+  const { queueRecords = 100_000, stallsMs = {} } = client
   const seen = { ms: 0, delayedMs: 0 }
   let queued = 0
   const pass = (ms: number) => {
@@ -35,7 +40,8 @@ function read(pace: BacklogPace | null, client: Client) {
     pace?.answered(seen.ms, { records: each, hasMore: left > each })
     pass(responseMs)
     queued += each
-    while (queued >= 100_000 && left > each) pass(pausesMs[release]!(seen.ms))
+    seen.ms += stallsMs[total - left + each] ?? 0
+    while (queued >= queueRecords && left > each) pass(pausesMs[release]!(seen.ms))
   }
   pass(queued / perMs)
   return seen
@@ -78,6 +84,16 @@ test('a client that keeps up is never held back', () => {
   expect(read(new BacklogPace(), { perMs: 5000 }).delayedMs).toBe(0)
 })
 
+test.each<Pick<Client, 'stallsMs'> & { when: string }>([
+  { stallsMs: { 500000: 950 }, when: 'for as long as a pause' },
+  { stallsMs: { 500000: 150 }, when: 'for as long as a pause of librdkafka 2.0' },
+  { stallsMs: { 500000: 950, 15000000: 950 }, when: 'twice, with a long read in between' },
+  { stallsMs: { 500000: 950, 700000: 5000, 900000: 950 }, when: 'for varying times' },
+])("a client with a large queue isn't held back after it is suspended $when", ({ stallsMs }) => {
+  const client = { perMs: 3000, total: 20_000_000, queueRecords: 10_000_000, stallsMs }
+  expect(read(new BacklogPace(), client).delayedMs).toBe(0)
+})
+
 test.each([
   { records: 9000, hasMore: true, gapMs: 1000, why: 'its queue cannot be full' },
   { records: 50_000, hasMore: false, gapMs: 1000, why: 'it has read everything' },
@@ -85,7 +101,10 @@ test.each([
   { records: 50_000, hasMore: true, gapMs: 60_000, why: 'it has paused its partitions' },
 ])('a gap is no reason to slow a client if $why', ({ gapMs, ...response }) => {
   const pace = new BacklogPace()
-  for (let now = 0; now < 10; now++) pace.answered(now, response)
+  for (const start of [-gapMs, 0]) {
+    pace.delayMs(start)
+    for (let now = start; now < start + 10; now++) pace.answered(now, response)
+  }
   for (let now = gapMs; now < gapMs + 100; now++) {
     expect(pace.delayMs(now)).toBe(0)
     pace.answered(now, { records: 50_000, hasMore: true })

@@ -1,8 +1,8 @@
 /**
  * Paces the responses to a consumer on librdkafka that reads a backlog. That client stops fetching
  * for up to a second whenever 100,000 records wait in its queue, and a quick application then has
- * nothing to do for most of that time. After such a pause the broker sends only as fast as the
- * application reads. A client that has never paused is never held back.
+ * nothing to do for most of that time. After two such pauses in a row, the broker sends only as
+ * fast as the application reads. One pause proves nothing: the process may have been suspended.
  */
 import { batches, countOf, lastOffsetOf, magicOf } from '../../protocol/batch/layout.ts'
 import type { ReadOutcome } from './read-partition.ts'
@@ -30,8 +30,10 @@ export const paces = new WeakMap<AbortSignal, BacklogPace>()
 export const isLibrdkafka = (name: string): boolean => /rdkafka|^confluent-kafka/.test(name)
 
 export class BacklogPace {
-  /** Records in a millisecond. Null before the first pause. */
+  /** Records in a millisecond. Null until the client has paused twice in a row. */
   #rate: number | null = null
+  /** Whether `#responses` directly follow a pause. */
+  #followsPause = false
   /** The records in the client's queue at the last response, if it reads at this rate. */
   #queued = 0
   /** The responses since the last gap. Each of them left records behind. */
@@ -43,7 +45,9 @@ export class BacklogPace {
     if (last === undefined) return 0
     const gapMs = now - last.at
     if (gapMs > 0.9 * pauseMs || this.#isShortPause(gapMs)) {
-      if (gapMs < pauseMsMax) this.#learn(now)
+      const rate = gapMs < pauseMsMax ? this.#estimateRate(now) : null
+      if (rate !== null && (this.#followsPause || this.#rate !== null)) this.#rate = rate
+      this.#followsPause = rate !== null
       this.#responses = []
       return 0
     }
@@ -58,8 +62,11 @@ export class BacklogPace {
 
   answered(now: number, { records, hasMore }: { records: number; hasMore: boolean }): void {
     this.#queued = this.#queuedAt(now) + records
-    if (!hasMore) this.#responses = []
-    else if (this.#responses.push({ at: now, records }) > responsesMax) this.#responses.shift()
+    if (hasMore && this.#responses.push({ at: now, records }) <= responsesMax) return
+    // The client has caught up or has read for a long time, so its next pause is a first one again.
+    this.#followsPause = false
+    if (hasMore) this.#responses.shift()
+    else this.#responses = []
   }
 
   /** Before librdkafka 2.2, a pause ends at the next tick of the client's one-second timer. */
@@ -78,9 +85,10 @@ export class BacklogPace {
 
   /**
    * The queue was full at the last response. So from one of the earlier responses on, the
-   * application has read all but a full queue, which gives its highest possible rate.
+   * application has read all but a full queue, which gives its highest possible rate. Returns
+   * null if the responses can't have filled the queue.
    */
-  #learn(now: number): void {
+  #estimateRate(now: number): number | null {
     const end = this.#responses.at(-1)!.at
     let records = 0
     let highest = 0
@@ -89,10 +97,10 @@ export class BacklogPace {
       if (response.at === end) continue
       highest = Math.max(highest, (records - queueRecords) / (end - response.at))
     }
-    if (records < queueRecords) return
+    if (records < queueRecords) return null
     // Never slower than the client is with its pauses.
     const withPauses = records / (now - this.#responses[0]!.at)
-    this.#rate = Math.max(share * highest, withPauses, queueRecords / pauseMs)
+    return Math.max(share * highest, withPauses, queueRecords / pauseMs)
   }
 }
 
