@@ -13,6 +13,7 @@ import { clusterHost } from '../cluster/system-host.ts'
 import { listNewTopics } from './new-topics.ts'
 import { createDecoderFactory, readTopic } from './read.ts'
 import type {
+  DisconnectOptions,
   Failure,
   FailureOptions,
   Kafka,
@@ -115,18 +116,20 @@ export class AttachedKafka implements Kafka {
     if (statuses.some(({ state }) => state !== 'running' && state !== 'paused')) await this.start()
   }
 
-  fail(options: FailureOptions | NetworkFailureOptions): Promise<Failure> {
+  fail(options: FailureOptions | DisconnectOptions | NetworkFailureOptions): Promise<Failure> {
     return this.#untilStopped(() => this.#fail(options))
   }
 
-  async #fail(options: FailureOptions | NetworkFailureOptions): Promise<Failure> {
+  async #fail(
+    options: FailureOptions | DisconnectOptions | NetworkFailureOptions,
+  ): Promise<Failure> {
     const id = uuidFrom(clusterHost.random)
-    const change = async (changes: FaultChanges) => {
+    const change = async (changes: FaultChanges, count: 'hits' | 'held' = 'hits') => {
       const running = this.#cluster.runningBrokers()
-      const hits = await Promise.all(running.map(({ socket }) => changeFaults(socket, changes)))
-      return hits.reduce((sum, each) => sum + (each.get(id) ?? 0), 0)
+      const brokers = await Promise.all(running.map(({ socket }) => changeFaults(socket, changes)))
+      return brokers.reduce((sum, faults) => sum + (faults.get(id)?.[count] ?? 0), 0)
     }
-    if ('api' in options) await change({ added: [faultOf(id, options)] })
+    if ('api' in options || 'disconnect' in options) await change({ added: [faultOf(id, options)] })
     else {
       const { cutOff, broker } = options
       this.#cluster.ensureKnown([cutOff, broker].filter((each) => each !== undefined))
@@ -134,6 +137,7 @@ export class AttachedKafka implements Kafka {
     }
     return {
       hits: () => change({}),
+      held: () => change({}, 'held'),
       end: async () => {
         await change({ removed: [id] })
       },

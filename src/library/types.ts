@@ -95,12 +95,29 @@ export interface FailureOptions {
   error?: string
   /** How long the response is delayed. */
   delayMs?: number
-  /** The number of requests that fail on each broker, 1 by default. */
+  /**
+   * Requests wait unhandled until the fault ends, and later requests of their connection wait
+   * behind them. If the client disconnects first, all of them are discarded.
+   */
+  hold?: boolean
+  /** The broker processes the request, then closes the connection instead of responding. */
+  dropResponse?: boolean
+  /** The fault ends after this time. */
+  forMs?: number
+  /** The number of requests that fail on each broker. The default is 1, or all with `hold`. */
   times?: number
   /** Only requests that name this topic fail. */
   topic?: string
   /** Only requests of clients with this `client.id` fail. */
   client?: string
+}
+
+/** Closes a client's connections once. The client can reconnect immediately. */
+export interface DisconnectOptions {
+  /** The `client.id`. */
+  disconnect: string
+  /** Only closes connections that have fetched from this topic or produced to it. */
+  topic?: string
 }
 
 /** Disconnects a broker or slows the network down. Set exactly one of `cutOff` and `slowMs`. */
@@ -124,8 +141,10 @@ export interface NetworkFailure {
 }
 
 export interface Failure {
-  /** The number of requests that have failed so far. */
+  /** The number of requests that have failed so far, or of connections that were closed. */
   hits(): Promise<number>
+  /** The number of requests that a `hold` is holding now. */
+  held(): Promise<number>
   end(): Promise<void>
 }
 
@@ -170,7 +189,7 @@ export interface Kafka {
   /** Disconnects a broker from the others or from everybody, or slows the network down. */
   fail(failure: NetworkFailureOptions): Promise<NetworkFailure>
   // TypeScript explains a wrong call with the last signature. This one knows all names of fields.
-  fail(failure: FailureOptions | NetworkFailureOptions): Promise<NetworkFailure>
+  fail(failure: FailureOptions | DisconnectOptions | NetworkFailureOptions): Promise<NetworkFailure>
   /**
    * Saves topics, records, configurations and committed offsets for `rollback`. Replaces an earlier
    * checkpoint.

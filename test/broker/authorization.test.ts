@@ -179,7 +179,8 @@ test('a controller gives producer ids only to nodes of the cluster', async () =>
   encodeInto(writer, requestHeader, requestHeaderVersion(allocate, 0), header)
   encodeInto(writer, allocate.request, 0, { brokerId: 1 })
   const origin = { served: servedOn('controller', { isSocket: false }) } as Origin
-  const pieces = await dispatch(broker, writer.toBuffer(), origin, () => {})
+  const connection = { ...origin, clientId: null, mute() {}, setHolding() {}, destroy() {} }
+  const pieces = await dispatch(broker, writer.toBuffer(), origin, connection)
   const reader = new Reader(Buffer.concat(pieces!).subarray(frameLengthBytes))
   decodeFrom(reader, responseHeader, responseHeaderVersion(allocate, 0))
   expect(errorsIn(decodeFrom(reader, allocate.response, 0))).toEqual([C])

@@ -16,8 +16,10 @@ import {
 } from '../../src/broker/handlers/handler.ts'
 import { Server, type ServerOptions } from '../../src/broker/network/server.ts'
 import { ClientTimeline } from '../../src/broker/timeline/timeline.ts'
+import { type FaultOptions, faultOf } from '../../src/client/admin/faults.ts'
 import { type Clock, systemClock } from '../../src/host/clock.ts'
 import { type Socket, type SocketEvents, systemNet } from '../../src/host/net.ts'
+import { faultActions } from '../../src/protocol/apis/alter-faults.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
 import { describeCluster } from '../../src/protocol/apis/describe-cluster.ts'
 import { heartbeat } from '../../src/protocol/apis/heartbeat.ts'
@@ -488,7 +490,11 @@ describe('a Produce request that a test wants to fail', () => {
     )
   async function served(fault: { errorCode?: number; delayMs?: number }) {
     const faults = new Faults()
-    faults.add({ ...usual, topic: null, clientId: null, ...fault })
+    const filter = { action: 'respond', topic: null, clientId: null, followers: false } as const
+    faults.change(
+      { added: [{ ...usual, ...filter, durationMs: 0, ...fault }], removed: [] },
+      systemClock,
+    )
     const appended: string[] = []
     const handle = handler(produce, (_, { transactionalId }) => {
       appended.push(transactionalId!)
@@ -512,6 +518,132 @@ describe('a Produce request that a test wants to fail', () => {
     expect(client.frames).toEqual([])
     expect(appended).toEqual([])
     expect(lines[0]!.message).toContain('Produce with acks=0 failed: NOT_ENOUGH_REPLICAS')
+  })
+})
+
+describe('a fault that holds requests or drops a response', () => {
+  const write = (correlationId: number, { acks = -1, clientId = 'billing', bytes = 0 } = {}) => {
+    const partitionData = [{ index: 0, records: new Uint8Array(bytes) }]
+    const topicData = [{ name: 'orders', partitionData }]
+    const value = { acks, timeoutMs: 1000, topicData, transactionalId: `${correlationId}` }
+    return request(produce, value, { correlationId, version: 9, clientId })
+  }
+  const writeAll = (client: Client, ids: readonly number[]) =>
+    client.socket.write(Buffer.concat(ids.map((id) => write(id))))
+
+  async function serveWith(initial: Record<string, FaultOptions>, clock: Clock = systemClock) {
+    const faults = new Faults()
+    const appended: string[] = []
+    const handle = handler(produce, (_, { transactionalId }) => {
+      appended.push(transactionalId!)
+      return { responses: [] }
+    })
+    const { path, server } = await serve([handle], { broker: { faults } })
+    const change = (options: Record<string, FaultOptions>, removed: string[] = []) => {
+      const added = Object.entries(options)
+        .map(([id, fault]) => faultOf(id, { api: 'Produce', ...fault }))
+        .map((fault) => ({ ...fault, action: faultActions[fault.action]! }))
+      faults.change({ added, removed }, clock)
+    }
+    change(initial)
+    const counted = (id: string, counts: { hits: number; held: number }) =>
+      vi.waitFor(() => expect(faults.describe()).toContainEqual({ id, ...counts }), 10_000)
+    return { path, server, client: await connect(path), appended, change, counted }
+  }
+
+  test('a held request and those behind it are handled in order after the release', async () => {
+    const { client, appended, change, counted } = await serveWith({ a: { hold: true } })
+    writeAll(client, [1, 2, 3])
+    await counted('a', { hits: 1, held: 1 })
+    expect(appended).toEqual([])
+    change({}, ['a'])
+    expect(correlationIds(await client.received(3))).toEqual([1, 2, 3])
+    expect(appended).toEqual(['1', '2', '3'])
+  })
+
+  test.each([
+    { why: 'has a limit', fault: { times: 1 }, clientId: 'billing' },
+    { why: 'is for another client', fault: { client: 'billing' }, clientId: 'shipping' },
+  ])('a request of another connection passes a hold that $why', async ({ fault, clientId }) => {
+    const { path, client, appended, counted } = await serveWith({ a: { hold: true, ...fault } })
+    writeAll(client, [1])
+    await counted('a', { hits: 1, held: 1 })
+    const other = await connect(path)
+    other.socket.write(write(2, { clientId }))
+    await other.received(1)
+    expect(appended).toEqual(['2'])
+  })
+
+  test('a released request gets an error that was added with the release', async () => {
+    const { client, appended, change, counted } = await serveWith({ a: { hold: true } })
+    writeAll(client, [1, 2])
+    await counted('a', { hits: 1, held: 1 })
+    change({ b: { error: 'NOT_ENOUGH_REPLICAS' } }, ['a'])
+    await client.received(2)
+    expect(appended).toEqual(['2'])
+  })
+
+  test('a released request passes a hold that was added with the release', async () => {
+    const { client, appended, change, counted } = await serveWith({ a: { hold: true } })
+    writeAll(client, [1, 2])
+    await counted('a', { hits: 1, held: 1 })
+    change({ b: { hold: true } }, ['a'])
+    await counted('b', { hits: 1, held: 1 })
+    expect(appended).toEqual(['1'])
+  })
+
+  test('a released request waits for an earlier hold that also matches', async () => {
+    const holds = { a: { hold: true }, b: { hold: true } }
+    const { client, appended, change, counted } = await serveWith(holds)
+    writeAll(client, [1])
+    await counted('a', { hits: 1, held: 1 })
+    change({}, ['a'])
+    await counted('b', { hits: 1, held: 1 })
+    expect(appended).toEqual([])
+  })
+
+  test('a hold with a duration releases its requests and keeps its count', async () => {
+    const timers: (() => void)[] = []
+    const schedule: Clock['schedule'] = (_, run) => {
+      timers.push(run)
+      return () => {}
+    }
+    const hold = { a: { hold: true, forMs: 5000 } }
+    const { client, counted } = await serveWith(hold, { ...systemClock, schedule })
+    writeAll(client, [1, 2])
+    await counted('a', { hits: 1, held: 1 })
+    timers[0]!()
+    await client.received(2)
+    await counted('a', { hits: 1, held: 0 })
+  })
+
+  test.each([
+    { why: 'one request', count: 1, acks: -1, bytes: 0 },
+    { why: 'requests with acks=0', count: 5, acks: 0, bytes: 0 },
+    { why: 'more than the usual queue and the socket hold', count: 400, acks: 1, bytes: 20_000 },
+  ])('a disconnect discards $why', async ({ count, ...options }) => {
+    const { client, appended, change, counted } = await serveWith({ a: { hold: true } })
+    client.socket.end(Buffer.concat(Array.from({ length: count }, (_, id) => write(id, options))))
+    await client.closed
+    await counted('a', { hits: 1, held: 0 })
+    change({}, ['a'])
+    expect(appended).toEqual([])
+  })
+
+  test('a server stops without waiting for a held request', async () => {
+    const { server, client, appended, counted } = await serveWith({ a: { hold: true } })
+    writeAll(client, [1])
+    await counted('a', { hits: 1, held: 1 })
+    await server.close(3_600_000)
+    expect(appended).toEqual([])
+  })
+
+  test('a dropped response ends the connection and discards later requests', async () => {
+    const { client, appended } = await serveWith({ a: { dropResponse: true } })
+    writeAll(client, [1, 2])
+    await client.closed
+    expect(client.frames).toEqual([])
+    expect(appended).toEqual(['1'])
   })
 })
 

@@ -1,86 +1,151 @@
-import type { MetadataImage } from '../../metadata/image.ts'
-import type { AnyApi } from '../../protocol/schema.ts'
+/** The faults that tests inject into requests. `faulty-net.ts` has those of the network. */
+import type { Cancel, Clock } from '../../host/clock.ts'
+import { type FaultFilter, type FaultyRequest, matches } from './match-request.ts'
 
-/** Requests that a test wants to fail, or to be answered late. */
-export interface Fault {
+export interface Fault extends FaultFilter {
   readonly id: string
-  readonly apiKey: number
   readonly errorCode: number
   readonly delayMs: number
   readonly times: number
-  readonly topic: string | null
-  readonly clientId: string | null
+  /** The fault ends after this time. 0: it lasts until it's removed. */
+  readonly durationMs: number
 }
 
-export interface FaultyRequest {
-  readonly api: AnyApi
-  readonly clientId: string | null
-  readonly request: unknown
-  readonly image: MetadataImage
+/** A client's connection, as far as faults act on it. */
+export interface FaultyConnection {
+  /** From the latest request. */
+  clientId: string | null
+  readonly disconnected: AbortSignal
+  /** Whether one of its requests is held. The connection then reads on, to notice a disconnect. */
+  setHolding(isHolding: boolean): void
+  destroy(): void
 }
+
+/** Thrown to close a connection without a response, and to discard the requests that are queued. */
+export class DropConnection extends Error {
+  override name = 'DropConnection'
+}
+
+interface HeldRequest {
+  readonly request: FaultyRequest
+  readonly release: (next: Fault | null) => void
+}
+
+interface Entry {
+  readonly fault: Fault
+  readonly held: Set<HeldRequest>
+  hits: number
+  isOver: boolean
+  cancel: Cancel
+}
+
+const canHit = ({ fault, hits, isOver }: Entry): boolean => !isOver && hits < fault.times
+const isHold = ({ action }: Fault): boolean => action === 'hold'
 
 export class Faults {
-  readonly #faults = new Map<string, { readonly fault: Fault; hits: number }>()
-  /** Faults that can still hit. Most brokers never have any, and look no further. */
-  #active = 0
+  readonly connections = new Set<FaultyConnection>()
+  readonly #entries = new Map<string, Entry>()
+  /** The faults that can still hit, holds first. Most brokers never have any. */
+  #active: Entry[] = []
 
   get isActive(): boolean {
-    return this.#active > 0
+    return this.#active.length > 0
   }
 
-  add(fault: Fault): void {
-    this.remove(fault.id)
-    this.#faults.set(fault.id, { fault, hits: 0 })
-    this.#count()
+  /**
+   * The requests that a removed hold releases meet the faults that are added with the same change,
+   * but pass its holds. That lets a test step through requests one at a time.
+   */
+  change(
+    { added, removed }: { readonly added: readonly Fault[]; readonly removed: readonly string[] },
+    clock: Pick<Clock, 'schedule'>,
+  ): void {
+    const released = [...removed, ...added.map(({ id }) => id)].flatMap((id) => this.#remove(id))
+    for (const fault of added) if (!isHold(fault)) this.#add(fault, clock)
+    this.#release(released)
+    for (const fault of added) if (isHold(fault)) this.#add(fault, clock)
   }
 
-  remove(id: string): void {
-    this.#faults.delete(id)
-    this.#count()
+  /** Closes the connections, which count as the hits of the fault with this id. */
+  disconnect(id: string, connections: readonly FaultyConnection[]): void {
+    this.#entries.get(id)!.hits = connections.length
+    for (const connection of connections) connection.destroy()
   }
 
-  hits(): { id: string; hits: number }[] {
-    return [...this.#faults].map(([id, { hits }]) => ({ id, hits }))
+  describe(): { id: string; hits: number; held: number }[] {
+    return [...this.#entries].map(([id, { hits, held }]) => ({ id, hits, held: held.size }))
   }
 
-  /** The fault that hits this request, which counts for it. Replicas that follow are never hit. */
+  /** Finds the fault that hits this request, and counts the hit. */
   take(request: FaultyRequest): Fault | null {
-    for (const each of this.#faults.values()) {
-      if (each.hits >= each.fault.times || !concerns(each.fault, request)) continue
-      each.hits++
-      this.#count()
-      return each.fault
+    const entry = this.#active.find(({ fault }) => matches(fault, request))
+    if (entry === undefined) return null
+    entry.hits++
+    if (!canHit(entry)) this.#refresh()
+    return entry.fault
+  }
+
+  /**
+   * Waits until no hold applies to the request, and resolves with the fault that hits it then.
+   * Rejects with `DropConnection` if the client disconnects or the broker stops first.
+   */
+  hold(fault: Fault, request: FaultyRequest): Promise<Fault | null> {
+    const { disconnected } = request.call
+    return new Promise((resolve, reject) => {
+      const discard = () => {
+        for (const { held } of this.#entries.values()) held.delete(waiting)
+        reject(new DropConnection(`a held ${request.api.name} request was discarded`))
+      }
+      const waiting: HeldRequest = {
+        request,
+        release: (next) => {
+          disconnected.removeEventListener('abort', discard)
+          resolve(next)
+        },
+      }
+      if (disconnected.aborted) return discard()
+      disconnected.addEventListener('abort', discard, { once: true })
+      this.#entries.get(fault.id)!.held.add(waiting)
+    })
+  }
+
+  #add(fault: Fault, clock: Pick<Clock, 'schedule'>): void {
+    const isOver = fault.action === 'disconnect'
+    const entry: Entry = { fault, held: new Set(), hits: 0, isOver, cancel: () => {} }
+    if (fault.durationMs > 0) {
+      entry.cancel = clock.schedule(fault.durationMs, () => this.#release(this.#end(entry)))
     }
-    return null
+    this.#entries.set(fault.id, entry)
+    this.#refresh()
   }
 
-  #count(): void {
-    const all = [...this.#faults.values()]
-    this.#active = all.filter(({ fault, hits }) => hits < fault.times).length
+  #remove(id: string): HeldRequest[] {
+    const entry = this.#entries.get(id)
+    this.#entries.delete(id)
+    return entry === undefined ? [] : this.#end(entry)
   }
-}
 
-function concerns(fault: Fault, { api, clientId, request, image }: FaultyRequest): boolean {
-  if (fault.apiKey !== api.key || isOfFollower(request)) return false
-  if (fault.clientId !== null && fault.clientId !== clientId) return false
-  if (fault.topic === null) return true
-  const topicId = image.topicsByName.get(fault.topic)?.id ?? null
-  return names(request, [fault.topic, topicId])
-}
+  /** Returns the requests that the fault was holding. Its hits can still be read. */
+  #end(entry: Entry): HeldRequest[] {
+    const released = [...entry.held]
+    entry.held.clear()
+    entry.cancel()
+    entry.isOver = true
+    this.#refresh()
+    return released
+  }
 
-interface FollowerFields {
-  readonly replicaId?: number
-  readonly replicaState?: { readonly replicaId?: number }
-}
+  #release(released: readonly HeldRequest[]): void {
+    for (const waiting of released) {
+      const next = this.take(waiting.request)
+      if (next !== null && isHold(next)) this.#entries.get(next.id)!.held.add(waiting)
+      else waiting.release(next)
+    }
+  }
 
-const isOfFollower = (request: unknown): boolean => {
-  const { replicaId, replicaState } = request as FollowerFields
-  return (replicaId ?? -1) >= 0 || (replicaState?.replicaId ?? -1) >= 0
-}
-
-/** Whether a field somewhere in the request has one of these values. */
-function names(value: unknown, wanted: readonly (string | null)[]): boolean {
-  if (typeof value === 'string') return wanted.includes(value)
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false
-  return Object.values(value).some((each) => names(each, wanted))
+  #refresh(): void {
+    this.#active = [...this.#entries.values()]
+      .filter(canHit)
+      .sort((a, b) => Number(isHold(b.fault)) - Number(isHold(a.fault)))
+  }
 }

@@ -76,6 +76,12 @@ export class FetchSessions {
     return this.#sessions.size
   }
 
+  /** The name and the id of each topic in a session. Only one of the two is set. */
+  listTopics(sessionId: number): string[] {
+    const targets = this.#sessions.get(sessionId)?.targets.values() ?? []
+    return [...targets].flatMap(({ topic, topicId }) => [topic, topicId])
+  }
+
   plan(request: FetchRequest, client: FetchingClient): FetchPlan {
     const { sessionId, sessionEpoch } = request
     if (sessionEpoch === finalEpoch || sessionEpoch === initialEpoch) {

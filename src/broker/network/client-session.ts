@@ -1,5 +1,5 @@
 import type { Principal } from '../../protocol/principal.ts'
-import type { EncodedResponse, Origin } from './dispatch.ts'
+import type { ConnectionControl, EncodedResponse, Origin } from './dispatch.ts'
 
 /** Who the client of a connection is, on a listener that wants to know. */
 export interface ClientSession {
@@ -15,5 +15,9 @@ export interface ClientSession {
    * The response to a request of the login. Undefined: this is an ordinary request, and the client
    * may send it. Throws `CloseConnection` if it may not.
    */
-  answer(frame: Uint8Array, origin: Origin): Promise<EncodedResponse> | EncodedResponse | undefined
+  answer(
+    frame: Uint8Array,
+    origin: Origin,
+    connection: ConnectionControl,
+  ): Promise<EncodedResponse> | EncodedResponse | undefined
 }

@@ -20,7 +20,7 @@ import { authorizeAndHandle } from '../authorization/authorize.ts'
 import { isForEveryone } from '../authorization/rules.ts'
 import type { Broker } from '../broker.ts'
 import { errorResponse } from '../faults/error-response.ts'
-import type { Fault } from '../faults/faults.ts'
+import { DropConnection, type Fault, type FaultyConnection } from '../faults/faults.ts'
 import { unsupportedApiVersions } from '../handlers/api-versions.ts'
 import { encodeResponse } from '../handlers/encode-response.ts'
 import {
@@ -39,12 +39,17 @@ export type Origin = Omit<Call, 'apiVersion' | 'correlationId' | 'clientId' | 'a
 
 const headerBytesMin = 8
 
-/** `mute`: stops reading from the client for this time, because it has exceeded a quota. */
+/** What a request can do to its connection. */
+export interface ConnectionControl extends FaultyConnection {
+  /** Stops reading from the client for this time, because it has exceeded a quota. */
+  readonly mute: (throttleMs: number) => void
+}
+
 export function dispatch(
   broker: Broker,
   frame: Uint8Array,
   origin: Origin,
-  mute: (throttleMs: number) => void,
+  connection: ConnectionControl,
 ): EncodedResponse | Promise<EncodedResponse> {
   const reader = new Reader(frame)
   if (reader.remaining < headerBytesMin) {
@@ -68,17 +73,29 @@ export function dispatch(
     )
   }
   const { clientId, request } = decode(api, version, reader)
-  const { faults, image, authorizer } = broker
+  connection.clientId = clientId
+  const { faults, authorizer } = broker
   const access = authorizer === null || origin.isOwner ? null : authorizer.accessOf(origin)
   const call: Call = { apiVersion: version, correlationId, clientId, access, ...origin }
   const meter = broker.quotas.isActive
-    ? new RequestMeter(broker, { api, request, call, sizeBytes: frame.length, mute })
+    ? new RequestMeter(broker, {
+        api,
+        request,
+        call,
+        sizeBytes: frame.length,
+        mute: connection.mute,
+      })
     : null
-  const fault = faults.isActive ? faults.take({ api, clientId, request, image }) : null
+  const fault = faults.isActive ? faults.take({ broker, api, request, call }) : null
+  const outcome = fault === null ? null : { isDropped: false }
   const response =
     fault === null
       ? handle(broker, { handler: found, request, call })
-      : handleFaulty(broker, { handler: found, request, call, fault })
+      : handleFaulty(
+          broker,
+          { handler: found, request, call },
+          { fault, connection, outcome: outcome! },
+        )
   meter?.handled()
   const answered = { api, apiVersion: version, correlationId }
   // The batches of a Produce request would stay in memory while replicas are pending.
@@ -86,6 +103,7 @@ export function dispatch(
   const respond = (settled: unknown) => {
     const throttled = meter === null ? settled : meter.throttled(settled as object | null)
     observe(broker, api, call, kept, throttled)
+    if (outcome?.isDropped) throw new DropConnection(`a ${api.name} response was dropped`)
     const encoded = throttled === null ? null : encodeResponse(answered, throttled as object)
     meter?.encoded()
     return encoded
@@ -139,12 +157,28 @@ async function handleWhenCaughtUp(broker: Broker, dispatched: Dispatched): Promi
   )
 }
 
-/** Answers late, with an error, or both, as a test has requested it. */
+interface Injected {
+  readonly fault: Fault
+  readonly connection: FaultyConnection
+  /** A dropped response still goes into the timeline, because the request has taken effect. */
+  readonly outcome: { isDropped: boolean }
+}
+
+/** Holds, delays or fails the request, or marks its response as dropped. */
 async function handleFaulty(
   broker: Broker,
-  { fault, ...dispatched }: Dispatched & { readonly fault: Fault },
+  dispatched: Dispatched,
+  { fault: first, connection, outcome }: Injected,
 ): Promise<unknown> {
-  const { handler, request } = dispatched
+  const { handler, request, call } = dispatched
+  let fault: Fault | null = first
+  if (fault.action === 'hold') {
+    connection.setHolding(true)
+    fault = await broker.faults.hold(fault, { broker, api: handler.api, request, call })
+    connection.setHolding(false)
+    if (fault === null) return handle(broker, dispatched)
+  }
+  outcome.isDropped = fault.action === 'drop-response'
   if (fault.delayMs > 0) await pause(broker.clock, fault.delayMs)
   if (fault.errorCode === 0) return handle(broker, dispatched)
   // A client that expects no response could not read one. The produce handler does the same.

@@ -19,10 +19,11 @@ import { produce } from '../../protocol/apis/produce.ts'
 import { anonymous } from '../../protocol/principal.ts'
 import { FrameReader, FrameTooLarge } from '../../wire/frames.ts'
 import type { Broker } from '../broker.ts'
+import { DropConnection } from '../faults/faults.ts'
 import { CloseConnection, type Handler, isOnControllerListener } from '../handlers/handler.ts'
 import type { ClientSession } from './client-session.ts'
 import type { ConnectionLog } from './connection-log.ts'
-import { dispatch, type EncodedResponse } from './dispatch.ts'
+import { type ConnectionControl, dispatch, type EncodedResponse } from './dispatch.ts'
 
 export interface ServerConnectionOptions {
   readonly broker: Broker
@@ -40,6 +41,10 @@ export interface ServerConnectionOptions {
 // Beyond one of these limits the connection is not read from. A larger request can wait alone.
 const queueMax = 16
 const queuedBytesMax = 1 << 20
+// While a fault holds a request, the connection reads on up to these limits. A disconnect arrives
+// behind everything that the client has sent, and it must discard those requests.
+const queueWhileHoldingMax = 100_000
+const queuedBytesWhileHoldingMax = 128 << 20
 /** The limit for Produce requests that are handled before an earlier one is answered. */
 const pipelinedMax = 64
 /** More responses are not held back for the next one. */
@@ -62,6 +67,20 @@ export class ServerConnection implements SocketEvents {
   /** The responses to Produce requests that were handled early, in their order. */
   readonly #pipelined: PendingResponse[] = []
   readonly #disconnected = new AbortController()
+  readonly #control: ConnectionControl = {
+    clientId: null,
+    disconnected: this.#disconnected.signal,
+    mute: (throttleMs) => this.#mute(throttleMs),
+    setHolding: (isHolding) => {
+      this.#isHolding = isHolding
+      this.#pauseOrResume()
+    },
+    destroy: () => {
+      this.#clearQueue()
+      this.#disconnected.abort()
+      this.destroy()
+    },
+  }
   readonly whenClosed: Promise<void>
   #resolveClosed!: () => void
   #phase: Phase = 'starting'
@@ -76,6 +95,8 @@ export class ServerConnection implements SocketEvents {
   readonly #buffers = new ReusableBuffers()
   #queuedBytes = 0
   #paused = false
+  /** A fault holds the current request. */
+  #isHolding = false
   /** No more requests are accepted. The connection ends after the responses to the others. */
   #finishing = false
   #closed = false
@@ -97,6 +118,7 @@ export class ServerConnection implements SocketEvents {
     this.whenClosed = new Promise((resolve) => {
       this.#resolveClosed = resolve
     })
+    options.broker.faults.connections.add(this.#control)
     options.ready.then(() => void this.#run())
   }
 
@@ -154,6 +176,7 @@ export class ServerConnection implements SocketEvents {
       this.#recordRefusal('TLS_HANDSHAKE_FAILED', cause.message)
     }
     this.#options.broker.timeline.close(this.#disconnected.signal)
+    this.#options.broker.faults.connections.delete(this.#control)
     this.#closed = true
     this.#cancelUnmute()
     this.#disconnected.abort()
@@ -312,14 +335,14 @@ export class ServerConnection implements SocketEvents {
       disconnected,
       buffers: this.#buffers,
     }
-    if (this.#session === null) return dispatch(broker, frame, origin, this.#mute)
-    const response = this.#session.answer(frame, origin)
+    if (this.#session === null) return dispatch(broker, frame, origin, this.#control)
+    const response = this.#session.answer(frame, origin, this.#control)
     if (response !== undefined) return response
     const { principal } = this.#session
-    return dispatch(broker, frame, { ...origin, principal }, this.#mute)
+    return dispatch(broker, frame, { ...origin, principal }, this.#control)
   }
 
-  readonly #mute = (throttleMs: number): void => {
+  #mute(throttleMs: number): void {
     if (this.#closed) return
     const { clock } = this.#options.broker
     const until = clock.monotonic() + throttleMs
@@ -355,11 +378,14 @@ export class ServerConnection implements SocketEvents {
   /** Reads from the client only while it is not muted and there is room in the queue. */
   #pauseOrResume(): void {
     const isMuted = this.#mutedUntil !== null
+    const isFull = this.#isHolding
+      ? this.#queue.length > queueWhileHoldingMax || this.#queuedBytes > queuedBytesWhileHoldingMax
+      : this.#queue.length > queueMax || this.#queuedBytes > queuedBytesMax
     if (this.#paused) {
-      if (isMuted || this.#queue.length > 0) return
+      if (isMuted || (this.#isHolding ? isFull : this.#queue.length > 0)) return
       this.#paused = false
       this.#socket.resume()
-    } else if (isMuted || this.#queue.length > queueMax || this.#queuedBytes > queuedBytesMax) {
+    } else if (isMuted || isFull) {
       this.#paused = true
       this.#socket.pause()
     }
@@ -380,7 +406,9 @@ export class ServerConnection implements SocketEvents {
     const client = this.#socket.remoteHost
     this.#clearQueue()
     this.#pipelined.length = 0
-    if (error instanceof CloseConnection || error instanceof FrameTooLarge) {
+    if (error instanceof DropConnection) {
+      log.add('info', 'connection closed', { client, reason: `${error.message} by a fault` })
+    } else if (error instanceof CloseConnection || error instanceof FrameTooLarge) {
       const isTls = error instanceof FrameTooLarge && error.size >>> 16 === startOfTls
       const reason = isTls ? 'the client speaks TLS, which this listener does not' : error.message
       log.add('warn', 'connection closed', { client, reason })

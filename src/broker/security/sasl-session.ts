@@ -25,7 +25,12 @@ import type { Broker } from '../broker.ts'
 import { errorResponse } from '../faults/error-response.ts'
 import { CloseConnection, type Handler, handler } from '../handlers/handler.ts'
 import type { ClientSession } from '../network/client-session.ts'
-import { dispatch, type EncodedResponse, type Origin } from '../network/dispatch.ts'
+import {
+  type ConnectionControl,
+  dispatch,
+  type EncodedResponse,
+  type Origin,
+} from '../network/dispatch.ts'
 import type { Mechanism } from './mechanisms.ts'
 
 export interface SaslSessionOptions {
@@ -83,13 +88,15 @@ export class SaslSession implements ClientSession {
   answer(
     frame: Uint8Array,
     origin: Origin,
+    connection: ConnectionControl,
   ): Promise<EncodedResponse> | EncodedResponse | undefined {
     if (this.#login?.isBare && this.#state === 'login') return this.#answerBare(frame)
     const key = frame.length < 2 ? -1 : int16At(frame, 0)
     if (this.#state === 'done' && !this.#beginsAgain(key)) return undefined
     const served = new Map([[key, this.#handlerFor(key, origin)]])
     // As in Kafka, a login needs no permission, and no quota delays it.
-    return dispatch(this.#options.broker, frame, { ...origin, served, isOwner: true }, () => {})
+    const unthrottled = { ...connection, mute: () => {} }
+    return dispatch(this.#options.broker, frame, { ...origin, served, isOwner: true }, unthrottled)
   }
 
   /** Throws if the session has ended. A new login is possible even then. */

@@ -1,18 +1,29 @@
-/** Failures on purpose, which Jackdaw's brokers take only through their unix sockets. */
-import { alterFaults } from '../../protocol/apis/alter-faults.ts'
+/** Fault injection. Jackdaw's brokers accept these requests only on their unix sockets. */
+import { alterFaults, type FaultAction, faultActions } from '../../protocol/apis/alter-faults.ts'
 import { apis } from '../../protocol/apis/index.ts'
 import { code, isErrorName, KafkaError } from '../../protocol/errors.ts'
 import type { RequestOf } from '../../protocol/schema.ts'
 import { Cluster } from '../cluster.ts'
 
 export interface FaultOptions {
-  /** As Kafka's protocol calls it, such as `Produce`. */
-  readonly api: string
+  /** The name in Kafka's protocol, such as `Produce`. Required, except with `disconnect`. */
+  readonly api?: string | undefined
   readonly error?: string | undefined
   readonly delayMs?: number | undefined
+  /** Requests wait unhandled until the fault ends. They're discarded if the client disconnects. */
+  readonly hold?: boolean | undefined
+  /** The request is processed, then the connection is closed instead of a response. */
+  readonly dropResponse?: boolean | undefined
+  /** Closes the connections of this client.id now. */
+  readonly disconnect?: string | undefined
+  /** How many requests each broker applies the fault to. The default is 1, or all with `hold`. */
   readonly times?: number | undefined
   readonly topic?: string | undefined
   readonly client?: string | undefined
+  /** Applies to the Fetch requests of follower replicas instead of those of clients. */
+  readonly followers?: boolean | undefined
+  /** The fault ends after this time. */
+  readonly forMs?: number | undefined
 }
 
 export interface NetworkFaultOptions {
@@ -31,16 +42,55 @@ type Request = RequestOf<typeof alterFaults>
 type Added = Request['added'][number]
 type NetworkAdded = Request['network'][number]
 
-/** Throws INVALID_REQUEST for an API or an error that Kafka does not have. */
+const timesMax = 2 ** 31 - 1
+
+/** Throws INVALID_REQUEST for an unknown API or error, and for options that contradict. */
 export function faultOf(id: string, options: FaultOptions): Added {
-  const { api, error, delayMs = 0, times = 1, topic = null, client = null } = options
-  const found = apis.find(({ name }) => name.toLowerCase() === api.toLowerCase())
-  if (found === undefined)
-    throw invalid(`there is no API ${api}; docs/reference/protocol.md lists them`)
+  const { error, delayMs = 0, topic = null, followers = false, forMs: durationMs = 0 } = options
+  const action = chooseAction(options)
+  const { times = action === 'hold' ? timesMax : 1, disconnect, client = null } = options
+  const apiKey = action === 'disconnect' ? -1 : findApiKey(options.api)
   if (error !== undefined && !isErrorName(error)) throw invalid(`Kafka has no error ${error}`)
-  if (error === undefined && delayMs === 0) throw invalid('a fault needs an error or a delay')
-  const errorCode = error === undefined ? 0 : code(error)
-  return { id, apiKey: found.key, errorCode, delayMs, times, topic, clientId: client }
+  return {
+    id,
+    apiKey,
+    errorCode: error === undefined ? 0 : code(error),
+    delayMs,
+    times,
+    topic,
+    clientId: disconnect ?? client,
+    action: faultActions.indexOf(action),
+    followers,
+    durationMs,
+  }
+}
+
+function chooseAction(options: FaultOptions): FaultAction {
+  const { api, error, delayMs, hold, dropResponse, disconnect } = options
+  const isAnswered = error !== undefined || Boolean(delayMs)
+  if (disconnect !== undefined) {
+    const { times, client, forMs } = options
+    const hasOthers = [api, times, client, forMs].some((value) => value !== undefined)
+    if (hasOthers || isAnswered || hold || dropResponse) {
+      throw invalid('a disconnect takes only a client.id and a topic')
+    }
+    return 'disconnect'
+  }
+  if (hold && (isAnswered || dropResponse)) {
+    throw invalid("a hold can't have an error, a delay or a dropped response; add a second fault")
+  }
+  if (dropResponse && error !== undefined) throw invalid("a dropped response can't have an error")
+  if (hold) return 'hold'
+  if (dropResponse) return 'drop-response'
+  if (!isAnswered) throw invalid('a fault needs an error or a delay, a hold or a dropped response')
+  return 'respond'
+}
+
+function findApiKey(api: string | undefined): number {
+  if (api === undefined) throw invalid('a fault needs an API, such as Produce')
+  const found = apis.find(({ name }) => name.toLowerCase() === api.toLowerCase())
+  if (found !== undefined) return found.key
+  throw invalid(`there is no API ${api}; docs/reference/protocol.md lists them`)
 }
 
 /** All running brokers must get it, because each cuts its own connections. */
@@ -57,16 +107,29 @@ export interface FaultChanges {
   readonly removed?: readonly string[]
 }
 
-/** Tells one broker. Resolves with the number of requests that each fault has hit there. */
+export interface FaultCounts {
+  /** The requests that the fault has applied to, or the connections that it has closed. */
+  readonly hits: number
+  /** The requests that are waiting now. */
+  readonly held: number
+}
+
+/** Changes the faults of one broker, and resolves with the counts of all its faults by id. */
 export async function changeFaults(
   socket: string,
   { added = [], network = [], removed = [] }: FaultChanges,
-): Promise<ReadonlyMap<string, number>> {
+): Promise<ReadonlyMap<string, FaultCounts>> {
   const cluster = new Cluster({ bootstrap: [{ path: socket }] })
   try {
     const connection = await cluster.any()
+    const needsVersion2 = added.some((fault) => fault.action || fault.followers || fault.durationMs)
+    if (needsVersion2 && (connection.version(alterFaults) ?? 0) < 2) {
+      throw invalid(
+        'the running brokers are too old for this fault; restart them with "jackdaw stop" and "jackdaw start"',
+      )
+    }
     const { faults } = await connection.call(alterFaults, { added, removed, network })
-    return new Map(faults.map(({ id, hits }) => [id, hits]))
+    return new Map(faults.map(({ id, hits, held }) => [id, { hits, held }]))
   } finally {
     cluster.close()
   }

@@ -1,6 +1,8 @@
 import {
   api,
   array,
+  boolean,
+  ignorable,
   int8,
   int16,
   int32,
@@ -10,15 +12,19 @@ import {
   structs,
 } from '../schema.ts'
 
+/** The values of `action`, by their number on the wire. */
+export const faultActions = ['respond', 'hold', 'drop-response', 'disconnect'] as const
+export type FaultAction = (typeof faultActions)[number]
+
 /**
  * Jackdaw's own API, with a key that no release of Kafka uses. A test tells a broker which requests
- * to answer with an error, or late. From version 1 on it can also cut connections or slow them
- * down. The response lists all faults with the number of requests that each has hit.
+ * to answer with an error, or late. Version 1 adds network faults, and version 2 the other
+ * actions. The response lists all faults with the number of requests that each has hit.
  */
 export const alterFaults = api({
   key: 30_001,
   name: 'AlterFaults',
-  versions: [0, 1],
+  versions: [0, 2],
   flexible: 0,
   request: {
     added: structs({
@@ -34,6 +40,12 @@ export const alterFaults = api({
       topic: nullableString,
       /** Null: any client. */
       clientId: nullableString,
+      /** An index into `faultActions`. */
+      action: since(2, int8),
+      /** Hits the requests of follower replicas instead of those of clients. */
+      followers: since(2, boolean),
+      /** 0: until it is removed. */
+      durationMs: since(2, int32),
     }),
     removed: array(string),
     network: since(
@@ -53,6 +65,11 @@ export const alterFaults = api({
   response: {
     throttleTimeMs: int32,
     errorCode: int16,
-    faults: structs({ id: string, hits: int32 }),
+    faults: structs({
+      id: string,
+      hits: int32,
+      /** The requests that the fault is holding now. */
+      held: ignorable(since(2, int32)),
+    }),
   },
 })
