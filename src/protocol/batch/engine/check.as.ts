@@ -1,4 +1,7 @@
-/** Checks the records of a batch that a producer has sent, in place of `RecordCursor`. */
+/**
+ * Checks the records of a batch that a producer has sent, in place of `RecordCursor`. V8 does not
+ * inline WebAssembly functions, and the calls would take longer than the checks.
+ */
 
 /** The highest bit of each byte. It is set in all bytes of a varint but the last one. */
 const continues: u64 = ((<u64>0x80808080) << 32) | 0x80808080
@@ -67,6 +70,7 @@ export function checkRecords(
 }
 
 /** Skips a length and as many bytes; a negative length is null. Returns 0 if they go too far. */
+@inline
 function partEnd(at: usize, end: usize): usize {
   if (at >= end) return 0
   const bytes = load<u64>(at)
@@ -79,6 +83,7 @@ function partEnd(at: usize, end: usize): usize {
 }
 
 /** Skips the number of headers, and the headers. Returns 0 if they are malformed. */
+@inline
 function headersEnd(at: usize, end: usize): usize {
   if (at >= end) return 0
   if (load<u8>(at) === 0) return at + 1
@@ -100,23 +105,31 @@ function headersEnd(at: usize, end: usize): usize {
 }
 
 /** The lowest bit of a varint is its sign. */
+@inline
 function isNegative(at: usize): bool {
   return (load<u8>(at) & 1) !== 0
 }
 
 /** The number of bytes of the varint at the beginning; 9 if it is longer than 8. */
+@inline
 function varintSize(bytes: u64): i32 {
+  // The processor predicts these branches, and can then read on before it knows the size.
+  if ((bytes & 0x80) === 0) return 1
+  if ((bytes & 0x8000) === 0) return 2
   return (<i32>ctz(~bytes & continues) >> 3) + 1
 }
 
 /** The value of a varint of at most 7 bytes. */
+@inline
 function varintOf(bytes: u64, size: i32): i64 {
   if (size === 1) return signed(bytes & 0x7f)
+  if (size === 2) return signed((bytes & 0x7f) | ((bytes >> 1) & 0x3f80))
   let value: u64 = 0
   for (let i = size - 1; i >= 0; i--) value = (value << 7) | ((bytes >> (i << 3)) & 0x7f)
   return signed(value)
 }
 
+@inline
 function signed(value: u64): i64 {
   return (value >> 1) ^ -(value & 1)
 }
