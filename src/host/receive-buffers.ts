@@ -37,3 +37,24 @@ export function receivingInstead(accepted: net.Socket, onread: net.OnReadOpts): 
   const options = { handle, onread, allowHalfOpen: true }
   return new net.Socket(options as net.SocketConstructorOpts)
 }
+
+/**
+ * Gives the option `onread` to a TLS socket of a server, which Node creates without it. Otherwise
+ * each 16 KiB record gets a buffer of its own and is copied once more. If Node's internals aren't
+ * as expected, the socket keeps emitting `data`.
+ */
+export function receiveDecrypted(secured: net.Socket, onread: net.OnReadOpts): void {
+  const { _handle: handle } = secured as { _handle?: { useUserBuffer?(buffer: Uint8Array): void } }
+  const symbols = Object.getOwnPropertySymbols(secured)
+  const [buffer, nextBuffer, callback] = ['kBuffer', 'kBufferGen', 'kBufferCb'].map((name) =>
+    symbols.find(({ description }) => description === name),
+  )
+  if (!(buffer && nextBuffer && callback && handle?.useUserBuffer)) return
+  if (secured.readableLength > 0) return
+  Object.assign(secured, {
+    [buffer]: shared,
+    [nextBuffer]: onread.buffer,
+    [callback]: onread.callback,
+  })
+  handle.useUserBuffer(shared)
+}

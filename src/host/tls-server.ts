@@ -13,7 +13,7 @@ import {
   type SocketEvents,
   withoutMapping,
 } from './net.ts'
-import { receiveFor, receivingInstead } from './receive-buffers.ts'
+import { receiveDecrypted, receiveFor, receivingInstead } from './receive-buffers.ts'
 import { contextOptions, hungUp, reasonOf, type TlsContext } from './tls.ts'
 
 /** `requested`: a client may have a certificate. If it sends one, the certificate must be valid. */
@@ -254,6 +254,10 @@ class TlsConnection implements Socket, Handshake {
     this.#end()
     this.#certificate = certificate?.raw ?? null
     secured.allowHalfOpen = true
+    receiveDecrypted(
+      secured,
+      receiveFor(() => this.#events),
+    )
     attach(
       secured,
       (socket) => {
