@@ -9,12 +9,21 @@ export interface Random {
   bytes(size: number): Uint8Array
 }
 
+/** Most processes need only a few UUIDs, and loading `node:crypto` takes 4 ms. */
+const deviceReadsMax = 100
+let deviceReads = 0
+let crypto: typeof Crypto | null = null
+
 export const systemRandom: Random = {
   number: () => Math.random(),
-  bytes: (size) => readDevice(size) ?? (lazily('node:crypto') as typeof Crypto).randomBytes(size),
+  bytes(size) {
+    const bytes = deviceReads++ < deviceReadsMax ? readDevice(size) : null
+    if (bytes !== null) return bytes
+    crypto ??= lazily('node:crypto') as typeof Crypto
+    return crypto.randomBytes(size)
+  },
 }
 
-/** Most processes need only a few UUIDs, and loading `node:crypto` takes 4 ms. */
 function readDevice(size: number): Buffer | null {
   // On Windows, this path would be an ordinary file.
   if (process.platform === 'win32') return null
