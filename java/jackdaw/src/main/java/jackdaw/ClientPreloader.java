@@ -1,39 +1,77 @@
 package jackdaw;
 
+import java.lang.reflect.Field;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Loads the protocol classes of Kafka's Java client while the first cluster starts. The client
- * needs these 800 classes for its first request, and loading them takes longer than the start.
+ * Loads Kafka's Java client on another core while the first cluster starts. The client needs more
+ * than 1,000 classes for its first request, and loading them takes longer than the start.
  */
 final class ClientPreloader implements Runnable {
-  private static final String PACKAGE = "org.apache.kafka.common.protocol.";
+  private static final String PACKAGE = "org.apache.kafka.";
+
+  /** What a client's network thread needs for its first exchange, in that order. */
+  private static final List<String> NETWORK_CLASSES =
+      List.of(
+          "clients.NetworkClient",
+          "common.network.Selector",
+          "common.requests.AbstractRequest",
+          "common.requests.AbstractResponse",
+          "common.protocol.Errors");
+
+  /** The value of {@code LoggerFactory.SUCCESSFUL_INITIALIZATION} in SLF4J 1.7 and 2. */
+  private static final int LOGGING_READY = 3;
+
   private static final AtomicBoolean STARTED = new AtomicBoolean();
 
   private ClientPreloader() {}
 
   static void startOnce() {
     // Type and its subclasses initialize each other, which could deadlock two threads.
-    if (!STARTED.getAndSet(true) && initialize("types.Type")) {
+    if (!STARTED.getAndSet(true) && load("common.protocol.types.Type", true)) {
       Thread thread = new Thread(new ClientPreloader(), "jackdaw-preloader");
       thread.setDaemon(true);
       thread.start();
     }
   }
 
-  /** None of these classes has a logger, so the project's logging isn't initialized early. */
+  /** Never initializes the project's logging, which may not be configured yet. */
   @Override
   public void run() {
-    initialize("ApiKeys");
+    load("common.protocol.ApiKeys", true);
+    for (String name : NETWORK_CLASSES) {
+      load(name, false);
+    }
+    // This class generates a lambda for each error code, but also has a logger.
+    if (isLoggingReady()) {
+      load("common.protocol.Errors", true);
+    }
   }
 
-  private static boolean initialize(String name) {
+  private static boolean load(String name, boolean initializes) {
     try {
-      Class.forName(PACKAGE.concat(name), true, Thread.currentThread().getContextClassLoader());
+      // Reflection makes the JVM verify the class, which loads most of the classes that it uses.
+      findClass(PACKAGE + name, initializes).getDeclaredConstructors();
       return true;
     } catch (ClassNotFoundException | LinkageError e) {
       // The project has no client, or gets this error when it uses the client.
       return false;
     }
+  }
+
+  private static boolean isLoggingReady() {
+    try {
+      Field state =
+          findClass("org.slf4j.LoggerFactory", false).getDeclaredField("INITIALIZATION_STATE");
+      return state.trySetAccessible() && state.getInt(null) == LOGGING_READY;
+    } catch (ReflectiveOperationException | LinkageError e) {
+      return false;
+    }
+  }
+
+  private static Class<?> findClass(String name, boolean initializes)
+      throws ClassNotFoundException {
+    return Class.forName(name, initializes, Thread.currentThread().getContextClassLoader());
   }
 }

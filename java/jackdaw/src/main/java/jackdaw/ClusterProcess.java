@@ -35,6 +35,7 @@ final class ClusterProcess implements AutoCloseable {
   private String endReason;
 
   ClusterProcess(List<String> options) {
+    ClientPreloader.startOnce();
     List<String> arguments = new ArrayList<>(List.of("start", "--attached"));
     arguments.addAll(options);
     try {
@@ -46,7 +47,6 @@ final class ClusterProcess implements AutoCloseable {
     pending.put(INTRODUCTION_ID, firstLine);
     errorReader = startDaemon("jackdaw-stderr", this::readErrors);
     startDaemon("jackdaw-stdout", this::readResponses);
-    ClientPreloader.startOnce();
     try {
       introduction = await(firstLine);
     } catch (JackdawException e) {
