@@ -65,12 +65,14 @@ function run(name) {
   // A script would run with Node's globals, and a test would get errors that are no `Error` to it.
   // biome-ignore lint/security/noGlobalEval: the code is that of this package.
   if (hasOwnGlobals) return globalThis.eval(`${code}\n//# sourceURL=${filename}`)
-  const cachedData = compiledCode(name)
-  const script = new Script(code, { filename, cachedData })
-  if (cachedData === undefined || script.cachedDataRejected) saveLater(name, script)
+  const saved = compiledCode(name)
+  const script = new Script(code, { filename, cachedData: saved?.subarray(0, -1) })
+  const stage = saved === undefined || script.cachedDataRejected ? 0 : saved.at(-1)
+  if (stage < finalStage) saveLater(name, { script, stage })
   return script.runInThisContext()
 }
 
+/** V8's data, followed by a byte with the stage at which it was saved. */
 function compiledCode(name) {
   try {
     return fs.readFileSync(compiledPath(name))
@@ -80,31 +82,41 @@ function compiledCode(name) {
   }
 }
 
-/** A broker may be killed, and a command ends soon. By then V8 has compiled what they run. */
-const saveAfterMs = 1000
+/**
+ * A broker may be killed at any time, but has compiled more of its code the longer it has run. So a
+ * process saves the code whenever it reaches a later stage than the saved code has: when it emits
+ * `brokerRunning`, after each of these delays, and when it exits.
+ */
+const saveAfterMs = [1000, 3000, 8000]
+const runningStage = 1
+const finalStage = runningStage + saveAfterMs.length
+let isSaveScheduled = false
 
-function saveLater(name, script) {
-  if (unsaved.size === 0) {
-    setTimeout(save, saveAfterMs).unref()
-    process.once('exit', save)
+function saveLater(name, compiled) {
+  unsaved.set(name, compiled)
+  if (isSaveScheduled) return
+  isSaveScheduled = true
+  process.once('brokerRunning', () => save(runningStage))
+  for (const [index, delayMs] of saveAfterMs.entries()) {
+    setTimeout(save, delayMs, runningStage + 1 + index).unref()
   }
-  unsaved.set(name, script)
+  // A command that has failed may be misspelt, and has not run its usual functions.
+  process.once('exit', (exitCode = 0) => exitCode === 0 && save(finalStage))
 }
 
-/** A command that has failed may be misspelt, and has not run its usual functions. */
-function save(exitCode = 0) {
-  process.off('exit', save)
+function save(stage) {
   try {
-    if (exitCode === 0 && isOwner()) {
+    for (const [name, compiled] of unsaved) {
+      if (compiled.stage >= stage || !isOwner()) continue
+      compiled.stage = stage
       fs.mkdirSync(compiledFolder, { recursive: true })
-      for (const [name, script] of unsaved) {
-        replaceFile(compiledPath(name), script.createCachedData())
-      }
+      const bytes = Buffer.concat([compiled.script.createCachedData(), Buffer.of(stage)])
+      replaceFile(compiledPath(name), bytes)
     }
   } catch {
     // The folder may be read-only, or the disk may be full.
+    unsaved.clear()
   }
-  unsaved.clear()
 }
 
 /** The owner of the package could not remove what root saves here, so npm and builds would fail. */

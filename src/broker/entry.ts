@@ -4,7 +4,7 @@
  * empty name means that there is no folder to remove. Such a broker loads its code while its
  * starter prepares the home, and then gets its arguments as a line of JSON on its standard input.
  */
-import { endWithStarter } from '../host/lifeline.ts'
+import { endWithStarter, reportReady } from '../host/lifeline.ts'
 import { run } from './main.ts'
 
 const args = process.argv.slice(2)
@@ -13,5 +13,5 @@ void (folder === undefined ? run(args) : runAttached(folder)).then((code) => pro
 
 async function runAttached(folder: string): Promise<number> {
   const args = JSON.parse(await endWithStarter(folder))
-  return run(args, { isAttached: true, temporaryHome: folder || undefined })
+  return run(args, { isAttached: true, temporaryHome: folder || undefined, onRunning: reportReady })
 }

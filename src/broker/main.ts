@@ -106,6 +106,8 @@ async function serve(
           if (state === 'running') writeStatus(state)
         })
       })
+      // For scripts/load.cjs. Once the status says so, a temporary broker may be killed.
+      ;(process as NodeJS.EventEmitter).emit('brokerRunning')
       writeStatus('running')
       onRunning?.({ ...node.status(), scramUsers: scramCredentials(node.image) })
     }

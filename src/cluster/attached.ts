@@ -160,7 +160,15 @@ export class AttachedCluster {
 
   /** A temporary cluster has no data worth an orderly stop. */
   async end(): Promise<void> {
-    await this.stopBrokers([], this.#isTemporary ? 'SIGKILL' : 'SIGTERM')
-    if (this.#isTemporary) this.#host.disk.removeTree(this.home.root)
+    if (!this.#isTemporary) return this.stopBrokers([], 'SIGTERM')
+    const stopped = this.stopBrokers([], 'SIGKILL')
+    try {
+      // The system takes about as long to free the processes, so both happen at once.
+      this.#host.disk.removeTree(this.home.root)
+    } catch {
+      // A broker was still creating or holding a file.
+    }
+    await stopped
+    this.#host.disk.removeTree(this.home.root)
   }
 }

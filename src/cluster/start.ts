@@ -87,6 +87,7 @@ export interface Attached {
  * The time limit for a start. It begins again whenever the broker reports that it opens partitions.
  */
 const startTimeoutMs = 60_000
+const readyWaitMs = 2000
 const lockTimeoutMs = 90_000
 const logTailCharacters = 4096
 
@@ -422,6 +423,8 @@ async function waitUntilRunning(
   })
   let deadline = host.clock.monotonic() + startTimeoutMs
   let readUpTo = logStart
+  // Polling would take CPU time from the brokers. A slow start needs the checks below.
+  if (child?.ready) await waitAtMost(host, child.ready, readyWaitMs)
   for (;;) {
     const brokerProcess = runningProcess(host, home, id)
     if (brokerProcess?.state === 'running') return brokerProcess
@@ -442,6 +445,13 @@ async function waitUntilRunning(
     }
     await pause(host.clock, pollMs)
   }
+}
+
+function waitAtMost({ clock }: ClusterHost, event: Promise<void>, limitMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    const cancel = clock.schedule(limitMs, resolve, { keepAlive: true })
+    void event.then(cancel).then(resolve)
+  })
 }
 
 /** What the broker wrote to its log in this start. */

@@ -1,4 +1,11 @@
-import { rmSync } from 'node:fs'
+import { closeSync, rmSync } from 'node:fs'
+
+const readyDescriptor = 3
+
+/** Resolves the starter's `DetachedProcess.ready`. */
+export function reportReady(): void {
+  closeSync(readyDescriptor)
+}
 
 /**
  * Ends this process when the process that started it closes our standard input. The system also

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, type StdioOptions, spawn, spawnSync } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import tty from 'node:tty'
@@ -45,6 +45,8 @@ export interface DetachedProcess {
   readonly pid: number
   /** Resolves if the process ends while this one still runs. */
   readonly ended: Promise<{ code: number | null; signal: string | null }>
+  /** Resolves when an attached process calls `reportReady`, or ends. */
+  readonly ready?: Promise<void>
   send(text: string): void
 }
 
@@ -66,11 +68,15 @@ function startDetached({
 }: Detached): Promise<DetachedProcess> {
   const output = openSync(outputFile, 'a', 0o600)
   try {
-    const input = isAttached ? 'pipe' : 'ignore'
-    const child = spawn(file, args, { detached: true, cwd, stdio: [input, output, output] })
-    if (isAttached) holdOpen(child)
+    const stdio: StdioOptions = isAttached
+      ? ['pipe', output, output, 'pipe']
+      : ['ignore', output, output]
+    const child = spawn(file, args, { detached: true, cwd, stdio })
     if (!keepAlive) child.unref()
-    return whenSpawned(child)
+    if (!isAttached) return whenSpawned(child)
+    holdOpen(child)
+    const ready = whenClosed(child.stdio[3] as Socket)
+    return whenSpawned(child).then((spawned) => ({ ...spawned, ready }))
   } finally {
     closeSync(output)
   }
@@ -101,6 +107,14 @@ function whenSpawned(child: ChildProcess): Promise<DetachedProcess> {
     child.once('error', reject)
     const send = (text: string) => void child.stdin?.write(text)
     child.once('spawn', () => resolve({ pid: child.pid as number, ended, send }))
+  })
+}
+
+function whenClosed(pipe: Socket): Promise<void> {
+  return new Promise((resolve) => {
+    pipe.on('error', () => {})
+    pipe.once('close', () => resolve())
+    pipe.unref().resume()
   })
 }
 

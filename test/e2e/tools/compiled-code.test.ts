@@ -64,6 +64,12 @@ test('each verb of jackdaw saves code of its own, but a misspelt one saves none'
   expect(new Set(verbs)).toEqual(new Set(['completion', 'topics']))
 })
 
+test('a temporary broker saves its compiled code before it is killed', async () => {
+  const args = [join(folder, 'bin', 'jackdaw'), 'run', '--', process.execPath, '--version']
+  expect((await run({ command: process.execPath, args })).code).toBe(0)
+  expect(saved().join('\n')).toMatch(/^broker-broker-/m)
+})
+
 test('a start with other options of V8 saves compiled code of its own', async () => {
   const first = await version()
   const before = saved()
