@@ -5,14 +5,23 @@ import (
 	"time"
 )
 
-// RequestFault selects requests to fail or delay.
+// RequestFault selects requests to fail, delay or hold.
 type RequestFault struct {
 	// API is the name of the request in Kafka's protocol, such as "Produce".
 	API string
 	// Error is the error in the response, such as "NOT_ENOUGH_REPLICAS".
 	Error string
 	Delay time.Duration
-	// Times is the number of affected requests on each broker. The default is 1.
+	// Hold keeps requests waiting, unhandled, until the fault ends. If their
+	// client disconnects first, they are discarded.
+	Hold bool
+	// DropResponse processes the request, then closes the connection instead
+	// of responding.
+	DropResponse bool
+	// Duration ends the fault automatically unless it is zero.
+	Duration time.Duration
+	// Times is the number of affected requests on each broker. The default is
+	// 1, or all requests with Hold.
 	Times int
 	// Topic and ClientID narrow the selection unless they are empty.
 	Topic, ClientID string
@@ -38,16 +47,26 @@ type Fault struct {
 	id      int
 }
 
-// FailRequests fails or delays requests, to test how a client retries.
+// FailRequests fails, delays or holds requests, to test how a client retries.
 func (k *Kafka) FailRequests(t testing.TB, fault RequestFault) *Fault {
 	t.Helper()
 	options := object{"api": fault.API}
 	setUnlessZero(options, "error", fault.Error)
 	setUnlessZero(options, "delayMs", fault.Delay.Milliseconds())
+	setUnlessZero(options, "hold", fault.Hold)
+	setUnlessZero(options, "dropResponse", fault.DropResponse)
+	setUnlessZero(options, "forMs", fault.Duration.Milliseconds())
 	setUnlessZero(options, "times", fault.Times)
 	setUnlessZero(options, "topic", fault.Topic)
 	setUnlessZero(options, "client", fault.ClientID)
 	return k.inject(t, options)
+}
+
+// DisconnectClient closes the connections with this client ID, and returns
+// their number. The client can reconnect immediately.
+func (k *Kafka) DisconnectClient(t testing.TB, clientID string) int {
+	t.Helper()
+	return k.inject(t, object{"disconnect": clientID}).Hits(t)
 }
 
 // FailNetwork disconnects a broker or adds latency.
@@ -81,6 +100,14 @@ func (f *Fault) Hits(t testing.TB) int {
 	var response struct{ Hits int }
 	check(t, f.process.call("hits", object{"failure": f.id}, &response))
 	return response.Hits
+}
+
+// Held returns the number of requests that the fault is holding now.
+func (f *Fault) Held(t testing.TB) int {
+	t.Helper()
+	var response struct{ Held int }
+	check(t, f.process.call("held", object{"failure": f.id}, &response))
+	return response.Held
 }
 
 // End ends the fault.

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"reflect"
@@ -117,6 +118,36 @@ func TestRollbackUndoesRecordsFaultsAndCrashes(t *testing.T) {
 
 	kafka.Produce(t, "orders", jackdaw.Text("", "next"))
 	expectValues(t, kafka.Records(t, "orders", jackdaw.Count(2), jackdaw.Timeout(time.Minute)), "seed", "next")
+}
+
+func TestHeldRequestIsDiscardedAndDroppedResponseIsRetried(t *testing.T) {
+	t.Parallel()
+	kafka := jackdaw.Start(t, jackdaw.WithTopics("orders"))
+	hold := kafka.FailRequests(t, jackdaw.RequestFault{API: "ApiVersions", Hold: true, ClientID: "go"})
+	connection, err := net.Dial("tcp", kafka.BootstrapServers)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer connection.Close()
+	// An ApiVersions request of version 0 from the client "go".
+	if _, err := connection.Write([]byte("\x00\x00\x00\x0c\x00\x12\x00\x00\x00\x00\x00\x01\x00\x02go")); err != nil {
+		t.Fatal(err)
+	}
+	for deadline := time.Now().Add(time.Minute); hold.Held(t) != 1; {
+		if time.Now().After(deadline) {
+			t.Fatal("the request was not held")
+		}
+	}
+	if closed, held := kafka.DisconnectClient(t, "go"), hold.Held(t); closed != 1 || held != 0 {
+		t.Errorf("got %d closed connections and %d held requests, want 1 and 0", closed, held)
+	}
+
+	drop := kafka.FailRequests(t, jackdaw.RequestFault{API: "Produce", DropResponse: true})
+	kafka.Produce(t, "orders", jackdaw.Text("", "once"))
+	if hits := drop.Hits(t); hits != 1 {
+		t.Errorf("got %d dropped responses, want 1", hits)
+	}
+	expectValues(t, kafka.Records(t, "orders"), "once")
 }
 
 func TestSecureClusterHasTLSAndRegistry(t *testing.T) {

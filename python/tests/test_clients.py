@@ -1,5 +1,6 @@
 """Client libraries beside the fixture. They stay connected while the cluster rolls back."""
 
+import time
 from collections.abc import Iterator
 from typing import Any
 
@@ -34,6 +35,35 @@ def test_confluent_kafka(kafka: Kafka, confluent: Any, number: int) -> None:
     # Closing commits the offset. The next test's group begins again.
     consumer.close()
     assert (order.offset(), order.value()) == (0, str(number).encode())
+
+
+@pytest.mark.parametrize(("is_idempotent", "copies"), [(False, 2), (True, 1)])
+def test_dropped_response_duplicates_without_idempotence(
+    kafka: Kafka, is_idempotent: bool, copies: int
+) -> None:
+    producer = pytest.importorskip("confluent_kafka").Producer(
+        {"bootstrap.servers": kafka.bootstrap_servers, "enable.idempotence": is_idempotent}
+    )
+    with kafka.drop_response("Produce", topic="orders") as failure:
+        producer.produce("orders", "x")
+        assert producer.flush(30) == 0
+    assert failure.hits == 1
+    assert len(kafka.records("orders")) == copies
+
+
+def test_disconnect_discards_a_held_request(kafka: Kafka) -> None:
+    producer = pytest.importorskip("confluent_kafka").Producer(
+        {"bootstrap.servers": kafka.bootstrap_servers, "client.id": "billing", "retries": 0}
+    )
+    with kafka.hold("Produce", client_id="billing") as hold:
+        producer.produce("orders", "discarded")
+        deadline = time.monotonic() + 30
+        while hold.held == 0:
+            assert time.monotonic() < deadline
+        assert kafka.disconnect_client("billing") > 0
+        assert producer.flush(30) == 0
+    kafka.produce("orders", "next")
+    assert [record.value for record in kafka.records("orders")] == ["next"]
 
 
 def test_kafka_python(kafka: Kafka) -> None:

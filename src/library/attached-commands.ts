@@ -111,6 +111,7 @@ export class AttachedCommands {
     hits: async ({ failure }) => ({
       hits: this.#finalHits.get(failure) ?? (await this.#failure(failure).hits()),
     }),
+    held: async ({ failure }) => ({ held: await this.#failure(failure).held() }),
     endFailures: async ({ failure }) => {
       await this.#endFailures(failure === undefined ? [...this.#failures.keys()] : [failure])
     },

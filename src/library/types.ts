@@ -184,8 +184,8 @@ export interface Kafka {
   /** Suspends a broker. It keeps its connections, but does not answer. */
   pause(broker: number): Promise<void>
   resume(broker: number): Promise<void>
-  /** Answers requests with an error or with a delay, to test how a client retries. */
-  fail(failure: FailureOptions): Promise<Failure>
+  /** Fails, delays or holds requests, drops their responses, or disconnects a client. */
+  fail(failure: FailureOptions | DisconnectOptions): Promise<Failure>
   /** Disconnects a broker from the others or from everybody, or slows the network down. */
   fail(failure: NetworkFailureOptions): Promise<NetworkFailure>
   // TypeScript explains a wrong call with the last signature. This one knows all names of fields.

@@ -65,7 +65,7 @@ class Login:
 
 
 class Failure:
-    """A failure on purpose. It ends with `end()`, with its `with` block, or with a rollback."""
+    """An injected fault. It ends with `end()`, with its `with` block, or with a rollback."""
 
     def __init__(self, process: ClusterProcess, number: int) -> None:
         self._process = process
@@ -79,6 +79,14 @@ class Failure:
             return self._hits
         hits: int = self._process.call("hits", failure=self._number)["hits"]
         return hits
+
+    @property
+    def held(self) -> int:
+        """The number of requests that a hold is holding now."""
+        if self._hits is not None:
+            return 0
+        held: int = self._process.call("held", failure=self._number)["held"]
+        return held
 
     def end(self) -> None:
         """End the failure. `hits` keeps its number."""
@@ -217,6 +225,38 @@ class Kafka:
             client=client_id,
         )
 
+    def hold(
+        self,
+        api: str,
+        *,
+        times: int | None = None,
+        duration: float = 0,
+        topic: str | None = None,
+        client_id: str | None = None,
+    ) -> Failure:
+        """Keep requests waiting, unhandled, until the fault ends or `duration` seconds have passed.
+
+        If their client disconnects first, they are discarded. With `times`, each broker holds only
+        that many requests.
+        """
+        __tracebackhide__ = True
+        limit = {} if times is None else {"times": times}
+        return self._fail(
+            api=api, hold=True, forMs=round(duration * 1000), topic=topic, client=client_id, **limit
+        )
+
+    def drop_response(
+        self, api: str, *, times: int = 1, topic: str | None = None, client_id: str | None = None
+    ) -> Failure:
+        """Process the next requests, then close the connection instead of responding."""
+        __tracebackhide__ = True
+        return self._fail(api=api, dropResponse=True, times=times, topic=topic, client=client_id)
+
+    def disconnect_client(self, client_id: str) -> int:
+        """Close the connections with this `client.id`, and return their number."""
+        __tracebackhide__ = True
+        return self._fail(disconnect=client_id).hits
+
     def cut_off(self, broker: int, *, from_clients: bool = False) -> Failure:
         """Disconnect a broker from the other brokers, or from clients as well."""
         __tracebackhide__ = True
@@ -330,6 +370,9 @@ class AsyncKafka:
     produce_many = _asynchronous(Kafka.produce_many)
     records = _asynchronous(Kafka.records)
     fail = _asynchronous(Kafka.fail)
+    hold = _asynchronous(Kafka.hold)
+    drop_response = _asynchronous(Kafka.drop_response)
+    disconnect_client = _asynchronous(Kafka.disconnect_client)
     cut_off = _asynchronous(Kafka.cut_off)
     slow_down = _asynchronous(Kafka.slow_down)
     kill_broker = _asynchronous(Kafka.kill_broker)

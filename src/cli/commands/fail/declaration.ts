@@ -13,13 +13,28 @@ export const failCommand: Command = {
     {
       flags: '--times <count>',
       description: 'Number of requests to fail on each broker',
-      default: '1',
+      default: '1, or all with --hold',
       conflicts: ['--cut-off', '--slow', '--end'],
     },
     {
       flags: '--delay <duration>',
       description: 'Delay the responses, for example by 2s',
       conflicts: ['--cut-off', '--slow', '--end'],
+    },
+    {
+      flags: '--hold',
+      description: 'Keep requests waiting, and discard them if the client disconnects',
+      conflicts: ['--cut-off', '--slow', '--end', '--delay', '--drop-response'],
+    },
+    {
+      flags: '--drop-response',
+      description: 'Process the request, then close the connection without responding',
+      conflicts: ['--cut-off', '--slow', '--end'],
+    },
+    {
+      flags: '--disconnect <client>',
+      description: 'Close the connections of this client.id',
+      conflicts: ['--cut-off', '--slow', '--end', 'api'],
     },
     {
       flags: '--topic <name>',
@@ -56,9 +71,9 @@ export const failCommand: Command = {
     },
     {
       flags: '--for <duration>',
-      description: 'How long --cut-off or --slow lasts',
+      description: 'How long --hold, --cut-off or --slow lasts',
       default: 'until --end',
-      needs: ['--cut-off', '--slow'],
+      needs: ['--hold', '--cut-off', '--slow'],
     },
     { flags: '--end', description: 'Remove all faults', conflicts: ['--cut-off', '--slow', 'api'] },
   ],
@@ -67,6 +82,10 @@ export const failCommand: Command = {
     {
       does: 'Fail the next three produce requests',
       command: 'jackdaw fail Produce NOT_ENOUGH_REPLICAS --times 3 --topic orders',
+    },
+    {
+      does: 'Hold produce requests for 5 seconds',
+      command: 'jackdaw fail Produce --hold --for 5s',
     },
     { does: 'Isolate broker 2 for 10 seconds', command: 'jackdaw fail --cut-off 2 --for 10s' },
     { does: 'Remove all faults', command: 'jackdaw fail --end' },

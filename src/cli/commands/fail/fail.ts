@@ -1,3 +1,4 @@
+import { plural } from '../../../base/format.ts'
 import { uuidFrom } from '../../../base/uuid.ts'
 import {
   changeFaults,
@@ -15,6 +16,9 @@ export interface FailOptions {
   readonly error?: string
   readonly times?: string
   readonly delay?: string
+  readonly hold?: boolean
+  readonly dropResponse?: boolean
+  readonly disconnect?: string
   readonly topic?: string
   readonly client?: string
   readonly cutOff?: string
@@ -27,7 +31,7 @@ export interface FailOptions {
 
 interface Wanted {
   readonly changes: FaultChanges
-  readonly text: string
+  readonly describe: (hits: number) => string
 }
 
 /** Makes all running brokers fail or delay certain requests or connections. */
@@ -37,40 +41,52 @@ export async function fail(context: Context, options: FailOptions): Promise<void
   if (sockets.length === 0) throw new ClusterError(`no broker is running in ${home.root}`)
   if (options.end === true) {
     for (const socket of sockets) {
-      const hits = await changeFaults(socket, {})
-      await changeFaults(socket, { removed: [...hits.keys()] })
+      const faults = await changeFaults(socket, {})
+      await changeFaults(socket, { removed: [...faults.keys()] })
     }
     return
   }
   const isOfNetwork = options.cutOff !== undefined || options.slow !== undefined
-  const { changes, text } = isOfNetwork
-    ? networkFailure(context, options)
-    : requestFailure(context, options)
-  for (const socket of sockets) await changeFaults(socket, changes)
-  machine.stdout.write(`${text}\n`)
+  const id = uuidFrom(host.random)
+  const { changes, describe } = isOfNetwork
+    ? networkFailure(id, context, options)
+    : requestFailure(id, options)
+  let hits = 0
+  for (const socket of sockets) hits += (await changeFaults(socket, changes)).get(id)?.hits ?? 0
+  machine.stdout.write(`${describe(hits)}\n`)
 }
 
-function requestFailure({ host }: Context, options: FailOptions): Wanted {
-  const { api, error, times = '1', delay, topic, client } = options
-  if (api === undefined) {
+function requestFailure(id: string, options: FailOptions): Wanted {
+  const { api, error, hold, dropResponse, disconnect, delay, topic, client } = options
+  if (api === undefined && disconnect === undefined) {
     throw new ClusterError(
       'no API and error specified\nFor example: jackdaw fail Produce NOT_ENOUGH_REPLICAS',
     )
   }
-  if (!/^[1-9]\d{0,8}$/.test(times)) {
-    throw new ClusterError(`--times must be a positive integer, not "${times}"`)
+  if (options.times !== undefined && !/^[1-9]\d{0,8}$/.test(options.times)) {
+    throw new ClusterError(`--times must be a positive integer, not "${options.times}"`)
   }
+  const times = options.times === undefined ? undefined : Number(options.times)
   const delayMs = delay === undefined ? 0 : durationMs(delay, 'delay')
-  const id = uuidFrom(host.random)
-  const fault = faultOf(id, { api, error, times: Number(times), delayMs, topic, client })
-  const what = [error, delay && `a response delayed by ${delay}`].filter(Boolean).join(' and ')
-  const count = times === '1' ? 'The next' : `The next ${times}`
-  const requests = `${api} request${times === '1' ? '' : 's'}`
-  return { changes: { added: [fault] }, text: `${count} ${requests} to each broker: ${what}` }
+  const effect = { error, delayMs, hold, dropResponse, disconnect, forMs: parseFor(options) }
+  const changes = { added: [faultOf(id, { api, times, topic, client, ...effect })] }
+  if (disconnect !== undefined) {
+    return { changes, describe: (hits) => `Closed ${plural(hits, 'connection')} of ${disconnect}` }
+  }
+  const what = [
+    error,
+    delay && `a response delayed by ${delay}`,
+    dropResponse && 'processed without a response',
+    hold && `held ${describeEnd(options)}`,
+  ]
+  const single = `${times === undefined && hold ? 'Every' : 'The next'} ${api} request`
+  const requests = (times ?? 1) === 1 ? single : `The next ${times} ${api} requests`
+  const text = `${requests} to each broker: ${what.filter(Boolean).join(' and ')}`
+  return { changes, describe: () => text }
 }
 
-function networkFailure({ host, home }: Context, options: FailOptions): Wanted {
-  const { api, cutOff, from = 'brokers', slow, broker, for: duration } = options
+function networkFailure(id: string, { host, home }: Context, options: FailOptions): Wanted {
+  const { api, cutOff, from = 'brokers', slow, broker } = options
   if (api !== undefined || (cutOff !== undefined && slow !== undefined)) {
     throw new ClusterError('specify one fault at a time: an API, --cut-off or --slow')
   }
@@ -80,18 +96,23 @@ function networkFailure({ host, home }: Context, options: FailOptions): Wanted {
   const known = brokerIds(host, home)
   const idOf = (text: string | undefined) =>
     text === undefined ? undefined : brokersNamed(known, [text])[0]
-  const fault = networkFaultOf(uuidFrom(host.random), {
+  const fault = networkFaultOf(id, {
     cutOff: idOf(cutOff),
     from,
     slowMs: slow === undefined ? undefined : durationMs(slow, 'slow'),
     broker: idOf(broker),
-    forMs: duration === undefined ? undefined : durationMs(duration, 'for'),
+    forMs: parseFor(options),
   })
   const whom = from === 'brokers' ? 'the other brokers' : 'everybody'
   const what =
     cutOff === undefined
       ? `Traffic from ${broker === undefined ? 'the brokers' : `broker ${broker}`} is delayed by ${slow}`
       : `Broker ${cutOff} is cut off from ${whom}`
-  const end = duration === undefined ? 'until "jackdaw fail --end"' : `for ${duration}`
-  return { changes: { network: [fault] }, text: `${what}, ${end}` }
+  return { changes: { network: [fault] }, describe: () => `${what}, ${describeEnd(options)}` }
 }
+
+const parseFor = (options: FailOptions): number | undefined =>
+  options.for === undefined ? undefined : durationMs(options.for, 'for')
+
+const describeEnd = (options: FailOptions): string =>
+  options.for === undefined ? 'until "jackdaw fail --end"' : `for ${options.for}`

@@ -17,6 +17,11 @@ public final class ActiveFault implements AutoCloseable {
     return ((Long) process.call("hits", reference).get("hits")).intValue();
   }
 
+  /** Returns the number of requests that the fault is holding now. */
+  public int held() {
+    return ((Long) process.call("held", reference).get("held")).intValue();
+  }
+
   /** Ends the fault. */
   @Override
   public void close() {

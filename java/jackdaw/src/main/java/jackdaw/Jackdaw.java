@@ -217,7 +217,7 @@ public final class Jackdaw implements AutoCloseable {
     }
   }
 
-  /** Fails or delays requests, to test how a client retries. */
+  /** Fails, delays or holds requests, to test how a client retries. */
   public ActiveFault fail(RequestFault fault) {
     return new ActiveFault(process, call("fail", fault.toJson()).get("failure"));
   }
@@ -225,6 +225,12 @@ public final class Jackdaw implements AutoCloseable {
   /** Disconnects a broker or adds latency. */
   public ActiveFault fail(NetworkFault fault) {
     return new ActiveFault(process, call("fail", fault.toJson()).get("failure"));
+  }
+
+  /** Closes the connections with this {@code client.id}, and returns their number. */
+  public int disconnectClient(String clientId) {
+    Object id = call("fail", Map.of("disconnect", clientId)).get("failure");
+    return new ActiveFault(process, id).hits();
   }
 
   /** Ends a broker as a crash would. */

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Requests to fail or delay, such as {@code
+ * Requests to fail, delay or hold, such as {@code
  * RequestFault.on("Produce").error("NOT_ENOUGH_REPLICAS").times(2)}. Immutable.
  */
 public final class RequestFault {
@@ -30,7 +30,25 @@ public final class RequestFault {
     return with("delayMs", delay.toMillis());
   }
 
-  /** Sets how many requests are affected on each broker. The default is one. */
+  /**
+   * Keeps requests waiting, unhandled, until the fault ends. If their client disconnects first,
+   * they are discarded.
+   */
+  public RequestFault hold() {
+    return with("hold", true);
+  }
+
+  /** Processes the request, then closes the connection instead of responding. */
+  public RequestFault dropResponse() {
+    return with("dropResponse", true);
+  }
+
+  /** Ends the fault automatically after this time. */
+  public RequestFault lasting(Duration duration) {
+    return with("forMs", duration.toMillis());
+  }
+
+  /** Sets how many requests are affected on each broker. The default is one, or all for a hold. */
   public RequestFault times(int count) {
     return with("times", count);
   }

@@ -2,6 +2,7 @@ package tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static tests.Runs.listValues;
 
 import jackdaw.ActiveFault;
@@ -21,10 +22,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +86,28 @@ class ClusterTest {
       kafka.produce("orders", "next");
       assertThat(listValues(kafka.records("orders", 2, Runs.TIMEOUT)))
           .containsExactly("seed", "next");
+    }
+  }
+
+  @Test
+  void idempotentProducerWritesOnceDespiteHoldDisconnectAndDroppedResponse() throws Exception {
+    try (Jackdaw kafka = Jackdaw.builder().topics("orders").start()) {
+      Map<String, Object> properties = new HashMap<>(kafka.clientProperties());
+      properties.put("client.id", "billing");
+      StringSerializer text = new StringSerializer();
+      try (KafkaProducer<String, String> producer = new KafkaProducer<>(properties, text, text)) {
+        ActiveFault hold = kafka.fail(RequestFault.on("Produce").hold().topic("orders"));
+        Future<?> sent = producer.send(new ProducerRecord<>("orders", "once"));
+        await().atMost(Runs.TIMEOUT).until(() -> hold.held() == 1);
+        assertThat(kafka.disconnectClient("billing")).isPositive();
+        assertThat(kafka.records("orders")).isEmpty();
+
+        ActiveFault drop = kafka.fail(RequestFault.on("Produce").dropResponse());
+        hold.close();
+        sent.get();
+        assertThat(drop.hits()).isEqualTo(1);
+      }
+      assertThat(listValues(kafka.records("orders"))).containsExactly("once");
     }
   }
 
