@@ -257,7 +257,7 @@ function buildRust(): Available<Command> {
 }
 
 /** Keeps a build under a hash of the files that it is made from. */
-function remembered(
+export function remembered(
   name: string,
   files: readonly string[],
   build: (target: string) => Available<true>,
@@ -278,7 +278,7 @@ function remembered(
   return ready(command(target))
 }
 
-function tool(command: string, args: readonly string[]): Available<true> {
+export function tool(command: string, args: readonly string[]): Available<true> {
   const ran = spawnSync(command, args, {
     encoding: 'utf8',
     timeout: 600_000,
