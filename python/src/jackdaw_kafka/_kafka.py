@@ -230,7 +230,7 @@ class Kafka:
         api: str,
         *,
         times: int | None = None,
-        duration: float = 0,
+        duration: float | None = None,
         topic: str | None = None,
         client_id: str | None = None,
     ) -> Failure:
@@ -240,9 +240,9 @@ class Kafka:
         that many requests.
         """
         __tracebackhide__ = True
-        limit = {} if times is None else {"times": times}
+        for_ms = None if duration is None else round(duration * 1000)
         return self._fail(
-            api=api, hold=True, forMs=round(duration * 1000), topic=topic, client=client_id, **limit
+            api=api, hold=True, times=times, forMs=for_ms, topic=topic, client=client_id
         )
 
     def drop_response(

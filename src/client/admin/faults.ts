@@ -80,6 +80,7 @@ function chooseAction(options: FaultOptions): FaultAction {
     throw invalid("a hold can't have an error, a delay or a dropped response; add a second fault")
   }
   if (dropResponse && error !== undefined) throw invalid("a dropped response can't have an error")
+  if (hold && options.forMs === 0) throw invalid('a hold needs a duration above 0, or none')
   if (hold) return 'hold'
   if (dropResponse) return 'drop-response'
   if (!isAnswered) throw invalid('a fault needs an error or a delay, a hold or a dropped response')
@@ -124,9 +125,7 @@ export async function changeFaults(
     const connection = await cluster.any()
     const needsVersion2 = added.some((fault) => fault.action || fault.followers || fault.durationMs)
     if (needsVersion2 && (connection.version(alterFaults) ?? 0) < 2) {
-      throw invalid(
-        'the running brokers are too old for this fault; restart them with "jackdaw stop" and "jackdaw start"',
-      )
+      throw invalid('the running brokers are too old for this fault; run "jackdaw restart" first')
     }
     const { faults } = await connection.call(alterFaults, { added, removed, network })
     return new Map(faults.map(({ id, hits, held }) => [id, { hits, held }]))

@@ -134,6 +134,7 @@ test('--end removes a hold of the requests that tools themselves send', async ()
 test.each([
   { fault: { api: 'Produce', hold: true, error: 'INVALID_RECORD' }, why: "a hold can't have" },
   { fault: { api: 'Produce', dropResponse: true, error: 'INVALID_RECORD' }, why: "can't have an" },
+  { fault: { api: 'Produce', hold: true, forMs: 0 }, why: 'a duration above 0' },
   { fault: { api: 'Produce', disconnect: 'billing' }, why: 'a disconnect takes only' },
 ])('a contradictory fault is refused: $why', async ({ fault, why }) => {
   await expect(kafka.fail(fault)).rejects.toThrow(why)
