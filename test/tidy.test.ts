@@ -38,6 +38,7 @@ const allowed: { readonly [layer: string]: readonly string[] } = {
   'registry/client': [...lower, 'wire', 'record-json', 'schemas', 'registry/core'],
   'registry/server': [...clientSide, 'cluster', 'inspect', ...registry],
   operations: [...clientSide, 'cluster', 'inspect', ...registry],
+  drill: [...clientSide, 'cluster', 'library', 'operations', 'registry/client'],
   library: [...clientSide, 'cluster', 'registry/client'],
   'ui/server': [...clientSide, 'cluster', 'inspect', 'registry/client', 'ui'],
   'ui/web': ['base', 'inspect', 'ui'],
@@ -46,7 +47,7 @@ const allowed: { readonly [layer: string]: readonly string[] } = {
     ...clientSide,
     ...registry,
     ...['metadata', 'log', 'security', 'cluster', 'inspect', 'operations', 'library'],
-    ...['ui', 'ui/server', 'compat', 'record-input'],
+    ...['ui', 'ui/server', 'compat', 'record-input', 'drill'],
   ],
 }
 
@@ -212,7 +213,7 @@ test('commands do not import each other, and shared code imports no command', ()
 
 test('operations, the registry and the web UI work without a terminal', () => {
   const wrong = complaints(({ path, code }) =>
-    /^src\/(operations|registry|ui|inspect)\//.test(path)
+    /^src\/(operations|drill|registry|ui|inspect)\//.test(path)
       ? [...code.matchAll(/\bstd(?:in|out|err)\b|\bconsole\.\w+\(/g)].map(
           ([word]) => `uses ${word}`,
         )
