@@ -312,6 +312,17 @@ test('only src/host uses time, randomness, disk and network directly', () => {
   expect(wrong).toEqual([])
 })
 
+test('only src/host knows which operating system it runs on', () => {
+  const checks = /\bprocess\.(?:platform|gete?uid|kill)\b|\bplatform\(\)|'(?:win32|darwin)'/g
+  const wrong = complaints(({ folder, code, imports }) => {
+    if (folder === 'host') return []
+    const modules = imports.filter(({ from }) => /host\/(platform\.ts|windows\/)/.test(from))
+    const found = [...code.matchAll(checks)].map(([check]) => `says ${check}`)
+    return [...modules.map(({ from }) => `imports ${from}`), ...found]
+  })
+  expect(wrong).toEqual([])
+})
+
 test('the cores are pure: they import no module of Node, and never wait', () => {
   const impure = /\bawait\b|\basync\b|\bPromise\b|\bprocess\.|\bconsole\./g
   const wrong = complaints(({ folder, code, imports }) => {

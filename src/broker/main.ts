@@ -6,7 +6,7 @@ import { parseProperties } from '../base/properties.ts'
 import { systemClock } from '../host/clock.ts'
 import { systemDisk } from '../host/disk.ts'
 import { systemNet } from '../host/net.ts'
-import { systemProcesses } from '../host/processes.ts'
+import { receiveSignals, systemProcesses } from '../host/processes.ts'
 import { systemRandom } from '../host/random.ts'
 import { watchTerminal } from '../host/stdio.ts'
 import { allowThreads } from '../host/threads.ts'
@@ -69,6 +69,7 @@ async function serve(
 ): Promise<number> {
   const logger = loggers.get('node')
   const signalled = signal()
+  await receiveSignals()
   const statusFile = own(properties, 'jackdaw.card.file')
   const startedAt = systemClock.now()
   const starter = isAttached

@@ -1,3 +1,4 @@
+import { isSocketPath } from '../base/socket-path.ts'
 import type { Address } from '../host/net.ts'
 import { KafkaError } from '../protocol/errors.ts'
 
@@ -6,7 +7,7 @@ export { addressOf, addressText } from '../wire/address.ts'
 // A listener's name may come before the host, as in `advertised.listeners`.
 const hostAndPort =
   /^(?:[0-9a-zA-Z\-%._]*:\/\/)?(?:\[([0-9a-fA-F:.%]+)\]|([0-9a-zA-Z\-%._]+)):([0-9]+)$/
-const path = /^\.{0,2}\//
+const relativePath = /^\.{1,2}[/\\]/
 const portMax = 65535
 
 /** Parses `host:port`, `[::1]:port` and paths of unix sockets, separated by commas. */
@@ -25,7 +26,7 @@ export function parseBootstrap(text: string): Address[] {
 }
 
 function parseServer(text: string): Address {
-  if (path.test(text)) return { path: text }
+  if (isSocketPath(text) || relativePath.test(text)) return { path: text }
   const match = hostAndPort.exec(text)
   if (match === null) {
     throw new KafkaError('INVALID_CONFIG', `Invalid url in bootstrap.servers: ${text}`)

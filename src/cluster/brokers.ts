@@ -126,11 +126,11 @@ export async function stopBrokers(
 ): Promise<number[]> {
   // Otherwise the supervisor would take the end for a crash.
   for (const id of ids) leaveAlone(host, home, id)
-  const stopping = ids
-    .flatMap((id) => runningProcess(host, home, id) ?? [])
-    .filter(({ pid }) => host.processes.signal(pid, signal))
+  const running = ids.flatMap((id) => runningProcess(host, home, id) ?? [])
+  const reached = await Promise.all(running.map(({ pid }) => host.processes.signal(pid, signal)))
+  const stopping = running.filter((_, index) => reached[index])
   // A paused process gets the signal only after it continues.
-  for (const { pid } of stopping) host.processes.signal(pid, 'SIGCONT')
+  for (const { pid } of stopping) await host.processes.signal(pid, 'SIGCONT')
   const deadline = host.clock.monotonic() + stopTimeoutMs
   for (
     let left = stopping;

@@ -24,9 +24,10 @@ import { makeTemporaryFolder } from '../host/private-folder.ts'
 import {
   canExist,
   entryHomeFolder,
-  homeFolder,
+  findUserFolder,
   namesIn,
   sharedTemporaryFolder,
+  socketPathBytesMax,
   userId,
 } from '../host/user.ts'
 
@@ -47,16 +48,11 @@ export interface Environment {
   readonly [name: string]: string | undefined
 }
 
-// sun_path has 108 bytes on Linux and 104 on macOS, including the final zero.
-const socketPathBytesMax = 103
 const longestSocketName = '/9999.quorum'
 
 export const kafkaPort = 9092
 
-/**
- * `--home`, or JACKDAW_HOME, or the user's data folder as the XDG base directory specification
- * defines it.
- */
+/** `--home`, or JACKDAW_HOME, or the user's data directory. */
 export function findHome(given: string | undefined, env: Environment): Home {
   const named = given ?? blankIsNone(env.JACKDAW_HOME)
   const root = named === undefined ? ownRoot(env) : resolve(named)
@@ -148,7 +144,7 @@ function usualRoot(): string | null {
 
 /** A container's user may have no home folder, or one that only root can write. */
 function ownRoot(env: Environment): string {
-  const root = join(xdgFolder(env.XDG_DATA_HOME, '.local/share'), 'jackdaw')
+  const root = findUserFolder('data', env, temporaryRoot)
   return canExist(root) ? root : temporaryRoot()
 }
 
@@ -157,17 +153,10 @@ export const temporaryRoot = (): string => join(sharedTemporaryFolder(), `jackda
 
 /** The folder for the user's own settings, outside of all homes: `$XDG_CONFIG_HOME/jackdaw`. */
 export const configFolder = (env: Environment): string =>
-  join(xdgFolder(env.XDG_CONFIG_HOME, '.config'), 'jackdaw')
+  findUserFolder('config', env, temporaryRoot)
 
 /** For what Jackdaw remembers by itself, outside of all homes: `$XDG_STATE_HOME/jackdaw`. */
-export const stateFolder = (env: Environment): string =>
-  join(xdgFolder(env.XDG_STATE_HOME, '.local/state'), 'jackdaw')
-
-function xdgFolder(given: string | undefined, usual: string): string {
-  const named = blankIsNone(given)
-  if (named !== undefined && isAbsolute(named)) return named
-  return join(homeFolder() ?? temporaryRoot(), usual)
-}
+export const stateFolder = (env: Environment): string => findUserFolder('state', env, temporaryRoot)
 
 const blankIsNone = (text: string | undefined): string | undefined =>
   text === undefined || text === '' ? undefined : text

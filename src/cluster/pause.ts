@@ -1,6 +1,6 @@
 /** Pauses brokers and lets them continue. */
 import { pause } from '../host/clock.ts'
-import { isAlive } from '../host/processes.ts'
+import { isAlive, nullDevice } from '../host/processes.ts'
 import {
   type BrokerProcess,
   ClusterError,
@@ -25,7 +25,7 @@ export async function pauseOrResume(
   const { processes, clock } = host
   const wanted = signal === 'SIGSTOP'
   const wasSo = processes.isPaused(brokerProcess.pid) === wanted
-  processes.signal(brokerProcess.pid, signal)
+  await processes.signal(brokerProcess.pid, signal)
   while (processes.isPaused(brokerProcess.pid) === !wanted && isAlive(processes, brokerProcess))
     await pause(clock, pollMs)
   if (wanted && !wasSo) await startWatcher(host, brokerProcess)
@@ -57,7 +57,7 @@ async function startWatcher(host: ClusterHost, broker: BrokerProcess): Promise<v
     file: process.execPath,
     args: [bundle(host, 'jackdaw'), 'watch-paused', JSON.stringify(watched)],
     // The cluster's own folder may be removed at any time.
-    outputFile: '/dev/null',
+    outputFile: nullDevice,
     cwd: '/',
   })
 }
@@ -69,7 +69,7 @@ export async function watchPaused(
 ): Promise<void> {
   while (isAlive(processes, broker) && processes.isPaused(broker.pid) !== false) {
     if (!isAlive(processes, starter)) {
-      processes.signal(broker.pid, 'SIGCONT')
+      await processes.signal(broker.pid, 'SIGCONT')
       return
     }
     await pause(clock, watchEveryMs)

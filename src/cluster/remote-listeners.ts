@@ -98,7 +98,7 @@ async function reloadAll(host: ClusterHost, home: Home): Promise<void> {
 async function reload(host: ClusterHost, home: Home, before: BrokerProcess): Promise<void> {
   const { id, pid } = before
   if (before.remote === undefined) throw earlierRelease(id)
-  host.processes.signal(pid, 'SIGHUP')
+  await host.processes.signal(pid, 'SIGHUP')
   const deadline = host.clock.monotonic() + reloadTimeoutMs
   while (host.clock.monotonic() < deadline) {
     const now = runningProcess(host, home, id)

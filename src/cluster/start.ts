@@ -123,7 +123,7 @@ export function startBrokers(
       )
     } finally {
       // If the home could not be prepared, some processes still wait for their arguments.
-      for (const { pid } of waiting.values()) host.processes.signal(pid, 'SIGKILL')
+      for (const { pid } of waiting.values()) await host.processes.signal(pid, 'SIGKILL')
     }
   }
   // No other process knows a temporary home before its first start.
@@ -199,12 +199,6 @@ export async function prepare(
   home: Home,
   { all, overrides = [], port, secure = false, registry, onChanged }: Omit<Start, 'ids'>,
 ): Promise<Home> {
-  if (process.platform === 'win32') {
-    throw new ClusterError(
-      'a local cluster cannot run natively on Windows: run Jackdaw in WSL 2, or specify a ' +
-        'cluster with --bootstrap-server',
-    )
-  }
   if (secure && replacesListeners(overrides)) {
     throw new ClusterError(
       '--secure cannot be used with "--override listeners=…", which would replace the ' +

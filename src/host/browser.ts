@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process'
+import { systemProgram } from './windows/profile.ts'
 
 const openers: { readonly [platform: string]: readonly string[] } = {
   darwin: ['open'],
-  // The empty argument is the title of a window. Without it, `start` takes the address for one.
-  win32: ['cmd', '/c', 'start', ''],
+  // Not `cmd /c start`, which flashes a console window and splits the address at "&".
+  win32: [systemProgram('rundll32.exe'), 'url.dll,FileProtocolHandler'],
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Locks a directory for one process. Node cannot lock a file as Kafka does, so three signs replace
- * the file lock:
+ * Locks a directory for one process. On Windows, it opens `.lock` exclusively. Elsewhere Node can't
+ * lock a file as Kafka does, so three signs replace the file lock:
  *
  * - An abstract unix socket, named after the directory's inode (Linux). The kernel gives it to one
  *   process of a network namespace, and frees it when that process ends.
@@ -15,12 +15,15 @@
  *
  * A running Apache Kafka is recognized by its file lock, if the system lists file locks.
  */
+
 import fs from 'node:fs'
 import net from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { listenDirectly } from './listen-directly.ts'
+import { isWindows } from './platform.ts'
 import { isAlive, startOf, systemProcesses } from './processes.ts'
+import { lockFile } from './windows/lock.ts'
 
 export interface DirectoryLock {
   /** Removes the file, too, as after a clean stop. */
@@ -56,7 +59,15 @@ const held = new Set<string>()
 /** Two processes that replace the same dead holder both write their marks within this time. */
 const settleMs = 200
 
-export function lockDirectory(
+export const lockDirectory = isWindows ? lockExclusively : lockWithMark
+
+function lockExclusively(directory: string, _options?: LockOptions): DirectoryLock {
+  const release = lockFile(join(directory, fileName))
+  if (release === null) throw new DirectoryLocked(directory, null)
+  return { release }
+}
+
+function lockWithMark(
   directory: string,
   { onLost, place = ownPlace(), renewalMs = 1000, patienceMs = 4000 }: LockOptions = {},
 ): DirectoryLock {

@@ -1,91 +1,12 @@
 import fs from 'node:fs'
 import { dirname } from 'node:path'
-import { type DirectoryLock, lockDirectory } from './directory-lock.ts'
+import { lockDirectory } from './directory-lock.ts'
+import type { Disk, File } from './disk-interface.ts'
 import { isNearLimit } from './open-files.ts'
+import { isWindows } from './platform.ts'
+import { adaptToWindows } from './windows/disk.ts'
 
-export interface Stat {
-  readonly size: number
-  readonly isDirectory: boolean
-  readonly modifiedMs: number
-  /**
-   * When the content, the permissions or, for a directory, the names in it changed last. Programs
-   * cannot set this time.
-   */
-  readonly changedMs: number
-}
-
-export interface DirectoryEntry {
-  readonly name: string
-  readonly isDirectory: boolean
-}
-
-/**
- * `read` only reads, `write` also writes, and `create` also creates a missing file. None of them
- * truncates.
- */
-export type OpenMode = 'read' | 'write' | 'create'
-
-/** An open file. Positions are absolute, so that several readers can share it. */
-export interface File {
-  /** When the file was opened, the process could open only a few more. */
-  readonly isNearLimit?: boolean
-  /** Fills `into` up to the end of the file. Returns the number of bytes. */
-  read(into: Uint8Array, position: number): number
-  /** Writes everything, or throws after it has written a part. */
-  write(bytes: Uint8Array, position: number): void
-  truncate(size: number): void
-  size(): number
-  /** Resolves when all earlier writes are on the medium (fdatasync). */
-  sync(): Promise<void>
-  syncNow(): void
-  close(): void
-}
-
-/**
- * The only access to the file system. Reads and writes are synchronous, because they end in the
- * page cache. Only a sync waits for the medium. Errors are Node's own, with a `code`.
- */
-export interface Disk {
-  open(path: string, mode: OpenMode): File
-  /** Null if the path does not exist. */
-  stat(path: string): Stat | null
-  list(path: string): DirectoryEntry[]
-  /** Only the names, which takes a third less time than `list`. */
-  names(path: string): string[]
-  readFile(path: string): Uint8Array
-  /** Replaces the content. After a crash any part of it may be missing. */
-  writeFile(path: string, bytes: Uint8Array): void
-  /**
-   * Replaces the file atomically, and returns when it is on the medium: `<path>.tmp` is written,
-   * synced and renamed, and the directory is synced. By default it keeps the permissions of the
-   * file: the user may have hidden it from others.
-   */
-  replaceFile(path: string, bytes: Uint8Array, permissions?: number): void
-  /** `replaceFile` in the background. The caller syncs the directory. */
-  replaceFileLater(path: string, bytes: Uint8Array, isWanted: () => boolean): Promise<void>
-  rename(from: string, to: string): void
-  /** Does nothing if the file does not exist. */
-  remove(path: string): void
-  removeTree(path: string): void
-  /** `removeTree` in the background: the kernel needs a while to free a large file. */
-  removeTreeLater(path: string): Promise<void>
-  /** Also creates its parents. Does nothing if the directory exists. */
-  makeDirectory(path: string, permissions?: number): void
-  /**
-   * After this, created, renamed and removed names survive a crash. Throws DirectorySyncError if
-   * the medium fails.
-   */
-  syncDirectory(path: string): void
-  syncDirectoryLater(path: string): Promise<void>
-  setModified(path: string, timeMs: number): void
-  space(path: string): { totalBytes: bigint; usableBytes: bigint }
-  /**
-   * Locks the directory until `release` or the end of the process. Throws DirectoryLocked with the
-   * holder's process id. `onLost` is called if another process takes over the directory because
-   * this one was suspended for too long.
-   */
-  lock(directory: string, onLost?: (error: Error) => void): DirectoryLock
-}
+export type { DirectoryEntry, Disk, File, OpenMode, Stat } from './disk-interface.ts'
 
 /**
  * A directory could not be synced. A later sync may succeed without writing the names that this one
@@ -103,7 +24,7 @@ export class DirectorySyncError extends Error {
   }
 }
 
-export const systemDisk: Disk = {
+const nativeDisk: Disk = {
   open: (path, mode) => new SystemFile(fs.openSync(path, flags[mode], 0o644), path),
   stat(path) {
     const stat = fs.statSync(path, { throwIfNoEntry: false })
@@ -144,6 +65,11 @@ export const systemDisk: Disk = {
   },
   lock: (directory, onLost) => lockDirectory(directory, onLost === undefined ? {} : { onLost }),
 }
+
+export const systemDisk = isWindows ? adaptToWindows(nativeDisk) : nativeDisk
+
+/** On Windows, fsync is FlushFileBuffers, which requires write access. */
+const directoryFlag = isWindows ? 'r+' : 'r'
 
 const { O_RDONLY, O_RDWR, O_CREAT } = fs.constants
 const flags = { read: O_RDONLY, write: O_RDWR, create: O_RDWR | O_CREAT } as const
@@ -273,7 +199,7 @@ async function replaceFileLater(
 }
 
 function syncDirectory(path: string): void {
-  const descriptor = fs.openSync(path, 'r')
+  const descriptor = fs.openSync(path, directoryFlag)
   try {
     fs.fsyncSync(descriptor)
   } catch (error) {
@@ -286,7 +212,7 @@ function syncDirectory(path: string): void {
 // Without `fs.promises`, whose first use takes some milliseconds of a broker's start.
 function syncDirectoryLater(path: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const descriptor = fs.openSync(path, 'r')
+    const descriptor = fs.openSync(path, directoryFlag)
     fs.fsync(descriptor, (error) => {
       fs.closeSync(descriptor)
       if (error === null) resolve()

@@ -1,4 +1,5 @@
 /** The terminal of a program that draws on the whole screen. */
+import { isWindows } from './platform.ts'
 import { standardOutput } from './stdio.ts'
 
 export interface FullScreen {
@@ -72,6 +73,8 @@ export function openFullScreen({ input, redraw }: ScreenEvents): FullScreen {
     rows: () => standardOutput.rows(),
     write: (text) => standardOutput.writeLater(Buffer.from(text)),
     suspend() {
+      // Windows has no job control.
+      if (isWindows) return
       end()
       setTimeout(() => {
         if (!isEntered) resume()

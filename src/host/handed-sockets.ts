@@ -15,6 +15,7 @@ export function startSocketTaker(program: string, args: readonly string[]): Sock
   // Ctrl-C at a terminal must reach only this process, which then ends the other one.
   const child = spawn(process.execPath, [program, ...args], {
     detached: true,
+    windowsHide: true,
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   })
   child.unref()

@@ -1,4 +1,5 @@
 import { closeSync, rmSync } from 'node:fs'
+import { isWindows } from './platform.ts'
 
 const readyDescriptor = 3
 
@@ -15,15 +16,23 @@ export function reportReady(): void {
  */
 export function endWithStarter(folder: string): Promise<string> {
   const { stdin } = process
-  const end = () => {
+  const end = async () => {
     try {
+      if (folder === '') return
+      if (isWindows) (await import('./windows/remove-after-exit.ts')).removeAfterExit(folder)
       // Other processes may still write there. The last one to end removes everything.
-      if (folder !== '') rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
+      else rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
     } finally {
       process.exit(0)
     }
   }
-  for (const event of ['end', 'close', 'error']) stdin.once(event, end)
+  let isEnding = false
+  for (const event of ['end', 'close', 'error']) {
+    stdin.once(event, () => {
+      if (!isEnding) void end()
+      isEnding = true
+    })
+  }
   return new Promise((resolve) => {
     let text = ''
     stdin.setEncoding('utf8').on('data', (chunk) => {

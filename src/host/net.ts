@@ -3,10 +3,11 @@ import net from 'node:net'
 import { CorkedWriter, writeNow } from './corked-writer.ts'
 import { listenDirectly } from './listen-directly.ts'
 import { openFilesFault } from './open-files.ts'
+import { isWindows } from './platform.ts'
 import type { PortHolder } from './ports.ts'
 import { receiveFor, receivingInstead } from './receive-buffers.ts'
 
-/** The path of a unix socket, or a host and a port. */
+/** The path of a control socket (a unix socket, or a named pipe on Windows), or a host and port. */
 export type Address =
   | { readonly path: string }
   | {
@@ -96,6 +97,8 @@ export const systemNet: Net = {
 }
 
 function connect(address: Address, events: SocketEvents): Promise<Socket> {
+  if (isWindows && 'path' in address)
+    return connectToPipe(address).then((raw) => attach(raw, () => events))
   return new Promise((resolve, reject) => {
     const raw = net.connect({ ...address, onread: receiveFor(() => events) })
     raw.once('error', reject)
@@ -107,6 +110,7 @@ function connect(address: Address, events: SocketEvents): Promise<Socket> {
 }
 
 function listen(address: Address, accept: (socket: Socket) => SocketEvents): Promise<ServerSocket> {
+  if (isWindows && 'path' in address) return listenOnPipe(address, accept)
   const take = (accepted: net.Socket) => {
     let events: SocketEvents | undefined
     const raw = receivingInstead(
@@ -120,6 +124,18 @@ function listen(address: Address, accept: (socket: Socket) => SocketEvents): Pro
     attach(raw, acceptNoting, new CorkedWriter(raw))
   }
   return listenRaw(address, take, { pauseOnConnect: true })
+}
+
+export const connectToPipe = async ({ path }: { readonly path: string }): Promise<net.Socket> =>
+  (await import('./windows/pipes.ts')).connectToPipe(path)
+
+async function listenOnPipe(
+  address: { readonly path: string },
+  accept: (socket: Socket) => SocketEvents,
+): Promise<ServerSocket> {
+  const pipes = await import('./windows/pipes.ts')
+  const server = await pipes.listenOnPipe(address.path, (raw) => attach(raw, accept))
+  return { address, close: async () => server.close() }
 }
 
 /** Hands out Node's own sockets, for a listener that adds a protocol such as TLS. */

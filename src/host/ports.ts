@@ -1,8 +1,11 @@
 /** The TCP ports of this machine: which are free, and which process listens on a port. */
+
 import { spawnSync } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import fs from 'node:fs'
 import net from 'node:net'
+import { isWindows } from './platform.ts'
+import { findListener } from './windows/ports.ts'
 
 export interface PortHolder {
   /** Null if the process belongs to another user or container. */
@@ -48,8 +51,9 @@ export async function claimPort(port: number): Promise<boolean> {
 
 async function isFree(port: number): Promise<boolean> {
   for (const host of loopbackHosts) if (!(await canListen(host, port))) return false
-  // macOS allows a second listener on loopback beside one on all addresses, and gives the clients
-  // to the second one.
+  // macOS and Windows allow a second listener on loopback beside one on all addresses, and give the
+  // clients to the second one.
+  if (isWindows) return findListener(port) === null
   return process.platform === 'linux' || listenerFromLsof(port) === null
 }
 
@@ -65,7 +69,9 @@ function canListen(host: string, port: number): Promise<boolean> {
 
 /** Null if no process listens on the port, or if the system does not report it. */
 export function portHolder(port: number): PortHolder | null {
-  return listenerFromProc(port) ?? listenerFromLsof(port)
+  if (!isWindows) return listenerFromProc(port) ?? listenerFromLsof(port)
+  const pid = findListener(port)
+  return pid === null ? null : { pid, name: 'a program', files: [] }
 }
 
 //    0: 0100007F:2384 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1000  0 193767 …

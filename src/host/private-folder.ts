@@ -2,7 +2,9 @@ import { chmodSync, fstatSync, mkdirSync, mkdtempSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { UserError } from '../base/user-error.ts'
+import { isWindows } from './platform.ts'
 import { sharedTemporaryFolder, userId } from './user.ts'
+import { makePrivateDirectory } from './windows/profile.ts'
 
 const ownerOnly = 0o700
 const others = 0o077
@@ -10,7 +12,7 @@ const others = 0o077
 /** Whether only its owner may read this file, or open file. Windows has no such modes. */
 export function isPrivateFile(file: string | number): boolean {
   const stat = typeof file === 'number' ? fstatSync(file) : statSync(file)
-  return process.platform === 'win32' || (stat.mode & others) === 0
+  return isWindows || (stat.mode & others) === 0
 }
 
 /** The permissions of a new file, unless its writer or the user chooses others. */
@@ -31,10 +33,12 @@ export const hideFile = (path: string): void => chmodSync(path, 0o600)
  * Creates a folder that no other user can read, and its parents. Throws if it belongs to another
  * user.
  */
-export function makePrivateFolder(path: string): void {
+export const makePrivateFolder = isWindows ? makePrivateDirectory : makeOwnerOnlyFolder
+
+function makeOwnerOnlyFolder(path: string): void {
   mkdirSync(path, { recursive: true, mode: ownerOnly })
   const { uid, mode } = statSync(path)
-  if (process.getuid !== undefined && uid !== process.getuid()) {
+  if (uid !== userId()) {
     throw new Error(`${path} belongs to another user`)
   }
   if ((mode & others) !== 0) chmodSync(path, ownerOnly)
@@ -54,7 +58,7 @@ export function makeTemporaryFolder(prefix: string, bytesMax = Number.POSITIVE_I
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException
     throw new UserError(
-      `can't create a temporary directory in ${dirname(path)} (${code})\nSet TMPDIR to a directory that you can write to.`,
+      `can't create a temporary directory in ${dirname(path)} (${code})\nSet ${isWindows ? 'TEMP' : 'TMPDIR'} to a directory that you can write to.`,
       { cause },
     )
   }

@@ -1,7 +1,8 @@
 /** Finds out which protocol a server at an address speaks. Leaves no connection open. */
 import net from 'node:net'
 import tls from 'node:tls'
-import type { Address } from './net.ts'
+import { type Address, connectToPipe } from './net.ts'
+import { isWindows } from './platform.ts'
 
 /**
  * What arrived in time: bytes, the end of the connection, or nothing. Throws if it cannot connect.
@@ -10,42 +11,44 @@ export type Answer =
   | { readonly kind: 'bytes'; readonly bytes: Uint8Array }
   | { readonly kind: 'closed' | 'silent' }
 
+/** Resolves with a connected socket. */
+function dial(address: Address, timeoutMs: number): Promise<net.Socket> {
+  let timer: NodeJS.Timeout
+  return new Promise<net.Socket>((resolve, reject) => {
+    let socket: net.Socket | undefined
+    timer = setTimeout(() => {
+      socket?.destroy()
+      reject(Object.assign(new Error('timed out'), { code: 'ETIMEDOUT', ...address }))
+    }, timeoutMs)
+    if (isWindows && 'path' in address) connectToPipe(address).then(resolve, reject)
+    else socket = net.connect(address, () => resolve(socket!)).on('error', reject)
+  }).finally(() => clearTimeout(timer))
+}
+
 /** Sends bytes and waits for the first ones that come back. */
-export function exchange(address: Address, bytes: Uint8Array, timeoutMs: number): Promise<Answer> {
-  return new Promise((resolve, reject) => {
-    const socket = net.connect(address)
-    let isConnected = false
+export async function exchange(
+  address: Address,
+  bytes: Uint8Array,
+  timeoutMs: number,
+): Promise<Answer> {
+  const socket = await dial(address, timeoutMs)
+  return new Promise((resolve) => {
     const end = (answer: Answer) => {
       socket.destroy()
       resolve(answer)
     }
-    socket.setTimeout(timeoutMs, () => {
-      if (isConnected) return end({ kind: 'silent' })
-      const cause = Object.assign(new Error('timed out'), { code: 'ETIMEDOUT', ...address })
-      socket.destroy(cause)
-    })
-    socket.on('connect', () => {
-      isConnected = true
-      socket.write(bytes)
-    })
+    socket.setTimeout(timeoutMs, () => end({ kind: 'silent' }))
     socket.on('data', (chunk) => end({ kind: 'bytes', bytes: chunk }))
     socket.on('end', () => end({ kind: 'closed' }))
-    socket.on('error', (error) => (isConnected ? end({ kind: 'closed' }) : reject(error)))
+    socket.on('error', () => end({ kind: 'closed' }))
+    socket.write(bytes)
   })
 }
 
 /** Connects and hangs up. Rejects if it can't connect. */
-export function connectOnly(address: Address, timeoutMs: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const socket = net.connect(address, () => {
-      socket.destroy()
-      resolve()
-    })
-    socket.setTimeout(timeoutMs, () => {
-      socket.destroy(Object.assign(new Error('timed out'), { code: 'ETIMEDOUT', ...address }))
-    })
-    socket.on('error', reject)
-  })
+export async function connectOnly(address: Address, timeoutMs: number): Promise<void> {
+  const socket = await dial(address, timeoutMs)
+  socket.destroy()
 }
 
 /**

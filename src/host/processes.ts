@@ -2,6 +2,8 @@ import { type ChildProcess, type StdioOptions, spawn, spawnSync } from 'node:chi
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import tty from 'node:tty'
+import { isWindows } from './platform.ts'
+import * as windows from './windows/identity.ts'
 
 /** The only access to other processes of this machine. */
 export interface Processes {
@@ -20,8 +22,11 @@ export interface Processes {
   identity(pid: number): string | null
   /** Whether the process is suspended (SIGSTOP). Null if the machine does not tell. */
   isPaused(pid: number): boolean | null
-  /** Returns false if the process does not exist. */
-  signal(pid: number, signal: NodeJS.Signals): boolean
+  /**
+   * Returns false if the process does not exist. On Windows, only a process that has called
+   * `receiveSignals` can handle a signal or be paused, and delivery is asynchronous.
+   */
+  signal(pid: number, signal: NodeJS.Signals): boolean | Promise<boolean>
 }
 
 export interface Detached {
@@ -50,13 +55,25 @@ export interface DetachedProcess {
   send(text: string): void
 }
 
-export const systemProcesses: Processes = {
+const posixProcesses: Processes = { startDetached, startForeground, identity, isPaused, signal }
+
+const windowsProcesses: Processes = {
   startDetached,
-  startForeground,
-  identity,
-  isPaused,
-  signal,
+  startForeground: startInConsole,
+  identity: windows.identity,
+  isPaused: windows.isPaused,
+  signal: signalOverPipe,
 }
+
+export const systemProcesses = isWindows ? windowsProcesses : posixProcesses
+
+/** Makes the signals of `Processes.signal` arrive as events of `process`, as they do on POSIX. */
+export async function receiveSignals(): Promise<void> {
+  if (isWindows) await (await import('./windows/signals.ts')).receiveSignals()
+}
+
+/** An `outputFile` that discards the output. */
+export const nullDevice = isWindows ? '\\\\.\\nul' : '/dev/null'
 
 function startDetached({
   file,
@@ -71,7 +88,7 @@ function startDetached({
     const stdio: StdioOptions = isAttached
       ? ['pipe', output, output, 'pipe']
       : ['ignore', output, output]
-    const child = spawn(file, args, { detached: true, cwd, stdio })
+    const child = spawn(file, args, { detached: true, windowsHide: true, cwd, stdio })
     if (!keepAlive) child.unref()
     if (!isAttached) return whenSpawned(child)
     holdOpen(child)
@@ -97,6 +114,15 @@ async function startForeground({ file, args, env }: Foreground): Promise<Detache
   // Only now: a signal without a handler would end this process and leave the command running.
   const child = spawn(file, args, { env, stdio: 'inherit' })
   return whenSpawned(child)
+}
+
+/** Windows sends Ctrl-C and Ctrl-Break to every process of a console, so nothing is forwarded. */
+async function startInConsole(command: Foreground): Promise<DetachedProcess> {
+  const { resolveCommand } = await import('./windows/command-line.ts')
+  const { file, args, windowsVerbatimArguments } = resolveCommand(command)
+  for (const name of ['SIGINT', 'SIGBREAK']) process.on(name, () => {})
+  const { env } = command
+  return whenSpawned(spawn(file, args, { env, stdio: 'inherit', windowsVerbatimArguments }))
 }
 
 function whenSpawned(child: ChildProcess): Promise<DetachedProcess> {
@@ -194,7 +220,20 @@ function statOf(pid: number): { state: string; startTime: string } | null {
   }
 }
 
-function signal(pid: number, name: NodeJS.Signals): boolean {
+function signalOverPipe(pid: number, name: NodeJS.Signals): boolean | Promise<boolean> {
+  if (name === 'SIGSTOP' && windows.isPaused(pid)) return true
+  const exists = signal(pid, name === 'SIGKILL' ? name : 0)
+  // A paused process can't read its pipe.
+  windows.resume(pid)
+  if (!exists || name === 'SIGKILL' || name === 'SIGCONT') return exists
+  return import('./windows/signals.ts').then(async ({ deliver }) => {
+    if (await deliver(pid, name)) return true
+    // Like a process without a handler, one without a pipe is terminated.
+    return signal(pid, name === 'SIGINT' || name === 'SIGTERM' ? name : 0)
+  })
+}
+
+function signal(pid: number, name: NodeJS.Signals | 0): boolean {
   try {
     process.kill(pid, name)
     return true

@@ -1,6 +1,7 @@
 import type Crypto from 'node:crypto'
 import { closeSync, openSync, readSync } from 'node:fs'
 import { lazily } from '../base/lazy.ts'
+import { isWindows } from './platform.ts'
 
 /** The only access to random numbers. */
 export interface Random {
@@ -26,7 +27,7 @@ export const systemRandom: Random = {
 
 function readDevice(size: number): Buffer | null {
   // On Windows, this path would be an ordinary file.
-  if (process.platform === 'win32') return null
+  if (isWindows) return null
   try {
     const descriptor = openSync('/dev/urandom', 'r')
     try {

@@ -1,6 +1,7 @@
 import fs from 'node:fs'
 import net from 'node:net'
 import tty from 'node:tty'
+import { isWindows } from './platform.ts'
 import { watchReader } from './reader-gone.ts'
 
 /** Standard output or standard error. */
@@ -36,8 +37,21 @@ export interface Input {
   resume(): void
 }
 
-export const standardOutput = output(1)
-export const standardError = output(2)
+export const standardOutput = isWindows ? windowsOutput(1) : output(1)
+export const standardError = isWindows ? windowsOutput(2) : output(2)
+
+/**
+ * A console would decode direct writes with its legacy code page. Node's stream converts them to
+ * UTF-16 and enables escape sequences (libuv's src/win/tty.c).
+ */
+function windowsOutput(descriptor: number): Output {
+  const terminal = terminalOf(descriptor)
+  const direct = output(descriptor)
+  if (terminal === null) return direct
+  terminal.on('error', () => {})
+  const write = (text: string | Uint8Array) => void terminal.write(text)
+  return { ...direct, write, writeLater: async (bytes) => write(bytes) }
+}
 
 // The writes of process.stdout to a pipe would block the event loop or fill the memory. One write
 // at a time to the descriptor does neither, and needs no setup.
@@ -62,7 +76,7 @@ function output(descriptor: number): Output {
     },
     onReaderGone(gone) {
       const stat = statOf(descriptor)
-      if (stat?.isFIFO() || stat?.isSocket()) watchReader(descriptor, gone)
+      if (!isWindows && (stat?.isFIFO() || stat?.isSocket())) watchReader(descriptor, gone)
     },
   }
 }
@@ -78,11 +92,17 @@ function writeSome(descriptor: number, bytes: Uint8Array, start: number): number
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') {
       if (isIgnored(error, descriptor)) return bytes.length - start
-      throw error
+      throw asBrokenPipe(error)
     }
     Atomics.wait(sleeper, 0, 0, retryAfterMs)
     return 0
   }
+}
+
+/** On Windows, older versions of libuv report a write to a closed pipe as EOF. */
+function asBrokenPipe(error: unknown): unknown {
+  const failure = error as NodeJS.ErrnoException
+  return failure.code === 'EOF' ? Object.assign(failure, { code: 'EPIPE' }) : error
 }
 
 function isIgnored(error: unknown, descriptor: number): boolean {
@@ -103,7 +123,7 @@ function writeSomeLater(descriptor: number, bytes: Uint8Array, start: number): P
       if (error === null) resolve(written)
       else if (error.code === 'EAGAIN') setTimeout(() => resolve(0), retryAfterMs)
       else if (isIgnored(error, descriptor)) resolve(bytes.length - start)
-      else reject(error)
+      else reject(asBrokenPipe(error))
     })
   })
 }
@@ -279,7 +299,7 @@ const answerBytesMax = 1024
 export function readAnswer(): string {
   let opened: number | null = null
   try {
-    if (!tty.isatty(0)) opened = fs.openSync('/dev/tty', 'r')
+    if (!tty.isatty(0)) opened = fs.openSync(isWindows ? '\\\\.\\CONIN$' : '/dev/tty', 'r')
   } catch {
     // The process has no controlling terminal, but standard error can be read.
   }

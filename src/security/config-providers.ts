@@ -3,7 +3,7 @@
  * `config.providers` lists the names of the providers. `config.providers.<name>.class` sets the
  * class of one, and `config.providers.<name>.param.…` its parameters.
  */
-import { join, normalize, sep } from 'node:path'
+import { basename, isAbsolute, join, normalize, sep } from 'node:path'
 import { systemDisk } from '../host/disk.ts'
 import { readTextFile } from '../host/files.ts'
 import { KafkaError } from '../protocol/errors.ts'
@@ -116,7 +116,7 @@ function directoryProvider(params: Params, context: ProviderContext): Provider {
       return undefined
     }
     const file = join(directory, key)
-    const isFile = !key.includes('/') && systemDisk.stat(file)?.isDirectory === false
+    const isFile = basename(key) === key && systemDisk.stat(file)?.isDirectory === false
     return isFile ? readTextFile(file) : undefined
   }
 }
@@ -144,7 +144,7 @@ function allowedPath(
   const roots = (params.get('allowed.paths') ?? '').split(',').filter((path) => path !== '')
   const allowed = roots.map((path) => normalize(path))
   for (const path of allowed) {
-    if (!path.startsWith('/')) throw invalid(`Path ${path} is not absolute`)
+    if (!isAbsolute(path)) throw invalid(`Path ${path} is not absolute`)
     if (systemDisk.stat(path) === null) throw invalid(`Path ${path} does not exist`)
   }
   const isWithin = (path: string, root: string) =>

@@ -1,8 +1,9 @@
+import { isSocketPath } from '../base/socket-path.ts'
 import type { Address } from '../host/net.ts'
 
-/** A host that begins with `/` is the path of a unix socket. The port is then ignored. */
+/** A host can be the path of a control socket. The port is then ignored. */
 export function addressOf(host: string, port: number): Address {
-  return host.startsWith('/') ? { path: host } : { host, port }
+  return isSocketPath(host) ? { path: host } : { host, port }
 }
 
 /** The address as in a list of bootstrap servers. Two addresses are equal if their texts are. */

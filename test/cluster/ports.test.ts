@@ -4,8 +4,6 @@ import { addressIn, movePort, ownListeners, settlePorts } from '../../src/cluste
 import { type Home, propertiesPath } from '../../src/cluster/home.ts'
 import { choosePort, knownRoots, portNote } from '../../src/cluster/ports.ts'
 import { propertiesText } from '../../src/cluster/properties.ts'
-import { prepare } from '../../src/cluster/start.ts'
-import { clusterHost } from '../../src/cluster/system-host.ts'
 import { SimDisk } from '../sim/disk.ts'
 
 let disk: SimDisk
@@ -133,16 +131,4 @@ test('--override listeners gives each broker of a start its own port', () => {
     'advertised.listeners=A://h:82',
     'x=1',
   ])
-})
-
-test('on Windows, the error of a local cluster names the alternatives', async () => {
-  const platform = Object.getOwnPropertyDescriptor(process, 'platform')!
-  Object.defineProperty(process, 'platform', { value: 'win32' })
-  try {
-    await expect(prepare({ ...clusterHost, disk }, homeOf('a'), { all: [1] })).rejects.toThrow(
-      /cannot run natively on Windows: run Jackdaw in WSL 2, or specify a cluster with --bootstrap-server/,
-    )
-  } finally {
-    Object.defineProperty(process, 'platform', platform)
-  }
 })

@@ -1,4 +1,5 @@
 /** The TCP addresses of the quorum's nodes, from the voters in the log or from other messages. */
+import { isSocketPath } from '../../base/socket-path.ts'
 import type { RaftNode } from '../../raft/node.ts'
 import type { VoterEndpoint } from '../../raft/voters.ts'
 
@@ -44,7 +45,7 @@ export class NodeAddresses {
  * host and port. Its node gets the port that it would have over TCP.
  */
 export function voterEndpoint(id: number, { name, host, port }: VoterEndpoint): VoterEndpoint {
-  if (!host.startsWith('/')) return { name, host, port }
+  if (!isSocketPath(host)) return { name, host, port }
   return { name, host: 'localhost', port: nominalPort + id }
 }
 

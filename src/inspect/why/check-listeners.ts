@@ -1,5 +1,6 @@
 /** Takes the clients' route to the brokers. The local tools use the unix socket, which hides it. */
 
+import { isSocketPath } from '../../base/socket-path.ts'
 import type { BrokerTimeline } from '../../client/admin/timeline.ts'
 import { addressText } from '../../client/bootstrap.ts'
 import { Cluster } from '../../client/cluster.ts'
@@ -31,7 +32,7 @@ export function checkListeners(
   return Promise.all(
     timelines.flatMap(({ brokerId, listeners }) =>
       listeners
-        .filter(({ host }) => !host.startsWith('/'))
+        .filter(({ host }) => !isSocketPath(host))
         .map(async (listener) => ({
           brokerId,
           name: listener.name,

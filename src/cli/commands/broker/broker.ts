@@ -101,7 +101,7 @@ async function runWithPage({ machine, host, home }: Context, args: string[]): Pr
     },
   })
   const running = await page
-  if (running !== undefined) host.processes.signal(running.pid, 'SIGTERM')
+  if (running !== undefined) await host.processes.signal(running.pid, 'SIGTERM')
   return code
 }
 

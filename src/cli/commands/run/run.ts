@@ -171,6 +171,9 @@ function parseVariable(given: string): Variable {
 /** Moves the logs out of the cluster's folder, which is deleted. */
 function keepLogs({ disk }: Context['host'], root: string): string {
   const kept = join(makeTemporaryFolder('jackdaw-logs-'), 'logs')
-  disk.rename(join(root, 'logs'), kept)
+  disk.makeDirectory(kept)
+  // File by file, because Windows can't rename a directory whose files the brokers have open.
+  const logs = join(root, 'logs')
+  for (const name of disk.names(logs)) disk.rename(join(logs, name), join(kept, name))
   return kept
 }

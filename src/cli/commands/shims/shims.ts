@@ -1,6 +1,7 @@
 import { join, resolve } from 'node:path'
-import { shellWord, thisCommand } from '../../../base/shell-word.ts'
+import { thisCommand } from '../../../base/shell-word.ts'
 import { generalNames } from '../../../compat/command-names.ts'
+import { createLauncherScript } from '../../../host/launcher-scripts.ts'
 import type { Context } from '../../run/context.ts'
 import { toolNames } from '../../tools.ts'
 
@@ -15,23 +16,22 @@ export function shims(
 ): void {
   const target = resolve(folder)
   host.disk.makeDirectory(target)
-  const command = thisCommand().map(shellWord).join(' ')
-  const write = (name: string, words: string) => {
+  const write = (name: string, ...words: string[]) => {
     // Hints and help texts name the tool by the name of its script.
-    const called = name === 'jackdaw' ? '' : `export JACKDAW_COMMAND=${name}\n`
-    const text = `#!/bin/sh\n${called}exec ${words} "$@"\n`
-    host.disk.replaceFile(join(target, name), Buffer.from(text), 0o755)
+    const variables = name === 'jackdaw' ? {} : { JACKDAW_COMMAND: name }
+    const { fileName, text } = createLauncherScript(name, [...thisCommand(), ...words], variables)
+    host.disk.replaceFile(join(target, fileName), Buffer.from(text), 0o755)
     return name
   }
   const names = short
     ? [
-        write('jackdaw', command),
+        write('jackdaw'),
         ...toolNames
           .filter((tool) => !generalNames.includes(tool))
-          .map((tool) => write(tool, `${command} ${tool}`)),
+          .map((tool) => write(tool, tool)),
       ]
     : toolNames.flatMap((tool) =>
-        [`kafka-${tool}`, `kafka-${tool}.sh`].map((name) => write(name, `${command} ${tool}`)),
+        [`kafka-${tool}`, `kafka-${tool}.sh`].map((name) => write(name, tool)),
       )
   machine.stdout.write(
     `wrote ${names.length} commands to ${target}; add it to the front of your PATH\n`,

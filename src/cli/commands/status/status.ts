@@ -1,3 +1,4 @@
+import { sep } from 'node:path'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { addressIn } from '../../../cluster/addresses.ts'
 import { type BrokerStatus, statusOf } from '../../../cluster/brokers.ts'
@@ -155,7 +156,7 @@ function view(
 /** Paths are relative to the home, which is printed above the table. */
 function tableOf(views: readonly View[], { brokers }: Health, home: Home): string[][] {
   const short = (path: string) =>
-    path.startsWith(`${home.root}/`) ? path.slice(home.root.length + 1) : path
+    path.startsWith(home.root + sep) ? path.slice(home.root.length + 1) : path
   const head = ['BROKER', 'STATE', 'LEADS', 'REPLICAS', 'BEHIND', 'LAG', 'PID', 'ADDRESS', 'SOCKET']
   const rows = views.map(({ id, state, pid, address, socket, dataDirectory, sizeBytes }) => [
     String(id),

@@ -1,5 +1,6 @@
 /** Finds the clusters that the page can show, and answers its calls for one of them. */
 
+import { isAbsolute } from 'node:path'
 import { knownRoots, runningClusters } from '../../../cluster/ports.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
@@ -83,7 +84,7 @@ export async function openOther(
   { readOnly = false }: Options,
 ): Promise<OpenCluster> {
   const machine = silent(withoutStart(given))
-  if (!id.startsWith('/')) return openCluster({ machine, host, home }, { cluster: id, readOnly })
+  if (!isAbsolute(id)) return openCluster({ machine, host, home }, { cluster: id, readOnly })
   if (!knownRoots(host, home).includes(id)) throw refused(`no local cluster found in ${id}`)
   return openCluster(contextOf(machine, { home: id }), { home: id, readOnly }, id)
 }

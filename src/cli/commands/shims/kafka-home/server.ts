@@ -81,7 +81,10 @@ function appendLog(at: KafkaHome, text: string): void {
 }
 
 /** Tells the servers of this folder to stop, without waiting for their end. */
-export function stopServers({ machine, host, folder }: KafkaHome, args: readonly string[]): number {
+export async function stopServers(
+  { machine, host, folder }: KafkaHome,
+  args: readonly string[],
+): Promise<number> {
   const wanted = new Map(
     args.map((text) => {
       const [, name, value] = /^--(process-role|node-id)=(.+)$/.exec(text) ?? []
@@ -96,7 +99,7 @@ export function stopServers({ machine, host, folder }: KafkaHome, args: readonly
       (role === undefined || each.roles.includes(role)) &&
       (id === undefined || String(each.id) === id),
   )
-  for (const { pid } of servers) host.processes.signal(pid, 'SIGTERM')
+  for (const { pid } of servers) await host.processes.signal(pid, 'SIGTERM')
   if (servers.length > 0) return 0
   machine.stdout.write('No kafka server to stop\n')
   return 1

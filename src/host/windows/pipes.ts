@@ -1,0 +1,167 @@
+/**
+ * Control sockets as named pipes. libuv creates pipes with the default security descriptor
+ * (pipe_alloc_accept in src/win/pipe.c), and any user can take a free pipe name. So each listener
+ * picks a random name and secret, and publishes them in the user's profile, under the path that a
+ * unix socket would have. Both sides prove that they know the secret before any data flows:
+ *
+ *   client ──▶ its nonce
+ *   server ──▶ its nonce, HMAC(secret, "server" + nonces)
+ *   client ──▶ HMAC(secret, "client" + nonces)
+ */
+import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
+import fs from 'node:fs'
+import net from 'node:net'
+import { basename, dirname, join } from 'node:path'
+import { readableWhileHeld } from './held-files.ts'
+import { runtimeDirectory } from './profile.ts'
+import { retry } from './retry.ts'
+
+/** Tests on other systems replace these with a temporary directory and unix sockets. */
+export interface PipeSystem {
+  readonly directory: string
+  readonly namePrefix: string
+  readonly openFlags: fs.OpenMode
+}
+
+export interface PipeServer {
+  /** Lets the process exit although the pipe is open. */
+  unref(): void
+  close(): void
+}
+
+interface Listing {
+  readonly name: string
+  readonly secret: string
+}
+
+const nonceBytes = 32
+const proofBytes = 32
+/** Only for servers. A client has its own timeouts, and may wait for a paused broker. */
+const handshakeTimeoutMs = 60_000
+
+const windowsPipes = (): PipeSystem => ({
+  directory: runtimeDirectory(),
+  namePrefix: '\\\\.\\pipe\\jackdaw-',
+  openFlags: readableWhileHeld,
+})
+
+/** `accept` gets only authenticated connections. Throws EADDRINUSE if the path has a listener. */
+export async function listenOnPipe(
+  path: string,
+  accept: (socket: net.Socket) => void,
+  system = windowsPipes(),
+): Promise<PipeServer> {
+  fs.mkdirSync(system.directory, { recursive: true })
+  const file = findListing(path, system)
+  if (fs.existsSync(file)) {
+    if (await isListening(path, system)) throw socketError('listen', 'EADDRINUSE', path)
+    retry(() => fs.rmSync(file, { force: true }))
+  }
+  const name = system.namePrefix + randomBytes(16).toString('hex')
+  const secret = randomBytes(32).toString('hex')
+  const server = net.createServer({ allowHalfOpen: true }, (socket) => {
+    socket.on('error', () => {})
+    authenticateClient(socket, secret).then(
+      () => accept(socket.resume()),
+      () => socket.destroy(),
+    )
+  })
+  await new Promise<void>((resolve, reject) => server.on('error', reject).listen(name, resolve))
+  let descriptor: number
+  try {
+    descriptor = retry(() => fs.openSync(file, system.openFlags))
+    fs.writeSync(descriptor, JSON.stringify({ name, secret } satisfies Listing))
+  } catch (error) {
+    server.close()
+    throw error
+  }
+  return {
+    unref: () => void server.unref(),
+    close() {
+      if (!server.listening) return
+      server.close()
+      fs.closeSync(descriptor)
+    },
+  }
+}
+
+/** Rejects with ECONNREFUSED unless a process of this user listens at the path. */
+export async function connectToPipe(path: string, system = windowsPipes()): Promise<net.Socket> {
+  let socket: net.Socket | undefined
+  try {
+    const { name, secret } = readListing(path, system)
+    socket = net.connect(name).on('error', () => {})
+    await authenticateServer(socket, secret)
+    return socket.resume()
+  } catch (cause) {
+    socket?.destroy()
+    throw socketError('connect', 'ECONNREFUSED', path, cause)
+  }
+}
+
+/** Skips the handshake, which a paused listener wouldn't answer. */
+function isListening(path: string, system: PipeSystem): Promise<boolean> {
+  return new Promise<boolean>((resolve, reject) => {
+    const socket = net.connect(readListing(path, system).name, () => {
+      socket.destroy()
+      resolve(true)
+    })
+    socket.on('error', reject)
+  }).catch(() => false)
+}
+
+/** Every spelling of a path, including 8.3 names, leads to the same file. */
+function findListing(path: string, { directory }: PipeSystem): string {
+  const real = join(fs.realpathSync.native(dirname(path)), basename(path)).toLowerCase()
+  return join(directory, `${createHash('sha256').update(real).digest('hex').slice(0, 32)}.pipe`)
+}
+
+const readListing = (path: string, system: PipeSystem): Listing =>
+  JSON.parse(fs.readFileSync(findListing(path, system), 'utf8'))
+
+async function authenticateServer(socket: net.Socket, secret: string): Promise<void> {
+  const clientNonce = randomBytes(nonceBytes)
+  socket.write(clientNonce)
+  const reply = await readExactly(socket, nonceBytes + proofBytes)
+  const nonces = Buffer.concat([clientNonce, reply.subarray(0, nonceBytes)])
+  verify(reply.subarray(nonceBytes), prove(secret, 'server', nonces))
+  socket.write(prove(secret, 'client', nonces))
+}
+
+async function authenticateClient(socket: net.Socket, secret: string): Promise<void> {
+  const timer = setTimeout(() => socket.destroy(), handshakeTimeoutMs).unref()
+  try {
+    const serverNonce = randomBytes(nonceBytes)
+    const nonces = Buffer.concat([await readExactly(socket, nonceBytes), serverNonce])
+    socket.write(Buffer.concat([serverNonce, prove(secret, 'server', nonces)]))
+    verify(await readExactly(socket, proofBytes), prove(secret, 'client', nonces))
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+const prove = (secret: string, role: 'client' | 'server', nonces: Buffer): Buffer =>
+  createHmac('sha256', secret).update(role).update(nonces).digest()
+
+function verify(proof: Buffer, expected: Buffer): void {
+  if (!timingSafeEqual(proof, expected)) throw new Error("the other side doesn't know the secret")
+}
+
+/** Leaves the socket paused, with any further bytes in its buffer. */
+function readExactly(socket: net.Socket, size: number): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
+    let received = Buffer.alloc(0)
+    const fail = () => reject(new Error('the pipe was closed during the handshake'))
+    const take = (chunk: Buffer) => {
+      received = Buffer.concat([received, chunk])
+      if (received.length < size) return
+      socket.pause().off('data', take).off('end', fail).off('close', fail)
+      if (received.length > size) socket.unshift(received.subarray(size))
+      resolve(received.subarray(0, size))
+    }
+    socket.on('data', take).on('end', fail).on('close', fail).resume()
+  })
+}
+
+const socketError = (syscall: string, code: string, address: string, cause?: unknown): Error =>
+  Object.assign(new Error(`${syscall} ${code} ${address}`, { cause }), { syscall, code, address })
