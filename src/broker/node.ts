@@ -6,6 +6,7 @@
 import { dirname, resolve } from 'node:path'
 import { assert } from '../base/assert.ts'
 import { type Deferred, deferred } from '../base/deferred.ts'
+import { isSocketPath } from '../base/socket-path.ts'
 import { uuidFrom, zeroUuid } from '../base/uuid.ts'
 import type { Cancel, Clock } from '../host/clock.ts'
 import type { Disk } from '../host/disk.ts'
@@ -337,7 +338,9 @@ export class BrokerNode implements Broker {
     // In a container, the others may have addresses that only its host can reach.
     const forBrokers = interBrokerListener(this.#options.properties, this.settings)
     const usual = tcp.find(({ name }) => name === forBrokers) ?? tcp[0]
-    const controller = this.#listeners.endpoints('controller').find(({ host }) => host[0] !== '/')
+    const controller = this.#listeners
+      .endpoints('controller')
+      .find(({ host }) => !isSocketPath(host))
     const authorizing = this.authorizer?.settings
     return {
       id: this.id,
@@ -376,6 +379,10 @@ export class BrokerNode implements Broker {
       clusterId: this.clusterId,
       settings: () => this.settings.broker,
       directoryId: this.logs.directoryPlaces().find(({ path }) => path === root)?.id ?? zeroUuid,
+      fileNames: {
+        ignoresCase: () => this.logs.ignoresCase(),
+        isReserved: (name) => host.disk.isReservedName?.(name) ?? false,
+      },
       migratingIds: () => this.settings.remote?.localIds ?? [],
       ...quorumConfig(properties, this.settings, {
         nodeId: this.id,

@@ -220,7 +220,14 @@ export class LogManager {
     const [fewest] = places.sort((a, b) => a.logs.size - b.logs.size)
     const directory = possible.find(({ path }) => path === wanted) ?? fewest
     if (directory === undefined) throw this.#allOffline()
+    const other = directory.findOtherSpelling(`${topic}-${partition}`)
+    if (other !== undefined) this.#deletion.ensure(other)
     return this.#folders.create(directory, { topic, partition, topicId }, config)
+  }
+
+  /** Whether some log directory can't tell `Orders` from `orders`. */
+  ignoresCase(): boolean {
+    return this.#online.some(({ ignoresCase }) => ignoresCase)
   }
 
   /**

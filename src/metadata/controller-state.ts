@@ -47,6 +47,13 @@ export interface ControllerSettings {
    * brokers of a migration that may still be rolled back without the new ones.
    */
   readonly anchorIds?: () => readonly number[]
+  /** The limits of this machine's file system, which all brokers of a local cluster share. */
+  readonly fileNames?: FileNameRules | undefined
+}
+
+export interface FileNameRules {
+  ignoresCase(): boolean
+  isReserved(name: string): boolean
 }
 
 export interface Controller {

@@ -71,6 +71,7 @@ function makeTopic(step: Step, topic: Topic, made: MetadataRecord[], quota: Muta
   const { image } = step
   const { name } = topic
   checkName(step, name)
+  checkFileName(step, name, made)
   checkConfigs(topic)
   const wanted = topic.configs.map((each) => [each.name, each.value] as const)
   const configRecords = configChanges(step, 'topic', name, new Map(wanted), { fresh: true })
@@ -110,6 +111,32 @@ function checkName({ controller, image }: Step, name: string): void {
   if (other !== undefined) {
     refuse('INVALID_TOPIC_EXCEPTION', `Topic '${name}' collides with existing topic: ${other}`)
   }
+}
+
+/** A partition's directory is named after its topic. `made` has this request's earlier topics. */
+function checkFileName(
+  { controller, image }: Step,
+  name: string,
+  made: readonly MetadataRecord[],
+): void {
+  const { fileNames } = controller.settings
+  if (fileNames?.isReserved(`${name}-0`)) {
+    refuse(
+      'INVALID_TOPIC_EXCEPTION',
+      `Topic '${name}' can't be stored, because Windows reserves file names that start with '${name.split('.')[0]}.'. Choose another name.`,
+    )
+  }
+  if (!fileNames?.ignoresCase()) return
+  const lowerCase = name.toLowerCase()
+  const requested = made.flatMap((added) => (added.kind === 'topic' ? added.value.name : []))
+  const other = [...image.topicsByName.keys(), ...requested].find(
+    (known) => known.length === name.length && known.toLowerCase() === lowerCase,
+  )
+  if (other === undefined) return
+  refuse(
+    'INVALID_TOPIC_EXCEPTION',
+    `Topic '${name}' collides with existing topic: ${other}. The broker's file system ignores case, so choose another name.`,
+  )
 }
 
 function checkConfigs({ configs }: Topic): void {

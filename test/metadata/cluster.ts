@@ -1,4 +1,5 @@
 /** Runs the core of the controller alone, with a clock that tests move. */
+import { isReservedName } from '../../src/host/windows/disk.ts'
 import { initialRecords } from '../../src/metadata/bootstrap.ts'
 import { type ControllerEvent, newController, step } from '../../src/metadata/controller.ts'
 import type { Controller } from '../../src/metadata/controller-state.ts'
@@ -19,6 +20,7 @@ export class Cluster {
   readonly log: MetadataRecord[] = []
   /** The old brokers of an unconfirmed migration. */
   anchorIds: number[] = []
+  fileSystem: 'linux' | 'macos' | 'windows' = 'linux'
   #random = 12345
 
   constructor(properties: Record<string, string> = {}, records = initialRecords()) {
@@ -28,6 +30,10 @@ export class Cluster {
         clusterId,
         fixed: new Map(Object.entries(properties)),
         anchorIds: () => this.anchorIds,
+        fileNames: {
+          ignoresCase: () => this.fileSystem !== 'linux',
+          isReserved: (name) => this.fileSystem === 'windows' && isReservedName(name),
+        },
       },
       image: emptyImage(),
       nextOffset: 1n,

@@ -94,6 +94,32 @@ test.each(refusals)('a topic is refused: $message', ({ name, wanted, error, mess
   expect(cluster.log.length, 'nothing is written').toBe(before)
 })
 
+test.each([
+  { system: 'linux', name: 'Orders', says: null, reason: 'case matters' },
+  { system: 'linux', name: 'nul.x', says: null, reason: 'no name is reserved' },
+  { system: 'macos', name: 'Orders', says: 'existing topic: orders', reason: 'case is ignored' },
+  { system: 'macos', name: 'nul.x', says: null, reason: 'no name is reserved' },
+  { system: 'windows', name: 'ORDERS', says: 'existing topic: orders', reason: 'case is ignored' },
+  { system: 'windows', name: 'nul.x', says: "start with 'nul.'", reason: 'nul.x-0 is a device' },
+  { system: 'windows', name: 'COM1.', says: "start with 'COM1.'", reason: 'COM1.-0 is a device' },
+  { system: 'windows', name: 'nul', says: null, reason: 'nul-0 is no device' },
+  { system: 'windows', name: 'orders.', says: null, reason: 'orders.-0 keeps its dot' },
+] as const)(
+  'on $system, creating $name next to orders gives $says: $reason',
+  ({ system, name, says }) => {
+    const cluster = new Cluster().brokers(1)
+    cluster.fileSystem = system
+    cluster.create('orders')
+    const { errorCode, errorMessage } = cluster.create(name)
+    if (says === null) expect(errorCode).toBe(0)
+    else
+      expect([errorName(errorCode), errorMessage]).toEqual([
+        'INVALID_TOPIC_EXCEPTION',
+        expect.stringContaining(says),
+      ])
+  },
+)
+
 test('CreateTopics writes the topic, its configurations and its partitions, in this order', () => {
   const cluster = new Cluster().brokers(3)
   const made = cluster.records(() =>

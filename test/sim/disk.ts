@@ -6,6 +6,7 @@
  * A file's content is safe after a sync of the file, and its name after a sync of the directory.
  * The disk promises nothing else, which is less than any file system promises.
  */
+
 import type { DirectoryLock } from '../../src/host/directory-lock.ts'
 import { DirectoryLocked } from '../../src/host/directory-lock.ts'
 import {
@@ -16,7 +17,9 @@ import {
   type OpenMode,
   type Stat,
 } from '../../src/host/disk.ts'
+import { adaptToWindows } from '../../src/host/windows/disk.ts'
 import type { SeededRandom } from './random.ts'
+import { enforceWindowsRules } from './windows-rules.ts'
 
 type Change =
   | { kind: 'write'; position: number; bytes: Uint8Array }
@@ -95,6 +98,8 @@ export interface Torn {
 }
 
 export class SimDisk implements Disk {
+  /** Whether new disks follow Windows' file rules, with the adapter that brokers use there. */
+  static hasWindowsRules = process.env.JACKDAW_FILE_RULES === 'windows'
   readonly root: FolderNode
   faults: Faults
   /** Delays a sync. With null a sync takes no time. */
@@ -110,6 +115,13 @@ export class SimDisk implements Disk {
     this.root = root
     this.faults = faults
     this.#now = now
+    if (!SimDisk.hasWindowsRules) return
+    const methods = Object.getOwnPropertyNames(SimDisk.prototype) as (keyof Disk)[]
+    const bound = methods.map((name) => [name, (this as Disk)[name]!.bind(this)])
+    Object.assign(
+      this,
+      adaptToWindows(enforceWindowsRules(Object.fromEntries(bound)), () => {}),
+    )
   }
 
   /**

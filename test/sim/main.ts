@@ -16,6 +16,7 @@ const usage = `npm run simulate -- [options]
   --seed N         one seed
   --trace          with --seed: print all its events
   --workers N      how many run at once (1)
+  --windows        follow Windows' file rules
 
 What is simulated; without one of these, whole brokers:
   --raft           the raft core alone
@@ -51,6 +52,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       logs: { type: 'boolean', default: false },
       replicas: { type: 'boolean', default: false },
       handovers: { type: 'boolean', default: false },
+      windows: { type: 'boolean', default: false },
       bugs: { type: 'boolean', default: false },
       only: { type: 'string', default: '' },
       help: { type: 'boolean', default: false },
@@ -60,6 +62,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     console.log(usage)
     return 0
   }
+  if (values.windows) process.env.JACKDAW_FILE_RULES = 'windows'
   if (values.bugs) return huntAll(Number(values.seeds), values.only)
   const sims = [
     'raft',

@@ -514,6 +514,7 @@ export class MetadataQuorum {
         fixed,
         kraftVersion: () => this.kraftVersion,
         anchorIds: () => this.#findAnchors(),
+        fileNames: this.#options.fileNames,
       },
       committed: this.image,
       epoch: node.epoch,

@@ -1,5 +1,6 @@
 import type { Clock } from '../../host/clock.ts'
 import type { Random } from '../../host/random.ts'
+import type { FileNameRules } from '../../metadata/controller-state.ts'
 import type { BrokerConfigs } from '../../protocol/configs/effective.ts'
 import type { Requester } from '../../protocol/principal.ts'
 import type { AnyApi, RequestOf, ResponseOf } from '../../protocol/schema.ts'
@@ -49,6 +50,7 @@ export interface QuorumOptions {
   readonly isLocal?: boolean
   /** The nodes of the local cluster while it migrates to other nodes. Otherwise empty. */
   readonly migratingIds?: () => readonly number[]
+  readonly fileNames?: FileNameRules
   /** Whether `process.roles` includes the broker. Otherwise the node has no replicas. */
   readonly isBroker?: boolean
   readonly registration: Registration

@@ -60,6 +60,7 @@ export class LogDirectory {
   closedLogs: ClosedLogs | null = null
   /** The checkpoints as they were at the start. */
   checkpoints: { [name in CheckpointName]: Checkpoint } = noCheckpoints()
+  #ignoresCase: boolean | undefined
   #identity: MetaProperties | null = null
   #lock: DirectoryLock | null = null
   #failure: KafkaError | null = null
@@ -96,6 +97,23 @@ export class LogDirectory {
 
   get identity(): MetaProperties | null {
     return this.#identity
+  }
+
+  /** True by default on Windows and macOS. Requires `meta.properties`, which `claim` writes. */
+  get ignoresCase(): boolean {
+    const probe = `${this.path}/${metaPropertiesFile.toUpperCase()}`
+    this.#ignoresCase ??= this.context.disk.stat(probe) !== null
+    return this.#ignoresCase
+  }
+
+  /** An existing name that this file system can't tell apart from the given one. */
+  findOtherSpelling(name: string): string | undefined {
+    const { disk } = this.context
+    if (!this.ignoresCase || disk.stat(`${this.path}/${name}`) === null) return undefined
+    const lowerCase = name.toLowerCase()
+    return disk
+      .names(this.path)
+      .find((other) => other !== name && other.toLowerCase() === lowerCase)
   }
 
   /** All logs in this directory. No partition is both current and future here. */

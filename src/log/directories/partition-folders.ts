@@ -159,6 +159,14 @@ export class PartitionFolders {
     const folder = `${directory.path}/${asFuture ? this.#marked(name, 'future') : name}`
     this.syncRenames(directory)
     try {
+      // A controller on another machine may have accepted both topics.
+      const other = directory.findOtherSpelling(name)
+      if (other !== undefined) {
+        throw new KafkaError(
+          'KAFKA_STORAGE_ERROR',
+          `${name} would share its files with ${other}, because ${directory.path} ignores case: delete one of the two topics`,
+        )
+      }
       directory.forget(name)
       disk.makeDirectory(folder)
       writeTopicId(disk, folder, at.topicId)

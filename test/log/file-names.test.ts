@@ -1,0 +1,31 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { SimDisk } from '../sim/disk.ts'
+import { defaults, world } from './support.ts'
+
+const ids = ['AAAAAAAAAAAAAAAAAAAAAQ', 'AAAAAAAAAAAAAAAAAAAAAg'] as const
+
+test('a broker refuses a partition whose directory differs from another only in case', async () => {
+  SimDisk.hasWindowsRules = true
+  onTestFinished(() => {
+    SimDisk.hasWindowsRules = false
+  })
+  const { logs, disk } = await world(new SimDisk())
+  logs.create('Orders', 0, ids[0], defaults)
+  expect(() => logs.create('orders', 0, ids[1], defaults)).toThrow(
+    /orders-0 would share its files with Orders-0/,
+  )
+  expect(Buffer.from(disk.readFile('/data/Orders-0/partition.metadata')).toString()).toContain(
+    ids[0],
+  )
+  logs.delete('Orders', 0)
+  logs.create('orders', 0, ids[1], defaults)
+  expect(disk.names('/data')).toContain('orders-0')
+})
+
+test('a broker stores both where the file system tells them apart', async () => {
+  const { logs, disk } = await world(new SimDisk())
+  logs.create('Orders', 0, ids[0], defaults)
+  logs.create('orders', 0, ids[1], defaults)
+  expect(logs.ignoresCase()).toBe(false)
+  expect(disk.names('/data')).toEqual(expect.arrayContaining(['Orders-0', 'orders-0']))
+})
