@@ -239,7 +239,7 @@ echo "\${COMPREPLY[*]}"
     expect(await completed('jackdaw-consumer-groups --describe --group ')).toBe('billing')
     expect(await completed('topics --bootstrap-server 127.0.0.1:1 --topic ')).toBe('')
     // Arguments of Jackdaw's own verbs.
-    expect(await completed('jackdaw completion ')).toBe('bash fish zsh')
+    expect(await completed('jackdaw completion ')).toBe('bash fish powershell zsh')
     expect(await completed('jackdaw stop ')).toBe('--debug --home 1')
     expect(await completed('jackdaw consume or')).toBe('orders orders.dead')
     expect(await completed('jackdaw consume orders --tai')).toBe('--tail')

@@ -6,13 +6,21 @@ export const completionCommand: Command = {
   group: 'Setup',
   summary: 'Print a shell completion script',
   arguments: [
-    { syntax: '<shell>', description: 'bash, zsh or fish', completes: ['bash', 'zsh', 'fish'] },
+    {
+      syntax: '<shell>',
+      description: 'bash, zsh, fish or powershell',
+      completes: ['bash', 'zsh', 'fish', 'powershell'],
+    },
   ],
   shared: [debugOption],
   examples: [
     {
       does: 'Enable completion of commands, options, topics and groups',
       command: 'eval "$(jackdaw completion bash)"',
+    },
+    {
+      does: 'Enable it in PowerShell',
+      command: 'jackdaw completion powershell | Out-String | Invoke-Expression',
     },
   ],
   run: async (context, values) =>

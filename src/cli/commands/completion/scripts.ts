@@ -8,14 +8,16 @@ import { ClusterError } from '../../../cluster/brokers.ts'
 import type { Machine } from '../../run/machine.ts'
 import { toolNames } from '../../tools.ts'
 
-export const shells = ['bash', 'zsh', 'fish'] as const
+export const shells = ['bash', 'zsh', 'fish', 'powershell'] as const
 
 export function completion({ stdout }: Machine, shell: string): void {
   const known = shells.find((each) => each === shell)
   if (known === undefined) {
     throw new ClusterError(`completion is there for ${shells.join(', ')}, not for "${shell}"`)
   }
-  const ask = `${thisCommand().map(shellWord).join(' ')} complete --`
+  const quote =
+    known === 'powershell' ? (word: string) => `'${word.replaceAll("'", "''")}'` : shellWord
+  const ask = `${thisCommand().map(quote).join(' ')} complete --`
   const names = [
     'jackdaw',
     ...toolNames.flatMap((tool) => [tool, `jackdaw-${tool}`, `kafka-${tool}`, `kafka-${tool}.sh`]),
@@ -77,5 +79,21 @@ end
 for name in ${names}
   complete -c $name -f -a '(__jackdaw)'
 end
+`,
+  // Without candidates, PowerShell completes file names.
+  powershell: (ask, names) => `# jackdaw completion powershell | Out-String | Invoke-Expression
+Register-ArgumentCompleter -Native -CommandName (-split '${names}') -ScriptBlock {
+  param($word, $command, $cursor)
+  $before = $command.CommandElements | Where-Object { $_.Extent.EndOffset -lt $cursor }
+  $words = @($before | ForEach-Object { $_.Extent.Text }) + "$word"
+  # PowerShell drops an empty argument in its legacy mode, which is the only one before 7.3.
+  $PSNativeCommandArgumentPassing = 'Legacy'
+  if (-not $word) { $words[-1] = '""' }
+  & ${ask} @words 2> $null | Where-Object { $_ -ne ':file' } | ForEach-Object {
+    $text, $description = $_ -split '\\t', 2
+    if (-not $description) { $description = $text }
+    [System.Management.Automation.CompletionResult]::new($text, $text, 'ParameterValue', $description)
+  }
+}
 `,
 }

@@ -44,6 +44,6 @@ export const consumeCommand: Shorthand = {
     },
     { does: 'Print all records and exit', command: 'jackdaw consume orders --to end' },
     { does: 'Print the last 10 records', command: 'jackdaw consume orders --tail 10' },
-    { does: 'Filter by a JSON field', command: "jackdaw consume orders --where '$.total>=100'" },
+    { does: 'Filter by a JSON field', command: "jackdaw consume orders --where '$.total >= 100'" },
   ],
 }

@@ -52,7 +52,7 @@ export const findCommand: Command = {
       does: 'Search keys, values and headers for a string',
       command: 'jackdaw find orders order-17',
     },
-    { does: 'Search by a JSON field', command: "jackdaw find orders '$.total>=100'" },
+    { does: 'Search by a JSON field', command: "jackdaw find orders '$.total >= 100'" },
     {
       does: "Find a key's records of the last day",
       command: 'jackdaw find orders key=anna --from 1d',

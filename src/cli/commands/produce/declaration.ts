@@ -54,7 +54,7 @@ export const produceCommand: Shorthand = {
     },
     {
       does: 'Write each line of a file as a record',
-      command: 'jackdaw produce orders < access.log',
+      command: 'cat access.log | jackdaw produce orders',
     },
     {
       does: 'Write a file as one record',
@@ -62,7 +62,7 @@ export const produceCommand: Shorthand = {
     },
     {
       does: 'Restore what "jackdaw consume --output jsonl" printed',
-      command: 'jackdaw produce orders < records.jsonl',
+      command: 'cat records.jsonl | jackdaw produce orders',
     },
     {
       does: 'Copy a topic',

@@ -228,7 +228,7 @@ export const consoleConsumerDeclaration = {
     },
     {
       does: 'errors of the last 15 minutes',
-      command: "console-consumer --topic orders --from 15m --where '$.status>=500'",
+      command: "console-consumer --topic orders --from 15m --where '$.status >= 500'",
     },
     {
       does: 'the last ten records of each partition, and new ones',

@@ -38,7 +38,7 @@ export function schemaConsumerDeclaration(
       },
       {
         does: 'records of the last 15 minutes with a field above 100',
-        command: `${name} --topic orders --from 15m --where '$.cents>100'`,
+        command: `${name} --topic orders --from 15m --where '$.cents > 100'`,
       },
     ],
   }

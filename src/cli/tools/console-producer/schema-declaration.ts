@@ -47,7 +47,7 @@ export function schemaProducerDeclaration(
     examples: [
       {
         does: 'register a schema for the topic, and write records',
-        command: `${command} value.schema.file=${file} < orders.jsonl`,
+        command: `cat orders.jsonl | ${command} value.schema.file=${file}`,
       },
       {
         does: 'with keys that are text, before a tab',
