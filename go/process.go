@@ -39,6 +39,8 @@ func (e *commandError) Error() string { return e.Message }
 // process is a running "jackdaw start --attached". It ends when its standard
 // input closes, which the operating system does however this program ends.
 type process struct {
+	// program is the executable, followed by the arguments that make it the jackdaw command.
+	program []string
 	command *exec.Cmd
 	input   io.WriteCloser
 	stderr  bytes.Buffer
@@ -61,7 +63,8 @@ func startProcess(arguments []string, introduction any) (*process, error) {
 	// The first line has no ID.
 	firstLine := make(chan []byte, 1)
 	p := &process{exited: make(chan struct{}), pending: map[int]chan []byte{0: firstLine}}
-	p.command = exec.Command(program, append([]string{"start", "--attached"}, arguments...)...)
+	p.program = expandBatchFile(program)
+	p.command = exec.Command(p.program[0], p.arguments(append([]string{"start", "--attached"}, arguments...))...)
 	// Node options are meant for the project's own programs, such as a debugger's hooks.
 	p.command.Env = append(os.Environ(), "NODE_OPTIONS=", "FORCE_COLOR=0")
 	p.command.Stderr = &p.stderr
@@ -95,6 +98,29 @@ func findProgram() (string, error) {
 	}
 	// A test may change its working directory.
 	return filepath.Abs(path)
+}
+
+// expandBatchFile returns what the jackdaw.cmd of the zip or of npm would run on Windows. Going
+// through cmd.exe would break arguments that contain quotes or "&".
+func expandBatchFile(path string) []string {
+	if !strings.EqualFold(filepath.Ext(path), ".cmd") {
+		return []string{path}
+	}
+	bin := filepath.Dir(path)
+	for _, words := range [][]string{
+		{filepath.Join(bin, "../lib/node.exe"), filepath.Join(bin, "../lib/dist/jackdaw.cjs")},
+		{"node", filepath.Join(bin, "node_modules/jackdaw/dist/jackdaw.cjs")},
+		{"node", filepath.Join(bin, "../jackdaw/dist/jackdaw.cjs")},
+	} {
+		if _, err := os.Stat(words[1]); err == nil {
+			return words
+		}
+	}
+	return []string{path}
+}
+
+func (p *process) arguments(words []string) []string {
+	return append(append([]string{}, p.program[1:]...), words...)
 }
 
 func (p *process) readResponses(output *bufio.Reader) {
@@ -176,7 +202,7 @@ func (p *process) await(response <-chan []byte, result any) error {
 func (p *process) capture(arguments []string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), diagnosisTimeout)
 	defer cancel()
-	command := exec.CommandContext(ctx, p.command.Path, arguments...)
+	command := exec.CommandContext(ctx, p.command.Path, p.arguments(arguments)...)
 	command.Env = p.command.Env
 	command.WaitDelay = exitTimeout
 	output, err := command.CombinedOutput()

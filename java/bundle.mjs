@@ -58,7 +58,8 @@ function isBuildStale() {
 /** Without the "os" and "cpu" fields in the lock file, npm installs the code of all platforms. */
 function installNativePackages() {
   const locked = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages
-  const isSupported = (name) => /-(linux-(x64|arm64)-(gnu|musl)|darwin-(x64|arm64))$/.test(name)
+  const isSupported = (name) =>
+    /-(linux-(x64|arm64)-(gnu|musl)|darwin-(x64|arm64)|win32-x64-msvc)$/.test(name)
   const names = nativePackages.flatMap((name) => [
     name,
     ...Object.keys(locked[`node_modules/${name}`].optionalDependencies).filter(isSupported),
@@ -84,7 +85,9 @@ function listPlatforms() {
   if (wantedPlatforms === 'all') return known
   if (wantedPlatforms === 'host') {
     // On any other platform, the library needs a Node on the PATH.
-    return known.filter((name) => name === `${process.platform}-${process.arch}`)
+    return known.filter(
+      (name) => name === `${process.platform.replace('win32', 'win')}-${process.arch}`,
+    )
   }
   const names = wantedPlatforms.split(',')
   const unknown = names.find((name) => !known.includes(name))
@@ -96,7 +99,7 @@ function listPlatforms() {
 /** Each platform gets its own jar, and is also part of the jar without a classifier. */
 function bundleNode(platform) {
   const files = fetchNode(platform).map(({ path, bytes }) => ({
-    path: path === 'lib/node' ? 'bin/node' : 'LICENSE',
+    path: path.endsWith('LICENSE') ? 'LICENSE' : path.replace('lib/', 'bin/'),
     bytes,
   }))
   const directory = join(target, 'platforms', platform)
@@ -124,6 +127,12 @@ function writeBundle(classes, name, files) {
 
 function runNpm(cwd, ...args) {
   const options = ['--no-audit', '--no-fund']
-  const { status, error } = spawnSync('npm', [...args, ...options], { cwd, stdio: 'inherit' })
+  // On Windows, npm is a batch file.
+  const shell = process.platform === 'win32'
+  const { status, error } = spawnSync('npm', [...args, ...options], {
+    cwd,
+    stdio: 'inherit',
+    shell,
+  })
   if (status !== 0) throw new Error(`npm ${args.join(' ')} failed`, { cause: error })
 }

@@ -6,22 +6,21 @@ import { gzip } from 'node:zlib'
 import { platforms, version, withContents } from './package/contents.mjs'
 
 const { tarOf } = await import('./package/tar.ts')
+const { createZip } = await import('./package/zip.ts')
 
 const wanted = process.argv.slice(2)
 for (const name of wanted) {
   if (Object.hasOwn(platforms, name)) continue
-  const isWindows = name.startsWith('win')
-  console.error(
-    `There is no archive for ${name}, only for ${Object.keys(platforms).join(', ')}.` +
-      (isWindows ? ' On Windows, the one for linux-x64 runs in WSL 2.' : ''),
-  )
+  console.error(`There is no archive for ${name}, only for ${Object.keys(platforms).join(', ')}.`)
   process.exit(1)
 }
 
 await withContents(wanted.length > 0 ? wanted : Object.keys(platforms), async (name, files) => {
   const folder = `jackdaw-${version}-${name}`
-  const tar = tarOf(files.map((each) => ({ ...each, path: `${folder}/${each.path}` })))
-  const bytes = await promisify(gzip)(tar)
-  writeFileSync(`${folder}.tar.gz`, bytes)
-  console.log(`${folder}.tar.gz  ${(bytes.length / 1e6).toFixed(1)} MB`)
+  const entries = files.map((file) => ({ ...file, path: `${folder}/${file.path}` }))
+  const isZip = name === 'win-x64'
+  const archive = `${folder}.${isZip ? 'zip' : 'tar.gz'}`
+  const bytes = isZip ? createZip(entries) : await promisify(gzip)(tarOf(entries))
+  writeFileSync(archive, bytes)
+  console.log(`${archive}  ${(bytes.length / 1e6).toFixed(1)} MB`)
 })

@@ -90,6 +90,17 @@
               <skipIfEmpty>true</skipIfEmpty>
             </configuration>
           </execution>
+          <execution>
+            <id>win-x64</id>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <classifier>win-x64</classifier>
+              <classesDirectory>${project.build.directory}/platforms/win-x64</classesDirectory>
+              <skipIfEmpty>true</skipIfEmpty>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

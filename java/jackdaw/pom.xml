@@ -135,6 +135,24 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>win-x64</id>
+      <activation>
+        <os>
+          <family>windows</family>
+          <arch>amd64</arch>
+        </os>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>jackdaw</groupId>
+          <artifactId>jackdaw-node</artifactId>
+          <version>${project.version}</version>
+          <classifier>win-x64</classifier>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Gradle ignores the profiles above, and gets the jar with every platform that was built. -->
     <profile>
       <id>any-platform</id>

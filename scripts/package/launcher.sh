@@ -15,7 +15,7 @@ if ! [ -e SYSTEM_FILE ]; then
   system=$(uname -sm)
   way='Use the archive for this machine, or install Node 20.19 or newer and the npm package.'
   case $system in
-    MINGW* | MSYS* | CYGWIN*) way='Use the archive for linux-x64 in WSL 2.' ;;
+    MINGW* | MSYS* | CYGWIN*) way='Use the zip for win-x64.' ;;
     Linux*)
       if [ -n "$(ls /lib/ld-musl-* 2> /dev/null)" ]; then
         system="$system with musl"

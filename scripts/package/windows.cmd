@@ -1,2 +1,2 @@
-@echo jackdaw: Jackdaw does not run on Windows itself. Use the archive for linux-x64 in WSL 2. 1>&2
+@echo jackdaw: this archive isn't for Windows. Use the zip for win-x64. 1>&2
 @exit /b 1

@@ -57,12 +57,7 @@ describe('the launcher', () => {
   }
 
   test.each([
-    [
-      'Windows',
-      'MINGW64_NT-10.0 x86_64',
-      '',
-      'MINGW64_NT-10.0 x86_64. Use the archive for linux-x64 in WSL 2.',
-    ],
+    ['Windows', 'MINGW64_NT-10.0 x86_64', '', 'MINGW64_NT-10.0 x86_64. Use the zip for win-x64.'],
     [
       'Alpine',
       'Linux x86_64',

@@ -54,6 +54,8 @@ class ClusterProcess:
             stderr=self._stderr,
             # Ctrl-C is for the tests. They still need the cluster while they clean up.
             start_new_session=True,
+            # On Windows, a console of its own, which has no window, does the same.
+            creationflags=getattr(subprocess, "CREATE_NO_WINDOW", 0),
         )
         assert self._process.stdin is not None
         assert self._process.stdout is not None

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -55,6 +56,10 @@ final class Bundle {
   private static Path findCache() {
     String configured = System.getenv("XDG_CACHE_HOME");
     boolean isSet = configured != null && !configured.isEmpty();
+    String localAppData = System.getenv("LOCALAPPDATA");
+    if (!isSet && localAppData != null && File.separatorChar == '\\') {
+      return Path.of(localAppData, "jackdaw", "cache");
+    }
     Path base = isSet ? Path.of(configured) : Path.of(System.getProperty("user.home"), ".cache");
     return base.resolve("jackdaw").toAbsolutePath();
   }

@@ -23,6 +23,8 @@ final class Launcher {
   private static final int NODE_MINOR_MIN = 19;
   private static final Pattern NODE_VERSION = Pattern.compile("(?m)^v(\\d+)\\.(\\d+)\\.\\S+$");
   private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(30);
+  private static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
+  private static final String NODE = IS_WINDOWS ? "node.exe" : "node";
 
   private static List<String> command;
 
@@ -31,14 +33,23 @@ final class Launcher {
   static ProcessBuilder prepare(List<String> arguments) {
     List<String> words = new ArrayList<>(findCommand());
     words.addAll(arguments);
-    for (String word : words) {
-      ensureEncodable(word);
+    if (IS_WINDOWS) {
+      words.replaceAll(Launcher::escapeQuotes);
+    } else {
+      words.forEach(Launcher::ensureEncodable);
     }
     ProcessBuilder builder = new ProcessBuilder(words);
     // These are meant for the project's own Node.js programs, such as a debugger's hooks.
     builder.environment().remove("NODE_OPTIONS");
     builder.environment().remove("FORCE_COLOR");
     return builder;
+  }
+
+  /** On Windows, Java passes an argument's quotes unescaped, and the program would drop them. */
+  private static String escapeQuotes(String argument) {
+    boolean isEscapedByJava =
+        "false".equalsIgnoreCase(System.getProperty("jdk.lang.Process.allowAmbiguousCommands"));
+    return isEscapedByJava ? argument : argument.replaceAll("(\\\\*)\"", "$1$1\\\\\"");
   }
 
   /** Java silently replaces the characters of an argument that its encoding lacks. */
@@ -75,10 +86,6 @@ final class Launcher {
 
   private static synchronized List<String> findCommand() {
     if (command == null) {
-      if (System.getProperty("os.name").startsWith("Windows")) {
-        throw new JackdawException(
-            "Jackdaw can't run natively on Windows. Run the tests in WSL 2.");
-      }
       Path program = Bundle.unpack("jackdaw");
       if (program == null) {
         throw new JackdawException(
@@ -92,7 +99,7 @@ final class Launcher {
   private static Path findNode() {
     List<String> problems = new ArrayList<>();
     for (String directory : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)) {
-      File node = new File(directory, "node");
+      File node = new File(directory, NODE);
       if (node.isAbsolute() && node.isFile() && isSuitable(node.toPath(), problems)) {
         return node.toPath();
       }
@@ -104,8 +111,8 @@ final class Launcher {
     Path bundled = Bundle.unpack("node-" + platform);
     if (bundled == null) {
       problems.add("The class path has no jackdaw:jackdaw-node jar for " + platform + ".");
-    } else if (isSuitable(bundled.resolve("bin/node"), problems)) {
-      return bundled.resolve("bin/node");
+    } else if (isSuitable(bundled.resolve("bin/" + NODE), problems)) {
+      return bundled.resolve("bin/" + NODE);
     } else {
       problems.add(
           "The bundled Node.js needs glibc on Linux, and a cache that allows executables.");
@@ -167,7 +174,7 @@ final class Launcher {
   private static String detectPlatform() {
     String system = System.getProperty("os.name").toLowerCase(Locale.ROOT);
     String processor = System.getProperty("os.arch").replaceAll("amd64|x86_64", "x64");
-    return (system.startsWith("mac") ? "darwin" : system)
+    return (IS_WINDOWS ? "win" : system.startsWith("mac") ? "darwin" : system)
         + "-"
         + processor.replace("aarch64", "arm64");
   }
