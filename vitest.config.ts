@@ -32,6 +32,13 @@ const thorough = [
   'test/inspect/messages/plan.test.ts',
 ]
 
+/** The other tests need a POSIX shell, unix sockets or signals. See `npm run test:windows`. */
+const portable = [
+  'test/{raft,metadata,partition,groups,transactions,shares}/**/*.test.ts',
+  'test/host/windows-disk.test.ts',
+  'test/log/{file-names,deletion,cleaner}.test.ts',
+]
+
 export default defineConfig({
   test: {
     projects: [
@@ -39,7 +46,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'quick',
-          include: ['test/**/*.test.ts'],
+          include: process.platform === 'win32' ? portable : ['test/**/*.test.ts'],
           exclude: thorough,
         },
       },

@@ -11,23 +11,35 @@ const { readmeSession } = await import('./readme-session.ts')
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const folder = mkdtempSync(join(tmpdir(), 'jackdaw-demo-'))
+const isWindows = process.platform === 'win32'
+// Windows spells it "Path", and a second spelling would be ignored.
+const pathName = Object.keys(process.env).find((name) => name.toUpperCase() === 'PATH') ?? 'PATH'
 const env = {
   ...process.env,
   JACKDAW_HOME: join(folder, 'cluster'),
   XDG_STATE_HOME: join(folder, 'state'),
-  PATH: `${join(root, 'bin')}${delimiter}${process.env.PATH}`,
+  [pathName]: `${isWindows ? folder : join(root, 'bin')}${delimiter}${process.env.PATH}`,
 }
+if (isWindows)
+  spawnSync(process.execPath, [join(root, 'bin', 'jackdaw'), 'shims', '--short', folder], { env })
 
 let failed = 0
 try {
   const readme = readFileSync(join(root, 'README.md'), 'utf8')
-  for (const { command } of readmeSession(readme)) play(command)
+  for (const { command } of readmeSession(readme))
+    play(isWindows ? translateForCmd(command) : command)
   sendRealLines()
 } finally {
   play('jackdaw stop')
-  rmSync(folder, { recursive: true, force: true })
+  rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
 }
 process.exitCode = failed === 0 ? 0 : 1
+
+function translateForCmd(command) {
+  return command
+    .replace(/^seq (\d+)/, '(for /l %n in (1,1,$1) do @echo %n)')
+    .replace('/dev/null', 'nul')
+}
 
 function play(command) {
   console.log(`$ ${command}`)
@@ -36,7 +48,7 @@ function play(command) {
 }
 
 function succeeds(command) {
-  return spawnSync('sh', ['-c', command], { env, cwd: folder, stdio: 'inherit' }).status === 0
+  return spawnSync(command, { shell: true, env, cwd: folder, stdio: 'inherit' }).status === 0
 }
 
 /** Compares sorted lines, because a topic with several partitions doesn't keep their order. */
@@ -46,9 +58,9 @@ function sendRealLines() {
   play('jackdaw topics --create --topic lines --partitions 3')
   play('jackdaw console-producer --topic lines < lines.txt')
   play(`jackdaw console-consumer --topic lines --from-beginning --max-messages ${count} > back.txt`)
-  const isSame = succeeds(
-    'export LC_ALL=C; sort lines.txt > a.txt && sort back.txt > b.txt && cmp a.txt b.txt',
-  )
+  const readSorted = (name) =>
+    readFileSync(join(folder, name), 'latin1').split('\n').sort().join('\n')
+  const isSame = readSorted('lines.txt') === readSorted('back.txt')
   console.log(
     isSame
       ? `All ${count} lines came back unchanged.\n`

@@ -1,0 +1,162 @@
+// npm run test:windows: runs test/windows/scenarios.mjs with Node's Windows binary. On Linux, it
+// first sets up Wine, and installs it if it runs as root on Debian or Ubuntu. With --if-possible,
+// a machine without Wine skips the tests. Other arguments select scenarios by name.
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import {
+  closeSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { fetchRuntime, run, windowsLaunchers } from './package/contents.mjs'
+
+const root = fileURLToPath(new URL('..', import.meta.url))
+const scenarios = join(root, 'test', 'windows', 'scenarios.mjs')
+const names = process.argv.slice(2).filter((word) => word !== '--if-possible')
+const linker = 'x86_64-w64-mingw32-ld'
+const timeoutMs = 600_000
+/** The server of Wine 8.0 occasionally crashes. That says nothing about Jackdaw. */
+const wineCrash = 'wineserver crashed'
+const attemptsMax = 4
+
+if (process.platform !== 'win32' && !installWine()) {
+  console.log(`The Windows tests need wine and ${linker} on Linux x64, and can't install them.`)
+  if (!process.argv.includes('--if-possible')) process.exit(1)
+  console.log('0 passed, 0 failed')
+  process.exit(0)
+}
+const directory = mkdtempSync(join(tmpdir(), 'jackdaw-windows-'))
+try {
+  process.exitCode = process.platform === 'win32' ? runNatively() : await runUnderWine()
+} finally {
+  rmSync(directory, { recursive: true, force: true, maxRetries: 10 })
+}
+
+function installWine() {
+  if (process.platform !== 'linux' || process.arch !== 'x64') return false
+  const succeeds = (file, ...args) => spawnSync(file, args, { stdio: 'ignore' }).status === 0
+  const isInstalled = () => succeeds('wine', '--version') && succeeds(linker, '--version')
+  if (isInstalled()) return true
+  if (process.getuid() !== 0) return false
+  const packages = ['wine', 'wine64', 'binutils-mingw-w64-x86-64']
+  const install = () => succeeds('apt-get', 'install', '-y', '--no-install-recommends', ...packages)
+  return (install() || (succeeds('apt-get', 'update') && install())) && isInstalled()
+}
+
+/** Lays out the program as the win-x64 zip does. Returns the path of its node.exe. */
+function install(target) {
+  for (const { path, bytes } of [...fetchRuntime('win-x64'), ...windowsLaunchers()]) {
+    mkdirSync(dirname(join(target, path)), { recursive: true })
+    writeFileSync(join(target, path), bytes)
+  }
+  // Other processes may be writing compiled code, and parts of a build.
+  const filter = (path) => !/dist[\\/](compiled|\.)/.test(path)
+  cpSync(join(root, 'dist'), join(target, 'lib', 'dist'), { recursive: true, filter })
+  cpSync(join(root, 'package.json'), join(target, 'lib', 'package.json'))
+  return join(target, 'lib', 'node.exe')
+}
+
+function runNatively() {
+  const node = install(join(directory, 'Jack Daw'))
+  return (
+    spawnSync(node, [scenarios, ...names], { stdio: 'inherit', timeout: timeoutMs }).status ?? 1
+  )
+}
+
+async function runUnderWine() {
+  const prefix = join(directory, 'wine')
+  const drive = join(prefix, 'drive_c')
+  // Without Mono and Gecko, Wine doesn't offer to download them.
+  const wineVariables = {
+    WINEPREFIX: prefix,
+    WINEDEBUG: '-all',
+    WINEDLLOVERRIDES: 'mscoree,mshtml=',
+  }
+  const env = { ...process.env, ...wineVariables, DISPLAY: '' }
+  const endProcesses = () => {
+    spawnSync('wineserver', ['-k'], { env, stdio: 'ignore' })
+    killStrays(prefix)
+    spawnSync('wineserver', ['-w'], { env, stdio: 'ignore', timeout: 10_000 })
+  }
+  try {
+    spawnSync('wine', ['winecfg', '-v', 'win10'], { env, stdio: 'ignore', timeout: timeoutMs })
+    addProcessPrng(join(drive, 'windows', 'system32'))
+    const node = install(join(drive, 'Program Files', 'Jack Daw'))
+    cpSync(scenarios, join(drive, 'scenarios.mjs'))
+    const passed = []
+    for (let attempt = 1; ; attempt++) {
+      // A server that this script starts writes its own crash to the output.
+      endProcesses()
+      const { code, output } = await runWine([node, 'C:\\scenarios.mjs', ...names], {
+        env: { ...env, PASSED_SCENARIOS: passed.join('|') },
+        cwd: drive,
+      })
+      // A scenario that failed before the crash has really failed.
+      const hasCrashed = output.includes(wineCrash) && !/^FAILED/m.test(output.split(wineCrash)[0])
+      if (!hasCrashed || attempt === attemptsMax) {
+        process.stdout.write(output)
+        return code ?? 1
+      }
+      passed.push(...[...output.matchAll(/^ok: (.*) \(\d+ s\)/gm)].map(([, name]) => name))
+      console.log(`${output}Wine itself crashed, so the remaining scenarios start again.`)
+    }
+  } finally {
+    endProcesses()
+  }
+}
+
+async function runWine(args, options) {
+  // Node.js can't write to a Linux pipe under Wine.
+  const outputFile = join(directory, 'output')
+  const descriptor = openSync(outputFile, 'w')
+  const stdio = ['ignore', descriptor, descriptor]
+  const child = spawn('wine', args, {
+    ...options,
+    stdio,
+    timeout: timeoutMs,
+    killSignal: 'SIGKILL',
+  })
+  closeSync(descriptor)
+  const readOutput = () => readFileSync(outputFile, 'utf8')
+  const watch = setInterval(() => readOutput().includes(wineCrash) && child.kill('SIGKILL'), 200)
+  const [code] = await once(child, 'exit').finally(() => clearInterval(watch))
+  return { code, output: readOutput() }
+}
+
+/** After a crash of the server, its processes hang. Only they have this prefix as WINEPREFIX. */
+function killStrays(prefix) {
+  for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
+    try {
+      const variables = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
+      if (variables.includes(`WINEPREFIX=${prefix}`)) process.kill(Number(pid), 'SIGKILL')
+    } catch {
+      // The process has exited, or belongs to another user.
+    }
+  }
+}
+
+/** The native addons import ProcessPrng, which Wine 8 lacks. This forwards it to RtlGenRandom. */
+function addProcessPrng(systemDirectory) {
+  const definition = join(directory, 'bcryptprimitives.def')
+  writeFileSync(
+    definition,
+    'LIBRARY bcryptprimitives\nEXPORTS\nProcessPrng=advapi32.SystemFunction036\n',
+  )
+  run(linker, [
+    '--shared',
+    '-e',
+    '0',
+    definition,
+    '-o',
+    join(systemDirectory, 'bcryptprimitives.dll'),
+  ])
+}
