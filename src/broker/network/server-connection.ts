@@ -67,20 +67,7 @@ export class ServerConnection implements SocketEvents {
   /** The responses to Produce requests that were handled early, in their order. */
   readonly #pipelined: PendingResponse[] = []
   readonly #disconnected = new AbortController()
-  readonly #control: ConnectionControl = {
-    clientId: null,
-    disconnected: this.#disconnected.signal,
-    mute: (throttleMs) => this.#mute(throttleMs),
-    setHolding: (isHolding) => {
-      this.#isHolding = isHolding
-      this.#pauseOrResume()
-    },
-    destroy: () => {
-      this.#clearQueue()
-      this.#disconnected.abort()
-      this.destroy()
-    },
-  }
+  #control: ConnectionControl | null = null
   readonly whenClosed: Promise<void>
   #resolveClosed!: () => void
   #phase: Phase = 'starting'
@@ -118,7 +105,6 @@ export class ServerConnection implements SocketEvents {
     this.whenClosed = new Promise((resolve) => {
       this.#resolveClosed = resolve
     })
-    options.broker.faults.connections.add(this.#control)
     options.ready.then(() => void this.#run())
   }
 
@@ -176,7 +162,7 @@ export class ServerConnection implements SocketEvents {
       this.#recordRefusal('TLS_HANDSHAKE_FAILED', cause.message)
     }
     this.#options.broker.timeline.close(this.#disconnected.signal)
-    this.#options.broker.faults.connections.delete(this.#control)
+    if (this.#control !== null) this.#options.broker.faults.connections.delete(this.#control)
     this.#closed = true
     this.#cancelUnmute()
     this.#disconnected.abort()
@@ -322,8 +308,29 @@ export class ServerConnection implements SocketEvents {
     broker.timeline.open(this.#disconnected.signal, origin)
   }
 
+  /** Also called on first use. */
+  #createControl(): ConnectionControl {
+    const control: ConnectionControl = {
+      clientId: null,
+      disconnected: this.#disconnected.signal,
+      mute: (throttleMs) => this.#mute(throttleMs),
+      setHolding: (isHolding) => {
+        this.#isHolding = isHolding
+        this.#pauseOrResume()
+      },
+      destroy: () => {
+        this.#clearQueue()
+        this.#disconnected.abort()
+        this.destroy()
+      },
+    }
+    if (!this.#closed) this.#options.broker.faults.connections.add(control)
+    return control
+  }
+
   #dispatch(frame: Uint8Array): PendingResponse {
     this.#enterTimeline()
+    this.#control ??= this.#createControl()
     const { broker, handlers, name, address } = this.#options
     const disconnected = this.#disconnected.signal
     const origin = {
