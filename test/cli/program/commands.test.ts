@@ -144,7 +144,7 @@ test.each([
   ['schemas --json show a', 'unknown option --json'],
   ['fail --slow 1s --times 2', "--times can't be used with --slow"],
   ['fail Produce --end', `--end can't be used with the argument "Produce"`],
-  ['fail Produce X --for 1s', '--for requires --cut-off or --slow'],
+  ['fail Produce X --for 1s', '--for requires --hold or --cut-off or --slow'],
   ['top -b x --cluster y', "--cluster can't be used with -b"],
 ])('jackdaw %s is rejected: %s', (line, message) => {
   const [name, ...words] = line.split(' ')
