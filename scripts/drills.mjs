@@ -1,0 +1,4 @@
+process.env.JACKDAW_FETCH ??= '1'
+await import('./ts.mjs')
+const { main } = await import('../test/drill/main.ts')
+process.exit(await main(process.argv.slice(2)))
