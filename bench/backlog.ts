@@ -13,6 +13,7 @@ import { startBrokers } from './support/brokers-side-by-side.ts'
 import { consumer, kcat, kinds, ours } from './support/contestants.ts'
 import { measure, secondsOf, sideBySide } from './support/measure.ts'
 import { each, print, row } from './support/table.ts'
+import { measureCost, warmUp } from './support/warm-up.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 3)
 const count = Number(process.env.RECORDS ?? 1_000_000)
@@ -63,6 +64,11 @@ const folder = mkdtempSync(join(tmpdir(), 'bench-backlog-'))
 const { brokers, stop } = await startBrokers()
 try {
   await fill()
+  const [, warmUpReader] = readers[0]!
+  await warmUp((kind) => {
+    const { pid, plain } = brokers[kind]!
+    return measureCost([pid], () => measure(warmUpReader(plain, [advised])))
+  })
   for (const [name, reader] of readers) {
     for (const settings of [[], [advised]]) {
       const read = await sideBySide(kinds, rounds, (kind) =>

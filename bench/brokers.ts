@@ -1,7 +1,7 @@
 /**
- * One broker beside Apache Kafka's: start, memory, and what Java's clients see.
+ * One broker beside Apache Kafka's: a cold start, idle memory, and a short command.
  *
- *   npm run bench -- brokers            ROUNDS=2 RECORDS=1000000 as the environment;
+ *   npm run bench -- brokers            ROUNDS=2 as the environment;
  *                                       ALONE=1: without Apache Kafka
  */
 import { spawn } from 'node:child_process'
@@ -9,19 +9,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ApacheCluster, startApacheKafka } from '../test/support/apache-cluster.ts'
-import { apacheCommand } from '../test/support/apache-tools.ts'
 import { jackdawCommand, startJackdaw } from '../test/support/jackdaw-cluster.ts'
-import { type Command, freePorts, runChecked } from '../test/support/processes.ts'
-import {
-  kinds,
-  ours,
-  type Rival,
-  rivals,
-  stockBroker,
-  stockJava,
-  theirs,
-} from './support/contestants.ts'
-import { javaProducerSpeed } from './support/java-producer.ts'
+import { type Command, freePorts } from '../test/support/processes.ts'
+import { kinds, ours, type Rival, rivals, stockBroker, theirs } from './support/contestants.ts'
 import {
   measure,
   residentMb,
@@ -32,7 +22,6 @@ import {
 import { each, print, row } from './support/table.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 2)
-const count = Number(process.env.RECORDS ?? 1_000_000)
 
 const folder = mkdtempSync(join(tmpdir(), 'bench-'))
 const jackdaw = await startJackdaw()
@@ -41,11 +30,6 @@ try {
   await startUp()
   await memoryOf('idle broker, MB')
   await listing()
-  if (kafka !== null) {
-    await perfTest(kafka)
-    await latency(kafka)
-  }
-  await memoryOf('broker after all this, MB')
 } finally {
   await jackdaw.stop()
   await kafka?.stop()
@@ -103,46 +87,6 @@ async function listing(): Promise<void> {
   row('   the start of Node alone (node -e 0), s', { jackdaw: node!.map(secondsOf) }, 3)
 }
 
-/** Kafka's own producer with both brokers, in records a second. */
-async function perfTest(kafka: ApacheCluster): Promise<void> {
-  const perSecond = await sideBySide(kinds, rounds, async (kind, round) => {
-    const bootstrap = (kind === 'jackdaw' ? jackdaw : kafka).bootstrap
-    const topic = `perf-${round}`
-    await create(bootstrap, topic)
-    return javaProducerSpeed(bootstrap, topic, count)
-  })
-  row('producer-perf-test (Java) into each broker, records/s', perSecond, 0, 'more')
-}
-
-/** Kafka's own tool sends one record at a time with acks=all and reads it back, in milliseconds. */
-async function latency(kafka: ApacheCluster): Promise<void> {
-  const texts = await sideBySide(kinds, rounds, async (kind, round) => {
-    const bootstrap = (kind === 'jackdaw' ? jackdaw : kafka).bootstrap
-    const topic = `latency-${round}`
-    await create(bootstrap, topic)
-    return output(
-      apacheCommand(
-        'kafka-e2e-latency',
-        [
-          ...['--bootstrap-server', bootstrap, '--topic', topic, '--num-records', '3000'],
-          ...['--producer-acks', 'all', '--record-size', '100'],
-        ],
-        { java: stockJava },
-      )!,
-    )
-  })
-  const job = 'there and back (Java client)'
-  for (const [what, digits, pattern] of [
-    ['average', 2, /Avg latency: ([\d.]+) ms/],
-    ['p50', 0, /50th = (\d+)/],
-    ['p99', 0, /99th = (\d+)/],
-    ['p99.9', 0, /99.9th = (\d+)/],
-  ] as const) {
-    const figures = each(texts, (text) => Number(pattern.exec(text)?.[1]))
-    row(`${job}, ${what}, ms`, figures, digits)
-  }
-}
-
 async function memoryOf(job: string): Promise<void> {
   const { brokers } = await jackdaw.status()
   const pid = kafka?.brokers[0]?.pid()
@@ -154,14 +98,6 @@ async function memoryOf(job: string): Promise<void> {
     },
     0,
   )
-}
-
-async function create(bootstrap: string, topic: string): Promise<void> {
-  await measure(ours('topics', bootstrap, ['--create', '--topic', topic, '--partitions', '1']))
-}
-
-async function output(command: Command): Promise<string> {
-  return (await runChecked(command, { timeoutMs: 300_000 })).stdout.toString()
 }
 
 function ended(child: ReturnType<typeof spawn>): Promise<void> {

@@ -3,7 +3,7 @@
  * killed, is stopped or hangs: three brokers of Jackdaw against three of Apache Kafka.
  *
  *   npm run bench -- client-failover     TIMES=20 CLIENTS=kafkajs,franz-go as the environment;
- *                                        ALONE=1: without Apache Kafka
+ *                                        FAILURES=killed,stopped,hanging; ALONE=1: without Apache Kafka
  */
 import { clients } from '../test/support/client-programs.ts'
 import type { Kind } from '../test/support/one-broker.ts'
@@ -11,9 +11,10 @@ import { clientGaps } from './support/client-gaps.ts'
 import { kinds } from './support/contestants.ts'
 import { sideBySide } from './support/measure.ts'
 import { mapped, print, row } from './support/table.ts'
-import { type Contestant, startThree } from './support/three-brokers.ts'
+import { type Contestant, type Failure, startThree } from './support/three-brokers.ts'
 
 const times = Number(process.env.TIMES ?? 3)
+const failures = (process.env.FAILURES ?? 'killed,stopped,hanging').split(',') as Failure[]
 /** The clients of test/client-libraries with a `writer`. */
 const libraries = process.env.CLIENTS?.split(',') ?? [
   'confluent-kafka',
@@ -30,7 +31,7 @@ const taking = clients.filter((client) => {
 const clusters = new Map<Kind, Contestant>()
 try {
   for (const kind of kinds) clusters.set(kind, await startThree(kind))
-  for (const how of ['killed', 'stopped', 'hanging'] as const) {
+  for (const how of failures) {
     const found = await sideBySide(kinds, 1, (kind) =>
       clientGaps(taking, clusters.get(kind)!, { how, times }),
     )

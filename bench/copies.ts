@@ -1,22 +1,24 @@
 /**
- * Three replicas and acks=all: three brokers of Jackdaw against three of Apache Kafka, with the
- * same clients.
+ * Three replicas and acks=all: three brokers of Jackdaw against three of Apache Kafka, warmed up
+ * and with the same clients.
  *
- *   npm run bench -- copies              ROUNDS=2 LINES=1000000 as the environment;
+ *   npm run bench -- copies              ROUNDS=3 LINES=1000000 as the environment;
  *                                        ALONE=1: without Apache Kafka
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createTopics } from '../src/client/admin/topics.ts'
+import { createTopics, deleteTopics } from '../src/client/admin/topics.ts'
 import type { Kind } from '../test/support/one-broker.ts'
 import { java, kcat, kinds, producer } from './support/contestants.ts'
 import { javaProducerSpeed } from './support/java-producer.ts'
-import { measure, sideBySide } from './support/measure.ts'
-import { print, row } from './support/table.ts'
+import { waitForCalm } from './support/machine.ts'
+import { measure } from './support/measure.ts'
+import { each, print, row } from './support/table.ts'
 import { type Contestant, startThree, withAdmin } from './support/three-brokers.ts'
+import { addCpuRow, measureCost, warmSideBySide } from './support/warm-up.ts'
 
-const rounds = Number(process.env.ROUNDS ?? 2)
+const rounds = Number(process.env.ROUNDS ?? 3)
 const count = Number(process.env.LINES ?? 1_000_000)
 
 const folder = mkdtempSync(join(tmpdir(), 'bench-'))
@@ -29,20 +31,14 @@ const clusters = new Map<Kind, Contestant>()
 try {
   for (const kind of kinds) clusters.set(kind, await startThree(kind))
   if (kcat !== null) {
-    const perSecond = await sideBySide(kinds, rounds, async (kind, round) => {
-      const { bootstrap } = clusters.get(kind)!
-      const topic = await create(bootstrap, `kcat-${round}`)
-      const { seconds } = await measure(producer('kcat', bootstrap, topic, 'all'), file)
-      return count / seconds
-    })
-    row('kcat (librdkafka) into three copies, records/s', perSecond, 0, 'more')
+    await compare('kcat', (bootstrap, topic) =>
+      measure(producer('kcat', bootstrap, topic, 'all'), file),
+    )
   }
   if (java.ok) {
-    const perSecond = await sideBySide(kinds, rounds, async (kind, round) => {
-      const { bootstrap } = clusters.get(kind)!
-      return javaProducerSpeed(bootstrap, await create(bootstrap, `java-${round}`), count)
-    })
-    row('producer-perf-test (Java) into three copies, records/s', perSecond, 0, 'more')
+    await compare('kafka-producer-perf-test', (bootstrap, topic) =>
+      javaProducerSpeed(bootstrap, topic, count),
+    )
   }
 } finally {
   for (const cluster of clusters.values()) await cluster.stop()
@@ -50,9 +46,23 @@ try {
 }
 print([`medians of ${rounds} rounds; a ratio above 1: ours is better`])
 
-async function create(bootstrap: string, topic: string): Promise<string> {
+async function compare(
+  client: string,
+  produce: (bootstrap: string, topic: string) => Promise<unknown>,
+): Promise<void> {
   const configs = { 'min.insync.replicas': '2' }
-  const wanted = [{ name: topic, partitions: 6, replicationFactor: 3, configs }]
-  await withAdmin({ bootstrap }, (admin) => createTopics(admin, wanted))
-  return topic
+  let runs = 0
+  const costs = await warmSideBySide(rounds, async (kind) => {
+    const cluster = clusters.get(kind)!
+    const name = `${client}-${runs++}`
+    const topic = { name, partitions: 6, replicationFactor: 3, configs }
+    await withAdmin(cluster, (admin) => createTopics(admin, [topic]))
+    await waitForCalm()
+    const cost = await measureCost(await cluster.pids(), () => produce(cluster.bootstrap, name))
+    await withAdmin(cluster, (admin) => deleteTopics(admin, [name]))
+    return cost
+  })
+  const seconds = each(costs, (cost) => cost.seconds)
+  row(`${client} writes ${count} records to three replicas, s`, seconds, 2)
+  addCpuRow(costs)
 }

@@ -29,6 +29,7 @@ const count = Number(process.env.LINES ?? 1_000_000)
 
 const lines = {
   plain: value,
+  long: (i: number) => value(i).padEnd(100, '.'),
   keyed: (i: number) => `key-${i % 1000}:${value(i)}`,
   headers: (i: number) => `trace:${i % 10}\t${value(i)}`,
   json: (i: number) => JSON.stringify({ key: `key-${i % 1000}`, value: value(i) }),
@@ -44,6 +45,8 @@ type Mode = {
   readonly input: Input
   /** For kcat, if it cannot read those of Jackdaw. */
   readonly kcatInput?: Input
+  /** Standard input is the file itself instead of a pipe. */
+  readonly isRedirected?: boolean
   /** The text in the wanted lines, for which kcat needs grep. */
   readonly filter?: string
 }
@@ -57,6 +60,7 @@ const compressed = (codec: string): Mode => ({
 
 const into: Record<string, Mode> = {
   plain,
+  file: { input: 'long', jackdaw: [], kcat: [], isRedirected: true },
   keyed: {
     input: 'keyed',
     jackdaw: ['--reader-property', 'parse.key=true', '--reader-property', 'key.separator=:'],
@@ -124,11 +128,17 @@ async function produce(name: string, mode: Mode): Promise<void> {
     await create(topic)
     const command = producerOf(rival, topic, mode)
     const input = rival === 'kcat' ? (mode.kcatInput ?? mode.input) : mode.input
-    const measured = await measure(command, fileOf(input))
+    const measured = mode.isRedirected
+      ? await measure(redirectInput(command, fileOf(input)))
+      : await measure(command, fileOf(input))
     for (const result of (await deleteTopics(admin, [topic])).values()) orThrow(result)
     return measured
   })
   report(`${count} lines in, ${name}`, results, mode)
+}
+
+function redirectInput({ command, args, ...rest }: Command, file: string): Command {
+  return { ...rest, command: 'sh', args: ['-c', 'exec "$@" < "$0"', file, command, ...args] }
 }
 
 async function consume(name: string, mode: Mode): Promise<void> {

@@ -3,17 +3,23 @@
  * back to a clean state between two tests.
  *   npm run bench -- private-clusters    ROUNDS=2 as the environment; ALONE=1: without Apache Kafka
  */
+
+import { execFileSync } from 'node:child_process'
 import { parseBootstrap } from '../src/client/bootstrap.ts'
 import { startKafka } from '../src/library/kafka.ts'
 import { writeRecords } from '../src/library/write.ts'
 import { smallBroker, startApacheKafka } from '../test/support/apache-cluster.ts'
+import { jackdawCommand } from '../test/support/jackdaw-cluster.ts'
+import type { Command } from '../test/support/processes.ts'
 import { apacheRecreationMs, cleaningMs } from './support/clean-state.ts'
 import { kinds } from './support/contestants.ts'
-import { sideBySide } from './support/measure.ts'
+import { median, secondsToRun, sideBySide } from './support/measure.ts'
 import { print, row } from './support/table.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 2)
+const runRounds = 21
 
+await compareRunWithNode()
 for (const brokers of [1, 3] as const) {
   const firstRecord = await sideBySide(kinds, rounds, async (kind) =>
     kind === 'jackdaw' ? ours(brokers) : theirs(brokers),
@@ -34,6 +40,37 @@ const together = performance.now()
 await Promise.all(Array.from({ length: 8 }, () => ours(1)))
 row('8 clusters at once, s', { jackdaw: (performance.now() - together) / 1000 }, 1)
 print([`medians of ${rounds} rounds; a ratio above 1: ours is better`])
+
+async function compareRunWithNode(): Promise<void> {
+  const commands = {
+    'node -e 0': { command: process.execPath, args: ['-e', '0'] },
+    'jackdaw run -- true': jackdawCommand('jackdaw', ['run', '--', 'true'])!,
+    'jackdaw run --brokers 3 -- true': jackdawCommand('jackdaw', [
+      'run',
+      '--brokers',
+      '3',
+      '--',
+      'true',
+    ])!,
+  }
+  const names = Object.keys(commands) as (keyof typeof commands)[]
+  // The first round may save the compiled code.
+  const runs = await sideBySide(names, 1 + runRounds, async (name) => {
+    const { command, args, env } = commands[name] as Command
+    return (
+      1000 *
+      secondsToRun(() =>
+        execFileSync(command, args, { env: { ...process.env, ...env }, stdio: 'ignore' }),
+      )
+    )
+  })
+  const nodeMs = median(runs['node -e 0']!.slice(1))
+  for (const name of names) {
+    const times = runs[name]!.slice(1)
+    row(`${name}, ms`, { jackdaw: times }, 0)
+    row('   in multiples of node -e 0', { jackdaw: median(times) / nodeMs }, 1)
+  }
+}
 
 async function ours(brokers: number): Promise<number> {
   const began = performance.now()

@@ -13,7 +13,7 @@ const all = readdirSync(join(root, 'bench'))
   .filter((file) => file.endsWith('.ts'))
   .map((file) => file.replace('.ts', ''))
 const onThePage = [
-  ...['brokers', 'start', 'backlog', 'pipes', 'log', 'tls', 'many-topics'],
+  ...['brokers', 'throughput', 'start', 'backlog', 'pipes', 'log', 'tls', 'many-topics'],
   ...['copies', 'failover', 'private-clusters', 'schemas'],
 ]
 

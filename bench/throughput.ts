@@ -12,12 +12,12 @@ import { createTopics, deleteTopics } from '../src/client/admin/topics.ts'
 import { orThrow } from '../src/client/result.ts'
 import { runChecked } from '../test/support/processes.ts'
 import { type BenchBroker, startBrokers } from './support/brokers-side-by-side.ts'
-import { java, kcat, ours } from './support/contestants.ts'
+import { java, kcat, kinds, ours } from './support/contestants.ts'
 import { javaProducerSpeed } from './support/java-producer.ts'
 import { measure, residentMb } from './support/measure.ts'
-import { each, mapped, print, row } from './support/table.ts'
+import { each, print, row } from './support/table.ts'
 import { withAdmin } from './support/three-brokers.ts'
-import { measureCost, warmSideBySide } from './support/warm-up.ts'
+import { addCpuRow, measureCost, warmSideBySide } from './support/warm-up.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 5)
 const count = Number(process.env.RECORDS ?? 2_000_000)
@@ -76,10 +76,7 @@ try {
   for (const name of process.env.JOBS?.split(',') ?? Object.keys(jobs)) {
     if (jobs[name]!.isAvailable) await runJob(name, jobs[name]!)
   }
-  const running = Object.entries(brokers).map(([kind, broker]) => [kind, [broker]])
-  const memory = mapped<BenchBroker, number>(Object.fromEntries(running), ([broker]) =>
-    residentMb(broker!.pid),
-  )
+  const memory = Object.fromEntries(kinds.map((kind) => [kind, residentMb(brokers[kind]!.pid)]))
   row('broker memory after these jobs, MB', memory, 0)
 } finally {
   await stop()
@@ -104,9 +101,8 @@ async function runJob(name: string, job: Job): Promise<void> {
   })
   for (const broker of job.reads ? Object.values(brokers) : []) await deleteTopic(broker, name)
   const seconds = each(costs, (cost) => cost.seconds)
-  const brokerCpuSeconds = each(costs, (cost) => cost.brokerCpuSeconds)
   row(`${job.title}, s`, seconds, 2)
-  row('   broker CPU time, s', brokerCpuSeconds, 2)
+  addCpuRow(costs)
 }
 
 function kcatWrites(title: string, file: string, hasTls: boolean, ...settings: string[]): Job {

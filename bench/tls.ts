@@ -1,10 +1,11 @@
 /**
- * TLS at the broker, beside Apache Kafka with the same key and beside the listeners without TLS:
+ * TLS at the broker, beside a warm Apache Kafka with the same key and beside the listeners without TLS:
  * new connections per second, and bytes per second in both directions. The client runs on the same
  * machine and encrypts as well, so the processor time of the broker says more than the rate.
  *
- *   npm run bench -- tls      ROUNDS=2 CONNECTIONS=300 MB=64 as the environment
+ *   npm run bench -- tls      ROUNDS=3 CONNECTIONS=300 MB=64 as the environment
  *                                    HALF_SENT=10000,50000 ALONE=1 (without Apache Kafka)
+ *                                    SHORT=1 (only memory and full handshakes)
  */
 import { once } from 'node:events'
 import net from 'node:net'
@@ -17,11 +18,12 @@ import { connect, type Kind } from '../test/support/one-broker.ts'
 import { createTopic } from '../test/support/send-batches.ts'
 import { startBrokers } from './support/brokers-side-by-side.ts'
 import { kinds } from './support/contestants.ts'
-import { cpuSeconds, residentMb, sideBySide } from './support/measure.ts'
+import { residentMb } from './support/measure.ts'
 import { encoded, RawClient, type Security } from './support/raw-client.ts'
 import { each, print, row } from './support/table.ts'
+import { type Cost, measureCost, warmSideBySide } from './support/warm-up.ts'
 
-const rounds = Number(process.env.ROUNDS ?? 2)
+const rounds = Number(process.env.ROUNDS ?? 3)
 const connectionCount = Number(process.env.CONNECTIONS ?? 300)
 const megabytes = Number(process.env.MB ?? 64)
 /** After so many clients that have sent only half of their first message, the memory is measured. */
@@ -81,7 +83,7 @@ const fetchRequest = encoded(fetch, fetchVersion, {
   rackId: '',
 })
 
-interface Result {
+interface Result extends Cost {
   readonly perSecond: number
   readonly cpuMicroseconds: number
 }
@@ -101,18 +103,8 @@ try {
     connection.close()
   }
   await halfSentHandshakes()
-  await connections('without TLS', () => null)
   await connections('full handshake', () => secured)
-  const sessions = new Map<Kind, Buffer>()
-  for (const kind of kinds) sessions.set(kind, await sessionOf(kind))
-  await connections('resumed session', (kind) => ({ ...secured, session: sessions.get(kind) }))
-  for (const [what, request] of [
-    ['in', produceRequest],
-    ['out', fetchRequest],
-  ] as const) {
-    await transfer(`${what}, without TLS`, request, null)
-    await transfer(`${what}, TLS`, request, secured)
-  }
+  if (process.env.SHORT !== '1') await compareWithPlaintext()
 } finally {
   await stop()
 }
@@ -123,6 +115,20 @@ print([
     (kind) => `${kind} makes a full handshake instead of resuming the session`,
   ),
 ])
+
+async function compareWithPlaintext(): Promise<void> {
+  await connections('without TLS', () => null)
+  const sessions = new Map<Kind, Buffer>()
+  for (const kind of kinds) sessions.set(kind, await sessionOf(kind))
+  await connections('resumed session', (kind) => ({ ...secured, session: sessions.get(kind) }))
+  for (const [what, request] of [
+    ['in', produceRequest],
+    ['out', fetchRequest],
+  ] as const) {
+    await transfer(`${what}, without TLS`, request, null)
+    await transfer(`${what}, TLS`, request, secured)
+  }
+}
 
 /** First of all, because a process keeps the memory that it has had. */
 async function halfSentHandshakes(): Promise<void> {
@@ -159,7 +165,7 @@ async function halfSentHandshakes(): Promise<void> {
 
 /** New connections per second, each up to its first response. */
 async function connections(how: string, securityOf: (kind: Kind) => Security): Promise<void> {
-  const results = await sideBySide(kinds, rounds, (kind) => {
+  const results = await warmSideBySide(rounds, (kind) => {
     const security = securityOf(kind)
     return measured(kind, connectionCount, async () => {
       const client = await RawClient.open(addressOf(kind, security), security)
@@ -175,7 +181,7 @@ async function connections(how: string, securityOf: (kind: Kind) => Security): P
 
 /** In requests or responses of 1 MB. */
 async function transfer(what: string, request: Uint8Array, security: Security): Promise<void> {
-  const results = await sideBySide(kinds, rounds, async (kind) => {
+  const results = await warmSideBySide(rounds, async (kind) => {
     const open = () => RawClient.open(addressOf(kind, security), security)
     const clients = await Promise.all(Array.from({ length: atOnce }, open))
     const result = await measured(
@@ -198,19 +204,15 @@ async function measured(
   job: (index: number) => Promise<void>,
   jobsAtOnce = atOnce,
 ): Promise<Result> {
-  const { pid } = brokers[kind]!
-  const cpuBefore = cpuSeconds(pid)
-  const began = performance.now()
   let next = 0
   const worker = async () => {
     while (next < count) await job(next++)
   }
-  await Promise.all(Array.from({ length: jobsAtOnce }, worker))
-  const seconds = (performance.now() - began) / 1000
-  return {
-    perSecond: count / seconds,
-    cpuMicroseconds: ((cpuSeconds(pid) - cpuBefore) / count) * 1e6,
-  }
+  const cost = await measureCost([brokers[kind]!.pid], () =>
+    Promise.all(Array.from({ length: jobsAtOnce }, worker)),
+  )
+  const cpuMicroseconds = (cost.brokerCpuSeconds / count) * 1e6
+  return { ...cost, perSecond: count / cost.seconds, cpuMicroseconds }
 }
 
 function addressOf(kind: Kind, security: Security): string {

@@ -6,6 +6,7 @@ import type { Kind } from '../../test/support/one-broker.ts'
 import { kinds } from './contestants.ts'
 import { waitForCalm } from './machine.ts'
 import { cpuSeconds, sideBySide } from './measure.ts'
+import { each, row } from './table.ts'
 
 export interface Cost {
   readonly seconds: number
@@ -31,11 +32,16 @@ export async function measureCost(
   return { seconds, brokerCpuSeconds: sumCpuSeconds() - cpuBefore }
 }
 
-/** Repeats the job on each broker until its cost stops falling, and then measures them in turn. */
 export async function warmSideBySide<T extends Cost>(
   rounds: number,
   job: (kind: Kind) => Promise<T>,
 ): Promise<Partial<Record<Kind, T[]>>> {
+  await warmUp(job)
+  return sideBySide(kinds, rounds, job)
+}
+
+/** Repeats the job on each broker until its cost stops falling. */
+export async function warmUp(job: (kind: Kind) => Promise<Cost>): Promise<void> {
   for (const kind of kinds) {
     const costs: Cost[] = []
     while (!isWarm(costs)) {
@@ -46,7 +52,6 @@ export async function warmSideBySide<T extends Cost>(
     const history = costs.map(({ brokerCpuSeconds }) => brokerCpuSeconds.toFixed(2)).join(' ')
     console.error(`warm-up of ${kind}, broker CPU time, s: ${history}`)
   }
-  return sideBySide(kinds, rounds, job)
 }
 
 function isWarm(costs: readonly Cost[]): boolean {
@@ -58,4 +63,10 @@ function isWarm(costs: readonly Cost[]): boolean {
     // Without /proc, CPU times are NaN and only the elapsed time counts.
     return !(Math.min(...figures.slice(-steadyRounds)) < earlier * (1 - gainMin))
   })
+}
+
+/** Adds the brokers' CPU time below the row of a job. */
+export function addCpuRow(costs: Partial<Record<Kind, Cost[]>>): void {
+  const figures = each(costs, (cost) => cost.brokerCpuSeconds)
+  row('   broker CPU time, s', figures, 2)
 }
