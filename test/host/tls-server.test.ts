@@ -2,6 +2,7 @@
 import net from 'node:net'
 import tls from 'node:tls'
 import { afterEach, expect, test, vi } from 'vitest'
+import { deferred } from '../../src/base/deferred.ts'
 import type { ServerSocket, Socket } from '../../src/host/net.ts'
 import { ensureConnects, TlsServer, type TlsServerOptions } from '../../src/host/tls-server.ts'
 import { subjectOf } from '../../src/security/certificate.ts'
@@ -46,7 +47,7 @@ async function serve(
       data: (chunk) => {
         const { peerCertificate } = socket
         subjects.push(peerCertificate ? subjectOf(peerCertificate) : null)
-        socket.write([chunk])
+        socket.write([Buffer.from(chunk)])
       },
       drain: () => {},
       close: (cause) => {
@@ -88,6 +89,42 @@ test('a client and the server exchange data through TLS', async () => {
   const { port, subjects } = await serve()
   expect(await exchange(port)).toBe('hello')
   expect(subjects).toEqual([null])
+})
+
+test('a large message is decrypted into the buffer of its receiver, also after a pause', async () => {
+  const sent = Buffer.from(Uint32Array.from({ length: 500_000 }, (_, index) => index).buffer)
+  const received = Buffer.alloc(sent.length + 1)
+  const done = deferred<void>()
+  let filled = 0
+  let copiedBytes = 0
+  const server = new TlsServer({
+    authorities: null,
+    identity: identityOf(broker),
+    clientAuth: 'none',
+  })
+  const listener = await server.listen({ host: '127.0.0.1', port: 0 }, (socket) => ({
+    room: () => received.subarray(filled),
+    data(chunk) {
+      if (chunk.buffer !== received.buffer) {
+        received.set(chunk, filled)
+        copiedBytes += chunk.length
+      }
+      filled += chunk.length
+      if (filled === sent.length) return done.resolve()
+      socket.pause()
+      setImmediate(() => socket.resume())
+    },
+    drain() {},
+    close() {},
+  }))
+  const { port } = listener.address as { port: number }
+  const socket = tls.connect({ host: '127.0.0.1', port, ca: [root.certificate] })
+  open.push(listener, socket)
+  socket.write(sent)
+  await done.promise
+  expect(received.subarray(0, filled).equals(sent)).toBe(true)
+  // Only the first TLS record arrives before the receiver has offered its buffer.
+  expect(copiedBytes).toBeLessThanOrEqual(16_384)
 })
 
 test.each([
