@@ -15,9 +15,12 @@ const build = 'BUILD'
 const compiledFolder = join(__dirname, 'compiled')
 /** V8 saves only the functions that have run, so each command and verb has its own code. */
 let command
-// Code that was compiled by another version of V8, or with other options, is of no use.
-const compiledPath = (name) =>
-  join(compiledFolder, `${command}-${name}-${build}-${cachedDataVersionTag()}`)
+/**
+ * V8's tag covers its version and options, but not Node's patches: Node.js 20.19 accepts the code
+ * of 20.20, and then crashes.
+ */
+const runtime = [process.version, process.arch, cachedDataVersionTag()].join('-')
+const compiledPath = (name) => join(compiledFolder, `${command}-${name}-${build}-${runtime}`)
 
 const files = new Map()
 const unsaved = new Map()

@@ -78,6 +78,15 @@ test('a start with other options of V8 saves compiled code of its own', async ()
   expect(saved()).toEqual(expect.arrayContaining(before))
 })
 
+test('another release of Node.js with the same V8 saves compiled code of its own', async () => {
+  const first = await version()
+  const before = saved()
+  const preload = join(folder, 'other-release.cjs')
+  writeFileSync(preload, "Object.defineProperty(process, 'version', { value: 'v20.99.0' })")
+  expect(await version('--require', preload)).toBe(first)
+  expect(saved()).toHaveLength(2 * before.length)
+})
+
 test('a command replaces saved code that V8 refuses', async () => {
   const first = await version()
   const [name] = readdirSync(compiled)
