@@ -1,15 +1,28 @@
 package jackdaw;
 
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Loads Kafka's Java client on another core while the first cluster starts. The client needs more
+ * Loads Kafka's Java client in the background while the first cluster starts. The client needs more
  * than 1,000 classes for its first request, and loading them takes longer than the start.
  */
-final class ClientPreloader implements Runnable {
+final class ClientPreloader {
   private static final String PACKAGE = "org.apache.kafka.";
+
+  /** What a producer's constructor needs. Consumers and admin clients share most of it. */
+  private static final List<String> CLIENT_CLASSES =
+      List.of(
+          "clients.producer.KafkaProducer",
+          "common.metrics.Metrics",
+          "common.telemetry.internals.ClientTelemetryReporter",
+          "common.telemetry.internals.ClientTelemetryProvider",
+          "common.network.ChannelBuilders",
+          "clients.producer.internals.TransactionManager",
+          "clients.producer.internals.Sender",
+          "common.record.internal.MemoryRecordsBuilder");
 
   /** What a client's network thread needs for its first exchange, in that order. */
   private static final List<String> NETWORK_CLASSES =
@@ -30,15 +43,12 @@ final class ClientPreloader implements Runnable {
   static void startOnce() {
     // Type and its subclasses initialize each other, which could deadlock two threads.
     if (!STARTED.getAndSet(true) && load("common.protocol.types.Type", true)) {
-      Thread thread = new Thread(new ClientPreloader(), "jackdaw-preloader");
-      thread.setDaemon(true);
-      thread.start();
+      ClusterProcess.startDaemon("jackdaw-preload-network", ClientPreloader::loadNetwork);
+      ClusterProcess.startDaemon("jackdaw-preload-client", ClientPreloader::loadClient);
     }
   }
 
-  /** Never initializes the project's logging, which may not be configured yet. */
-  @Override
-  public void run() {
+  private static void loadNetwork() {
     load("common.protocol.ApiKeys", true);
     for (String name : NETWORK_CLASSES) {
       load(name, false);
@@ -46,6 +56,17 @@ final class ClientPreloader implements Runnable {
     // This class generates a lambda for each error code, but also has a logger.
     if (isLoggingReady()) {
       load("common.protocol.Errors", true);
+    }
+  }
+
+  private static void loadClient() {
+    if (isLoggingReady()) {
+      load("clients.producer.ProducerConfig", true);
+      // Every client registers its metrics there.
+      ManagementFactory.getPlatformMBeanServer();
+    }
+    for (String name : CLIENT_CLASSES) {
+      load(name, false);
     }
   }
 
@@ -60,6 +81,7 @@ final class ClientPreloader implements Runnable {
     }
   }
 
+  /** The preloader must not initialize the project's logging, which may not be configured yet. */
   private static boolean isLoggingReady() {
     try {
       Field state =

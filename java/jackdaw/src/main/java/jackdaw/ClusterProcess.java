@@ -144,7 +144,7 @@ final class ClusterProcess implements AutoCloseable {
     }
   }
 
-  private static Thread startDaemon(String name, Runnable work) {
+  static Thread startDaemon(String name, Runnable work) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
     thread.start();
