@@ -20,14 +20,13 @@ const env = {
   XDG_STATE_HOME: join(folder, 'state'),
   [pathName]: `${isWindows ? folder : join(root, 'bin')}${delimiter}${process.env.PATH}`,
 }
-if (isWindows)
-  spawnSync(process.execPath, [join(root, 'bin', 'jackdaw'), 'shims', '--short', folder], { env })
+if (isWindows) writeBatchFiles()
 
 let failed = 0
 try {
   const readme = readFileSync(join(root, 'README.md'), 'utf8')
   for (const { command } of readmeSession(readme))
-    play(isWindows ? translateForCmd(command) : command)
+    play(isWindows ? command.replace('/dev/null', 'nul') : command)
   sendRealLines()
 } finally {
   play('jackdaw stop')
@@ -35,10 +34,11 @@ try {
 }
 process.exitCode = failed === 0 ? 0 : 1
 
-function translateForCmd(command) {
-  return command
-    .replace(/^seq (\d+)/, '(for /l %n in (1,1,$1) do @echo %n)')
-    .replace('/dev/null', 'nul')
+/** Provides the README's `jackdaw` and `seq` for cmd.exe. */
+function writeBatchFiles() {
+  spawnSync(process.execPath, [join(root, 'bin', 'jackdaw'), 'shims', '--short', folder], { env })
+  const seq = 'for (let n = 1; n <= process.argv[1]; n++) console.log(String(n))'
+  writeFileSync(join(folder, 'seq.cmd'), `@node -e "${seq}" %1\r\n`)
 }
 
 function play(command) {

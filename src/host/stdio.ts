@@ -50,7 +50,7 @@ function windowsOutput(descriptor: number): Output {
   if (terminal === null) return direct
   terminal.on('error', () => {})
   const write = (text: string | Uint8Array) => void terminal.write(text)
-  return { ...direct, write, writeLater: async (bytes) => write(bytes) }
+  return Object.assign(direct, { write, writeLater: async (bytes: Uint8Array) => write(bytes) })
 }
 
 // The writes of process.stdout to a pipe would block the event loop or fill the memory. One write

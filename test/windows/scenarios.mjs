@@ -152,6 +152,20 @@ const scenarios = {
     }
   },
 
+  async 'a command prints to a console'() {
+    // Without inherited output, windowsHide gives the process a console that has no window.
+    const script = `const screen = fs.openSync('\\\\\\\\.\\\\CONOUT$', 'r+')
+      if (!tty.isatty(screen)) process.exit(99)
+      const stdio = ['ignore', screen, screen]
+      process.exit(child_process.spawnSync(process.execPath, [process.argv[1], '--help'], { stdio }).status)`
+    const child = spawn(process.execPath, ['-e', script, program], {
+      env,
+      stdio: 'ignore',
+      windowsHide: true,
+    })
+    assert.deepEqual(await once(child, 'exit'), [0, null])
+  },
+
   async 'run passes arguments and the exit code of a batch file'() {
     const launcher = join(lib, '..', 'bin', 'jackdaw.cmd')
     const lines = [
