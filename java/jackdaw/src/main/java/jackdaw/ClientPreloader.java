@@ -30,8 +30,7 @@ final class ClientPreloader {
           "clients.NetworkClient",
           "common.network.Selector",
           "common.requests.AbstractRequest",
-          "common.requests.AbstractResponse",
-          "common.protocol.Errors");
+          "common.requests.AbstractResponse");
 
   /** The value of {@code LoggerFactory.SUCCESSFUL_INITIALIZATION} in SLF4J 1.7 and 2. */
   private static final int LOGGING_READY = 3;
@@ -53,10 +52,6 @@ final class ClientPreloader {
     for (String name : NETWORK_CLASSES) {
       load(name, false);
     }
-    // This class generates a lambda for each error code, but also has a logger.
-    if (isLoggingReady()) {
-      load("common.protocol.Errors", true);
-    }
   }
 
   private static void loadClient() {
@@ -68,6 +63,8 @@ final class ClientPreloader {
     for (String name : CLIENT_CLASSES) {
       load(name, false);
     }
+    // This class generates a lambda for each error code, but also has a logger.
+    load("common.protocol.Errors", isLoggingReady());
   }
 
   private static boolean load(String name, boolean initializes) {
