@@ -103,3 +103,10 @@ export const timeRangeOptions: readonly CommandOption[] = [
   },
   { flags: '--to <time>', aliases: ['--until'], description: 'Only records before this time' },
 ]
+
+export const envOption: CommandOption = {
+  flags: '--env <name[=text]>',
+  description:
+    'Set another environment variable to the address, or to the text with {address} replaced',
+  repeatable: true,
+}

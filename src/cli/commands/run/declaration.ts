@@ -1,5 +1,5 @@
 import type { Command } from '../../options/command.ts'
-import { debugOption, overrideOption } from '../../options/shared-options.ts'
+import { debugOption, envOption, overrideOption } from '../../options/shared-options.ts'
 
 export const runCommand: Command = {
   name: 'run',
@@ -17,12 +17,7 @@ export const runCommand: Command = {
   options: [
     { flags: '--brokers <count>', description: 'Number of brokers', default: '1' },
     overrideOption,
-    {
-      flags: '--env <name[=text]>',
-      description:
-        'Set another environment variable to the address, or to the text with {address} replaced',
-      repeatable: true,
-    },
+    envOption,
     {
       flags: '--apply <file>',
       description: 'Create the topics in this file before the command starts',
