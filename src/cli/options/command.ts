@@ -36,6 +36,8 @@ export interface Command extends Described {
   /** Options that many commands have. The help lists them last. */
   readonly shared?: readonly CommandOption[]
   readonly subcommands?: readonly Command[]
+  /** The exit code for errors such as an invalid command line, if 1 has another meaning. */
+  readonly errorExitCode?: number
   /** Options after the first argument belong to another program. */
   readonly passesThrough?: true
   /** The command may print indefinitely, so it exits when its stdout is closed. */

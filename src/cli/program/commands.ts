@@ -9,6 +9,7 @@ import { consumeCommand } from '../commands/consume/declaration.ts'
 import { copyCommand } from '../commands/copy/declaration.ts'
 import { deliveriesCommand } from '../commands/deliveries/declaration.ts'
 import { doctorCommand } from '../commands/doctor/declaration.ts'
+import { drillCommand } from '../commands/drill/declaration.ts'
 import { exportCommand } from '../commands/export/declaration.ts'
 import { failCommand } from '../commands/fail/declaration.ts'
 import { findCommand } from '../commands/find/declaration.ts'
@@ -67,6 +68,7 @@ export const commands: readonly (Command | Shorthand)[] = [
   checkpointCommand,
   rollbackCommand,
   failCommand,
+  drillCommand,
   killCommand,
   pauseCommand,
   resumeCommand,

@@ -14,11 +14,13 @@ const findCommand = (name: string | undefined) => commands.find((command) => com
 /** Returns the exit code. */
 export async function runProgram(machine: Machine): Promise<number> {
   const command = findCommand(machine.argv.find((word) => word !== '--debug'))
-  const run = (given: Machine) =>
-    dispatch(given).catch((error) => reportError(error, given, command?.name))
+  const errorCode = (command && !isShorthand(command) && command.errorExitCode) || 1
+  const report = (error: unknown, given: Machine) =>
+    reportError(error, given, command?.name) && errorCode
+  const run = (given: Machine) => dispatch(given).catch((error) => report(error, given))
   if (command !== undefined && 'endsWithReader' in command) return run(machine)
   const { code, failure } = await runToEnd(machine, run)
-  return code === 0 && failure !== null ? reportError(failure, machine, command?.name) : code
+  return code === 0 && failure !== null ? report(failure, machine) : code
 }
 
 async function dispatch(machine: Machine): Promise<number> {

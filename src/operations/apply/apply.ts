@@ -19,7 +19,12 @@ import { judge } from './check.ts'
 import { encodeRecords, type PartSchemas } from './encode-records.ts'
 import { MadeTopics } from './made-topics.ts'
 import { type Change, planOf } from './plan.ts'
-import { parseFileSchema, readSchemaFiles, type SchemaFiles } from './schema-files.ts'
+import {
+  parseFileSchema,
+  readSchemaFiles,
+  type SchemaFiles,
+  type SchemasOfTopic,
+} from './schema-files.ts'
 import { SchemaPlan } from './schema-plan.ts'
 import { planSettings } from './settings-plan.ts'
 import {
@@ -28,6 +33,7 @@ import {
   readTopicFile,
   recordParts,
   type TopicFile,
+  type WantedRecord,
   type WantedTopic,
 } from './topic-file.ts'
 import { readTopics } from './topics-now.ts'
@@ -194,7 +200,12 @@ function encoded(
   const isSeeded = change.kind === 'change' ? change.hasRecords : change.kind !== 'delete'
   const parts = change.kind === 'delete' ? undefined : schemas.get(change.topic.name)
   if (change.kind === 'delete' || !isSeeded || parts === undefined) return { change, faults: [] }
-  const codecs: PartSchemas = Object.fromEntries(
+  const { records, faults } = encodeRecords(change.topic, listCodecs(parts, plan))
+  return { change: { ...change, topic: { ...change.topic, records } }, faults }
+}
+
+function listCodecs(parts: SchemasOfTopic, plan: SchemaPlan | null): PartSchemas {
+  return Object.fromEntries(
     recordParts.flatMap((part) => {
       const schema = parts[part]
       if (schema === undefined) return []
@@ -202,8 +213,27 @@ function encoded(
       return [[part, { id: plan?.idOf(schema) ?? 0, codec: parseFileSchema(schema).codec }]]
     }),
   )
-  const { records, faults } = encodeRecords(change.topic, codecs)
-  return { change: { ...change, topic: { ...change.topic, records } }, faults }
+}
+
+/**
+ * Encodes further records with the schemas of a file that has been applied. The result is null for
+ * a topic without a schema, and a message for a record that doesn't match it.
+ */
+export async function createRecordEncoder(
+  path: string,
+  registryUrl: string,
+): Promise<(topic: string, record: WantedRecord) => WantedRecord['value'] | string | null> {
+  const { topics, schemas } = readFileWithSchemas(path)
+  const { SchemaRegistry } = await import('../../registry/client/schema-registry.ts')
+  const plan = await planSchemas(schemas, new SchemaRegistry([{ url: registryUrl }]))
+  await plan?.execute()
+  const codecs = new Map([...schemas].map(([name, parts]) => [name, listCodecs(parts, plan)]))
+  return (name, record) => {
+    const topic = topics.find((wanted) => wanted.name === name)
+    if (topic === undefined || !codecs.has(name)) return null
+    const { records, faults } = encodeRecords({ ...topic, records: [record] }, codecs.get(name)!)
+    return faults[0]?.message ?? records[0]!.value
+  }
 }
 
 const nameOf = ({ name }: { readonly name: string }): string => name

@@ -1,0 +1,87 @@
+import { drillIds } from '../../../drill/drill-ids.ts'
+import type { Command } from '../../options/command.ts'
+import {
+  debugOption,
+  envOption,
+  jsonOptions,
+  overrideOption,
+} from '../../options/shared-options.ts'
+
+export const drillCommand: Command = {
+  name: 'drill',
+  group: 'Testing',
+  summary: 'Find out whether your service loses records',
+  details: [
+    "Runs your service against a temporary cluster, first without faults and then with each fault, and compares its output. The service's other side effects, such as database writes and HTTP calls, are real.",
+    "The exit code is 1 if records were lost, reordered or stuck, 2 if there is no repeatable baseline, and 125 if the cluster can't start.",
+  ],
+  usage: '--reads <topic=file> [options] -- <command> [arguments...]',
+  errorExitCode: 2,
+  passesThrough: true,
+  arguments: [
+    { syntax: '<command>', description: 'Program that runs your service' },
+    { syntax: '[arguments...]', description: 'Its arguments' },
+  ],
+  options: [
+    {
+      flags: '--reads <topic=file>',
+      description: 'Input topic, and a file with its records',
+      repeatable: true,
+      required: true,
+    },
+    { flags: '--writes <topic>', description: 'Output topic to check', repeatable: true },
+    {
+      flags: '--check <command>',
+      description: "Shell command that prints the service's other results, one per line",
+    },
+    {
+      flags: '--reset <command>',
+      description: "Shell command that clears the service's other state before each run",
+    },
+    { flags: '--exactly-once', description: 'Fail on duplicates too' },
+    {
+      flags: '--only <drills>',
+      description: `Run only these drills: ${drillIds.join(', ')}`,
+      repeatable: true,
+      completes: drillIds,
+    },
+    {
+      flags: '--seed <number>',
+      description: 'Place the faults as in an earlier run',
+      default: 'random',
+    },
+    {
+      flags: '--start-timeout <duration>',
+      description: 'How long the service may take to start reading',
+      default: '60s',
+    },
+    {
+      flags: '--apply <file>',
+      description: 'Create the topics and schemas in this file first',
+      completes: 'file',
+    },
+    envOption,
+    overrideOption,
+    { flags: '--junit <file>', description: 'Write a JUnit XML report', completes: 'file' },
+    {
+      flags: '--html <file>',
+      description: 'Write an HTML report with the timeline of each failed drill',
+      completes: 'file',
+    },
+    ...jsonOptions,
+  ],
+  shared: [debugOption],
+  examples: [
+    {
+      does: 'Test a service that reads orders and writes invoices',
+      command: 'jackdaw drill --reads orders=orders.jsonl --writes invoices -- python billing.py',
+    },
+    {
+      does: 'Test a service that writes to a database',
+      command:
+        'jackdaw drill --reads orders=orders.jsonl --check ./rows.sh --reset ./truncate.sh -- ./gradlew bootRun',
+    },
+  ],
+  run: async (context, values) =>
+    (await import('./drill.ts')).drill(context, [values.command, ...values.arguments], values),
+}

@@ -1,0 +1,68 @@
+import { UserError } from '../../../base/user-error.ts'
+import type { AttachedCluster } from '../../../cluster/attached.ts'
+import { type DrillOptions, planDrills } from '../../../drill/plan.ts'
+import { runDrills } from '../../../drill/run-drills.ts'
+import { brokerCount, brokerOverrides } from '../../../drill/temporary-cluster.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
+import { startAttachedCluster } from '../../local/attached-cluster.ts'
+import { listClusterVariables, parseVariable } from '../../local/cluster-variables.ts'
+import { jsonLine } from '../../output/json.ts'
+import type { Context } from '../../run/context.ts'
+import { exitCodeOf } from '../../run/machine.ts'
+import { createPrinter } from './printer.ts'
+
+interface Options extends DrillOptions {
+  readonly env?: readonly string[]
+  readonly override?: readonly string[]
+  readonly json?: boolean
+}
+
+const exitCodes = { failed: 1, noBaseline: 2, noCluster: 125 }
+
+/** Exit code 1 always means a finding, so every error gets another one. */
+export async function drill(
+  context: Context,
+  command: readonly string[],
+  options: Options,
+): Promise<number> {
+  const { machine, host } = context
+  const printer = createPrinter(machine, options.json === true)
+  const interruption = new AbortController()
+  const { signal } = interruption
+  machine.onSignal((name) => interruption.abort(exitCodeOf[name]))
+  let cluster: AttachedCluster | undefined
+  let isStarting = false
+  try {
+    const more = (options.env ?? []).map(parseVariable)
+    const plan = planDrills(options, host)
+    const overrides = [...brokerOverrides, ...(options.override ?? [])]
+    isStarting = true
+    const started = await startAttachedCluster(context, {
+      brokers: brokerCount,
+      overrides,
+      topicFile: options.apply,
+    })
+    isStarting = false
+    cluster = started.cluster
+    const env = { ...machine.env, ...(await listClusterVariables(host, started, more)) }
+    const report = await runDrills(
+      plan,
+      { cluster, clock: host.clock, signal, command, env },
+      printer,
+    )
+    printer.finish(report)
+    if (options.json) machine.stdout.write(jsonLine(report))
+    await plan.saveReports(report)
+    if (report.baseline.failed) return exitCodes.noBaseline
+    return report.drills.some(({ failed }) => failed) ? exitCodes.failed : 0
+  } catch (error) {
+    printer.stop()
+    if (signal.aborted) return signal.reason
+    machine.stderr.write(`jackdaw drill: ${describeError(error)}\n`)
+    return isStarting || (cluster && !(error instanceof UserError))
+      ? exitCodes.noCluster
+      : exitCodes.noBaseline
+  } finally {
+    await cluster?.end()
+  }
+}

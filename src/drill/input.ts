@@ -1,0 +1,185 @@
+/** The records that a drill feeds to the service. */
+import { isUtf8 } from 'node:buffer'
+import { decodeText } from '../base/text.ts'
+import { UserError } from '../base/user-error.ts'
+import { readBinaryFile } from '../host/files.ts'
+import { elementsOf, membersOf, withoutBlanks } from '../record-json/json-text.ts'
+import { convertKcatJson } from '../record-json/kcat-json.ts'
+import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
+import { readRecordJson, type WrittenRecord } from '../record-json/record-json.ts'
+import type { Content } from './judge/recording.ts'
+
+export interface InputRecord extends Content {
+  readonly topic: string
+  readonly bytes: WrittenRecord
+  /** The record as `readRecordJson` takes it, and where it came from. */
+  readonly json: string
+  readonly origin: string
+}
+
+/** Each drill needs records before, during and after its fault. */
+export const recordsMin = 10
+const recordsMax = 20_000
+
+/** Reads `TOPIC=FILE` arguments, and interleaves the files so that they end together. */
+export function readInput(reads: readonly string[]): InputRecord[] {
+  const topics = new Set<string>()
+  const spread = reads.flatMap((argument) => {
+    const [, topic, file] = /^([^=]+)=(.+)$/s.exec(argument) ?? []
+    if (topic === undefined || file === undefined) {
+      throw new UserError(
+        `--reads must be TOPIC=FILE, such as orders=orders.jsonl, not "${argument}"`,
+      )
+    }
+    if (topics.has(topic)) throw new UserError(`--reads names ${topic} twice; join the files`)
+    topics.add(topic)
+    const records = readFile(topic, file)
+    return records.map((record, index) => ({ record, position: index / records.length }))
+  })
+  if (spread.length < recordsMin || spread.length > recordsMax) {
+    throw new UserError(
+      `a drill needs ${recordsMin} to ${recordsMax} input records, not ${spread.length}; about 200 work well`,
+    )
+  }
+  return spread.sort((a, b) => a.position - b.position).map(({ record }) => record)
+}
+
+function readFile(topic: string, file: string): InputRecord[] {
+  const items = splitItems(readText(file), file)
+  if (items.length === 0) throw new UserError(`${file} has no records`)
+  const names = listMemberNames(items[0]!.text)
+  const kind = names === null ? 'value' : classifyObject(names)
+  return items.slice(0, recordsMax + 1).map(({ text, origin }) => {
+    try {
+      const json =
+        kind === 'kcat'
+          ? convertKcatJson(Buffer.from(text))
+          : kind === 'value'
+            ? JSON.stringify({ value: text })
+            : text
+      const bytes = readRecordJson(withoutSchemaNames(json))
+      return { topic, bytes, json, origin, key: toText(bytes.key), value: toText(bytes.value) }
+    } catch (error) {
+      throw new UserError(
+        `${origin}: ${(error as Error).message.replace(/[,;] (or use )?--input plain.*/, '')}`,
+      )
+    }
+  })
+}
+
+function readText(file: string): string {
+  try {
+    return decodeText(readBinaryFile(file), file)
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException
+    if (error instanceof SyntaxError) throw new UserError(message)
+    throw new UserError(`can't read ${file}: ${code === 'ENOENT' ? 'no such file' : message}`)
+  }
+}
+
+/** Lines, or the elements if the file is one JSON array. */
+function splitItems(text: string, file: string): { text: string; origin: string }[] {
+  if (/^\s*\[\s*\{/.test(text) && isJson(text)) {
+    return elementsOf(text.trim()).map((element, index) => ({
+      text: withoutBlanks(element),
+      origin: `${file}, element ${index + 1}`,
+    }))
+  }
+  if (/^\s*[[{]\s*$/m.test(text)) {
+    throw new UserError(`${file} has JSON that spans several lines; convert it with "jq -c"`)
+  }
+  return text
+    .split(/\r\n|\r|\n/)
+    .map((line, index) => ({ text: line, origin: `${file}, line ${index + 1}` }))
+    .filter((line) => line.text.trim() !== '')
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text)
+    return true
+  } catch {
+    return false
+  }
+}
+
+const isSchemaName = ({ name }: { readonly name: string }): boolean =>
+  /^(key|value)Schema$/.test(name)
+
+/** `jackdaw consume` adds them. Here the topic's schema applies instead. */
+function withoutSchemaNames(json: string): string {
+  if (listMemberNames(json) === null) return json
+  const members = membersOf(json.trim()).filter((member) => !isSchemaName(member))
+  return `{${members.map(({ name, text }) => `${JSON.stringify(name)}:${text}`).join(',')}}`
+}
+
+/** Latin-1 keeps different bytes different. */
+export function toText(bytes: Uint8Array | null): string | null {
+  return bytes && Buffer.from(bytes).toString(isUtf8(bytes) ? 'utf8' : 'latin1')
+}
+
+/** Encodes the records of the topics that have a schema in the `--apply` file. */
+export async function encodeInput(
+  records: readonly InputRecord[],
+  topicFile: string | null,
+  registryUrl: string | null,
+): Promise<InputRecord[]> {
+  const encodeRecord =
+    topicFile === null || registryUrl === null
+      ? null
+      : await (await import('../operations/apply/apply.ts')).createRecordEncoder(
+          topicFile,
+          registryUrl,
+        )
+  return records.map((record) => {
+    const { topic, bytes, json, origin } = record
+    const encoded = encodeRecord?.(topic, { value: bytes, json, path: [] }) ?? null
+    if (encoded === null && membersOf(json.trim()).some(isSchemaName)) {
+      throw new UserError(
+        `${origin} was decoded with a schema; declare the schema of ${topic} with --apply`,
+      )
+    }
+    if (typeof encoded === 'string') throw new UserError(`${origin}: ${encoded}`)
+    return encoded === null ? record : { ...record, bytes: encoded }
+  })
+}
+
+/**
+ * A bad record to send just before `next`. Its key has the same shape but belongs to no other
+ * record, so that a service may delete or overwrite what it has stored under that key.
+ */
+export function makeBadRecord(
+  kind: 'malformed' | 'tombstone',
+  next: InputRecord,
+  input: readonly InputRecord[],
+): InputRecord {
+  const key = next.bytes.key && varyKey(next.bytes.key, input)
+  const isJsonValue = /^[[{]/.test(toText(next.bytes.value) ?? '')
+  const text = isJsonValue
+    ? '{"jackdaw": "this record is cut'
+    : 'malformed record from jackdaw drill'
+  const value = kind === 'tombstone' ? null : Buffer.from(text)
+  return { ...next, bytes: { ...next.bytes, key, value }, key: toText(key), value: toText(value) }
+}
+
+/** Digits stay digits, and hexadecimal stays hexadecimal. */
+const alphabets = ['0123456789', 'abcdef', 'ABCDEF', 'ghijklmnopqrstuvwxyz', 'GHIJKLMNOPQRSTUVWXYZ']
+
+function varyKey(original: Uint8Array, input: readonly InputRecord[]): Uint8Array {
+  const used = new Set(input.map(({ bytes }) => toText(bytes.key)))
+  const key = Buffer.from(original)
+  const isBinary = key.some((byte) => byte < 0x20)
+  for (let at = key.length - 1; at >= 0; at--) {
+    const alphabet = alphabets.find((letters) =>
+      letters.includes(String.fromCharCode(original[at]!)),
+    )
+    // Even steps below 0x80 keep a varint's sign and length.
+    const binary = Array.from({ length: 64 }, (_, step) => step * 2)
+    for (const byte of alphabet ? Buffer.from(alphabet).reverse() : isBinary ? binary : []) {
+      key[at] = byte
+      if (!used.has(toText(key))) return key
+    }
+    key[at] = original[at]!
+  }
+  return Buffer.concat([key, Buffer.from('0')])
+}

@@ -1,0 +1,92 @@
+/** Checks the options and reads the input, before any cluster starts. */
+import { dirname, resolve } from 'node:path'
+import { readDuration } from '../base/duration.ts'
+import { UserError } from '../base/user-error.ts'
+import type { ClusterHost } from '../cluster/brokers.ts'
+import { fileExists } from '../host/files.ts'
+import { type DrillId, drillIds } from './drill-ids.ts'
+import { type InputRecord, readInput } from './input.ts'
+import type { DrillReport } from './report.ts'
+
+export interface DrillOptions {
+  readonly reads: readonly string[]
+  readonly writes?: readonly string[]
+  readonly check?: string
+  readonly reset?: string
+  readonly exactlyOnce?: boolean
+  readonly only?: readonly string[]
+  readonly seed?: string
+  readonly startTimeout?: string
+  readonly apply?: string
+  readonly junit?: string
+  readonly html?: string
+}
+
+export interface Plan {
+  readonly input: readonly InputRecord[]
+  readonly reads: readonly string[]
+  readonly writes: readonly string[]
+  readonly check: string | null
+  readonly reset: string | null
+  readonly exactlyOnce: boolean
+  readonly startTimeoutMs: number
+  readonly ids: readonly DrillId[]
+  readonly seed: number
+  readonly topicFile: string | null
+  saveReports(report: DrillReport): Promise<void>
+}
+
+export function planDrills(options: DrillOptions, { random, disk }: ClusterHost): Plan {
+  const {
+    check = null,
+    reset = null,
+    exactlyOnce = false,
+    startTimeout = '60s',
+    junit,
+    html,
+  } = options
+  const input = readInput(options.reads)
+  const reads = [...new Set(input.map(({ topic }) => topic))]
+  const writes = [...new Set(options.writes?.flatMap((names) => names.split(',')))]
+  const invalid = [...reads, ...writes].find((topic) => !/^[\w.-]{1,249}$/.test(topic))
+  if (invalid !== undefined) throw new UserError(`"${invalid}" is not a valid topic name`)
+  const both = writes.find((topic) => reads.includes(topic))
+  if (both !== undefined) throw new UserError(`${both} can't be in both --reads and --writes`)
+  if (exactlyOnce && writes.length === 0 && check === null) {
+    throw new UserError(
+      '--exactly-once requires --writes or --check, because only the output shows duplicates',
+    )
+  }
+  const startTimeoutMs = readDuration(startTimeout)
+  if (!startTimeoutMs || /^\d+$/.test(startTimeout)) {
+    throw new UserError(`--start-timeout must be a duration such as 90s, not "${startTimeout}"`)
+  }
+  const { seed = `${Math.floor(random.number() * 10_000)}` } = options
+  if (!/^\d{1,15}$/.test(seed)) throw new UserError(`--seed must be a whole number, not "${seed}"`)
+  for (const file of [junit, html]) {
+    if (file !== undefined && !fileExists(dirname(resolve(file)))) {
+      throw new UserError(`can't write ${file}: its directory doesn't exist`)
+    }
+  }
+  return {
+    ...{ input, reads, writes, check, reset, exactlyOnce, startTimeoutMs },
+    ids: chooseDrills(options.only),
+    seed: Number(seed),
+    topicFile: options.apply ?? null,
+    async saveReports(report) {
+      if (junit !== undefined) {
+        disk.writeFile(junit, Buffer.from((await import('./reports/junit.ts')).formatJUnit(report)))
+      }
+      if (html !== undefined) {
+        disk.writeFile(html, Buffer.from((await import('./reports/html.ts')).formatHtml(report)))
+      }
+    },
+  }
+}
+
+function chooseDrills(only: readonly string[] | undefined): DrillId[] {
+  const names = only?.flatMap((list) => list.split(',')) ?? drillIds
+  const unknown = names.find((name) => !drillIds.includes(name as DrillId))
+  if (unknown === undefined) return drillIds.filter((id) => names.includes(id))
+  throw new UserError(`there is no drill "${unknown}"; choose from ${drillIds.join(', ')}`)
+}

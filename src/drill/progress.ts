@@ -1,0 +1,202 @@
+/** Decides when a service has finished its input, or has stopped making progress. */
+import type { Baseline } from './judge/baseline.ts'
+import { compareOutput } from './judge/compare.ts'
+import { listWaiting } from './judge/judge.ts'
+import { checkTopic, isCommitted, isFetched, type Recording } from './judge/recording.ts'
+import type { Run } from './run.ts'
+
+/** How slow the service is without faults. All time limits grow with it. */
+export interface Pace {
+  /** The longest time without output or a commit. */
+  readonly pauseMs: number
+  /** The longest time between commits. */
+  readonly commitGapMs: number
+}
+
+export interface Expectation {
+  readonly baseline: Baseline
+  readonly pace: Pace
+}
+
+/** Longer than the default request and session timeouts, after which a correct client recovers. */
+export const recoveryPatienceMs = 60_000
+/** A bad record needs no recovery, but a service may retry it a few times before it gives up. */
+export const badRecordPatienceMs = 20_000
+/** Kafka Streams commits every 30 s by default. */
+const firstCommitPatienceMs = 35_000
+const laterCommitPatienceMs = 12_000
+/** How long output may still arrive after the last commit. */
+const stragglersMs = { baseline: 1000, missing: 3000 }
+const checkIntervalMs = 500
+const checksMax = 60
+
+const sumCommitted = ({ committed }: Recording): number =>
+  [...committed.values()].reduce((sum, offset) => sum + Math.max(offset, 0), 0)
+
+/** Measures the time since a number last rose to a new high. */
+class Stopwatch {
+  longestMs = 0
+  readonly #run: Run
+  #high = Number.NEGATIVE_INFINITY
+  #since: number
+
+  constructor(run: Run) {
+    this.#run = run
+    this.#since = run.activeMs
+  }
+
+  read(progress: number): number {
+    const elapsedMs = this.#run.activeMs - this.#since
+    if (progress <= this.#high) return elapsedMs
+    this.#high = progress
+    this.#since = this.#run.activeMs
+    this.longestMs = Math.max(this.longestMs, elapsedMs)
+    return 0
+  }
+}
+
+/** Waits for the end of a run without faults. `outputCount` is that of an earlier run. */
+export async function finishBaseline(run: Run, outputCount: number | null): Promise<Pace> {
+  const { cluster, check } = run.setup
+  const [activity, commits] = [new Stopwatch(run), new Stopwatch(run)]
+  const began = run.activeMs
+  let firstOutputCount: number | null = null
+  await run.until(
+    async () => {
+      await run.refreshTimeline()
+      const recording = await run.observe()
+      const { sent, written } = recording
+      const committed = sumCommitted(recording)
+      commits.read(committed)
+      const fetched = sent.filter((record) => isFetched(recording, record)).length
+      const quietMs = activity.read(committed + written.length + fetched)
+      if (check === null && outputCount && written.length === outputCount)
+        return quietMs > stragglersMs.baseline / 4
+      if (sent.every((record) => isCommitted(recording, record))) {
+        // A service that never stops writing, such as one with a heartbeat, has no baseline.
+        firstOutputCount ??= written.length
+        if (written.length > 10 * (firstOutputCount + sent.length)) return true
+        return (
+          quietMs > stragglersMs.baseline && (await cluster.listOpenTransactions()).length === 0
+        )
+      }
+      if (fetched < sent.length) return quietMs > recoveryPatienceMs
+      return (
+        quietMs >
+        (committed > 0
+          ? Math.max(laterCommitPatienceMs, 2 * commits.longestMs)
+          : firstCommitPatienceMs)
+      )
+    },
+    baselineMsMax,
+    50,
+  )
+  const commitGapMs = Math.min(commits.longestMs, run.activeMs - began)
+  await untilCheckIsSteady(run)
+  await run.stop()
+  return { pauseMs: activity.longestMs, commitGapMs }
+}
+
+const baselineMsMax = 30 * 60_000
+
+/** A service may commit before its database has everything. */
+async function untilCheckIsSteady(run: Run): Promise<void> {
+  if (run.setup.check === null) return
+  let last: string | null = null
+  for (let attempt = 0; attempt < checksMax; attempt++) {
+    const { lines, failure } = await run.runCheck()
+    const state = `${failure === null} ${/^\s*\d+\s*$/.test(lines.join()) ? lines[0] : lines.length}`
+    if (state === last) return
+    last = state
+    await run.wait(checkIntervalMs)
+  }
+}
+
+/** The baseline without what only `--check` can see. */
+const selectLive = (baseline: Baseline): Baseline => ({
+  ...baseline,
+  topics: baseline.topics.filter(({ topic }) => topic !== checkTopic),
+})
+
+/** Whether the output topics show how far the service has got. */
+export function isTraceable({ baseline }: Expectation): boolean {
+  const records = selectLive(baseline).topics.flatMap((topic) => topic.records)
+  return records.some(({ source }) => source !== null)
+}
+
+/** The input records that have been sent, and whose output is still missing. */
+export function listUnwritten({ baseline }: Expectation, recording: Recording): Recording['sent'] {
+  const missing = new Set(
+    compareOutput(selectLive(baseline), recording).missing.map(({ source }) => source),
+  )
+  return recording.sent.filter(({ index }) => missing.has(index))
+}
+
+export async function isDrained(run: Run, expectation: Expectation): Promise<boolean> {
+  if (isTraceable(expectation)) return listUnwritten(expectation, await run.observe()).length === 0
+  await run.refreshTimeline()
+  return listWaiting(expectation.baseline, await run.observe()).length === 0
+}
+
+/** Waits until the service has processed what has been sent so far. False if it doesn't. */
+export async function drain(run: Run, expectation: Expectation): Promise<boolean> {
+  const stopwatch = new Stopwatch(run)
+  let isDone = false
+  await run.until(
+    async () => {
+      isDone = await isDrained(run, expectation)
+      const { recording } = run
+      const quietMs = stopwatch.read(sumCommitted(recording) + recording.written.length)
+      return isDone || quietMs > 5000 + 1.5 * expectation.pace.pauseMs
+    },
+    recoveryPatienceMs + run.position * expectation.pace.pauseMs,
+  )
+  return isDone
+}
+
+/** Waits until nothing more will change the verdict, and stops the service. */
+export async function finishDrill(
+  run: Run,
+  { baseline, pace }: Expectation,
+  patienceMs: number,
+): Promise<void> {
+  const { cluster, check, exactlyOnce } = run.setup
+  const live = selectLive(baseline)
+  const isSelfEvident = check === null && live.topics.some(({ records }) => records.length > 0)
+  const [progress, activity] = [new Stopwatch(run), new Stopwatch(run)]
+  let isComplete = false
+  let refreshedAt = Number.NEGATIVE_INFINITY
+  await run.until(
+    async () => {
+      if (run.activeMs - refreshedAt > 500) {
+        await run.refreshTimeline()
+        refreshedAt = run.activeMs
+      }
+      const recording = await run.observe()
+      const { missing, changed, topics } = compareOutput(live, recording)
+      const waiting = listWaiting(baseline, recording).length
+      const stalledMs = progress.read(sumCommitted(recording) - missing.length - waiting)
+      const quietMs = activity.read(sumCommitted(recording) + recording.written.length)
+      isComplete = isSelfEvident && missing.length + changed.length === 0
+      if (isComplete) {
+        const hasDuplicates = topics.some(({ duplicates }) => duplicates.length > 0)
+        // Uncommitted input may still be duplicated, and a bad record may still cause a crash loop.
+        const hasBadRecord = recording.sent.some(
+          (record) => record.index < 0 && !isCommitted(recording, record),
+        )
+        const mayCrash = hasBadRecord && (recording.exits > 0 || quietMs < stragglersMs.baseline)
+        if (!mayCrash && (!exactlyOnce || hasDuplicates || waiting === 0)) return true
+      } else if (waiting === 0) {
+        const graceMs = isSelfEvident ? stragglersMs.missing + pace.pauseMs / 2 : 0
+        if (quietMs >= graceMs && (await cluster.listOpenTransactions()).length === 0) return true
+      }
+      return stalledMs > patienceMs + 2 * pace.pauseMs + 4 * run.startupMs
+    },
+    Number.POSITIVE_INFINITY,
+    40,
+  )
+  if (isComplete && !exactlyOnce) return run.service.kill()
+  await untilCheckIsSteady(run)
+  // An orderly shutdown may still deliver what looks lost.
+  await run.stop()
+}

@@ -1,0 +1,179 @@
+/** Runs the service twice without faults. */
+import { plural } from '../base/format.ts'
+import { type ClientProfile, describeClient, profileClient } from './advice.ts'
+import type { Traits } from './drills.ts'
+import { type Baseline, learnBaseline } from './judge/baseline.ts'
+import { checkTopic, isFetched, type Recording, recordName } from './judge/recording.ts'
+import { type Expectation, finishBaseline, type Pace } from './progress.ts'
+import type { DrillResult } from './report.ts'
+import { isStreamsTopic, NotReading, Run, type Setup } from './run.ts'
+
+/** What the drills need to know about the service. */
+export interface Knowledge {
+  readonly expectation: Expectation
+  readonly client: ClientProfile
+  readonly traits: Traits
+  readonly outputs: readonly string[]
+}
+
+export interface BaselineOutcome {
+  /** Null if there is no repeatable baseline. */
+  readonly knowledge: Knowledge | null
+  readonly service: string | null
+  readonly notes: readonly string[]
+  readonly result: DrillResult
+}
+
+interface Observed {
+  readonly run: Run
+  readonly recording: Recording
+  readonly pace: Pace
+  readonly topics: readonly string[]
+}
+
+class NoBaseline extends Error {}
+
+const list = (names: readonly string[]): string => new Intl.ListFormat('en').format(names)
+
+export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
+  const { clock, writes, check } = setup
+  const began = clock.monotonic()
+  const runs: Run[] = []
+  const describeResult = (summary: string, failed: boolean): DrillResult => ({
+    ...{
+      id: 'baseline',
+      title: 'baseline',
+      verdict: failed ? 'inconclusive' : 'ok',
+      failed,
+      summary,
+    },
+    ...{ findings: [], advice: [] },
+    events: failed ? runs.at(-1)!.listEvents(null) : [],
+    log: failed ? runs.at(-1)!.service.log : [],
+    durationMs: Math.round(clock.monotonic() - began),
+  })
+  try {
+    const first = await observe(setup, runs, null)
+    const count = first.recording.written.filter(({ topic }) => writes.includes(topic)).length
+    const second = await observe(setup, runs, count)
+    const learned = learnBaseline(first.recording, second.recording, [
+      ...writes,
+      ...(check === null ? [] : [checkTopic]),
+    ])
+    if ('difference' in learned) {
+      const hint =
+        setup.reset === null
+          ? '. If the service keeps state outside Kafka, clear it with --reset'
+          : ''
+      throw new NoBaseline(`Two runs without faults differ: ${learned.difference}${hint}`)
+    }
+    const { baseline } = learned
+    const pace = { ...first.pace, pauseMs: Math.max(first.pace.pauseMs, second.pace.pauseMs) }
+    const { connections } = first.run.timeline
+    const written = listWritten(first.recording)
+    const outputs = writes.length > 0 ? writes.filter((topic) => written.includes(topic)) : written
+    const client = profileClient(connections, pace.commitGapMs)
+    const traits = {
+      hasOutput: outputs.length > 0,
+      hasGroup: connections.some(({ memberships }) => memberships.length > 0),
+      hasStreamsState: first.topics.some(isStreamsTopic),
+    }
+    return {
+      knowledge: { expectation: { baseline, pace }, client, traits, outputs },
+      service: describeService(first.run, written, client),
+      notes: listNotes(setup, baseline, written),
+      result: describeResult(summarize(setup, baseline), false),
+    }
+  } catch (error) {
+    if (!(error instanceof NoBaseline || error instanceof NotReading)) throw error
+    return {
+      knowledge: null,
+      service: null,
+      notes: [],
+      result: describeResult(error.message, true),
+    }
+  }
+}
+
+async function observe(setup: Setup, runs: Run[], outputCount: number | null): Promise<Observed> {
+  const run = new Run(setup)
+  runs.push(run)
+  try {
+    await run.begin()
+    await run.feed(setup.input.length)
+    const pace = await finishBaseline(run, outputCount)
+    const recording = await run.conclude()
+    const problem = findProblem(setup, recording)
+    if (problem !== null) throw new NoBaseline(problem)
+    return { run, recording, pace, topics: await setup.cluster.listTopics() }
+  } finally {
+    await run.close()
+  }
+}
+
+const listWritten = ({ written }: Recording): string[] =>
+  [...new Set(written.map(({ topic }) => topic))].filter((topic) => topic !== checkTopic)
+
+function findProblem({ writes, check }: Setup, recording: Recording): string | null {
+  if (recording.exits > 0) {
+    return `The service exited by itself without any fault, ${plural(recording.exits, 'time')}`
+  }
+  const unread = recording.sent.find((record) => !isFetched(recording, record))
+  if (unread !== undefined)
+    return `Without any fault, the service never fetched ${recordName(unread)}`
+  if (recording.checkFailure !== null) return `Without any fault, ${recording.checkFailure}`
+  const written = listWritten(recording)
+  if (check !== null || writes.length === 0 || writes.some((topic) => written.includes(topic)))
+    return null
+  const instead = written.length > 0 ? `; it wrote to ${list(written)}` : ''
+  return `Without any fault, the service wrote nothing to ${writes.join(' or ')}${instead}`
+}
+
+function describeService(run: Run, written: readonly string[], client: ClientProfile): string {
+  const groups = [...new Set([...run.groups.values()].flatMap((names) => [...names]))]
+  const who = groups.length === 0 ? 'The service' : `Group ${groups.join(' + ')}`
+  const writing = written.length > 0 ? ` and writes ${list(written)}` : ''
+  const details = describeClient(client)
+  return `${who} reads ${list(run.setup.reads)}${writing}${details && ` (${details})`}`
+}
+
+function summarize({ input }: Setup, { topics, count }: Baseline): string {
+  const outputs = topics.map(({ topic, records }) =>
+    topic === checkTopic
+      ? `${plural(records.length, 'line')} from --check`
+      : `${records.length} in ${topic}`,
+  )
+  if (count !== null) outputs.push(`--check printed ${count}`)
+  const isOneToOne =
+    topics.length === 1 && topics[0]!.records.length === input.length && count === null
+  if (isOneToOne) return `${input.length} of ${input.length} records`
+  return [`${input.length} records read`, ...outputs].join(', ')
+}
+
+function listNotes(
+  { writes, check }: Setup,
+  baseline: Baseline,
+  written: readonly string[],
+): string[] {
+  const notes: string[] = []
+  const unchecked = written.filter((topic) => !writes.includes(topic))
+  if (writes.length === 0 && check === null) {
+    notes.push(
+      'Without --writes or --check, the drills find only records that are skipped or stuck.',
+    )
+  }
+  if (unchecked.length > 0)
+    notes.push(`To check ${list(unchecked)} too, add --writes ${unchecked.join(' --writes ')}.`)
+  if (baseline.committedInputs.size === 0) notes.push("The service doesn't commit offsets.")
+  for (const { topic, records, identities, ignoredPaths, lanes } of baseline.topics) {
+    if (records.length === 0) continue
+    const name = topic === checkTopic ? 'the output of --check' : topic
+    if (identities[0]!.every((path) => path === 'key') && ignoredPaths.length > 0) {
+      notes.push(`No value in ${name} repeats between runs, so duplicates can hide a loss.`)
+    }
+    if (lanes.length === 0 && topic !== checkTopic) {
+      notes.push(`The order in ${name} isn't checked: no key's records followed the input order.`)
+    }
+  }
+  return notes
+}

@@ -1,0 +1,188 @@
+/** Runs the baseline and the drills, and turns the judge's findings into a report. */
+import { plural } from '../base/format.ts'
+import { murmur2, toPositive } from '../base/murmur2.ts'
+import type { AttachedCluster } from '../cluster/attached.ts'
+import { advise } from './advice.ts'
+import type { DrillId } from './drill-ids.ts'
+import { drills } from './drills.ts'
+import { encodeInput } from './input.ts'
+import { type Judgement, judge } from './judge/judge.ts'
+import { isFetched } from './judge/recording.ts'
+import type { Plan } from './plan.ts'
+import { drain, finishDrill, recoveryPatienceMs } from './progress.ts'
+import type { DrillReport, DrillResult } from './report.ts'
+import { NotReading, Run, type Setup } from './run.ts'
+import { type Knowledge, runBaseline } from './run-baseline.ts'
+import type { Script } from './scene.ts'
+import { TemporaryCluster } from './temporary-cluster.ts'
+
+export interface Listener {
+  onStart(title: string): void
+  onBaseline(report: Pick<DrillReport, 'service' | 'notes' | 'baseline'>): void
+  onResult(result: DrillResult): void
+}
+
+type Surroundings = Pick<Setup, 'clock' | 'signal' | 'command' | 'env'> & {
+  readonly cluster: AttachedCluster
+}
+
+export async function runDrills(
+  plan: Plan,
+  surroundings: Surroundings,
+  listener: Listener,
+): Promise<DrillReport> {
+  const cluster = new TemporaryCluster(surroundings.cluster, surroundings.clock)
+  try {
+    const input = await encodeInput(plan.input, plan.topicFile, surroundings.cluster.registryUrl)
+    await cluster.prepare([...plan.reads, ...plan.writes])
+    return await runAll({ ...plan, ...surroundings, cluster, input }, plan, listener)
+  } finally {
+    cluster.client.close()
+  }
+}
+
+async function runAll(setup: Setup, { ids, seed }: Plan, listener: Listener): Promise<DrillReport> {
+  const { clock, command } = setup
+  const [startedAt, began] = [new Date(clock.now()).toISOString(), clock.monotonic()]
+  listener.onStart('baseline')
+  const { knowledge, service, notes, result: baseline } = await runBaseline(setup)
+  listener.onBaseline({ service, notes, baseline })
+  const results: DrillResult[] = []
+  for (const id of knowledge === null ? [] : ids) {
+    listener.onStart(drills[id].title)
+    results.push(await runDrill(setup, knowledge!, id, seed))
+    listener.onResult(results.at(-1)!)
+  }
+  const durationMs = Math.round(clock.monotonic() - began)
+  return {
+    version: 1,
+    command,
+    seed,
+    startedAt,
+    durationMs,
+    service,
+    notes,
+    baseline,
+    drills: results,
+  }
+}
+
+/** Each drill has its own sequence, so that `--only` repeats it. */
+function createRandom(seed: number, id: DrillId): () => number {
+  let draws = 0
+  return () => toPositive(murmur2(Buffer.from(`${seed} ${id} ${draws++}`))) / 2 ** 31
+}
+
+interface Outcome {
+  readonly run: Run
+  readonly judgement: Judgement
+  /** Why the fault didn't take effect. Null if it did. */
+  readonly miss: string | null
+}
+
+async function runDrill(
+  setup: Setup,
+  knowledge: Knowledge,
+  id: DrillId,
+  seed: number,
+): Promise<DrillResult> {
+  const { clock, exactlyOnce } = setup
+  const { title, plan } = drills[id]
+  const began = clock.monotonic()
+  const describe = (result: Partial<DrillResult>): DrillResult => ({
+    ...{ id, title, verdict: 'inconclusive', failed: false, summary: '' },
+    ...{ findings: [], advice: [], events: [], log: [], ...result },
+    durationMs: Math.round(clock.monotonic() - began),
+  })
+  const scripts = plan(knowledge.traits)
+  if (typeof scripts === 'string') return describe({ summary: scripts })
+
+  const random = createRandom(seed, id)
+  const outcomes: Outcome[] = []
+  for (const script of scripts) {
+    const outcome = await runScript(setup, knowledge, { id, script, random })
+    if (typeof outcome === 'string') return describe({ summary: outcome })
+    outcomes.push(outcome)
+    const { run, judgement } = outcome
+    const { findings, subject } = judgement
+    const [worst] = findings
+    if (worst === undefined || (worst.problem === 'duplicated' && !exactlyOnce)) continue
+    const { problem, summary } = worst
+    const { recording } = run
+    const isSkipped = subject !== null && recording.hasAllFetches && !isFetched(recording, subject)
+    return describe({
+      ...{ verdict: problem, failed: true, summary, findings },
+      advice: advise({
+        drill: id,
+        problem,
+        client: knowledge.client,
+        exits: recording.exits,
+        isSkipped,
+      }),
+      events: run.listEvents(subject),
+      log: run.service.log,
+    })
+  }
+  return describe(summarizePass(outcomes))
+}
+
+function summarizePass(outcomes: readonly Outcome[]): Partial<DrillResult> {
+  const sum = (count: (judgement: Judgement) => number) =>
+    outcomes.reduce((total, { judgement }) => total + count(judgement), 0)
+  const findings = outcomes.flatMap(({ judgement }) => judgement.findings)
+  const miss = outcomes.find((outcome) => outcome.miss !== null)?.miss
+  if (miss) return { summary: miss, findings }
+  const changed = sum((judgement) => judgement.changed)
+  if (changed > 0) {
+    const summary = `${plural(changed, 'record')} had other values than without faults; the output depends on state or timing`
+    return { summary, findings }
+  }
+  const duplicates = findings.reduce((total, { count }) => total + count, 0)
+  const deadLettered = sum((judgement) => judgement.deadLettered)
+  const summary = [
+    duplicates > 0 && `${plural(duplicates, 'duplicate')}, which at-least-once delivery allows`,
+    deadLettered > 0 && `${plural(deadLettered, 'record')} went to a dead-letter topic instead`,
+  ]
+  return { verdict: 'ok', summary: summary.filter(Boolean).join('; '), findings }
+}
+
+/** Resolves with a text if the service didn't start. */
+async function runScript(
+  setup: Setup,
+  { expectation, outputs }: Knowledge,
+  { id, script, random }: { id: DrillId; script: Script; random: () => number },
+): Promise<Outcome | string> {
+  const run = new Run(setup)
+  try {
+    await run.begin()
+    await run.feed(planWarmUp(setup, expectation, random))
+    await drain(run, expectation)
+    const miss = await script({ run, expectation, outputs, random })
+    await run.feed(setup.input.length)
+    await finishDrill(run, expectation, drills[id].patienceMs ?? recoveryPatienceMs)
+    return { run, miss, judgement: judge(expectation.baseline, await run.conclude()) }
+  } catch (error) {
+    if (error instanceof NotReading) return error.message
+    throw error
+  } finally {
+    await run.close()
+  }
+}
+
+/**
+ * How many records come before the fault. They should reach every output partition, because a
+ * broker can't tell that an idempotent producer's very first batch was overtaken.
+ */
+function planWarmUp(
+  { input }: Setup,
+  { baseline }: Knowledge['expectation'],
+  random: () => number,
+): number {
+  const firsts = new Map<string, number>()
+  for (const { topic, partition, source } of baseline.topics.flatMap(({ records }) => records)) {
+    const name = `${topic} ${partition}`
+    if (source !== null) firsts.set(name, Math.min(firsts.get(name) ?? source, source))
+  }
+  const covering = Math.min(Math.max(0, ...firsts.values()) + 1, input.length * 0.4)
+  return Math.ceil(Math.max(covering, input.length * (0.1 + 0.08 * random())))
+}

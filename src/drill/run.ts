@@ -1,0 +1,420 @@
+/** One run of the service from a clean state. It feeds the input, and records what happens. */
+import { durationText } from '../base/duration.ts'
+import { plural } from '../base/format.ts'
+import { partitionForKey } from '../base/murmur2.ts'
+import { UserError } from '../base/user-error.ts'
+import type { Delivery } from '../client/producer/settings.ts'
+import { Producer } from '../client/producer.ts'
+import { type Clock, pause } from '../host/clock.ts'
+import { canSignalServices, type ServiceCommand } from '../host/service-process.ts'
+import type { InputRecord } from './input.ts'
+import {
+  checkTopic,
+  type Placed,
+  partitionName,
+  type Recording,
+  type Sent,
+} from './judge/recording.ts'
+import type { DrillEvent } from './report.ts'
+import { ServiceTimeline, type TimedEvent } from './service-timeline.ts'
+import { runShellCommand } from './shell-command.ts'
+import { describeExit, Supervisor } from './supervisor.ts'
+import type { Partition, TemporaryCluster } from './temporary-cluster.ts'
+
+/** What all runs have in common. */
+export interface Setup {
+  readonly cluster: TemporaryCluster
+  readonly clock: Clock
+  readonly signal: AbortSignal
+  readonly command: readonly string[]
+  readonly env: ServiceCommand['env']
+  readonly input: readonly InputRecord[]
+  readonly reads: readonly string[]
+  readonly writes: readonly string[]
+  readonly check: string | null
+  readonly reset: string | null
+  readonly exactlyOnce: boolean
+  readonly startTimeoutMs: number
+}
+
+/** The service didn't get as far as reading its input. */
+export class NotReading extends Error {}
+
+const tickMs = 25
+/** If the machine stalls, the service stalls too, so a longer tick counts only this much. */
+const tickMsMax = 250
+/** Kubernetes' default. */
+const shutdownMs = 30_000
+const failedStartsMax = 3
+/** How long the rest of the partitions may take once the service fetches from one. */
+const assignmentMs = 10_000
+/** Beyond this, the brokers may have forgotten the connections of the first start. */
+const rememberedStartsMax = 20
+const eventsMax = 600
+
+/** Kafka Streams copies the input to these topics. They're neither output nor dead letters. */
+export const isStreamsTopic = (topic: string): boolean => /-(changelog|repartition)$/.test(topic)
+
+export class Run {
+  readonly setup: Setup
+  readonly service: Supervisor
+  readonly timeline: ServiceTimeline
+  /** The longest time from a start to the first fetch. */
+  startupMs = 0
+  hasAllFetches = true
+  isInputOrdered = true
+  /** The groups that read each input topic. */
+  readonly groups = new Map<string, Set<string>>()
+  readonly #startedAt: number
+  readonly #events: TimedEvent[] = []
+  readonly #sent: Sent[] = []
+  readonly #offsets = new Map<number, number>()
+  readonly #failures: Error[] = []
+  readonly #producer: Producer
+  #inputPartitions: Partition[] = []
+  #outputPartitions: Partition[] = []
+  #starts: ReadonlyMap<string, number> = new Map()
+  #ends: ReadonlyMap<string, number> = new Map()
+  #written: Placed[] = []
+  #committed: ReadonlyMap<string, number> = new Map()
+  #checkFailure: string | null = null
+  #next = 0
+  #activeMs = 0
+
+  constructor(setup: Setup) {
+    const { cluster, clock } = setup
+    this.setup = setup
+    this.#startedAt = clock.now()
+    this.timeline = new ServiceTimeline(cluster.client, this.#startedAt)
+    this.service = new Supervisor({
+      ...setup,
+      record: (text) => this.note('process', text),
+      onEnded: async (isLast) => {
+        if (!isLast) await this.timeline.refresh()
+        await cluster.expire((id) => isLast || this.timeline.isDisconnected(id))
+      },
+    })
+    this.#producer = new Producer(cluster.clientOptions, {
+      acks: -1,
+      lingerMs: 0,
+      onDelivered: (delivery) => this.#recordOffsets(delivery),
+      onFailure: ({ error }) => this.#failures.push(error),
+    })
+  }
+
+  /** The number of input records that have been sent. */
+  get position(): number {
+    return this.#next
+  }
+
+  /** A clock for time limits, which runs only while the run is waiting and the machine responds. */
+  get activeMs(): number {
+    return this.#activeMs
+  }
+
+  get recording(): Recording {
+    return {
+      sent: this.#sent,
+      written: this.#written,
+      committed: this.#committed,
+      fetched: this.timeline.fetched,
+      hasAllFetches: this.hasAllFetches && this.service.starts <= rememberedStartsMax,
+      isInputOrdered: this.isInputOrdered,
+      exits: this.service.exits,
+      checkFailure: this.#checkFailure,
+    }
+  }
+
+  get inputPartitions(): readonly Partition[] {
+    return this.#inputPartitions
+  }
+
+  note(kind: DrillEvent['kind'], text: string): void {
+    const actor = kind === 'process' ? 'service' : 'drill'
+    this.#events.push({ at: this.setup.clock.now(), actor, kind, text, isKey: kind === 'fault' })
+  }
+
+  /** Restores the clean state and starts the service. Throws `NotReading`. */
+  async begin(): Promise<void> {
+    const { cluster, reads, writes, reset } = this.setup
+    await cluster.reset()
+    if (reset !== null) {
+      const { failure } = await runShellCommand('--reset', reset, this.setup)
+      if (failure !== null) throw new UserError(failure)
+    }
+    this.#inputPartitions = await cluster.listPartitions(reads)
+    this.#outputPartitions = await cluster.listPartitions(writes)
+    this.#starts = await cluster.readEnds(await cluster.listPartitions(await cluster.listTopics()))
+    this.#ends = this.#starts
+    await this.service.start()
+    // With auto.offset.reset=latest, the service would miss anything that is sent earlier.
+    if (!(await this.untilReading())) throw new NotReading(this.#explainSilence())
+  }
+
+  /** Waits until the latest start fetches all input partitions. False if it fetches none. */
+  async untilReading(): Promise<boolean> {
+    const { service, timeline, setup } = this
+    const { exits } = service
+    const began = this.#activeMs
+    const countFetched = () => {
+      const names = new Set(
+        timeline.listActivities(['fetch'], service.startedAt).map(partitionName),
+      )
+      return this.#inputPartitions.filter((at) => names.has(partitionName(at))).length
+    }
+    const hasFetched = async (count: number) => {
+      await timeline.refresh()
+      return countFetched() >= count || service.exits - exits >= failedStartsMax
+    }
+    await this.until(() => hasFetched(1), setup.startTimeoutMs, 2 * tickMs)
+    if (countFetched() === 0) return false
+    this.startupMs = Math.max(this.startupMs, this.#activeMs - began)
+    await this.until(() => hasFetched(this.#inputPartitions.length), assignmentMs)
+    service.scan()
+    this.#findGroups()
+    return true
+  }
+
+  #explainSilence(): string {
+    const { service, timeline, setup } = this
+    const hasConnected = timeline.connections.length > 0
+    const hasFailed = service.exits >= failedStartsMax
+    const what = hasFailed
+      ? `The service ${describeExit(service.lastExit!)} ${failedStartsMax} times in a row`
+      : `The service was stopped after ${durationText(setup.startTimeoutMs)} (--start-timeout)`
+    if (!hasConnected) {
+      return `${what}, and never connected to the temporary cluster. It may be talking to a real one: make it read KAFKA_BOOTSTRAP_SERVERS, or name its variable with --env`
+    }
+    const subscribed = timeline.connections.flatMap(({ memberships }) =>
+      memberships.flatMap(({ topics }) => topics),
+    )
+    const others = [...new Set(subscribed)].filter((topic) => !setup.reads.includes(topic))
+    const instead = others.length > 0 ? `; it subscribes to ${others.join(', ')}` : ''
+    return `${what}. It connected, but no consumer fetched from ${setup.reads.join(' or ')}${instead}`
+  }
+
+  /** Only the latest start counts, in case the service invents a group ID each time. */
+  #findGroups(): void {
+    const kinds = ['resume', 'commit', 'commit-in-transaction']
+    const activities = this.timeline.listActivities(kinds, this.service.startedAt)
+    for (const topic of this.setup.reads) {
+      const names = activities
+        .filter((activity) => activity.topic === topic)
+        .map(({ name }) => name)
+      if (names.length > 0) this.groups.set(topic, new Set(names))
+    }
+  }
+
+  /** Supervises the service until the condition holds. False if the time is over first. */
+  async until(
+    condition: () => boolean | Promise<boolean>,
+    limitMs: number,
+    intervalMs = tickMs,
+  ): Promise<boolean> {
+    const { clock, signal } = this.setup
+    const deadline = this.#activeMs + limitMs
+    for (;;) {
+      signal.throwIfAborted()
+      const began = clock.monotonic()
+      await this.service.supervise()
+      if (await condition()) return true
+      if (this.#activeMs >= deadline) return false
+      await pause(clock, intervalMs)
+      this.#activeMs += Math.min(clock.monotonic() - began, tickMsMax)
+    }
+  }
+
+  async wait(durationMs: number): Promise<void> {
+    await this.until(() => false, durationMs, Math.min(durationMs, tickMs))
+  }
+
+  /** Sends the input up to the index `end`, to `partitions` by topic or else by key. */
+  async feed(end: number, partitions?: ReadonlyMap<string, number>): Promise<void> {
+    const records = this.setup.input.slice(this.#next, end).map((record, i) => {
+      const index = this.#next + i
+      return {
+        record,
+        index,
+        partition: partitions?.get(record.topic) ?? this.choosePartition(index),
+      }
+    })
+    if (records.length === 0) return
+    this.#next += records.length
+    this.note('input', `Sent ${plural(records.length, 'record')}`)
+    await this.#send(records)
+  }
+
+  /** Sends a record that isn't part of the input. */
+  async inject(record: InputRecord, partition: number): Promise<Sent> {
+    await this.#send([{ record, index: -1, partition }])
+    return this.#sent.at(-1)!
+  }
+
+  choosePartition(index: number): number {
+    const { topic, bytes } = this.setup.input[index]!
+    const count = this.#inputPartitions.filter((at) => at.topic === topic).length
+    if (bytes.key !== null) return partitionForKey(bytes.key, count)
+    return (bytes.partition ?? index) % count
+  }
+
+  async #send(
+    records: readonly { record: InputRecord; index: number; partition: number }[],
+  ): Promise<void> {
+    const first = this.#producer.recordCount
+    for (const { record, partition } of records) {
+      const { key, value, headers, timestamp } = record.bytes
+      const target = await this.#producer.topic(record.topic)
+      const time = timestamp ?? this.setup.clock.now()
+      if (!target.append(time, key, value, headers, partition)) await this.#producer.room()
+    }
+    await this.#producer.flush()
+    if (this.#failures.length > 0) throw this.#failures[0]
+    for (const [i, { record, index, partition }] of records.entries()) {
+      const { topic, key, value } = record
+      // A retried batch is acknowledged without its offset.
+      const offset = this.#offsets.get(first + i) ?? this.#findNextOffset({ topic, partition })
+      this.#sent.push({ topic, partition, offset, key, value, index })
+    }
+  }
+
+  #findNextOffset(at: Pick<Placed, 'topic' | 'partition'>): number {
+    const last = this.#sent.findLast((record) => partitionName(record) === partitionName(at))
+    return last === undefined ? (this.#starts.get(partitionName(at)) ?? 0) : last.offset + 1
+  }
+
+  #recordOffsets({ baseOffset, ranges }: Delivery): void {
+    if (baseOffset < 0n) return
+    let offset = Number(baseOffset)
+    for (const { first, count } of ranges) {
+      for (let i = 0; i < count; i++) this.#offsets.set(first + i, offset++)
+    }
+  }
+
+  /** Adds a partition to each input topic, and resolves with their numbers. */
+  async addPartitions(): Promise<Map<string, number>> {
+    const { cluster, reads } = this.setup
+    const added = new Map<string, number>()
+    for (const topic of reads) {
+      const count = this.#inputPartitions.filter((at) => at.topic === topic).length
+      await cluster.addPartition(topic, count + 1)
+      added.set(topic, count)
+    }
+    this.#inputPartitions = await cluster.listPartitions(reads)
+    await this.#producer.cluster.metadata(reads)
+    return added
+  }
+
+  /**
+   * Updates the commits, then the output, so that a commit never seems to be ahead when it isn't.
+   */
+  async observe(): Promise<Recording> {
+    const { cluster, writes } = this.setup
+    await this.#readCommitted()
+    const ends = await cluster.readEnds(this.#outputPartitions)
+    for (const topic of writes) {
+      const partitions = this.#outputPartitions
+        .filter((at) => at.topic === topic)
+        .map(partitionName)
+      if (partitions.every((name) => ends.get(name)! <= this.#ends.get(name)!)) continue
+      const records = await cluster.readRecords(topic, this.#ends)
+      const next = new Map(this.#ends)
+      for (const name of partitions) next.set(name, Math.max(ends.get(name)!, next.get(name)!))
+      this.#written = [
+        ...this.#written,
+        ...records.filter((record) => record.offset < next.get(partitionName(record))!),
+      ]
+      this.#ends = next
+    }
+    return this.recording
+  }
+
+  async #readCommitted(): Promise<void> {
+    const groups = new Set([...this.groups.values()].flatMap((names) => [...names]))
+    const offsets = await this.setup.cluster.readCommitted(groups)
+    this.#committed = new Map(
+      this.#inputPartitions.flatMap((at) => {
+        const name = partitionName(at)
+        // A group that has committed nothing may only be a reader that keeps its position
+        // elsewhere.
+        const committing = [...(this.groups.get(at.topic) ?? [])].filter(
+          (group) => offsets.get(group)!.size > 0,
+        )
+        const own = committing.map((group) => offsets.get(group)!.get(name) ?? -1)
+        return own.length === 0 ? [] : [[name, Math.min(...own)] as const]
+      }),
+    )
+  }
+
+  async refreshTimeline(): Promise<void> {
+    await this.timeline.refresh()
+    this.#findGroups()
+  }
+
+  /** Stops an instance as an orchestrator does: SIGTERM, and SIGKILL after the grace period. */
+  async stop(instance = 1): Promise<void> {
+    this.service.terminate(instance)
+    await this.untilStopped(instance)
+  }
+
+  async untilStopped(instance = 1, limitMs = shutdownMs): Promise<void> {
+    const hasStopped = await this.until(
+      () => !this.service.isRunning(instance),
+      canSignalServices ? limitMs : 0,
+    )
+    if (!hasStopped)
+      this.note('process', `No exit within ${durationText(limitMs)} of SIGTERM, so it was killed`)
+    await this.service.kill(instance)
+  }
+
+  runCheck(): ReturnType<typeof runShellCommand> {
+    return runShellCommand('--check', this.setup.check!, this.setup)
+  }
+
+  /** Reads everything again from the start. The service must have stopped. */
+  async conclude(): Promise<Recording> {
+    const { cluster, reads, check } = this.setup
+    await this.until(async () => (await cluster.listOpenTransactions()).length === 0, shutdownMs)
+    await this.refreshTimeline()
+    await this.#readCommitted()
+    const topics = (await cluster.listTopics()).filter(
+      (topic) => !reads.includes(topic) && !isStreamsTopic(topic),
+    )
+    // A new leader has no end offset until its high watermark has caught up.
+    await cluster.readEnds(await cluster.listPartitions(topics))
+    const written = await Promise.all(
+      topics.map((topic) => cluster.readRecords(topic, this.#starts)),
+    )
+    if (check !== null) {
+      const { lines, failure } = await this.runCheck()
+      this.#checkFailure = failure
+      written.push(
+        lines.map((value, offset) => ({
+          topic: checkTopic,
+          partition: 0,
+          offset,
+          key: null,
+          value,
+        })),
+      )
+    }
+    this.#written = written.flat()
+    return this.recording
+  }
+
+  /** A long run keeps its key events, and the others that are nearest to the first fault. */
+  listEvents(subject: Sent | null): DrillEvent[] {
+    const events = [...this.#events, ...this.timeline.listEvents(subject)]
+    const faultAt = this.#events.find(({ isKey }) => isKey)?.at ?? this.#startedAt
+    const rank = ({ isKey, at }: TimedEvent) => Math.abs(at - faultAt) - (isKey ? 2 ** 40 : 0)
+    const kept = new Set([...events].sort((a, b) => rank(a) - rank(b)).slice(0, eventsMax))
+    return events
+      .filter((event) => kept.has(event))
+      .sort((a, b) => a.at - b.at)
+      .map(({ at, ...event }) => ({ atMs: at - this.#startedAt, ...event }))
+  }
+
+  async close(): Promise<void> {
+    await this.service.destroyAll()
+    await this.#producer.close()
+  }
+}

@@ -1,0 +1,157 @@
+/** The part of the brokers' client timeline that belongs to the service in one run. */
+import { type BrokerTimeline, describeTimelines } from '../client/admin/timeline.ts'
+import type { Cluster } from '../client/cluster.ts'
+import { partitionName, type Recording, type Sent } from './judge/recording.ts'
+import type { DrillEvent } from './report.ts'
+import { drillClientId } from './temporary-cluster.ts'
+
+export type Connection = BrokerTimeline['connections'][number]
+
+/** An event with the brokers' clock time. */
+export type TimedEvent = Omit<DrillEvent, 'atMs'> & { readonly at: number }
+
+/** Responses that every client gets in normal operation. */
+const routineErrors = /^(NONE|UNSUPPORTED_VERSION|GROUP_ID_NOT_FOUND)$/
+
+export class ServiceTimeline {
+  readonly #client: Cluster
+  readonly #since: number
+  /** By broker and start, so that what a killed broker had seen is kept. */
+  readonly #timelines = new Map<string, BrokerTimeline>()
+  connections: Connection[] = []
+
+  constructor(client: Cluster, since: number) {
+    this.#client = client
+    this.#since = since
+  }
+
+  async refresh(): Promise<void> {
+    for (const timeline of (await describeTimelines(this.#client))?.timelines ?? []) {
+      this.#timelines.set(`${timeline.brokerId} ${timeline.startedAt}`, timeline)
+    }
+    this.connections = [...this.#timelines.values()]
+      .flatMap(({ connections }) => connections)
+      .filter((connection) => connection.openedAt >= this.#since && isFromService(connection))
+  }
+
+  listActivities(kinds: readonly string[], since = 0): Connection['activities'] {
+    return this.connections
+      .filter(({ openedAt }) => openedAt >= since)
+      .flatMap(({ activities }) => activities.filter(({ kind }) => kinds.includes(kind)))
+  }
+
+  get fetched(): Recording['fetched'] {
+    const ranges = new Map<string, (readonly [number, number])[]>()
+    for (const activity of this.listActivities(['fetch'])) {
+      const name = partitionName(activity)
+      const steps = activity.steps.map(({ from, to }) => [from, to] as const)
+      ranges.set(name, [...(ranges.get(name) ?? []), ...steps])
+    }
+    return ranges
+  }
+
+  /** Whether a member or a transactional ID is known, and has no connection left. */
+  isDisconnected(id: string): boolean {
+    const own = this.connections.filter(
+      ({ memberships, transactionalId }) =>
+        transactionalId === id || memberships.some(({ memberId }) => memberId === id),
+    )
+    return own.length > 0 && own.every(({ closedAt }) => closedAt >= 0)
+  }
+
+  /** Those that concern `subject` are key events. */
+  listEvents(subject: Sent | null): TimedEvent[] {
+    const steps = this.connections.flatMap(({ activities }) =>
+      activities.flatMap((activity) => describeActivity(activity, subject)),
+    )
+    const joins = this.connections.flatMap(({ memberships }) =>
+      memberships.map(({ group, joinedAt: at }): TimedEvent => {
+        return {
+          at,
+          actor: 'consumer',
+          kind: 'process',
+          text: `Joined the group ${group}`,
+          isKey: false,
+        }
+      }),
+    )
+    const clientIds = new Set(this.connections.map(({ clientId }) => clientId))
+    const errors = [...this.#timelines.values()]
+      .flatMap(({ refusals }) => refusals)
+      .filter(({ clientId, error }) => clientIds.has(clientId) && !routineErrors.test(error))
+      .flatMap(({ api, error, reason, times }) =>
+        times
+          .filter((at) => at >= this.#since)
+          .map((at): TimedEvent => {
+            const text =
+              api === 'Connection' ? `Connection closed: ${reason}` : `${api} failed with ${error}`
+            const actor = api === 'Produce' ? 'producer' : 'consumer'
+            return { at, actor, kind: 'error', text, isKey: api === 'Produce' }
+          }),
+      )
+    return [...steps, ...joins, ...errors]
+  }
+}
+
+/** Brokers and the registry are clients too. */
+const isFromService = ({ clientId, isUnixSocket, activities, library }: Connection): boolean =>
+  clientId !== drillClientId &&
+  (activities.some(({ topic }) => topic !== '' && topic !== '_schemas') ||
+    (!isUnixSocket &&
+      !/^(jackdaw-)?(broker|node|replica)\b/.test(clientId) &&
+      library !== 'jackdaw'))
+
+function describeActivity(
+  activity: Connection['activities'][number],
+  subject: Sent | null,
+): TimedEvent[] {
+  const name = partitionName(activity)
+  const offset = subject !== null && partitionName(subject) === name ? subject.offset : Number.NaN
+  let hasPassed = false
+  return activity.steps.flatMap(({ firstAt: at, from, to }): TimedEvent[] => {
+    const range = to - from > 1 ? `${name}:${from}–${to - 1}` : `${name}:${from}`
+    switch (activity.kind) {
+      case 'fetch': {
+        const text = to > from ? `Fetched ${range}` : `Waits for records at ${range}`
+        return [
+          { at, actor: 'consumer', kind: 'fetch', text, isKey: from <= offset && offset < to },
+        ]
+      }
+      case 'produce':
+        return [{ at, actor: 'producer', kind: 'produce', text: `Wrote ${range}`, isKey: false }]
+      case 'commit':
+      case 'commit-in-transaction': {
+        const isKey = !hasPassed && to > offset
+        hasPassed ||= isKey
+        const where = activity.kind === 'commit' ? '' : ' in a transaction'
+        return [
+          {
+            at,
+            actor: 'consumer',
+            kind: 'commit',
+            text: `Committed offset ${to} of ${name}${where}`,
+            isKey,
+          },
+        ]
+      }
+      case 'resume': {
+        const text = to < 0 ? `Found no committed offset for ${name}` : `Resumed at ${name}:${to}`
+        return [
+          {
+            at,
+            actor: 'consumer',
+            kind: 'fetch',
+            text,
+            isKey: to > offset || (to < 0 && offset === 0),
+          },
+        ]
+      }
+      case 'end-transaction': {
+        const text = `${to === 1 ? 'Committed' : 'Aborted'} a transaction`
+        return [{ at, actor: 'producer', kind: 'commit', text, isKey: false }]
+      }
+      default:
+        return []
+    }
+  })
+}

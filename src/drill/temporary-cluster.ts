@@ -1,0 +1,262 @@
+/** Everything that a drill does to its cluster. It connects only through the brokers' sockets. */
+import { describeAnyGroups } from '../client/admin/any-groups.ts'
+import { rollBack, takeCheckpoint } from '../client/admin/checkpoints.ts'
+import type { MemberDescription } from '../client/admin/describe-groups.ts'
+import { describeTopics, type PartitionDescription } from '../client/admin/describe-topics.ts'
+import { electLeaders } from '../client/admin/elect-leaders.ts'
+import { type FaultCounts, type FaultOptions, faultOf } from '../client/admin/faults.ts'
+import { groupOffsets } from '../client/admin/group-offsets.ts'
+import { listGroups } from '../client/admin/list-groups.ts'
+import { listOffsets } from '../client/admin/offsets.ts'
+import { removeMembers } from '../client/admin/remove-members.ts'
+import { createPartitions, createTopics, listTopics } from '../client/admin/topics.ts'
+import { fenceProducer, listTransactions } from '../client/admin/transactions.ts'
+import { Cluster } from '../client/cluster.ts'
+import { orThrow } from '../client/result.ts'
+import type { ClientOptions } from '../client/settings.ts'
+import type { AttachedCluster } from '../cluster/attached.ts'
+import { type Clock, pause } from '../host/clock.ts'
+import { createDecoderFactory, readTopic } from '../library/read.ts'
+import { alterFaults } from '../protocol/apis/alter-faults.ts'
+import { KafkaError } from '../protocol/errors.ts'
+import { toText } from './input.ts'
+import { type Placed, partitionName } from './judge/recording.ts'
+
+export const drillClientId = 'jackdaw-drill'
+
+/** With one broker, a lost response makes librdkafka re-bootstrap, and no leader can fail over. */
+export const brokerCount = 3
+
+export const brokerOverrides = [
+  'num.partitions=3',
+  `default.replication.factor=${brokerCount}`,
+  'min.insync.replicas=2',
+  // Members of the new group protocols learn of a rebalance only at a heartbeat.
+  ...['consumer', 'streams'].flatMap((type) => [
+    `group.${type}.min.heartbeat.interval.ms=500`,
+    `group.${type}.heartbeat.interval.ms=500`,
+  ]),
+]
+
+export interface FaultChange {
+  readonly add?: { readonly [id: string]: FaultOptions }
+  readonly remove?: readonly string[]
+}
+
+export type Partition = PartitionDescription & { readonly topic: string }
+
+/** For a cluster that is recovering on a busy machine. */
+const timeoutMs = 60_000
+const pollMs = 20
+
+export class TemporaryCluster {
+  readonly client: Cluster
+  readonly clientOptions: ClientOptions
+  readonly #cluster: AttachedCluster
+  readonly #clock: Clock
+  readonly #down = new Set<number>()
+  readonly #faultIds = new Set<string>()
+  #hasMovedLeaders = false
+
+  constructor(cluster: AttachedCluster, clock: Clock) {
+    this.#cluster = cluster
+    this.#clock = clock
+    const bootstrap = cluster.brokers.map(({ socket }) => ({ path: socket }))
+    this.clientOptions = { bootstrap, clientId: drillClientId }
+    this.client = new Cluster(this.clientOptions)
+  }
+
+  get runningBrokers(): number[] {
+    return this.#cluster.brokers.map(({ id }) => id).filter((id) => !this.#down.has(id))
+  }
+
+  /** Creates the topics that don't exist yet, and saves the state that every run starts from. */
+  async prepare(topics: readonly string[]): Promise<void> {
+    const existing = new Set(await this.listTopics())
+    const missing = topics.filter((name) => !existing.has(name)).map((name) => ({ name }))
+    if (missing.length > 0)
+      for (const result of (await createTopics(this.client, missing)).values()) orThrow(result)
+    await this.#untilReplicated(topics)
+    await this.#cluster.withBrokers(takeCheckpoint)
+  }
+
+  async reset(): Promise<void> {
+    await this.changeFaults({ remove: [...this.#faultIds] })
+    for (const id of this.#down) await this.startBroker(id)
+    if (this.#hasMovedLeaders) {
+      await this.#untilReplicated((await listTopics(this.client)).map(({ name }) => name))
+      await electLeaders(this.client, 'PREFERRED', null)
+      this.#hasMovedLeaders = false
+    }
+    await this.#cluster.withBrokers(rollBack)
+    this.client.markStale()
+  }
+
+  async #untilReplicated(topics: readonly string[]): Promise<void> {
+    const deadline = this.#clock.monotonic() + timeoutMs
+    for (;;) {
+      const described = [...(await describeTopics(this.client, topics)).values()]
+      const isReady = described.every(
+        (topic) =>
+          topic.ok &&
+          topic.value.partitions.every(({ isr, replicas }) => isr.length === replicas.length),
+      )
+      if (isReady) return
+      if (this.#clock.monotonic() > deadline) {
+        throw new KafkaError(
+          'REQUEST_TIMED_OUT',
+          "the temporary cluster's replicas didn't catch up",
+        )
+      }
+      await pause(this.#clock, pollMs)
+    }
+  }
+
+  /** Without the internal topics of the brokers and the registry. */
+  async listTopics(): Promise<string[]> {
+    const names = (await listTopics(this.client)).map(({ name }) => name)
+    return names.filter((name) => !name.startsWith('__') && name !== '_schemas')
+  }
+
+  async listPartitions(topics: readonly string[]): Promise<Partition[]> {
+    return [...(await describeTopics(this.client, topics)).values()].flatMap((result) =>
+      result.ok ? result.value.partitions.map((at) => ({ ...at, topic: result.value.name })) : [],
+    )
+  }
+
+  async addPartition(topic: string, count: number): Promise<void> {
+    orThrow((await createPartitions(this.client, new Map([[topic, { count }]]))).get(topic)!)
+    // Every broker must know it, because the service may ask any of them.
+    for (const id of this.runningBrokers) {
+      const on = await this.client.broker(id)
+      for (;;) {
+        await this.client.metadata([topic], { on })
+        if (this.client.cache.topics.get(topic)?.partitions.length === count) break
+        await pause(this.#clock, pollMs)
+      }
+    }
+  }
+
+  /** The last stable offsets, by `partitionName`. */
+  async readEnds(partitions: readonly Partition[]): Promise<Map<string, number>> {
+    const wanted = partitions.map(({ topic, partition }) => ({
+      topic,
+      partition,
+      spec: 'latest' as const,
+    }))
+    const ends = await listOffsets(this.client, wanted, {
+      isolationLevel: 'read_committed',
+      timeoutMs,
+    })
+    return new Map([...ends].map(([at, end]) => [partitionName(at), Number(orThrow(end).offset)]))
+  }
+
+  /** The committed records from the offsets in `starts` on. */
+  async readRecords(topic: string, starts: ReadonlyMap<string, number>): Promise<Placed[]> {
+    const records = await readTopic(
+      this.clientOptions,
+      topic,
+      { committedOnly: true, timeoutMs },
+      {
+        newDecoder: createDecoderFactory(this.#cluster.registryUrl, this.#clock),
+        findHidden: (_, partition) => [
+          { start: 0n, end: BigInt(starts.get(partitionName({ topic, partition })) ?? 0) },
+        ],
+      },
+    )
+    const choose = (text: string | null, bytes: Uint8Array | null) =>
+      text === (bytes && Buffer.from(bytes).toString()) ? toText(bytes) : text
+    return records.map(({ partition, offset, key, keyBytes, value, valueBytes }) => ({
+      ...{ topic, partition, offset },
+      key: choose(key, keyBytes),
+      value: choose(value, valueBytes),
+    }))
+  }
+
+  /** By group, then by `partitionName`. */
+  async readCommitted(groups: Iterable<string>): Promise<Map<string, Map<string, number>>> {
+    const found = await groupOffsets(
+      this.client,
+      new Map([...groups].map((group) => [group, null])),
+    )
+    return new Map(
+      [...found].map(([group, offsets]) => [
+        group,
+        new Map(
+          orThrow(offsets).map((at) => [partitionName(at), Number(orThrow(at.result).offset)]),
+        ),
+      ]),
+    )
+  }
+
+  async listMembers(): Promise<(MemberDescription & { group: string; isStable: boolean })[]> {
+    const groups = (await listGroups(this.client)).groups.map(({ groupId }) => groupId)
+    return [...(await describeAnyGroups(this.client, groups))].flatMap(([group, result]) =>
+      result.ok
+        ? result.value.members.map((member) => ({
+            ...member,
+            group,
+            isStable: result.value.state === 'Stable',
+          }))
+        : [],
+    )
+  }
+
+  async listOpenTransactions(): Promise<string[]> {
+    return (await listTransactions(this.client))
+      .filter(({ state }) => state === 'Ongoing' || state.startsWith('Prepare'))
+      .map(({ transactionalId }) => transactionalId)
+  }
+
+  /**
+   * Does at once what the session and transaction timeouts would do for a dead process. If that
+   * fails, the timeouts still apply.
+   */
+  async expire(isDead: (memberOrTransactionalId: string) => boolean): Promise<void> {
+    const ignoreRefusal = (error: unknown) => {
+      if (!(error instanceof KafkaError)) throw error
+    }
+    for (const id of await this.listOpenTransactions()) {
+      if (isDead(id)) await fenceProducer(this.client, id).catch(ignoreRefusal)
+    }
+    for (const member of await this.listMembers()) {
+      if (isDead(member.memberId))
+        await removeMembers(this.client, member.group, [member]).catch(ignoreRefusal)
+    }
+  }
+
+  /** Resolves with each broker's counts, summed over the faults whose ID starts with `counted`. */
+  async changeFaults(
+    { add = {}, remove = [] }: FaultChange,
+    brokers: readonly number[] = this.runningBrokers,
+    counted = '',
+  ): Promise<(FaultCounts & { broker: number })[]> {
+    const added = Object.entries(add).map(([id, options]) => faultOf(id, options))
+    for (const { id } of added) this.#faultIds.add(id)
+    return Promise.all(
+      brokers.map(async (broker) => {
+        const connect = () => this.client.broker(broker)
+        const { faults } = await this.client.withConnection(
+          { callName: 'alterFaults' },
+          connect,
+          (connection) => connection.call(alterFaults, { added, removed: remove, network: [] }),
+        )
+        const own = faults.filter(({ id }) => id.startsWith(counted))
+        const sum = (field: keyof FaultCounts) =>
+          own.reduce((total, fault) => total + fault[field], 0)
+        return { broker, hits: sum('hits'), held: sum('held') }
+      }),
+    )
+  }
+
+  async killBroker(id: number): Promise<void> {
+    this.#down.add(id)
+    this.#hasMovedLeaders = true
+    await this.#cluster.stopBrokers([id], 'SIGKILL')
+  }
+
+  async startBroker(id: number): Promise<void> {
+    await this.#cluster.startBrokers([id])
+    this.#down.delete(id)
+  }
+}

@@ -1,0 +1,150 @@
+/** A user's program together with every process that it starts. */
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { randomUUID } from 'node:crypto'
+import { readdirSync, readFileSync } from 'node:fs'
+import type { Socket } from 'node:net'
+import { createInterface } from 'node:readline'
+import { systemProcesses } from './processes.ts'
+
+const isWindows = process.platform === 'win32'
+
+/** Windows can only kill another program. */
+export const canSignalServices = !isWindows
+
+export interface ServiceCommand {
+  /** A program and its arguments, or a command line for the shell. */
+  readonly command: readonly string[] | string
+  readonly env: { readonly [name: string]: string | undefined }
+  onLine(line: string, stream: 'out' | 'err'): void
+}
+
+/**
+ * Descendants inherit this variable. It identifies those that have left the process group, such as
+ * an application that Gradle's daemon has started.
+ */
+const markerName = 'JACKDAW_DRILL_PROCESS'
+
+const running = new Set<ServiceProcess>()
+process.on('exit', () => {
+  for (const service of running) service.signal('SIGKILL')
+})
+
+export class ServiceProcess {
+  /** How the first process ended: its exit code or a signal. Null while it runs. */
+  exit: number | string | null = null
+  /** Resolves when the first process has ended and its output has been read. */
+  readonly closed: Promise<void>
+  readonly #child: ChildProcess
+  readonly #marker: string
+  readonly #watchdog: ChildProcess | null
+  #members: number[] = []
+
+  /** Rejects if the program can't be started. */
+  static start({ command, env, onLine }: ServiceCommand): Promise<ServiceProcess> {
+    const id = randomUUID()
+    const options = { env: { ...env, [markerName]: id }, detached: !isWindows, windowsHide: true }
+    const child =
+      typeof command === 'string'
+        ? spawn(command, { ...options, shell: true })
+        : spawn(command[0]!, command.slice(1), options)
+    return new Promise((resolve, reject) => {
+      child.on('error', reject)
+      child.once('spawn', () => {
+        // Some services stop at the end of their input, so only a shell command gets it.
+        if (typeof command === 'string') child.stdin.end()
+        createInterface(child.stdout).on('line', (line) => onLine(line, 'out'))
+        createInterface(child.stderr).on('line', (line) => onLine(line, 'err'))
+        resolve(new ServiceProcess(child, `${markerName}=${id}`))
+      })
+    })
+  }
+
+  private constructor(child: ChildProcess, marker: string) {
+    this.#child = child
+    this.#marker = marker
+    this.#watchdog = isWindows ? null : startWatchdog(child.pid!)
+    this.closed = new Promise((resolve) => child.once('close', () => resolve()))
+    child.once('exit', (code, signal) => {
+      this.exit = code ?? signal
+    })
+    running.add(this)
+  }
+
+  /** Finds the descendants again. Returns whether any process is left. */
+  scan(): boolean {
+    this.#members = isWindows ? [] : findMarked(this.#marker)
+    return this.exit === null || this.#members.length > 0
+  }
+
+  /** Reaches the process group, and the other descendants that the last `scan` found. */
+  signal(signal: 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void {
+    const pid = this.#child.pid!
+    if (isWindows) {
+      if (this.exit !== null || signal === 'SIGSTOP' || signal === 'SIGCONT') return
+      spawnSync('taskkill', ['/pid', `${pid}`, '/t', '/f'], { windowsHide: true })
+      return
+    }
+    send(-pid, signal)
+    // Many programs skip their orderly shutdown at a second SIGTERM.
+    for (const member of this.#members) if (findGroup(member) !== pid) send(member, signal)
+    if (signal === 'SIGKILL' && this.scan())
+      for (const member of this.#members) send(member, signal)
+  }
+
+  /** Call it once `scan` finds nothing. */
+  release(): void {
+    running.delete(this)
+    this.#watchdog?.kill('SIGKILL')
+    const { stdin, stdout, stderr } = this.#child
+    stdin!.destroy()
+    // A daemon that was running before may have inherited them.
+    for (const stream of [stdout, stderr]) if (!stream!.destroyed) (stream as Socket).unref()
+  }
+}
+
+/** Kills the process group if this process is killed, which closes the watchdog's input. */
+function startWatchdog(group: number): ChildProcess {
+  const script = `read line; kill -s KILL -- -${group}`
+  return spawn('/bin/sh', ['-c', script], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  }).on('error', () => {})
+}
+
+function send(pid: number, signal: NodeJS.Signals): void {
+  try {
+    systemProcesses.signal(pid, signal)
+  } catch (error) {
+    // macOS reports a group of zombies this way.
+    if ((error as NodeJS.ErrnoException).code !== 'EPERM') throw error
+  }
+}
+
+/** The living processes that were started with this environment variable. */
+function findMarked(marker: string): number[] {
+  if (process.platform !== 'linux') {
+    const lines = runPs(['-axEww', '-o', 'pid=,command=']).split('\n')
+    return lines.filter((line) => line.includes(marker)).map((line) => Number.parseInt(line, 10))
+  }
+  return readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name) && readProc(`${name}/environ`).includes(marker))
+    .map(Number)
+}
+
+function findGroup(pid: number): number {
+  if (process.platform !== 'linux') return Number(runPs(['-o', 'pgid=', '-p', `${pid}`]))
+  const stat = readProc(`${pid}/stat`)
+  return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2])
+}
+
+const runPs = (args: readonly string[]): string =>
+  spawnSync('ps', args, { encoding: 'latin1', maxBuffer: 1 << 28 }).stdout ?? ''
+
+/** Empty if the process has ended, or belongs to another user. */
+function readProc(path: string): string {
+  try {
+    return readFileSync(`/proc/${path}`, 'latin1')
+  } catch {
+    return ''
+  }
+}
