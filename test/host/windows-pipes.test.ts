@@ -9,7 +9,7 @@ import { connectToPipe, listenOnPipe } from '../../src/host/windows/pipes.ts'
 
 async function listen() {
   const directory = fs.mkdtempSync(join(tmpdir(), 'pipes-'))
-  const system = { directory, namePrefix: `${directory}/`, openFlags: 'wx' }
+  const system = { directory, namePrefix: `${directory}/`, openFlags: 'wx', isPaused: () => false }
   const path = join(directory, '1.sock')
   const accepted: net.Socket[] = []
   const echo = (socket: net.Socket) => void accepted.push(socket.pipe(socket))

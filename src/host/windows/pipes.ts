@@ -8,11 +8,14 @@
  *   server ──▶ its nonce, HMAC(secret, "server" + nonces)
  *   client ──▶ HMAC(secret, "client" + nonces)
  */
+
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import fs from 'node:fs'
 import net from 'node:net'
 import { basename, dirname, join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { readableWhileHeld } from './held-files.ts'
+import { isPaused } from './identity.ts'
 import { runtimeDirectory } from './profile.ts'
 import { retry } from './retry.ts'
 
@@ -21,6 +24,7 @@ export interface PipeSystem {
   readonly directory: string
   readonly namePrefix: string
   readonly openFlags: fs.OpenMode
+  isPaused(pid: number): boolean | null
 }
 
 export interface PipeServer {
@@ -32,10 +36,12 @@ export interface PipeServer {
 interface Listing {
   readonly name: string
   readonly secret: string
+  readonly pid: number
 }
 
 const nonceBytes = 32
 const proofBytes = 32
+const resumePollMs = 100
 /** Only for servers. A client has its own timeouts, and may wait for a paused broker. */
 const handshakeTimeoutMs = 60_000
 
@@ -43,6 +49,7 @@ const windowsPipes = (): PipeSystem => ({
   directory: runtimeDirectory(),
   namePrefix: '\\\\.\\pipe\\jackdaw-',
   openFlags: readableWhileHeld,
+  isPaused,
 })
 
 /** `accept` gets only authenticated connections. Throws EADDRINUSE if the path has a listener. */
@@ -70,7 +77,7 @@ export async function listenOnPipe(
   let descriptor: number
   try {
     descriptor = retry(() => fs.openSync(file, system.openFlags))
-    fs.writeSync(descriptor, JSON.stringify({ name, secret } satisfies Listing))
+    fs.writeSync(descriptor, JSON.stringify({ name, secret, pid: process.pid } satisfies Listing))
   } catch (error) {
     server.close()
     throw error
@@ -89,7 +96,10 @@ export async function listenOnPipe(
 export async function connectToPipe(path: string, system = windowsPipes()): Promise<net.Socket> {
   let socket: net.Socket | undefined
   try {
-    const { name, secret } = readListing(path, system)
+    const { name, secret, pid } = readListing(path, system)
+    // A pipe has a backlog of four. Each further attempt would block a thread until the listener
+    // resumes (pipe_connect_thread_proc in libuv's src/win/pipe.c).
+    while (system.isPaused(pid)) await delay(resumePollMs)
     socket = net.connect(name).on('error', () => {})
     await authenticateServer(socket, secret)
     return socket.resume()
