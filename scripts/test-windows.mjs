@@ -24,9 +24,9 @@ const scenarios = join(root, 'test', 'windows', 'scenarios.mjs')
 const names = process.argv.slice(2).filter((word) => word !== '--if-possible')
 const linker = 'x86_64-w64-mingw32-ld'
 const timeoutMs = 600_000
-/** The server of Wine 8.0 occasionally crashes. That says nothing about Jackdaw. */
+/** The server of Wine 8.0 crashes up to a few times per run, which interrupts a scenario. */
 const wineCrash = 'wineserver crashed'
-const attemptsMax = 4
+const attemptsMax = 15
 
 if (process.platform !== 'win32' && !installWine()) {
   console.log(`The Windows tests need wine and ${linker} on Linux x64, and can't install them.`)
