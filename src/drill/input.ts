@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer'
 import { decodeText } from '../base/text.ts'
 import { UserError } from '../base/user-error.ts'
 import { readBinaryFile } from '../host/files.ts'
-import { elementsOf, membersOf, withoutBlanks } from '../record-json/json-text.ts'
+import { elementsOf, isJson, membersOf, withoutBlanks } from '../record-json/json-text.ts'
 import { convertKcatJson } from '../record-json/kcat-json.ts'
 import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
 import { readRecordJson, type WrittenRecord } from '../record-json/record-json.ts'
@@ -92,15 +92,6 @@ function splitItems(text: string, file: string): { text: string; origin: string 
     .split(/\r\n|\r|\n/)
     .map((line, index) => ({ text: line, origin: `${file}, line ${index + 1}` }))
     .filter((line) => line.text.trim() !== '')
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text)
-    return true
-  } catch {
-    return false
-  }
 }
 
 const isSchemaName = ({ name }: { readonly name: string }): boolean =>

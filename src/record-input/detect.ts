@@ -1,4 +1,5 @@
 /** Recognizes the format of the input by its first item. */
+import { isJson } from '../record-json/json-text.ts'
 import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
 import { ValueCutter } from './json-cutter.ts'
 import { kafkaException } from './reader.ts'
@@ -69,12 +70,3 @@ function detectObjects(head: Buffer, isComplete: boolean): Detected | null {
 }
 
 export const invalidJson = () => kafkaException('The input starts like JSON, but is not valid JSON')
-
-export function isJson(json: string): boolean {
-  try {
-    JSON.parse(json)
-    return true
-  } catch {
-    return false
-  }
-}

@@ -1,9 +1,18 @@
 /**
  * Splits JSON without changing its text. Numbers keep all their digits, and duplicate members are
- * kept. The functions need valid JSON.
+ * kept. Except for `isJson`, the functions need valid JSON.
  */
 
 export type Member = { readonly name: string; readonly text: string }
+
+export function isJson(text: string): boolean {
+  try {
+    JSON.parse(text)
+    return true
+  } catch {
+    return false
+  }
+}
 
 /** The members of an object. Their values stay as text. */
 export function membersOf(object: string): Member[] {

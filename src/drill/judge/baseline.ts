@@ -1,9 +1,11 @@
 /** Learns what correct output looks like from two runs without faults. */
 import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
-import { countValues, identify, keyField, listPaths, listTokens, splitFields } from './fields.ts'
+import { listRows, readCount } from './check-output.ts'
+import { type Habits, learnHabits } from './dead-letters.ts'
+import { identify, keyField, listPaths } from './fields.ts'
+import { findCumulativePaths, findStablePaths, listIdentities } from './identity.ts'
 import {
-  type Content,
   checkTopic,
   isCommitted,
   type Placed,
@@ -21,11 +23,12 @@ export interface Expected extends Placed {
 export interface ExpectedTopic {
   readonly topic: string
   readonly records: readonly Expected[]
-  /**
-   * Sets of fields that each tell the records apart, the complete one first. A field can agree in
-   * both runs and still change after a restart, as a counter does, so the judge tries them all.
-   */
+  /** The sets of fields by which records can be matched, the complete one first. */
   readonly identities: readonly (readonly string[])[]
+  /** Whether the records repeat an ID from the input. */
+  readonly hasId: boolean
+  /** The fields that look like counters or running totals. */
+  readonly cumulativePaths: readonly string[]
   /** The fields that differed between the runs. */
   readonly ignoredPaths: readonly string[]
   /** Records that must keep their order: they share an input key and an output key. */
@@ -38,10 +41,7 @@ export interface Baseline {
   readonly count: number | null
   /** The input records that the service commits. It may leave out those that it skips. */
   readonly committedInputs: ReadonlySet<number>
-  /** Input indexes by a value or an ID that a dead letter would repeat. */
-  readonly inputsByText: ReadonlyMap<string, readonly number[]>
-  /** By topic, the input records that it mentions even without faults, as an audit log does. */
-  readonly usualMentions: ReadonlyMap<string, ReadonlySet<number>>
+  readonly habits: Habits
 }
 
 export type Learned = { readonly baseline: Baseline } | { readonly difference: string }
@@ -59,7 +59,7 @@ export function learnBaseline(
     }
   }
   const index = indexInput(first.sent)
-  const texts = first.sent.map(({ value, index }): [string | null, number] => [value, index])
+  const idPaths: string[] = []
   const topics: ExpectedTopic[] = []
   for (const topic of judged) {
     if (topic === checkTopic && count !== null) continue
@@ -70,8 +70,10 @@ export function learnBaseline(
     }
     const paths = listPaths([...one, ...other])
     const stable = findStablePaths(paths, one, other, first.sent)
-    const { sources, idPath } = traceOutput(first.sent, index, one, stable)
-    for (const [id, record] of index.get(idPath ?? '') ?? []) texts.push([id, record.index])
+    const cumulativePaths = findCumulativePaths(one, stable)
+    const trace = traceOutput(first.sent, index, one, stable, cumulativePaths)
+    const { sources } = trace
+    if (trace.idPath !== null) idPaths.push(trace.idPath)
     const records = one.map((record, i) => ({ ...record, source: sources[i]?.index ?? null }))
     const isKeyed = stable.includes(keyField)
     const lanes = isKeyed ? findLanes(records, sources) : []
@@ -82,92 +84,24 @@ export function learnBaseline(
     topics.push({
       topic,
       records,
-      identities: listIdentities(one, stable),
+      identities: listIdentities(one, stable, trace.paths),
+      hasId: trace.paths.length > 0,
+      cumulativePaths,
       ignoredPaths: paths.filter((path) => !stable.includes(path)),
       lanes: isOrdered ? lanes : [],
     })
   }
-  const groups = groupBy(texts, ([text]) => text)
-  groups.delete(null)
-  const inputsByText = new Map([...groups].map(([text, pairs]) => [text!, pairs.map(([, i]) => i)]))
-  const byTopic = groupBy([...first.written, ...second.written], ({ topic }) => topic)
-  const usualMentions = new Map(
-    [...byTopic].map(([topic, records]) => [
-      topic,
-      new Set(records.flatMap((record) => listMentions(inputsByText, record))),
-    ]),
-  )
   const committed = first.sent.filter((record) => isCommitted(first, record))
   const committedInputs = new Set(committed.map(({ index }) => index))
-  return { baseline: { topics, count, committedInputs, inputsByText, usualMentions } }
-}
-
-export const selectTopic = ({ written }: Recording, name: string): Placed[] =>
-  written.filter(({ topic }) => topic === name)
-
-export function readCount(recording: Recording): number | null {
-  const lines = selectTopic(recording, checkTopic)
-  return lines.length === 1 && /^\s*\d+\s*$/.test(lines[0]!.value!) ? Number(lines[0]!.value) : null
-}
-
-/** The input records whose value or ID this record contains. */
-export const listMentions = (inputsByText: Baseline['inputsByText'], record: Content): number[] =>
-  [record.key, record.value].flatMap((text) =>
-    [...listTokens(text ?? '')].flatMap((token) => inputsByText.get(token) ?? []),
-  )
-
-const seedsMax = 8
-
-/**
- * The largest set of fields in which both runs agree. A counter has the same values in both runs
- * but on different records, so fields are tested together, starting with those from the input.
- */
-function findStablePaths(
-  paths: readonly string[],
-  one: readonly Content[],
-  other: readonly Content[],
-  sent: readonly Sent[],
-): string[] {
-  const agree = (chosen: readonly string[]) => {
-    const counts = countValues(one.map((record) => identify(record, chosen)))
-    const others = countValues(other.map((record) => identify(record, chosen)))
-    return [...counts].every(([identity, count]) => others.get(identity) === count)
+  return {
+    baseline: { topics, count, committedInputs, habits: learnHabits(first, index, idPaths) },
   }
-  const inputValues = new Set(sent.flatMap((record) => [...splitFields(record).values()]))
-  const countCopied = (path: string) =>
-    one.filter((record) => inputValues.has(splitFields(record).get(path)!)).length
-  const candidates = paths
-    .filter((path) => agree([path]))
-    .map((path) => ({ path, copied: countCopied(path) }))
-    .sort((a, b) => b.copied - a.copied)
-    .map(({ path }) => path)
-  if (agree(candidates)) return candidates
-  let best: string[] = []
-  for (const seed of candidates.slice(0, seedsMax)) {
-    const chosen = [seed]
-    for (const path of candidates) if (path !== seed && agree([...chosen, path])) chosen.push(path)
-    if (chosen.length > best.length) best = chosen
-  }
-  return best
 }
 
-const identitiesMax = 24
-
-function listIdentities(records: readonly Content[], stable: readonly string[]): string[][] {
-  const countDistinct = (paths: readonly string[]) =>
-    new Set(records.map((record) => identify(record, paths))).size
-  const all = countDistinct(stable)
-  const key = stable.filter((path) => path === keyField)
-  const singles = stable
-    .map((path) => [...new Set([...key, path])])
-    .filter((paths) => countDistinct(paths) === all)
-  const allButOne = stable
-    .slice(0, identitiesMax)
-    .filter((path) => path !== keyField)
-    .map((left) => stable.filter((path) => path !== left))
-    .filter((paths) => countDistinct(paths) === all)
-  return [[...stable], ...singles, ...allButOne].slice(0, identitiesMax)
-}
+export const selectTopic = (recording: Recording, name: string): Placed[] =>
+  name === checkTopic
+    ? listRows(recording)
+    : recording.written.filter(({ topic }) => topic === name)
 
 /** An input record's outputs may be written concurrently, so only its first one is in a lane. */
 function findLanes(records: readonly Expected[], sources: readonly (Sent | null)[]): Expected[][] {
@@ -207,14 +141,20 @@ export function findOvertaken(
   return lanes.flatMap((lane) => {
     // Kafka has no order across partitions.
     if (spread.has(lane[0]?.key ?? null)) return []
+    // If the key isn't matched, it may have changed, and taken the records to other partitions.
+    const found = lane.flatMap((record) => positions.get(identify(record, paths))?.[0] ?? [])
+    if (found.some(({ key }) => key !== lane[0]!.key)) return []
     let last: { record: Expected; offset: number } | null = null
+    // Records can be identical, and each copy is passed only once.
+    const cursors = new Map<Placed[], number>()
     for (const record of lane) {
       const copies = positions.get(identify(record, paths))
       if (copies === undefined) continue
-      const after: number = last?.offset ?? -1
-      const next: Placed | undefined = copies.find(({ offset }) => offset >= after)
-      if (next === undefined) return [{ earlier: last!.record, later: record }]
-      last = { record, offset: next.offset }
+      let at = cursors.get(copies) ?? 0
+      while (at < copies.length && copies[at]!.offset < (last?.offset ?? -1)) at++
+      if (at === copies.length) return [{ earlier: last!.record, later: record }]
+      cursors.set(copies, at)
+      last = { record, offset: copies[at]!.offset }
     }
     return []
   })

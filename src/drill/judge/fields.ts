@@ -1,7 +1,7 @@
 /**
  * Splits records into fields, so that timestamps and random IDs can be left out of a comparison.
  */
-import { elementsOf, membersOf } from '../../record-json/json-text.ts'
+import { elementsOf, isJson, membersOf } from '../../record-json/json-text.ts'
 import type { Content } from './recording.ts'
 
 /** Texts by path, such as `value.order.id`. The key is one field. */
@@ -28,15 +28,7 @@ export function splitFields(record: Content): Fields {
   return fields
 }
 
-function isJsonContainer(text: string): boolean {
-  if (!/^\s*[[{]/.test(text)) return false
-  try {
-    JSON.parse(text)
-    return true
-  } catch {
-    return false
-  }
-}
+const isJsonContainer = (text: string): boolean => /^\s*[[{]/.test(text) && isJson(text)
 
 /** Works on the text, because 64-bit IDs would lose digits as numbers. */
 function addJson(fields: Map<string, string>, path: string, json: string, depth: number): void {
@@ -61,11 +53,26 @@ export function listPaths(records: readonly Content[]): string[] {
   return [...paths].slice(0, fieldsMax)
 }
 
-/** Equal for two records if they agree in these fields. */
+const identities = new WeakMap<readonly string[], WeakMap<Content, string>>()
+
+/** Equal for two records if they agree in these fields. It's cached for each array of paths. */
 export function identify(record: Content, paths: readonly string[]): string {
-  const fields = splitFields(record)
-  return JSON.stringify(paths.map((path) => fields.get(path) ?? null))
+  let known = identities.get(paths)
+  if (known === undefined) {
+    known = new WeakMap()
+    identities.set(paths, known)
+  }
+  let identity = known.get(record)
+  if (identity === undefined) {
+    const fields = splitFields(record)
+    identity = JSON.stringify(paths.map((path) => fields.get(path) ?? null))
+    known.set(record, identity)
+  }
+  return identity
 }
+
+/** Such a number can equal an ID by coincidence, as a counter, an offset or an amount does. */
+export const isSmallNumber = (text: string): boolean => /^-?\d{1,6}(\.\d+)?$/.test(text)
 
 /** The text itself and the IDs that it may contain: `INV-1001` also yields `INV` and `1001`. */
 export const listTokens = (text: string): Set<string> =>
@@ -74,9 +81,3 @@ export const listTokens = (text: string): Set<string> =>
     ...(text.match(/[\p{L}\p{N}_.@-]+/gu) ?? []),
     ...(text.match(/\p{L}+|\p{N}+/gu) ?? []),
   ])
-
-export function countValues<T>(values: Iterable<T>): Map<T, number> {
-  const counts = new Map<T, number>()
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1)
-  return counts
-}

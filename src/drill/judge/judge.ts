@@ -1,8 +1,10 @@
 /** The judge: a pure function from a baseline and a recorded run to findings. */
 import { plural } from '../../base/format.ts'
 import type { Finding, Problem, RecordEvidence } from '../report.ts'
-import { type Baseline, type Expected, findOvertaken, readCount } from './baseline.ts'
+import { type Baseline, type Expected, findOvertaken } from './baseline.ts'
+import { listRows, readCount } from './check-output.ts'
 import { type Comparison, compareOutput } from './compare.ts'
+import { identify } from './fields.ts'
 import {
   checkTopic,
   isCommitted,
@@ -48,7 +50,10 @@ export function judge(baseline: Baseline, recording: Recording): Judgement {
     recording,
     comparison,
     waiting: listWaiting(baseline, recording),
-    findSource: ({ source }) => (source === null ? null : (inputs.get(source) ?? null)),
+    findSource: (record) =>
+      record.source === null || comparison.ambiguous.has(record)
+        ? null
+        : (inputs.get(record.source) ?? null),
   }
   const found = [findLost, findStuck, findReordered, findDuplicated].flatMap(
     (find) => find(given) ?? [],
@@ -84,10 +89,13 @@ function listLost({ baseline, recording, comparison, waiting, findSource }: Case
 }
 
 /** Whether `--check` reports less than in the baseline. */
-function describeShortfall({ baseline, recording }: Case): string | null {
+function describeShortfall({ baseline, recording, comparison }: Case): string | null {
   if (recording.checkFailure !== null) return recording.checkFailure
-  const count = readCount(recording)
-  if (baseline.count === null || count === null || count >= baseline.count) return null
+  // The number may be a sum, so any dead letter can explain any difference.
+  const { diverted, anonymous } = comparison.letters
+  if (!baseline.count || diverted.size + anonymous > 0) return null
+  const count = listRows(recording).length === 0 ? 'nothing' : readCount(recording)
+  if (count === null || (count !== 'nothing' && count >= baseline.count)) return null
   return `--check printed ${count} instead of ${baseline.count}`
 }
 
@@ -122,6 +130,19 @@ function findLost(given: Case): Found | null {
   )
 }
 
+/** Whether the commits alone show that the service has stopped. */
+function isBlocked({ baseline, recording, waiting }: Case): boolean {
+  const { committedInputs, habits } = baseline
+  if (committedInputs.size === 0) return recording.hasAllFetches
+  if (committedInputs.size === habits.inputCount) return true
+  // It leaves a remainder uncommitted even without faults, and a fault can change which one.
+  const unpassed = recording.sent.filter((record) => !isCommitted(recording, record))
+  return (
+    unpassed.some(({ index }) => index < 0) ||
+    (recording.hasAllFetches && waiting.some((record) => !isFetched(recording, record)))
+  )
+}
+
 function findStuck(given: Case): Found | null {
   const { baseline, recording, comparison, waiting, findSource } = given
   const lost = new Set(listLost(given))
@@ -131,7 +152,8 @@ function findStuck(given: Case): Found | null {
   const isLooping =
     recording.exits >= crashLoopExits &&
     recording.sent.some((record) => record.index < 0 && !hasPassed(baseline, recording, record))
-  const isBehind = !hasOutput || isLooping || describeShortfall(given) !== null
+  const isBehind =
+    (!hasOutput && isBlocked(given)) || isLooping || describeShortfall(given) !== null
   if (overdue.length === 0 && !(isBehind && waiting.length > 0)) return null
 
   const sources = overdue.map(findSource)
@@ -151,12 +173,16 @@ function findStuck(given: Case): Found | null {
 
 function findReordered(given: Case): Found | null {
   const { recording, comparison, findSource } = given
-  if (!recording.isInputOrdered) return null
-  const absent = new Set(comparison.topics.flatMap(({ missing }) => missing))
-  const overtaken = comparison.topics.flatMap(({ expected, output, paths }) => {
-    // A retry topic delays a record by design.
+  const { diverted, anonymous } = comparison.letters
+  // A retry topic delays a record by design.
+  if (!recording.isInputOrdered || anonymous > 0) return null
+  const overtaken = comparison.topics.flatMap(({ expected, output, paths, missing, unknown }) => {
+    if (!expected.hasId && expected.cumulativePaths.length > 0 && unknown.length > 0) return []
+    const absent = new Set(missing.map((record) => identify(record, paths)))
     const lanes = expected.lanes.map((lane) =>
-      lane.filter((record) => !absent.has(record) && !comparison.diverted.has(record.source!)),
+      lane.filter(
+        (record) => !absent.has(identify(record, paths)) && !diverted.has(record.source!),
+      ),
     )
     return findOvertaken(lanes, output, paths)
   })
@@ -172,23 +198,37 @@ function findReordered(given: Case): Found | null {
 
 function findDuplicated(given: Case): Found | null {
   const { baseline, recording, comparison, findSource } = given
+  // The service may have stored or passed on the bad records too.
+  const injected = recording.sent.filter(({ index }) => index < 0).length
   const count = readCount(recording)
-  if (baseline.count !== null && count !== null && count > baseline.count) {
+  if (baseline.count !== null && count !== null && count > baseline.count + injected) {
     const summary = `--check printed ${count} instead of ${baseline.count}`
-    return { ...describeInputs('duplicated', summary, []), count: count - baseline.count }
+    return {
+      ...describeInputs('duplicated', summary, []),
+      count: count - baseline.count - injected,
+    }
   }
-  if (comparison.changed.length > 0) {
-    const injected = recording.sent.filter(({ index }) => index < 0).length
-    const surplus = comparison.topics.reduce(
-      (sum, { expected, output, missing }) =>
-        missing.length === 0 ? sum : sum + output.length - expected.records.length,
-      -injected,
-    )
-    if (surplus <= 0) return null
+  // Where values have changed, only the number of records can show duplicates.
+  const altered = comparison.topics.filter(
+    ({ expected, missing, unknown }) =>
+      (missing.length > 0 && comparison.changed.length > 0) ||
+      (!expected.hasId &&
+        unknown.length > injected &&
+        expected.records.length === baseline.habits.inputCount),
+  )
+  const surplus = altered.reduce(
+    (sum, { expected, output }) => sum + output.length - expected.records.length - injected,
+    0,
+  )
+  if (surplus > 0) {
     const summary = `The output has ${plural(surplus, 'record')} more than without faults`
     return { ...describeInputs('duplicated', summary, []), count: surplus }
   }
-  const duplicates = comparison.topics.flatMap((topic) => topic.duplicates)
+  const duplicates = comparison.topics
+    .filter((topic) => !altered.includes(topic))
+    .flatMap(({ expected, duplicates, unknown }) =>
+      expected.hasId ? duplicates : duplicates.slice(Math.max(0, injected - unknown.length)),
+    )
   if (duplicates.length === 0) return null
   const [first] = duplicates as [Expected]
   const source = findSource(first)
