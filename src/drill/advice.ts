@@ -45,7 +45,12 @@ export function profileClient(
   return {
     family,
     library: `${name} ${version}`.trim(),
-    producer: producers.find(({ acks }) => acks !== -1) ?? producers[0] ?? null,
+    // The weakest producer is the likeliest cause.
+    producer:
+      producers.find(({ acks }) => acks !== -1) ??
+      producers.find(({ isIdempotent }) => !isIdempotent) ??
+      producers[0] ??
+      null,
     commitsPeriodically: commitGapMs > 2500,
   }
 }

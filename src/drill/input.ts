@@ -47,9 +47,14 @@ export function readInput(reads: readonly string[]): InputRecord[] {
 function readFile(topic: string, file: string): InputRecord[] {
   const items = splitItems(readText(file), file)
   if (items.length === 0) throw new UserError(`${file} has no records`)
+  if (items.length > recordsMax) {
+    throw new UserError(
+      `${file} has ${items.length} records, and a drill takes at most ${recordsMax}; about 200 work well`,
+    )
+  }
   const names = listMemberNames(items[0]!.text)
   const kind = names === null ? 'value' : classifyObject(names)
-  return items.slice(0, recordsMax + 1).map(({ text, origin }) => {
+  return items.map(({ text, origin }) => {
     try {
       const json =
         kind === 'kcat'
@@ -85,17 +90,22 @@ function splitItems(text: string, file: string): { text: string; origin: string 
       origin: `${file}, element ${index + 1}`,
     }))
   }
-  if (/^\s*[[{]\s*$/m.test(text)) {
-    throw new UserError(`${file} has JSON that spans several lines; convert it with "jq -c"`)
-  }
-  return text
+  const lines = text
     .split(/\r\n|\r|\n/)
     .map((line, index) => ({ text: line, origin: `${file}, line ${index + 1}` }))
     .filter((line) => line.text.trim() !== '')
+  const [first] = lines
+  // As plain text, broken JSON would reach the service as malformed records.
+  if (first !== undefined && /^\s*(\{|\[\s*(\{|$))/.test(first.text) && !isJson(first.text)) {
+    throw new UserError(
+      `${first.origin} starts like JSON, but isn't valid JSON; write one record per line, as "jq -c" does`,
+    )
+  }
+  return lines
 }
 
 const isSchemaName = ({ name }: { readonly name: string }): boolean =>
-  /^(key|value)Schema$/.test(name)
+  /^(keySchema|valueSchema|mixedSchemas)$/.test(name)
 
 /** `jackdaw consume` adds them. Here the topic's schema applies instead. */
 function withoutSchemaNames(json: string): string {
@@ -160,6 +170,8 @@ function varyKey(original: Uint8Array, input: readonly InputRecord[]): Uint8Arra
   const used = new Set(input.map(({ bytes }) => toText(bytes.key)))
   const key = Buffer.from(original)
   const isBinary = key.some((byte) => byte < 0x20)
+  const numbered = isBinary ? null : varyNumber(key, used)
+  if (numbered !== null) return numbered
   for (let at = key.length - 1; at >= 0; at--) {
     const alphabet = alphabets.find((letters) =>
       letters.includes(String.fromCharCode(original[at]!)),
@@ -173,4 +185,23 @@ function varyKey(original: Uint8Array, input: readonly InputRecord[]): Uint8Arra
     key[at] = original[at]!
   }
   return Buffer.concat([key, Buffer.from('0')])
+}
+
+/**
+ * Changes the key's last number, without a leading zero that would parse as another record's key.
+ */
+function varyNumber(key: Buffer, used: ReadonlySet<string | null>): Buffer | null {
+  const text = key.toString('latin1')
+  const last = [...text.matchAll(/\d+/g)].at(-1)
+  if (last === undefined) return null
+  const [digits] = last
+  for (let step = 0; ; step++) {
+    const number =
+      step < 10
+        ? `${digits.slice(0, -1)}${9 - step}`
+        : `${BigInt(digits) + BigInt(step)}`.padStart(digits.length, '0')
+    const varied = `${text.slice(0, last.index)}${number}${text.slice(last.index + digits.length)}`
+    const bytes = Buffer.from(varied, 'latin1')
+    if (!used.has(toText(bytes))) return bytes
+  }
 }

@@ -21,8 +21,8 @@ const printTable = (rows: readonly string[]) => [
 ]
 
 /**
- * What the output can reveal. `order`: everything. `record`: which record is lost, but keys don't tie
- * records together. `count`: only that something is missing or surplus.
+ * What the output can reveal. `order`: everything. `record`: which record is lost, but keys don't
+ * tie records together. `count`: only that something is missing or surplus.
  */
 type Reveals = 'order' | 'record' | 'count'
 
@@ -138,7 +138,8 @@ const services: [string, Reveals, Service][] = [
     'count',
     {
       ...withoutIds,
-      process: ({ customer, amount }, { now }) => json(customer, { amount, day: now.getUTCDate() }),
+      process: ({ customer, amount }, { now }) =>
+        json(customer, { amount, day: now.toDateString() }),
     },
   ],
   ['writes only random values', 'count', { process: (_, { uuid }) => text(null, uuid) }],

@@ -58,7 +58,9 @@ export interface Script {
   /** Whether a malformed record is sent, which the service dead-letters. */
   readonly hasBadRecord?: boolean
   readonly hasAudit?: boolean
-  /** Bugs, by input index. `swap` delays a record until the end, and `stall` stops its partition. */
+  /**
+   * Bugs, by input index. `swap` delays a record until the end, and `stall` stops its partition.
+   */
   readonly drop?: number
   readonly swap?: number
   readonly stall?: number

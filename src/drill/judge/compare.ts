@@ -128,7 +128,9 @@ const latest = new WeakMap<
   { written: Recording['written']; result: TopicComparison }
 >()
 
-/** Gives the service the benefit of the doubt: the identity with the fewest missing records wins. */
+/**
+ * Gives the service the benefit of the doubt: the identity with the fewest missing records wins.
+ */
 function compareTopic(expected: ExpectedTopic, recording: Recording): TopicComparison {
   const known = latest.get(expected)
   if (known?.written === recording.written) return known.result

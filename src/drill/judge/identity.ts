@@ -1,6 +1,6 @@
 /** Finds the fields by which output records can be recognized in another run. */
 import { groupBy } from '../../base/group-by.ts'
-import { keyField, splitFields } from './fields.ts'
+import { isSmallNumber, keyField, splitFields } from './fields.ts'
 import type { Content, Placed, Sent } from './recording.ts'
 
 /** A number for each record, which is equal for records that agree in some fields. */
@@ -96,9 +96,9 @@ export function findCumulativePaths(
 const identitiesMax = 12
 
 /**
- * Sets of fields that each tell the records apart, the complete one first. A field can agree in both
- * runs and still change later, as a date or a counter does. The smaller sets all keep the input's ID,
- * because with a counter alone, a duplicate would make up for a lost record.
+ * Sets of fields that each tell the records apart, the complete one first. A field can agree in
+ * both runs and still change later, as a date or a counter does. The smaller sets all keep the
+ * input's ID, because with a counter alone, a duplicate would make up for a lost record.
  */
 export function listIdentities(
   records: readonly Content[],
@@ -111,7 +111,11 @@ export function listIdentities(
   )
   const classifyAll = (paths: readonly string[]) =>
     paths.map((path) => fields.get(path)!).reduce(refine)
-  if (idPaths.length === 0) return [varied]
+  if (idPaths.length === 0) {
+    // A constant text may be today's date, but a constant number may be a count that matters.
+    const isNumber = (path: string) => isSmallNumber(splitFields(records[0]!).get(path) ?? '')
+    return [stablePaths.filter((path) => varied.includes(path) || isNumber(path))]
+  }
   const distinct = countClasses(classifyAll(varied.length > 0 ? varied : idPaths))
   const complete = (id: string, others: readonly string[]) => {
     const chosen = [id]
