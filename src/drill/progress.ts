@@ -24,11 +24,14 @@ export const recoveryPatienceMs = 60_000
 export const badRecordPatienceMs = 20_000
 /** Kafka Streams commits every 30 s by default. */
 const firstCommitPatienceMs = 35_000
+/** The default in most clients. */
+const autoCommitMs = 5000
 const laterCommitPatienceMs = 12_000
 /** How long output may still arrive after the last commit. */
 const stragglersMs = { baseline: 1000, missing: 3000 }
 const checkIntervalMs = 500
 const checksMax = 60
+const baselineMsMax = 30 * 60_000
 
 const sumCommitted = ({ committed }: Recording): number =>
   [...committed.values()].reduce((sum, offset) => sum + Math.max(offset, 0), 0)
@@ -59,7 +62,6 @@ class Stopwatch {
 export async function finishBaseline(run: Run, outputCount: number | null): Promise<Pace> {
   const { cluster, check } = run.setup
   const [activity, commits] = [new Stopwatch(run), new Stopwatch(run)]
-  const began = run.activeMs
   let firstOutputCount: number | null = null
   await run.until(
     async () => {
@@ -91,13 +93,12 @@ export async function finishBaseline(run: Run, outputCount: number | null): Prom
     baselineMsMax,
     50,
   )
-  const commitGapMs = Math.min(commits.longestMs, run.activeMs - began)
+  // The timer may have started long before the first record arrived.
+  const commitGapMs = Math.max(commits.longestMs, run.timeline.hasTimedCommit ? autoCommitMs : 0)
   await untilCheckIsSteady(run)
   await run.stop()
   return { pauseMs: activity.longestMs, commitGapMs }
 }
-
-const baselineMsMax = 30 * 60_000
 
 /** A service may commit before its database has everything. */
 async function untilCheckIsSteady(run: Run): Promise<void> {

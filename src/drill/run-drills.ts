@@ -115,7 +115,7 @@ async function runDrill(
       advice: advise({
         drill: id,
         problem,
-        client: knowledge.client,
+        client: { ...knowledge.client, commitsPeriodically: run.timeline.hasTimedCommit },
         exits: recording.exits,
         isSkipped,
       }),

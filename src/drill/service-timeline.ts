@@ -13,6 +13,8 @@ export type TimedEvent = Omit<DrillEvent, 'atMs'> & { readonly at: number }
 /** Responses that every client gets in normal operation. */
 const routineErrors = /^(NONE|UNSUPPORTED_VERSION|GROUP_ID_NOT_FOUND)$/
 
+const idleMs = 1500
+
 export class ServiceTimeline {
   readonly #client: Cluster
   readonly #since: number
@@ -48,6 +50,14 @@ export class ServiceTimeline {
       ranges.set(name, [...(ranges.get(name) ?? []), ...steps])
     }
     return ranges
+  }
+
+  /** Whether a commit came long after the last fetch or write, as only a timer's does. */
+  get hasTimedCommit(): boolean {
+    const listTimes = (kinds: readonly string[]) =>
+      this.listActivities(kinds).flatMap(({ steps }) => steps.map(({ lastAt }) => lastAt))
+    const work = listTimes(['fetch', 'produce'])
+    return listTimes(['commit']).some((at) => !work.some((time) => time <= at && time > at - idleMs))
   }
 
   /** Whether a member or a transactional ID is known, and has no connection left. */
