@@ -1,12 +1,19 @@
 /** A user's program together with every process that it starts. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import {
+  type ChildProcess,
+  type ChildProcessWithoutNullStreams,
+  type SpawnOptionsWithoutStdio,
+  spawn,
+  spawnSync,
+} from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
+import { isWindows } from './platform.ts'
 import { systemProcesses } from './processes.ts'
-
-const isWindows = process.platform === 'win32'
+import { resolveCommand } from './windows/command-line.ts'
+import { systemProgram } from './windows/profile.ts'
 
 /** Windows can only kill another program. */
 export const canSignalServices = !isWindows
@@ -46,7 +53,7 @@ export class ServiceProcess {
     const child =
       typeof command === 'string'
         ? spawn(command, { ...options, shell: true })
-        : spawn(command[0]!, command.slice(1), options)
+        : spawnProgram(command, options)
     return new Promise((resolve, reject) => {
       child.on('error', reject)
       child.once('spawn', () => {
@@ -81,7 +88,9 @@ export class ServiceProcess {
     const pid = this.#child.pid!
     if (isWindows) {
       if (this.exit !== null || signal === 'SIGSTOP' || signal === 'SIGCONT') return
-      spawnSync('taskkill', ['/pid', `${pid}`, '/t', '/f'], { windowsHide: true })
+      spawnSync(systemProgram('taskkill.exe'), ['/pid', `${pid}`, '/t', '/f'], {
+        windowsHide: true,
+      })
       return
     }
     send(-pid, signal)
@@ -100,6 +109,19 @@ export class ServiceProcess {
     // A daemon that was running before may have inherited them.
     for (const stream of [stdout, stderr]) if (!stream!.destroyed) (stream as Socket).unref()
   }
+}
+
+function spawnProgram(
+  [file, ...args]: readonly string[],
+  options: SpawnOptionsWithoutStdio & Pick<ServiceCommand, 'env'>,
+): ChildProcessWithoutNullStreams {
+  if (!isWindows) return spawn(file!, args, options)
+  const { windowsVerbatimArguments, ...line } = resolveCommand({
+    file: file!,
+    args,
+    env: options.env,
+  })
+  return spawn(line.file, line.args, { ...options, windowsVerbatimArguments })
 }
 
 /** Kills the process group if this process is killed, which closes the watchdog's input. */
