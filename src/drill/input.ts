@@ -101,6 +101,14 @@ function splitItems(text: string, file: string): { text: string; origin: string 
       `${first.origin} starts like JSON, but isn't valid JSON; write one record per line, as "jq -c" does`,
     )
   }
+  // The first line decides the format, so a comment would turn all records into text.
+  const hasTitle = first !== undefined && !isJson(first.text)
+  const objects = hasTitle ? lines.filter((line) => listMemberNames(line.text) !== null) : []
+  if (objects.length > lines.length / 2) {
+    throw new UserError(
+      `${first!.origin} isn't JSON, unlike most lines; remove it, or move it down`,
+    )
+  }
   return lines
 }
 

@@ -78,6 +78,7 @@ describe('readInput', () => {
     ["Python's dicts", "{'id': 1}\n".repeat(10), /line 1 starts like JSON/],
     ['commas after the records', records.join(',\n'), /line 1 starts like JSON/],
     ['an array with a trailing comma', `[${records.join(',\n')},]`, /line 1 starts like JSON/],
+    ['a comment', `// exported today\n${lines}`, /line 1 isn't JSON, unlike most lines/],
     ['Latin-1', Buffer.from(lines, 'latin1'), /line 1: .*save the file as UTF-8$/],
   ])('refuses a file with %s', (_name, content, message) => {
     const read = () => readInput([save(content)])
