@@ -136,7 +136,9 @@ async function runWine(args, options) {
 function killStrays(prefix) {
   for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
     try {
-      const variables = readFileSync(`/proc/${pid}/environ`, 'utf8').split('\0')
+      // The main thread may have exited already, and then has no environment.
+      const thread = readdirSync(`/proc/${pid}/task`).at(-1)
+      const variables = readFileSync(`/proc/${pid}/task/${thread}/environ`, 'utf8').split('\0')
       if (variables.includes(`WINEPREFIX=${prefix}`)) process.kill(Number(pid), 'SIGKILL')
     } catch {
       // The process has exited, or belongs to another user.
