@@ -3,7 +3,7 @@ import type { FaultOptions } from '../client/admin/faults.ts'
 import type { Run } from './run.ts'
 
 /** Polling for a held request. The service may go on working during this time. */
-const pollMs = 4
+const pollMs = 8
 const discardMs = 5000
 
 /** One fault on several brokers, for several topics or APIs. */

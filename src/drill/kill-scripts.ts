@@ -1,4 +1,5 @@
 /** The worst moments for `kill -9`. A kill at a random moment almost never finds a bug. */
+import { isDeepStrictEqual } from 'node:util'
 import { createCommitHold, type Fault } from './faults.ts'
 import { isCommitted, recordName } from './judge/recording.ts'
 import { isDrained, isTraceable, listUnwritten } from './progress.ts'
@@ -25,7 +26,7 @@ async function findCommitAhead(
   { run, expectation }: Scene,
   burstStart: number,
 ): Promise<string | null> {
-  const recording = await run.observe()
+  const recording = await run.observeExactly()
   const unwritten = isTraceable(expectation)
     ? listUnwritten(expectation, recording)
     : recording.sent.filter(({ index }) => index >= burstStart)
@@ -52,8 +53,12 @@ export const killDuringWrite: Script = async (scene) => {
   run.note('fault', `Broker ${held.broker} holds a Produce request`)
   const expectedMs = 1000 + 1.2 * expectation.pace.commitGapMs
   let moment: string | null = null
+  let inspected: unknown = null
   await run.until(
     async () => {
+      const { committed } = await run.observe()
+      if (isDeepStrictEqual(committed, inspected)) return false
+      inspected = committed
       moment = await findCommitAhead(scene, burstStart)
       return moment !== null
     },
@@ -91,7 +96,7 @@ async function killAtCommitAhead(scene: Scene, end: number): Promise<void> {
       return moment !== null || ++commits >= inspectedCommitsMax
     },
     findReactionMs(scene),
-    4,
+    8,
   )
   await hold.remove()
 }

@@ -91,7 +91,7 @@ export async function finishBaseline(run: Run, outputCount: number | null): Prom
       )
     },
     baselineMsMax,
-    50,
+    100,
   )
   // The timer may have started long before the first record arrived.
   const commitGapMs = Math.max(commits.longestMs, run.timeline.hasTimedCommit ? autoCommitMs : 0)
@@ -194,7 +194,7 @@ export async function finishDrill(
       return stalledMs > patienceMs + 2 * pace.pauseMs + 4 * run.startupMs
     },
     Number.POSITIVE_INFINITY,
-    40,
+    60,
   )
   if (isComplete && !exactlyOnce) return run.service.kill()
   await untilCheckIsSteady(run)

@@ -7,6 +7,7 @@ import type { Delivery } from '../client/producer/settings.ts'
 import { Producer } from '../client/producer.ts'
 import { type Clock, pause } from '../host/clock.ts'
 import { canSignalServices, type ServiceCommand } from '../host/service-process.ts'
+import { KafkaError } from '../protocol/errors.ts'
 import type { InputRecord } from './input.ts'
 import {
   checkTopic,
@@ -15,6 +16,7 @@ import {
   type Recording,
   type Sent,
 } from './judge/recording.ts'
+import type { OutputReader } from './output-reader.ts'
 import type { DrillEvent } from './report.ts'
 import { ServiceTimeline, type TimedEvent } from './service-timeline.ts'
 import { runShellCommand } from './shell-command.ts'
@@ -40,11 +42,12 @@ export interface Setup {
 /** The service didn't get as far as reading its input. */
 export class NotReading extends Error {}
 
-const tickMs = 25
+const tickMs = 40
 /** If the machine stalls, the service stalls too, so a longer tick counts only this much. */
 const tickMsMax = 250
 /** Kubernetes' default. */
 const shutdownMs = 30_000
+const readMs = 60_000
 const failedStartsMax = 3
 /** How long the rest of the partitions may take once the service fetches from one. */
 const assignmentMs = 10_000
@@ -74,7 +77,7 @@ export class Run {
   #inputPartitions: Partition[] = []
   #outputPartitions: Partition[] = []
   #starts: ReadonlyMap<string, number> = new Map()
-  #ends: ReadonlyMap<string, number> = new Map()
+  #reader: OutputReader | null = null
   #written: Placed[] = []
   #committed: ReadonlyMap<string, number> = new Map()
   #checkFailure: string | null = null
@@ -145,7 +148,7 @@ export class Run {
     this.#inputPartitions = await cluster.listPartitions(reads)
     this.#outputPartitions = await cluster.listPartitions(writes)
     this.#starts = await cluster.readEnds(await cluster.listPartitions(await cluster.listTopics()))
-    this.#ends = this.#starts
+    this.#reader = cluster.follow(this.#outputPartitions, this.#starts)
     await this.service.start()
     // With auto.offset.reset=latest, the service would miss anything that is sent earlier.
     if (!(await this.untilReading())) throw new NotReading(this.#explainSilence())
@@ -225,7 +228,7 @@ export class Run {
   }
 
   async wait(durationMs: number): Promise<void> {
-    await this.until(() => false, durationMs, Math.min(durationMs, tickMs))
+    await this.until(() => false, durationMs, Math.min(durationMs, tickMsMax / 2))
   }
 
   /** Sends the input up to the index `end`, to `partitions` by topic or else by key. */
@@ -304,28 +307,24 @@ export class Run {
     return added
   }
 
-  /**
-   * Updates the commits, then the output, so that a commit never seems to be ahead when it isn't.
-   */
+  /** The output may be a few milliseconds older than the commits. */
   async observe(): Promise<Recording> {
-    const { cluster, writes } = this.setup
     await this.#readCommitted()
-    const ends = await cluster.readEnds(this.#outputPartitions)
-    for (const topic of writes) {
-      const partitions = this.#outputPartitions
-        .filter((at) => at.topic === topic)
-        .map(partitionName)
-      if (partitions.every((name) => ends.get(name)! <= this.#ends.get(name)!)) continue
-      const records = await cluster.readRecords(topic, this.#ends)
-      const next = new Map(this.#ends)
-      for (const name of partitions) next.set(name, Math.max(ends.get(name)!, next.get(name)!))
-      this.#written = [
-        ...this.#written,
-        ...records.filter((record) => record.offset < next.get(partitionName(record))!),
-      ]
-      this.#ends = next
-    }
+    this.#written = this.#reader!.records
     return this.recording
+  }
+
+  /** Includes all output that was written before the commits that it includes. */
+  async observeExactly(): Promise<Recording> {
+    await this.#readCommitted()
+    this.#written = await this.#readToEnd(this.#reader!, this.#outputPartitions)
+    return this.recording
+  }
+
+  async #readToEnd(reader: OutputReader, partitions: readonly Partition[]): Promise<Placed[]> {
+    const ends = await this.setup.cluster.readEnds(partitions)
+    if (await this.until(() => reader.hasReached(ends), readMs, 3)) return reader.records
+    throw new KafkaError('REQUEST_TIMED_OUT', "the service's output couldn't be read")
   }
 
   async #readCommitted(): Promise<void> {
@@ -379,11 +378,10 @@ export class Run {
     const topics = (await cluster.listTopics()).filter(
       (topic) => !reads.includes(topic) && !isStreamsTopic(topic),
     )
-    // A new leader has no end offset until its high watermark has caught up.
-    await cluster.readEnds(await cluster.listPartitions(topics))
-    const written = await Promise.all(
-      topics.map((topic) => cluster.readRecords(topic, this.#starts)),
-    )
+    const partitions = await cluster.listPartitions(topics)
+    await this.#reader!.close()
+    this.#reader = cluster.follow(partitions, this.#starts)
+    const written = [await this.#readToEnd(this.#reader, partitions)]
     if (check !== null) {
       const { lines, failure } = await this.runCheck()
       this.#checkFailure = failure
@@ -415,6 +413,7 @@ export class Run {
 
   async close(): Promise<void> {
     await this.service.destroyAll()
+    await this.#reader?.close()
     await this.#producer.close()
   }
 }

@@ -16,11 +16,11 @@ import { orThrow } from '../client/result.ts'
 import type { ClientOptions } from '../client/settings.ts'
 import type { AttachedCluster } from '../cluster/attached.ts'
 import { type Clock, pause } from '../host/clock.ts'
-import { createDecoderFactory, readTopic } from '../library/read.ts'
+import { createDecoderFactory } from '../library/read.ts'
 import { alterFaults } from '../protocol/apis/alter-faults.ts'
 import { KafkaError } from '../protocol/errors.ts'
-import { toText } from './input.ts'
-import { type Placed, partitionName } from './judge/recording.ts'
+import { partitionName } from './judge/recording.ts'
+import { OutputReader } from './output-reader.ts'
 
 export const drillClientId = 'jackdaw-drill'
 
@@ -151,26 +151,9 @@ export class TemporaryCluster {
     return new Map([...ends].map(([at, end]) => [partitionName(at), Number(orThrow(end).offset)]))
   }
 
-  /** The committed records from the offsets in `starts` on. */
-  async readRecords(topic: string, starts: ReadonlyMap<string, number>): Promise<Placed[]> {
-    const records = await readTopic(
-      this.clientOptions,
-      topic,
-      { committedOnly: true, timeoutMs },
-      {
-        newDecoder: createDecoderFactory(this.#cluster.registryUrl, this.#clock),
-        findHidden: (_, partition) => [
-          { start: 0n, end: BigInt(starts.get(partitionName({ topic, partition })) ?? 0) },
-        ],
-      },
-    )
-    const choose = (text: string | null, bytes: Uint8Array | null) =>
-      text === (bytes && Buffer.from(bytes).toString()) ? toText(bytes) : text
-    return records.map(({ partition, offset, key, keyBytes, value, valueBytes }) => ({
-      ...{ topic, partition, offset },
-      key: choose(key, keyBytes),
-      value: choose(value, valueBytes),
-    }))
+  follow(partitions: readonly Partition[], starts: ReadonlyMap<string, number>): OutputReader {
+    const newDecoder = createDecoderFactory(this.#cluster.registryUrl, this.#clock)
+    return new OutputReader(this.clientOptions, partitions, starts, newDecoder)
   }
 
   /** By group, then by `partitionName`. */

@@ -135,7 +135,7 @@ function startWatchdog(group: number): ChildProcess {
 
 function send(pid: number, signal: NodeJS.Signals): void {
   try {
-    systemProcesses.signal(pid, signal)
+    void systemProcesses.signal(pid, signal)
   } catch (error) {
     // macOS reports a group of zombies this way.
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') throw error

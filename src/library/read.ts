@@ -13,7 +13,7 @@ import { mayHaveSchema, type RecordDecoder, type RecordView } from '../record-js
 import type { KafkaRecord, ReadOptions } from './types.ts'
 
 /** Called for the first record that may have a schema. Null: there is no registry. */
-type NewDecoder = () => Promise<RecordDecoder | null>
+export type NewDecoder = () => Promise<RecordDecoder | null>
 
 /** After a rollback an ID may refer to another schema, so each read gets its own decoder. */
 export const createDecoderFactory =
@@ -119,7 +119,10 @@ async function findTopic(cluster: Cluster, topic: string, deadline: number | nul
   }
 }
 
-async function recordOf(run: RecordRun, decoder: RecordDecoder | null): Promise<KafkaRecord> {
+export async function recordOf(
+  run: RecordRun,
+  decoder: RecordDecoder | null,
+): Promise<KafkaRecord> {
   const { cursor, topic, partition } = run
   const keyBytes = copied(recordKey(cursor))
   const valueBytes = copied(recordValue(cursor))

@@ -1,0 +1,91 @@
+/** Follows topics as a `read_committed` consumer does. */
+import { Cluster } from '../client/cluster.ts'
+import { Consumer } from '../client/consumer.ts'
+import type { ClientOptions } from '../client/settings.ts'
+import type { TopicPartition } from '../client/topic-partition.ts'
+import { type NewDecoder, recordOf } from '../library/read.ts'
+import { mayHaveSchema, type RecordDecoder } from '../record-json/record-view.ts'
+import { toText } from './input.ts'
+import { type Placed, partitionName } from './judge/recording.ts'
+
+const pollMs = 20
+
+export class OutputReader {
+  readonly #records: Placed[] = []
+  readonly #partitions: readonly TopicPartition[]
+  readonly #cluster: Cluster
+  readonly #consumer: Consumer
+  readonly #reading: Promise<void>
+  #isDecoding = false
+  #isClosed = false
+  #failure: unknown = null
+
+  /** `starts` has the first offsets by `partitionName`. */
+  constructor(
+    options: ClientOptions,
+    partitions: readonly TopicPartition[],
+    starts: ReadonlyMap<string, number>,
+    newDecoder: NewDecoder,
+  ) {
+    this.#partitions = partitions.map(({ topic, partition }) => ({ topic, partition }))
+    this.#cluster = new Cluster(options)
+    this.#consumer = new Consumer(this.#cluster, {
+      autoOffsetReset: 'earliest',
+      isolationLevel: 'read_committed',
+      allowAutoCreateTopics: false,
+    })
+    this.#consumer.assign(this.#partitions)
+    for (const at of this.#partitions)
+      this.#consumer.seek(at, BigInt(starts.get(partitionName(at)) ?? 0))
+    this.#reading = this.#read(newDecoder).catch((error) => {
+      this.#failure = error
+    })
+  }
+
+  /** What has arrived so far. */
+  get records(): Placed[] {
+    if (this.#failure !== null) throw this.#failure
+    return [...this.#records]
+  }
+
+  hasReached(ends: ReadonlyMap<string, number>): boolean {
+    if (this.#failure !== null) throw this.#failure
+    const isAtEnd = (at: TopicPartition) =>
+      (this.#consumer.position(at) ?? -1) >= ends.get(partitionName(at))!
+    return !this.#isDecoding && this.#partitions.every(isAtEnd)
+  }
+
+  async #read(newDecoder: NewDecoder): Promise<void> {
+    let decoder: RecordDecoder | null = null
+    while (!this.#isClosed && this.#partitions.length > 0) {
+      const run = await this.#consumer.poll(pollMs)
+      this.#isDecoding = true
+      while (run?.next()) {
+        const hasSchema = mayHaveSchema(run.cursor)
+        if (hasSchema) decoder ??= await newDecoder()
+        const record = await recordOf(run, hasSchema ? decoder : null)
+        const { topic, partition, offset } = record
+        const key = chooseText(record.key, record.keyBytes)
+        this.#records.push({
+          topic,
+          partition,
+          offset,
+          key,
+          value: chooseText(record.value, record.valueBytes),
+        })
+      }
+      this.#isDecoding = false
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#reading
+    await this.#consumer.close()
+    this.#cluster.close()
+  }
+}
+
+/** The decoded JSON if there is a schema, and otherwise a text that keeps all bytes. */
+const chooseText = (text: string | null, bytes: Uint8Array | null): string | null =>
+  text === (bytes && Buffer.from(bytes).toString()) ? toText(bytes) : text
