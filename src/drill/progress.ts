@@ -1,7 +1,7 @@
 /** Decides when a service has finished its input, or has stopped making progress. */
 import type { Baseline } from './judge/baseline.ts'
 import { compareOutput } from './judge/compare.ts'
-import { listWaiting } from './judge/judge.ts'
+import { judge, listWaiting } from './judge/judge.ts'
 import { checkTopic, isCommitted, isFetched, type Recording } from './judge/recording.ts'
 import type { Run } from './run.ts'
 
@@ -60,9 +60,9 @@ class Stopwatch {
 
 /** Waits for the end of a run without faults. `outputCount` is that of an earlier run. */
 export async function finishBaseline(run: Run, outputCount: number | null): Promise<Pace> {
-  const { cluster, check } = run.setup
+  const { cluster, check, writes } = run.setup
   const [activity, commits] = [new Stopwatch(run), new Stopwatch(run)]
-  let firstOutputCount: number | null = null
+  let committedAt: number | null = null
   await run.until(
     async () => {
       await run.refreshTimeline()
@@ -75,9 +75,10 @@ export async function finishBaseline(run: Run, outputCount: number | null): Prom
       if (check === null && outputCount && written.length === outputCount)
         return quietMs > stragglersMs.baseline / 4
       if (sent.every((record) => isCommitted(recording, record))) {
-        // A service that never stops writing, such as one with a heartbeat, has no baseline.
-        firstOutputCount ??= written.length
-        if (written.length > 10 * (firstOutputCount + sent.length)) return true
+        // A service may write long after it has committed, or never stop writing.
+        committedAt ??= run.activeMs
+        if (run.activeMs - committedAt > firstCommitPatienceMs) return true
+        if (writes.length > 0 && check === null && written.length === 0) return false
         return (
           quietMs > stragglersMs.baseline && (await cluster.listOpenTransactions()).length === 0
         )
@@ -178,7 +179,11 @@ export async function finishDrill(
       const waiting = listWaiting(baseline, recording).length
       const stalledMs = progress.read(sumCommitted(recording) - missing.length - waiting)
       const quietMs = activity.read(sumCommitted(recording) + recording.written.length)
-      isComplete = isSelfEvident && missing.length + changed.length === 0
+      // A replay that is under way may still put the order right.
+      isComplete =
+        isSelfEvident &&
+        missing.length + changed.length === 0 &&
+        !judge(live, recording).findings.some(({ problem }) => problem === 'reordered')
       if (isComplete) {
         const hasDuplicates = topics.some(({ duplicates }) => duplicates.length > 0)
         // Uncommitted input may still be duplicated, and a bad record may still cause a crash loop.

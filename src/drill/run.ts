@@ -193,7 +193,8 @@ export class Run {
     )
     const others = [...new Set(subscribed)].filter((topic) => !setup.reads.includes(topic))
     const instead = others.length > 0 ? `; it subscribes to ${others.join(', ')}` : ''
-    return `${what}. It connected, but no consumer fetched from ${setup.reads.join(' or ')}${instead}`
+    const share = others.length < subscribed.length ? ". Share groups aren't supported" : ''
+    return `${what}. It connected, but no consumer fetched from ${setup.reads.join(' or ')}${instead || share}`
   }
 
   /** Only the latest start counts, in case the service invents a group ID each time. */
@@ -222,7 +223,9 @@ export class Run {
       await this.service.supervise()
       if (await condition()) return true
       if (this.#activeMs >= deadline) return false
-      await pause(clock, intervalMs)
+      // Checking a large input is expensive, and must leave the service enough CPU time.
+      const checkMs = intervalMs < tickMs ? 0 : Math.min(clock.monotonic() - began, tickMsMax / 2)
+      await pause(clock, Math.max(intervalMs, checkMs))
       this.#activeMs += Math.min(clock.monotonic() - began, tickMsMax)
     }
   }

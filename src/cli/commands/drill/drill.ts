@@ -58,7 +58,8 @@ export async function drill(
   } catch (error) {
     printer.stop()
     if (signal.aborted) return signal.reason
-    machine.stderr.write(`jackdaw drill: ${describeError(error)}\n`)
+    const stack = machine.argv.includes('--debug') && (error as Error).stack
+    machine.stderr.write(`jackdaw drill: ${stack || describeError(error)}\n`)
     return isStarting || (cluster && !(error instanceof UserError))
       ? exitCodes.noCluster
       : exitCodes.noBaseline
