@@ -6,7 +6,7 @@ import { createWriteFault, Fault } from './faults.ts'
 import { makeBadRecord } from './input.ts'
 import { isCommitted, isFetched, recordName } from './judge/recording.ts'
 import { killAroundCommit, killDuringWrite } from './kill-scripts.ts'
-import { badRecordPatienceMs, drain, listUnwritten } from './progress.ts'
+import { drain, listUnwritten } from './progress.ts'
 import {
   feedUntilFetched,
   findReactionMs,
@@ -29,8 +29,6 @@ export interface Drill {
   readonly title: string
   /** Each gets a run of its own. A text says why the drill doesn't apply. */
   plan(traits: Traits): readonly Script[] | string
-  /** How long the service may make no progress, if it differs from `recoveryPatienceMs`. */
-  readonly patienceMs?: number
 }
 
 /** A correct service waits for its writes at shutdown, so they must be released soon. */
@@ -106,7 +104,7 @@ const addSecondInstance: Script = async (scene) => {
   if (!hasJoined) {
     await run.service.kill(2)
     return run.service.exits > exits
-      ? 'The second instance exited before it joined; JACKDAW_DRILL_INSTANCE lets it pick another port'
+      ? 'An instance exited when the second one started; use JACKDAW_DRILL_INSTANCE to give each its own port, directory and group.instance.id'
       : "The second instance didn't join the group"
   }
   // An idle service has no unfinished records to mishandle.
@@ -300,12 +298,10 @@ export const drills: { readonly [id in DrillId]: Drill } = {
   malformed: {
     title: 'malformed record',
     plan: () => [sendBadRecord('malformed')],
-    patienceMs: badRecordPatienceMs,
   },
   tombstone: {
     title: 'tombstone',
     plan: () => [sendBadRecord('tombstone')],
-    patienceMs: badRecordPatienceMs,
   },
   'new-partition': {
     title: 'new partition',

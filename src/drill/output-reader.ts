@@ -16,6 +16,7 @@ export class OutputReader {
   readonly #cluster: Cluster
   readonly #consumer: Consumer
   readonly #reading: Promise<void>
+  #snapshot: Placed[] = []
   #isDecoding = false
   #isClosed = false
   #failure: unknown = null
@@ -45,7 +46,9 @@ export class OutputReader {
   /** What has arrived so far. */
   get records(): Placed[] {
     if (this.#failure !== null) throw this.#failure
-    return [...this.#records]
+    // The judge caches its work for as long as it gets the same array.
+    if (this.#snapshot.length < this.#records.length) this.#snapshot = [...this.#records]
+    return this.#snapshot
   }
 
   hasReached(ends: ReadonlyMap<string, number>): boolean {

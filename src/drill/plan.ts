@@ -1,5 +1,5 @@
 /** Checks the options and reads the input, before any cluster starts. */
-import { dirname, resolve } from 'node:path'
+import { basename, dirname, resolve } from 'node:path'
 import { readDuration } from '../base/duration.ts'
 import { UserError } from '../base/user-error.ts'
 import type { ClusterHost } from '../cluster/brokers.ts'
@@ -17,6 +17,7 @@ export interface DrillOptions {
   readonly only?: readonly string[]
   readonly seed?: string
   readonly startTimeout?: string
+  readonly patience?: string
   readonly apply?: string
   readonly junit?: string
   readonly html?: string
@@ -30,13 +31,18 @@ export interface Plan {
   readonly reset: string | null
   readonly exactlyOnce: boolean
   readonly startTimeoutMs: number
+  readonly patienceMs: number
   readonly ids: readonly DrillId[]
   readonly seed: number
   readonly topicFile: string | null
   saveReports(report: DrillReport): Promise<void>
 }
 
-export function planDrills(options: DrillOptions, { random, disk }: ClusterHost): Plan {
+export function planDrills(
+  program: string,
+  options: DrillOptions,
+  { random, disk }: ClusterHost,
+): Plan {
   const {
     check = null,
     reset = null,
@@ -57,9 +63,13 @@ export function planDrills(options: DrillOptions, { random, disk }: ClusterHost)
       '--exactly-once requires --writes or --check, because only the output shows duplicates',
     )
   }
-  const startTimeoutMs = readDuration(startTimeout)
-  if (!startTimeoutMs || /^\d+$/.test(startTimeout)) {
-    throw new UserError(`--start-timeout must be a duration such as 90s, not "${startTimeout}"`)
+  const startTimeoutMs = parseDuration('--start-timeout', startTimeout)
+  // The default is longer than the request and session timeouts after which clients recover.
+  const patienceMs = parseDuration('--patience', options.patience ?? '60s')
+  if (/^(docker|podman|nerdctl)(-compose)?(\.exe)?$/.test(basename(program))) {
+    throw new UserError(
+      `signals to ${program} don't reach the container, so a drill can't kill it; run the service directly`,
+    )
   }
   const { seed = `${Math.floor(random.number() * 10_000)}` } = options
   if (!/^\d{1,15}$/.test(seed)) throw new UserError(`--seed must be a whole number, not "${seed}"`)
@@ -69,7 +79,7 @@ export function planDrills(options: DrillOptions, { random, disk }: ClusterHost)
     }
   }
   return {
-    ...{ input, reads, writes, check, reset, exactlyOnce, startTimeoutMs },
+    ...{ input, reads, writes, check, reset, exactlyOnce, startTimeoutMs, patienceMs },
     ids: chooseDrills(options.only),
     seed: Number(seed),
     topicFile: options.apply ?? null,
@@ -82,6 +92,12 @@ export function planDrills(options: DrillOptions, { random, disk }: ClusterHost)
       }
     },
   }
+}
+
+function parseDuration(option: string, text: string): number {
+  const ms = /^\d+$/.test(text) ? null : readDuration(text)
+  if (!ms) throw new UserError(`${option} must be a duration such as 90s, not "${text}"`)
+  return ms
 }
 
 function chooseDrills(only: readonly string[] | undefined): DrillId[] {

@@ -1,7 +1,8 @@
 /** Decides when a service has finished its input, or has stopped making progress. */
 import type { Baseline } from './judge/baseline.ts'
+import { listRows, readCount } from './judge/check-output.ts'
 import { compareOutput } from './judge/compare.ts'
-import { judge, listWaiting } from './judge/judge.ts'
+import { crashLoopExits, judge, listWaiting } from './judge/judge.ts'
 import { checkTopic, isCommitted, isFetched, type Recording } from './judge/recording.ts'
 import type { Run } from './run.ts'
 
@@ -18,10 +19,8 @@ export interface Expectation {
   readonly pace: Pace
 }
 
-/** Longer than the default request and session timeouts, after which a correct client recovers. */
-export const recoveryPatienceMs = 60_000
-/** A bad record needs no recovery, but a service may retry it a few times before it gives up. */
-export const badRecordPatienceMs = 20_000
+/** A service that keeps exiting at a bad record isn't backing off, so it gets less time. */
+const crashLoopPatienceShare = 1 / 3
 /** Kafka Streams commits every 30 s by default. */
 const firstCommitPatienceMs = 35_000
 /** The default in most clients. */
@@ -33,8 +32,9 @@ const checkIntervalMs = 500
 const checksMax = 60
 const baselineMsMax = 30 * 60_000
 
-const sumCommitted = ({ committed }: Recording): number =>
-  [...committed.values()].reduce((sum, offset) => sum + Math.max(offset, 0), 0)
+/** Only the drill's records count, because a service may requeue a record indefinitely. */
+const countCommitted = (recording: Recording): number =>
+  recording.sent.filter((record) => isCommitted(recording, record)).length
 
 /** Measures the time since a number last rose to a new high. */
 class Stopwatch {
@@ -68,7 +68,7 @@ export async function finishBaseline(run: Run, outputCount: number | null): Prom
       await run.refreshTimeline()
       const recording = await run.observe()
       const { sent, written } = recording
-      const committed = sumCommitted(recording)
+      const committed = countCommitted(recording)
       commits.read(committed)
       const fetched = sent.filter((record) => isFetched(recording, record)).length
       const quietMs = activity.read(committed + written.length + fetched)
@@ -83,7 +83,7 @@ export async function finishBaseline(run: Run, outputCount: number | null): Prom
           quietMs > stragglersMs.baseline && (await cluster.listOpenTransactions()).length === 0
         )
       }
-      if (fetched < sent.length) return quietMs > recoveryPatienceMs
+      if (fetched < sent.length) return quietMs > run.setup.patienceMs
       return (
         quietMs >
         (committed > 0
@@ -148,61 +148,68 @@ export async function drain(run: Run, expectation: Expectation): Promise<boolean
     async () => {
       isDone = await isDrained(run, expectation)
       const { recording } = run
-      const quietMs = stopwatch.read(sumCommitted(recording) + recording.written.length)
+      const quietMs = stopwatch.read(countCommitted(recording) + recording.written.length)
       return isDone || quietMs > 5000 + 1.5 * expectation.pace.pauseMs
     },
-    recoveryPatienceMs + run.position * expectation.pace.pauseMs,
+    run.setup.patienceMs + run.position * expectation.pace.pauseMs,
   )
   return isDone
 }
 
 /** Waits until nothing more will change the verdict, and stops the service. */
-export async function finishDrill(
-  run: Run,
-  { baseline, pace }: Expectation,
-  patienceMs: number,
-): Promise<void> {
-  const { cluster, check, exactlyOnce } = run.setup
+export async function finishDrill(run: Run, { baseline, pace }: Expectation): Promise<void> {
+  const { cluster, check, exactlyOnce, patienceMs } = run.setup
   const live = selectLive(baseline)
   const isSelfEvident = check === null && live.topics.some(({ records }) => records.length > 0)
+  // Only a commit says that the service considers a record done. A fetch doesn't.
+  const graceMs =
+    baseline.committedInputs.size === 0 ? patienceMs : stragglersMs.missing + pace.pauseMs / 2
   const [progress, activity] = [new Stopwatch(run), new Stopwatch(run)]
   let isComplete = false
   let refreshedAt = Number.NEGATIVE_INFINITY
-  await run.until(
-    async () => {
-      if (run.activeMs - refreshedAt > 500) {
-        await run.refreshTimeline()
-        refreshedAt = run.activeMs
+  let checked = 0
+
+  async function isOver(): Promise<boolean> {
+    const isDue = run.activeMs - refreshedAt > checkIntervalMs
+    if (isDue) {
+      await run.refreshTimeline()
+      refreshedAt = run.activeMs
+    }
+    const recording = await run.observe()
+    const { missing, changed, topics } = compareOutput(live, recording)
+    const waiting = listWaiting(baseline, recording).length
+    const stalledMs = progress.read(countCommitted(recording) + checked - missing.length - waiting)
+    const quietMs = activity.read(countCommitted(recording) + checked + recording.written.length)
+    const hasBadRecord = recording.sent.some(
+      (record) => record.index < 0 && !isCommitted(recording, record),
+    )
+    // A replay that is under way may still put the order right.
+    isComplete =
+      isSelfEvident &&
+      missing.length + changed.length === 0 &&
+      !judge(live, recording).findings.some(({ problem }) => problem === 'reordered')
+    if (isComplete) {
+      const hasDuplicates = topics.some(({ duplicates }) => duplicates.length > 0)
+      // Uncommitted input may still be duplicated, and a bad record may still cause a crash loop.
+      const mayCrash = hasBadRecord && (recording.exits > 0 || quietMs < stragglersMs.baseline)
+      if (!mayCrash && (!exactlyOnce || hasDuplicates || waiting === 0)) return true
+    } else if (waiting === 0) {
+      if (check === null && !isSelfEvident) return true
+      if (check !== null && isDue) {
+        const withCheck = await run.observeCheck()
+        checked = Math.max(checked, readCount(withCheck) ?? listRows(withCheck).length)
+        const { findings, changed: changedRows } = judge(baseline, withCheck)
+        if (changedRows === 0 && findings.every(({ problem }) => problem === 'duplicated'))
+          return true
       }
-      const recording = await run.observe()
-      const { missing, changed, topics } = compareOutput(live, recording)
-      const waiting = listWaiting(baseline, recording).length
-      const stalledMs = progress.read(sumCommitted(recording) - missing.length - waiting)
-      const quietMs = activity.read(sumCommitted(recording) + recording.written.length)
-      // A replay that is under way may still put the order right.
-      isComplete =
-        isSelfEvident &&
-        missing.length + changed.length === 0 &&
-        !judge(live, recording).findings.some(({ problem }) => problem === 'reordered')
-      if (isComplete) {
-        const hasDuplicates = topics.some(({ duplicates }) => duplicates.length > 0)
-        // Uncommitted input may still be duplicated, and a bad record may still cause a crash loop.
-        const hasBadRecord = recording.sent.some(
-          (record) => record.index < 0 && !isCommitted(recording, record),
-        )
-        const mayCrash = hasBadRecord && (recording.exits > 0 || quietMs < stragglersMs.baseline)
-        if (!mayCrash && (!exactlyOnce || hasDuplicates || waiting === 0)) return true
-      } else if (waiting === 0) {
-        const graceMs = isSelfEvident ? stragglersMs.missing + pace.pauseMs / 2 : 0
-        if (quietMs >= graceMs && (await cluster.listOpenTransactions()).length === 0) return true
-      }
-      return stalledMs > patienceMs + 2 * pace.pauseMs + 4 * run.startupMs
-    },
-    Number.POSITIVE_INFINITY,
-    60,
-  )
+      if (quietMs >= graceMs && (await cluster.listOpenTransactions()).length === 0) return true
+    }
+    const share = hasBadRecord && recording.exits >= crashLoopExits ? crashLoopPatienceShare : 1
+    return stalledMs > share * patienceMs + 2 * pace.pauseMs + 4 * run.startupMs
+  }
+
+  await run.until(isOver, Number.POSITIVE_INFINITY, 60)
   if (isComplete && !exactlyOnce) return run.service.kill()
-  await untilCheckIsSteady(run)
   // An orderly shutdown may still deliver what looks lost.
   await run.stop()
 }

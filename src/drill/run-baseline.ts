@@ -54,8 +54,7 @@ export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
   })
   try {
     const first = await observe(setup, runs, null)
-    const count = first.recording.written.filter(({ topic }) => writes.includes(topic)).length
-    const second = await observe(setup, runs, count)
+    const second = await observe(setup, runs, first.recording)
     const learned = learnBaseline(first.recording, second.recording, [
       ...writes,
       ...(check === null ? [] : [checkTopic]),
@@ -95,13 +94,15 @@ export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
   }
 }
 
-async function observe(setup: Setup, runs: Run[], outputCount: number | null): Promise<Observed> {
+async function observe(setup: Setup, runs: Run[], earlier: Recording | null): Promise<Observed> {
   const run = new Run(setup)
   runs.push(run)
   try {
     await run.begin()
+    if (earlier !== null && setup.check !== null) await ensureCleared(run, earlier)
     await run.feed(setup.input.length)
-    const pace = await finishBaseline(run, outputCount)
+    const output = earlier?.written.filter(({ topic }) => setup.writes.includes(topic))
+    const pace = await finishBaseline(run, output?.length ?? null)
     const recording = await run.conclude()
     const problem = findProblem(setup, recording)
     if (problem !== null) throw new NoBaseline(problem)
@@ -109,6 +110,18 @@ async function observe(setup: Setup, runs: Run[], outputCount: number | null): P
   } finally {
     await run.close()
   }
+}
+
+/** Rows that an earlier run has left behind would hide every loss. */
+async function ensureCleared(run: Run, earlier: Recording): Promise<void> {
+  const rows = earlier.written.filter(({ topic }) => topic === checkTopic).map(({ value }) => value)
+  // A check without output may assert an invariant, which holds at any time.
+  if (rows.length === 0 && run.setup.writes.length > 0) return
+  const { lines, failure } = await run.runCheck()
+  if (failure !== null || [...lines].sort().join('\n') !== rows.sort().join('\n')) return
+  throw new NoBaseline(
+    "--check gives the same result before and after the input is sent, so it can't show a loss. Make it print the service's results, and clear them with --reset",
+  )
 }
 
 const listWritten = ({ written }: Recording): string[] =>

@@ -1,4 +1,5 @@
 /** Runs the baseline and the drills, and turns the judge's findings into a report. */
+import { durationText } from '../base/duration.ts'
 import { plural } from '../base/format.ts'
 import { murmur2, toPositive } from '../base/murmur2.ts'
 import type { AttachedCluster } from '../cluster/attached.ts'
@@ -9,7 +10,7 @@ import { encodeInput } from './input.ts'
 import { type Judgement, judge } from './judge/judge.ts'
 import { isFetched } from './judge/recording.ts'
 import type { Plan } from './plan.ts'
-import { drain, finishDrill, recoveryPatienceMs } from './progress.ts'
+import { drain, finishDrill } from './progress.ts'
 import type { DrillReport, DrillResult } from './report.ts'
 import { NotReading, Run, type Setup } from './run.ts'
 import { type Knowledge, runBaseline } from './run-baseline.ts'
@@ -100,7 +101,7 @@ async function runDrill(
   const random = createRandom(seed, id)
   const outcomes: Outcome[] = []
   for (const script of scripts) {
-    const outcome = await runScript(setup, knowledge, { id, script, random })
+    const outcome = await runScript(setup, knowledge, { script, random })
     if (typeof outcome === 'string') return describe({ summary: outcome })
     outcomes.push(outcome)
     const { run, judgement } = outcome
@@ -112,13 +113,20 @@ async function runDrill(
     const isSkipped = subject !== null && recording.hasAllFetches && !isFetched(recording, subject)
     return describe({
       ...{ verdict: problem, failed: true, summary, findings },
-      advice: advise({
-        drill: id,
-        problem,
-        client: { ...knowledge.client, commitsPeriodically: run.timeline.hasTimedCommit },
-        exits: recording.exits,
-        isSkipped,
-      }),
+      advice: [
+        ...advise({
+          drill: id,
+          problem,
+          client: { ...knowledge.client, commitsPeriodically: run.timeline.hasTimedCommit },
+          exits: recording.exits,
+          isSkipped,
+        }),
+        ...(problem === 'stuck' && recording.exits === 0
+          ? [
+              `If it's meant to pause for more than ${durationText(setup.patienceMs)}, raise --patience.`,
+            ]
+          : []),
+      ],
       events: run.listEvents(subject),
       log: run.service.log,
     })
@@ -137,6 +145,11 @@ function summarizePass(outcomes: readonly Outcome[]): Partial<DrillResult> {
     const summary = `${plural(changed, 'record')} had other values than without faults; the output depends on state or timing`
     return { summary, findings }
   }
+  const unconfirmed = sum((judgement) => judgement.unconfirmed)
+  if (unconfirmed > 0) {
+    const summary = `The service fetched ${plural(unconfirmed, 'record')} without committing; add --writes or --check`
+    return { summary, findings }
+  }
   const duplicates = findings.reduce((total, { count }) => total + count, 0)
   const deadLettered = sum((judgement) => judgement.deadLettered)
   const summary = [
@@ -150,7 +163,7 @@ function summarizePass(outcomes: readonly Outcome[]): Partial<DrillResult> {
 async function runScript(
   setup: Setup,
   { expectation, outputs }: Knowledge,
-  { id, script, random }: { id: DrillId; script: Script; random: () => number },
+  { script, random }: { script: Script; random: () => number },
 ): Promise<Outcome | string> {
   const run = new Run(setup)
   try {
@@ -159,7 +172,7 @@ async function runScript(
     await drain(run, expectation)
     const miss = await script({ run, expectation, outputs, random })
     await run.feed(setup.input.length)
-    await finishDrill(run, expectation, drills[id].patienceMs ?? recoveryPatienceMs)
+    await finishDrill(run, expectation)
     return { run, miss, judgement: judge(expectation.baseline, await run.conclude()) }
   } catch (error) {
     if (error instanceof NotReading) return error.message

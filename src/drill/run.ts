@@ -37,6 +37,8 @@ export interface Setup {
   readonly reset: string | null
   readonly exactlyOnce: boolean
   readonly startTimeoutMs: number
+  /** How long the service may make no progress. */
+  readonly patienceMs: number
 }
 
 /** The service didn't get as far as reading its input. */
@@ -80,7 +82,6 @@ export class Run {
   #reader: OutputReader | null = null
   #written: Placed[] = []
   #committed: ReadonlyMap<string, number> = new Map()
-  #checkFailure: string | null = null
   #next = 0
   #activeMs = 0
 
@@ -124,7 +125,7 @@ export class Run {
       hasAllFetches: this.hasAllFetches && this.service.starts <= rememberedStartsMax,
       isInputOrdered: this.isInputOrdered,
       exits: this.service.exits,
-      checkFailure: this.#checkFailure,
+      checkFailure: null,
     }
   }
 
@@ -384,22 +385,21 @@ export class Run {
     const partitions = await cluster.listPartitions(topics)
     await this.#reader!.close()
     this.#reader = cluster.follow(partitions, this.#starts)
-    const written = [await this.#readToEnd(this.#reader, partitions)]
-    if (check !== null) {
-      const { lines, failure } = await this.runCheck()
-      this.#checkFailure = failure
-      written.push(
-        lines.map((value, offset) => ({
-          topic: checkTopic,
-          partition: 0,
-          offset,
-          key: null,
-          value,
-        })),
-      )
-    }
-    this.#written = written.flat()
-    return this.recording
+    this.#written = await this.#readToEnd(this.#reader, partitions)
+    return check === null ? this.recording : this.observeCheck()
+  }
+
+  /** The latest recording, with the lines that `--check` prints now. */
+  async observeCheck(): Promise<Recording> {
+    const { lines, failure } = await this.runCheck()
+    const rows = lines.map((value, offset) => ({
+      topic: checkTopic,
+      partition: 0,
+      offset,
+      key: null,
+      value,
+    }))
+    return { ...this.recording, written: [...this.#written, ...rows], checkFailure: failure }
   }
 
   /** A long run keeps its key events, and the others that are nearest to the first fault. */

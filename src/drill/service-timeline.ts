@@ -57,7 +57,9 @@ export class ServiceTimeline {
     const listTimes = (kinds: readonly string[]) =>
       this.listActivities(kinds).flatMap(({ steps }) => steps.map(({ lastAt }) => lastAt))
     const work = listTimes(['fetch', 'produce'])
-    return listTimes(['commit']).some((at) => !work.some((time) => time <= at && time > at - idleMs))
+    return listTimes(['commit']).some(
+      (at) => !work.some((time) => time <= at && time > at - idleMs),
+    )
   }
 
   /** Whether a member or a transactional ID is known, and has no connection left. */

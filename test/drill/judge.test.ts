@@ -260,6 +260,26 @@ describe('--check', () => {
   })
 })
 
+describe('a service that announces each start in another topic', () => {
+  const started = (pid: number) => letter(`{"event":"started","pid":${pid}}`, 'events')
+  checkRows(
+    { written: [...invoices(all), started(70)] },
+    ['invoices'],
+    [
+      [
+        "the announcement of a restart isn't a dead letter",
+        { written: [...invoices(without(3)), started(70), started(815)] },
+        [lost3],
+      ],
+      [
+        'another kind of record there may be one',
+        { written: [...invoices(without(3)), started(70), letter('{"event":"failed"}', 'events')] },
+        [],
+      ],
+    ],
+  )
+})
+
 describe("with nothing but the broker's view", () => {
   checkRows(
     {},
@@ -272,12 +292,27 @@ describe("with nothing but the broker's view", () => {
       ],
       ['a killed broker forgets fetches', { fetched: fetch([4, 10]), hasAllFetches: false }, []],
       [
-        'uncommitted input is stuck',
-        { committed: commit(8) },
+        'input that is neither fetched nor committed is stuck',
+        { committed: commit(8), fetched: fetch([0, 8]) },
         ['stuck: No progress at orders 0:8; 2 records are waiting'],
+      ],
+      [
+        'uncommitted input is stuck in a crash loop',
+        { committed: commit(8), exits: 3 },
+        ['stuck: No progress at orders 0:8; 2 records are waiting'],
+      ],
+      [
+        'an uncommitted bad record is stuck',
+        { sent, committed: commit(4) },
+        ['stuck: No progress past orders 0:4; 6 records are waiting'],
       ],
     ],
   )
+
+  test('a bad record can leave a remainder in a service that commits every ten records', () => {
+    const judgement = judge(learn({}, []), record({ sent, committed: commit(10) }))
+    expect(judgement).toMatchObject({ findings: [], unconfirmed: 1 })
+  })
 
   describe('a service that commits every few records', () => {
     checkRows(

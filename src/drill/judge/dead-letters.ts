@@ -8,10 +8,20 @@ import type { InputIndex } from './trace.ts'
 export interface Habits {
   /** Input indexes by a value or an ID that a dead letter would repeat. */
   readonly inputsByText: ReadonlyMap<string, number>
-  /** By topic: its size, and the input records that it mentions anyway, as an audit log does. */
-  readonly topics: ReadonlyMap<string, { size: number; mentions: ReadonlySet<number> }>
+  readonly topics: ReadonlyMap<string, TopicHabits>
   readonly inputCount: number
 }
+
+interface TopicHabits {
+  readonly size: number
+  /** The input records that it mentions anyway, as an audit log does. */
+  readonly mentions: ReadonlySet<number>
+  /** Its values without numbers and IDs. Heartbeats and start-up events repeat them. */
+  readonly patterns: ReadonlySet<string>
+}
+
+const toPattern = ({ value }: Content): string =>
+  (value ?? '').replace(/[\da-f-]{32,}|\d+(\.\d+)?/gi, '#')
 
 export interface DeadLetters {
   /** The topic for each input record that a dead letter names beyond doubt. */
@@ -41,7 +51,7 @@ export function learnHabits(
     [...groupBy(written, ({ topic }) => topic)].map(([topic, records]) => {
       const texts = records.flatMap((record) => listMentions(inputsByText, record))
       const mentions = new Set(texts.map((text) => inputsByText.get(text)!))
-      return [topic, { size: records.length, mentions }]
+      return [topic, { size: records.length, mentions, patterns: new Set(records.map(toPattern)) }]
     }),
   )
   return { inputsByText, topics, inputCount: sent.length }
@@ -91,7 +101,8 @@ export function findDeadLetters(
     if ((usual?.size ?? 0) >= inputCount / 2) continue
     const surplus = written.filter((record) => record.topic === topic).length - (usual?.size ?? 0)
     const bad = Math.max(records.length - letters.length, injected.length)
-    anonymous += Math.max(0, Math.min(surplus, records.length) - named - bad)
+    const unusual = records.filter((record) => !usual?.patterns.has(toPattern(record))).length
+    anonymous += Math.max(0, Math.min(surplus, unusual) - named - bad)
   }
   return { diverted, suspected, anonymous }
 }

@@ -23,6 +23,8 @@ export interface Judgement {
   readonly deadLettered: number
   /** Records with other values than in the baseline, which can't be called right or wrong. */
   readonly changed: number
+  /** Without output to judge: records that were fetched but never committed, which may be fine. */
+  readonly unconfirmed: number
 }
 
 type Found = Finding & { readonly subject: Sent | null }
@@ -39,7 +41,7 @@ interface Case {
 const evidenceMax = 20
 const valueCharactersMax = 500
 /** A service that exits this often without getting past a bad record is in a crash loop. */
-const crashLoopExits = 3
+export const crashLoopExits = 3
 
 /** The recording must end after the service has finished, or has long stopped making progress. */
 export function judge(baseline: Baseline, recording: Recording): Judgement {
@@ -63,8 +65,13 @@ export function judge(baseline: Baseline, recording: Recording): Judgement {
     subject: found[0]?.subject ?? null,
     deadLettered: comparison.deadLettered.length,
     changed: comparison.changed.length,
+    unconfirmed:
+      hasOutput(baseline) || baseline.committedInputs.size === 0 ? 0 : given.waiting.length,
   }
 }
+
+const hasOutput = ({ topics, count }: Baseline): boolean =>
+  topics.some(({ records }) => records.length > 0) || count !== null
 
 /** A service that never commits is judged by what it has fetched. */
 const hasPassed = (baseline: Baseline, recording: Recording, record: Sent): boolean =>
@@ -132,10 +139,9 @@ function findLost(given: Case): Found | null {
 
 /** Whether the commits alone show that the service has stopped. */
 function isBlocked({ baseline, recording, waiting }: Case): boolean {
-  const { committedInputs, habits } = baseline
-  if (committedInputs.size === 0) return recording.hasAllFetches
-  if (committedInputs.size === habits.inputCount) return true
-  // It leaves a remainder uncommitted even without faults, and a fault can change which one.
+  if (baseline.committedInputs.size === 0) return recording.hasAllFetches
+  if (recording.exits >= crashLoopExits) return true
+  // A service that commits every N records leaves a remainder, which a fault can change.
   const unpassed = recording.sent.filter((record) => !isCommitted(recording, record))
   return (
     unpassed.some(({ index }) => index < 0) ||
@@ -147,13 +153,11 @@ function findStuck(given: Case): Found | null {
   const { baseline, recording, comparison, waiting, findSource } = given
   const lost = new Set(listLost(given))
   const overdue = comparison.missing.filter((record) => !lost.has(record))
-  const hasOutput =
-    baseline.topics.some(({ records }) => records.length > 0) || baseline.count !== null
   const isLooping =
     recording.exits >= crashLoopExits &&
     recording.sent.some((record) => record.index < 0 && !hasPassed(baseline, recording, record))
   const isBehind =
-    (!hasOutput && isBlocked(given)) || isLooping || describeShortfall(given) !== null
+    (!hasOutput(baseline) && isBlocked(given)) || isLooping || describeShortfall(given) !== null
   if (overdue.length === 0 && !(isBehind && waiting.length > 0)) return null
 
   const sources = overdue.map(findSource)

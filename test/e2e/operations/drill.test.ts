@@ -104,6 +104,12 @@ test('state that survives --reset leaves no repeatable baseline', async () => {
   expect(code).toBe(2)
 })
 
+test('results that --reset leaves in place are refused, because they would hide a loss', async () => {
+  const { code, stdout } = await drill(...reads, '--check', 'echo row', '--', ...relay, 'read-only')
+  expect(stdout).toContain('--check gives the same result before and after the input is sent')
+  expect(code).toBe(2)
+})
+
 describe('a service that never connects', () => {
   /** Like Gradle's daemon, its child leaves the process group. Both ignore SIGTERM. */
   const script = `
@@ -156,6 +162,7 @@ test.each([
   { args: ['--reads', 'orders=none.jsonl', '--', 'true'], code: 2, message: 'no such file' },
   { args: [...reads, '--only', 'kil', '--', 'true'], code: 2, message: 'there is no drill "kil"' },
   { args: [...reads, '--writes', 'orders', '--', 'true'], code: 2, message: "can't be in both" },
+  { args: [...reads, '--', 'docker', 'run', 'billing'], code: 2, message: 'reach the container' },
   { args: [...reads, '--', 'no-such-program'], code: 2, message: 'command not found' },
   {
     args: [...reads, '--reset', 'exit 3', '--', 'true'],

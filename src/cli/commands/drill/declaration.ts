@@ -56,6 +56,11 @@ export const drillCommand: Command = {
       default: '60s',
     },
     {
+      flags: '--patience <duration>',
+      description: 'How long the service may make no progress before it counts as stuck',
+      default: '60s',
+    },
+    {
       flags: '--apply <file>',
       description: 'Create the topics and schemas in this file first',
       completes: 'file',

@@ -34,7 +34,7 @@ export async function drill(
   let isStarting = false
   try {
     const more = (options.env ?? []).map(parseVariable)
-    const plan = planDrills(options, host)
+    const plan = planDrills(command[0]!, options, host)
     const overrides = [...brokerOverrides, ...(options.override ?? [])]
     isStarting = true
     const started = await startAttachedCluster(context, {
