@@ -220,7 +220,12 @@ export class LogManager {
     const [fewest] = places.sort((a, b) => a.logs.size - b.logs.size)
     const directory = possible.find(({ path }) => path === wanted) ?? fewest
     if (directory === undefined) throw this.#allOffline()
-    const other = directory.findOtherSpelling(`${topic}-${partition}`)
+    let other: string | undefined
+    try {
+      other = directory.findOtherSpelling(`${topic}-${partition}`)
+    } catch (error) {
+      throw directory.handleDiskError(error)
+    }
     if (other !== undefined) this.#deletion.ensure(other)
     return this.#folders.create(directory, { topic, partition, topicId }, config)
   }

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { KafkaError } from '../../src/protocol/errors.ts'
 import { SimDisk } from '../sim/disk.ts'
 import { defaults, world } from './support.ts'
 
@@ -28,4 +29,22 @@ test('a broker stores both where the file system tells them apart', async () => 
   logs.create('orders', 0, ids[1], defaults)
   expect(logs.ignoresCase()).toBe(false)
   expect(disk.names('/data')).toEqual(expect.arrayContaining(['Orders-0', 'orders-0']))
+})
+
+test.each([
+  { isProbed: false, when: 'before it knows whether the directory ignores case' },
+  { isProbed: true, when: 'while it looks for another spelling' },
+])('a broker reports a storage error if its disk fails $when', async ({ isProbed }) => {
+  SimDisk.hasWindowsRules = isProbed
+  onTestFinished(() => {
+    SimDisk.hasWindowsRules = false
+  })
+  const { logs, disk } = await world(new SimDisk())
+  if (isProbed) logs.ignoresCase()
+  const fail = () => {
+    throw Object.assign(new Error('EIO: i/o error'), { code: 'EIO', syscall: 'stat' })
+  }
+  Object.assign(disk, { stat: fail, makeDirectory: fail })
+  expect(logs.ignoresCase()).toBe(isProbed)
+  expect(() => logs.create('orders', 0, ids[0], defaults)).toThrow(KafkaError)
 })

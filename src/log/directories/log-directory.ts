@@ -102,7 +102,12 @@ export class LogDirectory {
   /** True by default on Windows and macOS. Requires `meta.properties`, which `claim` writes. */
   get ignoresCase(): boolean {
     const probe = `${this.path}/${metaPropertiesFile.toUpperCase()}`
-    this.#ignoresCase ??= this.context.disk.stat(probe) !== null
+    try {
+      this.#ignoresCase ??= this.context.disk.stat(probe) !== null
+    } catch {
+      // The controller asks too. The next write finds the failure and takes the directory offline.
+      return false
+    }
     return this.#ignoresCase
   }
 
