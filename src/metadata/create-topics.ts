@@ -48,10 +48,14 @@ export function makeTopics(step: Step, request: Request): SentResponseOf<typeof 
   const wanted = request.topics.filter(({ name }) => !twice.has(name) && name !== metadataTopic)
   const quota = mutationQuota(step, quotaErrorSince)
   const made: MetadataRecord[] = []
+  const spellings = indexSpellings(step)
   const topics: Result[] = wanted.map((topic) => {
     let result: Result | null = null
     const refused = attempt(() => {
+      checkName(step, topic.name)
+      checkFileName(step, topic.name, spellings)
       result = makeTopic(step, topic, made, quota)
+      spellings?.set(topic.name.toLowerCase(), topic.name)
     })
     return result ?? { name: topic.name, ...refused }
   })
@@ -70,8 +74,6 @@ export function makeTopics(step: Step, request: Request): SentResponseOf<typeof 
 function makeTopic(step: Step, topic: Topic, made: MetadataRecord[], quota: MutationQuota): Result {
   const { image } = step
   const { name } = topic
-  checkName(step, name)
-  checkFileName(step, name, made)
   checkConfigs(topic)
   const wanted = topic.configs.map((each) => [each.name, each.value] as const)
   const configRecords = configChanges(step, 'topic', name, new Map(wanted), { fresh: true })
@@ -113,11 +115,17 @@ function checkName({ controller, image }: Step, name: string): void {
   }
 }
 
-/** A partition's directory is named after its topic. `made` has this request's earlier topics. */
+/** The topics by their lowercase names. Null if the file system tells cases apart. */
+function indexSpellings({ controller, image }: Step): Map<string, string> | null {
+  if (!controller.settings.fileNames?.ignoresCase()) return null
+  return new Map([...image.topicsByName.keys()].map((name) => [name.toLowerCase(), name]))
+}
+
+/** A partition's directory is named after its topic. */
 function checkFileName(
-  { controller, image }: Step,
+  { controller }: Step,
   name: string,
-  made: readonly MetadataRecord[],
+  spellings: ReadonlyMap<string, string> | null,
 ): void {
   const { fileNames } = controller.settings
   if (fileNames?.isReserved(`${name}-0`)) {
@@ -126,12 +134,7 @@ function checkFileName(
       `Topic '${name}' can't be stored, because Windows reserves file names that start with '${name.split('.')[0]}.'. Choose another name.`,
     )
   }
-  if (!fileNames?.ignoresCase()) return
-  const lowerCase = name.toLowerCase()
-  const requested = made.flatMap((added) => (added.kind === 'topic' ? added.value.name : []))
-  const other = [...image.topicsByName.keys(), ...requested].find(
-    (known) => known.length === name.length && known.toLowerCase() === lowerCase,
-  )
+  const other = spellings?.get(name.toLowerCase())
   if (other === undefined) return
   refuse(
     'INVALID_TOPIC_EXCEPTION',

@@ -176,6 +176,24 @@ test('validateOnly returns no error and changes nothing', () => {
   expect(made).toEqual([])
 })
 
+test('on macOS, only a topic that was created rules out its other spellings in the same request', () => {
+  const cluster = new Cluster().brokers(1)
+  cluster.fileSystem = 'macos'
+  const topics = ['ORDERS', 'Orders', 'orders'].map((name, index) => ({
+    name,
+    numPartitions: index,
+    replicationFactor: 1,
+    assignments: [],
+    configs: [],
+  }))
+  const response = cluster.ask(createTopics, { topics, timeoutMs: 0, validateOnly: false })
+  expect(response.topics.map(({ errorCode }) => errorName(errorCode))).toEqual([
+    'INVALID_PARTITIONS',
+    'NONE',
+    'INVALID_TOPIC_EXCEPTION',
+  ])
+})
+
 test('CreateTopics refuses a name that occurs twice, and creates the other topics', () => {
   const cluster = new Cluster().brokers(1)
   const topic = (name: string) => ({
