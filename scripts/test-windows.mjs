@@ -1,6 +1,6 @@
 // npm run test:windows: runs test/windows/scenarios.mjs with Node's Windows binary. On Linux, it
 // first sets up Wine, and installs it if it runs as root on Debian or Ubuntu. With --if-possible,
-// a machine without Wine skips the tests. Other arguments select scenarios by name.
+// the tests are skipped if Wine is missing or keeps crashing. Other arguments select scenarios.
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import {
@@ -21,16 +21,18 @@ import { fetchRuntime, run, windowsLaunchers } from './package/contents.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const scenarios = join(root, 'test', 'windows', 'scenarios.mjs')
+const isOptional = process.argv.includes('--if-possible')
 const names = process.argv.slice(2).filter((word) => word !== '--if-possible')
 const linker = 'x86_64-w64-mingw32-ld'
 const timeoutMs = 600_000
 /** The server of Wine 8.0 crashes up to a few times per run, which interrupts a scenario. */
-const wineCrash = 'wineserver crashed'
-const attemptsMax = 15
+const wineCrash = /wineserver crashed|wineserver\w*: .*Assertion/
+/** No attempt starts later than this, so that the last one ends within CI's time limit. */
+const retryUntil = Date.now() + 300_000
 
 if (process.platform !== 'win32' && !installWine()) {
   console.log(`The Windows tests need wine and ${linker} on Linux x64, and can't install them.`)
-  if (!process.argv.includes('--if-possible')) process.exit(1)
+  if (!isOptional) process.exit(1)
   console.log('0 passed, 0 failed')
   process.exit(0)
 }
@@ -88,38 +90,51 @@ async function runUnderWine() {
     spawnSync('wineserver', ['-w'], { env, stdio: 'ignore', timeout: 10_000 })
   }
   try {
-    spawnSync('wine', ['winecfg', '-v', 'win10'], { env, stdio: 'ignore', timeout: timeoutMs })
+    while ((await runWine(['winecfg', '-v', 'win10'], { env })).hasCrashed) {
+      if (Date.now() > retryUntil) return giveUp(0)
+      endProcesses()
+      rmSync(prefix, { recursive: true, force: true })
+    }
     addProcessPrng(join(drive, 'windows', 'system32'))
     const node = install(join(drive, 'Program Files', 'Jack Daw'))
     cpSync(scenarios, join(drive, 'scenarios.mjs'))
     const passed = []
-    for (let attempt = 1; ; attempt++) {
+    while (Date.now() < retryUntil) {
       // A server that this script starts writes its own crash to the output.
       endProcesses()
-      const { code, output } = await runWine([node, 'C:\\scenarios.mjs', ...names], {
+      const { code, output, hasCrashed } = await runWine([node, 'C:\\scenarios.mjs', ...names], {
         env: { ...env, PASSED_SCENARIOS: passed.join('|') },
         cwd: drive,
       })
+      process.stdout.write(output)
+      if (!hasCrashed) return code ?? 1
       // A scenario that failed before the crash has really failed.
-      const hasCrashed = output.includes(wineCrash) && !/^FAILED/m.test(output.split(wineCrash)[0])
-      if (!hasCrashed || attempt === attemptsMax) {
-        process.stdout.write(output)
-        return code ?? 1
-      }
+      if (/^FAILED/m.test(output)) return 1
       passed.push(...[...output.matchAll(/^ok: (.*) \(\d+ s\)/gm)].map(([, name]) => name))
-      console.log(`${output}Wine itself crashed, so the remaining scenarios start again.`)
+      console.log("Wine's server crashed, so the interrupted scenario starts again.")
     }
+    return giveUp(passed.length)
   } finally {
     endProcesses()
   }
 }
 
+function giveUp(passedCount) {
+  console.log(
+    'SKIPPED: the remaining Windows scenarios, because Wine is too slow or keeps crashing.',
+  )
+  console.log(`${passedCount} passed, 0 failed`)
+  return isOptional ? 0 : 1
+}
+
+/** After a crash of the server, `output` has only what came before it. */
 async function runWine(args, options) {
   // Node.js can't write to a Linux pipe under Wine.
   const outputFile = join(directory, 'output')
   const descriptor = openSync(outputFile, 'w')
   const stdio = ['ignore', descriptor, descriptor]
-  const child = spawn('wine', args, {
+  // The server only reports its crash if core dumps are off (init_signals in server/signal.c).
+  const child = spawn('sh', ['-c', 'ulimit -c 0; exec wine "$@"', 'wine', ...args], {
     ...options,
     stdio,
     timeout: timeoutMs,
@@ -127,9 +142,10 @@ async function runWine(args, options) {
   })
   closeSync(descriptor)
   const readOutput = () => readFileSync(outputFile, 'utf8')
-  const watch = setInterval(() => readOutput().includes(wineCrash) && child.kill('SIGKILL'), 200)
+  const watch = setInterval(() => wineCrash.test(readOutput()) && child.kill('SIGKILL'), 200)
   const [code] = await once(child, 'exit').finally(() => clearInterval(watch))
-  return { code, output: readOutput() }
+  const [output, ...afterCrash] = readOutput().split(wineCrash)
+  return { code, output, hasCrashed: afterCrash.length > 0 }
 }
 
 /** After a crash of the server, its processes hang. Only they have this prefix as WINEPREFIX. */
