@@ -22,6 +22,7 @@ const forms: readonly CommandNames['of'][] = [
   (tool) => `jackdaw-${tool}`,
   (tool) => `kafka-${tool}`,
   (tool) => `kafka-${tool}.sh`,
+  (tool) => `kafka-${tool}.bat`,
   (tool) => (generalNames.includes(tool) ? verb(tool) : tool),
 ]
 

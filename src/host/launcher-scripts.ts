@@ -6,29 +6,43 @@ export interface LauncherScript {
   readonly text: string
 }
 
-/**
- * A script for the PATH that runs `words` with its own arguments. `variables` have plain values. On
- * Windows it's a batch file, and a name that ends in .sh ends in .bat, like Apache Kafka's scripts.
- */
-export function createLauncherScript(
+type Variables = { readonly [name: string]: string }
+
+export const canRunShellScripts = !isWindows
+
+/** The extension of Apache Kafka's scripts on this system. */
+export const scriptExtension = isWindows ? '.bat' : '.sh'
+
+/** A script for the PATH that runs `words` with its own arguments. `variables` have plain values. */
+export const createLauncherScript = isWindows ? createBatchFile : createShellScript
+
+const listAssignments = (variables: Variables): string[] =>
+  Object.entries(variables).map(([name, value]) => `${name}=${value}`)
+
+function createShellScript(
   name: string,
   words: readonly string[],
-  variables: { readonly [name: string]: string },
+  variables: Variables,
 ): LauncherScript {
-  const assignments = Object.entries(variables).map(([variable, value]) => `${variable}=${value}`)
-  if (!isWindows) {
-    const exports = assignments.map((assignment) => `export ${assignment}\n`).join('')
-    return {
-      fileName: name,
-      text: `#!/bin/sh\n${exports}exec ${words.map(plainWord).join(' ')} "$@"\n`,
-    }
+  const exports = listAssignments(variables).map((assignment) => `export ${assignment}\n`)
+  return {
+    fileName: name,
+    text: `#!/bin/sh\n${exports.join('')}exec ${words.map(plainWord).join(' ')} "$@"\n`,
   }
+}
+
+export function createBatchFile(
+  name: string,
+  words: readonly string[],
+  variables: Variables,
+): LauncherScript {
+  const assignments = listAssignments(variables)
   const command = words.map((word) => `"${word.replaceAll('%', '%%')}"`).join(' ')
-  // cmd.exe reads batch files in the console's code page.
-  const utf8 = /[^ -~]/.test(command) ? ['chcp 65001 >nul'] : []
+  // cmd.exe reads batch files in the console's code page. chcp would swallow the command's input.
+  const utf8 = /[^ -~]/.test(command) ? ['chcp 65001 >nul <nul'] : []
   const lines = [...utf8, 'setlocal', ...assignments.map((text) => `set ${text}`), `${command} %*`]
   return {
-    fileName: name.endsWith('.sh') ? name.replace(/sh$/, 'bat') : `${name}.cmd`,
+    fileName: name.endsWith('.bat') ? name : `${name}.cmd`,
     text: lines.map((line) => `@${line}\r\n`).join(''),
   }
 }

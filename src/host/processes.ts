@@ -116,13 +116,22 @@ async function startForeground({ file, args, env }: Foreground): Promise<Detache
   return whenSpawned(child)
 }
 
+/** STATUS_CONTROL_C_EXIT, the exit code of a Windows program that doesn't handle Ctrl-C. */
+const interruptedExitCode = 0xc000013a
+
 /** Windows sends Ctrl-C and Ctrl-Break to every process of a console, so nothing is forwarded. */
 async function startInConsole(command: Foreground): Promise<DetachedProcess> {
   const { resolveCommand } = await import('./windows/command-line.ts')
   const { file, args, windowsVerbatimArguments } = resolveCommand(command)
   for (const name of ['SIGINT', 'SIGBREAK']) process.on(name, () => {})
   const { env } = command
-  return whenSpawned(spawn(file, args, { env, stdio: 'inherit', windowsVerbatimArguments }))
+  const child = await whenSpawned(
+    spawn(file, args, { env, stdio: 'inherit', windowsVerbatimArguments }),
+  )
+  const ended = child.ended.then((end) =>
+    end.code === interruptedExitCode ? { code: null, signal: 'SIGINT' } : end,
+  )
+  return { ...child, ended }
 }
 
 function whenSpawned(child: ChildProcess): Promise<DetachedProcess> {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { createBatchFile } from '../../src/host/launcher-scripts.ts'
 import { resolveCommand } from '../../src/host/windows/command-line.ts'
 import { parseListener } from '../../src/host/windows/ports.ts'
 
@@ -24,6 +25,13 @@ test.each([
   { argument: '%OS%', quoted: '"%%cd:~,%OS%%cd:~,%"', reason: 'cmd.exe expands variables' },
 ])('a batch file gets $argument as $quoted, because $reason', ({ argument, quoted }) => {
   expect(resolve('npm', argument).args.at(-1)).toBe(`""${files[1]}" ${quoted}"`)
+})
+
+test('a batch file with a non-ASCII path switches to UTF-8 without reading its input', () => {
+  expect(createBatchFile('produce', ['C:\\Users\\Zoë\\100%\\node.exe'], {})).toEqual({
+    fileName: 'produce.cmd',
+    text: '@chcp 65001 >nul <nul\r\n@setlocal\r\n@"C:\\Users\\Zoë\\100%%\\node.exe" %*\r\n',
+  })
 })
 
 test('a line break in the argument of a batch file is rejected', () => {

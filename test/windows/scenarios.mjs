@@ -166,6 +166,17 @@ const scenarios = {
     assert.deepEqual(await once(child, 'exit'), [0, null])
   },
 
+  async 'shims writes batch files, and help names the Windows directory'() {
+    const directory = join(work, 'shims')
+    await jackdaw('shims', { args: [directory] })
+    const script = fs.readFileSync(join(directory, 'kafka-topics.bat'), 'utf8')
+    assert.match(script, /JACKDAW_COMMAND=kafka-topics\.bat\r/)
+    const { code, stderr } = await attempt('shims --kafka-home kafka')
+    assert.deepEqual([code, fs.existsSync(join(work, 'kafka'))], [1, false])
+    assert.match(stderr, /isn't supported on Windows/)
+    assert.match(await jackdaw('stop --help'), /%LOCALAPPDATA%\\jackdaw\\data/)
+  },
+
   async 'run passes arguments and the exit code of a batch file'() {
     const launcher = join(lib, '..', 'bin', 'jackdaw.cmd')
     const lines = [
@@ -183,6 +194,10 @@ const scenarios = {
     )
     assert.deepEqual(fs.readdirSync(/logs are in (.*)/.exec(stderr)[1]), ['broker-1.log'])
     assert.equal((await attempt('run -- no-such-program')).code, 127)
+    const interrupted = await attempt('run --', {
+      args: ['cmd', '/c', 'exit', `${0xc000013a | 0}`],
+    })
+    assert.deepEqual([interrupted.code, interrupted.stderr], [130, ''], 'Ctrl-C is no failure')
   },
 
   async 'an attached cluster serves schemas and the web UI, and ends with its killed parent'() {

@@ -1,5 +1,6 @@
 /** Options that several of Jackdaw's own commands have. */
 import { formatNames } from '../../base/format-names.ts'
+import { defaultHomeText } from '../../host/default-home.ts'
 import type { CommandOption } from './command.ts'
 
 export const debugOption: CommandOption = {
@@ -10,7 +11,7 @@ export const debugOption: CommandOption = {
 const homeOption: CommandOption = {
   flags: '--home <directory>',
   description: 'Directory of the local cluster',
-  default: '$JACKDAW_HOME, or ~/.local/share/jackdaw',
+  default: `$JACKDAW_HOME, or ${defaultHomeText}`,
   completes: 'file',
 }
 

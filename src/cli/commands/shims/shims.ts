@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path'
 import { thisCommand } from '../../../base/shell-word.ts'
 import { generalNames } from '../../../compat/command-names.ts'
-import { createLauncherScript } from '../../../host/launcher-scripts.ts'
+import { createLauncherScript, scriptExtension } from '../../../host/launcher-scripts.ts'
 import type { Context } from '../../run/context.ts'
 import { toolNames } from '../../tools.ts'
 
@@ -31,7 +31,7 @@ export function shims(
           .map((tool) => write(tool, tool)),
       ]
     : toolNames.flatMap((tool) =>
-        [`kafka-${tool}`, `kafka-${tool}.sh`].map((name) => write(name, tool)),
+        ['', scriptExtension].map((extension) => write(`kafka-${tool}${extension}`, tool)),
       )
   machine.stdout.write(
     `wrote ${names.length} commands to ${target}; add it to the front of your PATH\n`,

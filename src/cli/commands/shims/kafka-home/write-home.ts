@@ -2,6 +2,7 @@
 import { dirname, join, resolve } from 'node:path'
 import { shellWord, thisCommand } from '../../../../base/shell-word.ts'
 import { ClusterError } from '../../../../cluster/brokers.ts'
+import { canRunShellScripts } from '../../../../host/launcher-scripts.ts'
 import type { Context } from '../../../run/context.ts'
 import { toolNames } from '../../../tools.ts'
 import { configFiles } from './config-files.ts'
@@ -11,6 +12,10 @@ import { stopClass } from './run-class.ts'
  * Replaces all commands. Keeps existing files in `config`, because the user may have changed them.
  */
 export function writeKafkaHome({ machine, host: { disk } }: Context, folder: string): void {
+  if (!canRunShellScripts)
+    throw new ClusterError(
+      "--kafka-home isn't supported on Windows, because it writes shell scripts\nUse `jackdaw shims <directory>` for the tools, or run it in WSL 2.",
+    )
   const home = resolve(folder)
   const libraries = join(home, 'libs')
   const isKafka =
