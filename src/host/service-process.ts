@@ -88,9 +88,10 @@ export class ServiceProcess {
     const pid = this.#child.pid!
     if (isWindows) {
       if (this.exit !== null || signal === 'SIGSTOP' || signal === 'SIGCONT') return
-      spawnSync(systemProgram('taskkill.exe'), ['/pid', `${pid}`, '/t', '/f'], {
-        windowsHide: true,
-      })
+      const args = ['/pid', `${pid}`, '/t', '/f']
+      const { status } = spawnSync(systemProgram('taskkill.exe'), args, { windowsHide: true })
+      // Callers wait for the exit, and taskkill can fail. Under Wine 8, it rejects /t.
+      if (status !== 0) this.#child.kill('SIGKILL')
       return
     }
     send(-pid, signal)
