@@ -13,7 +13,7 @@ export const canRunShellScripts = !isWindows
 /** The extension of Apache Kafka's scripts on this system. */
 export const scriptExtension = isWindows ? '.bat' : '.sh'
 
-/** A script for the PATH that runs `words` with its own arguments. `variables` have plain values. */
+/** A script that runs `words` with its own arguments. `variables` have plain values. */
 export const createLauncherScript = isWindows ? createBatchFile : createShellScript
 
 const listAssignments = (variables: Variables): string[] =>
