@@ -1,5 +1,6 @@
 /** Runs the service twice without faults. */
 import { plural } from '../base/format.ts'
+import { canSignalServices } from '../host/service-process.ts'
 import { type ClientProfile, describeClient, profileClient } from './advice.ts'
 import type { Traits } from './drills.ts'
 import { type Baseline, learnBaseline } from './judge/baseline.ts'
@@ -177,6 +178,8 @@ function listNotes(
   }
   if (unchecked.length > 0)
     notes.push(`To check ${list(unchecked)} too, add --writes ${unchecked.join(' --writes ')}.`)
+  if (!canSignalServices)
+    notes.push("Windows can't freeze the service, so kill -9 may miss the worst moment.")
   if (baseline.committedInputs.size === 0) notes.push("The service doesn't commit offsets.")
   for (const { topic, records, identities, ignoredPaths, lanes } of baseline.topics) {
     if (records.length === 0) continue

@@ -16,6 +16,7 @@ const logLinesMax = 40
 const lineCharactersMax = 1000
 const restartDelayMs = { first: 100, max: 2000 }
 const pollMs = 10
+const killMs = 60_000
 
 export class Supervisor {
   /** How often an instance has exited by itself. */
@@ -126,11 +127,14 @@ export class Supervisor {
 }
 
 export async function endProcess(process: ServiceProcess, clock: Clock): Promise<void> {
+  const deadline = clock.monotonic() + killMs
   do {
     process.signal('SIGKILL')
     await pause(clock, pollMs)
-  } while (process.scan())
+  } while (process.scan() && clock.monotonic() < deadline)
+  const hasSurvived = process.scan()
   process.release()
+  if (hasSurvived) throw new UserError("the service can't be killed; run it as your own user")
 }
 
 const nameInstance = (instance: number): string =>

@@ -92,6 +92,7 @@ test('the code behind a command reads every option that the command declares', (
       start: 'src/cli/local',
       schemas: 'src/cli/connect',
       copy: 'src/operations/copy',
+      drill: 'src/drill',
     }[directory]
     const code = [
       ...readSources(`src/cli/commands/${directory}`),
