@@ -34,8 +34,8 @@ export function issueCertificate(request: CertificateRequest): Issued {
   })
   const certificate = forge.pki.createCertificate()
   certificate.publicKey = forge.pki.publicKeyFromPem(publicKey)
-  // A leading zero keeps the number positive.
-  certificate.serialNumber = `00${Buffer.from(serialNumber).toString('hex')}`
+  // The number must be positive, and DER forbids the leading zeros that random bytes may have.
+  certificate.serialNumber = `01${Buffer.from(serialNumber).toString('hex')}`
   // The clocks of clients may be slow.
   certificate.validity.notBefore = new Date(now - dayMs)
   certificate.validity.notAfter = new Date(now + days * dayMs)
