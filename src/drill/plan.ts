@@ -23,7 +23,8 @@ export interface DrillOptions {
   readonly html?: string
 }
 
-export interface Plan {
+/** The options that apply to every run of the service. */
+export interface RunSettings {
   readonly input: readonly InputRecord[]
   readonly reads: readonly string[]
   readonly writes: readonly string[]
@@ -31,7 +32,11 @@ export interface Plan {
   readonly reset: string | null
   readonly exactlyOnce: boolean
   readonly startTimeoutMs: number
+  /** How long the service may make no progress. */
   readonly patienceMs: number
+}
+
+export interface Plan extends RunSettings {
   readonly ids: readonly DrillId[]
   readonly seed: number
   readonly topicFile: string | null

@@ -17,6 +17,7 @@ import {
   type Sent,
 } from './judge/recording.ts'
 import type { OutputReader } from './output-reader.ts'
+import type { RunSettings } from './plan.ts'
 import type { DrillEvent } from './report.ts'
 import { ServiceTimeline, type TimedEvent } from './service-timeline.ts'
 import { runShellCommand } from './shell-command.ts'
@@ -24,21 +25,12 @@ import { describeExit, Supervisor } from './supervisor.ts'
 import type { Partition, TemporaryCluster } from './temporary-cluster.ts'
 
 /** What all runs have in common. */
-export interface Setup {
+export interface Setup extends RunSettings {
   readonly cluster: TemporaryCluster
   readonly clock: Clock
   readonly signal: AbortSignal
   readonly command: readonly string[]
   readonly env: ServiceCommand['env']
-  readonly input: readonly InputRecord[]
-  readonly reads: readonly string[]
-  readonly writes: readonly string[]
-  readonly check: string | null
-  readonly reset: string | null
-  readonly exactlyOnce: boolean
-  readonly startTimeoutMs: number
-  /** How long the service may make no progress. */
-  readonly patienceMs: number
 }
 
 /** The service didn't get as far as reading its input. */
