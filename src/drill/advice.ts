@@ -11,8 +11,6 @@ export interface ClientProfile {
   readonly library: string
   /** Null if it wrote nothing. */
   readonly producer: Pick<Connection, 'acks' | 'isIdempotent' | 'transactionalId'> | null
-  /** Whether its commits come from a timer. */
-  readonly commitsPeriodically: boolean
 }
 
 const families: readonly [Family, RegExp][] = [
@@ -24,10 +22,7 @@ const families: readonly [Family, RegExp][] = [
   ['sarama', /sarama/i],
 ]
 
-export function profileClient(
-  connections: readonly Connection[],
-  commitGapMs: number,
-): ClientProfile {
+export function profileClient(connections: readonly Connection[]): ClientProfile {
   const working = connections.filter(({ activities }) => activities.length > 0)
   const texts = working.map(
     ({ library, libraryVersion, clientId }) => `${library} ${libraryVersion} ${clientId}`,
@@ -51,7 +46,6 @@ export function profileClient(
       producers.find(({ isIdempotent }) => !isIdempotent) ??
       producers[0] ??
       null,
-    commitsPeriodically: commitGapMs > 2500,
   }
 }
 
@@ -222,13 +216,16 @@ export interface Circumstances {
   readonly drill: DrillId
   readonly problem: Problem
   readonly client: ClientProfile
+  /** Whether its commits come from a timer. */
+  readonly commitsPeriodically: boolean
   readonly exits: number
   /** The service never fetched the record concerned. */
   readonly isSkipped: boolean
 }
 
-function findCause({ drill, problem, client, exits, isSkipped }: Circumstances): Cause {
-  const { producer, commitsPeriodically } = client
+function findCause(circumstances: Circumstances): Cause {
+  const { drill, problem, client, commitsPeriodically, exits, isSkipped } = circumstances
+  const { producer } = client
   const isBadRecord = drill === 'malformed' || drill === 'tombstone'
   const isRetried = ['lost-response', 'retriable', 'leader'].includes(drill)
   const isUnsafeRetry = isRetried && producer?.isIdempotent === false

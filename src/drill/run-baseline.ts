@@ -72,7 +72,7 @@ export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
     const { connections } = first.run.timeline
     const written = listWritten(first.recording)
     const outputs = writes.length > 0 ? writes.filter((topic) => written.includes(topic)) : written
-    const client = profileClient(connections, pace.commitGapMs)
+    const client = profileClient(connections)
     const traits = {
       hasOutput: outputs.length > 0,
       hasGroup: connections.some(({ memberships }) => memberships.length > 0),

@@ -117,7 +117,8 @@ async function runDrill(
         ...advise({
           drill: id,
           problem,
-          client: { ...knowledge.client, commitsPeriodically: run.timeline.hasTimedCommit },
+          client: knowledge.client,
+          commitsPeriodically: run.timeline.hasTimedCommit,
           exits: recording.exits,
           isSkipped,
         }),

@@ -1,6 +1,7 @@
 /** The part of the brokers' client timeline that belongs to the service in one run. */
 import { type BrokerTimeline, describeTimelines } from '../client/admin/timeline.ts'
 import type { Cluster } from '../client/cluster.ts'
+import { schemaTopicName } from '../protocol/names.ts'
 import { partitionName, type Recording, type Sent } from './judge/recording.ts'
 import type { DrillEvent } from './report.ts'
 import { drillClientId } from './temporary-cluster.ts'
@@ -108,7 +109,7 @@ export class ServiceTimeline {
 /** Brokers and the registry are clients too. */
 const isFromService = ({ clientId, isUnixSocket, activities, library }: Connection): boolean =>
   clientId !== drillClientId &&
-  (activities.some(({ topic }) => topic !== '' && topic !== '_schemas') ||
+  (activities.some(({ topic }) => topic !== '' && topic !== schemaTopicName) ||
     (!isUnixSocket &&
       !/^(jackdaw-)?(broker|node|replica)\b/.test(clientId) &&
       library !== 'jackdaw'))

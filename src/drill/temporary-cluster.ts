@@ -19,6 +19,7 @@ import { type Clock, pause } from '../host/clock.ts'
 import { createDecoderFactory } from '../library/read.ts'
 import { alterFaults } from '../protocol/apis/alter-faults.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import { schemaTopicName } from '../protocol/names.ts'
 import { partitionName } from './judge/recording.ts'
 import { OutputReader } from './output-reader.ts'
 
@@ -92,22 +93,21 @@ export class TemporaryCluster {
     this.client.markStale()
   }
 
-  async #untilReplicated(topics: readonly string[]): Promise<void> {
-    const deadline = this.#clock.monotonic() + timeoutMs
-    for (;;) {
-      const described = [...(await describeTopics(this.client, topics)).values()]
-      const isReady = described.every(
+  #untilReplicated(topics: readonly string[]): Promise<void> {
+    return this.#until("the temporary cluster's replicas didn't catch up", async () =>
+      [...(await describeTopics(this.client, topics)).values()].every(
         (topic) =>
           topic.ok &&
           topic.value.partitions.every(({ isr, replicas }) => isr.length === replicas.length),
-      )
-      if (isReady) return
-      if (this.#clock.monotonic() > deadline) {
-        throw new KafkaError(
-          'REQUEST_TIMED_OUT',
-          "the temporary cluster's replicas didn't catch up",
-        )
-      }
+      ),
+    )
+  }
+
+  async #until(timeoutMessage: string, isReady: () => Promise<boolean>): Promise<void> {
+    const deadline = this.#clock.monotonic() + timeoutMs
+    while (!(await isReady())) {
+      if (this.#clock.monotonic() > deadline)
+        throw new KafkaError('REQUEST_TIMED_OUT', timeoutMessage)
       await pause(this.#clock, pollMs)
     }
   }
@@ -115,7 +115,7 @@ export class TemporaryCluster {
   /** Without the internal topics of the brokers and the registry. */
   async listTopics(): Promise<string[]> {
     const names = (await listTopics(this.client)).map(({ name }) => name)
-    return names.filter((name) => !name.startsWith('__') && name !== '_schemas')
+    return names.filter((name) => !name.startsWith('__') && name !== schemaTopicName)
   }
 
   async listPartitions(topics: readonly string[]): Promise<Partition[]> {
@@ -129,11 +129,10 @@ export class TemporaryCluster {
     // Every broker must know it, because the service may ask any of them.
     for (const id of this.runningBrokers) {
       const on = await this.client.broker(id)
-      for (;;) {
+      await this.#until(`broker ${id} didn't learn of the new partition of ${topic}`, async () => {
         await this.client.metadata([topic], { on })
-        if (this.client.cache.topics.get(topic)?.partitions.length === count) break
-        await pause(this.#clock, pollMs)
-      }
+        return this.client.cache.topics.get(topic)?.partitions.length === count
+      })
     }
   }
 

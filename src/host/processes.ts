@@ -218,12 +218,12 @@ function isPaused(pid: number): boolean | null {
 }
 
 /** Null on systems without /proc. */
-function statOf(pid: number): { state: string; startTime: string } | null {
+export function statOf(pid: number): { state: string; group: number; startTime: string } | null {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1')
     // The name is in brackets and may contain blanks. The start time is the 20th field after it.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    return { state: fields[0]!, startTime: fields[19]! }
+    return { state: fields[0]!, group: Number(fields[2]), startTime: fields[19]! }
   } catch {
     return null
   }

@@ -11,7 +11,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { isWindows } from './platform.ts'
-import { systemProcesses } from './processes.ts'
+import { statOf, systemProcesses } from './processes.ts'
 import { resolveCommand } from './windows/command-line.ts'
 import { systemProgram } from './windows/profile.ts'
 
@@ -150,23 +150,20 @@ function findMarked(marker: string): number[] {
     return lines.filter((line) => line.includes(marker)).map((line) => Number.parseInt(line, 10))
   }
   return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name) && readProc(`${name}/environ`).includes(marker))
+    .filter((name) => /^\d+$/.test(name) && readEnvironment(name).includes(marker))
     .map(Number)
 }
 
-function findGroup(pid: number): number {
-  if (process.platform !== 'linux') return Number(runPs(['-o', 'pgid=', '-p', `${pid}`]))
-  const stat = readProc(`${pid}/stat`)
-  return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[2])
-}
+const findGroup = (pid: number): number =>
+  statOf(pid)?.group ?? Number(runPs(['-o', 'pgid=', '-p', `${pid}`]))
 
 const runPs = (args: readonly string[]): string =>
   spawnSync('ps', args, { encoding: 'latin1', maxBuffer: 1 << 28 }).stdout ?? ''
 
 /** Empty if the process has ended, or belongs to another user. */
-function readProc(path: string): string {
+function readEnvironment(pid: string): string {
   try {
-    return readFileSync(`/proc/${path}`, 'latin1')
+    return readFileSync(`/proc/${pid}/environ`, 'latin1')
   } catch {
     return ''
   }

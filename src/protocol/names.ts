@@ -1,5 +1,8 @@
 export const topicNameLengthMax = 249
 
+/** Where a schema registry stores its schemas. Brokers treat it as an ordinary topic. */
+export const schemaTopicName = '_schemas'
+
 const legalCharacters = /^[a-zA-Z0-9._-]+$/
 
 const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state'])

@@ -27,7 +27,7 @@ test.each([
   ['aiokafka', '0.12.0', 'billing', 'aiokafka 0.12'],
   ['', '', 'billing', ''],
 ])('a consumer with "%s" "%s" and the ID %s is "%s"', (library, libraryVersion, clientId, name) => {
-  const client = profileClient([connect('fetch', { library, libraryVersion, clientId })], 0)
+  const client = profileClient([connect('fetch', { library, libraryVersion, clientId })])
   expect(describeClient(client)).toBe(name)
 })
 
@@ -51,20 +51,15 @@ test.each<[string, Connection[], string]>([
   ],
   ['no idle connection', [connect(null, { library: 'librdkafka' })], ''],
 ])('the profile describes %s', (_name, connections, description) => {
-  expect(describeClient(profileClient(connections, 0))).toBe(description)
-})
-
-test('commits that are 5 s apart come from a timer', () => {
-  expect([100, 5000].map((gapMs) => profileClient([], gapMs).commitsPeriodically)).toEqual([
-    false,
-    true,
-  ])
+  expect(describeClient(profileClient(connections))).toBe(description)
 })
 
 const safe = { acks: -1, isIdempotent: true, transactionalId: null }
 const retrying = { producer: { ...safe, isIdempotent: false } }
 
-type Details = Partial<ClientProfile & Pick<Circumstances, 'exits' | 'isSkipped'>>
+type Details = Partial<
+  ClientProfile & Pick<Circumstances, 'commitsPeriodically' | 'exits' | 'isSkipped'>
+>
 
 test.each<[string, Circumstances['drill'], Circumstances['problem'], Details, string]>([
   [
@@ -131,10 +126,8 @@ test.each<[string, Circumstances['drill'], Circumstances['problem'], Details, st
   ['it never exits', 'rejected', 'stuck', {}, 'Exit after a fatal client error'],
   ['it ignores the partition', 'new-partition', 'stuck', {}, 'Subscribe to the topic'],
 ])('%s: the advice for %s, %s', (_reason, drill, problem, details, expected) => {
-  const { exits = 0, isSkipped = false, ...profile } = details
-  const client: ClientProfile = {
-    ...{ family: 'librdkafka', library: '', producer: safe, commitsPeriodically: false },
-    ...profile,
-  }
-  expect(advise({ drill, problem, client, exits, isSkipped }).join(' ')).toContain(expected)
+  const { commitsPeriodically = false, exits = 0, isSkipped = false, ...profile } = details
+  const client: ClientProfile = { family: 'librdkafka', library: '', producer: safe, ...profile }
+  const advice = advise({ drill, problem, client, commitsPeriodically, exits, isSkipped })
+  expect(advice.join(' ')).toContain(expected)
 })

@@ -3,9 +3,9 @@
 import { UserError } from '../../base/user-error.ts'
 import { describeTopics } from '../../client/admin/describe-topics.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
+import { schemaTopicName } from '../../protocol/names.ts'
 import { type RegistryServer, SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { withOwnRegistry } from '../../registry/server/own-registry.ts'
-import { schemaTopicName } from '../../registry/server/schema-topic.ts'
 import { serveRegistry } from '../../registry/server/serve.ts'
 import type { Side } from './sides.ts'
 

@@ -2,9 +2,9 @@
 
 import { UserError } from '../../base/user-error.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
+import { schemaTopicName } from '../../protocol/names.ts'
 import type { SchemaRegistry, SchemaVersion } from '../../registry/client/schema-registry.ts'
 import { parseSubject } from '../../registry/core/subject-name.ts'
-import { schemaTopicName } from '../../registry/server/schema-topic.ts'
 import type { Reporter } from '../reporter.ts'
 import type { Part } from './id-rules.ts'
 import { readRange } from './read-range.ts'

@@ -8,7 +8,7 @@ import { describeTopics, type TopicDescription } from '../../client/admin/descri
 import { listTopics } from '../../client/admin/topics.ts'
 import { orThrow } from '../../client/result.ts'
 import type { Clock } from '../../host/clock.ts'
-import { schemaTopicName } from '../../registry/server/schema-topic.ts'
+import { schemaTopicName } from '../../protocol/names.ts'
 import { type EffectiveConfigs, parseLimit, parsePolicies } from '../effective-settings.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { ensureJournalsComplete, ensureNoRollback } from './continuity.ts'

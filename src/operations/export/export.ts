@@ -3,7 +3,7 @@
 import { stringify } from 'yaml'
 import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { schemaTopicName } from '../../registry/server/schema-topic.ts'
+import { schemaTopicName } from '../../protocol/names.ts'
 import { formatJson } from '../apply/as-typed.ts'
 import type { TopicNow } from '../apply/plan.ts'
 import { type ClusterSettings, configsContent, settingsContent } from '../apply/settings-file.ts'

@@ -17,6 +17,7 @@ import { TopicReader } from '../../inspect/messages/reader.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { schemaTopicName } from '../../protocol/names.ts'
 import { apply } from '../core/apply.ts'
 import {
   decodeRecord,
@@ -28,7 +29,6 @@ import {
 import { emptyState, highestIdsOf, type RegistryState } from '../core/state.ts'
 import type { IdMemory } from './id-memory.ts'
 
-export const schemaTopicName = '_schemas'
 const name = schemaTopicName
 const place = { topic: name, partition: 0 }
 const replicasMax = 3
