@@ -62,9 +62,18 @@ function isFromFollower(request: unknown): boolean {
   return (replicaId ?? -1) >= 0 || (replicaState?.replicaId ?? -1) >= 0
 }
 
+/** Groups, transactions and members are often named after the topic that they use. */
+const otherNames = /^(group|coordinatorKeys$|key$)|(transactional|member|instance|client)Ids?$/i
+
 /** Whether a field at any depth has one of these values. */
 function containsName(value: unknown, names: readonly (string | undefined)[]): boolean {
   if (typeof value === 'string') return names.includes(value)
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return false
-  return Object.values(value).some((field) => containsName(field, names))
+  if (Array.isArray(value)) return value.some((element) => containsName(element, names))
+  return Object.entries(value).some(
+    ([key, field]) => !(otherNames.test(key) && isText(field)) && containsName(field, names),
+  )
 }
+
+const isText = (field: unknown): boolean =>
+  typeof (Array.isArray(field) ? field[0] : field) === 'string'
