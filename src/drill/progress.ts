@@ -12,6 +12,8 @@ export interface Pace {
   readonly pauseMs: number
   /** The longest time between commits. */
   readonly commitGapMs: number
+  /** The longest wait for the next output record. */
+  readonly outputGapMs: number
 }
 
 export interface Expectation {
@@ -28,6 +30,10 @@ const autoCommitMs = 5000
 const laterCommitPatienceMs = 12_000
 /** How long output may still arrive after the last commit. */
 const stragglersMs = { baseline: 1000, missing: 3000 }
+/** The same in the baseline of a service that may keep committed records for later. */
+const deferredOutputMs = 12_000
+/** The drill reads the output with a small delay. */
+const readDelayMs = 300
 const checkIntervalMs = 500
 const checksMax = 60
 const baselineMsMax = 30 * 60_000
@@ -60,8 +66,8 @@ class Stopwatch {
 
 /** Waits for the end of a run without faults. `outputCount` is that of an earlier run. */
 export async function finishBaseline(run: Run, outputCount: number | null): Promise<Pace> {
-  const { cluster, check, writes } = run.setup
-  const [activity, commits] = [new Stopwatch(run), new Stopwatch(run)]
+  const { cluster, check, writes, reset, patienceMs } = run.setup
+  const [activity, commits, output] = [new Stopwatch(run), new Stopwatch(run), new Stopwatch(run)]
   let committedAt: number | null = null
   await run.until(
     async () => {
@@ -70,6 +76,7 @@ export async function finishBaseline(run: Run, outputCount: number | null): Prom
       const { sent, written } = recording
       const committed = countCommitted(recording)
       commits.read(committed)
+      const lastOutputAt = run.activeMs - output.read(written.length)
       const fetched = sent.filter((record) => isFetched(recording, record)).length
       const quietMs = activity.read(committed + written.length + fetched)
       if (check === null && outputCount && written.length === outputCount)
@@ -77,13 +84,21 @@ export async function finishBaseline(run: Run, outputCount: number | null): Prom
       if (sent.every((record) => isCommitted(recording, record))) {
         // A service may write long after it has committed, or never stop writing.
         committedAt ??= run.activeMs
-        if (run.activeMs - committedAt > firstCommitPatienceMs) return true
+        const waitedMs = run.activeMs - committedAt
+        const relayed = run.listRelayed()
+        if (relayed.some(({ isPending }) => isPending) && waitedMs < patienceMs) return false
+        if (waitedMs > firstCommitPatienceMs) return true
         if (writes.length > 0 && check === null && written.length === 0) return false
+        const mayDefer =
+          relayed.length > 0 ||
+          (writes.length > 0 && reset !== null) ||
+          lastOutputAt > committedAt + readDelayMs
         return (
-          quietMs > stragglersMs.baseline && (await cluster.listOpenTransactions()).length === 0
+          quietMs > (mayDefer ? deferredOutputMs : stragglersMs.baseline) &&
+          (await cluster.listOpenTransactions()).length === 0
         )
       }
-      if (fetched < sent.length) return quietMs > run.setup.patienceMs
+      if (fetched < sent.length) return quietMs > patienceMs
       return (
         quietMs >
         (committed > 0
@@ -98,7 +113,7 @@ export async function finishBaseline(run: Run, outputCount: number | null): Prom
   const commitGapMs = Math.max(commits.longestMs, run.timeline.hasTimedCommit ? autoCommitMs : 0)
   await untilCheckIsSteady(run)
   await run.stop()
-  return { pauseMs: activity.longestMs, commitGapMs }
+  return { pauseMs: activity.longestMs, commitGapMs, outputGapMs: output.longestMs }
 }
 
 /** A service may commit before its database has everything. */
@@ -163,7 +178,9 @@ export async function finishDrill(run: Run, { baseline, pace }: Expectation): Pr
   const isSelfEvident = check === null && live.topics.some(({ records }) => records.length > 0)
   // Only a commit says that the service considers a record done. A fetch doesn't.
   const graceMs =
-    baseline.committedInputs.size === 0 ? patienceMs : stragglersMs.missing + pace.pauseMs / 2
+    baseline.committedInputs.size === 0
+      ? patienceMs
+      : stragglersMs.missing + Math.max(pace.pauseMs / 2, 1.5 * pace.outputGapMs)
   const [progress, activity] = [new Stopwatch(run), new Stopwatch(run)]
   let isComplete = false
   let refreshedAt = Number.NEGATIVE_INFINITY
@@ -212,4 +229,34 @@ export async function finishDrill(run: Run, { baseline, pace }: Expectation): Pr
   if (isComplete && !exactlyOnce) return run.service.kill()
   // An orderly shutdown may still deliver what looks lost.
   await run.stop()
+}
+
+/**
+ * Gives records that look lost a last chance, and stops the service again. A correct service may
+ * have committed them because they're safe in an outbox or a retry topic.
+ */
+export async function awaitLateOutput(run: Run, expectation: Expectation): Promise<void> {
+  const { check, reset, patienceMs } = run.setup
+  const { baseline, pace } = expectation
+  run.note('process', 'Output is missing, so the service gets a restart to deliver it')
+  await run.service.start()
+  await run.untilReading()
+  const stopwatch = new Stopwatch(run)
+  let hasArrived = false
+  await run.until(
+    async () => {
+      await run.refreshTimeline()
+      const recording = await run.observe()
+      const { findings } = judge(baseline, check === null ? recording : await run.observeCheck())
+      const lost = findings.find(({ problem }) => problem === 'lost')
+      hasArrived = lost === undefined
+      // Stored records may have a retry time, which a restart doesn't bring forward.
+      const isStored = reset !== null || run.listRelayed().some(({ isPending }) => isPending)
+      const limitMs = (isStored ? patienceMs : stragglersMs.baseline) + 1.5 * pace.outputGapMs
+      return lost === undefined || stopwatch.read(-lost.count) > limitMs
+    },
+    Number.POSITIVE_INFINITY,
+    checkIntervalMs,
+  )
+  await (hasArrived ? finishDrill(run, expectation) : run.stop())
 }

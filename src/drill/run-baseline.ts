@@ -68,7 +68,11 @@ export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
       throw new NoBaseline(`Two runs without faults differ: ${learned.difference}${hint}`)
     }
     const { baseline } = learned
-    const pace = { ...first.pace, pauseMs: Math.max(first.pace.pauseMs, second.pace.pauseMs) }
+    const pace = {
+      ...first.pace,
+      pauseMs: Math.max(first.pace.pauseMs, second.pace.pauseMs),
+      outputGapMs: Math.max(first.pace.outputGapMs, second.pace.outputGapMs),
+    }
     const { connections } = first.run.timeline
     const written = listWritten(first.recording)
     const outputs = writes.length > 0 ? writes.filter((topic) => written.includes(topic)) : written
@@ -76,12 +80,12 @@ export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
     const traits = {
       hasOutput: outputs.length > 0,
       hasGroup: connections.some(({ memberships }) => memberships.length > 0),
-      hasStreamsState: first.topics.some(isStreamsTopic),
+      hasStreamsState: first.topics.some((topic) => isStreamsTopic(setup, topic)),
     }
     return {
       knowledge: { expectation: { baseline, pace }, client, traits, outputs },
       service: describeService(first.run, written, client),
-      notes: listNotes(setup, baseline, written),
+      notes: listNotes(first.run, baseline, written),
       result: describeResult(summarize(setup, baseline), false),
     }
   } catch (error) {
@@ -164,11 +168,8 @@ function summarize({ input }: Setup, { topics, count }: Baseline): string {
   return [`${input.length} records read`, ...outputs].join(', ')
 }
 
-function listNotes(
-  { writes, check }: Setup,
-  baseline: Baseline,
-  written: readonly string[],
-): string[] {
+function listNotes(run: Run, baseline: Baseline, written: readonly string[]): string[] {
+  const { writes, check } = run.setup
   const notes: string[] = []
   const unchecked = written.filter((topic) => !writes.includes(topic))
   if (writes.length === 0 && check === null) {
@@ -178,6 +179,12 @@ function listNotes(
   }
   if (unchecked.length > 0)
     notes.push(`To check ${list(unchecked)} too, add --writes ${unchecked.join(' --writes ')}.`)
+  const pending = new Set(run.listRelayed().flatMap((at) => (at.isPending ? [at.topic] : [])))
+  if (pending.size > 0) {
+    notes.push(
+      `Records in ${list([...pending])} were still uncommitted after --patience, so their output may go unchecked.`,
+    )
+  }
   if (!canSignalServices)
     notes.push("Windows can't freeze the service, so kill -9 may miss the worst moment.")
   if (baseline.committedInputs.size === 0) notes.push("The service doesn't commit offsets.")

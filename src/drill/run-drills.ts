@@ -10,7 +10,7 @@ import { encodeInput } from './input.ts'
 import { type Judgement, judge } from './judge/judge.ts'
 import { isFetched } from './judge/recording.ts'
 import type { Plan } from './plan.ts'
-import { drain, finishDrill } from './progress.ts'
+import { awaitLateOutput, drain, finishDrill } from './progress.ts'
 import type { DrillReport, DrillResult } from './report.ts'
 import { NotReading, Run, type Setup } from './run.ts'
 import { type Knowledge, runBaseline } from './run-baseline.ts'
@@ -77,6 +77,8 @@ function createRandom(seed: number, id: DrillId): () => number {
 interface Outcome {
   readonly run: Run
   readonly judgement: Judgement
+  /** The service's last lines in the drill itself. */
+  readonly log: readonly string[]
   /** Why the fault didn't take effect. Null if it did. */
   readonly miss: string | null
 }
@@ -104,7 +106,7 @@ async function runDrill(
     const outcome = await runScript(setup, knowledge, { script, random })
     if (typeof outcome === 'string') return describe({ summary: outcome })
     outcomes.push(outcome)
-    const { run, judgement } = outcome
+    const { run, judgement, log } = outcome
     const { findings, subject } = judgement
     const [worst] = findings
     if (worst === undefined || (worst.problem === 'duplicated' && !exactlyOnce)) continue
@@ -129,7 +131,7 @@ async function runDrill(
           : []),
       ],
       events: run.listEvents(subject),
-      log: run.service.log,
+      log,
     })
   }
   return describe(summarizePass(outcomes))
@@ -174,7 +176,13 @@ async function runScript(
     const miss = await script({ run, expectation, outputs, random })
     await run.feed(setup.input.length)
     await finishDrill(run, expectation)
-    return { run, miss, judgement: judge(expectation.baseline, await run.conclude()) }
+    const judgement = judge(expectation.baseline, await run.conclude())
+    const outcome = { run, miss, judgement, log: [...run.service.log] }
+    if (judgement.findings[0]?.problem !== 'lost') return outcome
+    await awaitLateOutput(run, expectation)
+    const second = judge(expectation.baseline, await run.conclude())
+    // A service that invents a group ID at each start has no commits after the restart.
+    return second.findings[0]?.problem === 'stuck' ? outcome : { ...outcome, judgement: second }
   } catch (error) {
     if (error instanceof NotReading) return error.message
     throw error

@@ -19,7 +19,7 @@ import {
 import type { OutputReader } from './output-reader.ts'
 import type { RunSettings } from './plan.ts'
 import type { DrillEvent } from './report.ts'
-import { ServiceTimeline, type TimedEvent } from './service-timeline.ts'
+import { type ReadBack, ServiceTimeline, type TimedEvent } from './service-timeline.ts'
 import { runShellCommand } from './shell-command.ts'
 import { describeExit, Supervisor } from './supervisor.ts'
 import type { Partition, TemporaryCluster } from './temporary-cluster.ts'
@@ -50,7 +50,8 @@ const rememberedStartsMax = 20
 const eventsMax = 600
 
 /** Kafka Streams copies the input to these topics. They're neither output nor dead letters. */
-export const isStreamsTopic = (topic: string): boolean => /-(changelog|repartition)$/.test(topic)
+export const isStreamsTopic = ({ reads, writes }: Setup, topic: string): boolean =>
+  /-(changelog|repartition)$/.test(topic) && !reads.includes(topic) && !writes.includes(topic)
 
 export class Run {
   readonly setup: Setup
@@ -340,6 +341,14 @@ export class Run {
     )
   }
 
+  /** The partitions of retry topics and of other stages between the input and the output. */
+  listRelayed(): ReadBack[] {
+    const { setup } = this
+    return this.timeline
+      .listReadBack()
+      .filter(({ topic }) => !setup.reads.includes(topic) && !isStreamsTopic(setup, topic))
+  }
+
   async refreshTimeline(): Promise<void> {
     await this.timeline.refresh()
     this.#findGroups()
@@ -372,7 +381,7 @@ export class Run {
     await this.refreshTimeline()
     await this.#readCommitted()
     const topics = (await cluster.listTopics()).filter(
-      (topic) => !reads.includes(topic) && !isStreamsTopic(topic),
+      (topic) => !reads.includes(topic) && !isStreamsTopic(this.setup, topic),
     )
     const partitions = await cluster.listPartitions(topics)
     await this.#reader!.close()

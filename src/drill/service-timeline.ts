@@ -1,4 +1,5 @@
 /** The part of the brokers' client timeline that belongs to the service in one run. */
+import { groupBy } from '../base/group-by.ts'
 import { type BrokerTimeline, describeTimelines } from '../client/admin/timeline.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { schemaTopicName } from '../protocol/names.ts'
@@ -10,6 +11,13 @@ export type Connection = BrokerTimeline['connections'][number]
 
 /** An event with the brokers' clock time. */
 export type TimedEvent = Omit<DrillEvent, 'atMs'> & { readonly at: number }
+
+/** A partition that the service both writes and reads. */
+export interface ReadBack {
+  readonly topic: string
+  /** The service hasn't committed all that it wrote there. */
+  readonly isPending: boolean
+}
 
 /** Responses that every client gets in normal operation. */
 const routineErrors = /^(NONE|UNSUPPORTED_VERSION|GROUP_ID_NOT_FOUND)$/
@@ -51,6 +59,23 @@ export class ServiceTimeline {
       ranges.set(name, [...(ranges.get(name) ?? []), ...steps])
     }
     return ranges
+  }
+
+  listReadBack(): ReadBack[] {
+    const findEnds = (...kinds: string[]) =>
+      new Map(
+        [...groupBy(this.listActivities(kinds), partitionName)].map(([name, activities]) => {
+          const ends = activities.flatMap(({ steps }) => steps.map(({ to }) => to))
+          return [name, { topic: activities[0]!.topic, end: Math.max(...ends) }]
+        }),
+      )
+    const [fetched, committed] = [findEnds('fetch'), findEnds('commit', 'commit-in-transaction')]
+    return [...findEnds('produce')]
+      .filter(([name]) => fetched.has(name))
+      .map(([name, { topic, end }]) => ({
+        topic,
+        isPending: end > (committed.get(name)?.end ?? 0),
+      }))
   }
 
   /** Whether a commit came long after the last fetch or write, as only a timer's does. */

@@ -91,6 +91,16 @@ export const pairs: readonly Pair[] = [
     expected: { verdict: 'lost', drill: 'rejected' },
   },
   {
+    name: 'outbox',
+    prepare: () => preparePython('outbox.py'),
+    expected: { verdict: 'lost', drill: 'rejected' },
+  },
+  {
+    name: 'retry-topic',
+    prepare: () => preparePython('retry_topic.py'),
+    expected: { verdict: 'lost', drill: 'kill' },
+  },
+  {
     name: 'avro',
     prepare: () => preparePython('avro/billing.py', 'confluent-kafka-schemas'),
     options: ['--apply', join(servicesDirectory, 'avro', 'topics.yaml')],

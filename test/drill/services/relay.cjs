@@ -1,4 +1,4 @@
-// A correct service that answers quickly: it copies orders to invoices, or only reads them.
+// A correct service that answers quickly: it copies orders to a topic, or only reads them.
 const { Kafka, Partitioners, logLevel } = require('kafkajs')
 
 const brokers = process.env.KAFKA_BOOTSTRAP_SERVERS.split(',')
@@ -9,7 +9,7 @@ const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartiti
 async function copy({ batch }) {
   if (process.argv[2] === 'read-only') return
   const messages = batch.messages.map(({ key, value }) => ({ key, value }))
-  await producer.send({ topic: 'invoices', messages })
+  await producer.send({ topic: process.argv[2], messages })
 }
 
 async function main() {

@@ -27,6 +27,7 @@ async function drill(...args: string[]) {
 
 describe.each([
   { name: 'ignored-delivery-errors', advice: 'Check each delivery report' },
+  { name: 'outbox', advice: 'Check each delivery report' },
   { name: 'reset-to-latest', advice: 'auto.offset.reset=earliest' },
 ])('the pair $name', ({ name, advice }) => {
   const pair = pairs.find((candidate) => candidate.name === name)!
@@ -77,7 +78,9 @@ test('a drill whose fault has nothing to act on is inconclusive, and the exit co
 })
 
 test('a lost response duplicates records without idempotence, which --exactly-once rejects', async () => {
-  const rest = [...reads, '--writes', 'invoices', '--exactly-once']
+  // The name must not be mistaken for that of a Kafka Streams state store.
+  const topic = 'invoices-changelog'
+  const rest = [...reads, '--writes', topic, '--exactly-once']
   const { code, stdout } = await drill(
     '--seed=7',
     ...rest,
@@ -85,9 +88,10 @@ test('a lost response duplicates records without idempotence, which --exactly-on
     'lost-response',
     '--',
     ...relay,
+    topic,
   )
   expect(stdout).toMatch(
-    /^DUPLICATED +lost response +orders \d:\d+ reached invoices more than once/m,
+    /^DUPLICATED +lost response +orders \d:\d+ reached invoices-changelog more than once/m,
   )
   expect(stdout).toContain('idempotent: true')
   expect(stdout).toContain(`jackdaw drill --only lost-response --seed 7 ${rest.join(' ')} -- `)

@@ -57,7 +57,7 @@ export const drillCommand: Command = {
     },
     {
       flags: '--patience <duration>',
-      description: 'How long the service may make no progress before it counts as stuck',
+      description: 'How long the service may make no progress, or delay a retry',
       default: '60s',
     },
     {

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest'
+import { ServiceTimeline } from '../../src/drill/service-timeline.ts'
+
+test.each([
+  { steps: { produce: 5 }, expected: [] },
+  { steps: { fetch: 5, commit: 5 }, expected: [] },
+  { steps: { produce: 5, fetch: 0 }, expected: [true] },
+  { steps: { produce: 5, fetch: 5, commit: 4 }, expected: [true] },
+  { steps: { produce: 5, fetch: 5, commit: 5 }, expected: [false] },
+  { steps: { produce: 5, fetch: 5, 'commit-in-transaction': 5 }, expected: [false] },
+])('a retry topic is pending until its records are committed: $steps', ({ steps, expected }) => {
+  const timeline = new ServiceTimeline(null as never, 0)
+  timeline.connections = Object.entries(steps).map(([kind, to]) => ({
+    openedAt: 0,
+    activities: [{ kind, topic: 'orders-retry', partition: 1, steps: [{ from: 0, to }] }],
+  })) as never
+  expect(timeline.listReadBack()).toEqual(
+    expected.map((isPending) => ({ topic: 'orders-retry', isPending })),
+  )
+})
