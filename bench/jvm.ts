@@ -12,7 +12,8 @@ import { sideBySide } from './support/measure.ts'
 import { print, row } from './support/table.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 3)
-const startRounds = 5
+/** Single starts vary by 10% and more. */
+const startRounds = 21
 const classCount = 10
 const limits = { timeoutMs: 900_000 }
 const sources = join(projectRoot, 'bench', 'jvm')

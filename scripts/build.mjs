@@ -40,7 +40,12 @@ const commands = {
 const program = [commands.jackdaw, 'src/cli/program/program.ts']
 const temporaryClusterStarts = [
   [...program, 'src/cli/commands/run/run.ts', 'src/broker/quorum/format.ts'],
-  [...program, 'src/cli/commands/start/start-attached.ts', 'src/broker/quorum/format.ts'],
+  [
+    ...program,
+    'src/cli/commands/start/start-attached.ts',
+    'src/broker/quorum/format.ts',
+    'src/library/kafka.ts',
+  ],
   [commands.broker, 'src/broker/registry-port.ts'],
 ]
 

@@ -1,7 +1,7 @@
 /** `startKafka`: a cluster for the tests of a Node project. */
 import { uuidFrom } from '../base/uuid.ts'
 import { rollBack, takeCheckpoint } from '../client/admin/checkpoints.ts'
-import { changeFaults, type FaultChanges, faultOf, networkFaultOf } from '../client/admin/faults.ts'
+import type { FaultChanges } from '../client/admin/faults.ts'
 import { setPasswordOver } from '../client/admin/scram.ts'
 import { createTopics } from '../client/admin/topics.ts'
 import { parseBootstrap } from '../client/bootstrap.ts'
@@ -11,7 +11,6 @@ import { AttachedCluster } from '../cluster/attached.ts'
 import { ClusterError, statusOf } from '../cluster/brokers.ts'
 import { clusterHost } from '../cluster/system-host.ts'
 import { listNewTopics } from './new-topics.ts'
-import { createDecoderFactory, readTopic } from './read.ts'
 import type {
   DisconnectOptions,
   Failure,
@@ -24,7 +23,6 @@ import type {
   NewRecord,
   ReadOptions,
 } from './types.ts'
-import { writeRecords } from './write.ts'
 
 export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
   const { brokers = 1, topics, config = {}, secure } = options
@@ -85,12 +83,18 @@ export class AttachedKafka implements Kafka {
     records: string | NewRecord | readonly (string | NewRecord)[],
   ): Promise<void> {
     const list = isList(records) ? records : [records]
-    return this.#untilStopped(() => writeRecords(this.#connecting, topic, list))
+    return this.#untilStopped(async () => {
+      const { writeRecords } = await import('./write.ts')
+      return writeRecords(this.#connecting, topic, list)
+    })
   }
 
   records(topic: string, options: ReadOptions = {}): Promise<KafkaRecord[]> {
-    const newDecoder = createDecoderFactory(this.#cluster.registryUrl, clusterHost.clock)
-    return this.#untilStopped(() => readTopic(this.#connecting, topic, options, { newDecoder }))
+    return this.#untilStopped(async () => {
+      const { createDecoderFactory, readTopic } = await import('./read.ts')
+      const newDecoder = createDecoderFactory(this.#cluster.registryUrl, clusterHost.clock)
+      return readTopic(this.#connecting, topic, options, { newDecoder })
+    })
   }
 
   kill(...brokers: number[]): Promise<void> {
@@ -123,6 +127,7 @@ export class AttachedKafka implements Kafka {
   async #fail(
     options: FailureOptions | DisconnectOptions | NetworkFailureOptions,
   ): Promise<Failure> {
+    const { changeFaults, faultOf, networkFaultOf } = await import('../client/admin/faults.ts')
     const id = uuidFrom(clusterHost.random)
     const change = async (changes: FaultChanges, count: 'hits' | 'held' = 'hits') => {
       const running = this.#cluster.runningBrokers()

@@ -4,17 +4,9 @@
  */
 
 import { addRecord, type Step } from './controller-state.ts'
-import { features } from './features.ts'
 import { elrEnabled } from './image.ts'
 import { type MetadataRecord, record } from './records.ts'
 import { elrSafetyRecords } from './update-features.ts'
-
-/** What `storage format` of Kafka 4.3 writes into bootstrap.checkpoint. */
-export function initialRecords(): MetadataRecord[] {
-  return features
-    .filter(({ name, initial }) => initial > 0 && name !== 'kraft.version')
-    .map(({ name, initial }) => record('featureLevel', 0, { name, featureLevel: initial }))
-}
 
 /** The active controller does this first if the log is empty. */
 export function bootstrap(step: Step, records: readonly MetadataRecord[]): void {

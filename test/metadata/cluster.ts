@@ -1,10 +1,10 @@
 /** Runs the core of the controller alone, with a clock that tests move. */
 import { isReservedName } from '../../src/host/windows/disk.ts'
-import { initialRecords } from '../../src/metadata/bootstrap.ts'
 import { type ControllerEvent, newController, step } from '../../src/metadata/controller.ts'
 import type { Controller } from '../../src/metadata/controller-state.ts'
 import { supportedFeatures } from '../../src/metadata/features.ts'
 import { emptyImage, type MetadataImage, type PartitionImage } from '../../src/metadata/image.ts'
+import { initialRecords } from '../../src/metadata/initial-records.ts'
 import type { MetadataRecord } from '../../src/metadata/records.ts'
 import { brokerHeartbeat } from '../../src/protocol/apis/broker-heartbeat.ts'
 import { brokerRegistration } from '../../src/protocol/apis/broker-registration.ts'

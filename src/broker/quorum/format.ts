@@ -13,7 +13,7 @@ import {
   metaPropertiesFile,
   readMetaProperties,
 } from '../../log/directories/directory-files.ts'
-import { initialRecords } from '../../metadata/bootstrap.ts'
+import { initialRecords } from '../../metadata/initial-records.ts'
 import type { MetadataRecord } from '../../metadata/records.ts'
 import type { Voter } from '../../raft/voters.ts'
 import { socketVoterEndpoint } from './node-addresses.ts'

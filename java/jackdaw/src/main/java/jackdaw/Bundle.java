@@ -33,8 +33,8 @@ final class Bundle {
     String[] lines = index.split("\n");
     digest = lines[0];
     for (int i = 1; i < lines.length; i++) {
-      String[] fields = lines[i].split(" ", 2);
-      entries.add(new Entry(Long.parseLong(fields[0]), fields[1]));
+      int space = lines[i].indexOf(' ');
+      entries.add(new Entry(Long.parseLong(lines[i], 0, space, 10), lines[i].substring(space + 1)));
     }
   }
 
@@ -92,8 +92,10 @@ final class Bundle {
 
   private List<Entry> findMissing(Path directory) {
     List<Entry> missing = new ArrayList<>();
+    // In a new JVM, a File costs much less than a Path.
+    File parent = directory.toFile();
     for (Entry entry : entries) {
-      if (directory.resolve(entry.path()).toFile().length() != entry.size()) {
+      if (new File(parent, entry.path()).length() != entry.size()) {
         missing.add(entry);
       }
     }

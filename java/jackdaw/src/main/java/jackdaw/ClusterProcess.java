@@ -35,7 +35,6 @@ final class ClusterProcess implements AutoCloseable {
   private String endReason;
 
   ClusterProcess(List<String> options) {
-    ClientPreloader.startOnce();
     List<String> arguments = new ArrayList<>(List.of("start", "--attached"));
     arguments.addAll(options);
     try {
@@ -47,6 +46,8 @@ final class ClusterProcess implements AutoCloseable {
     pending.put(INTRODUCTION_ID, firstLine);
     errorReader = startDaemon("jackdaw-stderr", this::readErrors);
     startDaemon("jackdaw-stdout", this::readResponses);
+    // Any earlier, it would compete with the launch for CPU time.
+    ClientPreloader.startOnce();
     try {
       introduction = await(firstLine);
     } catch (JackdawException e) {
