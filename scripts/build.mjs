@@ -112,11 +112,12 @@ for (const [name, text] of Object.entries(await pageFiles(build, root))) write(n
 write('index.cjs', `exports.startKafka = ${loadText('library')}.startKafka\n`)
 write('index.d.ts', `${types}\nexport declare const startKafka: StartKafka\n`)
 for (const name of before) {
-  // A name with a dot is a part of a file that another build writes. Another build may also remove
-  // the same folder, or a command may write into it.
-  if (!written.has(name) && !name.startsWith('.')) {
-    rmSync(join(dist, name), { recursive: true, force: true, maxRetries: 5 })
-  }
+  // A name with a dot is a partial file that another build is writing.
+  if (written.has(name) || name.startsWith('.')) continue
+  // Running commands keep adding files to this directory, so it can be emptied but not removed.
+  const paths =
+    name === 'compiled' ? readdirSync(join(dist, name)).map((file) => join(name, file)) : [name]
+  for (const path of paths) rmSync(join(dist, path), { recursive: true, force: true })
 }
 console.log(`dist: ${Object.keys(commands).join(', ')}`)
 
