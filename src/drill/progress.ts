@@ -30,7 +30,7 @@ const autoCommitMs = 5000
 const laterCommitPatienceMs = 12_000
 /** How long output may still arrive after the last commit. */
 const stragglersMs = { baseline: 1000, missing: 3000 }
-/** The same in the baseline of a service that may keep committed records for later. */
+/** How long the baseline waits for output from a service with an outbox or a retry topic. */
 const deferredOutputMs = 12_000
 /** The drill reads the output with a small delay. */
 const readDelayMs = 300

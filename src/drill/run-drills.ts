@@ -77,7 +77,7 @@ function createRandom(seed: number, id: DrillId): () => number {
 interface Outcome {
   readonly run: Run
   readonly judgement: Judgement
-  /** The service's last lines in the drill itself. */
+  /** The service's last log lines, excluding those of the restart that confirms a loss. */
   readonly log: readonly string[]
   /** Why the fault didn't take effect. Null if it did. */
   readonly miss: string | null

@@ -46,7 +46,7 @@ final class ClusterProcess implements AutoCloseable {
     pending.put(INTRODUCTION_ID, firstLine);
     errorReader = startDaemon("jackdaw-stderr", this::readErrors);
     startDaemon("jackdaw-stdout", this::readResponses);
-    // Any earlier, it would compete with the launch for CPU time.
+    // Preloading starts after the launch, so that the two don't compete for CPU time.
     ClientPreloader.startOnce();
     try {
       introduction = await(firstLine);
