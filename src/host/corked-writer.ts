@@ -5,6 +5,7 @@
  * other socket has written since its last response.
  */
 import type net from 'node:net'
+import { systemClock } from './clock.ts'
 
 /** How long other work may delay a write. */
 const corkedMsMax = 1
@@ -40,8 +41,8 @@ export class CorkedWriter {
   }
 
   #cork(): void {
-    if (corked.length === 0) corkedSince = performance.now()
-    else if (performance.now() - corkedSince > corkedMsMax) uncorkAll()
+    if (corked.length === 0) corkedSince = systemClock.monotonic()
+    else if (systemClock.monotonic() - corkedSince > corkedMsMax) uncorkAll()
     this.#isCorked = true
     this.#socket.cork()
     corked.push(this)

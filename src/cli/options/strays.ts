@@ -55,7 +55,8 @@ function strayHint(
   if (dashed !== null) return dashed
   const before = optionBefore(argv, index, declarations)
   const values = [before?.value ?? '', ...wordsFrom(argv, index)]
-  if (values.some((each) => /[“”„‘’«»]/.test(each))) {
+  // Typographic quotes. Unescaped, they would make V8 store the whole bundle as UTF-16.
+  if (values.some((each) => /[\u201c-\u201e\u2018\u2019\xab\xbb]/.test(each))) {
     return `A shell knows only the straight quotes " and '`
   }
   if (word.trim() === '') return 'A backslash only continues a line if it is the last character'

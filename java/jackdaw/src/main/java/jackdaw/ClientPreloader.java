@@ -1,36 +1,39 @@
 package jackdaw;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Loads Kafka's Java client in the background while the first cluster starts. The client needs more
  * than 1,000 classes for its first request, and loading them takes longer than the start.
+ *
+ * <p>No client is created, and nothing is logged or sent. Classes are named as in Kafka 4.4, and
+ * those that another version lacks are skipped.
  */
 final class ClientPreloader {
   private static final String PACKAGE = "org.apache.kafka.";
 
-  /** What a producer's constructor needs. Consumers and admin clients share most of it. */
-  private static final List<String> CLIENT_CLASSES =
+  /** A producer's parts are reachable from these. Consumers and admin clients share most. */
+  private static final List<String> CLIENT_ROOTS =
       List.of(
           "clients.producer.KafkaProducer",
-          "common.metrics.Metrics",
           "common.telemetry.internals.ClientTelemetryReporter",
-          "common.telemetry.internals.ClientTelemetryProvider",
-          "common.network.ChannelBuilders",
-          "clients.producer.internals.TransactionManager",
-          "clients.producer.internals.Sender",
-          "common.record.internal.MemoryRecordsBuilder");
-
-  /** What a client's network thread needs for its first exchange, in that order. */
-  private static final List<String> NETWORK_CLASSES =
-      List.of(
+          "shaded.io.opentelemetry.proto.resource.v1.Resource$Builder",
           "clients.NetworkClient",
           "common.network.Selector",
-          "common.requests.AbstractRequest",
-          "common.requests.AbstractResponse");
+          "common.network.PlaintextChannelBuilder",
+          "clients.producer.internals.ProducerBatch");
 
   /** The value of {@code LoggerFactory.SUCCESSFUL_INITIALIZATION} in SLF4J 1.7 and 2. */
   private static final int LOGGING_READY = 3;
@@ -41,40 +44,109 @@ final class ClientPreloader {
 
   static void startOnce() {
     // Type and its subclasses initialize each other, which could deadlock two threads.
-    if (!STARTED.getAndSet(true) && load("common.protocol.types.Type", true)) {
-      ClusterProcess.startDaemon("jackdaw-preload-network", ClientPreloader::loadNetwork);
-      ClusterProcess.startDaemon("jackdaw-preload-client", ClientPreloader::loadClient);
+    if (STARTED.getAndSet(true) || load("common.protocol.types.Type", true) == null) {
+      return;
     }
+    ClusterProcess.startDaemon("jackdaw-preload-apis", ClientPreloader::loadApis);
+    ClusterProcess.startDaemon("jackdaw-preload-messages", ClientPreloader::loadMessages);
+    ClusterProcess.startDaemon("jackdaw-preload-config", ClientPreloader::loadConfig);
+    ClusterProcess.startDaemon("jackdaw-preload-client", ClientPreloader::loadClient);
+    ClusterProcess.startDaemon("jackdaw-preload-jdk", ClientPreloader::loadJdk);
   }
 
-  private static void loadNetwork() {
+  private static void loadApis() {
     load("common.protocol.ApiKeys", true);
-    for (String name : NETWORK_CLASSES) {
-      load(name, false);
+    load("common.requests.AbstractRequest", false);
+    load("common.requests.AbstractResponse", false);
+  }
+
+  /**
+   * ApiKeys initializes the messages of every API in order, which is the longest sequence of the
+   * client's startup. This thread works through them from the other end.
+   */
+  private static void loadMessages() {
+    Class<?> types = load("common.message.ApiMessageType", false);
+    Field[] fields = types == null ? new Field[0] : types.getFields();
+    for (int i = fields.length - 1; i >= 0; i--) {
+      if (fields[i].isEnumConstant()) {
+        String prefix = "common.message." + toPascalCase(fields[i].getName());
+        load(prefix + "RequestData", true);
+        load(prefix + "ResponseData", true);
+      }
     }
   }
 
-  private static void loadClient() {
-    if (isLoggingReady()) {
-      load("clients.producer.ProducerConfig", true);
-      // Every client registers its metrics there.
-      ManagementFactory.getPlatformMBeanServer();
+  private static String toPascalCase(String constant) {
+    StringBuilder name = new StringBuilder();
+    for (String word : constant.split("_")) {
+      name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
     }
-    for (String name : CLIENT_CLASSES) {
-      load(name, false);
-    }
-    // This class generates a lambda for each error code, but also has a logger.
+    return name.toString();
+  }
+
+  /** These classes have loggers. */
+  private static void loadConfig() {
+    load("clients.producer.ProducerConfig", isLoggingReady());
     load("common.protocol.Errors", isLoggingReady());
   }
 
-  private static boolean load(String name, boolean initializes) {
+  /** Follows fields and nested classes, without initializing anything. */
+  private static void loadClient() {
+    Queue<Class<?>> queue = new ArrayDeque<>();
+    for (String name : CLIENT_ROOTS) {
+      Class<?> root = load(name, false);
+      if (root != null) {
+        queue.add(root);
+      }
+    }
+    Set<Class<?>> visited = new HashSet<>();
+    for (Class<?> type = queue.poll(); type != null; type = queue.poll()) {
+      if (type.getName().startsWith(PACKAGE) && visited.add(type)) {
+        addParts(type, queue);
+      }
+    }
+  }
+
+  private static void addParts(Class<?> type, Queue<Class<?>> queue) {
     try {
-      // Reflection makes the JVM verify the class, which loads most of the classes that it uses.
-      findClass(PACKAGE + name, initializes).getDeclaredConstructors();
-      return true;
+      for (Field field : type.getDeclaredFields()) {
+        queue.add(field.getType());
+      }
+      // The client uses few of Protocol Buffers' many nested classes.
+      if (!type.getName().startsWith(PACKAGE + "shaded.")) {
+        Collections.addAll(queue, type.getDeclaredClasses());
+      }
+    } catch (LinkageError expected) {
+      // The class needs an optional dependency.
+    }
+  }
+
+  /** Every client registers its metrics with JMX, and uses a selector. */
+  private static void loadJdk() {
+    if (isLoggingReady()) {
+      ManagementFactory.getPlatformMBeanServer();
+    }
+    try (Selector selector = Selector.open();
+        SocketChannel unconnected = SocketChannel.open()) {
+      unconnected.socket().setTcpNoDelay(true);
+      unconnected.configureBlocking(false).register(selector, 0);
+      selector.selectNow();
+    } catch (IOException expected) {
+      // The client gets this error, too.
+    }
+  }
+
+  /** Returns null if the project lacks the class, or would get an error when it uses the class. */
+  private static Class<?> load(String name, boolean initializes) {
+    try {
+      Class<?> type = findClass(PACKAGE + name, initializes);
+      if (!initializes) {
+        // Reflection makes the JVM verify the class, which loads most of the classes that it uses.
+        type.getDeclaredConstructors();
+      }
+      return type;
     } catch (ClassNotFoundException | LinkageError e) {
-      // The project has no client, or gets this error when it uses the client.
-      return false;
+      return null;
     }
   }
 
