@@ -4,13 +4,12 @@
  */
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { uuidFrom } from '../base/uuid.ts'
 import { openingPartitions } from '../broker/status-file.ts'
 import { pause } from '../host/clock.ts'
 import { DirectoryLocked } from '../host/directory-lock.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
 import type { Detached, DetachedProcess } from '../host/processes.ts'
-import { addressIn, movePort, ownListeners, replacesListeners, settlePorts } from './addresses.ts'
+import { addressIn, ownListeners } from './addresses.ts'
 import {
   answeringBrokers,
   type BrokerProcess,
@@ -23,55 +22,34 @@ import {
   runningProcess,
 } from './brokers.ts'
 import { assertNotGone, assertNotMoving } from './graduation.ts'
-import { hidePasswords } from './hide-passwords.ts'
 import {
   checkpointPath,
-  dataPath,
   type Home,
   historyPath,
   logPath,
-  ownerOnly,
   propertiesPath,
   propertiesPattern,
   quorumSocketPattern,
   registryPath,
   remoteAccessPath,
-  securityPath,
   socketPath,
   statusFilePath,
   temporaryRoot,
 } from './home.ts'
-import { followMove } from './moved-home.ts'
-import { choosePort, chooseRegistryPort } from './ports.ts'
-import { type LocalBroker, propertiesText } from './properties.ts'
-import { changeRegistry, plannedRegistryUrl } from './registry.ts'
-import { votersWanted } from './voters.ts'
+import { type Preparation, prepare, withFolders } from './prepare.ts'
+import { plannedRegistryUrl } from './registry.ts'
 
-export interface Start {
-  /** All brokers of the cluster, including those that this start adds. */
-  readonly all: readonly number[]
+export interface Start extends Preparation {
   readonly ids: readonly number[]
-  readonly overrides?: readonly string[]
   /** Whether a supervisor restarts the brokers after a crash. */
   readonly restart?: boolean
   /** The brokers end with this process, however it ends, and may remove their home then. */
   readonly attached?: Attached | undefined
-  /** Whether the brokers get a second listener, with TLS and a login. It stays from now on. */
-  readonly secure?: boolean
-  /** Whether the cluster has a schema registry, from now on. By default only a new one gets it. */
-  readonly registry?: boolean | undefined
-  /** The new port of the first broker. The others get the following ones. */
-  readonly port?: number | undefined
   /**
    * Called with the addresses of the brokers and of their schema registry before the start. Not
    * called if all brokers run already.
    */
   readonly onStarting?: (addresses: readonly string[], registryUrl: string | null) => void
-  /**
-   * Called when the properties file of a broker changes, for example because its port is taken.
-   * Without it, files with passwords keep their permissions: nobody would learn of the change.
-   */
-  readonly onChanged?: ((message: string) => void) | undefined
   /**
    * Called for each configuration that a started broker does not know, and for each one that seems
    * to restrict clients but has no effect.
@@ -188,125 +166,6 @@ export function withBrokers(
   // The home of a temporary cluster that has ended must not be created again.
   if (answeringBrokers(host, home).length === 0) return work([])
   return withHome(host, home, () => work(answeringBrokers(host, home)))
-}
-
-/**
- * Creates the missing files of these brokers. Returns the home with the folders that this machine
- * allows.
- */
-export async function prepare(
-  host: ClusterHost,
-  home: Home,
-  { all, overrides = [], port, secure = false, registry, onChanged }: Omit<Start, 'ids'>,
-): Promise<Home> {
-  if (secure && replacesListeners(overrides)) {
-    throw new ClusterError(
-      '--secure cannot be used with "--override listeners=…", which would replace the ' +
-        'listener that it adds',
-    )
-  }
-  const { disk } = host
-  const usable = withFolders(host, home)
-  const missing = all.filter((id) => disk.stat(propertiesPath(home, id)) === null)
-  for (const id of all) {
-    // A running broker keeps its port and its directories.
-    if (missing.includes(id) || runningProcess(host, home, id) !== null) continue
-    followMove(host, home, id)
-    await settlePorts(host, home, id, onChanged ?? (() => {}))
-    if (onChanged !== undefined) hidePasswords(host, home, id, onChanged)
-    if (disk.stat(securityPath(home, '')) !== null) {
-      const { renewCertificate } = await import('./secure.ts')
-      renewCertificate(host, home, id)
-    }
-  }
-  if (missing.length > 0) {
-    const isStatic = overrides.some((each) => /^(jackdaw|controller\.quorum)\.voters=./.test(each))
-    const clusterIds = overrides.flatMap(
-      (each) => /^jackdaw\.cluster\.id=(.+)/.exec(each)?.[1] ?? [],
-    )
-    const newClusterId = clusterIds.at(-1) ?? uuidFrom(host.random)
-    const logDirectories = overrides.flatMap(
-      (each) => /^log\.dirs?=(.+)/.exec(each)?.[1]?.split(',') ?? [],
-    )
-    const isNew = missing.length === all.length
-    const registryPort = isNew && registry !== false ? await chooseRegistryPort(host, home) : null
-    await formatNewCluster(host, home, {
-      ...{ missing, brokers: all.length, isStatic, newClusterId, logDirectories, registryPort },
-    })
-  }
-  if (registry !== undefined) {
-    await changeRegistry(host, home, registry)
-  }
-  if (port !== undefined) {
-    for (const [index, id] of all.entries()) movePort(host, home, id, port + index)
-  }
-  if (secure) {
-    const { secureBrokers } = await import('./secure.ts')
-    await secureBrokers(host, home, all)
-  }
-  return usable
-}
-
-/**
- * Creates the missing folders of a home. Returns the home with the folders that this machine
- * allows.
- */
-export function withFolders({ disk }: Pick<ClusterHost, 'disk'>, home: Home): Home {
-  for (const name of ['logs', 'data', 'history']) disk.makeDirectory(join(home.root, name))
-  // A client of these sockets may read and write everything, so no other user may see them.
-  makePrivateFolder(home.run)
-  try {
-    makePrivateFolder(home.sockets)
-    return home
-  } catch {
-    // XDG_RUNTIME_DIR may name a folder that ended with its session.
-    return { ...home, sockets: home.run }
-  }
-}
-
-/**
- * Formats the directories of a new cluster. A broker with an unformatted directory would wait to
- * join another quorum.
- */
-async function formatNewCluster(
-  { disk, random, clock, ports }: Pick<ClusterHost, 'disk' | 'random' | 'clock' | 'ports'>,
-  home: Home,
-  {
-    missing,
-    brokers,
-    isStatic,
-    newClusterId,
-    logDirectories,
-    registryPort,
-  }: Pick<LocalBroker, 'brokers' | 'registryPort'> & {
-    readonly missing: readonly number[]
-    readonly isStatic: boolean
-    readonly newClusterId: string
-    /** Those that replace the ones of the home. */
-    readonly logDirectories: readonly string[]
-  },
-): Promise<void> {
-  // Loaded here only: the code that writes logs is large, and a home needs it once.
-  const { clusterIdOf, formatTogether, isFormatted } = await import('../broker/quorum/format.ts')
-  const voters = missing.slice(0, votersWanted(missing.length)).map((id) => ({
-    id,
-    directory: dataPath(home, id),
-    directoryId: uuidFrom(random),
-  }))
-  // The data may outlive the home: the properties files were removed, or a container was replaced.
-  const known = [...logDirectories, ...missing.map((id) => dataPath(home, id))]
-    .map((directory) => clusterIdOf(disk, directory.trim()))
-    .find((id) => id !== null)
-  const clusterId = known ?? newClusterId
-  // Voters named on the command line are static (kraft.version 0) for as long as it names them.
-  const isFresh = !isStatic && !voters.some(({ directory }) => isFormatted(disk, directory))
-  if (isFresh) formatTogether({ disk, clock }, voters, clusterId)
-  for (const id of missing) {
-    const port = await choosePort({ disk, ports }, home, home.firstPort)
-    const common = { clusterId, registryPort, brokers }
-    const text = propertiesText({ id, port, dataDirectory: dataPath(home, id), ...common })
-    disk.replaceFile(propertiesPath(home, id), Buffer.from(text), ownerOnly)
-  }
 }
 
 export function brokerArguments(

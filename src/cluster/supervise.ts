@@ -7,8 +7,9 @@ import { pause } from '../host/clock.ts'
 import type { DetachedProcess } from '../host/processes.ts'
 import { type ClusterHost, pollMs, runningProcess } from './brokers.ts'
 import { type Home, supervisorPath } from './home.ts'
+import { withFolders } from './prepare.ts'
 import { restartAfter } from './restart-policy.ts'
-import { brokerCommand, withFolders } from './start.ts'
+import { brokerCommand } from './start.ts'
 
 export interface Supervised {
   readonly id: number

@@ -2,7 +2,7 @@ import { appendFileSync, chmodSync, rmSync, statSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { hasPassword } from '../../src/cluster/hide-passwords.ts'
 import { type Home, propertiesPath, temporaryHome } from '../../src/cluster/home.ts'
-import { prepare } from '../../src/cluster/start.ts'
+import { prepare } from '../../src/cluster/prepare.ts'
 import { clusterHost } from '../../src/cluster/system-host.ts'
 import { brokerConfigs } from '../../src/protocol/configs/broker.ts'
 

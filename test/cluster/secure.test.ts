@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto'
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Home, propertiesPath, securityPath, temporaryHome } from '../../src/cluster/home.ts'
-import { prepare } from '../../src/cluster/start.ts'
+import { prepare } from '../../src/cluster/prepare.ts'
 import { clusterHost } from '../../src/cluster/system-host.ts'
 import { issue } from '../support/certificates.ts'
 
