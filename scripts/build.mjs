@@ -39,13 +39,8 @@ const commands = {
 /** What the processes of a temporary cluster load, in order. */
 const program = [commands.jackdaw, 'src/cli/program/program.ts']
 const temporaryClusterStarts = [
-  [...program, 'src/cli/commands/run/run.ts', 'src/broker/quorum/format.ts'],
-  [
-    ...program,
-    'src/cli/commands/start/start-attached.ts',
-    'src/broker/quorum/format.ts',
-    'src/library/kafka.ts',
-  ],
+  [...program, 'src/cli/commands/run/run.ts'],
+  [...program, 'src/cli/commands/start/start-attached.ts', 'src/library/kafka.ts'],
   [commands.broker, 'src/broker/registry-port.ts'],
 ]
 

@@ -5,13 +5,14 @@
  * starter prepares the home, and then gets its arguments as a line of JSON on its standard input.
  */
 import { endWithStarter, reportReady } from '../host/lifeline.ts'
-import { run } from './main.ts'
+import { type AttachedStart, run } from './main.ts'
 
 const args = process.argv.slice(2)
 const [, folder] = /^--attached=(.*)$/s.exec(args[0] ?? '') ?? []
 void (folder === undefined ? run(args) : runAttached(folder)).then((code) => process.exit(code))
 
 async function runAttached(folder: string): Promise<number> {
-  const args = JSON.parse(await endWithStarter(folder))
-  return run(args, { isAttached: true, temporaryHome: folder || undefined, onRunning: reportReady })
+  const { args, format }: AttachedStart = JSON.parse(await endWithStarter(folder))
+  const temporaryHome = folder || undefined
+  return run(args, { isAttached: true, temporaryHome, format, onRunning: reportReady })
 }

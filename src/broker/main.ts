@@ -21,6 +21,7 @@ import { fileLogger, type Logger, type LogOutput } from './logger.ts'
 import { Loggers } from './loggers.ts'
 import { BrokerNode } from './node.ts'
 import { PeerProcesses } from './peer-processes.ts'
+import { formatTogether, type NewQuorum } from './quorum/format.ts'
 import type { RegistryPort } from './registry-port.ts'
 import { type BrokerProcess, formatStatus } from './status-file.ts'
 
@@ -35,7 +36,14 @@ export interface RunningBroker
 /** Called when the broker answers its clients. */
 export type OnRunning = (broker: RunningBroker) => void
 
-export interface RunOptions {
+/** What an attached broker reads from its standard input. */
+export interface AttachedStart {
+  readonly args: readonly string[]
+  /** In a new temporary home: the node whose directory this process formats first. */
+  readonly format?: { readonly quorum: NewQuorum; readonly id: number } | undefined
+}
+
+export interface RunOptions extends Pick<AttachedStart, 'format'> {
   readonly onRunning?: OnRunning | undefined
   /** Whether the broker ends with the process that started it. */
   readonly isAttached?: boolean
@@ -49,6 +57,10 @@ export interface RunOptions {
 export async function run(args: readonly string[], options: RunOptions = {}): Promise<number> {
   allowThreads(syncsAtOnce)
   try {
+    if (options.format !== undefined) {
+      const { quorum, id } = options.format
+      formatTogether({ disk: withoutSyncs(systemDisk), clock: systemClock }, quorum, id)
+    }
     const properties = await withLogins(await lookUpVariables(readProperties(args), process.env))
     const nodeId = Number(properties.get('node.id') ?? properties.get('broker.id') ?? 1)
     const output = fileLogger({ nodeId, clock: systemClock, output: options.log })

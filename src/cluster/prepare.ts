@@ -1,7 +1,9 @@
 /** Prepares a home for a start: its directories, properties files, ports and certificates. */
 import { join } from 'node:path'
 import { uuidFrom } from '../base/uuid.ts'
+import type { NewQuorum } from '../broker/quorum/format.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
+import { isFormatted, readMetaProperties } from '../log/directories/directory-files.ts'
 import { movePort, replacesListeners, settlePorts } from './addresses.ts'
 import { ClusterError, type ClusterHost, runningProcess } from './brokers.ts'
 import { hidePasswords } from './hide-passwords.ts'
@@ -29,6 +31,8 @@ export interface Preparation {
   readonly onChanged?: ((message: string) => void) | undefined
 }
 
+type Format = (quorum: NewQuorum) => Promise<void> | void
+
 /**
  * Creates the missing files of these brokers. Returns the home with the folders that this machine
  * allows.
@@ -37,6 +41,7 @@ export async function prepare(
   host: ClusterHost,
   home: Home,
   { all, overrides = [], port, secure = false, registry, onChanged }: Preparation,
+  format: Format = (quorum) => formatQuorum(host, quorum),
 ): Promise<Home> {
   if (secure && replacesListeners(overrides)) {
     throw new ClusterError(
@@ -71,6 +76,7 @@ export async function prepare(
     const registryPort = isNew && registry !== false ? await chooseRegistryPort(host, home) : null
     await formatNewCluster(host, home, {
       ...{ missing, brokers: all.length, isStatic, newClusterId, logDirectories, registryPort },
+      format,
     })
   }
   if (registry !== undefined) {
@@ -108,7 +114,7 @@ export function withFolders({ disk }: Pick<ClusterHost, 'disk'>, home: Home): Ho
  * join another quorum.
  */
 async function formatNewCluster(
-  { disk, random, clock, ports }: Pick<ClusterHost, 'disk' | 'random' | 'clock' | 'ports'>,
+  { disk, random, ports }: Pick<ClusterHost, 'disk' | 'random' | 'ports'>,
   home: Home,
   {
     missing,
@@ -117,16 +123,16 @@ async function formatNewCluster(
     newClusterId,
     logDirectories,
     registryPort,
+    format,
   }: Pick<LocalBroker, 'brokers' | 'registryPort'> & {
     readonly missing: readonly number[]
     readonly isStatic: boolean
     readonly newClusterId: string
     /** Those that replace the ones of the home. */
     readonly logDirectories: readonly string[]
+    readonly format: Format
   },
 ): Promise<void> {
-  // Loaded here only: the code that writes logs is large, and a home needs it once.
-  const { clusterIdOf, formatTogether, isFormatted } = await import('../broker/quorum/format.ts')
   const voters = missing.slice(0, votersWanted(missing.length)).map((id) => ({
     id,
     directory: dataPath(home, id),
@@ -134,16 +140,22 @@ async function formatNewCluster(
   }))
   // The data may outlive the home: the properties files were removed, or a container was replaced.
   const known = [...logDirectories, ...missing.map((id) => dataPath(home, id))]
-    .map((directory) => clusterIdOf(disk, directory.trim()))
-    .find((id) => id !== null)
+    .map((directory) => readMetaProperties(disk, directory.trim())?.clusterId)
+    .find((id) => id !== undefined)
   const clusterId = known ?? newClusterId
   // Voters named on the command line are static (kraft.version 0) for as long as it names them.
   const isFresh = !isStatic && !voters.some(({ directory }) => isFormatted(disk, directory))
-  if (isFresh) formatTogether({ disk, clock }, voters, clusterId)
+  if (isFresh) await format({ clusterId, nodes: voters })
   for (const id of missing) {
     const port = await choosePort({ disk, ports }, home, home.firstPort)
     const common = { clusterId, registryPort, brokers }
     const text = propertiesText({ id, port, dataDirectory: dataPath(home, id), ...common })
     disk.replaceFile(propertiesPath(home, id), Buffer.from(text), ownerOnly)
   }
+}
+
+async function formatQuorum(host: ClusterHost, quorum: NewQuorum): Promise<void> {
+  // The code that writes logs is large, and a home needs it once.
+  const { formatTogether } = await import('../broker/quorum/format.ts')
+  formatTogether(host, quorum)
 }

@@ -4,6 +4,8 @@
  */
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import type { AttachedStart } from '../broker/main.ts'
+import type { NewQuorum } from '../broker/quorum/format.ts'
 import { openingPartitions } from '../broker/status-file.ts'
 import { pause } from '../host/clock.ts'
 import { DirectoryLocked } from '../host/directory-lock.ts'
@@ -77,6 +79,8 @@ export function startBrokers(
 ): Promise<BrokerProcess[]> {
   const { all, ids, overrides = [], restart = false, attached, port, onStarting } = start
   const { onWarning = () => {} } = start
+  // No other process knows a temporary home before its first start.
+  const isUnknown = attached?.removesHome === true && host.disk.stat(home.run) === null
   const launch = async () => {
     assertNotGone(host, home)
     if (port !== undefined) assertNoneRuns(host, home)
@@ -87,7 +91,12 @@ export function startBrokers(
         withFolders(host, home)
         for (const id of starting) waiting.set(id, await launchAttached(host, home, id, attached))
       }
-      const usable = await prepare(host, home, start)
+      let newQuorum: NewQuorum | undefined
+      // The brokers have loaded the code that formats. If one fails first, the home is deleted.
+      const leaveToBrokers = (quorum: NewQuorum) => {
+        newQuorum = quorum
+      }
+      const usable = await prepare(host, home, start, isUnknown ? leaveToBrokers : undefined)
       const overridesOf = (id: number) => ownListeners(overrides, all.indexOf(id))
       if (starting.length > 0) {
         onStarting?.(
@@ -95,7 +104,7 @@ export function startBrokers(
           plannedRegistryUrl(host, home),
         )
       }
-      const common = { restart, attached, waiting, onWarning }
+      const common = { restart, attached, waiting, newQuorum, onWarning }
       return await Promise.all(
         ids.map((id) => startBroker(host, usable, { ...common, id, overrides: overridesOf(id) })),
       )
@@ -104,8 +113,6 @@ export function startBrokers(
       for (const { pid } of waiting.values()) await host.processes.signal(pid, 'SIGKILL')
     }
   }
-  // No other process knows a temporary home before its first start.
-  const isUnknown = attached?.removesHome === true && host.disk.stat(home.run) === null
   const started = isUnknown ? launch() : withHome(host, home, launch)
   return started.catch((error) => {
     throw noSpace.test(String(error)) ? new ClusterError(fullDiskText(home)) : error
@@ -215,6 +222,7 @@ async function startBroker(
     restart,
     attached,
     waiting,
+    newQuorum,
     onWarning,
   }: {
     id: number
@@ -222,6 +230,7 @@ async function startBroker(
     restart: boolean
     attached: Attached | undefined
     waiting: WaitingProcesses
+    newQuorum: NewQuorum | undefined
     onWarning: (message: string) => void
   },
 ): Promise<BrokerProcess> {
@@ -247,7 +256,9 @@ async function startBroker(
   } else {
     child = waiting.get(id) ?? (await launchAttached(host, home, id, attached))
     waiting.delete(id)
-    child.send(`${JSON.stringify(brokerArguments(host, home, { id, overrides }))}\n`)
+    const args = brokerArguments(host, home, { id, overrides })
+    const order: AttachedStart = { args, format: newQuorum && { quorum: newQuorum, id } }
+    child.send(`${JSON.stringify(order)}\n`)
   }
   const broker = await waitUntilRunning(host, home, { id, child, logStart })
   const warning =

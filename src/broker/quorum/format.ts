@@ -8,11 +8,7 @@
  */
 import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
-import {
-  formatMetaProperties,
-  metaPropertiesFile,
-  readMetaProperties,
-} from '../../log/directories/directory-files.ts'
+import { formatMetaProperties, metaPropertiesFile } from '../../log/directories/directory-files.ts'
 import { initialRecords } from '../../metadata/initial-records.ts'
 import type { MetadataRecord } from '../../metadata/records.ts'
 import type { Voter } from '../../raft/voters.ts'
@@ -64,23 +60,20 @@ export interface NewNode {
   readonly directoryId: string
 }
 
-/** Whether the directory belongs to a node already. */
-export function isFormatted(disk: Disk, directory: string): boolean {
-  return disk.stat(`${directory}/${metaPropertiesFile}`) !== null
+/** New nodes that form a quorum together. */
+export interface NewQuorum {
+  readonly clusterId: string
+  readonly nodes: readonly NewNode[]
 }
 
-/** The cluster to which a directory belongs. Null if it is new. */
-export const clusterIdOf = (disk: Disk, directory: string): string | null =>
-  readMetaProperties(disk, directory)?.clusterId ?? null
-
 /**
- * Formats the directories of new nodes that form a quorum together, like `storage format
- * --initial-controllers`. The nodes listen on unix sockets (docs/concepts/kraft.md).
+ * Formats the directories of a new quorum, like `storage format --initial-controllers`, or only
+ * that of one node. The nodes listen on unix sockets (docs/concepts/kraft.md).
  */
 export function formatTogether(
   { disk, clock }: { disk: Disk; clock: Clock },
-  nodes: readonly NewNode[],
-  clusterId: string,
+  { clusterId, nodes }: NewQuorum,
+  onlyId?: number,
 ): void {
   const voters = nodes.map(({ id, directoryId }) => ({
     id,
@@ -88,7 +81,9 @@ export function formatTogether(
     endpoints: [socketVoterEndpoint(id)],
     kraftVersion: kraftVersions,
   }))
-  for (const node of nodes) formatDirectory({ disk, clock }, node, { clusterId, voters })
+  for (const node of nodes.filter(({ id }) => onlyId === undefined || id === onlyId)) {
+    formatDirectory({ disk, clock }, node, { clusterId, voters })
+  }
 }
 
 /** Without voters, the node finds them in its configuration when it starts. */
