@@ -5,7 +5,7 @@
 
 /** Opening one more file takes a starting process as long as reading this many bytes of code. */
 const bytesPerFile = 30_000
-const urgentWeight = 40
+const urgentWeight = 200
 
 /**
  * Takes chunks `{ bytes, isCommand, isVariant, imports, lazyImports }` by their names, and returns
