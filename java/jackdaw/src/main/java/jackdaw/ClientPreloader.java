@@ -47,11 +47,19 @@ final class ClientPreloader {
     if (STARTED.getAndSet(true) || load("common.protocol.types.Type", true) == null) {
       return;
     }
-    ClusterProcess.startDaemon("jackdaw-preload-apis", ClientPreloader::loadApis);
-    ClusterProcess.startDaemon("jackdaw-preload-messages", ClientPreloader::loadMessages);
-    ClusterProcess.startDaemon("jackdaw-preload-config", ClientPreloader::loadConfig);
-    ClusterProcess.startDaemon("jackdaw-preload-client", ClientPreloader::loadClient);
-    ClusterProcess.startDaemon("jackdaw-preload-jdk", ClientPreloader::loadJdk);
+    startThread("apis", ClientPreloader::loadApis);
+    startThread("messages", ClientPreloader::loadMessages);
+    startThread("config", ClientPreloader::loadConfig);
+    startThread("client", ClientPreloader::loadClient);
+    startThread("jdk", ClientPreloader::loadJdk);
+  }
+
+  private static void startThread(String name, Runnable work) {
+    Thread thread = new Thread(work, "jackdaw-preload-" + name);
+    thread.setDaemon(true);
+    // Preloading is optional, but Awaitility fails a test on any thread's uncaught exception.
+    thread.setUncaughtExceptionHandler((failed, ignored) -> {});
+    thread.start();
   }
 
   private static void loadApis() {

@@ -145,7 +145,7 @@ final class ClusterProcess implements AutoCloseable {
     }
   }
 
-  static Thread startDaemon(String name, Runnable work) {
+  private static Thread startDaemon(String name, Runnable work) {
     Thread thread = new Thread(work, name);
     thread.setDaemon(true);
     thread.start();

@@ -8,6 +8,7 @@ import jackdaw.Jackdaw;
 import jackdaw.JackdawException;
 import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,12 +16,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.management.ObjectName;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
-/** Starts clusters in other JVMs, which have no JUnit, no suitable Node.js and an ASCII locale. */
+/** Starts clusters in other JVMs, most of which have no JUnit, Node.js or UTF-8 locale. */
 class RuntimeTest {
   @TempDir Path directory;
 
@@ -57,6 +60,21 @@ class RuntimeTest {
     }
   }
 
+  /** Starts a cluster without using a client, and prints the traces that a client would leave. */
+  static final class Preloading {
+    public static void main(String[] arguments) throws Exception {
+      LoggerFactory.getLogger(Preloading.class);
+      Jackdaw.start().close();
+      for (Thread thread : Thread.getAllStackTraces().keySet()) {
+        if (thread.getName().startsWith("jackdaw-preload")) {
+          thread.join();
+        }
+      }
+      ObjectName clients = new ObjectName("kafka.*:*");
+      System.out.print(ManagementFactory.getPlatformMBeanServer().queryNames(clients, null));
+    }
+  }
+
   @AfterEach
   void killJvms() {
     started.forEach(Process::destroyForcibly);
@@ -88,6 +106,35 @@ class RuntimeTest {
     assertThat(home).isDirectory();
     next.getOutputStream().close();
     await().atMost(60, SECONDS).until(() -> !next.isAlive() && !Files.exists(home));
+  }
+
+  @Test
+  void kafkasClientIsPreloadedWithoutBeingUsed() throws Exception {
+    Path classes = directory.resolve("classes.log");
+    String logging =
+        """
+        <configuration>
+          <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+            <encoder><pattern>%logger %message%n</pattern></encoder>
+          </appender>
+          <root level="TRACE"><appender-ref ref="out"/></root>
+        </configuration>
+        """;
+    Files.writeString(directory.resolve("logback.xml"), logging);
+    ProcessBuilder builder = prepareJvm(System.getProperty("java.class.path"), Preloading.class);
+    builder.command().add(1, "-Xlog:class+load:file=" + classes.getFileName() + ":none");
+    builder.command().add(1, "-Dlogback.configurationFile=logback.xml");
+    Process jvm = builder.directory(directory.toFile()).start();
+    started.add(jvm);
+    assertThat(new String(jvm.getInputStream().readAllBytes())).isEqualTo("[]");
+    assertThat(jvm.waitFor()).isZero();
+    assertThat(Files.readAllLines(classes).stream().map(line -> line.split(" ")[0]))
+        .contains(
+            "org.apache.kafka.common.requests.ProduceResponse",
+            "org.apache.kafka.common.errors.NotLeaderOrFollowerException",
+            "org.apache.kafka.common.network.Selector$SelectorMetrics",
+            "org.apache.kafka.clients.producer.internals.BufferPool",
+            "java.nio.channels.SocketChannel");
   }
 
   @Test
