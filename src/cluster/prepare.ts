@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import { uuidFrom } from '../base/uuid.ts'
 import type { NewQuorum } from '../broker/quorum/format.ts'
+import { isFormatted, readClusterId } from '../broker/quorum/formatted.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
-import { isFormatted, readMetaProperties } from '../log/directories/directory-files.ts'
 import { movePort, replacesListeners, settlePorts } from './addresses.ts'
 import { ClusterError, type ClusterHost, runningProcess } from './brokers.ts'
 import { hidePasswords } from './hide-passwords.ts'
@@ -140,8 +140,8 @@ async function formatNewCluster(
   }))
   // The data may outlive the home: the properties files were removed, or a container was replaced.
   const known = [...logDirectories, ...missing.map((id) => dataPath(home, id))]
-    .map((directory) => readMetaProperties(disk, directory.trim())?.clusterId)
-    .find((id) => id !== undefined)
+    .map((directory) => readClusterId(disk, directory.trim()))
+    .find((id) => id !== null)
   const clusterId = known ?? newClusterId
   // Voters named on the command line are static (kraft.version 0) for as long as it names them.
   const isFresh = !isStatic && !voters.some(({ directory }) => isFormatted(disk, directory))

@@ -92,7 +92,8 @@ export function startBrokers(
         for (const id of starting) waiting.set(id, await launchAttached(host, home, id, attached))
       }
       let newQuorum: NewQuorum | undefined
-      // The brokers have loaded the code that formats. If one fails first, the home is deleted.
+      // The brokers load the formatting code anyway. This is only safe in a new temporary home,
+      // which is deleted if a broker fails before it has formatted its directory.
       const leaveToBrokers = (quorum: NewQuorum) => {
         newQuorum = quorum
       }

@@ -35,11 +35,6 @@ export function readMetaProperties(disk: Disk, directory: string): MetaPropertie
   }
 }
 
-/** Whether the directory belongs to a node already. */
-export function isFormatted(disk: Disk, directory: string): boolean {
-  return disk.stat(`${directory}/${metaPropertiesFile}`) !== null
-}
-
 const correction =
   'write there what is known of node.id and cluster.id, or give another directory in log.dirs'
 
