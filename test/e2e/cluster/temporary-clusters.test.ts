@@ -215,6 +215,28 @@ test('start --attached --secure keeps the password of an existing home', async (
   rmSync(home, { recursive: true })
 })
 
+test('the brokers of a new temporary cluster format their directories for one quorum', async () => {
+  const kafka = await startKafka({ brokers: 3 })
+  try {
+    const { stdout } = await said(
+      ...['metadata-quorum', '--bootstrap-server', kafka.bootstrapServers, 'describe', '--status'],
+    )
+    const clusterId = /^ClusterId:\s+(\S+)/m.exec(stdout)![1]
+    const voters = JSON.parse(/^CurrentVoters:\s+(.*)/m.exec(stdout)![1]!)
+    expect(voters).toHaveLength(3)
+    for (const { id, directoryId } of voters) {
+      const text = readFileSync(join(kafka.home, 'data', `${id}`, 'meta.properties'), 'utf8')
+      expect(Object.fromEntries(parseProperties(text))).toMatchObject({
+        'node.id': `${id}`,
+        'directory.id': directoryId,
+        'cluster.id': clusterId,
+      })
+    }
+  } finally {
+    await kafka.stop()
+  }
+})
+
 describe('startKafka', () => {
   test('starts several clusters at once, each with its own topics and records', async () => {
     const clusters = await Promise.all(
