@@ -68,6 +68,7 @@ export interface Attached {
  */
 const startTimeoutMs = 60_000
 const readyWaitMs = 2000
+const killWaitMs = 10_000
 const lockTimeoutMs = 90_000
 const logTailCharacters = 4096
 
@@ -86,14 +87,19 @@ export function startBrokers(
     if (port !== undefined) assertNoneRuns(host, home)
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
     const waiting: WaitingProcesses = new Map()
+    const launched: DetachedProcess[] = []
     try {
       if (attached !== undefined) {
         withFolders(host, home)
-        for (const id of starting) waiting.set(id, await launchAttached(host, home, id, attached))
+        for (const id of starting) {
+          const child = await launchAttached(host, home, id, attached)
+          waiting.set(id, child)
+          launched.push(child)
+        }
       }
       let newQuorum: NewQuorum | undefined
-      // The brokers load the formatting code anyway. This is only safe in a new temporary home,
-      // which is deleted if a broker fails before it has formatted its directory.
+      // The brokers load the formatting code anyway. Other homes are formatted here, because they
+      // outlive a failed start.
       const leaveToBrokers = (quorum: NewQuorum) => {
         newQuorum = quorum
       }
@@ -109,6 +115,13 @@ export function startBrokers(
       return await Promise.all(
         ids.map((id) => startBroker(host, usable, { ...common, id, overrides: overridesOf(id) })),
       )
+    } catch (error) {
+      // A broker without a status file yet would create its directory again after the cleanup.
+      if (isUnknown) {
+        await Promise.all(launched.map((child) => killChild(host, child)))
+        waiting.clear()
+      }
+      throw error
     } finally {
       // If the home could not be prepared, some processes still wait for their arguments.
       for (const { pid } of waiting.values()) await host.processes.signal(pid, 'SIGKILL')
@@ -118,6 +131,13 @@ export function startBrokers(
   return started.catch((error) => {
     throw noSpace.test(String(error)) ? new ClusterError(fullDiskText(home)) : error
   })
+}
+
+async function killChild(host: ClusterHost, child: DetachedProcess): Promise<void> {
+  // The process ID of a child that has ended may belong to another process.
+  if ((await Promise.race([child.ended, null])) !== null) return
+  await host.processes.signal(child.pid, 'SIGKILL')
+  await waitAtMost(host, child.ended, killWaitMs)
 }
 
 /** The system's error codes for a full disk. A broker's last message also contains them. */
@@ -312,7 +332,11 @@ async function waitUntilRunning(
   }
 }
 
-function waitAtMost({ clock }: ClusterHost, event: Promise<void>, limitMs: number): Promise<void> {
+function waitAtMost(
+  { clock }: ClusterHost,
+  event: Promise<unknown>,
+  limitMs: number,
+): Promise<void> {
   return new Promise((resolve) => {
     const cancel = clock.schedule(limitMs, resolve, { keepAlive: true })
     void event.then(cancel).then(resolve)

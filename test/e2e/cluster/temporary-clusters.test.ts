@@ -237,6 +237,18 @@ test('the brokers of a new temporary cluster format their directories for one qu
   }
 })
 
+test('a failed start of several brokers leaves no temporary directory', async () => {
+  const own = mkdtempSync(join(folder, 'failed-'))
+  const args = ['run', '--brokers', '5', '--override', 'num.partitions=x', '--', 'true']
+  for (let attempt = 0; attempt < 3; attempt++) {
+    const command = jackdawCommand('jackdaw', args, { TMPDIR: own })!
+    const { stderr } = await run(command, { timeoutMs: 60_000 })
+    expect(stderr.toString()).toContain('num.partitions')
+  }
+  expect(readdirSync(own)).toEqual([])
+  rmSync(own, { recursive: true })
+})
+
 describe('startKafka', () => {
   test('starts several clusters at once, each with its own topics and records', async () => {
     const clusters = await Promise.all(
