@@ -1,10 +1,7 @@
 package jackdaw;
 
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
-import java.nio.channels.Selector;
-import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashSet;
@@ -34,6 +31,20 @@ final class ClientPreloader {
           "common.network.Selector",
           "common.network.PlaintextChannelBuilder",
           "clients.producer.internals.ProducerBatch");
+
+  private static final List<String> NETWORK_CLASSES =
+      List.of(
+          "java.net.InetAddress",
+          "java.net.StandardSocketOptions",
+          "jdk.net.ExtendedSocketOptions",
+          "sun.nio.ch.EPollSelectorProvider",
+          "sun.nio.ch.EPollSelectorImpl",
+          "sun.nio.ch.SelectionKeyImpl",
+          "sun.nio.ch.SocketChannelImpl",
+          "sun.nio.ch.SocketAdaptor",
+          "sun.nio.ch.SocketOptionRegistry",
+          "sun.nio.ch.Net",
+          "sun.nio.ch.IOVecWrapper");
 
   /** The value of {@code LoggerFactory.SUCCESSFUL_INITIALIZATION} in SLF4J 1.7 and 2. */
   private static final int LOGGING_READY = 3;
@@ -129,18 +140,18 @@ final class ClientPreloader {
     }
   }
 
-  /** Every client registers its metrics with JMX, and uses a selector. */
+  /** Every client registers its metrics with JMX, and uses non-blocking sockets. */
   private static void loadJdk() {
     if (isLoggingReady()) {
       ManagementFactory.getPlatformMBeanServer();
     }
-    try (Selector selector = Selector.open();
-        SocketChannel unconnected = SocketChannel.open()) {
-      unconnected.socket().setTcpNoDelay(true);
-      unconnected.configureBlocking(false).register(selector, 0);
-      selector.selectNow();
-    } catch (IOException expected) {
-      // The client gets this error, too.
+    for (String name : NETWORK_CLASSES) {
+      try {
+        // Initializing them would read system properties that a test may still set.
+        addParts(findClass(name, false), new ArrayDeque<>());
+      } catch (ClassNotFoundException expected) {
+        // The class belongs to another platform.
+      }
     }
   }
 

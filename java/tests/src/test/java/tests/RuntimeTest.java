@@ -9,6 +9,7 @@ import jackdaw.JackdawException;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ class RuntimeTest {
     }
   }
 
-  /** Starts a cluster without using a client, and prints the traces that a client would leave. */
+  /** Starts a cluster without using a client, and prints what preloading must not change. */
   static final class Preloading {
     public static void main(String[] arguments) throws Exception {
       LoggerFactory.getLogger(Preloading.class);
@@ -70,6 +71,8 @@ class RuntimeTest {
           thread.join();
         }
       }
+      System.setProperty("jdk.net.hosts.file", "hosts");
+      System.out.print(InetAddress.getByName("localhost").getHostAddress() + " ");
       ObjectName clients = new ObjectName("kafka.*:*");
       System.out.print(ManagementFactory.getPlatformMBeanServer().queryNames(clients, null));
     }
@@ -121,12 +124,13 @@ class RuntimeTest {
         </configuration>
         """;
     Files.writeString(directory.resolve("logback.xml"), logging);
+    Files.writeString(directory.resolve("hosts"), "127.0.0.7 localhost\n");
     ProcessBuilder builder = prepareJvm(System.getProperty("java.class.path"), Preloading.class);
     builder.command().add(1, "-Xlog:class+load:file=" + classes.getFileName() + ":none");
     builder.command().add(1, "-Dlogback.configurationFile=logback.xml");
     Process jvm = builder.directory(directory.toFile()).start();
     started.add(jvm);
-    assertThat(new String(jvm.getInputStream().readAllBytes())).isEqualTo("[]");
+    assertThat(new String(jvm.getInputStream().readAllBytes())).isEqualTo("127.0.0.7 []");
     assertThat(jvm.waitFor()).isZero();
     assertThat(Files.readAllLines(classes).stream().map(line -> line.split(" ")[0]))
         .contains(
