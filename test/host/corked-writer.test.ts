@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { Duplex } from 'node:stream'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { deferred } from '../../src/base/deferred.ts'
+import { systemClock } from '../../src/host/clock.ts'
 import { CorkedWriter } from '../../src/host/corked-writer.ts'
 import { systemNet } from '../../src/host/net.ts'
 
@@ -13,7 +14,7 @@ let now: number
 
 beforeEach(() => {
   now = 0
-  vi.spyOn(performance, 'now').mockImplementation(() => now)
+  vi.spyOn(systemClock, 'monotonic').mockImplementation(() => now)
 })
 afterEach(() => {
   vi.restoreAllMocks()
