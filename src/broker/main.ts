@@ -39,7 +39,7 @@ export type OnRunning = (broker: RunningBroker) => void
 /** What an attached broker reads from its standard input. */
 export interface AttachedStart {
   readonly args: readonly string[]
-  /** In a new temporary home: the node whose directory this process formats first. */
+  /** Set in a new temporary home, where the broker formats its own directory before starting. */
   readonly format?: { readonly quorum: NewQuorum; readonly id: number } | undefined
 }
 

@@ -98,8 +98,8 @@ export function startBrokers(
         }
       }
       let newQuorum: NewQuorum | undefined
-      // The brokers load the formatting code anyway. Other homes are formatted here, because they
-      // outlive a failed start.
+      // In a new temporary home, each broker formats its own directory, since it loads that code
+      // anyway. Other homes outlive a failed start, so they must be formatted before it.
       const leaveToBrokers = (quorum: NewQuorum) => {
         newQuorum = quorum
       }
@@ -116,7 +116,7 @@ export function startBrokers(
         ids.map((id) => startBroker(host, usable, { ...common, id, overrides: overridesOf(id) })),
       )
     } catch (error) {
-      // A broker without a status file yet would create its directory again after the cleanup.
+      // Cleanup only finds brokers with a status file. One still loading would recreate the home.
       if (isUnknown) {
         await Promise.all(launched.map((child) => killChild(host, child)))
         waiting.clear()

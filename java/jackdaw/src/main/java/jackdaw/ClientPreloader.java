@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class ClientPreloader {
   private static final String PACKAGE = "org.apache.kafka.";
 
-  /** A producer's parts are reachable from these. Consumers and admin clients share most. */
+  /** Starting points for finding the producer's classes, most of which other clients also use. */
   private static final List<String> CLIENT_ROOTS =
       List.of(
           "clients.producer.KafkaProducer",
@@ -103,7 +103,7 @@ final class ClientPreloader {
     return name.toString();
   }
 
-  /** These classes have loggers. */
+  /** These classes create loggers, so they are only initialized once logging is set up. */
   private static void loadConfig() {
     load("clients.producer.ProducerConfig", isLoggingReady());
     load("common.protocol.Errors", isLoggingReady());
