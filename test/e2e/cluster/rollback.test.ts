@@ -128,15 +128,18 @@ describe.each([1, 3])('with %i brokers', (brokers) => {
       }
       try {
         await until(() => expect(read.first).toEqual(['seed']))
-        // A consumer that starts at the end reads nothing until it has looked up the end offset.
+        // A consumer that starts at the end skips records until it has looked up the end offset.
+        let latest = ''
+        let begun = 0
         await vi.waitFor(
           async () => {
-            await send('begin')
+            latest = `begin-${begun++}`
+            await send(latest)
             expect(read.last).not.toEqual([])
           },
           { timeout: 30_000, interval: 100 },
         )
-        await until(() => expect(read.first.slice(1)).toEqual(read.last))
+        await until(() => expect([read.first.at(-1), read.last.at(-1)]).toEqual([latest, latest]))
         await kafka.checkpoint()
         for (let round = 0; round < rounds; round++) {
           read.first = []
