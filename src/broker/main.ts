@@ -21,7 +21,7 @@ import { fileLogger, type Logger, type LogOutput } from './logger.ts'
 import { Loggers } from './loggers.ts'
 import { BrokerNode } from './node.ts'
 import { PeerProcesses } from './peer-processes.ts'
-import { formatTogether, type NewQuorum } from './quorum/format.ts'
+import { formatNewNode, type NewNode, type NewQuorum } from './quorum/format.ts'
 import type { RegistryPort } from './registry-port.ts'
 import { type BrokerProcess, formatStatus } from './status-file.ts'
 
@@ -40,7 +40,7 @@ export type OnRunning = (broker: RunningBroker) => void
 export interface AttachedStart {
   readonly args: readonly string[]
   /** Set in a new temporary home, where the broker formats its own directory before starting. */
-  readonly format?: { readonly quorum: NewQuorum; readonly id: number } | undefined
+  readonly format?: { readonly node: NewNode; readonly quorum: NewQuorum } | undefined
 }
 
 export interface RunOptions extends Pick<AttachedStart, 'format'> {
@@ -58,8 +58,8 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
   allowThreads(syncsAtOnce)
   try {
     if (options.format !== undefined) {
-      const { quorum, id } = options.format
-      formatTogether({ disk: withoutSyncs(systemDisk), clock: systemClock }, quorum, id)
+      const { node, quorum } = options.format
+      formatNewNode({ disk: withoutSyncs(systemDisk), clock: systemClock }, node, quorum)
     }
     const properties = await withLogins(await lookUpVariables(readProperties(args), process.env))
     const nodeId = Number(properties.get('node.id') ?? properties.get('broker.id') ?? 1)

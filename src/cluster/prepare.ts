@@ -156,6 +156,6 @@ async function formatNewCluster(
 
 async function formatQuorum(host: ClusterHost, quorum: NewQuorum): Promise<void> {
   // The code that writes logs is large, and a home needs it once.
-  const { formatTogether } = await import('../broker/quorum/format.ts')
-  formatTogether(host, quorum)
+  const { formatNewNode } = await import('../broker/quorum/format.ts')
+  for (const node of quorum.nodes) formatNewNode(host, node, quorum)
 }

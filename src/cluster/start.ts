@@ -278,7 +278,8 @@ async function startBroker(
     child = waiting.get(id) ?? (await launchAttached(host, home, id, attached))
     waiting.delete(id)
     const args = brokerArguments(host, home, { id, overrides })
-    const order: AttachedStart = { args, format: newQuorum && { quorum: newQuorum, id } }
+    const node = newQuorum?.nodes.find((voter) => voter.id === id)
+    const order: AttachedStart = { args, format: newQuorum && node && { node, quorum: newQuorum } }
     child.send(`${JSON.stringify(order)}\n`)
   }
   const broker = await waitUntilRunning(host, home, { id, child, logStart })

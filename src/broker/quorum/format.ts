@@ -67,13 +67,13 @@ export interface NewQuorum {
 }
 
 /**
- * Formats the directories of a new quorum, like `storage format --initial-controllers`, or only
- * that of one node. The nodes listen on unix sockets (docs/concepts/kraft.md).
+ * Formats the directory of one node of a new quorum, like `storage format --initial-controllers`.
+ * The nodes listen on unix sockets (docs/concepts/kraft.md).
  */
-export function formatTogether(
-  { disk, clock }: { disk: Disk; clock: Clock },
+export function formatNewNode(
+  host: { disk: Disk; clock: Clock },
+  node: NewNode,
   { clusterId, nodes }: NewQuorum,
-  onlyId?: number,
 ): void {
   const voters = nodes.map(({ id, directoryId }) => ({
     id,
@@ -81,9 +81,7 @@ export function formatTogether(
     endpoints: [socketVoterEndpoint(id)],
     kraftVersion: kraftVersions,
   }))
-  for (const node of nodes.filter(({ id }) => onlyId === undefined || id === onlyId)) {
-    formatDirectory({ disk, clock }, node, { clusterId, voters })
-  }
+  formatDirectory(host, node, { clusterId, voters })
 }
 
 /** Without voters, the node finds them in its configuration when it starts. */
