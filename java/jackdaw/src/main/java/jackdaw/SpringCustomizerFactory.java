@@ -49,7 +49,7 @@ final class SpringCustomizerFactory implements ContextCustomizerFactory {
       MutablePropertySources sources = context.getEnvironment().getPropertySources();
       sources.addFirst(new MapPropertySource("jackdaw", listProperties(cluster.kafka)));
       if (!cluster.kafka.isExisting()) {
-        // With "latest", a listener misses what a test produces while it looks up its position.
+        // With "latest", a consumer that a test starts misses the records written before that.
         Map<String, Object> defaults =
             Map.of("spring.kafka.consumer.auto-offset-reset", "earliest");
         sources.addLast(new MapPropertySource("jackdawDefaults", defaults));

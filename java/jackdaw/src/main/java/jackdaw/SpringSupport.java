@@ -35,7 +35,7 @@ final class SpringSupport {
 
   static void awaitListeners(ExtensionContext context) {
     if (HAS_SPRING_KAFKA) {
-      SpringListeners.awaitAssignments(SpringExtension.getApplicationContext(context));
+      SpringListeners.awaitReady(SpringExtension.getApplicationContext(context));
     }
   }
 
