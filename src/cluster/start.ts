@@ -88,6 +88,7 @@ export function startBrokers(
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
     const waiting: WaitingProcesses = new Map()
     const launched: DetachedProcess[] = []
+    let hasFailed = false
     try {
       if (attached !== undefined) {
         withFolders(host, home)
@@ -116,15 +117,13 @@ export function startBrokers(
         ids.map((id) => startBroker(host, usable, { ...common, id, overrides: overridesOf(id) })),
       )
     } catch (error) {
-      // Cleanup only finds brokers with a status file. One still loading would recreate the home.
-      if (isUnknown) {
-        await Promise.all(launched.map((child) => killChild(host, child)))
-        waiting.clear()
-      }
+      hasFailed = true
       throw error
     } finally {
-      // If the home could not be prepared, some processes still wait for their arguments.
-      for (const { pid } of waiting.values()) await host.processes.signal(pid, 'SIGKILL')
+      // A process that never got its arguments would wait forever. A temporary home is deleted
+      // after a failure, and a broker that is still loading would create it again.
+      const unwanted = hasFailed && isUnknown ? launched : [...waiting.values()]
+      await Promise.all(unwanted.map((child) => killChild(host, child)))
     }
   }
   const started = isUnknown ? launch() : withHome(host, home, launch)

@@ -15,14 +15,21 @@ test('broker processes that wait for their arguments are killed when the home ca
     // The start must read this file, so a folder with its name makes the start fail.
     mkdirSync(join(home.root, 'broker-1.properties'), { recursive: true })
     const events: unknown[] = []
+    let end = () => {}
+    const ended = new Promise<{ code: null; signal: string }>((resolve) => {
+      end = () => resolve({ code: null, signal: 'SIGKILL' })
+    })
     const processes: Processes = {
       ...clusterHost.processes,
       async startDetached({ args }) {
         events.push(args.at(-1))
-        const ended = new Promise<never>(() => {})
         return { pid: 4711, ended, send: (text) => events.push(text) }
       },
-      signal: (...signal) => events.push(signal) > 0,
+      signal(...signal) {
+        events.push(signal)
+        end()
+        return true
+      },
     }
     const start = { all: [1], ids: [1], attached: { removesHome: false } }
     await expect(startBrokers({ ...clusterHost, processes }, home, start)).rejects.toThrow('EISDIR')
