@@ -3,6 +3,7 @@ package jackdaw;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -121,23 +122,25 @@ final class ClientPreloader {
     Set<Class<?>> visited = new HashSet<>();
     for (Class<?> type = queue.poll(); type != null; type = queue.poll()) {
       if (type.getName().startsWith(PACKAGE) && visited.add(type)) {
-        addParts(type, queue);
+        queue.addAll(loadParts(type));
       }
     }
   }
 
-  private static void addParts(Class<?> type, Queue<Class<?>> queue) {
+  private static List<Class<?>> loadParts(Class<?> type) {
+    List<Class<?>> parts = new ArrayList<>();
     try {
       for (Field field : type.getDeclaredFields()) {
-        queue.add(field.getType());
+        parts.add(field.getType());
       }
       // The client uses few of Protocol Buffers' many nested classes.
       if (!type.getName().startsWith(PACKAGE + "shaded.")) {
-        Collections.addAll(queue, type.getDeclaredClasses());
+        Collections.addAll(parts, type.getDeclaredClasses());
       }
     } catch (LinkageError expected) {
       // The class needs an optional dependency.
     }
+    return parts;
   }
 
   /** Every client registers its metrics with JMX, and uses non-blocking sockets. */
@@ -148,7 +151,7 @@ final class ClientPreloader {
     for (String name : NETWORK_CLASSES) {
       try {
         // Initializing them would read system properties that a test may still set.
-        addParts(findClass(name, false), new ArrayDeque<>());
+        loadParts(findClass(name, false));
       } catch (ClassNotFoundException expected) {
         // The class belongs to another platform.
       }
