@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { deferred } from '../../src/base/deferred.ts'
 import { findHome } from '../../src/cluster/home.ts'
 import { startBrokers } from '../../src/cluster/start.ts'
 import { clusterHost } from '../../src/cluster/system-host.ts'
@@ -15,19 +16,16 @@ test('broker processes that wait for their arguments are killed when the home ca
     // The start must read this file, so a folder with its name makes the start fail.
     mkdirSync(join(home.root, 'broker-1.properties'), { recursive: true })
     const events: unknown[] = []
-    let end = () => {}
-    const ended = new Promise<{ code: null; signal: string }>((resolve) => {
-      end = () => resolve({ code: null, signal: 'SIGKILL' })
-    })
+    const exit = deferred<{ code: null; signal: string }>()
     const processes: Processes = {
       ...clusterHost.processes,
       async startDetached({ args }) {
         events.push(args.at(-1))
-        return { pid: 4711, ended, send: (text) => events.push(text) }
+        return { pid: 4711, ended: exit.promise, send: (text) => events.push(text) }
       },
       signal(...signal) {
         events.push(signal)
-        end()
+        exit.resolve({ code: null, signal: 'SIGKILL' })
         return true
       },
     }
