@@ -49,7 +49,7 @@ final class SpringCustomizerFactory implements ContextCustomizerFactory {
       MutablePropertySources sources = context.getEnvironment().getPropertySources();
       sources.addFirst(new MapPropertySource("jackdaw", listProperties(cluster.kafka)));
       if (!cluster.kafka.isExisting()) {
-        // With "latest", a consumer that a test starts misses the records written before that.
+        // With "latest", a consumer skips the records that a test produced before starting it.
         Map<String, Object> defaults =
             Map.of("spring.kafka.consumer.auto-offset-reset", "earliest");
         sources.addLast(new MapPropertySource("jackdawDefaults", defaults));

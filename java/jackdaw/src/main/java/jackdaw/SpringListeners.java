@@ -87,8 +87,8 @@ final class SpringListeners {
   }
 
   /**
-   * A consumer looks up the end of the log after its assignment, and skips what is written before
-   * that. Its first fetch proves that it has a position.
+   * A consumer looks up the end offsets after its assignment, and skips earlier records. A fetch
+   * shows that it has done so, though only for the partitions of the broker that answered.
    */
   private static boolean hasFetched(MessageListenerContainer container) {
     var metrics = container.metrics();
