@@ -1,10 +1,6 @@
 /** What consumers without leader epochs get after a rollback. */
 import { beforeEach, expect, test } from 'vitest'
-import {
-  isOldCommit,
-  OldPositions,
-  type Reader,
-} from '../../src/broker/checkpoints/old-positions.ts'
+import { OldPositions, type Reader } from '../../src/broker/checkpoints/old-positions.ts'
 import type { HostedReplica } from '../../src/broker/replication/hosted-replica.ts'
 
 let now: number
@@ -66,12 +62,22 @@ test('a reader that has missed several rollbacks continues at the lowest end', (
   expect(positions.takeReset(who, hosted)).toBe(3n)
 })
 
-test('the client looks up the offset on another connection', () => {
+test('other connections of the client get the reset offset until it fetches again', () => {
   const who = reader()
   const hosted = rolledBack(who)
   expect(positions.isGone(who, hosted, 5n)).toBe(true)
   expect(positions.takeReset(reader('other'), hosted)).toBeNull()
   expect(positions.takeReset(reader(), hosted)).toBe(3n)
+  expect(positions.takeReset(reader(), hosted)).toBe(3n)
+  expect(positions.isGone(who, hosted, 3n)).toBe(false)
+  expect(positions.takeReset(reader(), hosted)).toBeNull()
+})
+
+test('an offset that the reader cannot have reached before the rollback is valid', () => {
+  const who = reader()
+  const hosted = rolledBack(who)
+  hosted.log.logEndOffset = 9n
+  expect(positions.isGone(who, hosted, 6n)).toBe(false)
 })
 
 test('a client that repeats its offset gets it after a second', () => {
@@ -86,23 +92,25 @@ test('a client that repeats its offset gets it after a second', () => {
   expect(positions.takeReset(who, hosted)).toBeNull()
 })
 
-test.each([
-  { offset: -1n, leaderEpoch: -1, isOld: true },
-  { offset: 3n, leaderEpoch: -1, isOld: false },
-  { offset: 4n, leaderEpoch: -1, isOld: true },
-  { offset: 2n, leaderEpoch: 0, isOld: false },
-  { offset: 3n, leaderEpoch: 0, isOld: true },
-  { offset: 3n, leaderEpoch: 1, isOld: false },
-])('a commit of offset $offset in epoch $leaderEpoch: old is $isOld', ({ isOld, ...commit }) => {
-  // Epoch 0 ends at 2, epoch 1 at the end of the log.
-  const epochEndOffset = (epoch: number) => ({ endOffset: epoch === 0 ? 2n : 3n })
-  const log = { logEndOffset: 3n, epochEndOffset }
-  const hosted = { log, state: { brokerId: 1, inSync: [1] } } as unknown as HostedReplica
-  expect(isOldCommit(hosted, commit)).toBe(isOld)
+test('a reader is lost from its error until its next valid fetch, however long that takes', () => {
+  const who = reader()
+  const hosted = rolledBack(who)
+  expect(positions.hasLostReader(hosted)).toBe(false)
+  positions.isGone(who, hosted, 5n)
+  now = 60_000
+  expect(positions.hasLostReader(hosted)).toBe(true)
+  positions.isGone(who, hosted, 3n)
+  expect(positions.hasLostReader(hosted)).toBe(false)
 })
 
-test('a commit beyond the end of a replica that is not in sync is not old', () => {
-  const log = { logEndOffset: 3n }
-  const hosted = { log, state: { brokerId: 1, inSync: [2] } } as unknown as HostedReplica
-  expect(isOldCommit(hosted, { offset: 5n, leaderEpoch: -1 })).toBe(false)
+test('a new connection past the end of the log is lost until it closes, and gets no reset', () => {
+  const hosted = rolledBack(reader())
+  const connection = new AbortController()
+  const who = { ...reader(), disconnected: connection.signal }
+  expect(positions.isGone(who, hosted, 5n)).toBe(false)
+  expect(positions.hasLostReader(hosted)).toBe(true)
+  expect(positions.takeReset(reader(), hosted)).toBeNull()
+  connection.abort()
+  now = 1000
+  expect(positions.hasLostReader(hosted)).toBe(false)
 })

@@ -1,5 +1,5 @@
 /**
- * Positions and offsets from before a rollback.
+ * Fetch positions from before a rollback.
  *
  * A consumer that knows leader epochs (KIP-320) notices that records are gone, and continues where
  * they began. Other consumers get OFFSET_OUT_OF_RANGE for their old position, even if the log is as
@@ -10,6 +10,8 @@ import type { HostedReplica } from '../replication/hosted-replica.ts'
 
 interface Position {
   readonly offset: bigint
+  /** The end of the log during that fetch. Reading can't have taken the client any further. */
+  readonly logEndOffset: bigint
   /** The number of rollbacks of the partition when the client fetched from there. */
   readonly rollbacks: number
   /** When the client first got an error for this position. */
@@ -23,11 +25,12 @@ interface End {
   readonly offset: bigint
 }
 
-interface Reset {
-  readonly offset: bigint
-  readonly until: number
-  /** The connections that got an error. Consumers of one program may have the same client id. */
-  readonly connections: Set<AbortSignal>
+/** An OFFSET_OUT_OF_RANGE that was the answer to a connection's latest fetch. */
+interface Refusal {
+  readonly client: string
+  /** Where the client continues. Null if its position is past the end for an unknown reason. */
+  readonly resetOffset: bigint | null
+  readonly expiresAt: number
 }
 
 export interface Reader {
@@ -48,7 +51,7 @@ export class OldPositions {
   readonly #positions = new WeakMap<AbortSignal, WeakMap<HostedReplica, Position>>()
   /** In ascending order. A rollback to a lower offset, or to the same, replaces those before it. */
   readonly #ends = new WeakMap<HostedReplica, readonly End[]>()
-  readonly #resets = new Map<string, Reset>()
+  readonly #refusals = new WeakMap<HostedReplica, Map<AbortSignal, Refusal>>()
 
   constructor(clock: { monotonic(): number }) {
     this.#clock = clock
@@ -65,71 +68,71 @@ export class OldPositions {
    * records before this offset since the client's last fetch.
    */
   isGone(reader: Reader, hosted: HostedReplica, offset: bigint): boolean {
+    const resetOffset = this.#trackPosition(reader, hosted, offset)
+    if (resetOffset === null && offset <= hosted.log.logEndOffset) {
+      this.#refusals.get(hosted)?.delete(reader.disconnected)
+      return false
+    }
+    const expiresAt = this.#clock.monotonic() + resetWithinMs
+    const refusal = { client: identifyClient(reader), resetOffset, expiresAt }
+    this.#refusals.set(hosted, this.#pruneRefusals(hosted).set(reader.disconnected, refusal))
+    return resetOffset !== null
+  }
+
+  /** Records a position. Returns where the client continues if it is gone, and otherwise null. */
+  #trackPosition(reader: Reader, hosted: HostedReplica, offset: bigint): bigint | null {
     const positions =
       this.#positions.get(reader.disconnected) ?? new WeakMap<HostedReplica, Position>()
     this.#positions.set(reader.disconnected, positions)
     const ends = this.#ends.get(hosted) ?? []
     const before = positions.get(hosted)
-    positions.set(hosted, { offset, rollbacks: rollbacksIn(ends) })
-    // A lower offset is not a continuation: the client has sought it.
-    if (before === undefined || offset < before.offset) return false
+    const { logEndOffset } = hosted.log
+    positions.set(hosted, { offset, logEndOffset, rollbacks: rollbacksIn(ends) })
+    // Any other offset comes from a seek or a new assignment.
+    if (before === undefined || offset < before.offset || offset > before.logEndOffset) return null
     const end = ends.find(({ rollback }) => rollback > before.rollbacks)
-    if (end === undefined || end.offset >= offset) return false
+    if (end === undefined || end.offset >= offset) return null
     const now = this.#clock.monotonic()
     const refusedAt = before.refusedAt ?? now
-    if (now - refusedAt > resetWithinMs) return false
+    if (now - refusedAt > resetWithinMs) return null
     // A client may handle the error of one partition at a time, and repeat the others.
-    positions.set(hosted, { offset, rollbacks: before.rollbacks, refusedAt })
-    this.#addReset(reader, hosted, end.offset)
-    return true
+    positions.set(hosted, { ...before, offset, refusedAt })
+    return end.offset
   }
 
-  #addReset(reader: Reader, hosted: HostedReplica, offset: bigint): void {
-    const key = keyOf(reader, hosted)
+  #pruneRefusals(hosted: HostedReplica): Map<AbortSignal, Refusal> {
+    const refusals = this.#refusals.get(hosted) ?? new Map<AbortSignal, Refusal>()
     const now = this.#clock.monotonic()
-    // Some clients never ask.
-    for (const [each, { until }] of this.#resets) if (until <= now) this.#resets.delete(each)
-    const known = this.#resets.get(key)
-    const connections = known?.offset === offset ? known.connections : new Set<AbortSignal>()
-    connections.add(reader.disconnected)
-    this.#resets.set(key, { offset, connections, until: now + resetWithinMs })
+    for (const [disconnected, { expiresAt }] of refusals) {
+      if (disconnected.aborted && expiresAt <= now) refusals.delete(disconnected)
+    }
+    return refusals
+  }
+
+  /** Whether a consumer has lost its position in this partition, and has no new one yet. */
+  hasLostReader(hosted: HostedReplica): boolean {
+    return this.#pruneRefusals(hosted).size > 0
   }
 
   /** Where the client continues after OFFSET_OUT_OF_RANGE. Null if it did not get that error. */
   takeReset(reader: Reader, hosted: HostedReplica): bigint | null {
-    if (this.#resets.size === 0) return null
-    const key = keyOf(reader, hosted)
-    const reset = this.#resets.get(key)
-    if (reset === undefined) return null
-    const { connections, offset, until } = reset
-    const [first] = connections
-    connections.delete(connections.has(reader.disconnected) ? reader.disconnected : first!)
-    const isLate = until <= this.#clock.monotonic()
-    if (connections.size === 0 || isLate) this.#resets.delete(key)
-    return isLate ? null : offset
+    const refusals = this.#refusals.get(hosted)
+    if (refusals === undefined) return null
+    const own = refusals.get(reader.disconnected)
+    refusals.delete(reader.disconnected)
+    // Some clients fetch over a separate connection. That refusal stays until the next fetch,
+    // because this request may come from an admin client or another consumer with the same ID.
+    const candidates = own === undefined ? [...refusals.values()] : [own]
+    const now = this.#clock.monotonic()
+    const asking = identifyClient(reader)
+    const refusal = candidates.find(
+      ({ client, resetOffset, expiresAt }) =>
+        client === asking && resetOffset !== null && now < expiresAt,
+    )
+    return refusal?.resetOffset ?? null
   }
 }
 
 const rollbacksIn = (ends: readonly End[]): number => ends.at(-1)?.rollback ?? 0
 
-// Not by connection: some clients fetch over another connection than they use for the rest.
-const keyOf = ({ clientHost, clientId }: Reader, { log }: HostedReplica): string =>
-  `${clientHost} ${log.name} ${clientId}`
-
-/**
- * Whether a member commits a position from before a rollback. kafkajs also commits −1 or −2 when
- * its position is gone, which would delete the offset of the checkpoint.
- */
-export function isOldCommit(
-  hosted: HostedReplica | undefined,
-  { offset, leaderEpoch }: { offset: bigint; leaderEpoch: number },
-): boolean {
-  if (offset < 0n) return true
-  if (hosted === undefined) return false
-  const { log, state } = hosted
-  // A replica that is not in sync may lack records that the member has read.
-  if (!state.inSync.includes(state.brokerId)) return false
-  if (leaderEpoch < 0) return offset > log.logEndOffset
-  const { endOffset } = log.epochEndOffset(leaderEpoch)
-  return endOffset >= 0n && endOffset < offset
-}
+const identifyClient = ({ clientHost, clientId }: Reader): string => `${clientHost} ${clientId}`

@@ -17,6 +17,7 @@ import { restoredTopicId } from '../../metadata/roll-back.ts'
 import type { Logger } from '../logger.ts'
 import type { HostedReplica } from '../replication/hosted-replica.ts'
 import type { Checkpoint, CheckpointFolder, CheckpointLog } from './checkpoint-folder.ts'
+import { OldCommits } from './old-commits.ts'
 import { OldPositions } from './old-positions.ts'
 
 export interface RollbackOptions {
@@ -39,6 +40,7 @@ interface Begun {
 
 export class Rollback {
   readonly oldPositions: OldPositions
+  readonly oldCommits: OldCommits
   /** Fetches of share groups that wait for the end of the rollback. */
   readonly waiting = new Set<() => void>()
   /** Whether a rollback has started since this broker did. Only then can positions be stale. */
@@ -50,6 +52,7 @@ export class Rollback {
   constructor(options: RollbackOptions) {
     this.#options = options
     this.oldPositions = new OldPositions(options.clock)
+    this.oldCommits = new OldCommits(this.oldPositions)
   }
 
   /** Logs and share state go back at different times, and on different brokers. */
@@ -79,6 +82,7 @@ export class Rollback {
     const checkpoint = folder?.latest ?? null
     if (folder === null || checkpoint === null) return null
     this.hasOccurred = true
+    this.oldCommits.beginRollback()
     if (takenAt >= 0n && checkpoint.takenAt !== takenAt) return null
     // After a power cut. This broker then follows the others.
     if (!folder.isWhole(checkpoint)) return null

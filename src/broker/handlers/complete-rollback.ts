@@ -16,6 +16,7 @@ export default handler(completeRollback, async (broker, request) => {
     rollback.complete()
     broker.timeline.forgetOffsets(null)
     await groups.restoreOffsets(request.groups, timeoutMs)
+    rollback.oldCommits.endRollback(request.groups)
     await restoreShareGroups(broker, request)
     await forgetLaterNotes(broker)
   })

@@ -1,8 +1,8 @@
+import type { CommitEvent } from '../../groups/events.ts'
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { code } from '../../protocol/errors.ts'
 import type { RequestOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
-import { isOldCommit } from '../checkpoints/old-positions.ts'
 import { handler } from './handler.ts'
 import { topicRef } from './requested-topic.ts'
 
@@ -19,13 +19,15 @@ export default handler(offsetCommit, async (broker, request, { apiVersion }) => 
     retentionMs: request.retentionTimeMs,
     topics: request.topics.map((topic) => ({
       topic: topicRef(topic, apiVersion),
-      partitions: topic.partitions.map((each) => ({
-        partition: each.partitionIndex,
-        offset: each.committedOffset,
-        leaderEpoch: each.committedLeaderEpoch,
-        metadata: each.committedMetadata,
-        ...(mayBeOld && isOld(broker, topic, each) ? { isIgnored: true } : {}),
-      })),
+      partitions: topic.partitions.map((requested) => {
+        const commit = {
+          partition: requested.partitionIndex,
+          offset: requested.committedOffset,
+          leaderEpoch: requested.committedLeaderEpoch,
+          metadata: requested.committedMetadata,
+        }
+        return mayBeOld ? correctCommit(broker, request.groupId, topic, commit) : commit
+      }),
     })),
   })
   return {
@@ -41,13 +43,18 @@ export default handler(offsetCommit, async (broker, request, { apiVersion }) => 
 })
 
 type Topic = RequestOf<typeof offsetCommit>['topics'][number]
+type Commit = CommitEvent['topics'][number]['partitions'][number]
 
-function isOld(
-  { replicas, image }: Broker,
+function correctCommit(
+  { replicas, image, rollback }: Broker,
+  groupId: string,
   { name, topicId }: Topic,
-  { partitionIndex, committedOffset, committedLeaderEpoch }: Topic['partitions'][number],
-): boolean {
+  commit: Commit,
+): Commit {
   const topic = name === '' ? image.topicsById.get(topicId)?.name : name
-  const hosted = topic === undefined ? undefined : replicas.get(topic, partitionIndex)
-  return isOldCommit(hosted, { offset: committedOffset, leaderEpoch: committedLeaderEpoch })
+  if (topic === undefined) return commit
+  const { partition } = commit
+  const hosted = replicas.get(topic, partition)
+  const corrected = rollback.oldCommits.correct({ groupId, topic, partition }, hosted, commit)
+  return corrected === null ? { ...commit, isIgnored: true } : { partition, ...corrected }
 }

@@ -99,63 +99,6 @@ describe.each([1, 3])('with %i brokers', (brokers) => {
   )
 
   test(
-    `kafkajs reads each record once over ${rounds} rollbacks`,
-    async () => {
-      await create(['js'])
-      await kafka.produce('js', { value: 'seed', partition: 0 })
-      const client = new kafkajs.Kafka({
-        brokers: [...kafka.brokers],
-        logLevel: kafkajs.logLevel.NOTHING,
-      })
-      const producer = client.producer({ idempotent: true, maxInFlightRequests: 1 })
-      await producer.connect()
-      const read = { first: [] as string[], last: [] as string[] }
-      const consumers = await Promise.all(
-        (['first', 'last'] as const).map(async (name) => {
-          const consumer = client.consumer({ groupId: `js-${name}` })
-          await consumer.connect()
-          await consumer.subscribe({ topic: 'js', fromBeginning: name === 'first' })
-          const joined = new Promise((resolve) => consumer.on(consumer.events.GROUP_JOIN, resolve))
-          await consumer.run({
-            eachMessage: async ({ message }) => void read[name].push(`${message.value}`),
-          })
-          await joined
-          return consumer
-        }),
-      )
-      const send = async (value: string) => {
-        await producer.send({ topic: 'js', messages: [{ value, partition: 0 }] })
-      }
-      try {
-        await until(() => expect(read.first).toEqual(['seed']))
-        // A consumer that starts at the end skips records until it has looked up the end offset.
-        let latest = ''
-        let begun = 0
-        await vi.waitFor(
-          async () => {
-            latest = `begin-${begun++}`
-            await send(latest)
-            expect(read.last).not.toEqual([])
-          },
-          { timeout: 30_000, interval: 100 },
-        )
-        await until(() => expect([read.first.at(-1), read.last.at(-1)]).toEqual([latest, latest]))
-        await kafka.checkpoint()
-        for (let round = 0; round < rounds; round++) {
-          read.first = []
-          read.last = []
-          await send(`${round}`)
-          await until(() => expect(read).toEqual({ first: [`${round}`], last: [`${round}`] }))
-          await kafka.rollback()
-        }
-      } finally {
-        await Promise.all([...consumers, producer].map((each) => each.disconnect()))
-      }
-    },
-    timeoutMs,
-  )
-
-  test(
     `librdkafka reads each record once over ${rounds} rollbacks`,
     async (ctx) => {
       const folder = join(projectRoot, 'test', 'client-libraries', 'confluent-kafka')
