@@ -1,4 +1,4 @@
-import { closeSync, rmSync } from 'node:fs'
+import { closeSync, readSync, rmSync } from 'node:fs'
 import { isWindows } from './platform.ts'
 
 const readyDescriptor = 3
@@ -18,15 +18,20 @@ export function endWithStarter(folder: string): Promise<string> {
   const { stdin } = process
   const end = async () => {
     try {
-      if (folder === '') return
-      if (isWindows) (await import('./windows/remove-after-exit.ts')).removeAfterExit(folder)
-      // Other processes may still write there. The last one to end removes everything.
-      else rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
+      if (folder === '' || !isWindows) return
+      ;(await import('./windows/remove-after-exit.ts')).removeAfterExit(folder)
     } finally {
       process.exit(0)
     }
   }
   let isEnding = false
+  if (folder !== '' && !isWindows) {
+    // At every exit, because this process may fail before it sees the end of its input: another
+    // one has removed its files, and it may have created some again.
+    process.once('exit', () => {
+      if (isEnding || hasInputEnded()) removeFolder(folder)
+    })
+  }
   for (const event of ['end', 'close', 'error']) {
     stdin.once(event, () => {
       if (!isEnding) void end()
@@ -40,4 +45,32 @@ export function endWithStarter(folder: string): Promise<string> {
       if (text.includes('\n')) resolve(text.trimEnd())
     })
   })
+}
+
+const inputBufferBytes = 4096
+
+/** Doesn't block: `process.stdin` has made the pipe non-blocking. */
+function hasInputEnded(): boolean {
+  const unread = Buffer.alloc(inputBufferBytes)
+  try {
+    while (readSync(0, unread) > 0);
+    return true
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ECONNRESET'
+  }
+}
+
+const removeAttemptsMax = 3
+
+/** Other processes may still write there. The last one to end removes everything. */
+function removeFolder(folder: string): void {
+  // Node's own retries don't look for files that have appeared meanwhile.
+  for (let attempt = 0; attempt < removeAttemptsMax; attempt++) {
+    try {
+      rmSync(folder, { recursive: true, force: true })
+      return
+    } catch {
+      // A file was created during the removal.
+    }
+  }
 }
