@@ -17,10 +17,11 @@ import type { Login } from './login.ts'
 import { pauseOrResume } from './pause.ts'
 import { runningRegistry } from './registry.ts'
 import { startBrokers, withBrokers } from './start.ts'
+import { votersWanted } from './voters.ts'
 
 export interface AttachedOptions {
-  /** The number of brokers. Their ids start at 1. */
-  readonly brokers: number
+  /** The number of brokers, whose ids start at 1. By default, those of `home`, or one. */
+  readonly brokers: number | undefined
   /** The configurations of the brokers, as name=value. */
   readonly overrides: readonly string[]
   /** A home that is kept. By default the cluster gets a new home, which is deleted with it. */
@@ -29,6 +30,8 @@ export interface AttachedOptions {
   readonly secure?: boolean | undefined
   /** False: no schema registry. */
   readonly registry?: boolean | undefined
+  /** If this rejects, the start fails and leaves nothing behind. */
+  readonly interrupted?: Promise<never> | undefined
 }
 
 export class AttachedCluster {
@@ -45,7 +48,7 @@ export class AttachedCluster {
   static async start(host: ClusterHost, options: AttachedOptions): Promise<AttachedCluster> {
     const cluster = new AttachedCluster(host, options)
     try {
-      await cluster.startBrokers()
+      await cluster.startBrokers([], options.interrupted)
     } catch (error) {
       await cluster.end()
       throw error
@@ -58,7 +61,7 @@ export class AttachedCluster {
     { brokers, overrides, home, secure = false, registry }: AttachedOptions,
   ) {
     this.#host = home === undefined ? { ...host, disk: withoutSyncs(host.disk) } : host
-    this.#all = Array.from({ length: brokers }, (_, index) => index + 1)
+    this.#all = chooseBrokerIds(host, home, brokers)
     this.#overrides = overrides
     this.#isTemporary = home === undefined
     this.#isSecured = secure
@@ -91,7 +94,7 @@ export class AttachedCluster {
   /**
    * Starts the brokers that do not run, each on its previous port. Without ids, starts all brokers.
    */
-  async startBrokers(ids: readonly number[] = []): Promise<void> {
+  async startBrokers(ids: readonly number[] = [], interrupted?: Promise<never>): Promise<void> {
     const brokerProcesses = await startBrokers(this.#host, this.home, {
       all: this.#ids,
       ids: this.#meant(ids),
@@ -99,6 +102,7 @@ export class AttachedCluster {
       attached: { removesHome: this.#isTemporary },
       secure: this.#isSecured,
       registry: this.#registry,
+      interrupted,
     })
     const known = new Map(
       this.#brokerProcesses.map((brokerProcess) => [brokerProcess.id, brokerProcess]),
@@ -171,4 +175,17 @@ export class AttachedCluster {
     await stopped
     this.#host.disk.removeTree(this.home.root)
   }
+}
+
+function chooseBrokerIds(host: ClusterHost, home: Home | undefined, count?: number): number[] {
+  const numbered = Array.from({ length: count ?? 1 }, (_, index) => index + 1)
+  if (home === undefined) return numbered
+  const known = brokerIds(host, home)
+  if (count === undefined) return known.length === 0 ? numbered : known
+  const majority = Math.ceil(votersWanted(known.length) / 2)
+  if (count >= majority || answeringBrokers(host, home).length > 0) return numbered
+  throw new ClusterError(
+    `--brokers ${count}: the cluster in ${home.root} has ${known.length} brokers, and needs ` +
+      `${majority} for a quorum\nOmit --brokers to start all of them.`,
+  )
 }

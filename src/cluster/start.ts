@@ -40,6 +40,7 @@ import {
 } from './home.ts'
 import { type Preparation, prepare, withFolders } from './prepare.ts'
 import { plannedRegistryUrl } from './registry.ts'
+import type { BrokerFailure } from './start-failure.ts'
 
 export interface Start extends Preparation {
   readonly ids: readonly number[]
@@ -47,6 +48,8 @@ export interface Start extends Preparation {
   readonly restart?: boolean
   /** The brokers end with this process, however it ends, and may remove their home then. */
   readonly attached?: Attached | undefined
+  /** The start fails if this rejects. */
+  readonly interrupted?: Promise<never> | undefined
   /**
    * Called with the addresses of the brokers and of their schema registry before the start. Not
    * called if all brokers run already.
@@ -69,6 +72,8 @@ export interface Attached {
 const startTimeoutMs = 60_000
 const readyWaitMs = 2000
 const killWaitMs = 10_000
+/** How long a failed start waits for its other brokers. Without a quorum, they never get ready. */
+const othersWaitMs = 3000
 const lockTimeoutMs = 90_000
 const logTailCharacters = 4096
 
@@ -79,7 +84,7 @@ export function startBrokers(
   start: Start,
 ): Promise<BrokerProcess[]> {
   const { all, ids, overrides = [], restart = false, attached, port, onStarting } = start
-  const { onWarning = () => {} } = start
+  const { onWarning = () => {}, interrupted } = start
   // No other process knows a temporary home before its first start.
   const isUnknown = attached?.removesHome === true && host.disk.stat(home.run) === null
   const launch = async () => {
@@ -88,6 +93,7 @@ export function startBrokers(
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
     const waiting: WaitingProcesses = new Map()
     const launched: DetachedProcess[] = []
+    let starts: Promise<BrokerProcess>[] = []
     let hasFailed = false
     try {
       if (attached !== undefined) {
@@ -113,12 +119,17 @@ export function startBrokers(
         )
       }
       const common = { restart, attached, waiting, newQuorum, onWarning }
-      return await Promise.all(
-        ids.map((id) => startBroker(host, usable, { ...common, id, overrides: overridesOf(id) })),
+      starts = ids.map((id) =>
+        startBroker(host, usable, { ...common, id, overrides: overridesOf(id) }),
       )
+      return await unlessInterrupted(Promise.all(starts), interrupted)
     } catch (error) {
       hasFailed = true
-      throw error
+      const isExpected = error instanceof ClusterError || 'syscall' in Object(error)
+      if (all.length === 1 || starts.length === 0 || !isExpected) throw error
+      // Attached brokers end with this process, but others outlive a failed start.
+      const detached = attached === undefined ? starting : []
+      throw await describeFailedStart(host, home, { ids, starts, detached })
     } finally {
       // A process that never got its arguments would wait forever. A temporary home is deleted
       // after a failure, and a broker that is still loading would create it again.
@@ -127,9 +138,39 @@ export function startBrokers(
     }
   }
   const started = isUnknown ? launch() : withHome(host, home, launch)
-  return started.catch((error) => {
-    throw noSpace.test(String(error)) ? new ClusterError(fullDiskText(home)) : error
+  return started.catch(async (error) => {
+    throw (await import('./start-failure.ts')).explainFullDisk(error, home)
   })
+}
+
+export const unlessInterrupted = <T>(work: Promise<T>, interrupted?: Promise<never>): Promise<T> =>
+  interrupted === undefined ? work : Promise.race([work, interrupted])
+
+async function describeFailedStart(
+  host: ClusterHost,
+  home: Home,
+  {
+    ids,
+    starts,
+    detached,
+  }: {
+    ids: readonly number[]
+    /** In the order of `ids`. At least one has failed. */
+    starts: readonly Promise<BrokerProcess>[]
+    detached: readonly number[]
+  },
+): Promise<ClusterError> {
+  const failures: BrokerFailure[] = []
+  const settled = Promise.all(
+    starts.map((start, index) => start.catch((error) => failures.push({ id: ids[index]!, error }))),
+  )
+  // The others may be about to fail too.
+  await waitAtMost(host, settled, detached.length > 0 ? othersWaitMs : 0)
+  const { explainFailures } = await import('./start-failure.ts')
+  // A broker has no status file while it loads, and one that has timed out still runs.
+  const isLeft = (id: number) =>
+    !failures.some((failure) => failure.id === id) || runningProcess(host, home, id) !== null
+  return explainFailures(failures, detached.filter(isLeft), home)
 }
 
 async function killChild(host: ClusterHost, child: DetachedProcess): Promise<void> {
@@ -138,14 +179,6 @@ async function killChild(host: ClusterHost, child: DetachedProcess): Promise<voi
   await host.processes.signal(child.pid, 'SIGKILL')
   await waitAtMost(host, child.ended, killWaitMs)
 }
-
-/** The system's error codes for a full disk. A broker's last message also contains them. */
-const noSpace = /\b(ENOSPC|EDQUOT)\b/
-
-const fullDiskText = ({ root }: Home): string =>
-  `the disk of ${root} is full, and starting requires about 1 MB. While no broker is ` +
-  `running, you can delete ${join(root, 'logs')} and ${join(root, 'history')}, and the ` +
-  `directories of topics that you no longer need from ${join(root, 'data')}`
 
 function assertNoneRuns(host: ClusterHost, home: Home): void {
   const running = brokerIds(host, home).filter((id) => runningProcess(host, home, id) !== null)

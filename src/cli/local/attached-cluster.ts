@@ -1,5 +1,6 @@
 import { AttachedCluster, type AttachedOptions } from '../../cluster/attached.ts'
 import type { Login } from '../../cluster/login.ts'
+import { unlessInterrupted } from '../../cluster/start.ts'
 import type { Context } from '../run/context.ts'
 
 export interface PrivateCluster {
@@ -22,10 +23,14 @@ export async function startAttachedCluster(
       : (await import('../../operations/apply/apply.ts')).applyLater({ host }, topicFile)
   const cluster = await AttachedCluster.start(host, options)
   try {
-    await topics?.apply(cluster.home, cluster.brokers)
+    const { interrupted } = options
+    if (topics) await unlessInterrupted(topics.apply(cluster.home, cluster.brokers), interrupted)
     if (!options.secure) return { cluster, login: null }
     const { setPasswordOver } = await import('../../client/admin/scram.ts')
-    return { cluster, login: await cluster.createLogin(setPasswordOver) }
+    return {
+      cluster,
+      login: await unlessInterrupted(cluster.createLogin(setPasswordOver), interrupted),
+    }
   } catch (error) {
     await cluster.end()
     throw error

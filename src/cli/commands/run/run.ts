@@ -1,5 +1,6 @@
 import { constants } from 'node:os'
 import { join } from 'node:path'
+import { postponeSignals } from '../../../host/postponed-signals.ts'
 import { makeTemporaryFolder } from '../../../host/private-folder.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { type PrivateCluster, startAttachedCluster } from '../../local/attached-cluster.ts'
@@ -45,10 +46,10 @@ export async function run(
   try {
     more = wanted.map(parseVariable)
     const count = newBrokerIds(brokers).length
-    const options = {
-      ...{ brokers: count, overrides: override, topicFile: apply, secure, registry },
-    }
-    started = await startAttachedCluster({ host }, options)
+    const options = { brokers: count, overrides: override, topicFile: apply, secure, registry }
+    started = await postponeSignals((interrupted) =>
+      startAttachedCluster({ host }, { ...options, interrupted }),
+    )
   } catch (error) {
     // Whatever the reason, exit code 1 would look like a failed test.
     stderr.write(`jackdaw run: ${describeError(error)}\n`)

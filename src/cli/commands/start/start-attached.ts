@@ -44,7 +44,7 @@ export async function startAttached(
   const { cluster, login } = await startAttachedCluster(
     { host },
     {
-      brokers: newBrokerIds(brokers).length,
+      brokers: brokers === undefined ? undefined : newBrokerIds(brokers).length,
       overrides: override,
       home: named === undefined ? undefined : home,
       topicFile: apply,

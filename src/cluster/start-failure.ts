@@ -1,0 +1,51 @@
+/** The messages of a failed start. */
+import { join } from 'node:path'
+import { groupBy } from '../base/group-by.ts'
+import { plainWord } from '../base/shell-word.ts'
+import { ClusterError } from './brokers.ts'
+import type { Home } from './home.ts'
+
+/** The system's error codes for a full disk. A broker's last message also contains them. */
+const noSpace = /\b(ENOSPC|EDQUOT)\b/
+
+/** Returns any other error as it is. */
+export function explainFullDisk(error: unknown, { root }: Home): unknown {
+  if (!noSpace.test(String(error))) return error
+  return new ClusterError(
+    `the disk of ${root} is full, and starting requires about 1 MB. While no broker is ` +
+      `running, you can delete ${join(root, 'logs')} and ${join(root, 'history')}, and the ` +
+      `directories of topics that you no longer need from ${join(root, 'data')}`,
+  )
+}
+
+export interface BrokerFailure {
+  readonly id: number
+  readonly error: unknown
+}
+
+/** Names the brokers that failed, and those that the start leaves running. */
+export function explainFailures(
+  failures: readonly BrokerFailure[],
+  leftRunning: readonly number[],
+  home: Home,
+): ClusterError {
+  const byReason = groupBy(
+    failures.toSorted((a, b) => a.id - b.id),
+    ({ error }) => (explainFullDisk(error, home) as Error).message,
+  )
+  const lines = [...byReason].map(([reason, failed]) => {
+    const ids = failed.map(({ id }) => id)
+    const subject = `${ids.length === 1 ? 'broker' : 'brokers'} ${formatIds(ids)}`
+    return reason.startsWith(`${subject} `) ? reason : `${subject}: ${reason}`
+  })
+  if (leftRunning.length > 0) {
+    const ids = formatIds(leftRunning)
+    const [subject, object] =
+      leftRunning.length === 1 ? [`Broker ${ids} is`, 'it'] : [`Brokers ${ids} are`, 'them']
+    const stop = `jackdaw stop ${leftRunning.join(' ')} --home ${plainWord(home.root)}`
+    lines.push(`${subject} still running. To stop ${object}, run "${stop}".`)
+  }
+  return new ClusterError(lines.join('\n'), { cause: failures[0]?.error })
+}
+
+const formatIds = (ids: readonly number[]): string => ids.join(', ').replace(/, (\d+)$/, ' and $1')
