@@ -245,7 +245,7 @@ final class JackdawExtension
     ClusterPool pool = getPool(context);
     SharedCluster cluster = pool.take(findOptions(context));
     try {
-      cluster.beginTurn(() -> {}, true);
+      cluster.beginTurn(() -> false, true);
     } catch (RuntimeException e) {
       cluster.close();
       throw e;
@@ -278,7 +278,7 @@ final class JackdawExtension
         .getStore(NAMESPACE)
         .put(cluster.options, new Scoped<>(cluster, () -> pool.release(cluster)));
     // The class must not see what the previous test left, or add to the baseline by accident.
-    cluster.beginTurn(() -> {}, false);
+    cluster.beginTurn(() -> false, false);
     cluster.endTurn();
     return cluster;
   }
@@ -288,10 +288,8 @@ final class JackdawExtension
     return unwrap(context.getStore(NAMESPACE).get(findOptions(context)), SharedCluster.class);
   }
 
-  private static void settle(ExtensionContext context) {
-    if (usesSpring(context)) {
-      SpringSupport.awaitListeners(context);
-    }
+  private static boolean settle(ExtensionContext context) {
+    return usesSpring(context) && SpringSupport.awaitListeners(context);
   }
 
   private static ClusterPool getPool(ExtensionContext context) {

@@ -2,6 +2,7 @@ package jackdaw;
 
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 
 /** A cluster that tests use one after the other, each starting from the same baseline. */
 final class SharedCluster implements AutoCloseable {
@@ -16,14 +17,19 @@ final class SharedCluster implements AutoCloseable {
   private volatile boolean pristine = true;
 
   SharedCluster(JackdawTest options) {
+    this(options, Jackdaw.builder());
+  }
+
+  /** Adds the options to the settings that the builder already has. */
+  SharedCluster(JackdawTest options, Jackdaw.Builder builder) {
     this.options = options;
-    kafka = configure(options).start();
+    kafka = configure(options, builder).start();
     kafka.managed = true;
     turn = kafka.isExisting() ? EXISTING_CLUSTER_TURN : new ReentrantLock();
   }
 
-  private static Jackdaw.Builder configure(JackdawTest options) {
-    Jackdaw.Builder builder = Jackdaw.builder().brokers(options.brokers());
+  private static Jackdaw.Builder configure(JackdawTest options, Jackdaw.Builder builder) {
+    builder.brokers(options.brokers());
     for (String name : options.topics()) {
       Topic topic = Topic.named(name);
       topic = options.partitions() == -1 ? topic : topic.partitions(options.partitions());
@@ -52,16 +58,22 @@ final class SharedCluster implements AutoCloseable {
    * Waits for the previous test to end, and restores the baseline. Rolling back now instead of
    * after that test also removes the records that its clients sent late.
    *
-   * @param settle waits until the application's clients are ready
+   * @param settle waits until the application's clients are ready, and returns whether they include
+   *     share consumers
    * @param replaceable whether the cluster can be discarded if the test takes its own checkpoint
    */
-  void beginTurn(Runnable settle, boolean replaceable) {
+  void beginTurn(BooleanSupplier settle, boolean replaceable) {
     turn.lock();
     try {
-      settle.run();
+      boolean hasShareConsumers = settle.getAsBoolean();
       if (!hasBaseline) {
         hideEarlierRecords();
         saveBaseline();
+        if (hasShareConsumers && !kafka.isExisting()) {
+          // A share group gets its start offsets at its first fetch, which no client can observe.
+          // A rollback sets them for all the topics that its members subscribe to.
+          kafka.rollback();
+        }
       } else if (kafka.isExisting()) {
         hideEarlierRecords();
       } else {

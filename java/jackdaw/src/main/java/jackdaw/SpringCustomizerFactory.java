@@ -1,5 +1,6 @@
 package jackdaw;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import org.springframework.test.context.TestContextAnnotationUtils;
  */
 final class SpringCustomizerFactory implements ContextCustomizerFactory {
   static final String CLUSTER_BEAN = "jackdawSharedCluster";
+
+  private static final int HEARTBEAT_INTERVAL_MS = 200;
 
   @Override
   public ContextCustomizer createContextCustomizer(
@@ -57,13 +60,31 @@ final class SpringCustomizerFactory implements ContextCustomizerFactory {
     }
 
     private SharedCluster register(ConfigurableListableBeanFactory beans) {
-      SharedCluster cluster = new SharedCluster(options);
+      SharedCluster cluster = new SharedCluster(options, shortenHeartbeats(options));
       beans.registerSingleton(CLUSTER_BEAN, cluster);
       beans.registerSingleton("jackdaw", cluster.kafka);
       // Beans are destroyed in reverse order, so the cluster outlives its clients.
       ((DefaultSingletonBeanRegistry) beans).registerDisposableBean(CLUSTER_BEAN, cluster::close);
       return cluster;
     }
+  }
+
+  /**
+   * Members of KIP-848 and share groups learn of a new assignment only at a heartbeat. At Kafka's
+   * interval of 5 seconds, moving a partition between two listeners takes up to 10.
+   */
+  private static Jackdaw.Builder shortenHeartbeats(JackdawTest options) {
+    Jackdaw.Builder builder = Jackdaw.builder();
+    for (String prefix : List.of("group.consumer.", "group.share.")) {
+      boolean isConfigured =
+          Arrays.stream(options.config())
+              .anyMatch(entry -> entry.strip().startsWith(prefix) && entry.contains("heartbeat"));
+      if (!isConfigured && ExistingCluster.findAddress() == null) {
+        builder.config(prefix + "min.heartbeat.interval.ms", HEARTBEAT_INTERVAL_MS);
+        builder.config(prefix + "heartbeat.interval.ms", HEARTBEAT_INTERVAL_MS);
+      }
+    }
+    return builder;
   }
 
   /** Also covers the client-specific properties, which could point to a production cluster. */

@@ -2,106 +2,160 @@ package jackdaw;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.ConcurrentModificationException;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
-import org.apache.kafka.common.Metric;
-import org.springframework.beans.DirectFieldAccessor;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.context.ApplicationContext;
-import org.springframework.kafka.core.ConsumerFactory;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.kafka.listener.ListenerContainerRegistry;
 import org.springframework.kafka.listener.MessageListenerContainer;
 
 /**
- * Waits for Spring Kafka's listeners to join their groups, so that the baseline includes the topics
- * that they create, and so that they don't miss the first records of a test.
+ * Waits until the consumers of Spring Kafka's listeners have a position in all their partitions, so
+ * that they don't miss the first records of a test, and so that the baseline includes the topics
+ * that they create.
  */
 final class SpringListeners {
-  private static final String RESET_POLICY = "auto.offset.reset";
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final String TIMEOUT_PROPERTY = "jackdaw.listener-timeout-ms";
+  private static final long DEFAULT_TIMEOUT_MS = 10_000;
   private static final long POLL_MS = 5;
 
   /** A listener may have no partitions for a good reason. It delays only one test. */
-  private static final Set<MessageListenerContainer> TIMED_OUT =
-      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+  private static final Set<MessageListenerContainer> TIMED_OUT = newWeakSet();
+
+  /** The containers whose positions are hidden, and that we have warned about. */
+  private static final Set<MessageListenerContainer> REPORTED = newWeakSet();
 
   private SpringListeners() {}
 
-  static void awaitReady(ApplicationContext application) {
-    List<MessageListenerContainer> waiting = new ArrayList<>();
-    waiting.addAll(
-        application.getBeansOfType(MessageListenerContainer.class, false, false).values());
-    for (ListenerContainerRegistry registry :
-        application.getBeansOfType(ListenerContainerRegistry.class, false, false).values()) {
-      waiting.addAll(registry.getListenerContainers());
-    }
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    waiting.removeIf(SpringListeners::isSettled);
-    while (!waiting.isEmpty() && System.nanoTime() - deadline < 0) {
-      try {
+  /** Returns whether any of the listeners belongs to a share group. */
+  static boolean awaitReady(ApplicationContext application, Jackdaw kafka) {
+    Set<MessageListenerContainer> containers = findContainers(application);
+    long timeoutMs =
+        application.getEnvironment().getProperty(TIMEOUT_PROPERTY, Long.class, DEFAULT_TIMEOUT_MS);
+    long deadline = System.nanoTime() + Duration.ofMillis(timeoutMs).toNanos();
+    try (ConsumerGroups groups = new ConsumerGroups(kafka, deadline)) {
+      Map<MessageListenerContainer, String> waiting = findWaiting(containers, groups);
+      while (!waiting.isEmpty() && System.nanoTime() - deadline < 0) {
         Thread.sleep(POLL_MS);
-      } catch (InterruptedException e) {
-        throw JackdawException.interrupted(e);
+        waiting = findWaiting(containers, groups);
       }
-      waiting.removeIf(SpringListeners::isSettled);
+      TIMED_OUT.addAll(waiting.keySet());
+      waiting.forEach(
+          (container, reason) ->
+              warn(
+                  container,
+                  ("it isn't ready after " + timeoutMs + " ms, because " + reason)
+                      + (". To wait longer, set " + TIMEOUT_PROPERTY + ".")));
+    } catch (InterruptedException e) {
+      throw JackdawException.interrupted(e);
     }
-    TIMED_OUT.addAll(waiting);
+    return containers.stream()
+        .anyMatch(container -> container.isRunning() && SpringConsumer.isShare(container));
   }
 
-  private static boolean isSettled(MessageListenerContainer container) {
-    // The members of a share group have no assignment.
-    boolean isShare = container.getClass().getSimpleName().startsWith("Share");
-    if (isShare || !container.isRunning() || TIMED_OUT.contains(container)) {
-      return true;
-    }
-    try {
-      Collection<?> partitions = container.getAssignedPartitions();
-      return partitions != null
-          && !partitions.isEmpty()
-          && (container.isPauseRequested() || !startsAtEnd(container) || hasFetched(container));
-    } catch (UnsupportedOperationException e) {
-      return true;
-    } catch (ConcurrentModificationException e) {
-      // The consumer's thread is changing the assignment.
-      return false;
-    }
-  }
-
-  private static boolean startsAtEnd(MessageListenerContainer container) {
-    // A container has no public accessor for its factory.
-    DirectFieldAccessor fields = new DirectFieldAccessor(container);
-    if (!fields.isReadableProperty("consumerFactory")
-        || !(fields.getPropertyValue("consumerFactory") instanceof ConsumerFactory<?, ?> factory)) {
-      return false;
-    }
-    Object policy =
-        container.getContainerProperties().getKafkaConsumerProperties().getProperty(RESET_POLICY);
-    if (policy == null) {
-      policy = factory.getConfigurationProperties().getOrDefault(RESET_POLICY, "latest");
-    }
-    return String.valueOf(policy).strip().equalsIgnoreCase("latest");
-  }
-
-  /**
-   * A consumer looks up the end offsets after its assignment, and skips earlier records. A fetch
-   * shows that it has done so, though only for the partitions of the broker that answered.
-   */
-  private static boolean hasFetched(MessageListenerContainer container) {
-    var metrics = container.metrics();
-    for (var assignment : container.getAssignmentsByClientId().entrySet()) {
-      if (assignment.getValue() == null || assignment.getValue().isEmpty()) {
-        continue;
+  private static Set<MessageListenerContainer> findContainers(ApplicationContext application) {
+    List<Object> found = new ArrayList<>();
+    for (var context = application; context != null; context = context.getParent()) {
+      for (var registry :
+          context.getBeansOfType(ListenerContainerRegistry.class, false, false).values()) {
+        found.addAll(registry.getListenerContainers());
       }
-      for (Metric metric : metrics.getOrDefault(assignment.getKey(), Map.of()).values()) {
-        if (metric.metricName().name().equals("fetch-total") && metric.metricValue().equals(0.0)) {
-          return false;
+      for (Object bean : context.getBeansOfType(SmartLifecycle.class, false, false).values()) {
+        if (bean instanceof MessageListenerContainer) {
+          found.add(bean);
+        } else {
+          // Beans such as ReplyingKafkaTemplate start a container that isn't a bean itself.
+          found.addAll(Internals.readFields(bean, MessageListenerContainer.class));
         }
       }
     }
-    return true;
+    Set<MessageListenerContainer> containers = new HashSet<>();
+    found.forEach(bean -> containers.add((MessageListenerContainer) Internals.unwrap(bean)));
+    return containers;
+  }
+
+  /** Returns the containers that aren't ready, each with the reason. */
+  private static Map<MessageListenerContainer, String> findWaiting(
+      Set<MessageListenerContainer> containers, ConsumerGroups groups) throws InterruptedException {
+    List<MessageListenerContainer> running = new ArrayList<>(containers);
+    running.removeIf(container -> !container.isRunning() || TIMED_OUT.contains(container));
+    Map<MessageListenerContainer, String> waiting = new HashMap<>();
+    try {
+      checkPositions(running, groups, waiting);
+    } catch (LinkageError e) {
+      // This version of the client has different internals.
+      running.forEach(container -> checkAssignment(container, waiting));
+    }
+    return waiting;
+  }
+
+  private static void checkPositions(
+      List<MessageListenerContainer> containers,
+      ConsumerGroups groups,
+      Map<MessageListenerContainer, String> waiting)
+      throws InterruptedException {
+    Map<String, List<SpringConsumer>> membersByGroup = new HashMap<>();
+    for (MessageListenerContainer container : containers) {
+      List<SpringConsumer> consumers = SpringConsumer.list(container);
+      if (consumers == null) {
+        checkAssignment(container, waiting);
+        continue;
+      }
+      for (SpringConsumer consumer : consumers) {
+        if (consumer.groupId() != null) {
+          membersByGroup.computeIfAbsent(consumer.groupId(), id -> new ArrayList<>()).add(consumer);
+        } else if (consumer.listPartitions().isEmpty()) {
+          waiting.put(container, SpringConsumer.NO_PARTITIONS);
+        } else if (!SpringConsumer.isShare(container) && !consumer.isPositioned()) {
+          waiting.put(container, SpringConsumer.NO_POSITION);
+        }
+      }
+    }
+    for (List<SpringConsumer> members : membersByGroup.values()) {
+      String reason = groups.findObstacle(members);
+      if (reason != null) {
+        members.forEach(member -> waiting.put(member.owner(), reason));
+      }
+    }
+  }
+
+  /** The fallback for containers whose positions are hidden. */
+  private static void checkAssignment(
+      MessageListenerContainer container, Map<MessageListenerContainer, String> waiting) {
+    if (REPORTED.add(container)) {
+      warn(
+          container,
+          "Jackdaw can't read the positions of its consumers. Make them start at the earliest"
+              + " offset.");
+    }
+    try {
+      if (!SpringConsumer.isShare(container)
+          && SpringConsumer.copyAssignment(container).isEmpty()) {
+        waiting.put(container, SpringConsumer.NO_PARTITIONS);
+      }
+    } catch (UnsupportedOperationException e) {
+      // The container doesn't report its assignment, so there is nothing to wait for.
+    }
+  }
+
+  private static void warn(MessageListenerContainer container, String reason) {
+    String name;
+    try {
+      name = container.getListenerId() + " (group " + container.getGroupId() + ")";
+    } catch (UnsupportedOperationException e) {
+      name = container.toString();
+    }
+    LogFactory.getLog(SpringListeners.class)
+        .warn("The Kafka listener " + name + " may miss the test's records: " + reason);
+  }
+
+  private static Set<MessageListenerContainer> newWeakSet() {
+    return Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
   }
 }

@@ -33,10 +33,11 @@ final class SpringSupport {
     return new SpringExtension().supportsParameter(parameter, context);
   }
 
-  static void awaitListeners(ExtensionContext context) {
-    if (HAS_SPRING_KAFKA) {
-      SpringListeners.awaitReady(SpringExtension.getApplicationContext(context));
-    }
+  /** Returns whether the application has share consumers. */
+  static boolean awaitListeners(ExtensionContext context) {
+    return HAS_SPRING_KAFKA
+        && SpringListeners.awaitReady(
+            SpringExtension.getApplicationContext(context), findCluster(context).kafka);
   }
 
   /** Closes the context of a test class, and removes it from Spring's cache. */

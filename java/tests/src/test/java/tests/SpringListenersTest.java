@@ -3,28 +3,64 @@ package tests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static tests.Runs.run;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import jackdaw.ActiveFault;
 import jackdaw.Jackdaw;
 import jackdaw.JackdawTest;
 import jackdaw.RequestFault;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.kafka.annotation.EnableKafka;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
+import org.springframework.kafka.core.DefaultKafkaProducerFactory;
+import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
+import org.springframework.kafka.listener.ConsumerAwareRebalanceListener;
+import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.KafkaMessageListenerContainer;
+import org.springframework.kafka.listener.MessageListener;
+import org.springframework.kafka.listener.MessageListenerContainer;
+import org.springframework.kafka.requestreply.ReplyingKafkaTemplate;
+import org.springframework.kafka.support.TopicPartitionOffset;
+import org.springframework.kafka.support.TopicPartitionOffset.SeekPosition;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import org.springframework.util.ReflectionUtils;
 
-/** Listeners that start at the end of the log, and are slow to look up that offset. */
+/** Listeners that start at the end of the log, and that injected faults make slow to get there. */
 class SpringListenersTest {
+  private static final Duration DELAY = Duration.ofMillis(800);
+
+  private final Logger logger = (Logger) LoggerFactory.getLogger("jackdaw.SpringListeners");
+  private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+
   @EnableKafka
   static class Application {
     private final CompletableFuture<String> firstOrder = new CompletableFuture<>();
@@ -38,7 +74,7 @@ class SpringListenersTest {
     ConcurrentKafkaListenerContainerFactory<String, String> kafkaListenerContainerFactory(
         Jackdaw kafka, Environment environment) {
       // A consumer sends this request after its assignment, and before it looks up the end offset.
-      kafka.fail(RequestFault.on("OffsetFetch").delay(Duration.ofSeconds(1)));
+      kafka.fail(RequestFault.on("OffsetFetch").delay(DELAY));
       Map<String, Object> config = new HashMap<>(kafka.clientProperties());
       if (environment.containsProperty("reset")) {
         config.put("auto.offset.reset", environment.getProperty("reset"));
@@ -70,13 +106,306 @@ class SpringListenersTest {
   @TestPropertySource(properties = {"reset=earliest", "override=auto.offset.reset=latest"})
   static class LatestInAnnotation extends LatestByDefault {}
 
-  @Test
-  void listenerThatStartsAtTheEndSeesTheFirstRecordOfATest() {
-    run(LatestByDefault.class).assertPassed(1);
+  /** The base of the applications below, which each define one container. */
+  static class Orders {
+    final CompletableFuture<String> first = new CompletableFuture<>();
+
+    @Autowired Jackdaw kafka;
+
+    DefaultKafkaConsumerFactory<String, String> createFactory(Map<String, Object> overrides) {
+      Map<String, Object> config = new HashMap<>(kafka.clientProperties());
+      config.put("group.id", "billing");
+      // A consumer waits for its last fetch when it closes.
+      config.put("fetch.max.wait.ms", 20);
+      config.putAll(overrides);
+      return new DefaultKafkaConsumerFactory<>(
+          config, StringDeserializer::new, StringDeserializer::new);
+    }
+
+    ConcurrentMessageListenerContainer<String, String> listen(
+        ContainerProperties properties, Map<String, Object> overrides) {
+      MessageListener<String, String> listener = order -> first.complete(order.value());
+      properties.setMessageListener(listener);
+      return new ConcurrentMessageListenerContainer<>(createFactory(overrides), properties);
+    }
+  }
+
+  @DirtiesContext
+  @JackdawTest(topics = "orders")
+  @TestPropertySource(properties = "jackdaw.listener-timeout-ms=60000")
+  abstract static class Sample {
+    @Autowired Jackdaw kafka;
+    @Autowired Orders orders;
+
+    void assertFirstOrderArrives() {
+      kafka.produce("orders", "first");
+      assertThat(orders.first).succeedsWithin(Runs.TIMEOUT).isEqualTo("first");
+    }
+  }
+
+  @JackdawTest(brokers = 2, topics = "orders")
+  @SpringJUnitConfig(OneSlowBroker.Listener.class)
+  static class OneSlowBroker extends Sample {
+    static class Listener extends Orders {
+      @Bean
+      MessageListenerContainer container() {
+        // The broker that doesn't lead "orders" has a partition of this topic, and answers at once.
+        kafka.createTopic("refunds", 2);
+        kafka.fail(RequestFault.on("ListOffsets").topic("orders").delay(DELAY));
+        return listen(
+            new ContainerProperties("orders", "refunds"), Map.of("enable.auto.commit", true));
+      }
+    }
+
+    @Test
+    void test() {
+      assertFirstOrderArrives();
+    }
+  }
+
+  @SpringJUnitConfig(SeeksToEndInSlowCallback.Listener.class)
+  static class SeeksToEndInSlowCallback extends Sample {
+    static class Listener extends Orders {
+      @Bean
+      MessageListenerContainer container() {
+        kafka.fail(RequestFault.on("OffsetCommit").delay(DELAY));
+        var properties = new ContainerProperties("orders");
+        properties.setConsumerRebalanceListener(
+            new ConsumerAwareRebalanceListener() {
+              @Override
+              public void onPartitionsAssigned(
+                  Consumer<?, ?> consumer, Collection<TopicPartition> partitions) {
+                // While it commits, the consumer has positions that it is about to replace.
+                partitions.forEach(consumer::position);
+                consumer.commitSync();
+                consumer.seekToEnd(partitions);
+              }
+            });
+        return listen(properties, Map.of("auto.offset.reset", "earliest"));
+      }
+    }
+
+    @Test
+    void test() {
+      assertFirstOrderArrives();
+    }
+  }
+
+  @SpringJUnitConfig(AssignedAtEnd.Listener.class)
+  static class AssignedAtEnd extends Sample {
+    static class Listener extends Orders {
+      @Bean
+      MessageListenerContainer container() {
+        kafka.fail(RequestFault.on("ListOffsets").delay(DELAY));
+        return listen(
+            new ContainerProperties(new TopicPartitionOffset("orders", 0, SeekPosition.END)),
+            Map.of("auto.offset.reset", "earliest"));
+      }
+    }
+
+    @Test
+    void test() {
+      assertFirstOrderArrives();
+    }
+  }
+
+  @SpringJUnitConfig(Paused.Listener.class)
+  static class Paused extends Sample {
+    static class Listener extends Orders {
+      @Bean
+      MessageListenerContainer container() {
+        kafka.fail(RequestFault.on("OffsetFetch").delay(DELAY));
+        var container = listen(new ContainerProperties("orders"), Map.of());
+        container.pause();
+        return container;
+      }
+    }
+
+    @Test
+    void test(@Autowired MessageListenerContainer container) {
+      container.resume();
+      assertFirstOrderArrives();
+    }
+  }
+
+  @SpringJUnitConfig(Replies.Listener.class)
+  static class Replies extends Sample {
+    static class Listener extends Orders {
+      @Bean
+      ReplyingKafkaTemplate<String, String, String> template() {
+        kafka.fail(RequestFault.on("OffsetFetch").delay(DELAY));
+        var producers =
+            new DefaultKafkaProducerFactory<>(
+                kafka.clientProperties(), new StringSerializer(), new StringSerializer());
+        var replies =
+            new KafkaMessageListenerContainer<>(
+                createFactory(Map.of()), new ContainerProperties("orders"));
+        return new ReplyingKafkaTemplate<>(producers, replies) {
+          @Override
+          public void onMessage(List<ConsumerRecord<String, String>> records) {
+            first.complete(records.get(0).value());
+          }
+        };
+      }
+    }
+
+    @Test
+    void test() {
+      assertFirstOrderArrives();
+    }
+  }
+
+  /** Also shows that a heartbeat limit of your own doesn't conflict with Jackdaw's interval. */
+  @JackdawTest(topics = "orders", config = "group.consumer.min.heartbeat.interval.ms=1000")
+  @SpringJUnitConfig(FetchNeverReturns.Listener.class)
+  static class FetchNeverReturns extends Sample {
+    static class Listener extends Orders {
+      ActiveFault hold;
+
+      @Bean
+      MessageListenerContainer container() {
+        hold = kafka.fail(RequestFault.on("Fetch").hold());
+        return listen(new ContainerProperties("orders"), Map.of());
+      }
+    }
+
+    @Test
+    void test(@Autowired Listener listener) {
+      listener.hold.close();
+      assertFirstOrderArrives();
+    }
+  }
+
+  @JackdawTest(topics = "orders", partitions = 2)
+  @SpringJUnitConfig(LateMember.Listener.class)
+  static class LateMember extends Sample {
+    static class Listener extends Orders {
+      @Bean
+      MessageListenerContainer container(@Value("${protocol:classic}") String protocol) {
+        kafka.fail(RequestFault.on("FindCoordinator").clientId("till-1").delay(DELAY));
+        var properties = new ContainerProperties("orders");
+        properties.setClientId("till");
+        var container =
+            listen(
+                properties,
+                protocol.equals("classic")
+                    ? Map.of("heartbeat.interval.ms", 100)
+                    : Map.of("group.protocol", protocol));
+        container.setConcurrency(2);
+        return container;
+      }
+    }
+
+    @Test
+    void test(@Autowired MessageListenerContainer container) {
+      assertThat(container.getAssignmentsByClientId().values())
+          .extracting(Collection::size)
+          .containsExactly(1, 1);
+    }
+  }
+
+  @TestPropertySource(properties = "protocol=consumer")
+  static class LateMemberWithNewProtocol extends LateMember {}
+
+  @TestPropertySource(properties = "jackdaw.listener-timeout-ms=50")
+  @SpringJUnitConfig(NeverAssigned.Listener.class)
+  static class NeverAssigned extends Sample {
+    static class Listener extends Orders {
+      @Bean
+      MessageListenerContainer container() {
+        return listen(new ContainerProperties(Pattern.compile("nothing")), Map.of());
+      }
+    }
+
+    @RepeatedTest(2)
+    void test() {}
+  }
+
+  @SpringJUnitConfig(HiddenConsumer.Listener.class)
+  static class HiddenConsumer extends Sample {
+    static class Listener extends Orders {
+      @Bean
+      @SuppressWarnings("unchecked")
+      MessageListenerContainer container() {
+        kafka.fail(RequestFault.on("JoinGroup").delay(Duration.ofMillis(300)));
+        var factory = createFactory(Map.of());
+        factory.addPostProcessor(
+            consumer ->
+                (Consumer<String, String>)
+                    Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {Consumer.class},
+                        (proxy, method, arguments) ->
+                            ReflectionUtils.invokeMethod(method, consumer, arguments)));
+        var properties = new ContainerProperties("orders");
+        properties.setMessageListener((MessageListener<String, String>) order -> {});
+        return new KafkaMessageListenerContainer<>(factory, properties);
+      }
+    }
+
+    @RepeatedTest(2)
+    void test(@Autowired MessageListenerContainer container) {
+      assertThat(container.getAssignedPartitions()).hasSize(1);
+    }
+  }
+
+  @BeforeEach
+  void captureWarnings() {
+    warnings.start();
+    logger.setLevel(Level.WARN);
+    logger.setAdditive(false);
+    logger.addAppender(warnings);
+  }
+
+  @AfterEach
+  void restoreLogger() {
+    logger.detachAppender(warnings);
+    logger.setAdditive(true);
+    logger.setLevel(null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        LatestByDefault.class,
+        LatestInAnnotation.class,
+        OneSlowBroker.class,
+        SeeksToEndInSlowCallback.class,
+        AssignedAtEnd.class,
+        Paused.class,
+        Replies.class,
+        FetchNeverReturns.class
+      })
+  void listenerThatStartsAtTheEndSeesTheFirstRecordOfATest(Class<?> sample) {
+    run(sample).assertPassed(1);
+    assertThat(warnings.list).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {LateMember.class, LateMemberWithNewProtocol.class})
+  void testStartsAfterTheLastMemberHasItsPartition(Class<?> sample) {
+    run(sample).assertPassed(1);
+    assertThat(warnings.list).isEmpty();
   }
 
   @Test
-  void listenerThatOverridesTheResetPolicySeesTheFirstRecordOfATest() {
-    run(LatestInAnnotation.class).assertPassed(1);
+  void listenerWithoutPartitionsCausesOneWarning() {
+    run(NeverAssigned.class).assertPassed(2);
+    assertThat(warnings.list)
+        .extracting(ILoggingEvent::getMessage)
+        .containsExactly(
+            "The Kafka listener container (group billing) may miss the test's records: it isn't"
+                + " ready after 50 ms, because it has no partitions (check that its topics"
+                + " exist). To wait longer, set jackdaw.listener-timeout-ms.");
+  }
+
+  @Test
+  void consumerWithHiddenPositionsIsAwaitedUntilItsAssignmentAndCausesOneWarning() {
+    run(HiddenConsumer.class).assertPassed(2);
+    assertThat(warnings.list)
+        .extracting(ILoggingEvent::getMessage)
+        .singleElement()
+        .asString()
+        .contains("can't read the positions");
   }
 }
