@@ -80,6 +80,27 @@ test('an offset that the reader cannot have reached before the rollback is valid
   expect(positions.isGone(who, hosted, 6n)).toBe(false)
 })
 
+test('a fetch that waits during a rollback leaves the error to the next fetch', () => {
+  const who = reader()
+  const hosted = rolledBack(who)
+  expect(positions.hasGoneWhileWaiting(who, hosted, 5n)).toBe(true)
+  expect(positions.takeReset(who, hosted)).toBeNull()
+  now = 60_000
+  expect(positions.isGone(who, hosted, 5n)).toBe(true)
+  expect(positions.takeReset(who, hosted)).toBe(3n)
+})
+
+test('records that arrive during a wait count as read', () => {
+  const who = reader()
+  const hosted = replicaWith(3n)
+  positions.isGone(who, hosted, 3n)
+  hosted.log.logEndOffset = 5n
+  expect(positions.hasGoneWhileWaiting(who, hosted, 3n)).toBe(false)
+  hosted.log.logEndOffset = 3n
+  positions.rolledBack(hosted)
+  expect(positions.isGone(who, hosted, 5n)).toBe(true)
+})
+
 test('a client that repeats its offset gets it after a second', () => {
   const who = reader()
   const hosted = rolledBack(who)

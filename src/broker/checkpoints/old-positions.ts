@@ -79,25 +79,42 @@ export class OldPositions {
     return resetOffset !== null
   }
 
+  /**
+   * Like `isGone`, for a fetch that was already waiting. That fetch ends without records instead of
+   * an error, because a client that prefetches may not look at the response for a long time.
+   */
+  hasGoneWhileWaiting(reader: Reader, hosted: HostedReplica, offset: bigint): boolean {
+    const before = this.#positions.get(reader.disconnected)?.get(hosted)
+    if (before !== undefined && this.#findCut(hosted, before, offset) !== null) return true
+    this.#trackPosition(reader, hosted, offset)
+    return false
+  }
+
   /** Records a position. Returns where the client continues if it is gone, and otherwise null. */
   #trackPosition(reader: Reader, hosted: HostedReplica, offset: bigint): bigint | null {
     const positions =
       this.#positions.get(reader.disconnected) ?? new WeakMap<HostedReplica, Position>()
     this.#positions.set(reader.disconnected, positions)
-    const ends = this.#ends.get(hosted) ?? []
     const before = positions.get(hosted)
-    const { logEndOffset } = hosted.log
-    positions.set(hosted, { offset, logEndOffset, rollbacks: rollbacksIn(ends) })
-    // Any other offset comes from a seek or a new assignment.
-    if (before === undefined || offset < before.offset || offset > before.logEndOffset) return null
-    const end = ends.find(({ rollback }) => rollback > before.rollbacks)
-    if (end === undefined || end.offset >= offset) return null
+    const rollbacks = rollbacksIn(this.#ends.get(hosted) ?? [])
+    positions.set(hosted, { offset, logEndOffset: hosted.log.logEndOffset, rollbacks })
+    if (before === undefined) return null
+    const cut = this.#findCut(hosted, before, offset)
+    if (cut === null) return null
     const now = this.#clock.monotonic()
     const refusedAt = before.refusedAt ?? now
     if (now - refusedAt > resetWithinMs) return null
     // A client may handle the error of one partition at a time, and repeat the others.
     positions.set(hosted, { ...before, offset, refusedAt })
-    return end.offset
+    return cut
+  }
+
+  /** Where a rollback has cut the log since an earlier fetch, if that is below `offset`. */
+  #findCut(hosted: HostedReplica, before: Position, offset: bigint): bigint | null {
+    // Any other offset comes from a seek or a new assignment.
+    if (offset < before.offset || offset > before.logEndOffset) return null
+    const end = this.#ends.get(hosted)?.find(({ rollback }) => rollback > before.rollbacks)
+    return end !== undefined && end.offset < offset ? end.offset : null
   }
 
   #pruneRefusals(hosted: HostedReplica): Map<AbortSignal, Refusal> {

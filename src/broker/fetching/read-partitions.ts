@@ -73,7 +73,7 @@ async function readOrWait(fetch: FetchCall): Promise<FetchResult> {
   await longPoll(
     { broker, onChange, maxWaitMs: request.maxWaitMs, disconnected: call.disconnected },
     () => {
-      result = readAll(fetch)
+      result = readAll(fetch, { isWaiting: true })
       return isEnough(result) || errorCount(result) > errorCount(first)
     },
   )
@@ -90,7 +90,7 @@ function bytesMaxOf({ broker, request, call }: FetchCall): number {
 const errorCount = ({ partitions }: FetchResult): number =>
   partitions.reduce((count, { outcome }) => (outcome.error === 'NONE' ? count : count + 1), 0)
 
-function readAll(fetch: FetchCall): FetchResult {
+function readAll(fetch: FetchCall, { isWaiting = false } = {}): FetchResult {
   const { broker, request, call, targets, follower } = fetch
   const bytesMax = bytesMaxOf(fetch)
   const replicaId = followerOf(request, call)
@@ -120,10 +120,10 @@ function readAll(fetch: FetchCall): FetchResult {
       urgent = true
       return { target, name, outcome: stranger }
     }
-    const gone = asFollower ? null : goneReplica(fetch, name, requested)
+    const gone = asFollower ? null : answerIfGone(fetch, name, requested, isWaiting)
     if (gone !== null) {
       urgent = true
-      return { target, name, outcome: failedRead('OFFSET_OUT_OF_RANGE', gone) }
+      return { target, name, outcome: gone }
     }
     const outcome = readPartition(broker.replicas, {
       topic: name,
@@ -178,16 +178,30 @@ function fetchableBy(call: Call, { asFollower }: { asFollower: boolean }) {
 export const mayFollow = ({ access }: Call): boolean =>
   access === null || access.allows('CLUSTER_ACTION', 'CLUSTER', clusterResource)
 
-/** The replica if a rollback has removed the records that the client has read. Otherwise null. */
-function goneReplica(
+/** Returns null unless a rollback has removed records that the client has read. */
+function answerIfGone(
   { broker, call }: FetchCall,
   topic: string,
   { partition, fetchOffset, currentLeaderEpoch }: FetchTarget['requested'],
-): HostedReplica | null {
+  isWaiting: boolean,
+): ReadOutcome | null {
   if (currentLeaderEpoch >= 0 || !broker.checkpoints.exists) return null
   const hosted = broker.replicas.get(topic, partition)
   if (hosted === undefined) return null
-  return broker.rollback.oldPositions.isGone(call, hosted, fetchOffset) ? hosted : null
+  const { oldPositions } = broker.rollback
+  if (!isWaiting) {
+    const isGone = oldPositions.isGone(call, hosted, fetchOffset)
+    return isGone ? failedRead('OFFSET_OUT_OF_RANGE', hosted) : null
+  }
+  if (!oldPositions.hasGoneWhileWaiting(call, hosted, fetchOffset)) return null
+  // The response that a timeout would have given just before the rollback.
+  return {
+    ...failedRead('OFFSET_OUT_OF_RANGE', hosted),
+    error: 'NONE',
+    highWatermark: fetchOffset,
+    lastStableOffset: fetchOffset,
+    logStartOffset: hosted.log.logStartOffset,
+  }
 }
 
 /** Whether the leader has deleted records that the follower can delete now, too. */

@@ -14,6 +14,8 @@ import { Cluster } from '../../../src/client/cluster.ts'
 import { orThrow } from '../../../src/client/result.ts'
 import { startKafka } from '../../../src/library/kafka.ts'
 import type { Kafka } from '../../../src/library/types.ts'
+import { fetch } from '../../../src/protocol/apis/fetch.ts'
+import { errorName } from '../../../src/protocol/errors.ts'
 import { pythonWith } from '../../support/client-programs.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
 import { run, start } from '../../support/processes.ts'
@@ -147,6 +149,37 @@ describe.each([1, 3])('with %i brokers', (brokers) => {
         session.child.kill()
         await session.finished
       }
+    },
+    timeoutMs,
+  )
+
+  test(
+    'a client that prefetches without leader epochs only gets an error once it fetches again',
+    async () => {
+      await kafka.createTopics({ prefetched: { partitions: 1, replicas: brokers } })
+      await kafka.produce('prefetched', 'seed')
+      await kafka.checkpoint()
+      await kafka.produce('prefetched', 'gone')
+      const topic = orThrow((await describeTopics(admin, ['prefetched'])).get('prefetched')!)
+      const connection = await admin.broker(topic.partitions[0]!.leader!, 'fetch')
+      const fetchAtOldEnd = async (maxWaitMs: number) => {
+        const partitions = [{ partition: 0, fetchOffset: 2n, partitionMaxBytes: 1024 }]
+        const { responses } = await connection.call(fetch, {
+          maxWaitMs,
+          minBytes: 1,
+          isolationLevel: 0,
+          topics: [{ topic: 'prefetched', topicId: topic.topicId!, partitions }],
+          forgottenTopicsData: [],
+        })
+        const { errorCode, records } = responses[0]!.partitions[0]!
+        return { error: errorName(errorCode), bytes: records?.length ?? 0 }
+      }
+      expect(await fetchAtOldEnd(0)).toEqual({ error: 'NONE', bytes: 0 })
+      const prefetch = fetchAtOldEnd(timeoutMs)
+      await kafka.rollback()
+      await kafka.produce('prefetched', ['one', 'two'])
+      expect(await prefetch).toEqual({ error: 'NONE', bytes: 0 })
+      expect(await fetchAtOldEnd(0)).toEqual({ error: 'OFFSET_OUT_OF_RANGE', bytes: 0 })
     },
     timeoutMs,
   )
