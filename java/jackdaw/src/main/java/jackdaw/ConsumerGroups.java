@@ -1,6 +1,5 @@
 package jackdaw;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -10,10 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -26,22 +22,26 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * while a rebalance is due, because a partition's next owner may start at the end of the log again.
  * Only the coordinator knows whether one is.
  */
-final class ConsumerGroups implements AutoCloseable {
+final class ConsumerGroups {
   private static final String REBALANCING = "its group is still rebalancing";
 
   /** The last assignment that the coordinator confirmed, by consumer. Later tests needn't ask. */
-  private static final Map<Object, Set<TopicPartition>> CONFIRMED =
+  private static final Map<Object, Assignment> CONFIRMED =
       Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** A member keeps its partitions for a while after another one has left. */
+  private record Assignment(Set<TopicPartition> partitions, int memberCount) {
+    static Assignment of(SpringConsumer member, List<SpringConsumer> members) {
+      return new Assignment(member.listPartitions(), members.size());
+    }
+  }
 
   private record Member(String clientId, Set<TopicPartition> partitions) {}
 
-  private final Jackdaw kafka;
-  private final long deadlineNanos;
-  private Admin admin;
+  private final LazyAdmin admin;
 
-  ConsumerGroups(Jackdaw kafka, long deadlineNanos) {
-    this.kafka = kafka;
-    this.deadlineNanos = deadlineNanos;
+  ConsumerGroups(LazyAdmin admin) {
+    this.admin = admin;
   }
 
   /** Returns why these members of one group aren't ready, or null if they are. */
@@ -52,11 +52,12 @@ final class ConsumerGroups implements AutoCloseable {
     if (!members.stream().allMatch(SpringConsumer::isPositioned)) {
       return SpringConsumer.NO_POSITION;
     }
-    if (ownsAllTopics(members) || members.stream().allMatch(ConsumerGroups::isConfirmed)) {
+    // The usual case of a single consumer doesn't have to pay for an admin client.
+    if ((members.size() == 1 && members.get(0).ownsAllPartitions()) || isConfirmed(members)) {
       return null;
     }
-    Map<Object, Set<TopicPartition>> assignments = new HashMap<>();
-    members.forEach(member -> assignments.put(member.state(), member.listPartitions()));
+    Map<Object, Assignment> assignments = new HashMap<>();
+    members.forEach(member -> assignments.put(member.state(), Assignment.of(member, members)));
     if (isRebalancing(members)) {
       return REBALANCING;
     }
@@ -68,22 +69,17 @@ final class ConsumerGroups implements AutoCloseable {
     return null;
   }
 
-  /** The usual case of a single consumer doesn't have to pay for an admin client. */
-  private static boolean ownsAllTopics(List<SpringConsumer> members) {
-    Set<String> missing = members.get(0).listTopics();
-    members.get(0).listPartitions().forEach(partition -> missing.remove(partition.topic()));
-    return members.size() == 1 && missing.isEmpty();
-  }
-
-  private static boolean isConfirmed(SpringConsumer member) {
-    return member.listPartitions().equals(CONFIRMED.get(member.state()));
+  private static boolean isConfirmed(List<SpringConsumer> members) {
+    return members.stream()
+        .allMatch(member -> Assignment.of(member, members).equals(CONFIRMED.get(member.state())));
   }
 
   private boolean isRebalancing(List<SpringConsumer> members) throws InterruptedException {
     String groupId = members.get(0).groupId();
     try {
       ConsumerGroupDescription group =
-          await(connect().describeConsumerGroups(List.of(groupId)).describedGroups().get(groupId));
+          admin.await(
+              admin.get().describeConsumerGroups(List.of(groupId)).describedGroups().get(groupId));
       // The members have partitions, so an empty group means that they use a different cluster.
       return !group.members().isEmpty()
           && !(group.state().toString().equals("Stable")
@@ -118,9 +114,9 @@ final class ConsumerGroups implements AutoCloseable {
     group.members().forEach(member -> owned.addAll(member.assignment().topicPartitions()));
     Set<String> topics = new HashSet<>();
     members.forEach(member -> topics.addAll(member.listTopics()));
-    for (var description : connect().describeTopics(topics).topicNameValues().values()) {
+    for (var description : admin.get().describeTopics(topics).topicNameValues().values()) {
       try {
-        TopicDescription topic = await(description);
+        TopicDescription topic = admin.await(description);
         if (!topic.partitions().stream()
             .allMatch(info -> owned.contains(new TopicPartition(topic.name(), info.partition())))) {
           return false;
@@ -132,27 +128,5 @@ final class ConsumerGroups implements AutoCloseable {
       }
     }
     return true;
-  }
-
-  private <T> T await(Future<T> result)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    return result.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-  }
-
-  private Admin connect() {
-    if (admin == null) {
-      Map<String, Object> config = new HashMap<>(kafka.clientProperties());
-      config.put("client.id", "jackdaw-listener-check");
-      config.put("retry.backoff.ms", 10);
-      admin = Admin.create(config);
-    }
-    return admin;
-  }
-
-  @Override
-  public void close() {
-    if (admin != null) {
-      admin.close(Duration.ZERO);
-    }
   }
 }

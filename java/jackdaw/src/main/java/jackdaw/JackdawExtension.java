@@ -163,7 +163,7 @@ final class JackdawExtension
     if (context.getTestInstance().isPresent()) {
       injectFields(context.getRequiredTestInstance(), context);
     }
-    cluster.beginTurn(() -> settle(context), true);
+    cluster.beginTurn(findClients(context), true);
     try {
       invocation.proceed();
       cluster.keepChanges();
@@ -238,14 +238,14 @@ final class JackdawExtension
     }
     if (usesSpring(context) || findBorrowed(context) != null) {
       SharedCluster cluster = findCluster(context);
-      cluster.beginTurn(() -> settle(context), false);
+      cluster.beginTurn(findClients(context), false);
       store.put(SharedCluster.class, new Scoped<>(cluster, cluster::endTurn));
       return cluster;
     }
     ClusterPool pool = getPool(context);
     SharedCluster cluster = pool.take(findOptions(context));
     try {
-      cluster.beginTurn(() -> false, true);
+      cluster.beginTurn(SharedCluster.Clients.NONE, true);
     } catch (RuntimeException e) {
       cluster.close();
       throw e;
@@ -278,7 +278,7 @@ final class JackdawExtension
         .getStore(NAMESPACE)
         .put(cluster.options, new Scoped<>(cluster, () -> pool.release(cluster)));
     // The class must not see what the previous test left, or add to the baseline by accident.
-    cluster.beginTurn(() -> false, false);
+    cluster.beginTurn(SharedCluster.Clients.NONE, false);
     cluster.endTurn();
     return cluster;
   }
@@ -288,8 +288,10 @@ final class JackdawExtension
     return unwrap(context.getStore(NAMESPACE).get(findOptions(context)), SharedCluster.class);
   }
 
-  private static boolean settle(ExtensionContext context) {
-    return usesSpring(context) && SpringSupport.awaitListeners(context);
+  private static SharedCluster.Clients findClients(ExtensionContext context) {
+    return usesSpring(context)
+        ? isRolledBack -> SpringSupport.awaitListeners(context, isRolledBack)
+        : SharedCluster.Clients.NONE;
   }
 
   private static ClusterPool getPool(ExtensionContext context) {

@@ -2,10 +2,17 @@ package jackdaw;
 
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 
 /** A cluster that tests use one after the other, each starting from the same baseline. */
 final class SharedCluster implements AutoCloseable {
+  /** The clients of the application under test, which stay connected between tests. */
+  interface Clients {
+    Clients NONE = isRolledBack -> false;
+
+    /** Returns whether the clients include share consumers. */
+    boolean awaitReady(boolean isRolledBack);
+  }
+
   /** All tests on an existing cluster share its topics, so they all take turns. */
   private static final ReentrantLock EXISTING_CLUSTER_TURN = new ReentrantLock();
 
@@ -58,26 +65,28 @@ final class SharedCluster implements AutoCloseable {
    * Waits for the previous test to end, and restores the baseline. Rolling back now instead of
    * after that test also removes the records that its clients sent late.
    *
-   * @param settle waits until the application's clients are ready, and returns whether they include
-   *     share consumers
    * @param replaceable whether the cluster can be discarded if the test takes its own checkpoint
    */
-  void beginTurn(BooleanSupplier settle, boolean replaceable) {
+  void beginTurn(Clients clients, boolean replaceable) {
     turn.lock();
     try {
-      boolean hasShareConsumers = settle.getAsBoolean();
       if (!hasBaseline) {
+        boolean hasShareConsumers = clients.awaitReady(false);
         hideEarlierRecords();
         saveBaseline();
         if (hasShareConsumers && !kafka.isExisting()) {
           // A share group gets its start offsets at its first fetch, which no client can observe.
           // A rollback sets them for all the topics that its members subscribe to.
           kafka.rollback();
+          saveBaseline();
         }
       } else if (kafka.isExisting()) {
+        clients.awaitReady(false);
         hideEarlierRecords();
       } else {
+        // The clients may need a topic that the previous test has deleted.
         kafka.rollback();
+        clients.awaitReady(true);
       }
       kafka.awaitedTopic = null;
       kafka.beforeCheckpoint = replaceable ? () -> pristine = false : this::refuseCheckpoint;

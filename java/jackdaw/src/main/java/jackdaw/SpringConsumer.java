@@ -6,8 +6,12 @@ import java.util.Collection;
 import java.util.ConcurrentModificationException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.Metadata;
 import org.apache.kafka.clients.consumer.internals.SubscriptionState;
+import org.apache.kafka.clients.consumer.internals.SubscriptionState.FetchPosition;
+import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.TopicPartition;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListenerContainer;
@@ -27,13 +31,19 @@ record SpringConsumer(
     MessageListenerContainer owner,
     MessageListenerContainer container,
     Object loop,
-    SubscriptionState state) {
+    SubscriptionState state,
+    Metadata metadata) {
   static final String NO_PARTITIONS = "it has no partitions (check that its topics exist)";
-  static final String NO_POSITION = "it is still looking up its offsets";
+  static final String NO_POSITION = "it is still looking up its offsets or retrying a record";
 
   /** While the consumer's thread is in one of these, a seek may still replace its positions. */
   private static final Set<String> SEEKING_METHODS =
-      Set.of("onPartitionsAssigned", "initPartitionsIfNeeded", "processSeeks");
+      Set.of(
+          "onPartitionsAssigned",
+          "initPartitionsIfNeeded",
+          "processSeeks",
+          "invokeErrorHandler",
+          "invokeBatchErrorHandler");
 
   /** Limits the search through decorators, such as those of tracing libraries. */
   private static final int MAX_WRAPPERS = 8;
@@ -81,8 +91,9 @@ record SpringConsumer(
     Object client = Internals.readField(loop, "consumer");
     for (int depth = 0; client != null && depth < MAX_WRAPPERS; depth++) {
       client = Internals.unwrap(client);
-      if (Internals.readField(client, "subscriptions") instanceof SubscriptionState state) {
-        return new SpringConsumer(owner, container, loop, state);
+      if (Internals.readField(client, "subscriptions") instanceof SubscriptionState state
+          && Internals.readField(client, "metadata") instanceof Metadata metadata) {
+        return new SpringConsumer(owner, container, loop, state, metadata);
       }
       client = Internals.readField(client, "delegate");
     }
@@ -104,6 +115,49 @@ record SpringConsumer(
 
   Set<TopicPartition> listPartitions() {
     return state.assignedPartitions();
+  }
+
+  String findClusterId() {
+    return metadata.fetch().clusterResource().clusterId();
+  }
+
+  /** Whether its topics exist, and no partition of them is left for another consumer. */
+  boolean ownsAllPartitions() {
+    Cluster cluster = metadata.fetch();
+    Set<TopicPartition> owned = listPartitions();
+    for (String topic : listTopics()) {
+      Integer count = cluster.partitionCountForTopic(topic);
+      if (count == null || count != owned.stream().filter(at -> at.topic().equals(topic)).count()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Leaves out positions at offset 0, which are valid in any log. */
+  Set<TopicPartition> listPartitionsWithoutEpoch() {
+    synchronized (state) {
+      Set<TopicPartition> partitions = new HashSet<>(state.assignedPartitions());
+      partitions.removeIf(
+          partition -> {
+            FetchPosition position = state.position(partition);
+            return !Optional.empty().equals(Internals.readField(position, "offsetEpoch"))
+                || position.offset == 0;
+          });
+      return partitions;
+    }
+  }
+
+  /** Moves a position back if it is past this offset. */
+  void rewindTo(TopicPartition partition, long offset) {
+    synchronized (state) {
+      FetchPosition position = state.isAssigned(partition) ? state.position(partition) : null;
+      if (position != null && position.offset > offset) {
+        state.seekUnvalidated(
+            partition,
+            new FetchPosition(offset, Optional.empty(), metadata.currentLeader(partition)));
+      }
+    }
   }
 
   /** Whether each assigned partition has a position, and no seek is about to replace it. */

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.apache.commons.logging.LogFactory;
+import org.apache.kafka.common.TopicPartition;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.kafka.listener.ListenerContainerRegistry;
@@ -34,16 +37,18 @@ final class SpringListeners {
   private SpringListeners() {}
 
   /** Returns whether any of the listeners belongs to a share group. */
-  static boolean awaitReady(ApplicationContext application, Jackdaw kafka) {
+  static boolean awaitReady(ApplicationContext application, Jackdaw kafka, boolean isRolledBack) {
     Set<MessageListenerContainer> containers = findContainers(application);
     long timeoutMs =
         application.getEnvironment().getProperty(TIMEOUT_PROPERTY, Long.class, DEFAULT_TIMEOUT_MS);
     long deadline = System.nanoTime() + Duration.ofMillis(timeoutMs).toNanos();
-    try (ConsumerGroups groups = new ConsumerGroups(kafka, deadline)) {
-      Map<MessageListenerContainer, String> waiting = findWaiting(containers, groups);
-      while (!waiting.isEmpty() && System.nanoTime() - deadline < 0) {
-        Thread.sleep(POLL_MS);
-        waiting = findWaiting(containers, groups);
+    try (LazyAdmin admin = new LazyAdmin(kafka, deadline)) {
+      ConsumerGroups groups = new ConsumerGroups(admin);
+      Map<MessageListenerContainer, String> waiting = awaitPositions(containers, groups, deadline);
+      if (isRolledBack) {
+        rewind(containers, admin);
+        // A consumer may have found its position out of range first, and be resetting it.
+        waiting = awaitPositions(containers, groups, deadline);
       }
       TIMED_OUT.addAll(waiting.keySet());
       waiting.forEach(
@@ -57,6 +62,42 @@ final class SpringListeners {
     }
     return containers.stream()
         .anyMatch(container -> container.isRunning() && SpringConsumer.isShare(container));
+  }
+
+  /** Returns the containers that aren't ready at the deadline. */
+  private static Map<MessageListenerContainer, String> awaitPositions(
+      Set<MessageListenerContainer> containers, ConsumerGroups groups, long deadline)
+      throws InterruptedException {
+    Map<MessageListenerContainer, String> waiting = findWaiting(containers, groups);
+    while (!waiting.isEmpty() && System.nanoTime() - deadline < 0) {
+      Thread.sleep(POLL_MS);
+      waiting = findWaiting(containers, groups);
+    }
+    return waiting;
+  }
+
+  /**
+   * A consumer notices a rollback by the leader epoch of its position. A position that comes from a
+   * seek or from one of Spring's commits has none, and would skip the next test's records.
+   */
+  private static void rewind(Set<MessageListenerContainer> containers, LazyAdmin admin)
+      throws InterruptedException {
+    for (MessageListenerContainer container : containers) {
+      if (!container.isRunning() || SpringConsumer.isShare(container)) {
+        continue;
+      }
+      try {
+        List<SpringConsumer> consumers = SpringConsumer.list(container);
+        for (SpringConsumer consumer : consumers == null ? List.<SpringConsumer>of() : consumers) {
+          Set<TopicPartition> partitions = consumer.listPartitionsWithoutEpoch();
+          if (!partitions.isEmpty() && admin.fetchClusterId().equals(consumer.findClusterId())) {
+            admin.fetchEndOffsets(partitions).forEach(consumer::rewindTo);
+          }
+        }
+      } catch (ExecutionException | TimeoutException | LinkageError e) {
+        // The wait warns about listeners that are stuck or of an unknown version.
+      }
+    }
   }
 
   private static Set<MessageListenerContainer> findContainers(ApplicationContext application) {

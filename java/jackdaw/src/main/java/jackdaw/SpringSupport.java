@@ -34,10 +34,12 @@ final class SpringSupport {
   }
 
   /** Returns whether the application has share consumers. */
-  static boolean awaitListeners(ExtensionContext context) {
+  static boolean awaitListeners(ExtensionContext context, boolean isRolledBack) {
     return HAS_SPRING_KAFKA
         && SpringListeners.awaitReady(
-            SpringExtension.getApplicationContext(context), findCluster(context).kafka);
+            SpringExtension.getApplicationContext(context),
+            findCluster(context).kafka,
+            isRolledBack);
   }
 
   /** Closes the context of a test class, and removes it from Spring's cache. */

@@ -1,6 +1,7 @@
 package tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static tests.Runs.run;
 
 import ch.qos.logback.classic.Level;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -26,8 +28,10 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -43,6 +47,7 @@ import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.ConsumerAwareRebalanceListener;
 import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.KafkaMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListener;
 import org.springframework.kafka.listener.MessageListenerContainer;
@@ -53,6 +58,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.backoff.FixedBackOff;
 
 /** Listeners that start at the end of the log, and that injected faults make slow to get there. */
 class SpringListenersTest {
@@ -307,6 +313,138 @@ class SpringListenersTest {
   @TestPropertySource(properties = "protocol=consumer")
   static class LateMemberWithNewProtocol extends LateMember {}
 
+  /** A test that leaves something behind, and then one that must not notice. */
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  abstract static class Leftover extends Sample {
+    @Test
+    void first() throws Exception {
+      leave();
+    }
+
+    @Test
+    void second() {
+      check();
+    }
+
+    abstract void leave() throws Exception;
+
+    void check() {
+      assertFirstOrderArrives();
+    }
+  }
+
+  @SpringJUnitConfig(PositionWithoutEpoch.Listener.class)
+  static class PositionWithoutEpoch extends Leftover {
+    @Autowired MessageListenerContainer container;
+
+    static class Listener extends Orders {
+      @Bean
+      MessageListenerContainer container() {
+        var secondRecord = new TopicPartitionOffset("orders", 0, 1L);
+        var properties = new ContainerProperties(secondRecord);
+        properties.setPollTimeout(100);
+        var container = listen(properties, Map.of());
+        container.setAutoStartup(false);
+        return container;
+      }
+    }
+
+    @Override
+    void leave() {
+      kafka.produce("orders", "old");
+      container.pause();
+      container.start();
+    }
+
+    @Override
+    void check() {
+      kafka.produce("orders", "first");
+      container.resume();
+      assertThat(orders.first).succeedsWithin(Runs.TIMEOUT).isEqualTo("first");
+    }
+  }
+
+  @SpringJUnitConfig(RecordInBackOff.Listener.class)
+  static class RecordInBackOff extends Leftover {
+    @Autowired Listener listener;
+
+    static class Listener extends Orders {
+      final CompletableFuture<Void> backingOff = new CompletableFuture<>();
+
+      @Bean
+      MessageListenerContainer container() {
+        var container = listen(new ContainerProperties("orders"), Map.of());
+        MessageListener<String, String> listener =
+            order -> {
+              switch (order.value()) {
+                case "poison" -> throw new IllegalStateException("poison");
+                case "first" -> first.complete("first");
+                default -> {}
+              }
+            };
+        container.setupMessageListener(listener);
+        var handler = new DefaultErrorHandler(new FixedBackOff(DELAY.toMillis(), 1));
+        handler.setRetryListeners((order, failure, attempt) -> backingOff.complete(null));
+        container.setCommonErrorHandler(handler);
+        return container;
+      }
+    }
+
+    @Override
+    void leave() {
+      kafka.produce("orders", "old");
+      kafka.produce("orders", "poison");
+      assertThat(listener.backingOff).succeedsWithin(Runs.TIMEOUT);
+    }
+  }
+
+  @JackdawTest(topics = "orders", config = "auto.create.topics.enable=false")
+  @SpringJUnitConfig(DeletedTopic.Listener.class)
+  static class DeletedTopic extends Leftover {
+    @Autowired MessageListenerContainer container;
+
+    static class Listener extends Orders {
+      @Bean
+      MessageListenerContainer container() {
+        return listen(new ContainerProperties("orders"), Map.of("metadata.max.age.ms", 100));
+      }
+    }
+
+    @Override
+    void leave() throws Exception {
+      try (Admin admin = Admin.create(new HashMap<>(kafka.clientProperties()))) {
+        admin.deleteTopics(List.of("orders")).all().get();
+      }
+      await().atMost(Runs.TIMEOUT).until(() -> container.getAssignedPartitions().isEmpty());
+    }
+  }
+
+  @JackdawTest(topics = "orders", partitions = 2)
+  @SpringJUnitConfig(DepartedMember.Listener.class)
+  static class DepartedMember extends Leftover {
+    @Autowired ConcurrentMessageListenerContainer<String, String> container;
+
+    static class Listener extends Orders {
+      @Bean
+      ConcurrentMessageListenerContainer<String, String> container() {
+        var container =
+            listen(new ContainerProperties("orders"), Map.of("heartbeat.interval.ms", 1000));
+        container.setConcurrency(2);
+        return container;
+      }
+    }
+
+    @Override
+    void leave() {
+      container.getContainers().get(1).stop();
+    }
+
+    @Override
+    void check() {
+      assertThat(container.getContainers().get(0).getAssignedPartitions()).hasSize(2);
+    }
+  }
+
   @TestPropertySource(properties = "jackdaw.listener-timeout-ms=50")
   @SpringJUnitConfig(NeverAssigned.Listener.class)
   static class NeverAssigned extends Sample {
@@ -385,6 +523,19 @@ class SpringListenersTest {
   @ValueSource(classes = {LateMember.class, LateMemberWithNewProtocol.class})
   void testStartsAfterTheLastMemberHasItsPartition(Class<?> sample) {
     run(sample).assertPassed(1);
+    assertThat(warnings.list).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        PositionWithoutEpoch.class,
+        RecordInBackOff.class,
+        DeletedTopic.class,
+        DepartedMember.class
+      })
+  void listenerIsReadyWhateverThePreviousTestLeft(Class<?> sample) {
+    run(sample).assertPassed(2);
     assertThat(warnings.list).isEmpty();
   }
 

@@ -46,12 +46,22 @@ class ShareListenerTest {
     }
   }
 
-  @RepeatedTest(2)
+  @RepeatedTest(3)
   void shareListenerSeesTheFirstRecordOfEachTest(
-      Jackdaw kafka, RepetitionInfo repetition, @Autowired Application application)
+      Jackdaw kafka,
+      RepetitionInfo repetition,
+      @Autowired Application application,
+      @Autowired MessageListenerContainer container)
       throws InterruptedException {
     String order = "order " + repetition.getCurrentRepetition();
     kafka.produce("orders", order);
+    if (!container.isRunning()) {
+      container.start();
+    }
     assertThat(application.orders.poll(1, TimeUnit.MINUTES)).isEqualTo(order);
+    if (repetition.getCurrentRepetition() == 2) {
+      // The group has no members during the next rollback.
+      container.stop();
+    }
   }
 }
