@@ -150,12 +150,12 @@ record SpringConsumer(
 
   /** Moves a position back if it is past this offset. */
   void rewindTo(TopicPartition partition, long offset) {
+    // The consumer's thread locks the metadata before the state, so the reverse could deadlock.
+    var end = new FetchPosition(offset, Optional.empty(), metadata.currentLeader(partition));
     synchronized (state) {
       FetchPosition position = state.isAssigned(partition) ? state.position(partition) : null;
       if (position != null && position.offset > offset) {
-        state.seekUnvalidated(
-            partition,
-            new FetchPosition(offset, Optional.empty(), metadata.currentLeader(partition)));
+        state.seekUnvalidated(partition, end);
       }
     }
   }
