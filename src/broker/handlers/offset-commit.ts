@@ -4,12 +4,13 @@ import { code } from '../../protocol/errors.ts'
 import type { RequestOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
 import { handler } from './handler.ts'
-import { topicRef } from './requested-topic.ts'
+import { hasTopicIds, requestedTopic, topicRef } from './requested-topic.ts'
 
 export default handler(offsetCommit, async (broker, request, { apiVersion }) => {
   const { groups, rollback } = broker
   // Only members can have a position from before a rollback.
   const mayBeOld = rollback.hasOccurred && request.generationIdOrMemberEpoch >= 0
+  const findName = (topic: Topic) => requestedTopic(broker.image, topic, hasTopicIds(apiVersion))
   const { topics } = await groups.request(request.groupId, {
     kind: 'commit',
     apiVersion,
@@ -26,7 +27,7 @@ export default handler(offsetCommit, async (broker, request, { apiVersion }) => 
           leaderEpoch: requested.committedLeaderEpoch,
           metadata: requested.committedMetadata,
         }
-        return mayBeOld ? correctCommit(broker, request.groupId, topic, commit) : commit
+        return mayBeOld ? correctCommit(broker, request.groupId, findName(topic), commit) : commit
       }),
     })),
   })
@@ -46,13 +47,12 @@ type Topic = RequestOf<typeof offsetCommit>['topics'][number]
 type Commit = CommitEvent['topics'][number]['partitions'][number]
 
 function correctCommit(
-  { replicas, image, rollback }: Broker,
+  { replicas, rollback }: Broker,
   groupId: string,
-  { name, topicId }: Topic,
+  topic: string | null,
   commit: Commit,
 ): Commit {
-  const topic = name === '' ? image.topicsById.get(topicId)?.name : name
-  if (topic === undefined) return commit
+  if (topic === null) return commit
   const { partition } = commit
   const hosted = replicas.get(topic, partition)
   const corrected = rollback.oldCommits.correct({ groupId, topic, partition }, hosted, commit)
