@@ -48,4 +48,6 @@ export function explainFailures(
   return new ClusterError(lines.join('\n'), { cause: failures[0]?.error })
 }
 
-const formatIds = (ids: readonly number[]): string => ids.join(', ').replace(/, (\d+)$/, ' and $1')
+/** British English has no comma before "and". */
+const formatIds = (ids: readonly number[]): string =>
+  new Intl.ListFormat('en-GB').format(ids.map(String))
