@@ -515,15 +515,13 @@ class SpringListenersTest {
         FetchNeverReturns.class
       })
   void listenerThatStartsAtTheEndSeesTheFirstRecordOfATest(Class<?> sample) {
-    run(sample).assertPassed(1);
-    assertThat(warnings.list).isEmpty();
+    assertPassesWithoutWarnings(sample, 1);
   }
 
   @ParameterizedTest
   @ValueSource(classes = {LateMember.class, LateMemberWithNewProtocol.class})
   void testStartsAfterTheLastMemberHasItsPartition(Class<?> sample) {
-    run(sample).assertPassed(1);
-    assertThat(warnings.list).isEmpty();
+    assertPassesWithoutWarnings(sample, 1);
   }
 
   @ParameterizedTest
@@ -535,8 +533,7 @@ class SpringListenersTest {
         DepartedMember.class
       })
   void listenerIsReadyWhateverThePreviousTestLeft(Class<?> sample) {
-    run(sample).assertPassed(2);
-    assertThat(warnings.list).isEmpty();
+    assertPassesWithoutWarnings(sample, 2);
   }
 
   @Test
@@ -558,5 +555,10 @@ class SpringListenersTest {
         .singleElement()
         .asString()
         .contains("can't read the positions");
+  }
+
+  private void assertPassesWithoutWarnings(Class<?> sample, int testCount) {
+    run(sample).assertPassed(testCount);
+    assertThat(warnings.list).isEmpty();
   }
 }
