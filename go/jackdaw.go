@@ -202,8 +202,8 @@ func (k *Kafka) Checkpoint(t testing.TB) {
 }
 
 // Rollback ends all faults, restarts stopped brokers and restores the
-// checkpoint. Clients stay connected, but close the consumers of Sarama and
-// kafka-go first: they don't move their position back, and would skip records.
+// checkpoint. Clients stay connected, but close Sarama and kafka-go consumers
+// first, because they don't rewind and would skip records.
 func (k *Kafka) Rollback(t testing.TB) {
 	t.Helper()
 	check(t, k.process.call("recover", nil, nil))

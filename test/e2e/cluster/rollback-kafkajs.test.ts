@@ -82,7 +82,7 @@ describe.each([1, 3])('with %i brokers', { timeout: 120_000 }, (brokers) => {
     }
   })
 
-  test('a consumer that commits a record after its rollback reads the next one', async () => {
+  test('a consumer whose commit arrives after a rollback reads the next record', async () => {
     // One replica, so that some coordinators know nothing about the partition's log.
     await kafka.createTopics({ late: { partitions: 1, replicas: 1 } })
     await kafka.produce('late', 'seed')

@@ -17,10 +17,10 @@ import org.springframework.kafka.listener.ConcurrentMessageListenerContainer;
 import org.springframework.kafka.listener.MessageListenerContainer;
 
 /**
- * Observes one consumer of a listener container from the test's thread.
+ * Inspects and rewinds one consumer of a listener container from the test's thread.
  *
  * <p>{@code Consumer.position} may only be called on the consumer's own thread, and the broker
- * never learns a position that isn't committed or fetched from. So this reads the client's {@link
+ * never learns a position that isn't committed or fetched from. So this uses the client's {@link
  * SubscriptionState}, which is internal but thread-safe, and the same for all group protocols.
  *
  * @param owner the container that the application knows
