@@ -36,7 +36,7 @@ const allowed: { readonly [layer: string]: readonly string[] } = {
   inspect: [...clientSide, 'cluster'],
   'registry/core': ['base', 'protocol', 'schemas'],
   'registry/client': [...lower, 'wire', 'record-json', 'schemas', 'registry/core'],
-  'registry/server': [...clientSide, 'cluster', 'inspect', ...registry],
+  'registry/server': [...clientSide, 'cluster', ...registry],
   operations: [...clientSide, 'cluster', 'inspect', ...registry],
   drill: [...clientSide, 'cluster', 'library', 'operations', 'registry/client'],
   library: [...clientSide, 'cluster', 'registry/client'],

@@ -6,10 +6,11 @@ import type { GroupDescription, MemberDescription } from '../../client/admin/des
 import { alterGroupOffsets, groupOffsets } from '../../client/admin/group-offsets.ts'
 import { alterShareGroupOffsets } from '../../client/admin/share-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { knowTopics } from '../../client/know-topics.ts'
 import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { knowTopics, readOffsets } from '../lag/offsets.ts'
+import { readOffsets } from '../lag/offsets.ts'
 import { findExistingTopic } from '../messages/existing-topic.ts'
 import { describeShareReset, readShareStates, type UnfinishedRecords } from './share-reset.ts'
 

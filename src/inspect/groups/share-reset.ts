@@ -5,10 +5,10 @@ import { plural } from '../../base/format.ts'
 import { shareGroupOffsets } from '../../client/admin/share-groups.ts'
 import { readShareState, type ShareState } from '../../client/admin/share-state.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { knowTopics } from '../../client/know-topics.ts'
 import { orThrow } from '../../client/result.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { knowTopics } from '../lag/offsets.ts'
 
 /** `finished` is null if the user may not read the share state. `start` may then be too low. */
 export type UnfinishedRecords = Pick<ShareState, 'start'> & {

@@ -1,6 +1,8 @@
 /** Looks up offsets of partitions, for many groups at once. */
+
 import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { knowTopics } from '../../client/know-topics.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 
@@ -63,17 +65,4 @@ export async function logEnds(
     ({ topic, partition }) => cluster.leaderOf(topic, partition) !== null,
   )
   return readOffsets(source, led, 'latest')
-}
-
-/** Requests the metadata of the topics, so that the cache has their leaders and errors. */
-export async function knowTopics(
-  { cluster, timeoutMs }: LagSource,
-  partitions: readonly TopicPartition[],
-): Promise<void> {
-  const topics = [...new Set(partitions.map(({ topic }) => topic))]
-  await cluster.retrying({ callName: 'metadata', timeoutMs }, async (attempt) => {
-    const on = await cluster.any()
-    attempt.begin()
-    await cluster.metadata(topics, { on })
-  })
 }

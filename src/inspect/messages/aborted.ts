@@ -5,10 +5,10 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import { TopicReader } from '../../client/topic-reader.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import * as layout from '../../protocol/batch/layout.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { TopicReader } from './reader.ts'
 import { isHidden } from './scan.ts'
 
 type Range = { readonly first: bigint; readonly last: bigint }

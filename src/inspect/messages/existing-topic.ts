@@ -1,7 +1,7 @@
 import type { Cluster } from '../../client/cluster.ts'
+import { knowTopics } from '../../client/know-topics.ts'
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { knowTopics } from '../lag/offsets.ts'
 
 /** Throws immediately if the topic does not exist. Does not create it. */
 export async function findExistingTopic(cluster: Cluster, name: string): Promise<TopicMetadata> {

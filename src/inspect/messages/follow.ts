@@ -1,10 +1,10 @@
 /** Returns new records as they arrive. */
 import type { Cluster } from '../../client/cluster.ts'
+import type { Fetched, TopicReader } from '../../client/topic-reader.ts'
 import { pause } from '../../host/clock.ts'
 import * as layout from '../../protocol/batch/layout.ts'
 import type { RecordFilter } from './filter.ts'
 import { findNearestOffset } from './ranges.ts'
-import type { Fetched, TopicReader } from './reader.ts'
 import { type Match, type Scanned, scan } from './scan.ts'
 import { untilAborted } from './until-aborted.ts'
 import { nextOffset } from './windows.ts'

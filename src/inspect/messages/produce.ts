@@ -1,7 +1,9 @@
 /** Produces a record for a console. */
+
 import type { Cluster } from '../../client/cluster.ts'
-import type { DeliveryFailure, ProducerOptions } from '../../client/producer/settings.ts'
+import type { DeliveryFailure } from '../../client/producer/settings.ts'
 import { Producer } from '../../client/producer.ts'
+import { producerOptions } from '../../client/write-records.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { findExistingTopic } from './existing-topic.ts'
@@ -25,19 +27,6 @@ export type Written = {
    * record.
    */
   readonly offset: bigint | null
-}
-
-/** So large that the broker's own limit decides. */
-const recordBytesMax = 1024 * 1024 * 1024
-
-/**
- * The batches have sequence numbers, so a broker recognises a batch that is sent again after a lost
- * response.
- */
-export const producerOptions: ProducerOptions = {
-  acks: -1,
-  maxRequestSize: recordBytesMax,
-  bufferMemory: recordBytesMax,
 }
 
 /** Resolves when all replicas in sync have the record. */

@@ -1,10 +1,10 @@
 /** Reads single records with all their bytes. */
 import type { Cluster } from '../../client/cluster.ts'
+import { type Answer, TopicReader } from '../../client/topic-reader.ts'
 import type { RecordDecoder, RecordView } from '../../record-json/record-view.ts'
 import { findExistingTopic } from './existing-topic.ts'
 import type { RecordFilter } from './filter.ts'
 import type { Message } from './message-view.ts'
-import { type Answer, TopicReader } from './reader.ts'
 import { type Match, messageOf, recordOf, scan } from './scan.ts'
 import type { Positions } from './types.ts'
 import { nextOffset } from './windows.ts'

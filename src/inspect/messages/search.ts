@@ -2,6 +2,7 @@
 
 import { partitionForKey } from '../../base/murmur2.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { TopicReader } from '../../client/topic-reader.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { AbortedRecords } from './aborted.ts'
 import { findExistingTopic } from './existing-topic.ts'
@@ -10,7 +11,6 @@ import { follow } from './follow.ts'
 import { decodedView } from './message-view.ts'
 import { SearchPlan } from './plan.ts'
 import { findRanges, positionsIn, type SearchRanges } from './ranges.ts'
-import { TopicReader } from './reader.ts'
 import { type Match, messageOf, recordOf, type Scanned } from './scan.ts'
 import type {
   MessageFilter,

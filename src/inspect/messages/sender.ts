@@ -2,9 +2,10 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { DeliveryFailure } from '../../client/producer/settings.ts'
 import { Producer, type ProducerTopic } from '../../client/producer.ts'
+import { producerOptions } from '../../client/write-records.ts'
 import { spanWidth } from '../../protocol/batch/spans.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
-import { ensureWritable, producerOptions } from './produce.ts'
+import { ensureWritable } from './produce.ts'
 import type { Match } from './scan.ts'
 import type { Positions, ResendProgress } from './types.ts'
 

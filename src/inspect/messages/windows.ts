@@ -1,12 +1,12 @@
 /** Reads the windows of a search plan, all at the same time. */
 import type { Cluster } from '../../client/cluster.ts'
+import type { Fetched, TopicReader } from '../../client/topic-reader.ts'
 import * as layout from '../../protocol/batch/layout.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { compact } from './compact.ts'
 import type { RecordFilter } from './filter.ts'
 import type { Direction, Searched, Window } from './plan.ts'
 import { findNearestOffset } from './ranges.ts'
-import type { Fetched, TopicReader } from './reader.ts'
 import { type Match, type Scanned, scan } from './scan.ts'
 import { untilAborted } from './until-aborted.ts'
 

@@ -1,7 +1,7 @@
 /** Chooses the groups and partitions that a lag report covers. */
 import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
+import { knowTopics } from '../../../../client/know-topics.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
-import { knowTopics } from '../../../../inspect/lag/offsets.ts'
 import { findConsumingGroups } from '../../../../inspect/lag/sample.ts'
 import { type Admin, listUserGroups, type Run, selectGroups } from '../../../groups/requests.ts'
 import { parseTopicArguments } from '../../../groups/reset/topic-arguments.ts'

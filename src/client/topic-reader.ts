@@ -1,20 +1,20 @@
-/** Fetches batches of one topic for a search. */
+/** Fetches raw batches of one topic at given offsets, without a consumer. */
 
-import type { Cluster } from '../../client/cluster.ts'
-import type { Purpose } from '../../client/connections.ts'
-import { AbortedTransactions } from '../../client/consumer/aborted-transactions.ts'
+import { pause } from '../host/clock.ts'
+import { fetch } from '../protocol/apis/fetch.ts'
+import { type ErrorName, errorName, KafkaError } from '../protocol/errors.ts'
+import type { Connection } from '../wire/connection.ts'
+import type { Cluster } from './cluster.ts'
+import type { Purpose } from './connections.ts'
+import { AbortedTransactions } from './consumer/aborted-transactions.ts'
 import {
   type FetchSettings,
   fetchRequest,
   type PartitionResponse,
   responsesByPartition,
-} from '../../client/consumer/fetch-request.ts'
-import { errorOf } from '../../client/result.ts'
-import { partitionKey } from '../../client/topic-partition.ts'
-import { pause } from '../../host/clock.ts'
-import { fetch } from '../../protocol/apis/fetch.ts'
-import { type ErrorName, errorName, KafkaError } from '../../protocol/errors.ts'
-import type { Connection } from '../../wire/connection.ts'
+} from './consumer/fetch-request.ts'
+import { errorOf } from './result.ts'
+import { partitionKey } from './topic-partition.ts'
 
 export type Wanted = {
   readonly partition: number
@@ -124,7 +124,10 @@ export class TopicReader {
   ): Promise<KafkaError[]> {
     const topic = this.#topic
     const partitions = wanted.map(({ partition, offset, bytesMax }) => ({
-      ...{ topic, partition, fetchOffset: offset, bytesMax },
+      topic,
+      partition,
+      fetchOffset: offset,
+      bytesMax,
     }))
     const { request, highest } = fetchRequest(this.#cluster, partitions, this.#settings)
     const connection = await this.#cluster.broker(leaderId, this.#purpose)
