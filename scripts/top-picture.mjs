@@ -15,7 +15,7 @@ const { Consumer } = await import('../src/client/consumer.ts')
 const { Producer } = await import('../src/client/producer.ts')
 const { systemClock } = await import('../src/host/clock.ts')
 const { TopConsole } = await import('../src/cli/top/console.ts')
-const { Watch } = await import('../src/inspect/watch.ts')
+const { Watch } = await import('../src/inspect/watch/watch.ts')
 const { svgOf } = await import('./screen-svg.ts')
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')

@@ -1,5 +1,5 @@
-import { brokerColumns } from '../../inspect/columns.ts'
 import type { BrokerView } from '../../inspect/types.ts'
+import { brokerColumns } from '../../inspect/watch/columns.ts'
 import { clockTime } from './clock-time.ts'
 import type { Area, Grid } from './grid.ts'
 import { ListView } from './list-view.ts'

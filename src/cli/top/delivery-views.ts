@@ -2,7 +2,6 @@
 
 import { plural } from '../../base/format.ts'
 import { refused } from '../../compat/tool-error.ts'
-import { type Column, givenUpColumns, inFlightColumns } from '../../inspect/columns.ts'
 import {
   countsText,
   type Deliveries,
@@ -18,6 +17,7 @@ import {
 import { countOf, forgetGivenUp, sendGivenUp } from '../../inspect/groups/given-up.ts'
 import { decodedView } from '../../inspect/messages/message-view.ts'
 import { readDecoded } from '../../inspect/messages/records-at.ts'
+import { type Column, givenUpColumns, inFlightColumns } from '../../inspect/watch/columns.ts'
 import { folded } from './characters.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid } from './grid.ts'

@@ -1,7 +1,7 @@
 /** The screen as a grid of cells. Only rows that have changed are written to the terminal. */
 
 import { terminalText } from '../../base/terminal-text.ts'
-import type { Tone } from '../../inspect/columns.ts'
+import type { Tone } from '../../inspect/watch/columns.ts'
 import { characters, folded } from './characters.ts'
 
 export interface Style {

@@ -1,12 +1,13 @@
 /** The views of one group: its partitions, its members and its history. */
+
+import { readTimeline, type Timeline } from '../../inspect/groups/timeline.ts'
+import type { GroupPartitionView, MemberView } from '../../inspect/types.ts'
 import {
   groupPartitionColumns,
   memberColumns,
   sharePartitionColumns,
-} from '../../inspect/columns.ts'
-import { readTimeline, type Timeline } from '../../inspect/groups/timeline.ts'
-import { oldGroup } from '../../inspect/problems.ts'
-import type { GroupPartitionView, MemberView } from '../../inspect/types.ts'
+} from '../../inspect/watch/columns.ts'
+import { oldGroup } from '../../inspect/watch/problems.ts'
 import { whyLag } from '../../inspect/why/why-lag.ts'
 import { folded } from './characters.ts'
 import { dayTime } from './clock-time.ts'

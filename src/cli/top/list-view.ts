@@ -1,5 +1,5 @@
-import type { Column } from '../../inspect/columns.ts'
 import type { Focus } from '../../inspect/types.ts'
+import type { Column } from '../../inspect/watch/columns.ts'
 import type { Area, Grid } from './grid.ts'
 import { List, type ListOptions } from './list.ts'
 import type { Console, KeyHelp, View } from './view.ts'

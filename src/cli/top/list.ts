@@ -2,7 +2,7 @@
  * A table that can be sorted, filtered and scrolled. The selected row stays selected when it moves.
  */
 
-import { type Column, isDescending, sorted } from '../../inspect/columns.ts'
+import { type Column, isDescending, sorted } from '../../inspect/watch/columns.ts'
 import { cutEnd, cutMiddle, widthOf } from './characters.ts'
 import type { Area, Grid } from './grid.ts'
 import { rowsFor } from './scroll-keys.ts'

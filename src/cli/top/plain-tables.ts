@@ -1,14 +1,14 @@
 /** Prints the cluster once, if the output is a pipe or a file. */
 
 import { terminalText } from '../../base/terminal-text.ts'
+import type { ClusterView } from '../../inspect/types.ts'
 import {
   brokerColumns,
   type Column,
   groupColumns,
   sorted,
   topicColumns,
-} from '../../inspect/columns.ts'
-import type { ClusterView } from '../../inspect/types.ts'
+} from '../../inspect/watch/columns.ts'
 import { widthOf } from './characters.ts'
 
 export function plainTables({ brokers, topics, groups, problems }: ClusterView): string {

@@ -6,7 +6,6 @@
 import { exactText } from '../../base/format.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import type { Tone } from '../../inspect/columns.ts'
 import { filterOf } from '../../inspect/messages/filter-text.ts'
 import { type Match, matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
 import { notSearched } from '../../inspect/messages/not-searched.ts'
@@ -18,6 +17,7 @@ import type {
   Positions,
   SearchProgress,
 } from '../../inspect/messages/types.ts'
+import type { Tone } from '../../inspect/watch/columns.ts'
 import { withFormats } from '../../record-json/format-decoder.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { goToForm, produceForm } from './actions.ts'

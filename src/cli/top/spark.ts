@@ -1,6 +1,6 @@
 /** Small lines and bars in one row of text. */
 import { heights } from '../../base/format.ts'
-import { stepsMax } from '../../inspect/series.ts'
+import { stepsMax } from '../../inspect/watch/series.ts'
 
 const blocks = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
 /** For terminals that only support ASCII. */

@@ -1,5 +1,5 @@
-import { partitionColumns } from '../../inspect/columns.ts'
 import type { PartitionView } from '../../inspect/types.ts'
+import { partitionColumns } from '../../inspect/watch/columns.ts'
 import { GroupsView } from './groups-view.ts'
 import { ListView } from './list-view.ts'
 import { RecordsView } from './records-view.ts'

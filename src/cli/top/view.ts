@@ -1,10 +1,10 @@
 /** The interfaces between the views, the forms and the console. */
 import type { Cluster } from '../../client/cluster.ts'
 import type { Clock } from '../../host/clock.ts'
-import type { Column, Tone } from '../../inspect/columns.ts'
 import type { ConnectOptions } from '../../inspect/connect-options.ts'
 import type { Focus, LocalBrokers } from '../../inspect/types.ts'
-import type { Watch } from '../../inspect/watch.ts'
+import type { Column, Tone } from '../../inspect/watch/columns.ts'
+import type { Watch } from '../../inspect/watch/watch.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import type { Area, Grid } from './grid.ts'
 

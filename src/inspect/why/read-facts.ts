@@ -15,8 +15,8 @@ import { describeProducers, listTransactions } from '../../client/admin/transact
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import type { LogOffsets } from '../group-samples.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
+import type { LogOffsets } from '../watch/group-samples.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
 import {
   type BrokerFacts,

@@ -14,7 +14,7 @@ import {
   removeTopic,
 } from '../../inspect/removal.ts'
 import type { Focus, LocalBrokers } from '../../inspect/types.ts'
-import type { Watch } from '../../inspect/watch.ts'
+import type { Watch } from '../../inspect/watch/watch.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type {
   BrokerInput,

@@ -1,6 +1,5 @@
 /** Sends a page the changes in the cluster since its last update. */
 
-import { isSame } from '../../inspect/topic-samples.ts'
 import type {
   ClusterView,
   Focus,
@@ -9,6 +8,7 @@ import type {
   TopicDetail,
   TopicView,
 } from '../../inspect/types.ts'
+import { isSame } from '../../inspect/watch/topic-samples.ts'
 import { toWire } from '../../inspect/wire.ts'
 import type { Access, Changed, Place, Update } from '../api.ts'
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import type { BrokerDeliveries } from '../../../src/client/admin/deliveries.ts'
-import { GroupSamples } from '../../../src/inspect/group-samples.ts'
 import { type OffsetRange, offsetsText } from '../../../src/inspect/groups/deliveries.ts'
 import { common, joined, portionsOf } from '../../../src/inspect/groups/given-up.ts'
 import { offsetOfPosition, shareProgressOf } from '../../../src/inspect/groups/positions.ts'
 import { offsetRows } from '../../../src/inspect/lag/rows.ts'
+import { GroupSamples } from '../../../src/inspect/watch/group-samples.ts'
 
 const place = { topic: 'jobs', partition: 0 }
 const stored = [{ ...place, startOffset: 10n, leaderEpoch: 0, lag: 7n }]

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Column } from '../../../src/inspect/columns.ts'
+import type { Column } from '../../../src/inspect/watch/columns.ts'
 import { layOut, type Widths } from '../../../src/ui/web/parts/column-widths.ts'
 
 type Text = { readonly width: number; readonly rank?: number; readonly isNumber?: boolean }

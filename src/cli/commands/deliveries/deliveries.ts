@@ -2,7 +2,6 @@
 
 import { plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
-import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/columns.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import {
   countsText,
@@ -10,6 +9,7 @@ import {
   type OffsetRange,
 } from '../../../inspect/groups/deliveries.ts'
 import { countOf, readDeliveries } from '../../../inspect/groups/given-up.ts'
+import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/watch/columns.ts'
 import { commandText } from '../../../inspect/why/explain.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { jsonLine } from '../../output/json.ts'

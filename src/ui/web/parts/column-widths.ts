@@ -1,5 +1,5 @@
 /** How wide the columns of a table are. Their texts decide, as far as there is room. */
-import type { Column } from '../../../inspect/columns.ts'
+import type { Column } from '../../../inspect/watch/columns.ts'
 
 /**
  * In pixels, or a share of what is left, such as `2fr`. `data` is for keys, and `time` for texts

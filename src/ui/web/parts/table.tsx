@@ -7,7 +7,7 @@
  */
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { type Column, isDescending, type Sorting, sorted } from '../../../inspect/columns.ts'
+import { type Column, isDescending, type Sorting, sorted } from '../../../inspect/watch/columns.ts'
 import { changeQuery, query } from '../address.ts'
 import { sentence } from '../format.ts'
 import { plain } from '../plain.ts'

@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { UserView } from '../../../inspect/access/access.ts'
 import { type Rule, resourceText, ruleText, wordsOf } from '../../../inspect/access/rules.ts'
-import { type Column, sorted } from '../../../inspect/columns.ts'
+import { type Column, sorted } from '../../../inspect/watch/columns.ts'
 import { changeQuery, query } from '../address.ts'
 import { useAnswer } from '../answer.ts'
 import { Example, FilterField, Header } from '../parts/parts.tsx'

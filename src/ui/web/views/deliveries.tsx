@@ -2,7 +2,6 @@
 
 import { useState } from 'preact/hooks'
 import { exactText, plural } from '../../../base/format.ts'
-import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/columns.ts'
 import type { DeadLetterTopic } from '../../../inspect/groups/dead-letters.ts'
 import {
   type Deliveries,
@@ -15,6 +14,7 @@ import {
   singleRecords,
 } from '../../../inspect/groups/deliveries.ts'
 import type { GivenUpChoice, SendGivenUpRequest } from '../../../inspect/groups/given-up.ts'
+import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/watch/columns.ts'
 import { addressOf, go } from '../address.ts'
 import { useAnswer } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'

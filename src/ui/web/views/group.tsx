@@ -2,14 +2,14 @@
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { exactText, timeText } from '../../../base/format.ts'
+import type { Timeline } from '../../../inspect/groups/timeline.ts'
+import type { GroupDetail, GroupPartitionView, GroupView } from '../../../inspect/types.ts'
 import {
   groupPartitionColumns,
   memberColumns,
   sharePartitionColumns,
-} from '../../../inspect/columns.ts'
-import type { Timeline } from '../../../inspect/groups/timeline.ts'
-import { oldGroup } from '../../../inspect/problems.ts'
-import type { GroupDetail, GroupPartitionView, GroupView } from '../../../inspect/types.ts'
+} from '../../../inspect/watch/columns.ts'
+import { oldGroup } from '../../../inspect/watch/problems.ts'
 import type { Answer } from '../../../inspect/why/cause.ts'
 import { choosePauseMs, selectForGroup } from '../../../inspect/why/finding-lines.ts'
 import { whyLag } from '../../../inspect/why/why-lag.ts'

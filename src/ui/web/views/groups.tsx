@@ -1,6 +1,6 @@
 import { plural } from '../../../base/format.ts'
-import { groupColumns } from '../../../inspect/columns.ts'
 import type { GroupView } from '../../../inspect/types.ts'
+import { groupColumns } from '../../../inspect/watch/columns.ts'
 import { addressOf, changeQuery, go, query } from '../address.ts'
 import { Empty, Example, FilterField, Header, NameLink } from '../parts/parts.tsx'
 import { SortedTable } from '../parts/table.tsx'

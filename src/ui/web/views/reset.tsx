@@ -2,7 +2,6 @@
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { exactText } from '../../../base/format.ts'
-import type { Column } from '../../../inspect/columns.ts'
 import type {
   ResetPreview,
   ResetRequest,
@@ -10,6 +9,7 @@ import type {
   ResetTarget,
 } from '../../../inspect/groups/reset.ts'
 import type { GroupView } from '../../../inspect/types.ts'
+import type { Column } from '../../../inspect/watch/columns.ts'
 import { toWire } from '../../../inspect/wire.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'

@@ -2,7 +2,7 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { countText, plural } from '../../../base/format.ts'
-import type { Column } from '../../../inspect/columns.ts'
+import type { Column } from '../../../inspect/watch/columns.ts'
 import type { SubjectsInput, SubjectView, SummariesInput } from '../../api.ts'
 import { addressOf, changeQuery, go, path, query } from '../address.ts'
 import { Dialog } from '../parts/dialog.tsx'

@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals'
 import { countText, plural } from '../../../base/format.ts'
-import { topicColumns } from '../../../inspect/columns.ts'
 import type { TopicView } from '../../../inspect/types.ts'
+import { topicColumns } from '../../../inspect/watch/columns.ts'
 import { addressOf, changeQuery, go, query } from '../address.ts'
 import { Empty, Example, FilterField, Header, NameLink } from '../parts/parts.tsx'
 import { SortedTable } from '../parts/table.tsx'

@@ -1,8 +1,8 @@
 /** Sends requests to single brokers. Any of them may hang or be down. */
-import type { Cluster } from '../client/cluster.ts'
-import { within } from '../client/within.ts'
-import { KafkaError } from '../protocol/errors.ts'
-import type { Connection } from '../wire/connection.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { within } from '../../client/within.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { Connection } from '../../wire/connection.ts'
 
 /** How long a measurement waits for one broker. A later response is still used. */
 const patienceMs = 1500

@@ -3,10 +3,10 @@
  * leave the ISR.
  */
 
-import { plural } from '../base/format.ts'
-import type { PartitionMetadata, TopicMetadata } from '../client/metadata-cache.ts'
+import { plural } from '../../base/format.ts'
+import type { PartitionMetadata, TopicMetadata } from '../../client/metadata-cache.ts'
+import type { BrokerState, ClusterEvent } from '../types.ts'
 import { isInternalTopic } from './topic-samples.ts'
-import type { BrokerState, ClusterEvent } from './types.ts'
 
 const eventsMax = 200
 

@@ -1,5 +1,5 @@
-import type { ErrorName, KafkaError } from '../protocol/errors.ts'
-import type { BrokerView, ClusterView, GroupDetail, LocalBroker, TopicView } from './types.ts'
+import type { ErrorName, KafkaError } from '../../protocol/errors.ts'
+import type { BrokerView, ClusterView, GroupDetail, LocalBroker, TopicView } from '../types.ts'
 
 const stateText = {
   paused: 'is paused',

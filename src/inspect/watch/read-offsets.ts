@@ -1,9 +1,9 @@
 /** Reads start and end offsets from one broker. */
 
-import type { TopicMetadata } from '../client/metadata-cache.ts'
-import { listOffsets } from '../protocol/apis/list-offsets.ts'
-import { consumer } from '../protocol/replica-ids.ts'
-import type { Connection } from '../wire/connection.ts'
+import type { TopicMetadata } from '../../client/metadata-cache.ts'
+import { listOffsets } from '../../protocol/apis/list-offsets.ts'
+import { consumer } from '../../protocol/replica-ids.ts'
+import type { Connection } from '../../wire/connection.ts'
 import type { OffsetOf, TopicSamples } from './topic-samples.ts'
 
 export const latest = -1n

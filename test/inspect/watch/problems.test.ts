@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { oldGroup, problemsOf } from '../../src/inspect/problems.ts'
-import { sampleViews } from '../support/sample-views.ts'
+import { oldGroup, problemsOf } from '../../../src/inspect/watch/problems.ts'
+import { sampleViews } from '../../support/sample-views.ts'
 
 const { view } = sampleViews({
   topics: [

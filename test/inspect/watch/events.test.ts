@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { TopicMetadata } from '../../src/client/metadata-cache.ts'
-import { Events } from '../../src/inspect/events.ts'
+import type { TopicMetadata } from '../../../src/client/metadata-cache.ts'
+import { Events } from '../../../src/inspect/watch/events.ts'
 
 /** A topic with one partition for each of these leaders. */
 function orders(leaders: readonly number[], isr: readonly number[]): Map<string, TopicMetadata> {

@@ -4,31 +4,23 @@
  * screen and a part of the rest, which limits the load on the brokers.
  */
 
-import { describeAnyAtCoordinator } from '../client/admin/any-groups.ts'
-import { type BrokerDeliveries, sendDescribeDeliveries } from '../client/admin/deliveries.ts'
-import { isShareGroup, sendListGroups } from '../client/admin/list-groups.ts'
-import { recordTimes } from '../client/admin/record-times.ts'
-import { type ShareOffset, shareOffsetsAtCoordinator } from '../client/admin/share-groups.ts'
-import { Cluster } from '../client/cluster.ts'
-import { fetchCommitted } from '../client/committed.ts'
-import { partitionKey } from '../client/topic-partition.ts'
-import { within } from '../client/within.ts'
-import type { Cancel, Clock } from '../host/clock.ts'
-import { describeLogDirs } from '../protocol/apis/describe-log-dirs.ts'
-import { describeQuorum } from '../protocol/apis/describe-quorum.ts'
-import { KafkaError } from '../protocol/errors.ts'
-import { debuggingConsumer } from '../protocol/replica-ids.ts'
-import type { Connection } from '../wire/connection.ts'
-import { Brokers } from './brokers.ts'
-import { buildView } from './build-view.ts'
-import { Events } from './events.ts'
-import { GroupSamples, type LogLookup, updateHints } from './group-samples.ts'
-import { type Position, shareProgressOf } from './groups/positions.ts'
-import { readPast } from './past.ts'
-import { outageOf } from './problems.ts'
-import { earliest, latest, ledBy, readOffsetsOn, requestTimeoutMs } from './read-offsets.ts'
-import { isToolGroup } from './tool-groups.ts'
-import { TopicSamples } from './topic-samples.ts'
+import { describeAnyAtCoordinator } from '../../client/admin/any-groups.ts'
+import { type BrokerDeliveries, sendDescribeDeliveries } from '../../client/admin/deliveries.ts'
+import { isShareGroup, sendListGroups } from '../../client/admin/list-groups.ts'
+import { recordTimes } from '../../client/admin/record-times.ts'
+import { type ShareOffset, shareOffsetsAtCoordinator } from '../../client/admin/share-groups.ts'
+import { Cluster } from '../../client/cluster.ts'
+import { fetchCommitted } from '../../client/committed.ts'
+import { partitionKey } from '../../client/topic-partition.ts'
+import { within } from '../../client/within.ts'
+import type { Cancel, Clock } from '../../host/clock.ts'
+import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
+import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { debuggingConsumer } from '../../protocol/replica-ids.ts'
+import type { Connection } from '../../wire/connection.ts'
+import { type Position, shareProgressOf } from '../groups/positions.ts'
+import { isToolGroup } from '../tool-groups.ts'
 import type {
   ClusterView,
   Focus,
@@ -36,7 +28,15 @@ import type {
   LocalBroker,
   LocalBrokers,
   TopicDetail,
-} from './types.ts'
+} from '../types.ts'
+import { Brokers } from './brokers.ts'
+import { buildView } from './build-view.ts'
+import { Events } from './events.ts'
+import { GroupSamples, type LogLookup, updateHints } from './group-samples.ts'
+import { readPast } from './past.ts'
+import { outageOf } from './problems.ts'
+import { earliest, latest, ledBy, readOffsetsOn, requestTimeoutMs } from './read-offsets.ts'
+import { TopicSamples } from './topic-samples.ts'
 
 export interface WatchOptions {
   /** The name for people: that in `jackdaw clusters`, an address, or "local". */

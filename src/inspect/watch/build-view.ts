@@ -1,13 +1,13 @@
 /** Turns the measurements of a Watch into the view that `top` and the web UI display. */
-import type { Cluster } from '../client/cluster.ts'
-import type { KafkaError } from '../protocol/errors.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import type { KafkaError } from '../../protocol/errors.ts'
+import type { BrokerView, ClusterView, GroupView, LocalBroker, TopicView } from '../types.ts'
 import type { Brokers } from './brokers.ts'
 import type { Events } from './events.ts'
 import type { GroupSamples } from './group-samples.ts'
 import { isSilence, problemsOf } from './problems.ts'
 import { stepMs } from './series.ts'
 import { isInternalTopic, type TopicSamples } from './topic-samples.ts'
-import type { BrokerView, ClusterView, GroupView, LocalBroker, TopicView } from './types.ts'
 
 interface Measurements {
   readonly name: string

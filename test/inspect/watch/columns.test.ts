@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { bytesText, countText, heights, rateText } from '../../src/base/format.ts'
-import { type Column, sorted } from '../../src/inspect/columns.ts'
+import { bytesText, countText, heights, rateText } from '../../../src/base/format.ts'
+import { type Column, sorted } from '../../../src/inspect/watch/columns.ts'
 
 type Row = { name: string; lag: bigint | null }
 

@@ -2,11 +2,11 @@
  * Reads the values from before the console was opened, so that its lines are complete immediately.
  * Only Jackdaw's brokers record them.
  */
-import { endOffsetHistories, type OffsetPoint } from '../client/admin/history.ts'
-import type { Cluster } from '../client/cluster.ts'
-import { byTopic } from '../client/topic-partition.ts'
-import { KafkaError } from '../protocol/errors.ts'
-import { type PastOfGroup, readPastOfGroups } from './lag/past.ts'
+import { endOffsetHistories, type OffsetPoint } from '../../client/admin/history.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { byTopic } from '../../client/topic-partition.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { type PastOfGroup, readPastOfGroups } from '../lag/past.ts'
 import { stepMs, stepsMax } from './series.ts'
 
 const timeoutMs = 2000

@@ -1,12 +1,12 @@
 /** The columns of the tables in the terminal and on the page. */
-import { bytesText, countText, exactText, rateText, timeText, unknown } from '../base/format.ts'
+import { bytesText, countText, exactText, rateText, timeText, unknown } from '../../base/format.ts'
 import {
   type GivenUp,
   type InFlight,
   offsetsText,
   reasonText,
   workerText,
-} from './groups/deliveries.ts'
+} from '../groups/deliveries.ts'
 import type {
   BrokerView,
   GroupPartitionView,
@@ -14,7 +14,7 @@ import type {
   MemberView,
   PartitionView,
   TopicView,
-} from './types.ts'
+} from '../types.ts'
 
 export type Tone = 'plain' | 'good' | 'warning' | 'bad' | 'dim'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { GroupSamples } from '../../src/inspect/group-samples.ts'
+import { GroupSamples } from '../../../src/inspect/watch/group-samples.ts'
 
 const newGroup = () =>
   new GroupSamples({ groupId: 'g', protocolType: 'consumer', state: 'Stable', type: 'classic' }, 1)

@@ -1,9 +1,9 @@
 /** The measurements of one topic. */
 
-import type { TopicMetadata } from '../client/metadata-cache.ts'
-import { countOffsets } from './lag/compute.ts'
+import type { TopicMetadata } from '../../client/metadata-cache.ts'
+import { countOffsets } from '../lag/compute.ts'
+import type { PartitionView, TopicView } from '../types.ts'
 import { Flow } from './series.ts'
-import type { PartitionView, TopicView } from './types.ts'
 
 /**
  * Apache Kafka marks only its own topics. Those of other programs start with two underscores,

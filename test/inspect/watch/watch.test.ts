@@ -1,9 +1,9 @@
 import { afterEach, expect, test } from 'vitest'
-import { Cluster } from '../../src/client/cluster.ts'
-import type { LocalBroker, LocalBrokers } from '../../src/inspect/types.ts'
-import { Watch } from '../../src/inspect/watch.ts'
-import { pass } from '../client/support/time.ts'
-import { type ScriptedView, scriptedView } from './scripted-view.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import type { LocalBroker, LocalBrokers } from '../../../src/inspect/types.ts'
+import { Watch } from '../../../src/inspect/watch/watch.ts'
+import { pass } from '../../client/support/time.ts'
+import { type ScriptedView, scriptedView } from '../scripted-view.ts'
 
 const open: { close(): void }[] = []
 afterEach(() => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { Flow } from '../../src/inspect/series.ts'
+import { Flow } from '../../../src/inspect/watch/series.ts'
 
 test('the rate of a group is known after its usual commit interval', () => {
   const committed = new Flow(15_000)
