@@ -22,7 +22,7 @@ export function groupCalls(cluster: Cluster): CallTable {
     timeline: { run: ({ group }: { group: string }) => readTimeline(cluster, group) },
     lanes: {
       async run({ group }: { group: string }) {
-        const { readLanes } = await import('../../inspect/groups/lanes.ts')
+        const { readLanes } = await import('../../inspect/why/lanes.ts')
         return readLanes(cluster, group)
       },
     },

@@ -1,6 +1,6 @@
 /** A group's client timeline: one lane for each member, over time. */
 import { useSignal } from '@preact/signals'
-import type { Lane, LaneEvent, Lanes } from '../../../inspect/groups/lanes.ts'
+import type { Lane, LaneEvent, Lanes } from '../../../inspect/why/lanes.ts'
 import { useRepeatedAnswer } from '../answer.ts'
 import { clockTime } from '../format.ts'
 import { plain } from '../plain.ts'

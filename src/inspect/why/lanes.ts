@@ -7,7 +7,9 @@ import { groupEvents, type HistoryEvent } from '../../client/admin/history.ts'
 import { describeTimelines } from '../../client/admin/timeline.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf } from '../../client/topic-partition.ts'
-import { secondsText, timesText } from '../why/cause.ts'
+import { isDeparture } from '../groups/churn.ts'
+import { noHistoryText, timelineOf } from '../groups/timeline.ts'
+import { secondsText, timesText } from './cause.ts'
 import {
   type Activity,
   Clients,
@@ -15,9 +17,7 @@ import {
   describeClient,
   isOpen,
   type Step,
-} from '../why/clients.ts'
-import { isDeparture } from './churn.ts'
-import { noHistoryText, timelineOf } from './timeline.ts'
+} from './clients.ts'
 
 export interface LaneEvent {
   readonly at: number
