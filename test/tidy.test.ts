@@ -40,9 +40,9 @@ const allowed: { readonly [layer: string]: readonly string[] } = {
   operations: [...clientSide, 'cluster', 'inspect', ...registry],
   drill: [...clientSide, 'cluster', 'library', 'operations', 'registry/client'],
   library: [...clientSide, 'cluster', 'registry/client'],
-  'ui/server': [...clientSide, 'cluster', 'inspect', 'registry/client', 'ui'],
-  'ui/web': ['base', 'inspect', 'ui'],
-  ui: ['inspect'],
+  'ui/server': [...clientSide, 'cluster', 'inspect', 'operations', 'registry/client', 'ui'],
+  'ui/web': ['base', 'inspect', 'operations', 'ui'],
+  ui: ['inspect', 'operations'],
   cli: [
     ...clientSide,
     ...registry,
@@ -218,6 +218,33 @@ test('operations, the registry and the web UI work without a terminal', () => {
           ([word]) => `uses ${word}`,
         )
       : [],
+  )
+  expect(wrong).toEqual([])
+})
+
+test('inspect imports nothing that changes a cluster', () => {
+  const writers = /^src\/(client\/(producer|write-records)|cluster\/(start|pause))\.ts$/
+  const change =
+    /^(add|alter|commit|create|delete|elect|forget|incrementalAlter|remove|set|stop|update)[A-Z]|^produce$/
+  const statement = /^import \{([^}]*)\} from '(\.[^']+)'/gm
+  const wrong = complaints((source) => {
+    if (source.folder !== 'inspect') return []
+    return [...source.code.matchAll(statement)].flatMap(([, list, from]) => {
+      const path = target(source, from!)
+      if (!/^src\/(client|cluster|protocol\/apis)\//.test(path)) return []
+      const names = list!.match(/\w+/g)!
+      return names.filter((name) => writers.test(path) || change.test(name))
+    })
+  })
+  expect(wrong).toEqual([])
+})
+
+test('the browser imports only types from operations', () => {
+  const wrong = complaints((source) =>
+    source.imports
+      .filter(({ isType }) => !isType && ['ui', 'ui/web'].includes(source.folder))
+      .filter(({ from }) => target(source, from).startsWith('src/operations/'))
+      .map(({ from }) => `imports ${from}`),
   )
   expect(wrong).toEqual([])
 })

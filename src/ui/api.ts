@@ -1,6 +1,6 @@
 /**
- * What the page and the server of `jackdaw ui` send to each other, where `view` has no type for it.
- * `view/wire.ts` carries all of it as JSON.
+ * The messages between the web UI and its server, where `inspect` and `operations` have no type for
+ * them. `wire.ts` encodes them as JSON.
  */
 
 import type { Match } from '../inspect/messages/match.ts'

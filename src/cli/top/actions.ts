@@ -5,16 +5,16 @@ import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
 import { createTopics } from '../../client/admin/topics.ts'
 import { orThrow } from '../../client/result.ts'
 import { refused } from '../../compat/tool-error.ts'
-import { produceMessage } from '../../inspect/messages/produce.ts'
 import { readMessage } from '../../inspect/messages/records-at.ts'
 import type { MessageView, PartView } from '../../inspect/messages/types.ts'
+import type { TopicView } from '../../inspect/types.ts'
+import { produceMessage } from '../../operations/messages/produce.ts'
 import {
   addPartitions,
   previewRecords,
   type RecordsPreview,
   removeRecords,
-} from '../../inspect/removal.ts'
-import type { TopicView } from '../../inspect/types.ts'
+} from '../../operations/removal.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import type { Console, FormOptions } from './view.ts'
 

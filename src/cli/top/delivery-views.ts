@@ -3,6 +3,7 @@
 import { plural } from '../../base/format.ts'
 import { refused } from '../../compat/tool-error.ts'
 import {
+  countOf,
   countsText,
   type Deliveries,
   forgottenText,
@@ -14,10 +15,10 @@ import {
   sentTexts,
   singleRecords,
 } from '../../inspect/groups/deliveries.ts'
-import { countOf, forgetGivenUp, sendGivenUp } from '../../inspect/groups/given-up.ts'
 import { decodedView } from '../../inspect/messages/message-view.ts'
 import { readDecoded } from '../../inspect/messages/records-at.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../inspect/watch/columns.ts'
+import { forgetGivenUp, sendGivenUp } from '../../operations/groups/given-up.ts'
 import { folded } from './characters.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid } from './grid.ts'

@@ -1,7 +1,7 @@
 import { plural } from '../../base/format.ts'
-import { removeGroup } from '../../inspect/removal.ts'
 import type { GroupView } from '../../inspect/types.ts'
 import { groupColumns } from '../../inspect/watch/columns.ts'
+import { removeGroup } from '../../operations/removal.ts'
 import { openGroup } from './group-tabs.ts'
 import { ListView } from './list-view.ts'
 import type { Console, KeyHelp, Tabs } from './view.ts'

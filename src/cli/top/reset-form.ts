@@ -5,7 +5,7 @@ import {
   type ResetPreview,
   type ResetTarget,
   resetOffsets,
-} from '../../inspect/groups/reset.ts'
+} from '../../operations/groups/reset.ts'
 import type { Console, FormOptions } from './view.ts'
 
 /** Moves a group's offsets, after a preview of the changes. */

@@ -1,7 +1,7 @@
 import { formatRecordsMax } from '../../base/format.ts'
-import { removeTopic } from '../../inspect/removal.ts'
 import type { TopicView } from '../../inspect/types.ts'
 import { topicColumns } from '../../inspect/watch/columns.ts'
+import { removeTopic } from '../../operations/removal.ts'
 import { addPartitionsForm, createTopicForm, emptyForm, produceForm } from './actions.ts'
 import { ListView } from './list-view.ts'
 import { openTopic } from './topic-tabs.ts'

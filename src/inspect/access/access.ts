@@ -1,11 +1,11 @@
-/** Reads the users of a cluster, and reads and changes its ACLs. */
-import { createAcls, deleteAcls, describeAcls } from '../../client/admin/acls.ts'
+/** Reads a cluster's users and ACLs. */
+import { describeAcls } from '../../client/admin/acls.ts'
 import { describeUserScramCredentials } from '../../client/admin/scram.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { everyAcl } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { aclOf, type Rule, ruleOf } from './rules.ts'
+import { type Rule, ruleOf } from './rules.ts'
 
 export interface UserView {
   readonly name: string
@@ -31,12 +31,4 @@ export async function readRules(cluster: Cluster): Promise<Rule[] | null> {
     if (error instanceof KafkaError && error.error === 'SECURITY_DISABLED') return null
     throw error
   }
-}
-
-export const addRules = (cluster: Cluster, rules: readonly Rule[]): Promise<void> =>
-  createAcls(cluster, rules.map(aclOf))
-
-/** As a filter, an ACL matches only itself. */
-export async function removeRule(cluster: Cluster, rule: Rule): Promise<void> {
-  await deleteAcls(cluster, [aclOf(rule)])
 }

@@ -213,3 +213,6 @@ export interface ForgottenGivenUp {
 
 export const forgottenText = ({ forgottenCount }: ForgottenGivenUp): string =>
   `Removed ${plural(forgottenCount, 'record')} from the list of archived records.`
+
+export const countOf = (ranges: readonly OffsetRange[]): number =>
+  ranges.reduce((sum, { count }) => sum + count, 0)

@@ -3,6 +3,8 @@ import { describeConfigs, incrementalAlterConfigs } from '../../client/admin/con
 import { createTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
+import type { Focus, LocalBrokers } from '../../inspect/types.ts'
+import type { Watch } from '../../inspect/watch/watch.ts'
 import {
   addPartitions,
   type MorePartitions,
@@ -12,9 +14,7 @@ import {
   removeGroup,
   removeRecords,
   removeTopic,
-} from '../../inspect/removal.ts'
-import type { Focus, LocalBrokers } from '../../inspect/types.ts'
-import type { Watch } from '../../inspect/watch/watch.ts'
+} from '../../operations/removal.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type {
   BrokerInput,

@@ -1,9 +1,9 @@
 /** Answers the calls of the page. Checks whether the page may change the cluster. */
 
-import { fromWire, toWire } from '../../inspect/wire.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Access } from '../api.ts'
+import { fromWire, toWire } from '../wire.ts'
 import type { Calls, Reply } from './web-server.ts'
 
 export interface Call {

@@ -2,19 +2,19 @@
 
 import type { Cluster } from '../../client/cluster.ts'
 import { readDeadLetterTopic } from '../../inspect/groups/dead-letters.ts'
+import { readTimeline } from '../../inspect/groups/timeline.ts'
 import {
   forgetGivenUp,
   type GivenUpChoice,
   type SendGivenUpRequest,
   sendGivenUp,
-} from '../../inspect/groups/given-up.ts'
+} from '../../operations/groups/given-up.ts'
 import {
   previewReset,
   type ResetPreview,
   type ResetRequest,
   resetOffsets,
-} from '../../inspect/groups/reset.ts'
-import { readTimeline } from '../../inspect/groups/timeline.ts'
+} from '../../operations/groups/reset.ts'
 import type { CallTable } from './console.ts'
 
 export function groupCalls(cluster: Cluster): CallTable {

@@ -6,9 +6,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { csvHead, csvRow } from '../../inspect/messages/csv.ts'
 import { matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
 import { decodedView, messageView } from '../../inspect/messages/message-view.ts'
-import { produceMessage } from '../../inspect/messages/produce.ts'
 import { readDecoded, readRecords } from '../../inspect/messages/records-at.ts'
-import { resendMessages } from '../../inspect/messages/resend.ts'
 import { recordOf } from '../../inspect/messages/scan.ts'
 import { searchMatches, searchMessages } from '../../inspect/messages/search.ts'
 import type {
@@ -17,6 +15,8 @@ import type {
   PartView,
   ResendRequest,
 } from '../../inspect/messages/types.ts'
+import { produceMessage } from '../../operations/messages/produce.ts'
+import { resendMessages } from '../../operations/messages/resend.ts'
 import { recordValue } from '../../protocol/batch/reader.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { withFormats } from '../../record-json/format-decoder.ts'

@@ -9,8 +9,8 @@ import type {
   TopicView,
 } from '../../inspect/types.ts'
 import { isSame } from '../../inspect/watch/topic-samples.ts'
-import { toWire } from '../../inspect/wire.ts'
 import type { Access, Changed, Place, Update } from '../api.ts'
+import { toWire } from '../wire.ts'
 
 /** The part of `Watch` that is needed here. */
 export interface Watched {

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks'
-import { toWire } from '../../inspect/wire.ts'
+import { toWire } from '../wire.ts'
 import { call, messageOf } from './server.ts'
 
 interface State<Value> {

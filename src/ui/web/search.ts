@@ -1,8 +1,8 @@
 /** A search for records that runs on the server, and what it has found so far. */
 import { signal } from '@preact/signals'
 import type { SearchProgress, SearchResult, SearchStart } from '../../inspect/messages/types.ts'
-import { fromWire, toWire } from '../../inspect/wire.ts'
 import type { MessageRow, MessageUpdate, RowsInput } from '../api.ts'
+import { fromWire, toWire } from '../wire.ts'
 import { messageOf, stream } from './server.ts'
 import { abortedWhenHidden, untilVisible } from './state.ts'
 import { Tail, type TailView } from './tail.ts'

@@ -1,6 +1,6 @@
 /** Calls of the server that has sent this page. */
 
-import { fromWire, toWire } from '../../inspect/wire.ts'
+import { fromWire, toWire } from '../wire.ts'
 import { clusterId } from './address.ts'
 import { linesOf } from './lines.ts'
 import { loadSession } from './session.ts'

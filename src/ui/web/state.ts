@@ -1,8 +1,8 @@
 /** The cluster as the server sees it. Components that read these signals follow each change. */
 import { computed, effect, signal } from '@preact/signals'
 import type { Focus, GroupDetail, GroupView, TopicDetail, TopicView } from '../../inspect/types.ts'
-import { toWire } from '../../inspect/wire.ts'
 import type { Access, Place, Update, WatchInput } from '../api.ts'
+import { toWire } from '../wire.ts'
 import { changed } from './changed.ts'
 import { CallError, call, messageOf, stream } from './server.ts'
 

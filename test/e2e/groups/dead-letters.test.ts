@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
-import { resendMessages } from '../../../src/inspect/messages/resend.ts'
+import { resendMessages } from '../../../src/operations/messages/resend.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session

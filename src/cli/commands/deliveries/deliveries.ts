@@ -4,11 +4,12 @@ import { plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import {
+  countOf,
   countsText,
   type Deliveries,
   type OffsetRange,
 } from '../../../inspect/groups/deliveries.ts'
-import { countOf, readDeliveries } from '../../../inspect/groups/given-up.ts'
+import { readDeliveries } from '../../../inspect/groups/read-deliveries.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/watch/columns.ts'
 import { commandText } from '../../../inspect/why/explain.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'

@@ -7,20 +7,20 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import {
+  countOf,
   forgottenText,
   type OffsetRange,
   sameTopicText,
   sentTexts,
 } from '../../../inspect/groups/deliveries.ts'
+import { readRecords } from '../../../inspect/messages/records-at.ts'
+import { recordOf } from '../../../inspect/messages/scan.ts'
 import {
   chooseGivenUp,
-  countOf,
   forgetGivenUp,
   portionsOf,
   sendGivenUp,
-} from '../../../inspect/groups/given-up.ts'
-import { readRecords } from '../../../inspect/messages/records-at.ts'
-import { recordOf } from '../../../inspect/messages/scan.ts'
+} from '../../../operations/groups/given-up.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { makeOutputFormatter } from '../../formatters/choice.ts'

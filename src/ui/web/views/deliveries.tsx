@@ -13,8 +13,8 @@ import {
   sentTexts,
   singleRecords,
 } from '../../../inspect/groups/deliveries.ts'
-import type { GivenUpChoice, SendGivenUpRequest } from '../../../inspect/groups/given-up.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/watch/columns.ts'
+import type { GivenUpChoice, SendGivenUpRequest } from '../../../operations/groups/given-up.ts'
 import { addressOf, go } from '../address.ts'
 import { useAnswer } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'

@@ -2,15 +2,15 @@
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { exactText } from '../../../base/format.ts'
+import type { GroupView } from '../../../inspect/types.ts'
+import type { Column } from '../../../inspect/watch/columns.ts'
 import type {
   ResetPreview,
   ResetRequest,
   ResetRow,
   ResetTarget,
-} from '../../../inspect/groups/reset.ts'
-import type { GroupView } from '../../../inspect/types.ts'
-import type { Column } from '../../../inspect/watch/columns.ts'
-import { toWire } from '../../../inspect/wire.ts'
+} from '../../../operations/groups/reset.ts'
+import { toWire } from '../../wire.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { Table } from '../parts/table.tsx'

@@ -2,11 +2,17 @@
  * Converts views to JSON and back. A bigint becomes a string of digits, because `JSON.parse` would
  * round a number above 2^53. The name of a field determines whether its value is such a string.
  */
-import type { SendGivenUpRequest } from './groups/given-up.ts'
-import type { ResetPreview, ResetRequest } from './groups/reset.ts'
-import type { MessageQuery, MessageView, ResendRequest, SearchResult } from './messages/types.ts'
-import type { RecordsPreview } from './removal.ts'
-import type { ClusterView, GroupDetail, TopicDetail } from './types.ts'
+
+import type {
+  MessageQuery,
+  MessageView,
+  ResendRequest,
+  SearchResult,
+} from '../inspect/messages/types.ts'
+import type { ClusterView, GroupDetail, TopicDetail } from '../inspect/types.ts'
+import type { SendGivenUpRequest } from '../operations/groups/given-up.ts'
+import type { ResetPreview, ResetRequest } from '../operations/groups/reset.ts'
+import type { RecordsPreview } from '../operations/removal.ts'
 
 /** The names of all fields in `T`, at any depth, that are bigints. */
 export type ExactFields<T> = T extends readonly (infer Item)[]

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { ResetRequest } from '../../src/inspect/groups/reset.ts'
 import type { GroupDetail, TopicDetail } from '../../src/inspect/types.ts'
-import { fromWire, toWire } from '../../src/inspect/wire.ts'
+import type { ResetRequest } from '../../src/operations/groups/reset.ts'
+import { fromWire, toWire } from '../../src/ui/wire.ts'
 
 test('a view survives JSON with exact offsets above 2^53', () => {
   const topic: TopicDetail = {

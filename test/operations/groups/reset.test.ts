@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { changeText } from '../../../src/inspect/groups/reset.ts'
+import { changeText } from '../../../src/operations/groups/reset.ts'
 
 test.each([
   { present: 50n, offset: 50n, text: 'stays' },

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { Cluster } from '../../../src/client/cluster.ts'
-import { originalTopic } from '../../../src/inspect/messages/original-topic.ts'
-import { produceMessage } from '../../../src/inspect/messages/produce.ts'
 import { readMessage } from '../../../src/inspect/messages/records-at.ts'
-import { resendMessages } from '../../../src/inspect/messages/resend.ts'
 import type { ResendRequest } from '../../../src/inspect/messages/types.ts'
+import { originalTopic } from '../../../src/operations/messages/original-topic.ts'
+import { produceMessage } from '../../../src/operations/messages/produce.ts'
+import { resendMessages } from '../../../src/operations/messages/resend.ts'
 import { encodeBatch, type NewRecord } from '../../../src/protocol/batch/encode.ts'
 import { records } from '../../../src/protocol/batch/reader.ts'
 import {

@@ -3,23 +3,23 @@
 import { listOffsets } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
-import { deadLetterHeaders } from '../../protocol/dead-letters.ts'
-import { KafkaError } from '../../protocol/errors.ts'
-import { findExistingTopic } from './existing-topic.ts'
-import { notSearched } from './not-searched.ts'
-import { originalTopic } from './original-topic.ts'
-import { ensureWritable } from './produce.ts'
-import { readRecords } from './records-at.ts'
-import { type Match, messageOf } from './scan.ts'
-import { searchMatches } from './search.ts'
-import { RecordSender } from './sender.ts'
+import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
+import { notSearched } from '../../inspect/messages/not-searched.ts'
+import { readRecords } from '../../inspect/messages/records-at.ts'
+import { type Match, messageOf } from '../../inspect/messages/scan.ts'
+import { searchMatches } from '../../inspect/messages/search.ts'
 import type {
   MessageQuery,
   Positions,
   ResendProgress,
   ResendRequest,
   ResendResult,
-} from './types.ts'
+} from '../../inspect/messages/types.ts'
+import { deadLetterHeaders } from '../../protocol/dead-letters.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { originalTopic } from './original-topic.ts'
+import { ensureWritable } from './produce.ts'
+import { RecordSender } from './sender.ts'
 
 type ResendOptions = {
   readonly onProgress?: (progress: ResendProgress) => void

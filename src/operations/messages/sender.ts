@@ -3,11 +3,11 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { DeliveryFailure } from '../../client/producer/settings.ts'
 import { Producer, type ProducerTopic } from '../../client/producer.ts'
 import { producerOptions } from '../../client/write-records.ts'
+import type { Match } from '../../inspect/messages/scan.ts'
+import type { Positions, ResendProgress } from '../../inspect/messages/types.ts'
 import { spanWidth } from '../../protocol/batch/spans.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { ensureWritable } from './produce.ts'
-import type { Match } from './scan.ts'
-import type { Positions, ResendProgress } from './types.ts'
 
 /** The number of records that the producer gets at once. */
 const recordsMax = 4096

@@ -6,9 +6,9 @@ import { createPartitions, deleteTopics } from '../client/admin/topics.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { keyOf } from '../client/topic-partition.ts'
-import { countOffsets } from './lag/compute.ts'
-import { readOffsets } from './lag/offsets.ts'
-import { findExistingTopic } from './messages/existing-topic.ts'
+import { countOffsets } from '../inspect/lag/compute.ts'
+import { readOffsets } from '../inspect/lag/offsets.ts'
+import { findExistingTopic } from '../inspect/messages/existing-topic.ts'
 
 export interface RecordsRequest {
   readonly topic: string

@@ -1,53 +1,24 @@
-/** Lists the records that a share group has given up, reads them, and sends them to a topic. */
+/** Sends a share group's archived records to a topic, or removes them from the brokers' lists. */
+
 import { groupBy } from '../../base/group-by.ts'
-import { nearest } from '../../base/nearest.ts'
-import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import { forgetGivenUpRecords } from '../../client/admin/deliveries.ts'
-import { listGroups } from '../../client/admin/list-groups.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf } from '../../client/topic-partition.ts'
-import { KafkaError } from '../../protocol/errors.ts'
-import { ensureWritable } from '../messages/produce.ts'
-import { resendMessages } from '../messages/resend.ts'
-import type { Positions } from '../messages/types.ts'
 import {
-  type Deliveries,
+  countOf,
   type ForgottenGivenUp,
   type OffsetRange,
   type SentGivenUp,
   sameTopicText,
-} from './deliveries.ts'
-import { readShareProgress } from './positions.ts'
+} from '../../inspect/groups/deliveries.ts'
+import { readDeliveries } from '../../inspect/groups/read-deliveries.ts'
+import type { Positions } from '../../inspect/messages/types.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { ensureWritable } from '../messages/produce.ts'
+import { resendMessages } from '../messages/resend.ts'
 
-/** More than a broker keeps notes. */
-const wholeListMax = 100_000
 /** The number of records that are read, sent and forgotten at once. */
 const portionMax = 5000
-
-/** With everything that the brokers know. Throws if the group is not a share group. */
-export async function readDeliveries(cluster: Cluster, group: string): Promise<Deliveries> {
-  const described = (await describeAnyGroups(cluster, [group])).get(group)!
-  const isMissing = described.ok
-    ? described.value.state === 'Dead'
-    : described.error.error === 'GROUP_ID_NOT_FOUND'
-  if (isMissing) {
-    const { groups } = await listGroups(cluster)
-    const meant = nearest(
-      group,
-      groups.map(({ groupId }) => groupId),
-    )
-    const hint = meant === null ? '' : `; did you mean ${meant}?`
-    throw new KafkaError('GROUP_ID_NOT_FOUND', `group ${group} does not exist${hint}`)
-  }
-  const { type } = orThrow(described)
-  if (type !== 'share') {
-    const text = `${group} is a ${type} group; only share groups acknowledge individual records`
-    throw new KafkaError('INVALID_REQUEST', text)
-  }
-  const progress = await readShareProgress(cluster, [group], { rangesMax: wholeListMax })
-  return orThrow(progress.get(group)!).deliveries
-}
 
 export interface GivenUpChoice {
   readonly group: string
@@ -129,9 +100,6 @@ async function forget(
   const silent = await forgetGivenUpRecords(cluster, { groupId, ranges })
   return silent.map((id) => `Broker ${id} may list some of these records again when it comes back.`)
 }
-
-export const countOf = (ranges: readonly OffsetRange[]): number =>
-  ranges.reduce((sum, { count }) => sum + count, 0)
 
 const placeKey = ({ partition, offset }: Positions[number]) => `${partition}:${offset}`
 

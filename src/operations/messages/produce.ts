@@ -4,9 +4,9 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { DeliveryFailure } from '../../client/producer/settings.ts'
 import { Producer } from '../../client/producer.ts'
 import { producerOptions } from '../../client/write-records.ts'
+import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { findExistingTopic } from './existing-topic.ts'
 
 export type NewMessage = {
   readonly topic: string

@@ -9,9 +9,9 @@ import type { Cluster } from '../../client/cluster.ts'
 import { knowTopics } from '../../client/know-topics.ts'
 import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import { readOffsets } from '../../inspect/lag/offsets.ts'
+import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { readOffsets } from '../lag/offsets.ts'
-import { findExistingTopic } from '../messages/existing-topic.ts'
 import { describeShareReset, readShareStates, type UnfinishedRecords } from './share-reset.ts'
 
 export type ResetTarget =

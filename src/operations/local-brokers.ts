@@ -2,7 +2,7 @@ import { type BrokerStatus, brokerIds, statusOf, stopBrokers } from '../cluster/
 import type { LocalCluster } from '../cluster/local-cluster.ts'
 import { pauseOrResume } from '../cluster/pause.ts'
 import { startBrokers } from '../cluster/start.ts'
-import type { BrokerState, LocalBrokers } from './types.ts'
+import type { BrokerState, LocalBrokers } from '../inspect/types.ts'
 
 const stateOf: { readonly [state in BrokerStatus['state']]: BrokerState } = {
   running: 'running',

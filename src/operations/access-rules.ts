@@ -1,0 +1,12 @@
+/** Creates and deletes ACLs. */
+import { createAcls, deleteAcls } from '../client/admin/acls.ts'
+import type { Cluster } from '../client/cluster.ts'
+import { aclOf, type Rule } from '../inspect/access/rules.ts'
+
+export const addRules = (cluster: Cluster, rules: readonly Rule[]): Promise<void> =>
+  createAcls(cluster, rules.map(aclOf))
+
+/** As a filter, an ACL matches only itself. */
+export async function removeRule(cluster: Cluster, rule: Rule): Promise<void> {
+  await deleteAcls(cluster, [aclOf(rule)])
+}
