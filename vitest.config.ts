@@ -50,7 +50,14 @@ export default defineConfig({
           exclude: thorough,
         },
       },
-      { extends: true, test: { name: 'thorough', include: thorough } },
+      {
+        extends: true,
+        test: {
+          name: 'thorough',
+          include: thorough,
+          globalSetup: ['test/support/current-build.ts'],
+        },
+      },
     ],
     globalSetup: ['test/support/global-setup.ts'],
     // Only for a test that hangs: a busy laptop may need ten times as long as a quiet one.

@@ -1,12 +1,12 @@
 // npm run bench                    the benchmarks of docs/reference/benchmarks.md
 // npm run bench -- NAME …          those with these names
 // npm run bench -- --runs FILE …   also adds the figures to FILE, and ends with the medians of all runs there
-import { spawnSync } from 'node:child_process'
-import { readdirSync, statSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { register } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { buildIfStale } from '../scripts/dist.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const all = readdirSync(join(root, 'bench'))
@@ -26,7 +26,7 @@ if (unknown.length > 0) {
   console.error(`no bench is called ${unknown.join(', ')}; there are ${all.join(', ')}`)
   process.exit(1)
 }
-buildIfOld()
+buildIfStale()
 // The first run fetches Apache Kafka, if Java and Maven are there.
 process.env.JACKDAW_FETCH ??= '1'
 register('../scripts/ts.mjs', import.meta.url)
@@ -58,23 +58,6 @@ console.log(`all together took ${secondsSince(began)} s`)
 if (failed.length > 0) console.error(`failed: ${failed.join(', ')}`)
 // A benchmark may leave connections open.
 process.exit(failed.length > 0 ? 1 : 0)
-
-/** The benchmarks start the commands in `dist`. */
-function buildIfOld() {
-  const names = ['', ...readdirSync(join(root, 'src'), { recursive: true })]
-  const changed = Math.max(...names.map((name) => statSync(join(root, 'src', name)).mtimeMs))
-  // The build writes this file last.
-  const built = statSync(join(root, 'dist', 'index.d.ts'), { throwIfNoEntry: false })?.mtimeMs
-  if (built !== undefined && built >= changed) return
-  console.error(
-    `dist is ${built === undefined ? 'missing' : 'older than src'}, so it is built first`,
-  )
-  const build = join(root, 'scripts', 'build.mjs')
-  const { status } = spawnSync(process.execPath, [build], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-  })
-  if (status !== 0) process.exit(1)
-}
 
 function secondsSince(start) {
   return Math.round((performance.now() - start) / 1000)

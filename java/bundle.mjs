@@ -10,12 +10,12 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
+import { buildIfStale } from '../scripts/dist.mjs'
 import { nativePackages } from '../scripts/lazy-packages.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -32,7 +32,7 @@ if (kind === 'program') bundleProgram()
 else for (const platform of listPlatforms()) bundleNode(platform)
 
 function bundleProgram() {
-  if (isBuildStale()) runNpm(root, 'run', 'build')
+  buildIfStale()
   // Compiled code belongs to this machine's Node, and dotfiles to a build in progress.
   const built = readdirSync(join(root, 'dist'))
     .filter((name) => name !== 'compiled' && !name.startsWith('.'))
@@ -42,17 +42,6 @@ function bundleProgram() {
     bytes: readFileSync(join(root, path)),
   }))
   writeBundle(join(target, 'classes'), 'jackdaw', [...own, ...installNativePackages()])
-}
-
-function isBuildStale() {
-  // The build writes this file last.
-  const builtAt = statSync(join(root, 'dist', 'index.d.ts'), { throwIfNoEntry: false })?.mtimeMs
-  const sources = ['src', 'scripts'].flatMap((directory) =>
-    readdirSync(join(root, directory), { recursive: true }).map((name) => join(directory, name)),
-  )
-  return ['package-lock.json', ...sources].some(
-    (path) => !(statSync(join(root, path)).mtimeMs <= builtAt),
-  )
 }
 
 /** Without the "os" and "cpu" fields in the lock file, npm installs the code of all platforms. */

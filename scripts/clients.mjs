@@ -1,4 +1,7 @@
+import { buildIfStale } from './dist.mjs'
+
 process.env.JACKDAW_FETCH ??= '1'
+buildIfStale()
 await import('./ts.mjs')
 const { main } = await import('../test/support/clients-main.ts')
 process.exitCode = await main(process.argv.slice(2))

@@ -1,4 +1,7 @@
+import { buildIfStale } from './dist.mjs'
+
 process.env.JACKDAW_FETCH ??= '1'
+buildIfStale()
 await import('./ts.mjs')
 const { setCertificatesAside } = await import('../test/support/project.ts')
 setCertificatesAside()

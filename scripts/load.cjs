@@ -31,13 +31,24 @@ const hasOwnGlobals = !(fs instanceof Object)
 
 /** Returns the function that takes the name of a chunk and returns its exports. */
 module.exports = function load(name) {
-  command ??= withVerb(name)
+  if (command === undefined) {
+    command = withVerb(name)
+    // The library leaves the stack traces of its host process alone.
+    if (name !== 'library') useSourceMapsIfAsked()
+  }
   let chunks = files.get(name)
   if (chunks === undefined) {
     chunks = run(name)(load, requireOrDefer, url)
     files.set(name, chunks)
   }
   return chunks
+}
+
+/** Only a checkout has source maps. */
+function useSourceMapsIfAsked() {
+  if (!process.argv.includes('--debug') && !process.sourceMapsEnabled) return
+  const hook = join(__dirname, '..', 'scripts', 'source-stacks.cjs')
+  if (fs.existsSync(hook)) require(hook)
 }
 
 function withVerb(name) {

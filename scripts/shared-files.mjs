@@ -15,12 +15,13 @@ const urgentWeight = 200
  */
 export function sharedFiles(chunks, urgentStarts = []) {
   const processes = processesOf(chunks, urgentStarts)
+  const words = Math.ceil(processes.length / 32)
+  const loadedBy = new Map(Object.keys(chunks).map((name) => [name, new Int32Array(words)]))
+  for (const [index, loaded] of processes.entries()) {
+    for (const name of loaded) loadedBy.get(name)[index >> 5] |= 1 << (index & 31)
+  }
   let files = Object.entries(chunks).map(([name, chunk]) =>
-    fileOf(
-      [name],
-      chunk,
-      Uint8Array.from(processes, (loaded) => loaded.has(name)),
-    ),
+    fileOf([name], chunk, loadedBy.get(name)),
   )
   let pairs = files.flatMap((file, index) => pairsOf(file, files.slice(index + 1)))
   while (pairs.length > 0) {
@@ -81,7 +82,7 @@ function savedBytes(one, other) {
   if (one.isCommand && other.isCommand) return -Infinity
   let both = 0
   for (let index = 0; index < one.isLoadedBy.length; index++) {
-    both += one.isLoadedBy[index] & other.isLoadedBy[index]
+    both += countBits(one.isLoadedBy[index] & other.isLoadedBy[index])
   }
   const wasted = wastedBytes(other, one.loads - both) + wastedBytes(one, other.loads - both)
   return both * bytesPerFile - wasted
@@ -99,8 +100,15 @@ const joined = (one, other) =>
     one.isLoadedBy.map((isLoaded, index) => isLoaded | other.isLoadedBy[index]),
   )
 
-/** `isLoadedBy` has a 1 for each process that loads the file. */
+/** `isLoadedBy` has a bit set for each process that loads the file. */
 function fileOf(names, { bytes, isCommand }, isLoadedBy) {
-  const loads = isLoadedBy.reduce((sum, each) => sum + each, 0)
+  const loads = isLoadedBy.reduce((sum, word) => sum + countBits(word), 0)
   return { names, bytes, isCommand, isLoadedBy, loads }
+}
+
+/** The population count of a 32-bit word, as in Hacker's Delight, section 5-1. */
+function countBits(word) {
+  const pairs = word - ((word >>> 1) & 0x55555555)
+  const nibbles = (pairs & 0x33333333) + ((pairs >>> 2) & 0x33333333)
+  return Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24
 }
