@@ -2,9 +2,10 @@
  * The brokers of a home: which exist, which run, and how to stop them. Each is a process that
  * outlives its starter.
  */
+
 import { hostAndPort } from '../broker/network/listener-addresses.ts'
 import { type BrokerProcess, parseStatus } from '../broker/status-file.ts'
-import { type Clock, pause } from '../host/clock.ts'
+import { type Clock, pollUntil } from '../host/clock.ts'
 import type { Disk } from '../host/disk.ts'
 import { isSameFile } from '../host/files.ts'
 import type { Ports } from '../host/ports.ts'
@@ -131,15 +132,13 @@ export async function stopBrokers(
   const stopping = running.filter((_, index) => reached[index])
   // A paused process gets the signal only after it continues.
   for (const { pid } of stopping) await host.processes.signal(pid, 'SIGCONT')
-  const deadline = host.clock.monotonic() + stopTimeoutMs
-  for (
-    let left = stopping;
-    left.length > 0;
+  let left = stopping
+  const haveEnded = () => {
     left = left.filter((brokerProcess) => lives(host, brokerProcess))
-  ) {
-    if (host.clock.monotonic() > deadline) throw new ClusterError(stillThere(left))
-    await pause(host.clock, pollMs)
+    return left.length === 0
   }
+  if (!(await pollUntil(host.clock, haveEnded, { timeoutMs: stopTimeoutMs, intervalMs: pollMs })))
+    throw new ClusterError(stillThere(left))
   return stopping.map(({ id }) => id)
 }
 

@@ -1,7 +1,8 @@
 /** Makes the running brokers of a home open listeners for other nodes, and close them again. */
+
 import { formatProperties, parseProperties } from '../base/properties.ts'
 import { hostAndPort, listenerText, parseListeners } from '../broker/network/listener-addresses.ts'
-import { pause } from '../host/clock.ts'
+import { pollUntil } from '../host/clock.ts'
 import {
   answeringBrokers,
   type BrokerProcess,
@@ -99,17 +100,17 @@ async function reload(host: ClusterHost, home: Home, before: BrokerProcess): Pro
   const { id, pid } = before
   if (before.remote === undefined) throw earlierRelease(id)
   await host.processes.signal(pid, 'SIGHUP')
-  const deadline = host.clock.monotonic() + reloadTimeoutMs
-  while (host.clock.monotonic() < deadline) {
+  const reloadsBefore = before.remote.reloads
+  const isDone = () => {
     const now = runningProcess(host, home, id)
-    if (now?.pid !== pid || now.state !== 'running') return
+    if (now?.pid !== pid || now.state !== 'running') return true
     const { reloads, fault } = now.remote!
-    if (reloads > before.remote.reloads) {
-      if (fault === null) return
-      throw new ClusterError(`broker ${id} cannot change its listeners: ${fault}`)
-    }
-    await pause(host.clock, pollMs)
+    if (reloads <= reloadsBefore) return false
+    if (fault !== null) throw new ClusterError(`broker ${id} cannot change its listeners: ${fault}`)
+    return true
   }
+  if (await pollUntil(host.clock, isDone, { timeoutMs: reloadTimeoutMs, intervalMs: pollMs }))
+    return
   throw new ClusterError(`broker ${id} did not change its listeners; see ${logPath(home, id)}`)
 }
 

@@ -2,12 +2,13 @@
  * Starts the brokers of a home. The home is locked meanwhile, so that two simultaneous starts
  * result in one cluster.
  */
+
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { AttachedStart } from '../broker/main.ts'
 import type { NewQuorum } from '../broker/quorum/format.ts'
 import { openingPartitions } from '../broker/status-file.ts'
-import { pause } from '../host/clock.ts'
+import { pause, pollUntil } from '../host/clock.ts'
 import { DirectoryLocked } from '../host/directory-lock.ts'
 import { makePrivateFolder } from '../host/private-folder.ts'
 import type { Detached, DetachedProcess } from '../host/processes.ts'
@@ -324,10 +325,8 @@ async function startBroker(
 }
 
 async function waitForEnd(host: ClusterHost, home: Home, id: number): Promise<void> {
-  const deadline = host.clock.monotonic() + startTimeoutMs
-  while (runningProcess(host, home, id) !== null && host.clock.monotonic() < deadline) {
-    await pause(host.clock, pollMs)
-  }
+  const hasEnded = () => runningProcess(host, home, id) === null
+  await pollUntil(host.clock, hasEnded, { timeoutMs: startTimeoutMs, intervalMs: pollMs })
 }
 
 async function waitUntilRunning(

@@ -3,7 +3,7 @@
  * does so while `<run>/<id>.supervisor` names this process. `stop` and `kill` remove that file
  * before they end the broker, so that the supervisor does not take the end for a crash.
  */
-import { pause } from '../host/clock.ts'
+import { pause, pollUntil } from '../host/clock.ts'
 import type { DetachedProcess } from '../host/processes.ts'
 import { type ClusterHost, pollMs, runningProcess } from './brokers.ts'
 import { type Home, supervisorPath } from './home.ts'
@@ -46,8 +46,10 @@ export async function supervise(
       failures = restart.failures
       say(`broker ${id} exited with ${signal ?? code}; restarting in ${restart.delayMs} ms`)
       // The user may stop or start the broker during the pause.
-      const dueAt = clock.monotonic() + restart.delayMs
-      while (isWanted() && clock.monotonic() < dueAt) await pause(clock, patienceMs)
+      await pollUntil(clock, () => !isWanted(), {
+        timeoutMs: restart.delayMs,
+        intervalMs: patienceMs,
+      })
       if (!isWanted() || runningProcess(host, home, id) !== null) return
     }
   } finally {

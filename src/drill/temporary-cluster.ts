@@ -1,4 +1,5 @@
 /** Everything that a drill does to its cluster. It connects only through the brokers' sockets. */
+
 import { describeAnyGroups } from '../client/admin/any-groups.ts'
 import { rollBack, takeCheckpoint } from '../client/admin/checkpoints.ts'
 import type { MemberDescription } from '../client/admin/describe-groups.ts'
@@ -15,7 +16,7 @@ import { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import type { ClientOptions } from '../client/settings.ts'
 import type { AttachedCluster } from '../cluster/attached.ts'
-import { type Clock, pause } from '../host/clock.ts'
+import { type Clock, pollUntil } from '../host/clock.ts'
 import { createDecoderFactory } from '../library/read.ts'
 import { alterFaults } from '../protocol/apis/alter-faults.ts'
 import { KafkaError } from '../protocol/errors.ts'
@@ -104,12 +105,8 @@ export class TemporaryCluster {
   }
 
   async #until(timeoutMessage: string, isReady: () => Promise<boolean>): Promise<void> {
-    const deadline = this.#clock.monotonic() + timeoutMs
-    while (!(await isReady())) {
-      if (this.#clock.monotonic() > deadline)
-        throw new KafkaError('REQUEST_TIMED_OUT', timeoutMessage)
-      await pause(this.#clock, pollMs)
-    }
+    if (!(await pollUntil(this.#clock, isReady, { timeoutMs, intervalMs: pollMs })))
+      throw new KafkaError('REQUEST_TIMED_OUT', timeoutMessage)
   }
 
   /** Without the internal topics of the brokers and the registry. */

@@ -22,6 +22,23 @@ export function pause(clock: Clock, delayMs: number): Promise<void> {
 }
 
 /**
+ * Calls `check` until it returns true. Resolves with false if the time runs out first. `check` is
+ * called at least once.
+ */
+export async function pollUntil(
+  clock: Clock,
+  check: () => boolean | Promise<boolean>,
+  { timeoutMs, intervalMs }: { readonly timeoutMs: number; readonly intervalMs: number },
+): Promise<boolean> {
+  const deadline = clock.monotonic() + timeoutMs
+  while (!(await check())) {
+    if (clock.monotonic() >= deadline) return false
+    await pause(clock, intervalMs)
+  }
+  return true
+}
+
+/**
  * Takes all steps. Lets the event loop continue after each `sliceMs`, so that the broker answers
  * requests meanwhile.
  */

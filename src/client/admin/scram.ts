@@ -1,7 +1,8 @@
 /** SCRAM credentials of users (KIP-554). Requests carry only salted and hashed passwords. */
+
 import { pbkdf2Sync } from 'node:crypto'
 import { type ScramMechanism, scramMechanisms } from '../../base/scram-keys.ts'
-import { pause } from '../../host/clock.ts'
+import { pollUntil } from '../../host/clock.ts'
 import { alterUserScramCredentials as alterApi } from '../../protocol/apis/alter-user-scram-credentials.ts'
 import { describeUserScramCredentials as describeApi } from '../../protocol/apis/describe-user-scram-credentials.ts'
 import { code } from '../../protocol/errors.ts'
@@ -138,14 +139,13 @@ const knownTimeoutMs = 5000
 async function untilUserIsKnown(broker: ClientOptions, user: string): Promise<void> {
   const cluster = new Cluster(broker)
   const { clock } = cluster.settings.host
-  const deadline = clock.monotonic() + knownTimeoutMs
   try {
     const connection = await cluster.any()
-    while (clock.monotonic() < deadline) {
+    const isKnown = async () => {
       const { results } = await connection.call(describeApi, { users: [{ name: user }] })
-      if (results[0]?.credentialInfos.length === scramMechanismNames.length) return
-      await pause(clock, pollMs)
+      return results[0]?.credentialInfos.length === scramMechanismNames.length
     }
+    await pollUntil(clock, isKnown, { timeoutMs: knownTimeoutMs, intervalMs: pollMs })
   } finally {
     cluster.close()
   }

@@ -1,4 +1,5 @@
 /** Changes a cluster according to a plan. */
+
 import { listPartitionReassignments, movePartitions } from '../../client/admin/cluster.ts'
 import { incrementalAlterConfigs } from '../../client/admin/configs.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
@@ -12,7 +13,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { Producer } from '../../client/producer.ts'
 import { orThrow, type Result } from '../../client/result.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
-import { pause } from '../../host/clock.ts'
+import { pause, pollUntil } from '../../host/clock.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { configChanges, morePartitions, newTopic } from './check.ts'
 import type { Change } from './plan.ts'
@@ -91,11 +92,10 @@ async function create(
   topics: readonly WantedTopic[],
   deleted: readonly WantedTopic[],
 ): Promise<Map<string, Result<CreatedTopic>>> {
-  const { clock } = cluster.settings.host
-  const deadline = clock.monotonic() + deletionTimeoutMs
   const results = new Map<string, Result<CreatedTopic>>()
+  if (topics.length === 0) return results
   let left = topics
-  while (left.length > 0) {
+  const createRest = async () => {
     for (const [name, result] of await createTopics(cluster, left.map(newTopic))) {
       results.set(name, result)
     }
@@ -103,9 +103,10 @@ async function create(
       const result = results.get(name)!
       return !result.ok && result.error.error === 'TOPIC_ALREADY_EXISTS'
     })
-    if (clock.monotonic() > deadline) break
-    if (left.length > 0) await pause(clock, pollMs)
+    return left.length === 0
   }
+  const { clock } = cluster.settings.host
+  await pollUntil(clock, createRest, { timeoutMs: deletionTimeoutMs, intervalMs: pollMs })
   return results
 }
 
@@ -160,15 +161,13 @@ async function changeReplicas(
     ensureAll(new Map([[topic, result]]))
   }
   const { clock } = cluster.settings.host
-  const deadline = clock.monotonic() + copiesTimeoutMs
-  while ((await listPartitionReassignments(cluster)).some(({ topic }) => wanted.has(topic))) {
-    if (clock.monotonic() > deadline) {
-      throw new ClusterError(
-        `replica reassignment did not finish within ${copiesTimeoutMs / 1000} s, and continues ` +
-          'in the background',
-      )
-    }
-    await pause(clock, pollMs)
+  const isDone = async () =>
+    !(await listPartitionReassignments(cluster)).some(({ topic }) => wanted.has(topic))
+  if (!(await pollUntil(clock, isDone, { timeoutMs: copiesTimeoutMs, intervalMs: pollMs }))) {
+    throw new ClusterError(
+      `replica reassignment did not finish within ${copiesTimeoutMs / 1000} s, and continues ` +
+        'in the background',
+    )
   }
   await waitForBrokers(cluster, names, brokers, ({ name, partitions }) =>
     partitions.every(({ replicaNodes }) => replicaNodes.length === wanted.get(name ?? '')),

@@ -10,7 +10,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { Delivery } from '../../client/producer/settings.ts'
 import { Producer, type ProducerTopic } from '../../client/producer.ts'
 import { orThrow } from '../../client/result.ts'
-import { pause } from '../../host/clock.ts'
+import { pollUntil } from '../../host/clock.ts'
 import type { Compression } from '../../protocol/batch/compression/codecs.ts'
 import type { Slices } from '../../protocol/batch/spans.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -233,12 +233,9 @@ export class StepWriter {
 
   /** The coordinator answers a commit before it writes the markers. */
   async #awaitMarkers(id: string): Promise<void> {
-    const deadline = this.#clock.monotonic() + maxBlockMs
-    while (this.#clock.monotonic() < deadline) {
-      const { state } = await describeTransaction(this.#producer.cluster, id)
-      if (!state.startsWith('Prepare')) return
-      await pause(this.#clock, markerCheckMs)
-    }
+    const areWritten = async () =>
+      !(await describeTransaction(this.#producer.cluster, id)).state.startsWith('Prepare')
+    await pollUntil(this.#clock, areWritten, { timeoutMs: maxBlockMs, intervalMs: markerCheckMs })
   }
 
   /** A Produce response has no epoch, and the cached one may be older than the records. */

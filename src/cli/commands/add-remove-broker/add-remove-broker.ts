@@ -34,6 +34,7 @@ import { choosePort } from '../../../cluster/ports.ts'
 import { brokersMax, propertiesText, propertiesTextOf } from '../../../cluster/properties.ts'
 import { registryPortIn } from '../../../cluster/registry.ts'
 import { startBrokers, withHome } from '../../../cluster/start.ts'
+import { pollUntil } from '../../../host/clock.ts'
 import { type Move, mayLoseCopy, moreCopies } from '../../../operations/internal-topic-replicas.ts'
 import { settleVoters } from '../../../operations/voters.ts'
 import { brokersNamed } from '../../local/ids.ts'
@@ -132,15 +133,10 @@ async function moveAway({ host }: Context, cluster: Cluster, id: number): Promis
   const others = nodes.map((node) => node.id).filter((each) => each !== id)
   const targets = replacements(await describeAll(cluster), { id, others })
   await alterPartitionReassignments(cluster, targets)
-  const deadline = host.clock.monotonic() + moveTimeoutMs
-  while ((await describeAll(cluster)).some((topic) => holds(topic, id))) {
-    if (host.clock.monotonic() > deadline) {
-      throw new ClusterError(
-        `the replicas of broker ${id} did not all move within ${moveTimeoutMs / 1000} s`,
-      )
-    }
-    await new Promise((resolve) =>
-      host.clock.schedule(pollMs, () => resolve(null), { keepAlive: true }),
+  const isEmpty = async () => !(await describeAll(cluster)).some((topic) => holds(topic, id))
+  if (!(await pollUntil(host.clock, isEmpty, { timeoutMs: moveTimeoutMs, intervalMs: pollMs }))) {
+    throw new ClusterError(
+      `the replicas of broker ${id} did not all move within ${moveTimeoutMs / 1000} s`,
     )
   }
   return targets.length
