@@ -12,6 +12,7 @@ import { listOffsets } from '../client/admin/offsets.ts'
 import { removeMembers } from '../client/admin/remove-members.ts'
 import { createPartitions, createTopics, listTopics } from '../client/admin/topics.ts'
 import { fenceProducer, listTransactions } from '../client/admin/transactions.ts'
+import { waitForBrokers } from '../client/admin/wait-for-brokers.ts'
 import { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import type { ClientOptions } from '../client/settings.ts'
@@ -123,14 +124,17 @@ export class TemporaryCluster {
 
   async addPartition(topic: string, count: number): Promise<void> {
     orThrow((await createPartitions(this.client, new Map([[topic, { count }]]))).get(topic)!)
-    // Every broker must know it, because the service may ask any of them.
-    for (const id of this.runningBrokers) {
-      const on = await this.client.broker(id)
-      await this.#until(`broker ${id} didn't learn of the new partition of ${topic}`, async () => {
+    const lagging = await waitForBrokers(
+      this.client,
+      async (on) => {
         await this.client.metadata([topic], { on })
         return this.client.cache.topics.get(topic)?.partitions.length === count
-      })
-    }
+      },
+      { brokers: this.runningBrokers, timeoutMs },
+    )
+    if (lagging === null) return
+    const message = `broker ${lagging} didn't learn of the new partition of ${topic}`
+    throw new KafkaError('REQUEST_TIMED_OUT', message)
   }
 
   /** The last stable offsets, by `partitionName`. */

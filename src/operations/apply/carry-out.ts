@@ -9,11 +9,12 @@ import {
   createTopics,
   deleteTopics,
 } from '../../client/admin/topics.ts'
+import { waitForBrokers } from '../../client/admin/wait-for-brokers.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { Producer } from '../../client/producer.ts'
 import { orThrow, type Result } from '../../client/result.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
-import { pause, pollUntil } from '../../host/clock.ts'
+import { pollUntil } from '../../host/clock.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 import { configChanges, morePartitions, newTopic } from './check.ts'
 import type { Change } from './plan.ts'
@@ -63,7 +64,7 @@ export async function execute(
     ...[...created].map(([name, result]) => [name, orThrow(result).partitions ?? 1] as const),
     ...[...more].map(([name, { count }]) => [name, count] as const),
   ])
-  await waitForBrokers(cluster, [...counts.keys()], brokers, ({ name, partitions }) => {
+  await waitForTopics(cluster, [...counts.keys()], brokers, ({ name, partitions }) => {
     const isLed = partitions.every(({ leaderId }) => leaderId >= 0)
     return isLed && partitions.length >= counts.get(name ?? '')!
   })
@@ -112,31 +113,25 @@ async function create(
 
 type TopicMetadata = Awaited<ReturnType<Cluster['metadata']>>['topics'][number]
 
-/**
- * Waits until each broker knows the changed topics. Brokers learn of a change at different times,
- * and a client may ask any of them first.
- */
-async function waitForBrokers(
+async function waitForTopics(
   cluster: Cluster,
   names: readonly string[],
   brokers: readonly number[],
   isRight: (topic: TopicMetadata) => boolean,
 ): Promise<void> {
   if (names.length === 0) return
-  const { clock } = cluster.settings.host
-  const deadline = clock.monotonic() + metadataTimeoutMs
-  for (const id of brokers) {
-    for (;;) {
-      const { topics } = await cluster.metadata(names, { on: await cluster.broker(id) })
-      if (topics.every((topic) => topic.errorCode === 0 && isRight(topic))) break
-      if (clock.monotonic() > deadline) {
-        throw new ClusterError(
-          `broker ${id} did not receive the topic changes within ${metadataTimeoutMs / 1000} s`,
-        )
-      }
-      await pause(clock, pollMs)
-    }
-  }
+  const lagging = await waitForBrokers(
+    cluster,
+    async (on) => {
+      const { topics } = await cluster.metadata(names, { on })
+      return topics.every((topic) => topic.errorCode === 0 && isRight(topic))
+    },
+    { brokers, timeoutMs: metadataTimeoutMs },
+  )
+  if (lagging === null) return
+  throw new ClusterError(
+    `broker ${lagging} did not receive the topic changes within ${metadataTimeoutMs / 1000} s`,
+  )
 }
 
 async function changeReplicas(
@@ -169,7 +164,7 @@ async function changeReplicas(
         'in the background',
     )
   }
-  await waitForBrokers(cluster, names, brokers, ({ name, partitions }) =>
+  await waitForTopics(cluster, names, brokers, ({ name, partitions }) =>
     partitions.every(({ replicaNodes }) => replicaNodes.length === wanted.get(name ?? '')),
   )
 }
