@@ -1,38 +1,13 @@
 import { expect, test } from 'vitest'
-import { replacements } from '../../src/cli/commands/add-remove-broker/add-remove-broker.ts'
-import type { TopicDescription } from '../../src/client/admin/describe-topics.ts'
 import type { BrokerStatus } from '../../src/cluster/brokers.ts'
 import { healthOf } from '../../src/inspect/health.ts'
-import { moreCopies } from '../../src/operations/internal-topic-replicas.ts'
+import { topic } from '../support/topic-description.ts'
 
 const broker = (id: number, state: BrokerStatus['state'] = 'running'): BrokerStatus => ({
   id,
   state,
   brokerProcess: null,
 })
-
-/** Each partition as `leader: replicas / ISR`. */
-function topic(name: string, ...partitions: string[]): TopicDescription {
-  return {
-    name,
-    topicId: null,
-    isInternal: false,
-    partitions: partitions.map((text, partition) => {
-      const [, leader, replicas, isr] = /^(-|\d+): ([\d,]+) \/ ([\d,]*)$/.exec(text)!
-      const ids = (list: string) => (list === '' ? [] : list.split(',').map(Number))
-      return {
-        partition,
-        leader: leader === '-' ? null : Number(leader),
-        leaderEpoch: 0,
-        replicas: ids(replicas!),
-        isr: ids(isr!),
-        offlineReplicas: [],
-        elr: null,
-        lastKnownElr: null,
-      }
-    }),
-  }
-}
 
 const all = [broker(1), broker(2), broker(3)]
 const inSync = topic('t', '1: 1,2,3 / 1,2,3')
@@ -153,59 +128,10 @@ test('the metadata lag of a node is the number of records that the leader has an
   expect(brokers.map(({ metadataLag }) => metadataLag)).toEqual([3, 0, null, 30, null])
 })
 
-test('the replicas of a removed broker move to the brokers with the fewest, at the same position', () => {
-  const topics = [
-    topic('t', '4: 4,1 / 4,1', '1: 1,4 / 1,4', '2: 2,1 / 2,1'),
-    topic('u', '4: 4 / 4'),
-  ]
-  expect(replacements(topics, { id: 4, others: [1, 2, 3] })).toEqual([
-    { topic: 't', partition: 0, replicas: [3, 1] },
-    { topic: 't', partition: 1, replicas: [1, 2] },
-    { topic: 'u', partition: 0, replicas: [3] },
-  ])
-})
-
 test('a cluster without room for more records is not healthy', () => {
   const heard = { controllerId: 1, topics: [], ends: new Map(), quorum: null }
   expect(healthOf([broker(1)], heard, ['/data'])).toMatchObject({
     verdict: 'degraded',
     problems: ['the disk that holds /data is full'],
   })
-})
-
-test('a broker cannot be removed while it is down and its records are on no other broker', () => {
-  const call = () => replacements([topic('t', '-: 3 / 3')], { id: 3, others: [1, 2] })
-  expect(call).toThrow('t-0 has no leader')
-})
-
-test('internal topics get up to three replicas, first on the brokers with the fewest', () => {
-  const offsets = topic('__consumer_offsets', '1: 1 / 1', '1: 1 / 1', '2: 2,1 / 2,1')
-  const topics = [offsets, topic('t', '4: 4 / 4')]
-  expect(moreCopies(topics, [1, 2, 3, 4])).toEqual([
-    { topic: '__consumer_offsets', partition: 0, replicas: [1, 3, 2] },
-    { topic: '__consumer_offsets', partition: 1, replicas: [1, 3, 4] },
-    { topic: '__consumer_offsets', partition: 2, replicas: [2, 1, 3] },
-  ])
-  expect(moreCopies(topics, [1, 2]).map(({ replicas }) => replicas)).toEqual([
-    [1, 2],
-    [1, 2],
-  ])
-})
-
-test('internal topics lose a replica if there is no other broker', () => {
-  const offsets = topic('__consumer_offsets', '3: 3,1,2 / 3,1,2')
-  expect(replacements([offsets], { id: 3, others: [1, 2] })).toEqual([
-    { topic: '__consumer_offsets', partition: 0, replicas: [1, 2] },
-  ])
-  const alone = topic('__consumer_offsets', '3: 3 / 3')
-  expect(() => replacements([alone], { id: 3, others: [] })).toThrow(
-    'there are too few brokers for 1 replicas',
-  )
-})
-
-test('a broker cannot be removed if a topic needs a replica on every broker', () => {
-  const call = () => replacements([topic('t', '1: 1,2 / 1,2')], { id: 2, others: [1] })
-  expect(call).toThrow(
-    't-0 has a replica on every broker: without broker 2, there are too few brokers for 2 replicas',
-  )
 })

@@ -2,7 +2,7 @@
 
 import { listPartitionReassignments, movePartitions } from '../../client/admin/cluster.ts'
 import { incrementalAlterConfigs } from '../../client/admin/configs.ts'
-import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
+import { describeTopics } from '../../client/admin/describe-topics.ts'
 import {
   type CreatedTopic,
   createPartitions,
@@ -16,6 +16,7 @@ import { orThrow, type Result } from '../../client/result.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { pollUntil } from '../../host/clock.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
+import { planReplicationFactor } from '../replicas.ts'
 import { configChanges, morePartitions, newTopic } from './check.ts'
 import type { Change } from './plan.ts'
 import type { WantedTopic } from './topic-file.ts'
@@ -151,7 +152,9 @@ async function changeReplicas(
   if (wanted.size === 0) return
   const names = [...wanted.keys()]
   const described = [...(await describeTopics(cluster, names)).values()].map(orThrow)
-  const moves = described.flatMap((topic) => replicaMoves(topic, wanted.get(topic.name)!, brokers))
+  const moves = described.flatMap((topic) =>
+    planReplicationFactor(topic, wanted.get(topic.name)!, brokers),
+  )
   for (const [{ topic }, result] of await movePartitions(cluster, moves)) {
     ensureAll(new Map([[topic, result]]))
   }
@@ -167,32 +170,6 @@ async function changeReplicas(
   await waitForTopics(cluster, names, brokers, ({ name, partitions }) =>
     partitions.every(({ replicaNodes }) => replicaNodes.length === wanted.get(name ?? '')),
   )
-}
-
-/**
- * Puts new replicas on the brokers with the fewest replicas of this topic. Removes replicas that
- * are not in sync first, then the last ones in the list.
- */
-export function replicaMoves(
-  { name, partitions }: Pick<TopicDescription, 'name' | 'partitions'>,
-  count: number,
-  brokers: readonly number[],
-): { topic: string; partition: number; replicas: number[] }[] {
-  const load = new Map(brokers.map((id) => [id, 0]))
-  const take = (id: number) => load.set(id, (load.get(id) ?? 0) + 1)
-  for (const { replicas } of partitions) replicas.forEach(take)
-  return partitions.flatMap(({ partition, replicas, isr, elr }) => {
-    if (replicas.length === count) return []
-    const rank = (id: number) => (isr.includes(id) ? 0 : elr?.includes(id) ? 1 : 2)
-    const best = [...replicas].sort((a, b) => rank(a) - rank(b)).slice(0, count)
-    const kept = replicas.filter((id) => best.includes(id))
-    const added = brokers
-      .filter((id) => !replicas.includes(id))
-      .sort((a, b) => load.get(a)! - load.get(b)! || a - b)
-      .slice(0, Math.max(0, count - replicas.length))
-    added.forEach(take)
-    return [{ topic: name, partition, replicas: [...kept, ...added] }]
-  })
 }
 
 async function produce(cluster: Cluster, topics: readonly WantedTopic[]): Promise<void> {

@@ -27,11 +27,11 @@ import {
 import { choosePort } from '../../cluster/ports.ts'
 import { earlierRelease, keepCertificate, listenersOf } from '../../cluster/remote-listeners.ts'
 import { lookUpAddresses, ownAddresses } from '../../host/names.ts'
+import { describeAllTopics } from '../replicas.ts'
 import type { Reporter } from '../reporter.ts'
 import { isStatic, makeDynamic } from '../voters.ts'
 import { refuse } from './messages.ts'
 import { describeLocalBroker, findOverrides, pickAuthorizerConfigs } from './node-settings.ts'
-import { describeAll } from './requests.ts'
 import { findShorterGroupRetention } from './retention.ts'
 
 export interface Beginning {
@@ -78,7 +78,7 @@ export async function begin(
   try {
     const { facts, hidden, overrides } = await describeHome(local, cluster, brokers)
     const plan = planNodes(facts, files, { wantsTls: beginning.secure })
-    const topics = await describeAll(cluster)
+    const topics = await describeAllTopics(cluster)
     const faults = [
       ...plan.faults,
       ...findShorterGroupRetention(

@@ -24,14 +24,14 @@ import { pause } from '../../host/clock.ts'
 import { tlsNet } from '../../host/tls.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { metadataVersion } from '../../protocol/features.ts'
-import { mayLoseCopy } from '../internal-topic-replicas.ts'
+import { isCoordinatorTopic, type Move } from '../replicas.ts'
 import { duplicatesWarning, named, startText } from './messages.ts'
 import { assertOverridesKept } from './preflight.ts'
 import type { Report } from './report.ts'
 import { awaitLeaders, handOver, lookAt, measure, reassign, throttle } from './requests.ts'
 import { Safeguards } from './safeguards.ts'
 import { type Staying, stayingNodes } from './staying.ts'
-import { type ClusterState, type Move, nextStep, type Step, type TargetState } from './steps.ts'
+import { type ClusterState, nextStep, type Step, type TargetState } from './steps.ts'
 
 const lookAgainMs = 200
 const measureEveryMs = 1000
@@ -183,7 +183,10 @@ export class Mover {
       this.#write({ copies: { ...this.#note.copies, ...Object.fromEntries(added) } })
     const { copies, replicationFactor, isTurnedBack } = this.#note
     return topics.map((topic) => {
-      const least = Math.max(replicationFactor ?? 1, mayLoseCopy(topic.name) ? internalCopies : 1)
+      const least = Math.max(
+        replicationFactor ?? 1,
+        isCoordinatorTopic(topic.name) ? internalCopies : 1,
+      )
       const wanted = Math.max(copies[keyOf(topic)]!, isTurnedBack ? 1 : least)
       return Math.min(wanted, this.#brokers.length)
     })

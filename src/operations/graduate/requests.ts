@@ -1,25 +1,20 @@
 /** Looks at a cluster that moves, and takes the steps of the move with Kafka's own requests. */
+
 import { describeCluster, movePartitions } from '../../client/admin/cluster.ts'
 import { type ConfigChange, incrementalAlterConfigs } from '../../client/admin/configs.ts'
-import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
+import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { electLeaders } from '../../client/admin/elect-leaders.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
 import { listOffsets } from '../../client/admin/offsets.ts'
 import { describeQuorum } from '../../client/admin/quorum.ts'
 import type { Resource } from '../../client/admin/resources.ts'
-import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Result } from '../../client/result.ts'
 import { partitionKey } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import type { ClusterState, Move } from './steps.ts'
-
-export async function describeAll(cluster: Cluster): Promise<TopicDescription[]> {
-  const names = (await listTopics(cluster)).map(({ name }) => name)
-  const described = [...(await describeTopics(cluster, names)).values()]
-  ensureDone(described)
-  return described.flatMap((each) => (each.ok ? [each.value] : []))
-}
+import type { Move } from '../replicas.ts'
+import { describeAllTopics } from '../replicas.ts'
+import type { ClusterState } from './steps.ts'
 
 /** `copiesOf`: how many replicas the partitions of each of these topics need. */
 export async function lookAt(
@@ -33,7 +28,7 @@ export async function lookAt(
     throw new KafkaError('INCONSISTENT_CLUSTER_ID', text)
   }
   const { voters, observers, leaderId } = await describeQuorum(cluster)
-  const topics = await describeAll(cluster)
+  const topics = await describeAllTopics(cluster)
   const copies = copiesOf(topics)
   return {
     brokers: described.nodes.map(({ id }) => id),

@@ -6,8 +6,10 @@
  *
  * Until `ask`, the old nodes keep all replicas and all votes. They can go on alone at any time.
  */
+
 import type { Voter } from '../../client/admin/quorum.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
+import type { Move } from '../replicas.ts'
 
 export interface SeenPartition extends TopicPartition {
   readonly topicId?: string | null
@@ -35,8 +37,6 @@ export interface TargetState {
   readonly voterCount: number
   readonly isAgreed: boolean
 }
-
-export type Move = TopicPartition & { readonly replicas: readonly number[] }
 
 /** `left` counts the partitions that need the step, and `moves` are those that begin it now. */
 export type Step =

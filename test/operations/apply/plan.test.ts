@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { replicaMoves } from '../../../src/operations/apply/carry-out.ts'
 import { planOf, type TopicNow } from '../../../src/operations/apply/plan.ts'
 import { parseTopicFile } from '../../../src/operations/apply/topic-file.ts'
+import { planReplicationFactor } from '../../../src/operations/replicas.ts'
 
 const orders: TopicNow = {
   partitions: 3,
@@ -128,7 +128,7 @@ test.each([
   },
 ])('the replicas with the records are kept: $why', ({ replicas, isr, elr, count, kept }) => {
   const partitions = [partitionOf(replicas, isr, elr)]
-  expect(replicaMoves({ name: 't', partitions }, count, [1, 2, 3])).toEqual([
+  expect(planReplicationFactor({ name: 't', partitions }, count, [1, 2, 3])).toEqual([
     { topic: 't', partition: 0, replicas: kept },
   ])
 })
@@ -136,7 +136,7 @@ test.each([
 test('new replicas go to the brokers with the fewest, and the last replicas are removed first', () => {
   const partitions = [[1], [2], [1, 2]].map((replicas) => partitionOf(replicas))
   const replicasFor = (count: number) =>
-    replicaMoves({ name: 't', partitions }, count, [1, 2, 3]).map((move) => move.replicas)
+    planReplicationFactor({ name: 't', partitions }, count, [1, 2, 3]).map((move) => move.replicas)
   expect(replicasFor(2)).toEqual([
     [1, 3],
     [2, 3],

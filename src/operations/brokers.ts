@@ -1,0 +1,205 @@
+/** Adds brokers to a local cluster, and removes them permanently. */
+
+import { parseProperties } from '../base/properties.ts'
+import {
+  alterPartitionReassignments,
+  describeCluster,
+  unregisterBroker,
+} from '../client/admin/cluster.ts'
+import { adoptGivenUpRecords } from '../client/admin/deliveries.ts'
+import type { TopicDescription } from '../client/admin/describe-topics.ts'
+import { Cluster } from '../client/cluster.ts'
+import {
+  answeringBrokers,
+  type BrokerProcess,
+  brokerIds,
+  ClusterError,
+  statusOf,
+  stopBrokers,
+} from '../cluster/brokers.ts'
+import { handOverGivenUp } from '../cluster/given-up-notes.ts'
+import { assertNotMoving } from '../cluster/graduation.ts'
+import {
+  checkpointPath,
+  dataPath,
+  logPath,
+  ownerOnly,
+  propertiesPath,
+  socketPath,
+} from '../cluster/home.ts'
+import type { LocalCluster } from '../cluster/local-cluster.ts'
+import { choosePort } from '../cluster/ports.ts'
+import { brokersMax, propertiesText, propertiesTextOf } from '../cluster/properties.ts'
+import { registryPortIn } from '../cluster/registry.ts'
+import { startBrokers, withHome } from '../cluster/start.ts'
+import { pollUntil } from '../host/clock.ts'
+import {
+  describeAllTopics,
+  type Move,
+  planBrokerRemoval,
+  planCoordinatorReplicas,
+} from './replicas.ts'
+import { settleVoters } from './voters.ts'
+
+export interface BrokerEvents {
+  readonly onVotersChanged: (voters: readonly number[]) => void
+}
+
+export interface AddedBroker {
+  readonly id: number
+  /** All registered brokers, including the new one. */
+  readonly brokers: readonly number[]
+  /** A reassignment that would give the coordinators' topics more replicas. */
+  readonly suggestedMoves: readonly Move[]
+}
+
+/**
+ * Adds a broker. It becomes a voter of the metadata quorum if that lets the quorum survive more
+ * failures.
+ */
+export async function addBroker(
+  local: LocalCluster,
+  {
+    onStarted,
+    onVotersChanged,
+  }: BrokerEvents & { readonly onStarted: (broker: BrokerProcess) => void },
+): Promise<AddedBroker> {
+  const { host, home } = local
+  assertNotMoving(host, home)
+  const known = brokerIds(host, home)
+  const first = known[0]
+  if (first === undefined)
+    throw new ClusterError('there is no cluster yet\nRun "jackdaw start" to create one.')
+  const id = known.at(-1)! + 1
+  if (id > brokersMax) throw new ClusterError(`a cluster can have at most ${brokersMax} brokers`)
+  if (answeringBrokers(host, home).length === 0) {
+    throw new ClusterError('no broker is running\nRun "jackdaw start" first.')
+  }
+  await withHome(host, home, async () => {
+    const settings = readSettings(local, first)
+    const clusterId = settings.get('jackdaw.cluster.id') ?? requireClusterId(local)
+    const dataDirectory = dataPath(home, id)
+    const brokers = known.length + 1
+    const port = await choosePort(host, home, home.firstPort)
+    const registryPort = registryPortIn(settings)
+    const text = propertiesText({
+      id,
+      port,
+      dataDirectory,
+      clusterId,
+      registryPort,
+      brokers,
+    })
+    host.disk.replaceFile(propertiesPath(home, id), Buffer.from(text), ownerOnly)
+    const { secureBrokers, securedAddresses } = await import('../cluster/secure.ts')
+    // A client of the secured listeners must reach the new broker, too.
+    if (securedAddresses(host, home).length > 0) await secureBrokers(host, home, [id])
+  })
+  const brokerProcesses = await startBrokers(host, home, { all: [...known, id], ids: [id] })
+  for (const brokerProcess of brokerProcesses) onStarted(brokerProcess)
+  const cluster = new Cluster({ bootstrap: listSockets(local) })
+  try {
+    const { voters, changed } = await settleVoters(cluster, {
+      controllers: listControllers(local),
+    })
+    if (changed) onVotersChanged(voters)
+    const { nodes } = await describeCluster(cluster)
+    const brokers = nodes.map((node) => node.id)
+    return {
+      id,
+      brokers,
+      suggestedMoves: planCoordinatorReplicas(await describeAllTopics(cluster), brokers),
+    }
+  } finally {
+    cluster.close()
+  }
+}
+
+/** Moves the replicas of a broker to the other brokers, and removes it permanently. */
+export async function removeBroker(
+  local: LocalCluster,
+  id: number,
+  {
+    onMoved,
+    onVotersChanged,
+  }: BrokerEvents & { readonly onMoved: (partitionCount: number) => void },
+): Promise<void> {
+  const { host, home } = local
+  assertNotMoving(host, home)
+  const bootstrap = listSockets(local).filter(({ path }) => path !== findSocket(local, id))
+  if (bootstrap.length === 0) throw new ClusterError('no other broker is running')
+  const cluster = new Cluster({ bootstrap })
+  try {
+    const moved = await moveReplicasOff(local, cluster, id)
+    if (moved > 0) onMoved(moved)
+    const { voters, changed } = await settleVoters(cluster, {
+      controllers: listControllers(local),
+      leaving: id,
+    })
+    if (changed) onVotersChanged(voters)
+    await withHome(host, home, () => stopBrokers(host, home, [id]))
+    await handOverGivenUp(local, id, (notes) => adoptGivenUpRecords(cluster, notes))
+    await unregisterBroker(cluster, id)
+  } finally {
+    cluster.close()
+  }
+  host.disk.remove(propertiesPath(home, id))
+  host.disk.remove(socketPath(home, id))
+  host.disk.remove(logPath(home, id))
+  host.disk.removeTree(dataPath(home, id))
+  host.disk.removeTree(checkpointPath(home, id))
+}
+
+const moveTimeoutMs = 300_000
+const pollMs = 100
+
+async function moveReplicasOff(
+  { host }: LocalCluster,
+  cluster: Cluster,
+  id: number,
+): Promise<number> {
+  const { nodes } = await describeCluster(cluster)
+  const others = nodes.map((node) => node.id).filter((broker) => broker !== id)
+  const targets = planBrokerRemoval(await describeAllTopics(cluster), { id, others })
+  await alterPartitionReassignments(cluster, targets)
+  const isEmpty = async () => !(await describeAllTopics(cluster)).some((topic) => holds(topic, id))
+  if (!(await pollUntil(host.clock, isEmpty, { timeoutMs: moveTimeoutMs, intervalMs: pollMs }))) {
+    throw new ClusterError(
+      `the replicas of broker ${id} did not all move within ${moveTimeoutMs / 1000} s`,
+    )
+  }
+  return targets.length
+}
+
+const holds = ({ partitions }: TopicDescription, id: number): boolean =>
+  partitions.some(({ replicas }) => replicas.includes(id))
+
+const readSettings = ({ host, home }: LocalCluster, id: number): Map<string, string> =>
+  parseProperties(propertiesTextOf(host, home, id))
+
+function listSockets({ host, home }: LocalCluster): { path: string }[] {
+  return answeringBrokers(host, home).map(({ socket }) => ({ path: socket }))
+}
+
+const findSocket = ({ host, home }: LocalCluster, id: number): string | undefined =>
+  statusOf(host, home).find((broker) => broker.id === id)?.brokerProcess?.socket
+
+/**
+ * The running brokers that are also controllers. A cluster that an earlier release created may have
+ * brokers without that role.
+ */
+function listControllers(local: LocalCluster): number[] {
+  return statusOf(local.host, local.home).flatMap(({ id, state }) => {
+    const roles = readSettings(local, id).get('process.roles') ?? 'broker,controller'
+    return state === 'running' && roles.includes('controller') ? [id] : []
+  })
+}
+
+function requireClusterId({ host, home }: LocalCluster): string {
+  const brokerProcess = statusOf(host, home).find(
+    (broker) => broker.brokerProcess !== null,
+  )?.brokerProcess
+  if (brokerProcess === undefined || brokerProcess === null)
+    throw new ClusterError('no broker is running')
+  return brokerProcess.clusterId
+}
