@@ -1,19 +1,16 @@
 /** Reads a partition and reduces each record to a number for its content. */
+
 import { exactText } from '../../base/format.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { Consumer } from '../../client/consumer.ts'
+import { type PartitionRange, visitRange } from '../../client/read-range.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { CurrentRecord } from '../../protocol/batch/cursor.ts'
-import { KafkaError } from '../../protocol/errors.ts'
 import { Column, type DigestTable } from './digest-table.ts'
 import type { Listing } from './match-records.ts'
 
-export type Span = TopicPartition & {
-  readonly cluster: Cluster
-  readonly start: bigint
-  readonly end: bigint
-}
+export type Span = PartitionRange & { readonly cluster: Cluster }
 
 /**
  * Returns a positive number for the schema that a key or value refers to, if it's to be compared by
@@ -24,7 +21,6 @@ export type Resolvers = { readonly key: SchemaResolver; readonly value: SchemaRe
 
 /** Each record takes about 70 bytes of memory. */
 export const recordsMax = 50_000_000
-const silenceMsMax = 60_000
 
 export const rejectSize = ({ topic, partition }: TopicPartition): UserError =>
   new UserError(
@@ -39,7 +35,6 @@ export async function visitRecords(
 ): Promise<void> {
   const { cluster, start, end } = span
   if (start >= end) return
-  const { clock } = cluster.settings.host
   const consumer = new Consumer(cluster, {
     isolationLevel,
     enableAutoCommit: false,
@@ -48,29 +43,10 @@ export async function visitRecords(
     autoOffsetReset: 'earliest',
     fetchMaxWaitMs: 10,
   })
-  try {
-    consumer.assign([span])
-    consumer.seek(span, start)
-    let next = start
-    for (let heardAt = clock.monotonic(); (consumer.position(span) ?? start) < end; ) {
-      const run = await consumer.poll(200)
-      if (run !== null) heardAt = clock.monotonic()
-      else if (clock.monotonic() - heardAt > silenceMsMax) {
-        throw new KafkaError('REQUEST_TIMED_OUT', `${span.topic}-${span.partition} can't be read`)
-      }
-      while (run?.next()) {
-        const offset = run.offset()
-        if (offset >= end) return
-        if (offset < next) {
-          throw new UserError(`${span.topic}-${span.partition} was truncated while it was read`)
-        }
-        next = offset + 1n
-        visit(run.cursor, offset)
-      }
-    }
-  } finally {
-    await consumer.close()
-  }
+  await visitRange(consumer, span, (run, offset) => {
+    visit(run.cursor, offset)
+    return true
+  })
 }
 
 /** Serializes the parts of a record without ambiguity. Each result is valid until the next call. */

@@ -1,0 +1,61 @@
+/** Reads a range of offsets in one partition. */
+import { UserError } from '../base/user-error.ts'
+import { KafkaError } from '../protocol/errors.ts'
+import type { RecordRun } from './consumer/record-run.ts'
+import type { Consumer } from './consumer.ts'
+import { keyOf, type TopicPartition } from './topic-partition.ts'
+
+/** `end` is exclusive. */
+export type PartitionRange = TopicPartition & { readonly start: bigint; readonly end: bigint }
+
+/** Returns false to stop reading. */
+export type RecordVisitor = (run: RecordRun, offset: bigint) => boolean | Promise<boolean>
+
+/**
+ * How often to check whether a range has been read. Retention may delete its last records, and poll
+ * then returns nothing.
+ */
+export const pollMs = 200
+/** A read fails if the cluster sends nothing for this long. */
+export const silenceMsMax = 60_000
+
+export const silenceError = (topic: string): KafkaError =>
+  new KafkaError(
+    'REQUEST_TIMED_OUT',
+    `received no records from ${topic} for ${silenceMsMax / 1000} s`,
+  )
+
+/**
+ * Visits each record that still exists, then closes the consumer. Throws if the log is truncated
+ * meanwhile, because the records that were visited may no longer be in it.
+ */
+export async function visitRange(
+  consumer: Consumer,
+  range: PartitionRange,
+  visit: RecordVisitor,
+): Promise<void> {
+  const { clock } = consumer.cluster.settings.host
+  try {
+    consumer.assign([range])
+    consumer.seek(range, range.start)
+    let previous = range.start - 1n
+    let heardAt = clock.monotonic()
+    while ((consumer.position(range) ?? range.start) < range.end) {
+      const run = await consumer.poll(pollMs)
+      if (run !== null) heardAt = clock.monotonic()
+      else if (clock.monotonic() - heardAt > silenceMsMax) throw silenceError(range.topic)
+      while (run?.next()) {
+        const offset = run.offset()
+        if (offset >= range.end) return
+        if (offset <= previous)
+          throw new UserError(`${keyOf(range)} was truncated while it was read`)
+        previous = offset
+        const goesOn = visit(run, offset)
+        // Awaiting only promises keeps a synchronous visitor fast.
+        if (goesOn !== true && !(await goesOn)) return
+      }
+    }
+  } finally {
+    await consumer.close()
+  }
+}
