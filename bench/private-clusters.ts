@@ -7,7 +7,7 @@
 import { execFileSync } from 'node:child_process'
 import { parseBootstrap } from '../src/client/bootstrap.ts'
 import { startKafka } from '../src/library/kafka.ts'
-import { writeRecords } from '../src/library/write.ts'
+import { writeTopic } from '../src/library/write.ts'
 import { smallBroker, startApacheKafka } from '../test/support/apache-cluster.ts'
 import { jackdawCommand } from '../test/support/jackdaw-cluster.ts'
 import type { Command } from '../test/support/processes.ts'
@@ -85,7 +85,7 @@ async function theirs(nodes: 1 | 3): Promise<number> {
   const began = performance.now()
   const kafka = await startApacheKafka({ nodes, java: smallBroker })
   try {
-    await writeRecords({ bootstrap: parseBootstrap(kafka.bootstrap) }, 't', ['first'])
+    await writeTopic({ bootstrap: parseBootstrap(kafka.bootstrap) }, 't', ['first'])
     return (performance.now() - began) / 1000
   } finally {
     await kafka.stop()

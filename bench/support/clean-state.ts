@@ -4,7 +4,7 @@ import { parseBootstrap } from '../../src/client/bootstrap.ts'
 import { Cluster } from '../../src/client/cluster.ts'
 import { orThrow } from '../../src/client/result.ts'
 import { startKafka } from '../../src/library/kafka.ts'
-import { writeRecords } from '../../src/library/write.ts'
+import { writeTopic } from '../../src/library/write.ts'
 import { smallBroker, startApacheKafka } from '../../test/support/apache-cluster.ts'
 
 const topics = Array.from({ length: 10 }, (_, i) => `topic-${i}`)
@@ -51,7 +51,7 @@ async function withTopics<T>(
     await create()
   }
   const write = async () => {
-    await Promise.all(topics.map((topic) => writeRecords({ bootstrap }, topic, lines)))
+    await Promise.all(topics.map((topic) => writeTopic({ bootstrap }, topic, lines)))
   }
   try {
     await create()

@@ -1,10 +1,10 @@
 /** One run of the service from a clean state. It feeds the input, and records what happens. */
+
 import { durationText } from '../base/duration.ts'
 import { plural } from '../base/format.ts'
 import { partitionForKey } from '../base/murmur2.ts'
 import { UserError } from '../base/user-error.ts'
-import type { Delivery } from '../client/producer/settings.ts'
-import { Producer } from '../client/producer.ts'
+import { RecordWriter } from '../client/write-records.ts'
 import { type Clock, pause } from '../host/clock.ts'
 import { canSignalServices, type ServiceCommand } from '../host/service-process.ts'
 import { KafkaError } from '../protocol/errors.ts'
@@ -66,9 +66,7 @@ export class Run {
   readonly #startedAt: number
   readonly #events: TimedEvent[] = []
   readonly #sent: Sent[] = []
-  readonly #offsets = new Map<number, number>()
-  readonly #failures: Error[] = []
-  readonly #producer: Producer
+  readonly #writer: RecordWriter
   #inputPartitions: Partition[] = []
   #outputPartitions: Partition[] = []
   #starts: ReadonlyMap<string, number> = new Map()
@@ -91,12 +89,7 @@ export class Run {
         await cluster.expire((id) => isLast || this.timeline.isDisconnected(id))
       },
     })
-    this.#producer = new Producer(cluster.clientOptions, {
-      acks: -1,
-      lingerMs: 0,
-      onDelivered: (delivery) => this.#recordOffsets(delivery),
-      onFailure: ({ error }) => this.#failures.push(error),
-    })
+    this.#writer = new RecordWriter(cluster.clientOptions, { lingerMs: 0 })
   }
 
   /** The number of input records that have been sent. */
@@ -260,19 +253,16 @@ export class Run {
   async #send(
     records: readonly { record: InputRecord; index: number; partition: number }[],
   ): Promise<void> {
-    const first = this.#producer.recordCount
-    for (const { record, partition } of records) {
-      const { key, value, headers, timestamp } = record.bytes
-      const target = await this.#producer.topic(record.topic)
-      const time = timestamp ?? this.setup.clock.now()
-      if (!target.append(time, key, value, headers, partition)) await this.#producer.room()
-    }
-    await this.#producer.flush()
-    if (this.#failures.length > 0) throw this.#failures[0]
+    const written = await this.#writer.write(
+      records.map(({ record, partition }) => ({
+        topic: record.topic,
+        records: [{ ...record.bytes, partition }],
+      })),
+    )
     for (const [i, { record, index, partition }] of records.entries()) {
       const { topic, key, value } = record
       // A retried batch is acknowledged without its offset.
-      const offset = this.#offsets.get(first + i) ?? this.#findNextOffset({ topic, partition })
+      const offset = Number(written[i]!.offset ?? this.#findNextOffset({ topic, partition }))
       this.#sent.push({ topic, partition, offset, key, value, index })
     }
   }
@@ -280,14 +270,6 @@ export class Run {
   #findNextOffset(at: Pick<Placed, 'topic' | 'partition'>): number {
     const last = this.#sent.findLast((record) => partitionName(record) === partitionName(at))
     return last === undefined ? (this.#starts.get(partitionName(at)) ?? 0) : last.offset + 1
-  }
-
-  #recordOffsets({ baseOffset, ranges }: Delivery): void {
-    if (baseOffset < 0n) return
-    let offset = Number(baseOffset)
-    for (const { first, count } of ranges) {
-      for (let i = 0; i < count; i++) this.#offsets.set(first + i, offset++)
-    }
   }
 
   /** Adds a partition to each input topic, and resolves with their numbers. */
@@ -300,7 +282,7 @@ export class Run {
       added.set(topic, count)
     }
     this.#inputPartitions = await cluster.listPartitions(reads)
-    await this.#producer.cluster.metadata(reads)
+    await this.#writer.cluster.metadata(reads)
     return added
   }
 
@@ -418,6 +400,6 @@ export class Run {
   async close(): Promise<void> {
     await this.service.destroyAll()
     await this.#reader?.close()
-    await this.#producer.close()
+    await this.#writer.close()
   }
 }

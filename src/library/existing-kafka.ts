@@ -17,7 +17,7 @@ import { KafkaError } from '../protocol/errors.ts'
 import { listNewTopics } from './new-topics.ts'
 import { createDecoderFactory, type OffsetRange, readTopic } from './read.ts'
 import type { KafkaOptions, KafkaRecord, NewRecord, ReadOptions } from './types.ts'
-import { writeRecords } from './write.ts'
+import { writeTopic } from './write.ts'
 
 const connectTimeoutMs = 10_000
 
@@ -72,7 +72,7 @@ export class ExistingKafka {
   }
 
   produce(topic: string, records: readonly NewRecord[]): Promise<void> {
-    return writeRecords(this.#options, topic, records)
+    return writeTopic(this.#options, topic, records)
   }
 
   records(topic: string, options: ReadOptions): Promise<KafkaRecord[]> {

@@ -84,8 +84,8 @@ export class AttachedKafka implements Kafka {
   ): Promise<void> {
     const list = isList(records) ? records : [records]
     return this.#untilStopped(async () => {
-      const { writeRecords } = await import('./write.ts')
-      return writeRecords(this.#connecting, topic, list)
+      const { writeTopic } = await import('./write.ts')
+      return writeTopic(this.#connecting, topic, list)
     })
   }
 

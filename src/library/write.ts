@@ -1,38 +1,32 @@
-import { Producer } from '../client/producer.ts'
-import { type ClientOptions, clientSettings } from '../client/settings.ts'
-import type { KafkaError } from '../protocol/errors.ts'
+import type { ClientOptions } from '../client/settings.ts'
+import { type OutgoingRecord, writeRecords } from '../client/write-records.ts'
 import type { NewRecord, RecordValue } from './types.ts'
 
-/** Resolves when all replicas in sync have the records. Throws the first error. */
-export async function writeRecords(
+/** Resolves when all in-sync replicas have the records. Throws the first error. */
+export async function writeTopic(
   options: ClientOptions,
   topic: string,
   records: readonly (string | NewRecord)[],
 ): Promise<void> {
-  const failures: KafkaError[] = []
-  const onFailure = ({ error }: { error: KafkaError }) => failures.push(error)
-  const producer = new Producer(options, { acks: -1, lingerMs: 0, onFailure })
-  const { clock } = clientSettings(options).host
-  try {
-    const target = await producer.topic(topic)
-    for (const each of records) {
-      const record = typeof each === 'string' ? { value: each } : each
-      const { key = null, value = null, headers = {}, partition = null } = record
-      const pairs: [string, RecordValue][] = Array.isArray(headers)
-        ? headers
-        : Object.entries(headers)
-      const named = pairs.map(([name, text]) => ({
-        key: name,
-        value: bytesOf(text),
-      }))
-      const timestamp = record.timestamp ?? clock.now()
-      const hasRoom = target.append(timestamp, bytesOf(key), bytesOf(value), named, partition)
-      if (!hasRoom) await producer.room()
+  await writeRecords(options, [{ topic, records: encodeRecords(records) }], { lingerMs: 0 })
+}
+
+/** Lazy, so that the encoded records don't all have to fit in memory. */
+function* encodeRecords(records: readonly (string | NewRecord)[]): Iterable<OutgoingRecord> {
+  for (const given of records) {
+    const record = typeof given === 'string' ? { value: given } : given
+    const { key = null, value = null, headers = {}, partition, timestamp } = record
+    const pairs: [string, RecordValue][] = Array.isArray(headers)
+      ? headers
+      : Object.entries(headers)
+    yield {
+      key: bytesOf(key),
+      value: bytesOf(value),
+      headers: pairs.map(([name, text]) => ({ key: name, value: bytesOf(text) })),
+      partition,
+      timestamp,
     }
-  } finally {
-    await producer.close()
   }
-  if (failures.length > 0) throw failures[0]
 }
 
 function bytesOf(value: RecordValue): Uint8Array | null {

@@ -11,11 +11,10 @@ import {
 } from '../../client/admin/topics.ts'
 import { waitForBrokers } from '../../client/admin/wait-for-brokers.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { Producer } from '../../client/producer.ts'
 import { orThrow, type Result } from '../../client/result.ts'
+import { writeRecords } from '../../client/write-records.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { pollUntil } from '../../host/clock.ts'
-import type { KafkaError } from '../../protocol/errors.ts'
 import { planReplicationFactor } from '../replicas.ts'
 import { configChanges, morePartitions, newTopic } from './check.ts'
 import type { Change } from './plan.ts'
@@ -175,22 +174,15 @@ async function changeReplicas(
 async function produce(cluster: Cluster, topics: readonly WantedTopic[]): Promise<void> {
   const seeded = topics.filter(({ records }) => records.length > 0)
   if (seeded.length === 0) return
-  const failures: { topic: string; error: KafkaError }[] = []
-  const producer = new Producer(cluster, { onFailure: (failure) => failures.push(failure) })
-  try {
-    for (const { name, records } of seeded) {
-      const topic = await producer.topic(name)
-      for (const { value: record } of records) {
-        const { key, value, headers, partition } = record
-        const timestamp = record.timestamp ?? cluster.settings.host.clock.now()
-        if (!topic.append(timestamp, key, value, headers, partition)) await producer.room()
-      }
-    }
-  } finally {
-    await producer.close()
-  }
-  const [first] = failures
-  if (first !== undefined) {
-    throw new ClusterError(`topic ${first.topic}: records not written: ${first.error.message}`)
-  }
+  await writeRecords(
+    cluster,
+    seeded.map(({ name, records }) => ({
+      topic: name,
+      records: records.map(({ value }) => value),
+    })),
+    {
+      toError: ({ topic, error }) =>
+        new ClusterError(`topic ${topic}: records not written: ${error.message}`),
+    },
+  )
 }

@@ -1,54 +1,23 @@
-/** Produces a record for a console. */
+/** Produces a record that a user has entered in `top` or the web UI. */
 
 import type { Cluster } from '../../client/cluster.ts'
-import type { DeliveryFailure } from '../../client/producer/settings.ts'
-import { Producer } from '../../client/producer.ts'
-import { producerOptions } from '../../client/write-records.ts'
+import {
+  type OutgoingRecord,
+  producerOptions,
+  type Written,
+  writeRecords,
+} from '../../client/write-records.ts'
 import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
-import type { Header } from '../../protocol/batch/headers.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 
-export type NewMessage = {
-  readonly topic: string
-  /** By default the hash of the key determines the partition. */
-  readonly partition?: number | null
-  readonly key: Uint8Array | null
-  /** Null writes a tombstone. */
-  readonly value: Uint8Array | null
-  readonly headers?: readonly Header[]
-  /** In milliseconds. The current time by default. */
-  readonly timestamp?: number
-}
+export type NewMessage = OutgoingRecord & { readonly topic: string }
 
-export type Written = {
-  readonly partition: number
-  /**
-   * Null if a response was lost. The next response then only says that the broker already has the
-   * record.
-   */
-  readonly offset: bigint | null
-}
-
-/** Resolves when all replicas in sync have the record. */
-export async function produceMessage(
-  cluster: Cluster,
-  { topic, partition = null, key, value, headers = [], timestamp }: NewMessage,
-): Promise<Written> {
-  await ensureWritable(cluster, { topic, partition })
-  const written: Written[] = []
-  const failures: DeliveryFailure[] = []
-  const producer = new Producer(cluster, {
-    ...producerOptions,
-    lingerMs: 0,
-    onDelivered: ({ partition: at, baseOffset }) =>
-      written.push({ partition: at, offset: baseOffset < 0n ? null : baseOffset }),
-    onFailure: (failure) => failures.push(failure),
-  })
-  const target = await producer.topic(topic)
-  target.append(timestamp ?? cluster.settings.host.clock.now(), key, value, headers, partition)
-  await producer.close()
-  if (failures[0] !== undefined) throw failures[0].error
-  return written[0]!
+/** Resolves when all in-sync replicas have the record. */
+export async function produceMessage(cluster: Cluster, message: NewMessage): Promise<Written> {
+  await ensureWritable(cluster, message)
+  const topics = [{ topic: message.topic, records: [message] }]
+  const [written] = await writeRecords(cluster, topics, { ...producerOptions, lingerMs: 0 })
+  return written!
 }
 
 /**
@@ -58,7 +27,7 @@ export async function produceMessage(
  */
 export async function ensureWritable(
   cluster: Cluster,
-  { topic, partition = null }: { topic: string; partition?: number | null },
+  { topic, partition = null }: { topic: string; partition?: number | null | undefined },
 ): Promise<void> {
   const { isInternal, partitions } = await findExistingTopic(cluster, topic)
   if (isInternal) {
