@@ -19,13 +19,13 @@ test.each(tables)('every %s configuration has a description', (type, configs) =>
 
 test('the description of a topic default names the topic configuration', () => {
   expect(documentationOf('broker', 'log.retention.hours')).toBe(
-    'The default of retention.ms for topics. How long records are kept. After that their segment may be deleted. -1 keeps them forever.',
+    'Default retention.ms for topics. How long to retain records before their segment can be deleted. -1 means no limit.',
   )
 })
 
 test('the description of a group limit names the group configuration', () => {
   expect(documentationOf('broker', 'group.consumer.max.session.timeout.ms')).toBe(
-    'The highest value that a group may have for consumer.session.timeout.ms.',
+    'Maximum value that a group may set for consumer.session.timeout.ms.',
   )
 })
 

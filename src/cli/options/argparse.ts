@@ -25,7 +25,7 @@ type Scope = {
   readonly fail: (message: string, unknown?: string) => ToolError
 }
 
-const help: OptionDeclaration = { name: 'help', short: 'h', description: 'Show this help.' }
+const help: OptionDeclaration = { name: 'help', short: 'h', description: 'Print this help.' }
 
 /** `report` gives an error the form that the tool prints. */
 export function parseCommand(

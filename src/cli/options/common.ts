@@ -2,12 +2,12 @@ import type { Declarations, OptionDeclaration } from './declare.ts'
 
 export const versionOption = {
   name: 'version',
-  description: 'Show the version of Kafka that the tools correspond to.',
+  description: 'Print the Kafka version that the tool is compatible with.',
 } as const satisfies OptionDeclaration
 
 /** The options that all tools have, here and in Kafka. */
 export const helpAndVersion = [
-  { name: 'help', description: 'Show this help.' },
+  { name: 'help', description: 'Print this help.' },
   versionOption,
 ] as const satisfies Declarations
 
@@ -16,8 +16,7 @@ export function bootstrapOption(shown: string) {
   return [
     {
       name: 'bootstrap-server',
-      description:
-        'Addresses of brokers, separated by commas: host:port, or the path of a Unix socket.',
+      description: 'Comma-separated broker addresses: host:port, or the path of a Unix socket.',
       argument: { type: 'String', name: shown },
     },
   ] as const satisfies Declarations
@@ -28,7 +27,7 @@ export function bootstrapControllerOption(shown: string) {
   return [
     {
       name: 'bootstrap-controller',
-      description: 'Addresses of controllers, to use instead of brokers.',
+      description: 'Comma-separated controller addresses, to connect to instead of brokers.',
       argument: { type: 'String', name: shown },
     },
   ] as const satisfies Declarations
@@ -38,7 +37,7 @@ export function commandConfigOption(shown: string, client = 'admin client') {
   return [
     {
       name: 'command-config',
-      description: `File with settings of the ${client}.`,
+      description: `Properties file for the ${client}.`,
       argument: { type: 'String', name: shown, completes: 'file' },
     },
   ] as const satisfies Declarations
@@ -59,7 +58,7 @@ export const ownOptions = [
     description:
       'Directory of the local cluster, used when there is no --bootstrap-server (or set ' +
       'JACKDAW_HOME).',
-    argument: { type: 'String', name: 'folder', completes: 'file' },
+    argument: { type: 'String', name: 'directory', completes: 'file' },
     ours: true,
   },
   {

@@ -27,7 +27,7 @@ export function helpText(tool: ToolDeclaration, commands: CommandNames): string 
     const commandRows = sorted(options.filter((each) => !each.ours)).map(row)
     lines.push('', ...columns([[name, summary]], left), ...columns(commandRows, left))
   }
-  if (ownRows.length > 0) lines.push('', 'Of Jackdaw:', ...columns(ownRows, left))
+  if (ownRows.length > 0) lines.push('', 'Options added by Jackdaw:', ...columns(ownRows, left))
   if (tool.examples.length > 0) lines.push('', 'Examples:')
   lines.push(...exampleLines(tool, commands))
   return `${lines.map((line) => line.trimEnd()).join('\n')}\n`

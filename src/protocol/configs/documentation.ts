@@ -14,112 +14,110 @@ type Texts = { readonly [name: string]: string }
 
 const topic: Texts = {
   'cleanup.policy':
-    'What happens to old records. "delete" removes segments by age and size, "compact" keeps the last value of each key. With both, it does both. An empty list keeps everything.',
-  'compression.gzip.level': 'The gzip level if the broker compresses.',
-  'compression.lz4.level': 'The LZ4 level if the broker compresses.',
+    'Retention policy. "delete" removes old segments by age and size, and "compact" keeps the latest value of each key. You can combine both. An empty list keeps everything.',
+  'compression.gzip.level': 'Compression level when compression.type is gzip.',
+  'compression.lz4.level': 'Compression level when compression.type is lz4.',
   'compression.type':
-    'How batches are stored: compressed with this codec, uncompressed, or as the producer sent them (producer).',
-  'compression.zstd.level': 'The zstd level if the broker compresses.',
+    'Codec for stored batches. "producer" keeps the codec that the producer used.',
+  'compression.zstd.level': 'Compression level when compression.type is zstd.',
   'delete.retention.ms':
-    'How long a compacted topic keeps tombstones. Slow readers need them to see that a key was deleted.',
+    'How long a compacted topic retains tombstones. A consumer that lags by more than this can miss deletions.',
   'errors.deadletterqueue.group.enable':
     'Whether share groups may use this topic as their dead-letter topic.',
-  'file.delete.delay.ms': 'How long the files of a deleted segment stay on the disk.',
-  'flush.messages': 'The number of records after which the log is forced to the disk.',
-  'flush.ms': 'The time after which written records are forced to the disk.',
+  'file.delete.delay.ms': 'How long to wait before removing the files of a deleted segment.',
+  'flush.messages': 'Number of records between fsyncs of the log.',
+  'flush.ms': 'Maximum time before written records are fsynced.',
   'follower.replication.throttled.replicas':
-    'The replicas whose copying is limited at the follower, as partition:broker, or * for all.',
+    'Replicas to throttle on the follower side, as a list of partition:broker, or * for all.',
   'index.interval.bytes':
-    'The number of record bytes between two entries of the offset index. More entries find an offset faster and need more space.',
+    'Bytes of records between entries in the offset index. A smaller interval speeds up lookups and makes the index larger.',
   'leader.replication.throttled.replicas':
-    'The replicas whose copying is limited at the leader, as partition:broker, or * for all.',
+    'Replicas to throttle on the leader side, as a list of partition:broker, or * for all.',
   'local.retention.bytes':
-    'The number of bytes of a partition that stay on the broker after they were copied to remote storage. -2 stands for retention.bytes.',
+    'Bytes per partition to retain locally after they are copied to remote storage. -2 uses retention.bytes.',
   'local.retention.ms':
-    'How long records stay on the broker after they were copied to remote storage. -2 stands for retention.ms.',
-  'max.compaction.lag.ms': 'The longest time before a record is compacted.',
-  'max.decompressed.message.bytes':
-    'The largest size of a record in a compressed batch, after decompression.',
-  'max.message.bytes': 'The size of the largest batch that the topic accepts, after compression.',
+    'How long to retain records locally after they are copied to remote storage. -2 uses retention.ms.',
+  'max.compaction.lag.ms': 'Maximum time that a record remains ineligible for compaction.',
+  'max.decompressed.message.bytes': 'Maximum decompressed size of a record in a compressed batch.',
+  'max.message.bytes': 'Maximum size of a record batch, after compression.',
   'message.timestamp.after.max.ms':
-    'How far in the future the timestamp of a record may be. Later records are refused.',
+    "How far in the future a record's timestamp may be before the broker rejects it.",
   'message.timestamp.before.max.ms':
-    'How far in the past the timestamp of a record may be. Earlier records are refused.',
+    "How far in the past a record's timestamp may be before the broker rejects it.",
   'message.timestamp.type':
     "Whether records keep the producer's timestamp (CreateTime) or get the broker's (LogAppendTime).",
   'min.cleanable.dirty.ratio':
-    'The share of a log that must be new since the last compaction before it is compacted again.',
-  'min.compaction.lag.ms': 'The shortest time before a record may be compacted.',
-  'min.insync.replicas':
-    'The number of in-sync replicas that a write with acks=all needs. With fewer, the producer gets an error.',
-  preallocate: 'Whether a new segment gets its full size on the disk immediately.',
+    'Minimum fraction of the log that must be uncompacted before compaction runs.',
+  'min.compaction.lag.ms': 'Minimum time that a record remains uncompacted.',
+  'min.insync.replicas': 'Minimum number of in-sync replicas for a write with acks=all to succeed.',
+  preallocate: 'Whether to preallocate the file of a new segment.',
   'remote.copy.lag.bytes':
-    'How far the log must have grown past a segment before it is copied to remote storage.',
-  'remote.copy.lag.ms': 'How old a segment must be before it is copied to remote storage.',
+    'Bytes that must follow a segment before it is copied to remote storage.',
+  'remote.copy.lag.ms': 'Minimum age of a segment before it is copied to remote storage.',
   'remote.log.copy.disable':
-    'Whether nothing more is copied to remote storage. Copied records stay there.',
+    'Whether to stop copying segments to remote storage. Existing copies remain.',
   'remote.log.delete.on.disable':
-    'Whether the records in remote storage are deleted when the topic stops using it.',
-  'remote.storage.enable': 'Whether old segments are moved to remote storage.',
+    'Whether to delete remote segments when tiered storage is disabled for the topic.',
+  'remote.storage.enable': 'Whether to enable tiered storage for the topic.',
   'retention.bytes':
-    'The size of a partition above which its oldest segments are deleted. -1 means no limit.',
+    'Maximum size of a partition before its oldest segments are deleted. -1 means no limit.',
   'retention.ms':
-    'How long records are kept. After that their segment may be deleted. -1 keeps them forever.',
+    'How long to retain records before their segment can be deleted. -1 means no limit.',
   'segment.bytes':
-    'The largest size of a segment file. Old records are deleted by segment, so smaller segments are deleted earlier.',
-  'segment.index.bytes': 'The largest size of the offset index of a segment.',
+    'Maximum size of a segment file. Retention deletes whole segments, so smaller segments make it more precise.',
+  'segment.index.bytes': "Maximum size of a segment's offset index.",
   'segment.jitter.ms':
-    'The largest random part of segment.ms that is left out, so that many partitions do not start new segments at the same time.',
-  'segment.ms': 'The time after which a new segment starts, even if the old one is not full.',
+    "Maximum random jitter to subtract from segment.ms, so that partitions don't all roll at the same time.",
+  'segment.ms':
+    "Maximum time before the log rolls to a new segment, even if the current one isn't full.",
   'unclean.leader.election.enable':
-    'Whether a replica that is not in sync may become the leader if no other is left. The partition stays available but may lose records.',
+    'Whether an out-of-sync replica may become leader as a last resort. This keeps the partition available, but can lose records.',
 }
 
 const group: Texts = {
-  'consumer.assignment.interval.ms': 'The shortest time between two assignments of partitions.',
-  'consumer.heartbeat.interval.ms': 'The time between two heartbeats of a member.',
+  'consumer.assignment.interval.ms':
+    'Minimum interval between assignment updates for a consumer group.',
+  'consumer.heartbeat.interval.ms': 'Heartbeat interval for members of a consumer group.',
   'consumer.session.timeout.ms':
-    'The time without a heartbeat after which a member loses its partitions.',
+    'How long a consumer can go without a heartbeat before it is removed from its group.',
   'errors.deadletterqueue.copy.record.enable':
-    'Whether a dead letter has the key and value of the original record, or only headers that point to it.',
+    'Whether a dead-letter record includes the original key and value, or only headers that identify the original.',
   'errors.deadletterqueue.topic.name':
-    'The topic that receives the records that a share group rejects or fails to process. Empty means none.',
-  'share.assignment.interval.ms':
-    'The shortest time between two assignments of partitions to a share group.',
+    'Dead-letter topic for records that a share group rejects or fails to process. Empty disables it.',
+  'share.assignment.interval.ms': 'Minimum interval between assignment updates for a share group.',
   'share.auto.offset.reset':
-    'Where a share group starts if it has not read anything yet: earliest, latest or by_duration.',
+    "Where a share group starts in a partition that it hasn't consumed yet: earliest, latest or by_duration.",
   'share.delivery.count.limit':
-    'How many times a record is delivered if no member of a share group accepts it.',
-  'share.heartbeat.interval.ms': 'The time between two heartbeats of a member of a share group.',
+    'Maximum number of delivery attempts for a record in a share group.',
+  'share.heartbeat.interval.ms': 'Heartbeat interval for members of a share group.',
   'share.isolation.level':
     'Whether a share group also reads records of open and aborted transactions.',
   'share.partition.max.record.locks':
-    'The number of records of a partition that a share group may process at the same time.',
+    'Maximum number of in-flight records per partition for a share group.',
   'share.record.lock.duration.ms':
-    'How long a member of a share group may keep a record before another member gets it.',
-  'share.renew.acknowledge.enable':
-    'Whether members of a share group may ask for more time for a record.',
+    'How long a share consumer holds the lock on a record before the record is redelivered.',
+  'share.renew.acknowledge.enable': 'Whether share consumers may renew the lock on a record.',
   'share.session.timeout.ms':
-    'The time without a heartbeat after which a member leaves a share group.',
+    'How long a share consumer can go without a heartbeat before it is removed from its group.',
   'streams.assignment.interval.ms':
-    'The shortest time between two assignments of tasks to a streams group.',
-  'streams.assignor.name': 'The task assignor of a streams group.',
-  'streams.heartbeat.interval.ms':
-    'The time between two heartbeats of a member of a streams group.',
+    'Minimum interval between task assignment updates for a streams group.',
+  'streams.assignor.name': 'Task assignor for a streams group.',
+  'streams.heartbeat.interval.ms': 'Heartbeat interval for members of a streams group.',
   'streams.initial.rebalance.delay.ms':
     'How long a new streams group waits for more members before it assigns tasks.',
   'streams.num.standby.replicas':
-    'The number of copies that a streams group keeps of its state, to recover faster from a failure.',
+    'Number of standby replicas per stateful task, for faster failover.',
   'streams.rack.aware.assignment.tags':
-    'The client tags that every member of a streams group should set.',
+    'Client tags for rack-aware task assignment. Every member of the streams group should set them.',
   'streams.session.timeout.ms':
-    'The time without a heartbeat after which a member leaves a streams group.',
+    'How long a member can go without a heartbeat before it is removed from its streams group.',
 }
 
 const clientMetrics: Texts = {
-  'interval.ms': 'The time between two reports of a client.',
-  match: 'The clients that report, as name=pattern. The default is all clients.',
-  metrics: 'The prefixes of the metrics that are reported. * stands for all.',
+  'interval.ms': 'How often clients push metrics.',
+  match:
+    'Selectors for the clients that push metrics, as name=pattern. By default, all clients match.',
+  metrics: 'Name prefixes of the metrics to push, or * for all metrics.',
 }
 
 const texts = { topic, group, clientMetrics, broker: {} as Texts } satisfies {
@@ -140,7 +138,7 @@ function textOfLimit(name: string): string | null {
     /^group\.(consumer|share|streams)\.(min|max)\.(.+)$/.exec(name) ?? []
   const config = `${kind}.${limited}`
   if (!Object.hasOwn(group, config)) return null
-  return `The ${side === 'min' ? 'lowest' : 'highest'} value that a group may have for ${config}.`
+  return `${side === 'min' ? 'Minimum' : 'Maximum'} value that a group may set for ${config}.`
 }
 
 /** `log.retention.hours` is the default of the topics' retention.ms. */
@@ -152,5 +150,5 @@ function textOfDefault(name: string): string | null {
   const [kind, things] = Object.hasOwn(topic, found.name)
     ? (['topic', 'topics'] as const)
     : (['group', 'groups'] as const)
-  return `The default of ${found.name} for ${things}. ${texts[kind][found.name]}`
+  return `Default ${found.name} for ${things}. ${texts[kind][found.name]}`
 }

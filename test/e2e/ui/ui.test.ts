@@ -94,7 +94,7 @@ describe.skipIf(!hasBrowser)(
         '/topics': 'letters',
         '/topics/orders': 'customer-49',
         '/topics/orders/partitions': 'In sync',
-        '/topics/orders/settings': 'How long records are kept',
+        '/topics/orders/settings': 'How long to retain records',
         '/topics/orders/groups': 'billing',
         '/groups': 'billing',
         '/groups/billing': 'has no active members',

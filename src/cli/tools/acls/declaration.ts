@@ -16,88 +16,92 @@ export const aclsDeclaration = {
     ...bootstrapControllerOption('controller to connect to'),
     {
       name: 'command-config',
-      description: 'File with settings of the admin client.',
+      description: 'Properties file for the admin client.',
       argument: { type: 'String', name: 'command- config', optional: true, completes: 'file' },
     },
     { name: 'add', description: 'Add ACLs.' },
-    { name: 'remove', description: 'Remove ACLs. Without principals, all of the resources.' },
-    { name: 'list', description: 'List the ACLs, of all resources or of the given ones.' },
+    {
+      name: 'remove',
+      description:
+        'Remove ACLs. Without a principal, this removes all ACLs of the given resources.',
+    },
+    { name: 'list', description: 'List the ACLs of the given resources, or of all resources.' },
     {
       name: 'topic',
-      description: 'A topic. "*" means all topics.',
+      description: 'Topic resource, or "*" for all topics.',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'group',
-      description: 'A consumer group. "*" means all groups.',
+      description: 'Group resource, or "*" for all groups.',
       argument: { type: 'String', name: 'group', completes: 'group' },
     },
-    { name: 'cluster', description: 'The cluster as a resource.' },
+    { name: 'cluster', description: 'Select the cluster resource.' },
     {
       name: 'transactional-id',
-      description: 'A transactional id. "*" means all of them.',
+      description: 'Transactional ID resource, or "*" for all transactional IDs.',
       argument: { type: 'String', name: 'transactional-id' },
     },
     {
       name: 'delegation-token',
-      description: 'The id of a delegation token. "*" means all of them.',
+      description: 'Delegation token resource, or "*" for all tokens.',
       argument: { type: 'String', name: 'delegation- token' },
     },
     {
       name: 'user-principal',
-      description: 'A user as a resource, for the operations CreateTokens and DescribeTokens.',
+      description: 'User resource, for the CreateTokens and DescribeTokens operations.',
       argument: { type: 'String', name: 'user- principal' },
     },
     {
       name: 'resource-pattern-type',
       description:
-        'How names are compared: literal or prefixed. To list and remove also any, and match for all patterns that the name fits.',
+        'How resource names are matched: literal or prefixed. --list and --remove also accept any (both types) and match (every pattern that applies to the name).',
       argument: { type: 'String', oneOf: ['any', 'match', 'literal', 'prefixed'] },
       default: 'LITERAL',
     },
     {
       name: 'operation',
       description:
-        'Read, Write, Create, Delete, Alter, Describe, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite, CreateTokens, DescribeTokens, TwoPhaseCommit or All; may be repeated.',
+        'Operation to allow or deny: Read, Write, Create, Delete, Alter, Describe, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite, CreateTokens, DescribeTokens, TwoPhaseCommit or All. Repeatable.',
       argument: { type: 'String' },
       default: 'All',
     },
     {
       name: 'allow-principal',
-      description:
-        'The user who gets the permission, such as User:alice. "User:*" means everybody.',
+      description: 'Principal to allow, such as User:alice, or "User:*" for all users.',
       argument: { type: 'String', name: 'allow- principal' },
     },
     {
       name: 'deny-principal',
-      description:
-        'A user to whom the operations are denied. This takes precedence over --allow-principal.',
+      description: 'Principal to deny. Takes precedence over --allow-principal.',
       argument: { type: 'String', name: 'deny- principal' },
     },
     {
       name: 'allow-host',
-      description:
-        'The IP address from which --allow-principal has the permission. By default, any.',
+      description: 'IP address from which --allow-principal is allowed (default: all hosts).',
       argument: { type: 'String', name: 'allow-host' },
     },
     {
       name: 'deny-host',
-      description:
-        'The IP address from which the operations are denied to --deny-principal. By default, any.',
+      description: 'IP address from which --deny-principal is denied (default: all hosts).',
       argument: { type: 'String', name: 'deny-host' },
     },
     {
       name: 'principal',
-      description: 'With --list: only ACLs of this principal.',
+      description: 'With --list, show only this principal’s ACLs.',
       argument: { type: 'String', name: 'principal', optional: true },
     },
     {
       name: 'producer',
-      description: 'The ACLs that a producer needs for --topic and --transactional-id.',
+      description:
+        'Add or remove the ACLs that a producer needs for --topic and --transactional-id.',
     },
-    { name: 'idempotent', description: 'With --producer: also IdempotentWrite on the cluster.' },
-    { name: 'consumer', description: 'The ACLs that a consumer needs for --topic and --group.' },
-    { name: 'force', description: 'Remove ACLs without a question.' },
+    { name: 'idempotent', description: 'With --producer, include IdempotentWrite on the cluster.' },
+    {
+      name: 'consumer',
+      description: 'Add or remove the ACLs that a consumer needs for --topic and --group.',
+    },
+    { name: 'force', description: 'Remove ACLs without asking for confirmation.' },
     ...helpAndVersion,
     ...outputOption,
     // Kafka's tool has another option with the name --cluster.
@@ -105,14 +109,14 @@ export const aclsDeclaration = {
   ],
   examples: [
     {
-      does: 'Alice may write to a topic',
+      does: 'Allow Alice to produce to a topic',
       command: 'acls --add --allow-principal User:alice --producer --topic orders',
     },
     {
-      does: 'Bob may read all topics with a prefix, in any group',
+      does: 'Allow Bob to read all topics with a prefix, in any group',
       command:
         "acls --add --allow-principal User:bob --operation Read --topic shop- --resource-pattern-type prefixed && acls --add --allow-principal User:bob --operation Read --group '*'",
     },
-    { does: 'the permissions for a topic', command: 'acls --list --topic orders' },
+    { does: 'List a topic’s ACLs', command: 'acls --list --topic orders' },
   ],
 } as const satisfies ToolDeclaration

@@ -12,7 +12,7 @@ export const brokerApiVersionsDeclaration = {
   ],
   examples: [
     {
-      does: 'the requests that a broker supports',
+      does: 'List the APIs that each broker supports',
       command: 'broker-api-versions --bootstrap-server host:9092',
     },
   ],

@@ -5,26 +5,25 @@ const connection = [
   {
     name: 'bootstrap-server',
     short: 'b',
-    description:
-      'Addresses of brokers, separated by commas: host:port, or the path of a Unix socket.',
+    description: 'Comma-separated broker addresses: host:port, or the path of a Unix socket.',
     argument: { type: 'String', name: 'BOOTSTRAP_SERVER' },
   },
   {
     name: 'bootstrap-controller',
     short: 'C',
-    description: 'Addresses of controllers, to use instead of brokers.',
+    description: 'Comma-separated controller addresses, to connect to instead of brokers.',
     argument: { type: 'String', name: 'BOOTSTRAP_CONTROLLER' },
   },
   {
     name: 'config',
-    description: 'File with configurations of the admin client.',
+    description: 'Properties file for the admin client.',
     argument: { type: 'String', name: 'CONFIG', completes: 'file' },
     deprecated: 'command-config',
   },
   {
     name: 'command-config',
     short: 'c',
-    description: 'File with configurations of the admin client.',
+    description: 'Properties file for the admin client.',
     argument: { type: 'String', name: 'COMMAND_CONFIG', completes: 'file' },
   },
 ] as const satisfies Declarations
@@ -53,7 +52,7 @@ export const clusterDeclaration = {
         {
           name: 'id',
           short: 'i',
-          description: 'The id of a broker that has been removed permanently.',
+          description: 'ID of a broker that has been permanently removed.',
           argument: { type: 'Integer', name: 'ID' },
           required: true,
         },
@@ -68,7 +67,7 @@ export const clusterDeclaration = {
         {
           name: 'id',
           short: 'i',
-          description: 'The id of a controller that has left the quorum.',
+          description: 'ID of a controller that has left the quorum.',
           argument: { type: 'Integer', name: 'ID' },
           required: true,
         },
@@ -80,7 +79,7 @@ export const clusterDeclaration = {
       summary: 'List endpoints',
       options: [
         ...connection,
-        { name: 'include-fenced-brokers', description: 'Also show fenced brokers.' },
+        { name: 'include-fenced-brokers', description: 'Include fenced brokers.' },
       ],
       alternatives,
     },
@@ -92,9 +91,9 @@ export const clusterDeclaration = {
     },
   ],
   examples: [
-    { does: 'which cluster this is', command: 'cluster cluster-id' },
+    { does: 'Print the cluster ID', command: 'cluster cluster-id' },
     {
-      does: 'the brokers of the cluster',
+      does: 'List all brokers, including fenced ones',
       command: 'cluster list-endpoints --include-fenced-brokers',
     },
   ],

@@ -15,56 +15,56 @@ export const configsDeclaration = {
     ...bootstrapOption('server to connect to'),
     ...bootstrapControllerOption('controller to connect to'),
     ...commandConfigOption('command config property file'),
-    { name: 'describe', description: 'Show the configurations that are set.' },
-    { name: 'alter', description: 'Set or remove configurations.' },
+    { name: 'describe', description: 'Show the configs that are set.' },
+    { name: 'alter', description: 'Set or remove configs.' },
     {
       name: 'topic',
-      description: 'The topic.',
+      description: 'Topic name.',
       argument: { type: 'String', completes: 'topic' },
     },
     {
       name: 'client',
-      description: 'A client id, to read or set its quotas.',
+      description: 'Client ID, for its quotas.',
       argument: { type: 'String' },
     },
-    { name: 'client-defaults', description: 'The default quotas of clients.' },
+    { name: 'client-defaults', description: 'Select the default quotas for clients.' },
     {
       name: 'user',
-      description: 'A user, to read or set its quotas and SCRAM credentials.',
+      description: 'User name, for its quotas and SCRAM credentials.',
       argument: { type: 'String' },
     },
-    { name: 'user-defaults', description: 'The default quotas of users.' },
+    { name: 'user-defaults', description: 'Select the default quotas for users.' },
     {
       name: 'broker',
-      description: 'The id of the broker.',
+      description: 'Broker ID.',
       argument: { type: 'String' },
     },
-    { name: 'broker-defaults', description: 'The default configurations of all brokers.' },
+    { name: 'broker-defaults', description: 'Select the cluster-wide defaults for brokers.' },
     {
       name: 'broker-logger',
-      description: 'The id of a broker, to read or set the levels of its loggers.',
+      description: 'Broker ID, for its log levels.',
       argument: { type: 'String' },
     },
     {
       name: 'ip',
-      description: 'An IP address, to read or set its quotas.',
+      description: 'IP address, for its quotas.',
       argument: { type: 'String' },
     },
-    { name: 'ip-defaults', description: 'The default quotas of IP addresses.' },
+    { name: 'ip-defaults', description: 'Select the default quotas for IP addresses.' },
     {
       name: 'client-metrics',
-      description: 'A subscription to client metrics.',
+      description: 'Name of a client metrics subscription.',
       argument: { type: 'String' },
     },
     {
       name: 'group',
-      description: 'The group.',
+      description: 'Group ID.',
       argument: { type: 'String', completes: 'group' },
     },
     {
       name: 'entity-type',
       description:
-        'The older way to choose what to configure: topics, clients, users, brokers, ips, client-metrics, groups or broker-loggers, together with --entity-name.',
+        'Entity type, for use with --entity-name: topics, clients, users, brokers, ips, client-metrics, groups or broker-loggers.',
       argument: {
         type: 'String',
         oneOf: [
@@ -81,46 +81,46 @@ export const configsDeclaration = {
     },
     {
       name: 'entity-name',
-      description: 'The name of the entity, for --entity-type.',
+      description: 'Entity name, for use with --entity-type.',
       argument: { type: 'String' },
     },
     {
       name: 'entity-default',
-      description: 'The defaults of clients, users, brokers or ips, for --entity-type.',
+      description: 'Select the default entity of --entity-type clients, users, brokers or ips.',
     },
     {
       name: 'all',
-      description: 'Describe all configurations, including defaults.',
+      description: 'Describe all configs, including defaults.',
     },
     {
       name: 'add-config',
       description:
-        'Configurations to set: name=value, separated by commas. A value with commas needs brackets: name=[a,b].',
+        'Comma-separated configs to set (name=value). Put a value that contains commas in brackets: name=[a,b].',
       argument: { type: 'String' },
     },
     {
       name: 'add-config-file',
-      description: 'File with configurations to set, in the format of Java properties.',
+      description: 'Properties file with the configs to set.',
       argument: { type: 'String', completes: 'file' },
     },
     {
       name: 'delete-config',
-      description: 'Names of configurations to remove, separated by commas.',
+      description: 'Comma-separated names of the configs to remove.',
       argument: { type: 'String' },
     },
     ...usualOptions,
   ],
   examples: [
     {
-      does: 'keep a topic for a day',
+      does: 'Set a topic’s retention to one day',
       command: 'configs --alter --topic orders --add-config retention.ms=86400000',
     },
     {
-      does: 'all configurations of a topic, with defaults',
+      does: 'Show all of a topic’s configs, including defaults',
       command: 'configs --describe --topic orders --all',
     },
     {
-      does: 'reset a configuration to its default',
+      does: 'Reset a config to its default',
       command: 'configs --alter --topic orders --delete-config retention.ms',
     },
   ],

@@ -15,108 +15,108 @@ export const consoleConsumerDeclaration = {
   options: [
     {
       name: 'topic',
-      description: 'The topic to read.',
+      description: 'Topic to consume.',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'include',
-      description: 'Read all topics whose whole name matches this regular expression.',
+      description: 'Consume all topics whose full name matches this regular expression.',
       argument: { type: 'String', name: 'Java regex (String)' },
     },
     ...bootstrapOption('server to connect to'),
     {
       name: 'partition',
-      description: 'Read only this partition, or a list such as 0,1, without a group.',
+      description: 'Consume only this partition, or a list such as 0,1, without a consumer group.',
       argument: { type: 'Integer', name: 'partition' },
     },
     {
       name: 'offset',
       description:
-        'Where to start in each partition: an offset, earliest, latest, or -N for the last N records.',
+        'Start offset in each partition: a number, earliest, latest, or -N for the last N records.',
       argument: { type: 'String', name: 'consume offset' },
       default: 'latest',
     },
     {
       name: 'from-beginning',
-      description: 'Start with the oldest record if the group has no committed offset.',
+      description: 'Start at the earliest offset if the group has no committed offset.',
     },
     {
       name: 'group',
-      description: 'Read as a member of this group, and commit offsets.',
+      description: 'Join this consumer group and commit offsets.',
       argument: { type: 'String', name: 'consumer group id', completes: 'group' },
     },
     {
       name: 'max-messages',
-      description: 'Stop after this number of records.',
+      description: 'Exit after this many records.',
       argument: { type: 'Integer', name: 'num_messages' },
     },
     {
       name: 'timeout-ms',
-      description: 'Stop if no record arrives for this time.',
+      description: 'Exit if no record arrives for this many milliseconds.',
       argument: { type: 'Long', name: 'timeout_ms' },
     },
     {
       name: 'isolation-level',
-      description: 'read_committed leaves out the records of open and aborted transactions.',
+      description: 'With read_committed, skip the records of open and aborted transactions.',
       argument: { type: 'String', oneOf: ['read_committed', 'read_uncommitted'] },
       default: 'read_uncommitted',
     },
     {
       name: 'skip-message-on-error',
-      description: 'Skip records that cannot be printed.',
+      description: "Skip records that can't be formatted, instead of exiting.",
     },
     {
       name: 'formatter',
-      description: 'The class that formats records.',
+      description: 'Class that formats the records.',
       argument: { type: 'String', name: 'class' },
       default: defaultFormatter,
     },
     {
       name: 'formatter-property',
       description:
-        'A property of the formatter; may be repeated: print.timestamp, print.partition, print.offset, print.epoch, print.headers, print.key, print.value, key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer, headers.deserializer.',
+        'Formatter property (name=value): print.timestamp, print.partition, print.offset, print.epoch, print.headers, print.key, print.value, key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer or headers.deserializer. Repeatable.',
       argument: { type: 'String', name: 'prop' },
     },
     {
       name: 'property',
-      description: 'The old name.',
+      description: 'Formatter property (name=value).',
       argument: { type: 'String', name: 'prop' },
       deprecated: 'formatter-property',
     },
     {
       name: 'formatter-config',
-      description: 'File with properties of the formatter.',
+      description: 'Properties file for the formatter.',
       argument: { type: 'String', name: 'config file', completes: 'file' },
     },
     {
       name: 'key-deserializer',
-      description: 'The deserializer for keys, a class of Kafka’s serialization package.',
+      description: 'Key deserializer: a class in Kafka’s serialization package.',
       argument: { type: 'String', name: 'deserializer for keys' },
     },
     {
       name: 'value-deserializer',
-      description: 'The deserializer for values.',
+      description: 'Value deserializer: a class in Kafka’s serialization package.',
       argument: { type: 'String', name: 'deserializer for values' },
     },
     {
       name: 'enable-systest-events',
-      description: 'Print shutdown_complete at the end.',
+      description: 'Print shutdown_complete on exit, for Kafka’s system tests.',
     },
     {
       name: 'command-property',
-      description: 'A configuration of the consumer, name=value; may be repeated.',
+      description: 'Consumer property (name=value). Repeatable.',
       argument: { type: 'String', name: 'consumer_prop' },
     },
     {
       name: 'consumer-property',
-      description: 'The old name.',
+      description: 'Consumer property (name=value).',
       argument: { type: 'String', name: 'consumer_prop' },
       deprecated: 'command-property',
     },
     ...commandConfigOption('config file', 'consumer'),
     {
       name: 'consumer.config',
-      description: 'The old name.',
+      description: 'Properties file for the consumer.',
       argument: { type: 'String', name: 'config file', completes: 'file' },
       deprecated: 'command-config',
     },
@@ -181,19 +181,20 @@ export const consoleConsumerDeclaration = {
     },
     {
       name: 'value-format',
-      description: 'Decode values with one of the formats of --key-format.',
+      description:
+        'Decode values as string, long, int, short, double, float, boolean, uuid or hex, or with a schema file (.avsc, .proto, .json).',
       argument: { type: 'String', name: 'format', completes: 'file' },
       ours: true,
     },
     {
       name: 'message',
-      description: 'The Protobuf message of the values (default: the first one in the file).',
+      description: 'Protobuf message type of the values (default: the first one in the file).',
       argument: { type: 'String', name: 'name' },
       ours: true,
     },
     {
       name: 'key-message',
-      description: 'The Protobuf message of the keys.',
+      description: 'Protobuf message type of the keys (default: the first one in the file).',
       argument: { type: 'String', name: 'name' },
       ours: true,
     },
@@ -219,32 +220,32 @@ export const consoleConsumerDeclaration = {
   ],
   examples: [
     {
-      does: 'the first five records',
+      does: 'Print the first five records',
       command: 'console-consumer --topic orders --from-beginning --max-messages 5',
     },
     {
-      does: 'print keys, too',
+      does: 'Print keys as well as values',
       command: 'console-consumer --topic orders --formatter-property print.key=true',
     },
     {
-      does: 'errors of the last 15 minutes',
+      does: 'Print the errors of the last 15 minutes',
       command: "console-consumer --topic orders --from 15m --where '$.status >= 500'",
     },
     {
-      does: 'the last ten records of each partition, and new ones',
+      does: 'Print the last ten records of each partition, then follow',
       command: 'console-consumer --topic orders --tail 10 --follow',
     },
     {
-      does: 'complete records, for a program',
+      does: 'Print complete records as JSON Lines',
       command: 'console-consumer --topic orders --from-beginning --output jsonl',
     },
     {
-      does: 'the same for jq, which reads JSON values as objects',
+      does: 'Query JSON values with jq',
       command:
         "console-consumer --topic orders --from-beginning --timeout-ms 3000 --output objects | jq '.value.status'",
     },
     {
-      does: 'the last ten records of each partition, for people',
+      does: 'Pretty-print the last ten records of each partition',
       command: 'console-consumer --topic orders --tail 10 --output pretty',
     },
   ],

@@ -7,9 +7,9 @@ import { consoleConsumerDeclaration } from './declaration.ts'
 const changed: { readonly [option: string]: Partial<OptionDeclaration> } = {
   'formatter-property': {
     description:
-      'A property of the formatter; may be repeated: schema.registry.url, basic.auth.user.info, print.key, key.deserializer (for keys without a schema), print.schema.ids, schema.id.separator, print.timestamp, print.partition, print.offset, print.headers, headers.deserializer, key.separator, line.separator, headers.separator, null.literal.',
+      'Formatter property (name=value): schema.registry.url, basic.auth.user.info, print.key, key.deserializer (for keys without a schema), print.schema.ids, schema.id.separator, print.timestamp, print.partition, print.offset, print.headers, headers.deserializer, key.separator, line.separator, headers.separator or null.literal. Repeatable.',
   },
-  registry: { description: 'The schema registry, the same as schema.registry.url.' },
+  registry: { description: 'Schema registry URL. Same as the schema.registry.url property.' },
 }
 
 export function schemaConsumerDeclaration(
@@ -22,7 +22,7 @@ export function schemaConsumerDeclaration(
     name,
     kafkaName: `kafka-${name}`,
     isConfluents: true,
-    summary: `This tool reads records with ${title} from Kafka and prints them as JSON.`,
+    summary: `This tool reads ${title} records from Kafka and prints them as JSON.`,
     // `jackdaw consume` has the other forms.
     options: consoleConsumerDeclaration.options
       .filter((option) => !/^(output|(key|value)-format|(key-)?message)$/.test(option.name))
@@ -31,13 +31,13 @@ export function schemaConsumerDeclaration(
         ...(option.name === 'formatter' ? formatter : changed[option.name]),
       })),
     examples: [
-      { does: 'all records', command },
+      { does: 'Print all records', command },
       {
-        does: 'with keys that are text, and the ids of schemas',
+        does: 'Also print string keys and schema IDs',
         command: `${command} --formatter-property print.key=true --formatter-property key.deserializer=org.apache.kafka.common.serialization.StringDeserializer --formatter-property print.schema.ids=true`,
       },
       {
-        does: 'records of the last 15 minutes with a field above 100',
+        does: 'Filter the last 15 minutes by a field',
         command: `${name} --topic orders --from 15m --where '$.cents > 100'`,
       },
     ],

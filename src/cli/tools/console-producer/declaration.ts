@@ -15,15 +15,19 @@ export const consoleProducerDeclaration = {
   options: [
     {
       name: 'topic',
-      description: 'The topic to write to.',
+      description: 'Topic to produce to.',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
       required: true,
     },
     ...bootstrapOption('server to connect to'),
-    { name: 'sync', description: 'Wait for the answer to each record before the next is sent.' },
+    {
+      name: 'sync',
+      description: 'Wait for each record to be acknowledged before sending the next.',
+    },
     {
       name: 'compression-codec',
-      description: 'The compression: none, gzip, snappy, lz4 or zstd. Without a value, gzip.',
+      description:
+        'Compression codec: none, gzip, snappy, lz4 or zstd. Without a value, gzip is used.',
       argument: {
         type: 'String',
         name: 'compression-codec',
@@ -33,51 +37,52 @@ export const consoleProducerDeclaration = {
     },
     {
       name: 'batch-size',
-      description: 'The size of a batch for one partition, in bytes.',
+      description: 'Batch size per partition, in bytes.',
       argument: { type: 'Integer', name: 'size' },
       default: '16384',
     },
     {
       name: 'max-partition-memory-bytes',
-      description: 'The same as --batch-size, over which it takes precedence.',
+      description: 'Batch size per partition, in bytes. Overrides --batch-size.',
       argument: { type: 'Integer', name: 'memory in bytes per partition' },
       default: '16384',
       deprecated: 'batch-size',
     },
     {
       name: 'message-send-max-retries',
-      description: 'How often to retry after a temporary error.',
+      description: 'Number of retries after a retriable error.',
       argument: { type: 'Integer' },
       default: '3',
     },
     {
       name: 'retry-backoff-ms',
-      description: 'How long to wait before a retry, in milliseconds.',
+      description: 'Back-off before a retry, in milliseconds.',
       argument: { type: 'Long' },
       default: '100',
     },
     {
       name: 'timeout',
-      description: 'How long to wait for more records to fill a batch, in milliseconds.',
+      description:
+        'How long to wait for more records to fill a batch (linger.ms), in milliseconds.',
       argument: { type: 'Long', name: 'timeout_ms' },
       default: '1000',
     },
     {
       name: 'request-required-acks',
       description:
-        'Which replicas must have a record before it counts as sent: 0 for none, 1 for the leader, all or -1 for all in-sync replicas.',
+        'Required acknowledgements: 0 for none, 1 for the leader, all or -1 for all in-sync replicas.',
       argument: { type: 'String', name: 'request required acks', oneOf: ['0', '1', 'all', '-1'] },
       default: '-1',
     },
     {
       name: 'request-timeout-ms',
-      description: 'How long to wait for the response of a broker, in milliseconds.',
+      description: 'How long to wait for a broker’s response, in milliseconds.',
       argument: { type: 'Integer', name: 'request timeout ms' },
       default: '1500',
     },
     {
       name: 'metadata-expiry-ms',
-      description: 'How long to use metadata before they are requested again, in milliseconds.',
+      description: 'How often to refresh metadata, in milliseconds.',
       argument: { type: 'Long', name: 'metadata expiration interval' },
       default: '300000',
     },
@@ -89,54 +94,54 @@ export const consoleProducerDeclaration = {
     },
     {
       name: 'max-memory-bytes',
-      description: 'The size of the buffer for records that have not been sent yet, in bytes.',
+      description: 'Size of the buffer for unsent records, in bytes.',
       argument: { type: 'Long', name: 'total memory in bytes' },
       default: '33554432',
     },
     {
       name: 'socket-buffer-size',
-      description: 'The size of the TCP send buffer, in bytes.',
+      description: 'Size of the TCP send buffer, in bytes.',
       argument: { type: 'Integer', name: 'size' },
       default: '102400',
     },
     {
       name: 'line-reader',
-      description: 'The reader of standard input.',
+      description: 'Class that reads records from standard input.',
       argument: { type: 'String', name: 'reader_class' },
       default: lineReader,
     },
     {
       name: 'reader-property',
       description:
-        'A property of the reader; may be repeated: parse.key, key.separator, parse.headers, headers.delimiter, headers.separator, headers.key.separator, ignore.error, null.marker.',
+        'Reader property (name=value): parse.key, key.separator, parse.headers, headers.delimiter, headers.separator, headers.key.separator, ignore.error or null.marker. Repeatable.',
       argument: { type: 'String', name: 'prop' },
     },
     {
       name: 'property',
-      description: 'The old name.',
+      description: 'Reader property (name=value).',
       argument: { type: 'String', name: 'prop' },
       deprecated: 'reader-property',
     },
     {
       name: 'reader-config',
-      description: 'File with properties of the reader.',
+      description: 'Properties file for the reader.',
       argument: { type: 'String', name: 'config file', completes: 'file' },
     },
     {
       name: 'command-property',
-      description: 'A configuration of the producer, name=value; may be repeated.',
+      description: 'Producer property (name=value). Repeatable.',
       argument: { type: 'String', name: 'producer_prop' },
     },
     {
       name: 'producer-property',
-      description: 'The old name.',
+      description: 'Producer property (name=value).',
       argument: { type: 'String', name: 'producer_prop' },
       deprecated: 'command-property',
     },
     ...commandConfigOption('config file', 'producer'),
     {
       name: 'producer.config',
-      description: 'The old name.',
+      description: 'Properties file for the producer.',
       argument: { type: 'String', name: 'config file', completes: 'file' },
       deprecated: 'command-config',
     },
@@ -211,14 +216,13 @@ export const consoleProducerDeclaration = {
     },
     {
       name: 'message',
-      description:
-        'The Protobuf message of the values. The default is the first one in the schema.',
+      description: 'Protobuf message type of the values (default: the first one in the schema).',
       argument: { type: 'String', name: 'name' },
       ours: true,
     },
     {
       name: 'key-message',
-      description: 'The Protobuf message of the keys. The default is the first one in the schema.',
+      description: 'Protobuf message type of the keys (default: the first one in the schema).',
       argument: { type: 'String', name: 'name' },
       ours: true,
     },
@@ -242,24 +246,24 @@ export const consoleProducerDeclaration = {
   ],
   examples: [
     {
-      does: 'every line becomes a record',
+      does: 'Produce each line as a record',
       command: 'cat access.log | console-producer --topic orders',
     },
     {
-      does: 'key and value, with a colon between them',
+      does: 'Split each line into key and value at a colon',
       command:
         'console-producer --topic orders --reader-property parse.key=true --reader-property key.separator=:',
     },
     {
-      does: 'one record',
+      does: 'Produce one record with a key and a header',
       command: `console-producer --topic orders --key user-1 --header trace=1 --value '{"status": 200}'`,
     },
     {
-      does: 'records with values that are JSON',
+      does: 'Produce records from JSON Lines',
       command: `echo '{"key": "user-1", "value": {"status": 200}}' | console-producer --topic orders --input jsonl`,
     },
     {
-      does: 'copy the complete records of a topic',
+      does: 'Copy a topic, including keys and headers',
       command:
         'console-consumer --topic orders --from-beginning --timeout-ms 3000 --output jsonl | console-producer --topic copy --input jsonl',
     },

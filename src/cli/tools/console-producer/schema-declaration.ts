@@ -22,9 +22,9 @@ const omitted = [
 const changed: { readonly [option: string]: Partial<OptionDeclaration> } = {
   'reader-property': {
     description:
-      'A property of the reader; may be repeated: value.schema, value.schema.file or value.schema.id; schema.registry.url, basic.auth.user.info; parse.key, with key.schema or key.serializer; key.separator, parse.headers, null.marker, auto.register, use.latest.version, normalize.schemas and others of Confluent’s serializers.',
+      'Reader property (name=value): value.schema, value.schema.file or value.schema.id; schema.registry.url, basic.auth.user.info; parse.key, with key.schema or key.serializer; key.separator, parse.headers, null.marker, auto.register, use.latest.version, normalize.schemas and other settings of Confluent’s serializers. Repeatable.',
   },
-  registry: { description: 'The schema registry, the same as schema.registry.url.' },
+  registry: { description: 'Schema registry URL. Same as the schema.registry.url property.' },
 }
 
 export function schemaProducerDeclaration(
@@ -37,7 +37,7 @@ export function schemaProducerDeclaration(
     name,
     kafkaName: `kafka-${name}`,
     isConfluents: true,
-    summary: `This tool reads JSON from standard input and publishes it to Kafka with ${title}.`,
+    summary: `This tool reads JSON from standard input and publishes it to Kafka as ${title} records.`,
     options: consoleProducerDeclaration.options
       .filter((option) => !omitted.includes(option.name))
       .map((option) => ({
@@ -46,15 +46,15 @@ export function schemaProducerDeclaration(
       })),
     examples: [
       {
-        does: 'register a schema for the topic, and write records',
+        does: 'Register a schema and produce records with it',
         command: `cat orders.jsonl | ${command} value.schema.file=${file}`,
       },
       {
-        does: 'with keys that are text, before a tab',
+        does: 'Read a string key before a tab on each line',
         command: `${command} value.schema.file=${file} --reader-property parse.key=true --reader-property key.serializer=org.apache.kafka.common.serialization.StringSerializer`,
       },
       {
-        does: 'with a schema that the registry has',
+        does: 'Use a schema that is already registered',
         command: `${command} value.schema.id=1`,
       },
     ],

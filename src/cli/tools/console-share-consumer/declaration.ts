@@ -21,33 +21,32 @@ export const consoleShareConsumerDeclaration = {
     ...bootstrapOption('server to connect to'),
     {
       name: 'group',
-      description: `The share group, by default ${defaultGroup}. Each record goes to one of its members. A new group begins where its share.auto.offset.reset says, by default at the end.`,
+      description: `Share group to join (default: ${defaultGroup}). Each record goes to one member. A new group starts at the position that share.auto.offset.reset sets, which defaults to latest.`,
       argument: { type: 'String', name: 'share group id', completes: 'group' },
     },
     ...asInConsoleConsumer('max-messages'),
     {
       name: 'timeout-ms',
-      description: 'Stop if no record arrives for this time.',
+      description: 'Exit if no record arrives for this many milliseconds.',
       argument: { type: 'Integer', name: 'timeout_ms' },
     },
     {
       name: 'release',
-      description:
-        'Release the printed records instead of accepting them, so that they come again.',
+      description: 'Release records after printing them, so that they are redelivered.',
     },
     {
       name: 'reject',
-      description: 'Reject the printed records instead of accepting them. They do not come again.',
+      description: 'Reject records after printing them, so that they are never redelivered.',
     },
     {
       name: 'reject-message-on-error',
-      description: 'Reject records that cannot be printed, and go on.',
+      description: "Reject records that can't be formatted, instead of exiting.",
     },
     ...asInConsoleConsumer('formatter'),
     {
       name: 'formatter-property',
       description:
-        'A property of the formatter; may be repeated: print.delivery (how often the record was delivered), and all those of console-consumer.',
+        'Formatter property (name=value): print.delivery (the delivery count), or any property of console-consumer’s formatter. Repeatable.',
       argument: { type: 'String', name: 'prop' },
     },
     ...asInConsoleConsumer(
@@ -62,7 +61,7 @@ export const consoleShareConsumerDeclaration = {
     ...commandConfigOption('config file', 'consumer'),
     {
       name: 'consumer-config',
-      description: 'The old name.',
+      description: 'Properties file for the consumer.',
       argument: { type: 'String', name: 'config file', completes: 'file' },
       deprecated: 'command-config',
     },
@@ -72,16 +71,16 @@ export const consoleShareConsumerDeclaration = {
   ],
   examples: [
     {
-      does: 'work on new records; start it twice, and each record goes to one of the two',
+      does: 'Consume new records; run it twice to share the work',
       command: 'console-share-consumer --topic jobs --group workers',
     },
     {
-      does: 'look at one record and put it back',
+      does: 'Inspect one record and release it',
       command:
         'console-share-consumer --topic jobs --group workers --max-messages 1 --release --formatter-property print.delivery=true',
     },
     {
-      does: 'take one record at a time, so that other members get the rest',
+      does: 'Acquire one record at a time, leaving the rest to other members',
       command:
         'console-share-consumer --topic jobs --group workers --command-property share.acquire.mode=record_limit --command-property max.poll.records=1',
     },

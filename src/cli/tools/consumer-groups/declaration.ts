@@ -92,105 +92,106 @@ export const consumerGroupsDeclaration = {
   options: [
     ...bootstrapOption('server to connect to'),
     ...commandConfigOption('command config property file'),
-    { name: 'list', description: 'List the groups.' },
+    { name: 'list', description: 'List consumer groups.' },
     {
       name: 'describe',
-      description: 'Show offsets and lag, members, or the state of groups.',
+      description: 'Show a group’s offsets and lag, members or state.',
     },
-    { name: 'delete', description: 'Delete groups that have no members, with their offsets.' },
+    { name: 'delete', description: 'Delete inactive groups and their offsets.' },
     {
       name: 'delete-offsets',
-      description: 'Delete the committed offsets of a group for some topics.',
+      description: 'Delete a group’s committed offsets for the given topics.',
     },
     {
       name: 'reset-offsets',
       description:
-        'Change the committed offsets of a group without members. Choose the partitions (--topic, --all-topics) and the new offsets (--to-…, --shift-by, --by-duration, --from-file). Without --execute the plan is only shown.',
+        'Reset an inactive group’s offsets. Select the partitions (--topic or --all-topics) and the new offsets (--to-…, --shift-by, --by-duration or --from-file). Without --execute, this only prints the plan.',
     },
     {
       name: 'validate-regex',
-      description: 'Check whether a regular expression is valid RE2 syntax. Needs no broker.',
+      description:
+        'Check that a regular expression is valid RE2 syntax, without contacting a broker.',
       argument: { type: 'String', name: 'regex' },
     },
     {
       name: 'group',
-      description: 'The group; may be repeated.',
+      description: 'Consumer group. Repeatable.',
       argument: { type: 'String', name: 'consumer group', completes: 'group' },
     },
-    { name: 'all-groups', description: 'All groups.' },
+    { name: 'all-groups', description: 'Apply to all consumer groups.' },
     {
       name: 'topic',
-      description: 'A topic, or some of its partitions: orders:0,2. May be repeated.',
+      description: 'Topic, optionally with partitions, such as orders:0,2. Repeatable.',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'all-topics',
-      description: 'All partitions for which the group has committed offsets.',
+      description: 'Apply to all partitions in which the group has committed offsets.',
     },
     {
       name: 'offsets',
-      description: 'Describe offsets and lag. This is the default.',
+      description: 'Show offsets and lag. This is the default.',
       availableIf: ['describe'],
     },
-    { name: 'members', description: 'Describe the members.', availableIf: ['describe'] },
+    { name: 'members', description: 'Show the group’s members.', availableIf: ['describe'] },
     {
       name: 'state',
       description:
-        'Describe the state. With --list: show it, or list only groups in these states, separated by commas.',
+        'Show the group’s state. With --list, add a state column, or filter by a comma-separated list of states.',
       argument: { type: 'String', optional: true },
       availableIf: listOrDescribe,
     },
     {
       name: 'type',
-      description:
-        'With --list: show the type, or list only groups of these types, separated by commas.',
+      description: 'With --list, add a type column, or filter by a comma-separated list of types.',
       argument: { type: 'String', optional: true },
       availableIf: ['list'],
     },
-    { name: 'verbose', description: 'Describe with more columns.', availableIf: ['describe'] },
+    { name: 'verbose', description: 'Show additional columns.', availableIf: ['describe'] },
     {
       name: 'timeout',
       description: 'How long to wait for a response, in milliseconds.',
       argument: { type: 'Long', name: 'timeout (ms)' },
       default: '30000',
     },
-    { name: 'dry-run', description: 'Only show what --reset-offsets would do.' },
-    { name: 'execute', description: 'Commit the new offsets of --reset-offsets.' },
+    { name: 'dry-run', description: 'Print the plan of --reset-offsets without applying it.' },
+    { name: 'execute', description: 'Apply the plan of --reset-offsets.' },
     { name: 'export', description: 'Print the plan as CSV, for --from-file.' },
     {
       name: 'to-offset',
-      description: 'Continue at this offset.',
+      description: 'Reset to this offset.',
       argument: { type: 'Long', name: 'offset' },
     },
     {
       name: 'to-datetime',
       description:
-        'Continue at the first record at or after this time: YYYY-MM-DDThh:mm:ss.sss, yesterday, 2026-11-25 09:00.',
+        'Reset to the first record at or after this time, such as 2026-11-25T09:00:00.000, 2026-11-25 09:00 or yesterday.',
       argument: { type: 'String', name: 'datetime' },
     },
     {
       name: 'by-duration',
-      description: 'Continue at the records of this long ago: PnDTnHnMnS, 15m, 2h30m, 1d.',
+      description: 'Reset to the first record of this period, such as 15m or PT15M.',
       argument: { type: 'String', name: 'duration' },
     },
-    { name: 'to-earliest', description: 'Continue at the oldest record.' },
-    { name: 'to-latest', description: 'Continue after the last record.' },
-    { name: 'to-current', description: 'Keep the committed offsets.' },
+    { name: 'to-earliest', description: 'Reset to the earliest offset.' },
+    { name: 'to-latest', description: 'Reset to the latest offset.' },
+    { name: 'to-current', description: 'Reset to the current committed offset.' },
     {
       name: 'shift-by',
-      description: 'Move the offset forward by this number, or back if it is negative.',
+      description:
+        'Move the offset forward by this many records, or back if the number is negative.',
       argument: { type: 'Long', name: 'number-of-offsets' },
     },
     {
       name: 'from-file',
-      description: 'Continue at the offsets in this CSV file.',
+      description: 'Reset to the offsets in this CSV file.',
       argument: { type: 'String', name: 'path to CSV file', completes: 'file' },
     },
     ...helpAndVersion,
     {
       ...outputOption[0],
       description:
-        'The output format: table, plain (the text of Kafka’s tool), json, or with --describe prometheus (OpenMetrics).',
+        'Output format: table, plain (the same text as Kafka’s tool), json, or prometheus (OpenMetrics, with --describe).',
       argument: {
         type: 'String',
         name: 'form',
@@ -201,21 +202,24 @@ export const consumerGroupsDeclaration = {
     ...ownOptions,
   ],
   examples: [
-    { does: 'lag of a group', command: 'consumer-groups --describe --group billing' },
+    { does: 'Show a group’s lag', command: 'consumer-groups --describe --group billing' },
     {
-      does: 'read a topic again from the beginning',
+      does: 'Reprocess a topic from the beginning',
       command:
         'consumer-groups --reset-offsets --group billing --topic orders --to-earliest --execute',
     },
-    { does: 'watch lag', command: 'consumer-groups --describe --group billing --watch' },
+    { does: 'Watch the lag', command: 'consumer-groups --describe --group billing --watch' },
     {
-      does: 'wait in a script until everything has been read',
+      does: 'Wait in a script until the group has caught up',
       command: 'consumer-groups --describe --group billing --until-lag 0 --timeout 60000',
     },
     {
-      does: 'why partitions moved in the last hour',
+      does: 'Show why partitions moved in the last hour',
       command: 'consumer-groups --history --group billing --since 1h',
     },
-    { does: 'groups without members', command: 'consumer-groups --list --state empty' },
+    {
+      does: 'List the groups that have no members',
+      command: 'consumer-groups --list --state empty',
+    },
   ],
 } as const satisfies ToolDeclaration

@@ -9,64 +9,66 @@ export const consumerPerfTestDeclaration = {
     ...bootstrapOption('server to connect to'),
     {
       name: 'topic',
-      description: 'The topic to read.',
+      description: 'Topic to consume.',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'include',
-      description: 'Read all topics whose whole name matches this regular expression.',
+      description: 'Consume all topics whose full name matches this regular expression.',
       argument: { type: 'String', name: 'Java regex (String)' },
     },
     {
       name: 'num-records',
-      description: 'How many records to read.',
+      description: 'Number of records to consume.',
       argument: { type: 'Long', name: 'count' },
     },
     {
       name: 'messages',
-      description: 'How many records to read.',
+      description: 'Number of records to consume.',
       argument: { type: 'Long', name: 'count' },
       deprecated: 'num-records',
     },
     {
       name: 'group',
-      description: 'The consumer group. Without it, a new group is used.',
+      description: 'Consumer group (default: a new group).',
       argument: { type: 'String', name: 'gid', completes: 'group' },
     },
     {
       name: 'fetch-size',
-      description: 'The maximum size of a fetch from one partition, in bytes.',
+      description: 'Maximum bytes to fetch per partition in one request.',
       argument: { type: 'Integer', name: 'size' },
       default: '1048576',
     },
-    { name: 'from-latest', description: 'Start at the end if the group has no committed offset.' },
+    {
+      name: 'from-latest',
+      description: 'Start at the latest offset if the group has no committed offset.',
+    },
     {
       name: 'socket-buffer-size',
-      description: 'The size of the TCP receive buffer, in bytes.',
+      description: 'Size of the TCP receive buffer, in bytes.',
       argument: { type: 'Integer', name: 'size' },
       default: '2097152',
     },
     {
       name: 'command-property',
-      description:
-        'A configuration of the consumer, which takes precedence over the file. May be repeated.',
+      description: 'Consumer property (name=value), which overrides --command-config. Repeatable.',
       argument: { type: 'String', name: 'prop1=val1' },
     },
     ...commandConfigOption('config file', 'consumer'),
     {
       name: 'consumer.config',
-      description: 'File with configurations of the consumer.',
+      description: 'Properties file for the consumer.',
       argument: { type: 'String', name: 'config file', completes: 'file' },
       deprecated: 'command-config',
     },
     {
       name: 'print-metrics',
       description:
-        'Also print the number of records of each partition. A pipe gets totals in the format of Kafka’s metrics.',
+        'Also print the record count of each partition, or in a pipe, totals in the format of Kafka’s metrics.',
     },
     {
       name: 'show-detailed-stats',
-      description: 'Print statistics repeatedly, instead of one summary.',
+      description: 'Print statistics at every reporting interval instead of one summary.',
     },
     {
       name: 'timeout',
@@ -76,22 +78,22 @@ export const consumerPerfTestDeclaration = {
     },
     {
       name: 'reporting-interval',
-      description: 'How often --show-detailed-stats prints, in milliseconds.',
+      description: 'Interval for --show-detailed-stats, in milliseconds.',
       argument: { type: 'Long', name: 'interval_ms' },
       default: '5000',
     },
     {
       name: 'date-format',
-      description: 'The format of times, as for Java’s SimpleDateFormat.',
+      description: 'Timestamp format, as a Java SimpleDateFormat pattern.',
       argument: { type: 'String', name: 'date format' },
       default: 'yyyy-MM-dd HH:mm:ss:SSS',
     },
-    { name: 'hide-header', description: 'Leave out the header.' },
+    { name: 'hide-header', description: "Don't print the header line." },
     ...usualOptions,
   ],
   examples: [
     {
-      does: 'read a million records and measure the rate',
+      does: 'Measure the throughput of consuming a million records',
       command: 'consumer-perf-test --topic orders --num-records 1000000',
     },
   ],

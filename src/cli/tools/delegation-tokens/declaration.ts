@@ -8,56 +8,58 @@ export const delegationTokensDeclaration = {
   options: [
     {
       name: 'bootstrap-server',
-      description: 'Addresses of brokers, separated by commas: host:port.',
+      description: 'Comma-separated broker addresses (host:port).',
       argument: { type: 'String' },
       required: true,
     },
     {
       name: 'command-config',
-      description: 'File with the login of the admin client. It must not be one with a token.',
+      description:
+        'Properties file with the admin client’s credentials, which must not be a delegation token.',
       argument: { type: 'String', completes: 'file' },
       required: true,
     },
     { name: 'create', description: 'Create a token.' },
-    { name: 'describe', description: 'List the tokens that you may see.' },
+    { name: 'describe', description: 'List the tokens that you are authorized to describe.' },
     { name: 'renew', description: 'Renew a token.' },
-    { name: 'expire', description: 'End a token.' },
+    { name: 'expire', description: 'Expire a token.' },
     {
       name: 'owner-principal',
-      description: 'The owner of the token, such as User:alice. By default, you.',
+      description: 'Token owner, such as User:alice (default: the authenticated user).',
       argument: { type: 'String', optional: true },
     },
     {
       name: 'renewer-principal',
-      description: 'Who may renew the token besides its owner; may be repeated.',
+      description: 'Principal that may renew the token in addition to its owner. Repeatable.',
       argument: { type: 'String', optional: true },
     },
     {
       name: 'max-life-time-period',
-      description:
-        'Milliseconds after which the token cannot be renewed. -1 means the limit of the brokers.',
+      description: 'Maximum lifetime of the token in milliseconds, or -1 for the brokers’ limit.',
       argument: { type: 'Long', optional: true },
     },
     {
       name: 'renew-time-period',
-      description: 'Milliseconds from now to the new end. -1 means the default of the brokers.',
+      description:
+        'Renew the token for this many milliseconds from now, or -1 for the brokers’ default.',
       argument: { type: 'Long', optional: true },
     },
     {
       name: 'expiry-time-period',
-      description: 'Milliseconds from now to the new end. -1 ends the token at once.',
+      description:
+        'Expire the token this many milliseconds from now, or -1 to expire it immediately.',
       argument: { type: 'Long', optional: true },
     },
     {
       name: 'hmac',
-      description: 'The HMAC of the token.',
+      description: 'HMAC of the token.',
       argument: { type: 'String', optional: true },
     },
     ...usualOptions,
   ],
   examples: [
     {
-      does: 'create a token for a program',
+      does: 'Create a token for an application',
       command:
         'delegation-tokens --bootstrap-server host:9094 --command-config alice.properties --create --max-life-time-period -1',
     },

@@ -11,24 +11,24 @@ export const deleteRecordsDeclaration = {
     {
       name: 'offset-json-file',
       description:
-        'JSON file with the offsets below which records are deleted: {"version": 1, "partitions": [{"topic": "orders", "partition": 0, "offset": 100}]}. The offset −1 means the end of the log.',
+        'JSON file with the offsets before which to delete records: {"version": 1, "partitions": [{"topic": "orders", "partition": 0, "offset": 100}]}. An offset of -1 means the end of the log.',
       argument: { type: 'String', name: 'Offset json file path', completes: 'file' },
     },
     ...commandConfigOption('command config property file path'),
     ...usualOptions,
     {
       name: 'topic',
-      description: 'Delete all records of this topic, instead of those in --offset-json-file.',
+      description: 'Delete all records of this topic, instead of using --offset-json-file.',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
       ours: true,
     },
-    { name: 'yes', description: "Don't ask for confirmation of --topic.", ours: true },
+    { name: 'yes', description: 'With --topic, skip the confirmation.', ours: true },
   ],
   examples: [
     {
-      does: 'delete the records below the offsets in a file',
+      does: 'Delete the records before the offsets in a file',
       command: 'delete-records --offset-json-file offsets.json',
     },
-    { does: 'empty a topic', command: 'delete-records --topic orders' },
+    { does: 'Empty a topic', command: 'delete-records --topic orders' },
   ],
 } as const satisfies ToolDeclaration

@@ -11,48 +11,47 @@ export const dumpLogDeclaration = {
   options: [
     {
       name: 'files',
-      description:
-        'The files to show, separated by commas: segments, indexes, snapshots, checkpoints.',
+      description: 'Comma-separated files to dump: segments, indexes, snapshots or checkpoints.',
       argument: { type: 'String', name: 'file1, file2, ...', completes: 'file' },
       required: true,
     },
     {
       name: 'print-data-log',
-      description: 'Show keys and values. Each option for a decoder implies it.',
+      description: 'Print keys and values. Any decoder option implies this.',
     },
     {
       name: 'deep-iteration',
-      description: 'Show records, not only batches. --print-data-log implies it.',
+      description: 'Print individual records as well as batches. --print-data-log implies this.',
     },
     {
       name: 'verify-index-only',
-      description: 'Compare an index with its log, and show only differences.',
+      description: 'Verify an index against its log, and print only mismatches.',
     },
     {
       name: 'index-sanity-check',
-      description: 'Make only the checks of a broker at startup on an index.',
+      description: 'Run only the index checks that a broker runs at startup.',
     },
     {
       name: 'max-message-size',
-      description: 'The maximum size of a batch that an index points to, in bytes.',
+      description: 'Maximum size of a batch that an index points to, in bytes.',
       argument: { type: 'Integer', name: 'size' },
       default: '5242880',
     },
     {
       name: 'max-bytes',
-      description: 'Read only this many bytes of a .log file.',
+      description: 'Read at most this many bytes of a .log file.',
       argument: { type: 'Integer', name: 'size' },
       default: '2147483647',
     },
     {
       name: 'value-decoder-class',
-      description: 'The decoder for values.',
+      description: 'Class that decodes values.',
       argument: { type: 'String', optional: true },
       default: stringDecoder,
     },
     {
       name: 'key-decoder-class',
-      description: 'The decoder for keys.',
+      description: 'Class that decodes keys.',
       argument: { type: 'String', optional: true },
       default: stringDecoder,
     },
@@ -67,7 +66,7 @@ export const dumpLogDeclaration = {
     },
     {
       name: 'remote-log-metadata-decoder',
-      description: 'Decode records of tiered storage, which Jackdaw does not have.',
+      description: "Decode tiered storage records. Jackdaw doesn't support tiered storage.",
     },
     {
       name: 'share-group-state-decoder',
@@ -75,7 +74,7 @@ export const dumpLogDeclaration = {
     },
     {
       name: 'skip-record-metadata',
-      description: 'Show only the keys and values of records, and no control records.',
+      description: 'Print only keys and values, and skip control records.',
     },
     ...helpAndVersion,
     ...outputOption,
@@ -83,11 +82,11 @@ export const dumpLogDeclaration = {
   ],
   examples: [
     {
-      does: 'the content of a segment',
+      does: 'Print the records in a segment',
       command: 'dump-log --files orders-0/00000000000000000000.log --print-data-log',
     },
     {
-      does: 'the metadata of a cluster, for jq',
+      does: 'Print a cluster’s metadata log as JSON',
       command:
         'dump-log --files __cluster_metadata-0/00000000000000000000.log --cluster-metadata-decoder --output json',
     },

@@ -10,59 +10,58 @@ export const endToEndLatencyDeclaration = {
     ...bootstrapOption('bootstrap-server'),
     {
       name: 'topic',
-      description: 'The topic to write and to read. It is created if it does not exist.',
+      description: "Topic to produce to and consume from. It's created if it doesn't exist.",
       argument: { type: 'String', name: 'topic-name', completes: 'topic' },
     },
     {
       name: 'num-records',
-      description: 'The number of records, which are sent one after the other.',
+      description: 'Number of records to send, one at a time.',
       argument: { type: 'Integer', name: 'count' },
     },
     {
       name: 'producer-acks',
-      description:
-        'Which replicas must have a record before it counts: 1 for the leader, all for all in-sync replicas.',
+      description: 'Required acknowledgements: 1 for the leader, or all for all in-sync replicas.',
       argument: { type: 'String', name: 'producer-acks', oneOf: ['1', 'all'] },
     },
     {
       name: 'record-size',
-      description: 'The size of each value in bytes.',
+      description: 'Size of each value, in bytes.',
       argument: { type: 'Integer', name: 'bytes' },
     },
     {
       name: 'record-key-size',
-      description: 'The size of each key in bytes. 0 means no key.',
+      description: 'Size of each key in bytes, or 0 for no key.',
       argument: { type: 'Integer', name: 'bytes', optional: true },
       default: '0',
     },
     {
       name: 'num-headers',
-      description: 'The number of headers of each record.',
+      description: 'Number of headers per record.',
       argument: { type: 'Integer', name: 'count', optional: true },
       default: '0',
     },
     {
       name: 'record-header-key-size',
-      description: 'The size of each header’s key in bytes.',
+      description: 'Size of each header key, in bytes.',
       argument: { type: 'Integer', name: 'bytes', optional: true },
       default: '0',
     },
     {
       name: 'record-header-size',
-      description: 'The size of each header’s value in bytes. −1 means null.',
+      description: 'Size of each header value in bytes, or -1 for null.',
       argument: { type: 'Integer', name: 'bytes', optional: true },
       default: '0',
     },
     {
       name: 'command-config',
-      description: 'File with configurations of the clients.',
+      description: 'Properties file for the clients.',
       argument: { type: 'String', name: 'config-file', optional: true, completes: 'file' },
     },
     ...usualOptions,
   ],
   examples: [
     {
-      does: 'the time from a producer to a consumer',
+      does: 'Measure the latency from producer to consumer',
       command:
         'e2e-latency --topic latency --num-records 1000 --producer-acks all --record-size 100',
     },

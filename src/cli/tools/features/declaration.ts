@@ -9,26 +9,26 @@ import type { ToolDeclaration } from '../../options/declare.ts'
 
 const dryRun = {
   name: 'dry-run',
-  description: 'Check whether the change is possible, without making it.',
+  description: 'Validate the change without applying it.',
 } as const
 const unsafe = {
   name: 'unsafe',
-  description: 'Allow a change that loses metadata.',
+  description: 'Allow a downgrade that loses metadata.',
 } as const
 const metadata = {
   name: 'metadata',
-  description: 'The metadata version, such as 4.3-IV0.',
+  description: 'Metadata version, such as 4.3-IV0.',
   argument: { type: 'String', name: 'METADATA' },
   deprecated: 'release-version',
 } as const
 const releaseVersion = {
   name: 'release-version',
-  description: 'A release of Kafka, such as 4.3, or a metadata version, such as 4.3-IV0.',
+  description: 'Kafka release, such as 4.3, or metadata version, such as 4.3-IV0.',
   argument: { type: 'String', name: 'RELEASE_VERSION' },
 } as const
 const leveled = {
   name: 'feature',
-  description: 'A feature and its level: group.version=1. May be repeated.',
+  description: 'Feature and level, such as group.version=1. Repeatable.',
   argument: { type: 'String', name: 'FEATURE', collects: true },
 } as const
 
@@ -51,7 +51,7 @@ export const featuresDeclaration = {
       options: [
         {
           name: 'node-id',
-          description: 'The node to ask.',
+          description: 'ID of the node to query.',
           argument: { type: 'Integer', name: 'NODE_ID' },
         },
       ],
@@ -73,7 +73,7 @@ export const featuresDeclaration = {
       options: [
         {
           name: 'feature',
-          description: 'The feature. May be repeated.',
+          description: 'Feature name. Repeatable.',
           argument: { type: 'String', name: 'FEATURE', collects: true },
         },
         unsafe,
@@ -82,19 +82,19 @@ export const featuresDeclaration = {
     },
     {
       name: 'version-mapping',
-      summary: 'Show the feature levels of a release. Needs no broker.',
+      summary: 'Show the feature levels of a release, without contacting a broker.',
       options: [releaseVersion],
     },
     {
       name: 'feature-dependencies',
-      summary: 'Show which other features a feature level needs. Needs no broker.',
+      summary: 'Show the dependencies of a feature level, without contacting a broker.',
       options: [{ ...leveled, required: true }],
     },
   ],
   examples: [
-    { does: 'current and supported feature levels', command: 'features describe' },
+    { does: 'Show the current and supported feature levels', command: 'features describe' },
     {
-      does: 'check whether an upgrade is possible',
+      does: 'Check whether an upgrade is possible',
       command: 'features upgrade --feature group.version=1 --dry-run',
     },
   ],

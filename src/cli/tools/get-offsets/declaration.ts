@@ -10,19 +10,18 @@ export const getOffsetsDeclaration = {
     ...commandConfigOption('config file'),
     {
       name: 'topic',
-      description:
-        'The topics: names or regular expressions that match whole names, separated by commas. By default all topics.',
+      description: 'Comma-separated topic names or regular expressions (default: all topics).',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'partitions',
-      description: 'Only these partitions, separated by commas.',
+      description: 'Comma-separated partitions (default: all partitions).',
       argument: { type: 'String', name: 'partition ids' },
     },
     {
       name: 'topic-partitions',
       description:
-        'Topics with their partitions, separated by commas: orders:1, orders:0-3 (without 3), orders:5-, orders:-3, orders. Replaces --topic and --partitions.',
+        'Comma-separated topics with partitions, such as orders:1, orders:0-3 (excluding 3), orders:5-, orders:-3 or orders. Use this instead of --topic and --partitions.',
       argument: {
         type: 'String',
         name: 'topic1:1, topic2:0-3,topic3,topic4:5-,topic5:-3 ',
@@ -32,7 +31,7 @@ export const getOffsetsDeclaration = {
     {
       name: 'time',
       description:
-        'Which offset to show: a name, or for the first record at or after a time: milliseconds, 2026-11-25T09:00, 15m, yesterday.',
+        'Offset to print: a name such as earliest or latest, or the first offset at or after a time such as 2026-11-25T09:00, 15m, yesterday or epoch milliseconds.',
       argument: {
         type: 'String',
         name: '<timestamp> / -1 or latest / -2 or earliest / -3 or max- timestamp / -4 or earliest-local / -5 or latest-tiered / -6 or earliest- pending-upload',
@@ -41,18 +40,18 @@ export const getOffsetsDeclaration = {
     },
     {
       name: 'exclude-internal-topics',
-      description: 'Leave out Kafka’s internal topics.',
+      description: 'Exclude Kafka’s internal topics.',
     },
     ...usualOptions,
   ],
   examples: [
-    { does: 'the end offsets of a topic', command: 'get-offsets --topic orders' },
+    { does: 'Print a topic’s end offsets', command: 'get-offsets --topic orders' },
     {
-      does: 'the first offsets of two partitions',
+      does: 'Print the start offsets of two partitions',
       command: 'get-offsets --topic-partitions orders:0-2 --time earliest',
     },
     {
-      does: 'the first offsets of a day',
+      does: 'Print the first offsets of a given day',
       command: 'get-offsets --topic orders --time 2026-11-25',
     },
   ],

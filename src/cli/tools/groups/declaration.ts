@@ -8,10 +8,10 @@ export const groupsDeclaration = {
   options: [
     ...bootstrapOption('server to connect to'),
     ...commandConfigOption('command config property file'),
-    { name: 'list', description: 'List the groups.' },
+    { name: 'list', description: 'List groups.' },
     {
       name: 'group-type',
-      description: 'Only groups of this type: classic, consumer, share or streams.',
+      description: 'Filter by group type: classic, consumer, share or streams.',
       argument: {
         type: 'String',
         name: 'type',
@@ -20,16 +20,16 @@ export const groupsDeclaration = {
     },
     {
       name: 'protocol',
-      description: 'Only groups of this protocol: consumer, connect …',
+      description: 'Filter by protocol, such as consumer or connect.',
       argument: { type: 'String', name: 'protocol' },
     },
-    { name: 'consumer', description: 'Only consumer groups, of both protocols.' },
-    { name: 'share', description: 'Only share groups.' },
-    { name: 'streams', description: 'Only streams groups.' },
+    { name: 'consumer', description: 'List only consumer groups, with either group protocol.' },
+    { name: 'share', description: 'List only share groups.' },
+    { name: 'streams', description: 'List only streams groups.' },
     ...usualOptions,
   ],
   examples: [
-    { does: 'all groups', command: 'groups --list' },
-    { does: 'groups of consumers', command: 'groups --list --consumer' },
+    { does: 'List all groups', command: 'groups --list' },
+    { does: 'List only consumer groups', command: 'groups --list --consumer' },
   ],
 } as const satisfies ToolDeclaration

@@ -11,38 +11,38 @@ export const leaderElectionDeclaration = {
     ...commandConfigOption('Config file'),
     {
       name: 'admin.config',
-      description: 'File with configurations of the admin client.',
+      description: 'Properties file for the admin client.',
       argument: { type: 'String', name: 'config file', completes: 'file' },
       deprecated: 'command-config',
     },
     {
       name: 'election-type',
       description:
-        'preferred: the first replica becomes the leader. unclean: any live replica becomes the leader of a partition that has none, even if records are lost.',
+        'With preferred, elect each partition’s first replica. With unclean, elect any live replica for a partition without a leader, even if that loses records.',
       argument: { type: 'String', name: 'election type', oneOf: ['preferred', 'unclean'] },
     },
     {
       name: 'topic',
-      description: 'The topic. Needs --partition.',
+      description: 'Topic name. Requires --partition.',
       argument: { type: 'String', name: 'topic name', completes: 'topic' },
     },
     {
       name: 'partition',
-      description: 'The number of the partition.',
+      description: 'Partition number. Requires --topic.',
       argument: { type: 'Integer', name: 'partition id' },
     },
-    { name: 'all-topic-partitions', description: 'All partitions that can elect a leader.' },
+    { name: 'all-topic-partitions', description: 'Run the election for all eligible partitions.' },
     {
       name: 'path-to-json-file',
       description:
-        'JSON file with partitions: {"partitions": [{"topic": "orders", "partition": 0}]}.',
+        'JSON file with the partitions: {"partitions": [{"topic": "orders", "partition": 0}]}.',
       argument: { type: 'String', name: 'Path to JSON file', completes: 'file' },
     },
     ...usualOptions,
   ],
   examples: [
     {
-      does: 'return leadership to brokers that were down',
+      does: 'Return leadership to brokers that were down',
       command: 'leader-election --election-type preferred --all-topic-partitions',
     },
   ],

@@ -11,20 +11,20 @@ export const logDirsDeclaration = {
     { name: 'describe', description: 'Show the log directories and their replicas.' },
     {
       name: 'topic-list',
-      description: 'Only these topics, separated by commas.',
+      description: 'Comma-separated topics (default: all topics).',
       argument: { type: 'String', name: 'Topic list', completes: 'topic' },
       default: '',
     },
     {
       name: 'broker-list',
-      description: 'Only these brokers, separated by commas.',
+      description: 'Comma-separated broker IDs (default: all brokers).',
       argument: { type: 'String', name: 'Broker list' },
       default: '',
     },
     ...usualOptions,
   ],
   examples: [
-    { does: 'the size of all replicas', command: 'log-dirs --describe --output table' },
-    { does: 'the size of a topic', command: 'log-dirs --describe --topic-list orders' },
+    { does: 'Show the size of every replica', command: 'log-dirs --describe --output table' },
+    { does: 'Show the size of one topic', command: 'log-dirs --describe --topic-list orders' },
   ],
 } as const satisfies ToolDeclaration

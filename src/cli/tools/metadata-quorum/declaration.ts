@@ -6,7 +6,7 @@ import {
 } from '../../options/common.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
 
-const dryRun = { name: 'dry-run', description: 'Only show what would be done.' } as const
+const dryRun = { name: 'dry-run', description: 'Print the change without applying it.' } as const
 
 export const metadataQuorumDeclaration = {
   name: 'metadata-quorum',
@@ -18,7 +18,7 @@ export const metadataQuorumDeclaration = {
     {
       name: 'command-config',
       description:
-        'File with configurations of the admin client. For add-controller, the configuration file of the controller.',
+        'Properties file for the admin client. For add-controller, pass the controller’s own properties file.',
       argument: { type: 'String', name: 'COMMAND_CONFIG', completes: 'file' },
     },
     ...outputOption,
@@ -30,11 +30,11 @@ export const metadataQuorumDeclaration = {
       name: 'describe',
       summary: 'Describe the metadata quorum info',
       options: [
-        { name: 'status', description: 'Show the leader, the voters, and the largest lag.' },
+        { name: 'status', description: 'Show the leader, the voters and the maximum lag.' },
         { name: 'replication', description: 'Show the lag of each controller and broker.' },
         {
           name: 'human-readable',
-          description: 'With --replication, show how long ago instead of timestamps.',
+          description: 'With --replication, show relative times instead of timestamps.',
         },
       ],
     },
@@ -50,26 +50,26 @@ export const metadataQuorumDeclaration = {
         {
           name: 'controller-id',
           short: 'i',
-          description: 'The id of the controller.',
+          description: 'Controller ID.',
           argument: { type: 'Integer', name: 'CONTROLLER_ID' },
           required: true,
         },
         {
           name: 'controller-directory-id',
           short: 'd',
-          description: 'The id of its metadata directory.',
+          description: 'ID of the controller’s metadata directory.',
           argument: { type: 'String', name: 'CONTROLLER_DIRECTORY_ID' },
           required: true,
         },
         dryRun,
-        { name: 'unregister', description: 'Also remove the controller’s registration.' },
+        { name: 'unregister', description: 'Also unregister the controller.' },
       ],
     },
   ],
   examples: [
-    { does: 'the leader and the voters', command: 'metadata-quorum describe --status' },
+    { does: 'Show the leader and the voters', command: 'metadata-quorum describe --status' },
     {
-      does: 'the lag of each node',
+      does: 'Show each node’s lag',
       command: 'metadata-quorum describe --replication --human-readable',
     },
   ],

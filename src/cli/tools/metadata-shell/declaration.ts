@@ -5,23 +5,23 @@ export const metadataShellDeclaration = {
   name: 'metadata-shell',
   kafkaName: 'kafka-metadata-shell',
   summary:
-    'Shows the metadata of a cluster as folders and files. Give a command (ls, cat, find or tree), or none for a prompt.',
+    'Browse a cluster’s metadata as directories and files. Pass a command (ls, cat, find or tree), or omit it to get a prompt.',
   operands: 'command',
   options: [
     {
       name: 'snapshot',
       short: 's',
       description:
-        "A snapshot or a segment of the metadata log, or its folder. At a terminal the default is the local cluster's.",
+        'Snapshot, segment or directory of a metadata log. In a terminal, the default is the local cluster’s log.',
       argument: { type: 'String', name: 'SNAPSHOT', completes: 'file' },
       required: true,
     },
     ...ownOptions.filter(({ name }) => name === 'home' || name === 'debug'),
   ],
   examples: [
-    { does: 'look around in the metadata of the local cluster', command: 'metadata-shell' },
+    { does: 'Browse the local cluster’s metadata', command: 'metadata-shell' },
     {
-      does: 'the partitions of a topic in a copied metadata log',
+      does: 'Show a topic’s partitions in a copy of a metadata log',
       command: 'metadata-shell -s __cluster_metadata-0 tree /image/topics/byName/orders',
     },
   ],

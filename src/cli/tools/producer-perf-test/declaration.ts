@@ -16,43 +16,42 @@ export const producerPerfTestDeclaration = {
     ...bootstrapOption('BOOTSTRAP-SERVER'),
     {
       name: 'topic',
-      description: 'The topic to write to.',
+      description: 'Topic to produce to.',
       argument: { type: 'String', name: 'TOPIC', completes: 'topic' },
       required: true,
     },
     {
       name: 'num-records',
-      description: 'The number of records.',
+      description: 'Number of records to produce.',
       argument: { type: 'Long', name: 'NUM-RECORDS' },
       required: true,
     },
     {
       name: 'payload-delimiter',
       description:
-        'The separator between the values in --payload-file, a Java regular expression (default: a line end).',
+        'Delimiter between the values in --payload-file, as a Java regular expression (default: a newline).',
       argument: { type: 'String', name: 'PAYLOAD-DELIMITER' },
     },
     {
       name: 'throughput',
-      description: 'The maximum number of records per second. −1 means no limit.',
+      description: 'Maximum records per second, or -1 for no limit.',
       argument: { type: 'Double', name: 'THROUGHPUT' },
       required: true,
     },
     {
       name: 'producer-props',
-      description: 'Configurations of the producer, name=value each.',
+      description: 'Producer properties (name=value).',
       argument: { type: 'String', name: pairs, many: true },
       deprecated: 'command-property',
     },
     {
       name: 'command-property',
-      description:
-        'Configurations of the producer, name=value each, which take precedence over the file.',
+      description: 'Producer properties (name=value), which override --command-config.',
       argument: { type: 'String', name: pairs, many: true },
     },
     {
       name: 'producer.config',
-      description: 'File with configurations of the producer.',
+      description: 'Properties file for the producer.',
       argument: { type: 'String', name: 'CONFIG-FILE', completes: 'file' },
       deprecated: 'command-config',
     },
@@ -60,64 +59,62 @@ export const producerPerfTestDeclaration = {
     {
       name: 'print-metrics',
       description:
-        'Also print the number of records of each partition. A pipe gets totals in the format of Kafka’s metrics.',
+        'Also print the record count of each partition, or in a pipe, totals in the format of Kafka’s metrics.',
     },
     {
       name: 'transactional-id',
       description:
-        'Write in transactions with this id. With only --transaction-duration-ms, an id is generated.',
+        'Produce in transactions with this ID. If you pass only --transaction-duration-ms, an ID is generated.',
       argument: { type: 'String', name: 'TRANSACTIONAL-ID' },
     },
     {
       name: 'transaction-duration-ms',
-      description: 'How long each transaction lasts, in milliseconds (3000).',
+      description: 'Duration of each transaction, in milliseconds (default: 3000).',
       argument: { type: 'Long', name: 'TRANSACTION-DURATION' },
     },
     {
       name: 'warmup-records',
-      description: 'Print a second summary without this many records at the beginning.',
+      description: 'Print a second summary that excludes this many initial records.',
       argument: { type: 'Long', name: 'WARMUP-RECORDS' },
     },
     {
       name: 'reporting-interval',
-      description: 'How often to print statistics, in milliseconds (5000).',
+      description: 'How often to print statistics, in milliseconds (default: 5000).',
       argument: { type: 'Long', name: 'INTERVAL-MS' },
     },
     {
       name: 'key-distribution',
-      description:
-        'The keys: none, which is the default, range for one after the other, or random.',
+      description: 'How to generate keys: none (the default), range (sequential) or random.',
       argument: { type: 'String', name: 'KEY-DISTRIBUTION', oneOf: ['none', 'range', 'random'] },
     },
     {
       name: 'record-key-range',
-      description:
-        'With --key-distribution, the keys are the numbers from 0 to one less than this.',
+      description: 'Number of distinct keys for --key-distribution, counting from 0.',
       argument: { type: 'Integer', name: 'KEY-RANGE' },
     },
     {
       name: 'random-seed',
-      description: 'The seed of random keys and values (0).',
+      description: 'Seed for random keys and values (default: 0).',
       argument: { type: 'Long', name: 'RANDOM-SEED' },
     },
     {
       name: 'record-size',
-      description: 'The size of each value in bytes.',
+      description: 'Size of each value, in bytes.',
       argument: { type: 'Integer', name: 'RECORD-SIZE' },
     },
     {
       name: 'payload-file',
-      description: 'File with values, which are chosen at random.',
+      description: 'File from which to pick values at random.',
       argument: { type: 'String', name: 'PAYLOAD-FILE', completes: 'file' },
     },
-    { name: 'payload-monotonic', description: 'Use the numbers from 0 as values.' },
+    { name: 'payload-monotonic', description: 'Use increasing integers as values, starting at 0.' },
     ...outputOption,
     ...ownOptions,
   ],
   alternatives: [{ names: ['record-size', 'payload-file', 'payload-monotonic'], required: true }],
   examples: [
     {
-      does: 'a million records of 100 bytes, as fast as possible',
+      does: 'Produce a million 100-byte records as fast as possible',
       command:
         'producer-perf-test --topic orders --num-records 1000000 --record-size 100 --throughput -1',
     },

@@ -8,36 +8,36 @@ export const replicaVerificationDeclaration = {
   options: [
     {
       name: 'broker-list',
-      description: 'Addresses of brokers, separated by commas.',
+      description: 'Comma-separated broker addresses.',
       argument: { type: 'String', name: 'hostname: port,...,hostname:port' },
     },
     {
       name: 'topics-include',
-      description: 'Only topics whose whole name matches this regular expression.',
+      description: 'Verify only topics whose full name matches this regular expression.',
       argument: { type: 'String', name: 'Java regex (String)', completes: 'topic' },
       default: '.*',
     },
     {
       name: 'time',
-      description: 'Where to begin: at a timestamp, at the end (-1) or at the beginning (-2).',
+      description: 'Where to start: a timestamp, -1 for the latest offset, or -2 for the earliest.',
       argument: { type: 'Long', name: 'timestamp/-1(latest)/-2 (earliest)' },
       default: '-1',
     },
     {
       name: 'report-interval-ms',
-      description: 'How often to print the partition whose comparison is furthest behind.',
+      description: 'How often to report the partition with the highest lag, in milliseconds.',
       argument: { type: 'Long', name: 'ms' },
       default: '30000',
     },
     {
       name: 'fetch-size',
-      description: 'How many bytes of a partition one request reads.',
+      description: 'Maximum bytes to fetch per partition in one request.',
       argument: { type: 'Integer', name: 'bytes' },
       default: '1048576',
     },
     {
       name: 'max-wait-ms',
-      description: 'How long a request waits for new records.',
+      description: 'How long a fetch waits for new records, in milliseconds.',
       argument: { type: 'Integer', name: 'ms' },
       default: '1000',
     },
@@ -46,7 +46,7 @@ export const replicaVerificationDeclaration = {
   ],
   examples: [
     {
-      does: 'compare all records of the replicas of a topic',
+      does: 'Compare a topic’s replicas from the beginning',
       command: 'replica-verification --topics-include orders --time -2 --report-interval-ms 1000',
     },
   ],

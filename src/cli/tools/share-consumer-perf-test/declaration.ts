@@ -13,19 +13,19 @@ export const shareConsumerPerfTestDeclaration = {
     {
       name: 'group',
       description:
-        'The share group. A new one begins where its share.auto.offset.reset says, by default at the end.',
+        'Share group to join. A new group starts at the position that share.auto.offset.reset sets, which defaults to latest.',
       argument: { type: 'String', name: 'gid', completes: 'group' },
       default: 'perf-share-consumer',
     },
     {
       name: 'threads',
-      description: 'The number of members, up to 1000. They run on one thread.',
+      description: 'Number of share consumers, up to 1000. They all run on one thread.',
       argument: { type: 'Integer', name: 'count' },
       default: '1',
     },
     {
       name: 'fetch-size',
-      description: 'The maximum size of a fetch, in bytes.',
+      description: 'Maximum bytes to fetch in one request.',
       argument: { type: 'Integer', name: 'size' },
       default: '1048576',
     },
@@ -37,19 +37,19 @@ export const shareConsumerPerfTestDeclaration = {
     ),
     {
       name: 'print-metrics',
-      description: 'Also print the totals of each member, in the format of Kafka’s metrics.',
+      description: 'Also print each consumer’s totals, in the format of Kafka’s metrics.',
     },
-    { name: 'show-consumer-stats', description: 'Also print a summary for each member.' },
+    { name: 'show-consumer-stats', description: 'Also print a summary for each consumer.' },
     {
       name: 'show-detailed-stats',
-      description: 'Also print the statistics of each member repeatedly.',
+      description: 'Also print each consumer’s statistics at every reporting interval.',
     },
     ...asInConsumerPerfTest('timeout', 'reporting-interval', 'date-format', 'hide-header'),
     ...usualOptions,
   ],
   examples: [
     {
-      does: 'let ten members work through a million records',
+      does: 'Consume a million records with ten share consumers',
       command: 'share-consumer-perf-test --topic jobs --num-records 1000000 --threads 10',
     },
   ],

@@ -8,74 +8,74 @@ export const shareGroupsDeclaration = {
   options: [
     ...bootstrapOption('server to connect to'),
     ...commandConfigOption('command config property file'),
-    { name: 'list', description: 'List the share groups.' },
-    { name: 'describe', description: 'Show offsets and lag, members, or the state of groups.' },
-    { name: 'delete', description: 'Delete groups that have no members, with their offsets.' },
+    { name: 'list', description: 'List share groups.' },
+    { name: 'describe', description: 'Show a group’s offsets and lag, members or state.' },
+    { name: 'delete', description: 'Delete inactive groups and their offsets.' },
     {
       name: 'delete-offsets',
       description:
-        'Forget what a group without members has done of some topics. Its next member begins where the group’s share.auto.offset.reset says.',
+        'Delete an inactive group’s offsets for the given topics. The group then starts at the position that share.auto.offset.reset sets.',
     },
     {
       name: 'reset-offsets',
       description:
-        'Let a group without members begin at another offset. Choose the partitions (--topic, --all-topics), the offset (--to-…, --from-file), and --dry-run or --execute.',
+        'Reset an inactive group’s start offsets. Select the partitions (--topic or --all-topics), the new offsets (--to-… or --from-file), and --dry-run or --execute.',
     },
     {
       name: 'group',
-      description: 'The group; may be repeated to describe or delete several.',
+      description: 'Share group. Repeatable with --describe and --delete.',
       argument: { type: 'String', name: 'share group', completes: 'group' },
     },
-    { name: 'all-groups', description: 'All share groups.' },
+    { name: 'all-groups', description: 'Apply to all share groups.' },
     {
       name: 'topic',
-      description: 'A topic, or some of its partitions: orders:0,2. May be repeated.',
+      description: 'Topic, optionally with partitions, such as orders:0,2. Repeatable.',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
-    { name: 'all-topics', description: 'All partitions that the group has read.' },
+    { name: 'all-topics', description: 'Apply to all partitions that the group has consumed.' },
     {
       name: 'offsets',
-      description: 'Describe offsets and lag. This is the default.',
+      description: 'Show offsets and lag. This is the default.',
       availableIf: ['describe'],
     },
-    { name: 'members', description: 'Describe the members.', availableIf: ['describe'] },
+    { name: 'members', description: 'Show the group’s members.', availableIf: ['describe'] },
     {
       name: 'state',
       description:
-        'Describe the state. With --list: show it, or list only groups in these states, separated by commas.',
+        'Show the group’s state. With --list, add a state column, or filter by a comma-separated list of states.',
       argument: { type: 'String', optional: true },
       availableIf: ['describe', 'list'],
     },
-    { name: 'verbose', description: 'Describe with more columns.', availableIf: ['describe'] },
+    { name: 'verbose', description: 'Show additional columns.', availableIf: ['describe'] },
     {
       name: 'timeout',
       description: 'How long to wait for a response, in milliseconds.',
       argument: { type: 'Long', name: 'timeout (ms)' },
       default: '30000',
     },
-    { name: 'dry-run', description: 'Only show what --reset-offsets would do.' },
-    { name: 'execute', description: 'Carry out --reset-offsets.' },
+    { name: 'dry-run', description: 'Print the plan of --reset-offsets without applying it.' },
+    { name: 'execute', description: 'Apply the plan of --reset-offsets.' },
     {
       name: 'to-datetime',
       description:
-        'Begin at the first record at or after this time: YYYY-MM-DDThh:mm:ss.sss, yesterday, 2026-11-25 09:00.',
+        'Reset to the first record at or after this time, such as 2026-11-25T09:00:00.000, 2026-11-25 09:00 or yesterday.',
       argument: { type: 'String', name: 'datetime' },
     },
-    { name: 'to-earliest', description: 'Begin at the oldest record.' },
-    { name: 'to-latest', description: 'Begin after the last record.' },
+    { name: 'to-earliest', description: 'Reset to the earliest offset.' },
+    { name: 'to-latest', description: 'Reset to the latest offset.' },
     {
       name: 'to-offset',
-      description: 'Begin at this offset.',
+      description: 'Reset to this offset.',
       argument: { type: 'Long', name: 'offset' },
     },
     {
       name: 'to-current',
-      description: 'Begin at the current start offset, and forget what was done after it.',
+      description: 'Reset to the current start offset, discarding later acknowledgements.',
     },
     {
       name: 'from-file',
       description:
-        'Begin at the offsets in this CSV file, such as one that consumer-groups --export wrote.',
+        'Reset to the offsets in this CSV file, such as one from consumer-groups --export.',
       argument: { type: 'String', name: 'path to CSV file', completes: 'file' },
     },
     {
@@ -93,15 +93,15 @@ export const shareGroupsDeclaration = {
   ],
   examples: [
     {
-      does: 'how many records of each partition are not done',
+      does: 'Show the lag of each partition',
       command: 'share-groups --describe --group workers',
     },
     {
-      does: 'which members share which partitions',
+      does: 'Show which members are assigned to which partitions',
       command: 'share-groups --describe --group workers --members',
     },
     {
-      does: 'work through a topic again from the beginning',
+      does: 'Reprocess a topic from the beginning',
       command: 'share-groups --reset-offsets --group workers --topic jobs --to-earliest --execute',
     },
   ],

@@ -10,64 +10,67 @@ export const streamsApplicationResetDeclaration = {
     {
       name: 'application-id',
       description:
-        'The application.id of a stopped Kafka Streams application. Its offsets are moved and its internal topics are deleted. Its output topics and its state.dir stay.',
+        'The application.id of a stopped Kafka Streams application. The tool resets its offsets and deletes its internal topics, but leaves its output topics and state.dir alone.',
       argument: { type: 'String', name: 'id', completes: 'group' },
       required: true,
     },
     {
       name: 'bootstrap-server',
       description:
-        'Addresses of brokers, separated by commas. The default counts only if there is no local cluster and none may be started.',
+        'Comma-separated broker addresses. The default applies only if no local cluster exists and none may be started.',
       argument: { type: 'String', name: 'server to connect to' },
       default: 'localhost:9092',
     },
     {
       name: 'input-topics',
       description:
-        'The topics to read again, separated by commas. Their offsets move to the oldest record, unless another option names a place.',
+        'Comma-separated input topics. They are reset to the earliest offset unless you choose another position.',
       argument: { type: 'String', name: 'list', completes: 'topic' },
     },
     {
       name: 'intermediate-topics',
-      description: 'Topics that the application writes and reads. Their offsets move to the end.',
+      description:
+        'Comma-separated topics that the application both writes and reads. They are reset to the latest offset.',
       argument: { type: 'String', name: 'list', completes: 'topic' },
       deprecated: true,
     },
     {
       name: 'internal-topics',
       description:
-        'Delete only these internal topics. Otherwise the tool deletes all that begin with the id and end as Kafka Streams names them, such as -changelog.',
+        'Delete only these internal topics. By default, the tool deletes all topics that start with the application ID and have a Kafka Streams suffix, such as -changelog.',
       argument: { type: 'String', name: 'list', completes: 'topic' },
     },
-    { name: 'dry-run', description: 'Only show what would be done.' },
-    { name: 'force', description: 'Remove the members that the group still has.' },
-    { name: 'to-offset', description: 'Move to this offset.', argument: { type: 'Long' } },
+    { name: 'dry-run', description: 'Print the changes without applying them.' },
+    { name: 'force', description: 'Remove the group’s remaining members.' },
+    { name: 'to-offset', description: 'Reset to this offset.', argument: { type: 'Long' } },
     {
       name: 'to-datetime',
-      description: 'Move to the first record at or after this time: YYYY-MM-DDThh:mm:ss.sss.',
+      description:
+        'Reset to the first record at or after this time, such as 2026-11-25T09:00:00.000.',
       argument: { type: 'String' },
     },
     {
       name: 'by-duration',
-      description: 'Move to the first record that is at most this old: PnDTnHnMnS.',
+      description: 'Reset to the first record of this period, such as PT15M.',
       argument: { type: 'String' },
     },
-    { name: 'to-earliest', description: 'Move to the oldest record.' },
-    { name: 'to-latest', description: 'Move behind the last record.' },
+    { name: 'to-earliest', description: 'Reset to the earliest offset.' },
+    { name: 'to-latest', description: 'Reset to the latest offset.' },
     {
       name: 'shift-by',
-      description: 'Move by this number of offsets, which may be negative.',
+      description:
+        'Move the offset forward by this many records, or back if the number is negative.',
       argument: { type: 'Long', name: 'number-of-offsets' },
     },
     {
       name: 'from-file',
-      description: 'Move to the offsets in this file, whose lines are topic,partition,offset.',
+      description: 'Reset to the offsets in this CSV file (topic,partition,offset).',
       argument: { type: 'String', completes: 'file' },
     },
     ...commandConfigOption('file name'),
     {
       name: 'config-file',
-      description: 'The old name.',
+      description: 'Properties file for the admin client.',
       argument: { type: 'String', name: 'file name', completes: 'file' },
       deprecated: 'command-config',
     },
@@ -76,11 +79,11 @@ export const streamsApplicationResetDeclaration = {
   ],
   examples: [
     {
-      does: 'see what a reset would do; deleted topics cannot be restored',
+      does: "Preview a reset, because deleted topics can't be restored",
       command: 'streams-application-reset --application-id counter --input-topics orders --dry-run',
     },
     {
-      does: 'process the last day again',
+      does: 'Reprocess the last day',
       command:
         'streams-application-reset --application-id counter --input-topics orders --by-duration P1D',
     },

@@ -15,44 +15,44 @@ export const streamsGroupsDeclaration = {
     ...commandConfigOption('command config property file'),
     {
       name: 'list',
-      description: 'List the groups of Kafka Streams applications with group.protocol=streams.',
+      description: 'List streams groups: Kafka Streams applications with group.protocol=streams.',
     },
-    { name: 'describe', description: 'Show offsets and lag, members, or the state of groups.' },
-    { name: 'delete', description: 'Delete groups that have no members, with their offsets.' },
-    { name: 'delete-offsets', description: 'Delete the offsets of a group in its input topics.' },
+    { name: 'describe', description: 'Show a group’s offsets and lag, members or state.' },
+    { name: 'delete', description: 'Delete inactive groups and their offsets.' },
+    { name: 'delete-offsets', description: 'Delete a group’s offsets for its input topics.' },
     {
       name: 'reset-offsets',
       description:
-        'Move the offsets of a group without members. Choose the partitions (--input-topic, --all-input-topics), the offset (--to-…, --by-duration, --shift-by, --from-file), and --dry-run or --execute.',
+        'Reset an inactive group’s offsets. Select the partitions (--input-topic or --all-input-topics), the new offsets (--to-…, --by-duration, --shift-by or --from-file), and --dry-run or --execute.',
     },
     {
       name: 'group',
-      description: 'The group, which is the application.id; may be repeated.',
+      description: 'Streams group, which is the application.id. Repeatable.',
       argument: { type: 'String', name: 'streams group', completes: 'group' },
     },
-    { name: 'all-groups', description: 'All streams groups.' },
+    { name: 'all-groups', description: 'Apply to all streams groups.' },
     {
       name: 'input-topic',
-      description: 'An input topic, or some of its partitions: orders:0,2. May be repeated.',
+      description: 'Input topic, optionally with partitions, such as orders:0,2. Repeatable.',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'all-input-topics',
-      description: 'All partitions of input topics in which the group has an offset.',
+      description: 'Apply to all input partitions in which the group has committed offsets.',
     },
     {
       name: 'delete-all-internal-topics',
       description:
-        'With --delete, or --reset-offsets --execute: also delete the repartition and changelog topics. Otherwise the application keeps its state, and counts the same input twice.',
+        'With --delete or --reset-offsets --execute, also delete the repartition and changelog topics. Otherwise the application keeps its state and counts the same input twice.',
     },
     {
       name: 'delete-internal-topic',
-      description: 'With --reset-offsets --execute: also delete this topic. May be repeated.',
+      description: 'With --reset-offsets --execute, also delete this internal topic. Repeatable.',
       argument: { type: 'String', completes: 'topic' },
     },
     {
       name: 'topology',
-      description: 'Describe the processor graph, if the broker has a plugin that stores it.',
+      description: 'Show the processor topology, if the broker has a plugin that stores it.',
       availableIf: ['describe'],
     },
     ...asInShareGroups('offsets', 'members', 'state', 'verbose', 'timeout', 'dry-run', 'execute'),
@@ -71,13 +71,13 @@ export const streamsGroupsDeclaration = {
     ...usualOptions,
   ],
   examples: [
-    { does: 'the lag of an application', command: 'streams-groups --describe --group counter' },
+    { does: 'Show an application’s lag', command: 'streams-groups --describe --group counter' },
     {
-      does: 'which thread has which tasks',
+      does: 'Show each thread’s tasks',
       command: 'streams-groups --describe --group counter --members',
     },
     {
-      does: 'let a stopped application begin anew; delete its state.dir, too',
+      does: 'Reprocess from scratch; also delete the application’s state.dir',
       command:
         'streams-groups --reset-offsets --group counter --all-input-topics --to-earliest --delete-all-internal-topics --execute',
     },

@@ -16,35 +16,35 @@ export const topicsDeclaration = {
     ...bootstrapOption('server to connect to'),
     ...commandConfigOption('command config property file'),
     { name: 'create', description: 'Create a topic.' },
-    { name: 'list', description: 'List the topics.' },
-    { name: 'describe', description: 'Show partitions, replicas and configurations of topics.' },
+    { name: 'list', description: 'List topics.' },
+    { name: 'describe', description: 'Show the partitions, replicas and configs of topics.' },
     { name: 'alter', description: 'Add partitions to topics.' },
     { name: 'delete', description: 'Delete topics.' },
     {
       name: 'topic',
       description:
-        'The topic. To create, a name; otherwise a regular expression that matches whole names, or several by comma. At a terminal, --alter and --delete take the name of an existing topic as it is.',
+        'Topic name. Except with --create, also a regular expression or a comma-separated list. In a terminal, --alter and --delete treat an existing topic’s name literally.',
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
       name: 'topic-id',
-      description: 'Describe the topic with this id.',
+      description: 'Describe the topic with this ID.',
       argument: { type: 'String', name: 'topic-id' },
     },
     {
       name: 'partitions',
-      description: 'The number of partitions, and the new total with --alter.',
+      description: 'Number of partitions. With --alter, the new total.',
       argument: { type: 'Integer', name: '# of partitions' },
     },
     {
       name: 'replication-factor',
-      description: 'The number of replicas of each partition.',
+      description: 'Number of replicas per partition.',
       argument: { type: 'Integer', name: 'replication factor' },
     },
     {
       name: 'replica-assignment',
       description:
-        'The brokers of each partition. For example, 1:2,2:3 is two partitions with two replicas each.',
+        'Brokers for each partition. For example, 1:2,2:3 creates two partitions with two replicas each.',
       argument: {
         type: 'String',
         name: 'broker_id_for_part1_replica1 : broker_id_for_part1_replica2 , broker_id_for_part2_replica1 : broker_id_for_part2_replica2 , ...',
@@ -52,27 +52,27 @@ export const topicsDeclaration = {
     },
     {
       name: 'config',
-      description: 'A configuration for --create; may be repeated.',
+      description: 'Topic config for --create, such as cleanup.policy=compact. Repeatable.',
       argument: { type: 'String', name: 'name=value' },
     },
     {
       name: 'delete-config',
-      description: 'Ignored since Kafka 4.0. Use kafka-configs to remove configurations.',
+      description: 'Ignored since Kafka 4.0. Use the configs tool to remove configs.',
       argument: { type: 'String', name: 'name' },
       deprecated: true,
     },
     {
       name: 'if-exists',
-      description: 'With --alter, --delete or --describe: no error if the topic does not exist.',
+      description: "With --alter, --delete or --describe, succeed even if the topic doesn't exist.",
     },
     {
       name: 'if-not-exists',
-      description: 'With --create: no error if the topic exists.',
+      description: 'With --create, succeed even if the topic already exists.',
     },
-    { name: 'exclude-internal', description: 'Leave out Kafka’s internal topics.' },
+    { name: 'exclude-internal', description: 'Exclude Kafka’s internal topics.' },
     {
       name: 'under-replicated-partitions',
-      description: 'Describe only partitions with replicas that are not in sync.',
+      description: 'Describe only partitions that have out-of-sync replicas.',
     },
     { name: 'unavailable-partitions', description: 'Describe only partitions without a leader.' },
     {
@@ -85,11 +85,11 @@ export const topicsDeclaration = {
     },
     {
       name: 'topics-with-overrides',
-      description: 'Describe only topics with configurations that differ from the defaults.',
+      description: 'Describe only topics that override a default config.',
     },
     {
       name: 'partition-size-limit-per-response',
-      description: 'The maximum number of partitions in one response.',
+      description: 'Maximum number of partitions per response.',
       argument: { type: 'Integer', name: 'maximum number of partitions per response' },
       default: '2000',
     },
@@ -105,15 +105,15 @@ export const topicsDeclaration = {
   ],
   examples: [
     {
-      does: 'a topic with three partitions',
+      does: 'Create a topic with three partitions',
       command: 'topics --create --topic orders --partitions 3 --replication-factor 1',
     },
     {
-      does: 'all topics',
+      does: 'List all topics',
       command: 'topics --list',
     },
     {
-      does: 'under-replicated partitions of another cluster',
+      does: 'Find under-replicated partitions in another cluster',
       command: 'topics --bootstrap-server host:9092 --describe --under-replicated-partitions',
     },
   ],

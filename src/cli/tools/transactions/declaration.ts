@@ -9,12 +9,12 @@ import type { ToolDeclaration } from '../../options/declare.ts'
 
 const topic = {
   name: 'topic',
-  description: 'The topic.',
+  description: 'Topic name.',
   argument: { type: 'String', name: 'TOPIC', completes: 'topic' },
 } as const
 const partition = {
   name: 'partition',
-  description: 'The partition of the topic.',
+  description: 'Partition number.',
   argument: { type: 'Integer', name: 'PARTITION' },
 } as const
 const brokerId = {
@@ -43,12 +43,12 @@ export const transactionsDeclaration = {
         {
           name: 'duration-filter',
           description:
-            'Only transactions that have been running for longer than this, in milliseconds.',
+            'List only transactions that have been running for more than this many milliseconds.',
           argument: { type: 'Long', name: 'DURATION_FILTER' },
         },
         {
           name: 'transactional-id-pattern',
-          description: 'Only transactional ids that match this RE2 regular expression.',
+          description: 'List only transactional IDs that match this RE2 regular expression.',
           argument: { type: 'String', name: 'TRANSACTIONAL_ID_PATTERN' },
         },
       ],
@@ -59,7 +59,7 @@ export const transactionsDeclaration = {
       options: [
         {
           name: 'transactional-id',
-          description: 'The transactional id.',
+          description: 'Transactional ID.',
           argument: { type: 'String', name: 'TRANSACTIONAL_ID' },
           required: true,
         },
@@ -69,7 +69,7 @@ export const transactionsDeclaration = {
       name: 'describe-producers',
       summary: 'Describe the states of active producers for a topic partition.',
       options: [
-        { ...brokerId, description: 'The broker to ask, instead of the leader.' },
+        { ...brokerId, description: 'Broker to query instead of the leader.' },
         { ...topic, required: true },
         { ...partition, required: true },
       ],
@@ -82,35 +82,35 @@ export const transactionsDeclaration = {
         { ...partition, required: true },
         {
           name: 'start-offset',
-          description: 'The first offset of the transaction.',
+          description: 'First offset of the transaction.',
           argument: { type: 'Long', name: 'START_OFFSET' },
         },
         {
           name: 'producer-id',
           description:
-            'The id of the producer, for brokers before 3.0, which do not report offsets.',
+            "Producer ID. Use this with brokers older than 3.0, which don't report start offsets.",
           argument: { type: 'Long', name: 'PRODUCER_ID' },
         },
         {
           name: 'producer-epoch',
-          description: 'The epoch of that producer.',
+          description: 'Producer epoch, for use with --producer-id.',
           argument: { type: 'Integer', name: 'PRODUCER_EPOCH' },
         },
         {
           name: 'coordinator-epoch',
-          description: 'The epoch of its coordinator.',
+          description: 'Coordinator epoch, for use with --producer-id.',
           argument: { type: 'Integer', name: 'COORDINATOR_EPOCH' },
         },
       ],
     },
     {
       name: 'find-hanging',
-      summary: 'Find hanging transactions, which no coordinator knows.',
+      summary: 'Find hanging transactions, which no coordinator knows about.',
       options: [
-        { ...brokerId, description: 'Only partitions with a replica on this broker.' },
+        { ...brokerId, description: 'Search only partitions that have a replica on this broker.' },
         {
           name: 'max-transaction-timeout',
-          description: 'Ignore transactions that are younger than this, in minutes (15).',
+          description: 'Ignore transactions that are younger than this many minutes (default: 15).',
           argument: { type: 'Integer', name: 'MAX_TRANSACTION_TIMEOUT' },
         },
         topic,
@@ -123,7 +123,7 @@ export const transactionsDeclaration = {
       options: [
         {
           name: 'transactionalId',
-          description: 'The transactional id.',
+          description: 'Transactional ID.',
           argument: { type: 'String', name: 'TRANSACTIONALID' },
           required: true,
         },
@@ -131,13 +131,13 @@ export const transactionsDeclaration = {
     },
   ],
   examples: [
-    { does: 'all transactional ids and their states', command: 'transactions list' },
+    { does: 'List all transactional IDs and their states', command: 'transactions list' },
     {
-      does: 'the transaction of a producer',
+      does: 'Describe a producer’s transaction',
       command: 'transactions describe --transactional-id payments',
     },
     {
-      does: 'transactions that block read_committed consumers',
+      does: 'Find transactions that block read_committed consumers',
       command: 'transactions find-hanging --topic orders',
     },
   ],

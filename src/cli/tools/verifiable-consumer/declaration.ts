@@ -10,39 +10,39 @@ export const verifiableConsumerDeclaration = {
   options: [
     {
       name: 'topic',
-      description: 'The topic to read.',
+      description: 'Topic to consume.',
       argument: { type: 'String', name: 'TOPIC', completes: 'topic' },
       required: true,
     },
     {
       name: 'group-protocol',
-      description: 'The group protocol: classic, which is the default, or consumer (KIP-848).',
+      description: 'Group protocol: classic (the default) or consumer (KIP-848).',
       argument: { type: 'String', name: 'GROUP-PROTOCOL' },
     },
     {
       name: 'group-remote-assignor',
-      description: 'The assignor of the coordinator, only for the protocol consumer.',
+      description: 'Server-side assignor, for the consumer protocol.',
       argument: { type: 'String', name: 'GROUP-REMOTE-ASSIGNOR' },
     },
     {
       name: 'group-id',
-      description: 'The group.',
+      description: 'Consumer group to join.',
       argument: { type: 'String', name: 'GROUP-ID', completes: 'group' },
       required: true,
     },
     {
       name: 'group-instance-id',
-      description: 'The static member id, which survives a restart.',
+      description: 'Instance ID for static membership.',
       argument: { type: 'String', name: 'GROUP-INSTANCE-ID' },
     },
     {
       name: 'max-messages',
-      description: 'The number of records. −1 means no limit.',
+      description: 'Number of records to consume, or -1 for no limit.',
       argument: { type: 'Integer', name: 'MAX-MESSAGES' },
     },
     {
       name: 'session-timeout',
-      description: 'The session timeout, in milliseconds (30000). Only for the protocol classic.',
+      description: 'Session timeout for the classic protocol, in milliseconds (default: 30000).',
       argument: { type: 'Integer', name: 'TIMEOUT-MS' },
     },
     { name: 'verbose', description: 'Print every record.' },
@@ -57,17 +57,17 @@ export const verifiableConsumerDeclaration = {
     },
     {
       name: 'assignment-strategy',
-      description: 'The class of the assignor, only for the protocol classic.',
+      description: 'Assignor class, for the classic protocol.',
       argument: { type: 'String', name: 'ASSIGNMENT-STRATEGY' },
     },
     {
       name: 'close-timeout',
-      description: 'How long to wait for the consumer to close, in milliseconds (30000).',
+      description: 'How long to wait for the consumer to close, in milliseconds (default: 30000).',
       argument: { type: 'Integer', name: 'CLOSE-TIMEOUT-MS' },
     },
     {
       name: 'consumer.config',
-      description: 'File with configurations of the consumer.',
+      description: 'Properties file for the consumer.',
       argument: { type: 'String', name: 'CONFIG-FILE', completes: 'file' },
       deprecated: 'command-config',
     },
@@ -77,7 +77,7 @@ export const verifiableConsumerDeclaration = {
   ],
   examples: [
     {
-      does: 'records and group events as JSON',
+      does: 'Print records and group events as JSON',
       command: 'verifiable-consumer --topic orders --group-id audit --verbose',
     },
   ],

@@ -10,46 +10,46 @@ export const verifiableProducerDeclaration = {
   options: [
     {
       name: 'topic',
-      description: 'The topic to write to.',
+      description: 'Topic to produce to.',
       argument: { type: 'String', name: 'TOPIC', completes: 'topic' },
       required: true,
     },
     {
       name: 'max-messages',
-      description: 'The number of records. −1 means no limit.',
+      description: 'Number of records to produce, or -1 for no limit.',
       argument: { type: 'Integer', name: 'MAX-MESSAGES' },
     },
     {
       name: 'throughput',
-      description: 'The maximum number of records per second. −1 means no limit.',
+      description: 'Maximum records per second, or -1 for no limit.',
       argument: { type: 'Integer', name: 'THROUGHPUT' },
     },
     {
       name: 'acks',
       description:
-        'Which replicas must have a record before it counts: 0 for none, 1 for the leader, −1 for all in-sync replicas.',
+        'Required acknowledgements: 0 for none, 1 for the leader, or -1 for all in-sync replicas.',
       argument: { type: 'Integer', name: 'ACKS', oneOf: ['0', '1', '-1'] },
     },
     {
       name: 'producer.config',
-      description: 'File with configurations of the producer.',
+      description: 'Properties file for the producer.',
       argument: { type: 'String', name: 'CONFIG-FILE', completes: 'file' },
       deprecated: 'command-config',
     },
     {
       name: 'message-create-time',
       description:
-        'The timestamp of the first record, in milliseconds since 1970. Later ones follow the clock.',
+        'Timestamp of the first record, in epoch milliseconds. Later timestamps advance with the clock.',
       argument: { type: 'Long', name: 'CREATE-TIME' },
     },
     {
       name: 'value-prefix',
-      description: 'A number to put before each value, separated by a period.',
+      description: 'Integer to prefix each value with, followed by a period.',
       argument: { type: 'Integer', name: 'VALUE-PREFIX' },
     },
     {
       name: 'repeating-keys',
-      description: 'Keys count from 0 to below this number, and then start again.',
+      description: 'Cycle through this many keys, counting from 0.',
       argument: { type: 'Integer', name: 'REPEATING-KEYS' },
     },
     ...commandConfigOption('CONFIG-FILE', 'producer'),
@@ -61,7 +61,7 @@ export const verifiableProducerDeclaration = {
   alternatives: [{ names: ['bootstrap-server'], required: false }],
   examples: [
     {
-      does: 'a hundred numbers, each with its offset',
+      does: 'Produce 100 numbers and print each one’s offset',
       command: 'verifiable-producer --topic orders --max-messages 100',
     },
   ],

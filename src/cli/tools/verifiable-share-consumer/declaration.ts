@@ -14,25 +14,26 @@ export const verifiableShareConsumerDeclaration = {
     ...asInVerifiableConsumer('topic', 'group-id'),
     {
       name: 'max-messages',
-      description: 'Stop when so many records are acknowledged. −1 means no limit.',
+      description: 'Exit after acknowledging this many records, or -1 for no limit.',
       argument: { type: 'Integer', name: 'MAX-MESSAGES' },
     },
     ...asInVerifiableConsumer('verbose'),
     {
       name: 'acknowledgement-mode',
       description:
-        'auto, which is the default, acknowledges with the next fetch. sync and async use a request of their own, and sync waits for the answer.',
+        'With auto (the default), acknowledgements travel with the next fetch. With sync or async, they use a separate request, and sync waits for the response.',
       argument: { type: 'String', name: 'ACKNOWLEDGEMENT-MODE' },
     },
     {
       name: 'offset-reset-strategy',
-      description: 'First set the group’s share.auto.offset.reset: earliest or latest.',
+      description:
+        'Set the group’s share.auto.offset.reset to earliest or latest before consuming.',
       argument: { type: 'String', name: 'OFFSET-RESET-STRATEGY' },
     },
     {
       name: 'ack-pattern',
       description:
-        'A cycle of accept, release, reject and renew, separated by commas. A record’s offset selects the entry, and a renewed record gets the next one. Requires --acknowledgement-mode sync or async.',
+        'Comma-separated cycle of accept, release, reject and renew. A record’s offset selects the entry, and a renewed record gets the next one. Requires --acknowledgement-mode sync or async.',
       argument: { type: 'String', name: 'ACK-PATTERN' },
     },
     ...asInVerifiableConsumer('command-config', 'bootstrap-server'),
@@ -40,7 +41,7 @@ export const verifiableShareConsumerDeclaration = {
   ],
   examples: [
     {
-      does: 'records and their acknowledgements as JSON',
+      does: 'Print records and their acknowledgements as JSON',
       command:
         'verifiable-share-consumer --topic jobs --group-id audit --offset-reset-strategy earliest --verbose',
     },
