@@ -2,6 +2,7 @@
  * Delegation tokens (KIP-48, KIP-373), with which programs log in as a user who has no secret to
  * give them. The log has no passwords of tokens.
  */
+import { smaller } from '../base/bigint.ts'
 import { isTokenHmac, tokenHmac } from '../base/token-hmac.ts'
 import { uuidFrom } from '../base/uuid.ts'
 import type { createDelegationToken } from '../protocol/apis/create-delegation-token.ts'
@@ -62,7 +63,7 @@ export function createToken(
   const issueTimestamp = BigInt(step.wallTime)
   const maxTimestamp =
     issueTimestamp + shorter(configs.get('delegation.token.max.lifetime.ms'), maxLifetimeMs)
-  const expirationTimestamp = least(
+  const expirationTimestamp = smaller(
     maxTimestamp,
     issueTimestamp + configs.get('delegation.token.expiry.time.ms'),
   )
@@ -166,7 +167,7 @@ function ownToken(step: Step, hmac: Uint8Array): DelegationToken | ErrorName {
 }
 
 function expireAt(step: Step, token: DelegationToken, wanted: bigint) {
-  const expirationTimestamp = least(token.maxTimestamp, wanted)
+  const expirationTimestamp = smaller(token.maxTimestamp, wanted)
   addRecord(step, record('delegationToken', 0, { ...token, expirationTimestamp }))
   return { errorCode: code('NONE'), expiryTimestampMs: expirationTimestamp }
 }
@@ -176,8 +177,6 @@ const isExpired = ({ wallTime }: Step, { expirationTimestamp }: DelegationToken)
 
 const refused = (error: ErrorName) => ({ errorCode: code(error), expiryTimestampMs: never })
 
-const least = (one: bigint, other: bigint): bigint => (one < other ? one : other)
-
 /** The usual time, or the requested one if it is positive and shorter. */
 const shorter = (usualMs: bigint, requestedMs: bigint): bigint =>
-  requestedMs > 0n ? least(usualMs, requestedMs) : usualMs
+  requestedMs > 0n ? smaller(usualMs, requestedMs) : usualMs

@@ -31,7 +31,7 @@ const bugs = [
     name: 'the balance ends at an open transaction',
     file: 'src/operations/copy/plan.ts',
     from: 'const selected = { start, end: found(stops.get(partition)!) }',
-    to: 'const selected = { start, end: min(found(stops.get(partition)!), end) }',
+    to: 'const selected = { start, end: smaller(found(stops.get(partition)!), end) }',
     violation: /is missing/,
     seed: 18,
   },

@@ -3,7 +3,7 @@
  * Kafka's `AbstractStickyAssignor`. Each member keeps its partitions up to its quota, and the
  * others are given to the members in turn. Quotas differ by one at most.
  */
-import { partitionKey, type TopicPartition } from '../topic-partition.ts'
+import { keyOf, type TopicPartition } from '../topic-partition.ts'
 import { type Assignments, compareText, type GroupMember, type GroupTopics } from './assignor.ts'
 import type { Claims } from './claims.ts'
 import { type Racks, racksOf } from './racks.ts'
@@ -65,8 +65,6 @@ export function assignConstrained(
 }
 
 type Assign = (partition: TopicPartition, memberId: string) => number
-
-const keyOf = ({ topic, partition }: TopicPartition) => partitionKey(topic, partition)
 
 function keepOwned(state: State, members: readonly GroupMember[], claims: Claims): Set<string> {
   const { minQuota, maxQuota, overMinQuotaMax, racks } = state

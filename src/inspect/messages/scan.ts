@@ -1,4 +1,5 @@
 /** Tests the records of fetched batches. */
+import { larger } from '../../base/bigint.ts'
 import type { AbortedTransactions } from '../../client/consumer/aborted-transactions.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { decodeHeaders } from '../../protocol/batch/headers.ts'
@@ -76,7 +77,7 @@ export async function scan(
     if (!isOld && baseOffset >= to) break
     scanned.from ??= baseOffset
     if (!isOld && isHidden(bytes, at, { lastOffset, aborted, cursor })) {
-      scanned.next = later(scanned.next, lastOffset + 1n)
+      scanned.next = larger(scanned.next, lastOffset + 1n)
       continue
     }
     if (lastOffset < from) continue
@@ -118,7 +119,7 @@ export async function scan(
     }
     scanned.firstTime ??= time?.first ?? null
     scanned.lastTime = time?.last ?? scanned.lastTime
-    scanned.next = later(scanned.next, lastOffset + 1n < to ? lastOffset + 1n : to)
+    scanned.next = larger(scanned.next, lastOffset + 1n < to ? lastOffset + 1n : to)
   }
   return scanned
 }
@@ -132,8 +133,6 @@ function hasSchemas(cursor: RecordCursor, decoder: RecordDecoder): boolean {
   }
   return false
 }
-
-const later = (one: bigint, other: bigint): bigint => (one > other ? one : other)
 
 /** Whether to skip the batch: it is a control batch, or its transaction was aborted. */
 export function isHidden(

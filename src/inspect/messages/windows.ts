@@ -1,4 +1,5 @@
 /** Reads the windows of a search plan, all at the same time. */
+import { smaller } from '../../base/bigint.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Fetched, TopicReader } from '../../client/topic-reader.ts'
 import * as layout from '../../protocol/batch/layout.ts'
@@ -142,15 +143,13 @@ export class WindowReader {
       reading.from = scanned.from > window.floor ? scanned.from : window.floor
     }
     const isStopped = !isOlder && matches.length >= limit
-    reading.to = isStopped ? scanned.next : earlier(reading.next, window.to)
+    reading.to = isStopped ? scanned.next : smaller(reading.next, window.to)
     reading.firstTime ??= scanned.firstTime
     reading.lastTime = scanned.lastTime ?? reading.lastTime
     if (isOlder) keepNewest(reading, limit)
     else if (isStopped) reading.isDone = true
   }
 }
-
-const earlier = (one: bigint, other: bigint): bigint => (one < other ? one : other)
 
 const newReading = (window: Window): Reading => ({
   window,

@@ -3,6 +3,7 @@
  * duplicate records.
  */
 
+import { larger } from '../../base/bigint.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { listEpochEnds } from '../../client/admin/epoch-ends.ts'
@@ -12,7 +13,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { backwards, type Journals, type Link, presentOffsets, sharedOffsets } from './journal.ts'
 import { listPartitions, readLogs, readOffsets } from './plan.ts'
-import { max, without } from './ranges.ts'
+import { without } from './ranges.ts'
 import { findFirstRecord } from './read-range.ts'
 import type { Side, Sides } from './sides.ts'
 import { transactionalIdPrefix } from './step-writer.ts'
@@ -67,7 +68,7 @@ export async function ensureJournalsComplete(
   for (const [partition, log] of logs) {
     // Only records that the target didn't get from the source can have been copied to the source.
     const { written } = journals.target.copied(link, partition)
-    const start = max(log.start, written[0]?.start ?? 0n)
+    const start = larger(log.start, written[0]?.start ?? 0n)
     const gaps = without({ start, end: log.end }, written)
     const at = { topic: copy.name, partition }
     if ((await findFirstRecord(sides.target.cluster, at, gaps)) === null) continue

@@ -1,6 +1,7 @@
 /** Decides where a group resumes in the target. */
+import { larger } from '../../base/bigint.ts'
 import type { Copied, Translation } from './offset-map.ts'
-import { intersect, max, type Range, without } from './ranges.ts'
+import { intersect, type Range, without } from './ranges.ts'
 
 /** Why a group doesn't resume exactly where it is in the source. */
 export type Remark = 'further' | 'held' | 'mixed' | 'ahead'
@@ -50,13 +51,13 @@ export async function decideOffset(
   let wanted = firstUnread ?? afterRead ?? log.end
   // Before the last marker, a group that has read everything would show a lag of 1.
   if (firstUnread === null && wanted === markerFrom && wanted + 1n === log.end) wanted++
-  wanted = max(wanted, log.start)
+  wanted = larger(wanted, log.start)
   if (current !== null && current > wanted) {
     return { offset: null, remark: firstUnread === null ? null : 'further' }
   }
   // A new group only skips those of the target's own records that precede all copied ones.
   const from = current ?? shared[0]?.start ?? wanted
-  const gaps = without({ start: max(from, log.start), end: wanted }, shared)
+  const gaps = without({ start: larger(from, log.start), end: wanted }, shared)
   // An offset behind an open transaction may still turn out to be a record.
   const undecided = intersect(gaps, { start: log.end, end: wanted })[0]?.start ?? null
   const own = (await findRecord(intersect(gaps, log))) ?? undecided
@@ -78,7 +79,7 @@ export function findShareOffset(
   { startOffset, lag }: { startOffset: bigint; lag: bigint | null },
   highWatermark: bigint,
 ): { offset: bigint; repeated: bigint } {
-  if (lag === 0n) return { offset: max(startOffset, highWatermark), repeated: 0n }
-  const repeated = lag === null ? 0n : max(0n, highWatermark - startOffset - lag)
+  if (lag === 0n) return { offset: larger(startOffset, highWatermark), repeated: 0n }
+  const repeated = lag === null ? 0n : larger(0n, highWatermark - startOffset - lag)
   return { offset: startOffset, repeated }
 }

@@ -3,7 +3,8 @@
  * retention leave gaps in the source, and markers and other producers leave gaps in the target. So
  * the map consists of runs of records that follow each other on both sides.
  */
-import { addRange, max, min, type Range } from './ranges.ts'
+import { larger, smaller } from '../../base/bigint.ts'
+import { addRange, type Range } from './ranges.ts'
 
 /** Records at offsets that follow each other. */
 export type Stretch = { readonly offset: bigint; count: number }
@@ -129,7 +130,7 @@ export class Copied {
     for (const range of read) addRange(this.read, range)
     for (const range of lost) addRange(this.lost, range)
     for (const [epoch, end] of epochs ?? []) {
-      this.sourceEpochs.set(epoch, max(end, this.sourceEpochs.get(epoch) ?? 0n))
+      this.sourceEpochs.set(epoch, larger(end, this.sourceEpochs.get(epoch) ?? 0n))
     }
     if (runs.length === 0) return
     // The marker lies before the next transaction, so a gap of one offset is the marker.
@@ -168,13 +169,13 @@ export class Translation {
     const [before, run] = [runs[low - 1], runs[low]]
     if (before !== undefined) this.#noteRead(before.target + BigInt(before.count))
     if (run === undefined) return
-    const first = run.target + max(0n, this.offset - run.source)
+    const first = run.target + larger(0n, this.offset - run.source)
     if (first > run.target) this.#noteRead(first)
-    this.firstUnread = min(this.firstUnread ?? first, first)
+    this.firstUnread = smaller(this.firstUnread ?? first, first)
   }
 
   #noteRead(end: bigint): void {
-    this.afterRead = max(this.afterRead ?? end, end)
+    this.afterRead = larger(this.afterRead ?? end, end)
   }
 }
 

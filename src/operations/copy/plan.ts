@@ -1,4 +1,5 @@
 /** Plans `jackdaw copy`: the offsets to read from each partition, and their size. */
+import { smaller } from '../../base/bigint.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
@@ -8,7 +9,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { type TopicPartition, withoutRepeats } from '../../client/topic-partition.ts'
 import { startOfLast } from '../../inspect/messages/last-records.ts'
-import { min, offsetsIn, type Range, without } from './ranges.ts'
+import { offsetsIn, type Range, without } from './ranges.ts'
 
 /**
  * The part of a topic to copy. Times are in milliseconds since 1970. Absent fields set no limit.
@@ -80,9 +81,10 @@ export async function readBounds(
   return Promise.all(
     partitions.map(async (partition) => {
       const [begin, highWatermark] = [begins.get(partition)!, ends.get(partition)!]
-      const end = min(stableEnds.get(partition)!, highWatermark)
+      const end = smaller(stableEnds.get(partition)!, highWatermark)
       // −1: no record is as late as that.
-      const found = (offset: bigint) => (offset < 0n ? highWatermark : min(offset, highWatermark))
+      const found = (offset: bigint) =>
+        offset < 0n ? highWatermark : smaller(offset, highWatermark)
       const first =
         last === undefined
           ? found(starts.get(partition)!)
@@ -93,7 +95,7 @@ export async function readBounds(
             )
       const start = first > begin ? first : begin
       const selected = { start, end: found(stops.get(partition)!) }
-      const slice = { start: min(start, end), end: min(selected.end, end) }
+      const slice = { start: smaller(start, end), end: smaller(selected.end, end) }
       return { topic, partition, log: { start: begin, end }, slice, selected, highWatermark }
     }),
   )

@@ -1,5 +1,7 @@
 /** Sets of offsets, as sorted ranges that do not touch each other. */
 
+import { larger, smaller } from '../../base/bigint.ts'
+
 /** `end` is the offset after the last one. */
 export type Range = { readonly start: bigint; readonly end: bigint }
 
@@ -13,7 +15,7 @@ export function addRange(set: Range[], { start, end }: Range): void {
   const joined =
     first === after
       ? { start, end }
-      : { start: min(start, set[first]!.start), end: max(end, set[after - 1]!.end) }
+      : { start: smaller(start, set[first]!.start), end: larger(end, set[after - 1]!.end) }
   set.splice(first, after - first, joined)
 }
 
@@ -31,7 +33,7 @@ export function without({ start, end }: Range, set: readonly Range[]): Range[] {
   for (const range of set) {
     if (range.start >= end) break
     if (range.start > next) parts.push({ start: next, end: range.start })
-    next = max(next, range.end)
+    next = larger(next, range.end)
   }
   if (next < end) parts.push({ start: next, end })
   return parts
@@ -40,11 +42,8 @@ export function without({ start, end }: Range, set: readonly Range[]): Range[] {
 /** The parts of the set that are in the range. */
 export const intersect = (set: readonly Range[], range: Range): Range[] =>
   set
-    .map(({ start, end }) => ({ start: max(start, range.start), end: min(end, range.end) }))
+    .map(({ start, end }) => ({ start: larger(start, range.start), end: smaller(end, range.end) }))
     .filter(({ start, end }) => start < end)
 
 export const offsetsIn = (ranges: readonly Range[]): bigint =>
   ranges.reduce((sum, { start, end }) => sum + end - start, 0n)
-
-export const min = (a: bigint, b: bigint): bigint => (a < b ? a : b)
-export const max = (a: bigint, b: bigint): bigint => (a > b ? a : b)

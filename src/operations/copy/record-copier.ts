@@ -4,6 +4,7 @@
  * again with their original codec.
  */
 
+import { smaller } from '../../base/bigint.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { RecordRun } from '../../client/consumer/record-run.ts'
@@ -15,7 +16,6 @@ import * as layout from '../../protocol/batch/layout.ts'
 import { spanWidth } from '../../protocol/batch/spans.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { type CopyRange, readOffsets } from './plan.ts'
-import { min } from './ranges.ts'
 import type { RecordIds } from './record-ids.ts'
 import type { StepWriter } from './step-writer.ts'
 
@@ -110,7 +110,7 @@ export class RecordCopier {
     this.#unexplained = overtaken.length > 0 ? 0 : this.#unexplained + 1
     if (this.#unexplained > partitionsMax) throw lostError(topic, cause)
     for (const range of overtaken) {
-      const start = min(starts.get(range.partition)!, range.end)
+      const start = smaller(starts.get(range.partition)!, range.end)
       writer.noteLost(range.partition, { start: range.start, end: start })
       consumer.seek(range, start)
       if (start === range.end) this.#reading.delete(range.partition)
@@ -144,7 +144,7 @@ export class RecordCopier {
     const { consumer, writer } = this.#options
     const count = this.#reading.size
     for (const [partition, range] of this.#reading) {
-      const position = min(consumer.position(range) ?? range.start, range.end)
+      const position = smaller(consumer.position(range) ?? range.start, range.end)
       if (position < range.start) throw lostError(`${range.topic}-${partition}`)
       if (position === range.start) continue
       writer.noteRead(partition, { start: range.start, end: position })

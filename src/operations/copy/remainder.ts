@@ -1,6 +1,7 @@
 /** Accounts for every selected offset of a partition that the target doesn't have. */
+import { larger } from '../../base/bigint.ts'
 import type { Run } from './offset-map.ts'
-import { intersect, max, type Range, without } from './ranges.ts'
+import { intersect, type Range, without } from './ranges.ts'
 
 export type Cause = 'deleted in source' | 'not copied' | 'open transaction' | 'deleted in target'
 
@@ -28,12 +29,12 @@ export function findRemainders(account: Account): Remainder[] {
     { cause: 'not copied', ranges: intersect(missing, { start: logStart, end: stableEnd }) },
     {
       cause: 'open transaction',
-      ranges: intersect(missing, { start: max(logStart, stableEnd), end: selected.end }),
+      ranges: intersect(missing, { start: larger(logStart, stableEnd), end: selected.end }),
     },
     // The target doesn't owe records that the source has deleted as well.
     {
       cause: 'deleted in target',
-      ranges: intersect(expired, { start: max(logStart, selected.start), end: selected.end }),
+      ranges: intersect(expired, { start: larger(logStart, selected.start), end: selected.end }),
     },
   ]
   return remainders.filter(({ ranges }) => ranges.length > 0)

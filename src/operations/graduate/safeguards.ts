@@ -2,6 +2,7 @@
  * What must hold before a migration takes a step. Settings are compared on the running nodes before
  * a topic's first replica moves, and the replicas are verified before anything becomes final.
  */
+
 import { plural, sizeText } from '../../base/format.ts'
 import {
   type ConfigChange,
@@ -10,7 +11,7 @@ import {
 } from '../../client/admin/configs.ts'
 import type { Resource } from '../../client/admin/resources.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { partitionKey, type TopicPartition } from '../../client/topic-partition.ts'
+import { keyOf } from '../../client/topic-partition.ts'
 import { answeringBrokers, brokerIds } from '../../cluster/brokers.ts'
 import type { Graduation } from '../../cluster/graduation.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
@@ -27,8 +28,6 @@ import { findShorterGroupRetention, planTopic } from './retention.ts'
 import type { ClusterState, SeenPartition, Step } from './steps.ts'
 
 const topicsNamedMax = 3
-
-const formatKey = ({ topic, partition }: TopicPartition) => partitionKey(topic, partition)
 
 export class Safeguards {
   readonly #local: LocalCluster
@@ -82,11 +81,11 @@ export class Safeguards {
       this.#isFinal = step.kind !== 'ask'
     } else if (step.kind === 'drop') {
       // Stale metadata repeats a step whose old replicas are already gone.
-      const keys = new Set(step.moves.map(formatKey).filter((key) => !this.#lastDropped.has(key)))
-      const dropped = moving.filter((partition) => keys.has(formatKey(partition)))
+      const keys = new Set(step.moves.map(keyOf).filter((key) => !this.#lastDropped.has(key)))
+      const dropped = moving.filter((partition) => keys.has(keyOf(partition)))
       if (!(await this.#verify(dropped, seen, { isComplete: false }))) return false
     }
-    if (step.kind === 'drop') this.#lastDropped = new Set(step.moves.map(formatKey))
+    if (step.kind === 'drop') this.#lastDropped = new Set(step.moves.map(keyOf))
     return true
   }
 

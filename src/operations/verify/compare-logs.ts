@@ -3,6 +3,7 @@
  * batches byte for byte, so they're compared by checksum. A record may only be missing if the
  * topic's retention or compaction explains it.
  */
+import { larger } from '../../base/bigint.ts'
 import { controlTypeOf } from '../../protocol/batch/control.ts'
 import { isIntact } from '../../protocol/batch/integrity.ts'
 import {
@@ -51,10 +52,10 @@ export async function compareLogs(
   { from, to, cleanup, nowMs }: Comparison,
 ): Promise<string | null> {
   const { retentionMs, retentionBytes, tombstoneRetentionMs } = cleanup
-  const first = max(from, source.startOffset)
+  const first = larger(from, source.startOffset)
   if (first >= to) return null
   const originals = source.read(first, to)
-  const copies = target.read(max(first, target.startOffset), to)
+  const copies = target.read(larger(first, target.startOffset), to)
   const next = async (batches: typeof copies) => (await batches.next()).value ?? null
   const compaction =
     tombstoneRetentionMs === null ? null : new CompactionLedger(nowMs - tombstoneRetentionMs)
@@ -69,10 +70,10 @@ export async function compareLogs(
     const [base, last] = [baseOffsetOf(batch), lastOffsetOf(batch)]
     if (base >= to) break
     const offsets = base === last ? `offset ${base}` : `offsets ${base} to ${last}`
-    if (max(base, first) < target.startOffset) {
+    if (larger(base, first) < target.startOffset) {
       const isExpired = retentionMs !== null && maxTimestampOf(batch) <= nowMs - retentionMs
       if (!isExpired && !isFull && compaction === null) {
-        return `${target.name} starts at offset ${target.startOffset}, but ${source.name} has records from offset ${max(base, first)} that retention doesn't explain`
+        return `${target.name} starts at offset ${target.startOffset}, but ${source.name} has records from offset ${larger(base, first)} that retention doesn't explain`
       }
       if (isExpired || isFull) continue
     }
@@ -115,8 +116,6 @@ export async function compareLogs(
   if (offset === undefined) return null
   return `${target.name} lacks offset ${offset} of ${source.name}, and no later record replaces its key`
 }
-
-const max = (one: bigint, other: bigint) => (one > other ? one : other)
 
 const isSameBytes = (one: Uint8Array | null, other: Uint8Array | null): boolean =>
   one === null || other === null ? one === other : Buffer.compare(one, other) === 0

@@ -1,4 +1,5 @@
 /** Compares the records of one partition on both sides. */
+import { smaller } from '../../base/bigint.ts'
 import { plural } from '../../base/format.ts'
 import { listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
@@ -6,7 +7,6 @@ import { orThrow } from '../../client/result.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import { startOfLast } from '../../inspect/messages/last-records.ts'
 import type { Slice } from '../copy/plan.ts'
-import { min } from '../copy/ranges.ts'
 import type { Sides } from '../copy/sides.ts'
 import { DigestTable } from './digest-table.ts'
 import type { Findings, TopicPair } from './findings.ts'
@@ -137,7 +137,7 @@ async function readExtent(cluster: Cluster, { topic, partition }: TopicPartition
   const start = await findOffset(cluster, at, 'earliest')
   const highWatermark = await findOffset(cluster, at, 'latest')
   const stable = await findOffset(cluster, at, 'latest', 'read_committed')
-  return { span: { cluster, ...at, start, end: min(stable, highWatermark) }, highWatermark }
+  return { span: { cluster, ...at, start, end: smaller(stable, highWatermark) }, highWatermark }
 }
 
 async function selectSource({ sides, topic, partition, slice }: PartitionJob) {
@@ -146,7 +146,7 @@ async function selectSource({ sides, topic, partition, slice }: PartitionJob) {
   const { span, highWatermark } = await readExtent(cluster, at)
   const findTime = async (time: bigint) => {
     const offset = await findOffset(cluster, at, time < 0n ? 0n : time)
-    return offset < 0n ? highWatermark : min(offset, highWatermark)
+    return offset < 0n ? highWatermark : smaller(offset, highWatermark)
   }
   const stop = slice.to === undefined ? highWatermark : await findTime(BigInt(Math.floor(slice.to)))
   let start = slice.from === undefined ? span.start : await findTime(BigInt(Math.floor(slice.from)))
@@ -156,15 +156,15 @@ async function selectSource({ sides, topic, partition, slice }: PartitionJob) {
     firstOffset = await startOfLast(cluster, at, bounds)
     // Earlier records of the same millisecond may be identical, and would look like duplicates.
     let timestamp = -1n
-    const first = { ...span, start: firstOffset, end: min(firstOffset + 1n, span.end) }
+    const first = { ...span, start: firstOffset, end: smaller(firstOffset + 1n, span.end) }
     await visitRecords(first, 'read_uncommitted', (record) => {
       timestamp = record.timestamp()
     })
-    start = timestamp < 0n ? firstOffset : min(await findTime(timestamp), firstOffset)
+    start = timestamp < 0n ? firstOffset : smaller(await findTime(timestamp), firstOffset)
   }
   const stableEnd = span.end > firstOffset ? span.end : firstOffset
   return {
-    span: { ...span, start, end: min(stop, span.end) },
+    span: { ...span, start, end: smaller(stop, span.end) },
     ...{ highWatermark, firstOffset, stableEnd, heldBack: stop - stableEnd },
   }
 }
