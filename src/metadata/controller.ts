@@ -7,7 +7,6 @@
 import { IdleMap } from '../base/idle-map.ts'
 import type { Requester } from '../protocol/principal.ts'
 import type { AnyApi } from '../protocol/schema.ts'
-import { bootstrap } from './bootstrap.ts'
 import { CollidingNames } from './colliding-names.ts'
 import { commandOf } from './commands.ts'
 import {
@@ -20,9 +19,11 @@ import {
 } from './controller-state.ts'
 import { emptyDelta } from './delta.ts'
 import type { MetadataImage } from './image.ts'
+import { elrEnabled } from './image.ts'
 import { type MetadataRecord, record } from './records.ts'
 import { sweep } from './sweep.ts'
 import { TokenBucket } from './token-bucket.ts'
+import { elrSafetyRecords } from './update-features.ts'
 
 export type ControllerEvent =
   /** The log is empty. These are the cluster's first records. */
@@ -107,4 +108,15 @@ export function step(
   // The records come first, because a response may be sent only after its records are committed.
   if (step.records.length > 0) effects.unshift({ kind: 'persist', records: step.records })
   return effects
+}
+
+/**
+ * The first records of an empty log: the features with which the cluster was formatted, in one
+ * metadata transaction (KIP-778, KIP-868).
+ */
+function bootstrap(step: Step, records: readonly MetadataRecord[]): void {
+  addRecord(step, record('beginTransaction', 0, { name: 'Bootstrap records' }))
+  for (const each of records) addRecord(step, each)
+  if (elrEnabled(step.image)) for (const each of elrSafetyRecords(step)) addRecord(step, each)
+  addRecord(step, record('endTransaction', 0, {}))
 }

@@ -12,6 +12,7 @@ import {
   metadataVersions,
 } from '../protocol/features.ts'
 import type { MetadataImage, SupportedFeature } from './image.ts'
+import { type MetadataRecord, record } from './records.ts'
 
 /**
  * In the order in which the bootstrap records of a new cluster name them. `initial` is the level in
@@ -117,4 +118,11 @@ export function dependencyFault(levels: ReadonlyMap<string, number>): string | n
     return `eligible.leader.replicas.version could not be set to ${level} because it depends on metadata.version level 23`
   }
   return null
+}
+
+/** What `storage format` of Kafka 4.3 writes into bootstrap.checkpoint. */
+export function initialRecords(): MetadataRecord[] {
+  return features
+    .filter(({ name, initial }) => initial > 0 && name !== 'kraft.version')
+    .map(({ name, initial }) => record('featureLevel', 0, { name, featureLevel: initial }))
 }

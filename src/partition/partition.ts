@@ -15,7 +15,6 @@
  * replicas).
  */
 import { assert } from '../base/assert.ts'
-import { highWatermarkOf } from './high-watermark.ts'
 import { expandInSync, isJoining, outOfSync } from './in-sync.ts'
 import { type Follower, never, type Partition, type Role } from './partition-state.ts'
 
@@ -320,4 +319,34 @@ function enterRole(partition: Partition, role: Role): void {
   const allowed: readonly Role[] = moves[partition.role]
   assert(allowed.includes(role), `a partition cannot go from ${partition.role} to ${role}`)
   partition.role = role
+}
+
+/** `min.insync.replicas`, but never more than there are replicas, as in Kafka 4.3 with KIP-966. */
+export function minInSync(configured: number, replicas: number): number {
+  return Math.min(configured, replicas)
+}
+
+/** The offset up to which every in-sync replica has the log. It never goes back. */
+export function highWatermarkOf(current: bigint, logEndOffsets: Iterable<bigint>): bigint {
+  let lowest: bigint | null = null
+  for (const end of logEndOffsets) {
+    if (lowest === null || end < lowest) lowest = end
+  }
+  return lowest === null || lowest < current ? current : lowest
+}
+
+/**
+ * The lowest log start offset of all live replicas (KIP-107). A replica on a broker that is down
+ * does not count: it learns the leader's log start offset when it returns.
+ */
+export function lowWatermarkOf(
+  { followers }: Pick<Partition, 'followers'>,
+  logStartOffset: bigint,
+  isAlive: (replicaId: number) => boolean,
+): bigint {
+  let lowest = logStartOffset
+  for (const [id, follower] of followers) {
+    if (follower.logStartOffset < lowest && isAlive(id)) lowest = follower.logStartOffset
+  }
+  return lowest
 }

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import { highWatermarkOf } from '../../src/partition/high-watermark.ts'
-import { minInSync } from '../../src/partition/min-in-sync.ts'
 import {
   type Assignment,
+  highWatermarkOf,
+  minInSync,
   newPartition,
   type PartitionEffect,
   step,

@@ -1,4 +1,4 @@
-import { lowWatermarkOf } from '../../partition/low-watermark.ts'
+import { lowWatermarkOf } from '../../partition/partition.ts'
 import { deleteRecords } from '../../protocol/apis/delete-records.ts'
 import { code, type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { isInternalTopic } from '../../protocol/names.ts'

@@ -9,7 +9,7 @@
 import type { Clock } from '../../host/clock.ts'
 import type { Disk } from '../../host/disk.ts'
 import { formatMetaProperties, metaPropertiesFile } from '../../log/directories/directory-files.ts'
-import { initialRecords } from '../../metadata/initial-records.ts'
+import { initialRecords } from '../../metadata/features.ts'
 import type { MetadataRecord } from '../../metadata/records.ts'
 import type { Voter } from '../../raft/voters.ts'
 import { socketVoterEndpoint } from './node-addresses.ts'

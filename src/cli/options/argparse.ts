@@ -4,11 +4,13 @@
  * stay unambiguous. Values are converted while parsing.
  */
 
+import { parseJavaDouble } from '../../base/java-double.ts'
+import { isJavaInteger, isJavaLong } from '../../compat/java/numbers.ts'
 import { ToolError } from '../../compat/tool-error.ts'
 import { argumentError, usageOf } from './argparse-errors.ts'
-import { conversionFault } from './conversions.ts'
 import type {
   Alternatives,
+  ArgumentDeclaration,
   CommandDeclaration,
   OptionDeclaration,
   ToolDeclaration,
@@ -263,4 +265,20 @@ function unknownCommand(word: string, tool: ToolDeclaration): ToolError {
 /** For example `--id/-i`. */
 function namesOf({ name, short }: OptionDeclaration): string {
   return short === undefined ? `--${name}` : `--${name}/-${short}`
+}
+
+/**
+ * Why the text is not a valid value of the type, with argparse4j's message. Null if it is valid.
+ */
+export function conversionFault(text: string, type: ArgumentDeclaration['type']): string | null {
+  const isGood = {
+    String: () => true,
+    Integer: () => isJavaInteger(text),
+    Long: () => isJavaLong(text),
+    Double: () => parseJavaDouble(text) !== undefined,
+  }[type]()
+  if (isGood) return null
+  const isEmpty = type === 'Double' && text.trim() === ''
+  const why = isEmpty ? 'empty String' : `For input string: "${text}"`
+  return `could not convert '${text}' to ${type} (${why})`
 }

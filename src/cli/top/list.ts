@@ -2,11 +2,12 @@
  * A table that can be sorted, filtered and scrolled. The selected row stays selected when it moves.
  */
 
+import { heights } from '../../base/format.ts'
 import { type Column, isDescending, sorted } from '../../inspect/watch/columns.ts'
+import { stepsMax } from '../../inspect/watch/series.ts'
 import { cutEnd, cutMiddle, widthOf } from './characters.ts'
 import type { Area, Grid } from './grid.ts'
 import { rowsFor } from './scroll-keys.ts'
-import { bar, sparkline } from './spark.ts'
 
 const gap = 2
 /**
@@ -238,3 +239,26 @@ export const formatHeading = ({
   title,
   heading,
 }: Pick<Column<never>, 'title' | 'heading'>): string => heading?.toUpperCase() ?? title
+
+const blocks = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
+/** For terminals that only support ASCII. */
+const signs = ['_', '.', ':', '-', '=', '+', '*', '#']
+
+function sparkline(
+  values: readonly (number | null)[],
+  { width, isUnicode }: { width: number; isUnicode: boolean },
+): string {
+  const levels = isUnicode ? blocks : signs
+  return heights(values, { width, valuesMax: stepsMax })
+    .map((height) => (height === null ? ' ' : levels[Math.round(height * (levels.length - 1))]!))
+    .join('')
+}
+
+const eighths = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉']
+
+/** A bar for `share` of the width, from 0 to 1. */
+function bar(share: number, { width, isUnicode }: { width: number; isUnicode: boolean }): string {
+  if (!isUnicode) return '#'.repeat(Math.round(share * width))
+  const length = Math.round(share * width * 8)
+  return '█'.repeat(Math.floor(length / 8)) + eighths[length % 8]!
+}

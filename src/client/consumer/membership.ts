@@ -1,5 +1,8 @@
 import { KafkaError } from '../../protocol/errors.ts'
-import { assignors } from '../assignors/assignors.ts'
+import type { Assignor } from '../assignors/assignor.ts'
+import { range } from '../assignors/range.ts'
+import { roundRobin } from '../assignors/round-robin.ts'
+import { cooperativeSticky, sticky } from '../assignors/sticky.ts'
 import type { Cluster } from '../cluster.ts'
 import { ClassicMember } from './classic-member.ts'
 import { ConsumerMember } from './consumer-member.ts'
@@ -22,3 +25,8 @@ export function membershipOf(
   })
   return new ClassicMember(cluster, ofGroup, { ...group, assignors: chosen })
 }
+
+/** By the names in the JoinGroup request. */
+export const assignors: ReadonlyMap<string, Assignor> = new Map(
+  [range, roundRobin, sticky, cooperativeSticky].map((each) => [each.name, each]),
+)

@@ -1,4 +1,5 @@
 /** JSON Schema as a format of schemas: drafts 4, 6, 7, 2019-09 and 2020-12. */
+
 import {
   type CompareOptions,
   checkSize,
@@ -13,7 +14,7 @@ import { isJsonObject, type JsonValue, parseJson } from '../json-value.ts'
 import { refusing } from '../refusing.ts'
 import { JsonCodec } from './codec.ts'
 import { findDifferences } from './compare/compare.ts'
-import { differenceText } from './compare/difference-text.ts'
+import type { PlacedFinding } from './compare/list-findings.ts'
 import { draftOf } from './model/drafts.ts'
 import type { Node } from './model/nodes.ts'
 import { readSchema } from './model/read-schema.ts'
@@ -73,5 +74,21 @@ export class JsonSchema implements Schema {
       const advice = `The schemas cannot be compared: ${error.message}. This is a limit of Jackdaw, not a known incompatibility. To register the schema anyway, set the subject's compatibility to NONE.`
       return [{ kind: 'TYPE_CHANGED', path: '#/', isCompatible: false, message, advice }]
     }
+  }
+}
+
+function differenceText(finding: PlacedFinding, reader: CompareOptions['reader']): Difference {
+  const { kind, fault, field } = finding
+  const path = `#/${finding.path}`
+  if (fault === undefined) return { kind, path, isCompatible: true, message: '', advice: '' }
+  const writer = reader === 'new' ? 'old' : 'new'
+  const description = fault.sentence(path, reader, writer)
+  return {
+    kind,
+    path,
+    isCompatible: false,
+    // The single quote at the end is Confluent's.
+    message: `{errorType:"${kind}", description:"${description}'}`,
+    advice: fault.advice(field === '' ? 'The schema' : `Field \`${field}\``, reader, writer),
   }
 }

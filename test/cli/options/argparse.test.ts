@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest'
-import { parseCommand, serverMissing } from '../../../src/cli/options/argparse.ts'
+import { conversionFault, parseCommand, serverMissing } from '../../../src/cli/options/argparse.ts'
 import { likely } from '../../../src/cli/options/argparse-errors.ts'
-import { conversionFault } from '../../../src/cli/options/conversions.ts'
 import type { ToolDeclaration } from '../../../src/cli/options/declare.ts'
 import { justified } from '../../../src/cli/options/justify.ts'
 import { ToolError } from '../../../src/compat/tool-error.ts'

@@ -4,7 +4,7 @@ import type {
   GroupMember,
   GroupTopics,
 } from '../../../src/client/assignors/assignor.ts'
-import { assignors } from '../../../src/client/assignors/assignors.ts'
+import { assignors } from '../../../src/client/consumer/membership.ts'
 import { vectorJson } from '../../support/vectors.ts'
 
 type Scene = {

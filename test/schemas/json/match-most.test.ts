@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { matchMost } from '../../../src/schemas/json/compare/match-most.ts'
+import { matchMost } from '../../../src/schemas/json/compare/combined.ts'
 
 /** Tries everything. */
 function most(fits: boolean[][], taken: ReadonlySet<number> = new Set()): number {

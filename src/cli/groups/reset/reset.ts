@@ -9,6 +9,8 @@ import {
 } from '../../../compat/exceptions.ts'
 import { javaSplit } from '../../../compat/java/text.ts'
 import { ToolError, usageError } from '../../../compat/tool-error.ts'
+import { readOffsets } from '../../../inspect/lag/offsets.ts'
+import type { KafkaError } from '../../../protocol/errors.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
@@ -16,6 +18,7 @@ import type { Options } from '../../options/options.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { logEvent } from '../../output/log.ts'
+import { logOffsetFault } from '../../output/offset-faults.ts'
 import { failureCode, type Machine } from '../../run/machine.ts'
 import { scenarios } from '../checks.ts'
 import type { GroupView } from '../describe/view.ts'
@@ -45,7 +48,6 @@ import {
   type Scene,
   type Target,
 } from './scenarios.ts'
-import { sceneOf } from './scene.ts'
 import { resetTimeOnce } from './time.ts'
 
 type Reset = Run & { readonly groupIds: readonly string[] }
@@ -251,4 +253,27 @@ function refuseEmptyLine(
   const fault = startsEmpty ? nothingToRead() : first
   if (isException(fault)) machine.stderr.write(`${javaText(fault)}\n`)
   throw runtimeError(nothingToRead())
+}
+
+/** What a scenario asks the cluster, and prints. */
+function sceneOf({
+  admin,
+  machine,
+  time,
+  committed,
+}: Pick<Run, 'admin' | 'machine'> & Pick<Scene, 'time' | 'committed'>): Scene {
+  const { stdout, stderr, clock } = machine
+  const onFault = (at: TopicPartition, error: KafkaError) => logOffsetFault(at, error, { machine })
+  return {
+    earliest: (partitions) => readOffsets(admin, partitions, 'earliest', { onFault }),
+    latest: (partitions) => readOffsets(admin, partitions, 'latest', { onFault }),
+    atTime: (partitions, timestamp) => readOffsets(admin, partitions, timestamp, { onFault }),
+    committed,
+    time,
+    say: (text) => stdout.write(text),
+    warn: (message) =>
+      stderr.write(
+        logEvent(clock, 'WARN', message, { logger: 'org.apache.kafka.tools.OffsetsUtils' }),
+      ),
+  }
 }

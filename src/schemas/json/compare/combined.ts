@@ -3,7 +3,6 @@ import type { CombinedNode, Node } from '../model/nodes.ts'
 import type { DistinctSchemas } from './distinct.ts'
 import { choicesRemoved, conditionsAdded, typeChanged } from './faults.ts'
 import type { Findings } from './findings.ts'
-import { matchMost } from './match-most.ts'
 
 export function compareCombined(
   writer: CombinedNode,
@@ -74,4 +73,28 @@ function isExtended(writer: CombinedNode, reader: CombinedNode): boolean {
   if (reader.criterion === 'anyOf') return true
   const isSingle = reader.criterion === 'oneOf' || reader.schemas.length === 1
   return isSingle && writer.schemas.length === 1
+}
+
+/**
+ * Finds a maximum bipartite matching of rows to the columns that fit them (Kuhn's algorithm).
+ */
+export function matchMost(fits: readonly (readonly boolean[])[]): Map<number, number> {
+  const rowOf = new Map<number, number>()
+  const find = (row: number, tried: Set<number>): boolean => {
+    for (const [column, isFitting] of fits[row]!.entries()) {
+      if (!isFitting || tried.has(column)) continue
+      tried.add(column)
+      const holder = rowOf.get(column)
+      if (holder !== undefined && !find(holder, tried)) continue
+      rowOf.set(column, row)
+      return true
+    }
+    return false
+  }
+  // Most schemas keep their places.
+  const isInPlace = fits.map((columns, row) => columns[row] === true)
+  for (const [row, isKept] of isInPlace.entries()) if (isKept) rowOf.set(row, row)
+  for (const [row, isKept] of isInPlace.entries()) if (!isKept) find(row, new Set())
+  const pairs = Array.from(rowOf, ([column, row]): [number, number] => [row, column])
+  return new Map(pairs.sort(([a], [b]) => a - b))
 }
