@@ -1,6 +1,6 @@
 /** A screen of the console as a small SVG. */
 
-import { widthOf } from '../src/cli/top/characters.ts'
+import { widthOf } from '../src/cli/output/characters.ts'
 import type { Grid, Style } from '../src/cli/top/grid.ts'
 
 const cell = { width: 8.4, height: 18 }

@@ -1,5 +1,6 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Machine } from '../run/machine.ts'
+import { eraseLine } from './status-line.ts'
 
 /**
  * Warns that data may be lost, misread or incomplete. The warning always goes to stderr: a terminal
@@ -12,6 +13,6 @@ export function warnAboutData(
   ...lines: readonly [message: string, ...hints: string[]]
 ): void {
   // On a terminal, the warning replaces the progress line, which would otherwise run into it.
-  const eraseLine = stderr.isTerminal ? '\r\x1b[K' : ''
-  stderr.write(`${eraseLine}${command}: ${lines.map(terminalText).join('\n')}\n`)
+  const start = stderr.isTerminal ? eraseLine : ''
+  stderr.write(`${start}${command}: ${lines.map(terminalText).join('\n')}\n`)
 }

@@ -1,5 +1,6 @@
 import { exactText, sizeText } from '../../base/format.ts'
 import type { Machine } from '../run/machine.ts'
+import { StatusLine } from './status-line.ts'
 
 const everyMs = 250
 const barWidth = 20
@@ -13,12 +14,13 @@ export class Progress {
   #total: Total
   readonly #startedAt: number
   #shownAt: number
-  #isShown = false
+  readonly #line: StatusLine
   records = 0
   bytes = 0
 
   constructor(machine: Machine, total: Total = null) {
     this.#machine = machine
+    this.#line = new StatusLine(machine)
     this.#total = total
     this.#startedAt = machine.clock.monotonic()
     this.#shownAt = this.#startedAt
@@ -30,13 +32,10 @@ export class Progress {
     const now = this.#machine.clock.monotonic()
     if (now - this.#shownAt < everyMs) return
     this.#shownAt = now
-    this.#isShown = true
     const seconds = (now - this.#startedAt) / 1000
     const rate = `${sizeText(this.bytes / seconds)}/s, ${exactText(Math.round(this.records / seconds))} records/s`
     const line = `${this.#bar()}${exactText(this.records)} records  ${sizeText(this.bytes)}  ${rate}`
-    // A line that wraps could not be erased again.
-    const { stderr } = this.#machine
-    stderr.write(`\r\x1b[K${line.slice(0, Math.max(stderr.columns() - 1, 0))}`)
+    this.#line.show(line)
   }
 
   forgetTotal(): void {
@@ -44,8 +43,7 @@ export class Progress {
   }
 
   clear(): void {
-    if (this.#isShown) this.#machine.stderr.write('\r\x1b[K')
-    this.#isShown = false
+    this.#line.clear()
   }
 
   #bar(): string {

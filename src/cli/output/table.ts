@@ -1,8 +1,9 @@
 import { stripVTControlCharacters } from 'node:util'
 import { Chalk, type ChalkInstance } from 'chalk'
 import Table from 'cli-table3'
-import { widestOf } from '../../base/widest.ts'
 import type { Machine } from '../run/machine.ts'
+import { wrapText } from './characters.ts'
+import { measureColumns } from './columns.ts'
 
 /**
  * The colours of the terminal. There are none if NO_COLOR is set (no-color.org) or if the output is
@@ -85,7 +86,7 @@ export function tableText(
     chars: frameless,
   })
   for (const row of rows) {
-    table.push(row.map((cell, i) => (widths === null ? cell : folded(cell, widths[i]!))))
+    table.push(row.map((cell, i) => (widths === null ? cell : wrapCell(cell, widths[i]!))))
   }
   const lines = table
     .toString()
@@ -123,12 +124,8 @@ function leastWidth(head: readonly string[], rows: readonly (readonly string[])[
 }
 
 function naturalWidths(head: readonly string[], rows: readonly (readonly string[])[]): number[] {
-  return head.map((title, i) =>
-    widestOf(
-      rows.map((row) => stripVTControlCharacters(row[i] ?? '')),
-      title.length,
-    ),
-  )
+  const cells = rows.map((row) => head.map((_, i) => stripVTControlCharacters(row[i] ?? '')))
+  return measureColumns([head, ...cells])
 }
 
 /** For very narrow terminals: one line for each cell that is not empty. */
@@ -168,20 +165,13 @@ function fittingWidths(
   return widths
 }
 
-/**
- * Breaks a cell into several lines, between words if possible. Coloured cells are short and stay
- * whole.
- */
-function folded(cell: string, width: number): string {
+/** Coloured cells are short, and stay whole. */
+function wrapCell(cell: string, width: number): string {
   if (cell !== stripVTControlCharacters(cell)) return cell
-  const lines: string[] = []
-  let rest = cell
-  while (rest.length > width) {
-    const space = rest.lastIndexOf(' ', width)
-    lines.push(space > 0 ? rest.slice(0, space) : rest.slice(0, width))
-    rest = space > 0 ? rest.slice(space + 1) : rest.slice(width)
-  }
-  return [...lines, rest].join('\n')
+  return cell
+    .split('\n')
+    .flatMap((line) => wrapText(line, width))
+    .join('\n')
 }
 
 const frameless = {

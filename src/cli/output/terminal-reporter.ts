@@ -2,17 +2,19 @@ import { terminalText } from '../../base/terminal-text.ts'
 import type { Reporter } from '../../operations/reporter.ts'
 import { hasTerminal, type Machine } from '../run/machine.ts'
 import { confirm } from './confirm.ts'
+import { StatusLine } from './status-line.ts'
 
 /** Prints results to stdout, and warnings and progress to stderr. */
 export class TerminalReporter implements Reporter {
   protected readonly machine: Machine
   readonly #command: string
-  #status: string | null = null
+  readonly #status: StatusLine
 
   /** Warnings start with `command`. */
   constructor(machine: Machine, command: string) {
     this.machine = machine
     this.#command = command
+    this.#status = new StatusLine(machine)
   }
 
   info(...lines: string[]): void {
@@ -26,11 +28,8 @@ export class TerminalReporter implements Reporter {
   }
 
   progress(line: string | null): void {
-    const { stderr } = this.machine
-    if (!stderr.isTerminal || line === this.#status) return
-    this.#status = line
-    // A line that wraps can't be erased.
-    stderr.write(`\r\x1b[K${terminalText(line ?? '').slice(0, Math.max(stderr.columns() - 1, 0))}`)
+    if (line === null) this.#status.clear()
+    else this.#status.show(line)
   }
 
   async confirm(question: string): Promise<boolean | null> {

@@ -1,6 +1,6 @@
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { folded, widthOf } from './characters.ts'
+import { folded, widthOf } from '../output/characters.ts'
 import type { Area, Grid } from './grid.ts'
 import { LineInput } from './line-input.ts'
 import type { Field, FieldTexts, FormOptions } from './view.ts'

@@ -2,7 +2,7 @@
 
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Tone } from '../../inspect/watch/columns.ts'
-import { characters, folded } from './characters.ts'
+import { characters, folded } from '../output/characters.ts'
 
 export interface Style {
   readonly tone?: Tone

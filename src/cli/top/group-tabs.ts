@@ -9,7 +9,7 @@ import {
 } from '../../inspect/watch/columns.ts'
 import { oldGroup } from '../../inspect/watch/problems.ts'
 import { whyLag } from '../../inspect/why/why-lag.ts'
-import { folded } from './characters.ts'
+import { folded } from '../output/characters.ts'
 import { dayTime } from './clock-time.ts'
 import { GivenUpView, InWorkView } from './delivery-views.ts'
 import { errorText } from './form.ts'

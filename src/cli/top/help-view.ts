@@ -1,4 +1,4 @@
-import { folded } from './characters.ts'
+import { folded } from '../output/characters.ts'
 import type { Area, Grid } from './grid.ts'
 import { formatHeading } from './list.ts'
 import { Pages } from './pages.ts'

@@ -1,5 +1,5 @@
 /** A line of text that the user can edit. */
-import { characters, widthOf } from './characters.ts'
+import { characters, widthOf } from '../output/characters.ts'
 import type { Grid, Style } from './grid.ts'
 
 export class LineInput {

@@ -5,7 +5,7 @@
 import { heights } from '../../base/format.ts'
 import { type Column, isDescending, sorted } from '../../inspect/watch/columns.ts'
 import { stepsMax } from '../../inspect/watch/series.ts'
-import { cutEnd, cutMiddle, widthOf } from './characters.ts'
+import { cutEnd, cutMiddle, widthOf } from '../output/characters.ts'
 import type { Area, Grid } from './grid.ts'
 import { rowsFor } from './scroll-keys.ts'
 

@@ -9,7 +9,7 @@ import {
   sorted,
   topicColumns,
 } from '../../inspect/watch/columns.ts'
-import { widthOf } from './characters.ts'
+import { columns } from '../output/columns.ts'
 
 export function plainTables({ brokers, topics, groups, problems }: ClusterView): string {
   const own = topics.filter(({ isInternal }) => !isInternal)
@@ -25,18 +25,7 @@ export function plainTables({ brokers, topics, groups, problems }: ClusterView):
 /** Leaves out the columns with bars and lines. */
 function table<Row>(all: readonly Column<Row>[], rows: readonly Row[]): string {
   if (rows.length === 0) return ''
-  const columns = all.filter(({ line, share }) => line === undefined && share === undefined)
-  const cells = rows.map((row) => columns.map(({ text }) => terminalText(text(row))))
-  const widths = columns.map(({ title }, i) =>
-    Math.max(title.length, ...cells.map((row) => widthOf(row[i]!))),
-  )
-  return [columns.map(({ title }) => title), ...cells]
-    .map((row) => {
-      const padded = row.map((text, i) => {
-        const blanks = ' '.repeat(widths[i]! - widthOf(text))
-        return columns[i]!.isNumber ? blanks + text : text + blanks
-      })
-      return `${padded.join('  ').trimEnd()}\n`
-    })
-    .join('')
+  const shown = all.filter(({ line, share }) => line === undefined && share === undefined)
+  const cells = rows.map((row) => shown.map(({ text }) => terminalText(text(row))))
+  return columns([shown.map(({ title }) => title), ...cells], (i) => shown[i]!.isNumber === true)
 }

@@ -2,7 +2,7 @@
 import { timeText } from '../../base/format.ts'
 import type { Answer } from '../../inspect/why/cause.ts'
 import { listDetailLines } from '../../inspect/why/finding-lines.ts'
-import { folded } from './characters.ts'
+import { folded } from '../output/characters.ts'
 import { errorText } from './form.ts'
 import type { Area, Grid, Style } from './grid.ts'
 import { type Line, Pages } from './pages.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { cutEnd, cutMiddle, folded } from '../../../src/cli/top/characters.ts'
+import { cutEnd, cutMiddle, folded } from '../../../src/cli/output/characters.ts'
 import { Grid, Painter } from '../../../src/cli/top/grid.ts'
 import { EmulatedScreen } from '../../support/emulated-screen.ts'
 

@@ -21,8 +21,9 @@ import { withNamedCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { makeOutputFormatter } from '../../formatters/choice.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
+import { StatusLine } from '../../output/status-line.ts'
 import type { Context } from '../../run/context.ts'
-import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
+import { exitCodeOf, type Signal } from '../../run/machine.ts'
 import { parseBoundary } from '../../time/moment.ts'
 
 export type FindOptions = ConnectOptions &
@@ -55,13 +56,13 @@ export async function find(
       signal = received
       stop.abort()
     })
-    const status = statusLine(machine)
+    const status = machine.stdout.isTerminal ? new StatusLine(machine) : null
     const out = new OutputBuffer()
     const decoder = await openDecoder(
       options,
       machine,
       (reason) => {
-        status.clear()
+        status?.clear()
         machine.stderr.write(`jackdaw find: ${terminalText(reason)}\n`)
       },
       formats,
@@ -80,15 +81,15 @@ export async function find(
           const isAborted = match.isTransactional && (await aborted?.includes(record, match.offset))
           formatter.write(arePrintedDecoded ? await decoder.decode(record) : record, out, isAborted)
         }
-        status.clear()
+        status?.clear()
         machine.stdout.write(out.take())
       },
       onProgress: ({ tested, reached }) =>
-        status.show(`${recordsText(tested)} searched${reachedText(reached, options)}`),
+        status?.show(`${recordsText(tested)} searched${reachedText(reached, options)}`),
     }).catch(async (error) => {
       throw await errorForPerson(error, cluster, topic)
     })
-    status.clear()
+    status?.clear()
     if (machine.stderr.isTerminal) machine.stderr.write(`${summary(result, options)}\n`)
     for (const reason of notSearched(result.progress))
       machine.stderr.write(`jackdaw find: ${reason}\n`)
@@ -177,21 +178,4 @@ function summary({ why, progress, partitionOfKey }: SearchResult, options: FindO
   const mayBeBinary = found === 0 && /^-?\d+$/.test(options.key ?? '') && !options.keyFormat
   const advice = mayBeBinary ? '; for binary keys, add --key-format long or int' : ''
   return `${found === 0 ? 'nothing' : exactText(found)} found, ${searched}${more}${place}${advice}`
-}
-
-/** Prints a line on the terminal that the next output replaces. */
-function statusLine({ stdout, stderr }: Machine) {
-  let isShown = false
-  const isWanted = stdout.isTerminal && stderr.isTerminal
-  return {
-    show(text: string) {
-      if (!isWanted) return
-      isShown = true
-      stderr.write(`\r\x1b[K${text.slice(0, Math.max(stderr.columns() - 1, 0))}`)
-    },
-    clear() {
-      if (isShown) stderr.write('\r\x1b[K')
-      isShown = false
-    },
-  }
 }

@@ -26,10 +26,12 @@ function stringWidth(text: string): number {
   return library.default(text)
 }
 
-const graphemes = new Intl.Segmenter()
+/** Created on first use, because the first Intl object takes 10 ms. */
+let graphemes: Intl.Segmenter | null = null
 
 export function characters(text: string): Character[] {
   if (narrow.test(text)) return Array.from(text, (each) => ({ text: each, width: 1 }))
+  graphemes ??= new Intl.Segmenter()
   return Array.from(graphemes.segment(text), ({ segment }) => ({
     text: segment,
     width: stringWidth(segment),
@@ -40,6 +42,9 @@ export function widthOf(text: string): number {
   if (narrow.test(text)) return text.length
   return characters(text).reduce((sum, { width }) => sum + width, 0)
 }
+
+export const cutToWidth = (text: string, width: number): string =>
+  beginning(characters(text), width)
 
 const ellipsis = '…'
 
@@ -59,11 +64,13 @@ export function cutMiddle(text: string, width: number): string {
   return `${beginning(all, width - 1 - tailWidth)}${ellipsis}${tail}`
 }
 
-/** Breaks a text into lines, between words if possible. Control characters are escaped. */
-export function folded(text: string, width: number): string[] {
-  const shown = terminalText(text)
-  if (widthOf(shown) <= width) return [shown]
-  const all = characters(shown)
+/** Escapes control characters, then wraps the text. */
+export const folded = (text: string, width: number): string[] => wrapText(terminalText(text), width)
+
+/** Breaks one line of text into several, between words if possible. */
+export function wrapText(text: string, width: number): string[] {
+  if (widthOf(text) <= width) return [text]
+  const all = characters(text)
   const lines: string[] = []
   for (let from = 0; from < all.length; ) {
     const end = endOfLine(all, from, width)

@@ -1,0 +1,28 @@
+import { terminalText } from '../../base/terminal-text.ts'
+import type { Machine } from '../run/machine.ts'
+import { cutToWidth } from './characters.ts'
+
+export const eraseLine = '\r\x1b[K'
+
+/** A line on stderr that the next one replaces. It's only shown on a terminal. */
+export class StatusLine {
+  readonly #stderr: Machine['stderr']
+  #text: string | null = null
+
+  constructor({ stderr }: Pick<Machine, 'stderr'>) {
+    this.#stderr = stderr
+  }
+
+  show(text: string): void {
+    if (!this.#stderr.isTerminal || text === this.#text) return
+    this.#text = text
+    // A line that wraps can't be erased.
+    const width = Math.max(this.#stderr.columns() - 1, 0)
+    this.#stderr.write(eraseLine + cutToWidth(terminalText(text), width))
+  }
+
+  clear(): void {
+    if (this.#text !== null) this.#stderr.write(eraseLine)
+    this.#text = null
+  }
+}
