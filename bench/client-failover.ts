@@ -6,7 +6,7 @@
  *                                        FAILURES=killed,stopped,hanging; ALONE=1: without Apache Kafka
  */
 import { clients } from '../test/support/client-programs.ts'
-import type { Kind } from '../test/support/one-broker.ts'
+import type { Kind } from '../test/support/launch-node.ts'
 import { clientGaps } from './support/client-gaps.ts'
 import { kinds } from './support/contestants.ts'
 import { sideBySide } from './support/measure.ts'

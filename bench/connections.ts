@@ -7,7 +7,8 @@
  */
 import { produce } from '../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../src/protocol/batch/encode.ts'
-import { connect, type Kind } from '../test/support/one-broker.ts'
+import type { Kind } from '../test/support/launch-node.ts'
+import { connect } from '../test/support/one-broker.ts'
 import { createTopic } from '../test/support/send-batches.ts'
 import { startBrokers } from './support/brokers-side-by-side.ts'
 import { kinds } from './support/contestants.ts'

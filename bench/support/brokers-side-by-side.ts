@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { startApacheKafka } from '../../test/support/apache-cluster.ts'
 import { issue } from '../../test/support/certificates.ts'
 import { jackdawCommand } from '../../test/support/jackdaw-cluster.ts'
-import type { Kind } from '../../test/support/one-broker.ts'
+import type { Kind } from '../../test/support/launch-node.ts'
 import { end, freePorts, start } from '../../test/support/processes.ts'
 import { kinds, stockBroker } from './contestants.ts'
 

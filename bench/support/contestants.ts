@@ -1,7 +1,7 @@
 /** Who is measured, and the same jobs as commands of Jackdaw, kcat and Apache Kafka. */
 import { apache, apacheCommand } from '../../test/support/apache-tools.ts'
 import { jackdawCommand } from '../../test/support/jackdaw-cluster.ts'
-import type { Kind } from '../../test/support/one-broker.ts'
+import type { Kind } from '../../test/support/launch-node.ts'
 import type { Command } from '../../test/support/processes.ts'
 import { which } from '../../test/support/project.ts'
 

@@ -3,7 +3,7 @@ import { parseBootstrap } from '../../src/client/bootstrap.ts'
 import { Cluster } from '../../src/client/cluster.ts'
 import { startApacheKafka } from '../../test/support/apache-cluster.ts'
 import { startJackdaw } from '../../test/support/jackdaw-cluster.ts'
-import type { Kind } from '../../test/support/one-broker.ts'
+import type { Kind } from '../../test/support/launch-node.ts'
 import { stockBroker } from './contestants.ts'
 
 export const ids = [1, 2, 3]

@@ -2,7 +2,7 @@
  * Measures brokers in their steady state. A JVM needs many seconds of load before it has compiled
  * its hot code, and an earlier figure would flatter Jackdaw.
  */
-import type { Kind } from '../../test/support/one-broker.ts'
+import type { Kind } from '../../test/support/launch-node.ts'
 import { kinds } from './contestants.ts'
 import { waitForCalm } from './machine.ts'
 import { cpuSeconds, sideBySide } from './measure.ts'

@@ -1,14 +1,13 @@
 /** Runs Jackdaw and Apache Kafka in turn on the same directory. */
-import { mkdirSync, writeFileSync } from 'node:fs'
+
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock } from '../../src/host/clock.ts'
 import { systemNet } from '../../src/host/net.ts'
 import { Connection } from '../../src/wire/connection.ts'
 import { startApacheKafka } from './apache-cluster.ts'
-import { jackdawCommand } from './jackdaw-cluster.ts'
-import { end, freePorts, start } from './processes.ts'
-
-export type Kind = 'jackdaw' | 'apache'
+import { type Kind, launchNode, untilReady } from './launch-node.ts'
+import { end, freePorts } from './processes.ts'
 
 export type OneBroker = {
   kind: Kind
@@ -84,19 +83,15 @@ async function startApache(root: string, more: More, java?: readonly string[]): 
 async function startOurs(root: string, more: More): Promise<OneBroker> {
   const given = /PLAINTEXT:\/\/([^,]+)/.exec(more.listeners ?? '')?.[1]
   const address = given ?? `127.0.0.1:${(await freePorts(1))[0]}`
-  const properties = {
+  const broker = launchNode('jackdaw', join(root, 'jackdaw.properties'), {
     ...settings,
     'process.roles': 'broker,controller',
     'node.id': 1,
     'log.dirs': dataOf(root),
     listeners: `PLAINTEXT://${address}`,
     ...more,
-  }
-  const config = join(root, 'jackdaw.properties')
-  const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`)
-  writeFileSync(config, lines.join(''))
-  const broker = start(jackdawCommand('jackdaw', ['broker', '--config', config])!)
-  await broker.outputs((text) => text.includes('"ready"'), 60_000)
+  })
+  await untilReady('jackdaw', broker)
   const connection = await connect(address)
   const finish = async (signal: NodeJS.Signals) => {
     connection.close()

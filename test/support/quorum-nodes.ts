@@ -2,19 +2,25 @@
  * The nodes of a quorum whose voters change (KIP-853). Each is Jackdaw or Apache Kafka, and has its
  * own ports and folder.
  */
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { apacheJava } from './apache-cluster.ts'
-import { apacheClasspath, serverLogging } from './apache-tools.ts'
-import { jackdawCommand } from './jackdaw-cluster.ts'
-import { end, freePorts, type Running, run, runChecked, start } from './processes.ts'
 
-export type Kind = 'jackdaw' | 'apache'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { jackdawCommand } from './jackdaw-cluster.ts'
+import {
+  apacheCommand,
+  combinedNode,
+  type Kind,
+  launchNode,
+  type Properties,
+  startTimeoutMs,
+  untilReady,
+  writeProperties,
+} from './launch-node.ts'
+import { end, freePorts, type Running, run, runChecked } from './processes.ts'
 
 type Formatting = { as?: 'first' | 'joining'; cluster?: string; more?: Record<string, string> }
 
 const clusterId = 'JackdawTestClusterAAAA'
-const startTimeoutMs = 90_000
 
 export class QuorumNodes {
   readonly #root: string
@@ -63,28 +69,21 @@ export class QuorumNodes {
     id: number,
     { as = 'first', cluster = clusterId, more = {} }: Formatting = {},
   ): Promise<void> {
-    this.#write(id, more)
+    writeProperties(this.properties(id), this.#settings(id, more))
     const args = ['format', '--cluster-id', cluster, '--config', this.properties(id)]
     const how = as === 'first' ? '--standalone' : '--no-initial-controllers'
-    await runChecked(this.#java('kafka.tools.StorageTool', ...args, how), {
+    await runChecked(apacheCommand('kafka.tools.StorageTool', ...args, how), {
       timeoutMs: startTimeoutMs,
     })
   }
 
   async start(id: number, kind: Kind, more: Record<string, string> = {}): Promise<void> {
-    const node = this.launch(id, kind, more)
-    const ready = kind === 'apache' ? 'Kafka Server started' : '"ready"'
-    await node.outputs((text) => text.includes(ready), startTimeoutMs)
+    await untilReady(kind, this.launch(id, kind, more))
   }
 
   /** Starts a node that may fail to start. */
   launch(id: number, kind: Kind, more: Record<string, string> = {}): Running {
-    this.#write(id, more)
-    const command =
-      kind === 'apache'
-        ? this.#java('kafka.Kafka', this.properties(id))
-        : jackdawCommand('jackdaw', ['broker', '--config', this.properties(id)])!
-    const node = start(command)
+    const node = launchNode(kind, this.properties(id), this.#settings(id, more))
     this.#running.set(id, node)
     return node
   }
@@ -119,14 +118,10 @@ export class QuorumNodes {
     await Promise.all([...this.#running.keys()].map((id) => this.end(id, 'SIGKILL')))
   }
 
-  #write(id: number, more: Record<string, string> = {}): void {
-    const properties = {
-      'process.roles': 'broker,controller',
-      'node.id': id,
+  #settings(id: number, more: Properties): Properties {
+    return {
+      ...combinedNode(id, this.address(id), this.controller(id)),
       'controller.quorum.bootstrap.servers': this.controller(1),
-      'controller.listener.names': 'CONTROLLER',
-      'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT',
-      listeners: `PLAINTEXT://${this.address(id)},CONTROLLER://${this.controller(id)}`,
       'log.dirs': this.directory(id),
       'offsets.topic.replication.factor': 1,
       'share.coordinator.state.topic.replication.factor': 1,
@@ -134,18 +129,9 @@ export class QuorumNodes {
       ...(!this.#isFormatted(id) ? { 'jackdaw.cluster.id': clusterId } : {}),
       ...more,
     }
-    const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`)
-    writeFileSync(this.properties(id), lines.join(''))
   }
 
   #isFormatted(id: number): boolean {
     return existsSync(join(this.directory(id), 'meta.properties'))
-  }
-
-  #java(...args: string[]) {
-    const classpath = apacheClasspath()
-    if (classpath === null) throw new Error('Apache Kafka is not on this machine')
-    const logging = [`-Dlog4j2.configurationFile=${serverLogging()}`]
-    return apacheJava({ classpath, logging }, args)
   }
 }

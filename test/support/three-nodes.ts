@@ -2,7 +2,8 @@
  * Runs three nodes of Jackdaw and then of Apache Kafka on the same directories, with a connection
  * that acts as a client.
  */
-import { mkdirSync, writeFileSync } from 'node:fs'
+
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { findCoordinator } from '../../src/protocol/apis/find-coordinator.ts'
 import { listGroups } from '../../src/protocol/apis/list-groups.ts'
@@ -10,9 +11,9 @@ import { metadata } from '../../src/protocol/apis/metadata.ts'
 import type { AnyApi, ResponseOf, SentRequestOf } from '../../src/protocol/schema.ts'
 import type { CallOptions, Connection } from '../../src/wire/connection.ts'
 import { startApacheKafka } from './apache-cluster.ts'
-import { jackdawCommand } from './jackdaw-cluster.ts'
-import { connect, type Kind, settings } from './one-broker.ts'
-import { end, freePorts, start } from './processes.ts'
+import { combinedNode, type Kind, launchNode, untilReady } from './launch-node.ts'
+import { connect, settings } from './one-broker.ts'
+import { end, freePorts } from './processes.ts'
 import { type BrokerOrCluster, retryUntilSuccess } from './retry-until.ts'
 
 export type ThreeNodes = {
@@ -84,22 +85,14 @@ async function startOurs(
   const at = (index: number) => `127.0.0.1:${ports[index]}`
   const voters = ids.map((id, index) => `${id}@${at(ids.length + index)}`).join(',')
   const nodes = ids.map((id, index) => {
-    const properties = {
+    return launchNode('jackdaw', join(root, `jackdaw-${id}.properties`), {
       ...copied,
-      'process.roles': 'broker,controller',
-      'node.id': id,
+      ...combinedNode(id, at(index), at(ids.length + index)),
       'controller.quorum.voters': voters,
-      'controller.listener.names': 'CONTROLLER',
-      'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT',
       'jackdaw.cluster.id': 'JackdawTestClusterAAAA',
       'log.dirs': join(root, `data-${id}`),
-      listeners: `PLAINTEXT://${at(index)},CONTROLLER://${at(ids.length + index)}`,
       ...more(id),
-    }
-    const config = join(root, `jackdaw-${id}.properties`)
-    const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`)
-    writeFileSync(config, lines.join(''))
-    return start(jackdawCommand('jackdaw', ['broker', '--config', config])!)
+    })
   })
   const finish = async (signal: 'SIGTERM' | 'SIGKILL') => {
     const ended = await Promise.all(nodes.map((node) => end(node, signal, 60_000)))
@@ -107,7 +100,7 @@ async function startOurs(
     if (failed !== undefined) throw new Error(`a node ended with ${failed.code}: ${failed.stderr}`)
   }
   try {
-    await Promise.all(nodes.map((node) => node.outputs((text) => text.includes('"ready"'), 60_000)))
+    await Promise.all(nodes.map((node) => untilReady('jackdaw', node)))
   } catch (error) {
     await Promise.all(nodes.map((node) => end(node, 'SIGKILL')))
     throw error

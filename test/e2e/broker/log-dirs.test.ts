@@ -9,7 +9,8 @@ import { alterReplicaLogDirs } from '../../../src/protocol/apis/alter-replica-lo
 import { errorName } from '../../../src/protocol/errors.ts'
 import { apache, runApacheTool } from '../../support/apache-tools.ts'
 import { expectValidLogFiles } from '../../support/check-log-files.ts'
-import { dataOf, type Kind, type OneBroker, startOn } from '../../support/one-broker.ts'
+import type { Kind } from '../../support/launch-node.ts'
+import { dataOf, type OneBroker, startOn } from '../../support/one-broker.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { newSession, type Said, type Session } from '../session.ts'
 

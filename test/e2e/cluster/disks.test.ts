@@ -11,7 +11,7 @@ import { Cluster } from '../../../src/client/cluster.ts'
 import { startApacheKafka } from '../../support/apache-cluster.ts'
 import { apache } from '../../support/apache-tools.ts'
 import { jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
-import type { Kind } from '../../support/one-broker.ts'
+import type { Kind } from '../../support/launch-node.ts'
 import { run, runChecked } from '../../support/processes.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 

@@ -8,8 +8,9 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { apache, runApacheTool } from '../../support/apache-tools.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import type { Kind } from '../../support/launch-node.ts'
 import { run } from '../../support/processes.ts'
-import { type Kind, QuorumNodes } from '../../support/quorum-nodes.ts'
+import { QuorumNodes } from '../../support/quorum-nodes.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 
 const kinds = ['apache', 'jackdaw'] as const

@@ -7,7 +7,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { apache } from '../../support/apache-tools.ts'
-import { type Kind, QuorumNodes } from '../../support/quorum-nodes.ts'
+import type { Kind } from '../../support/launch-node.ts'
+import { QuorumNodes } from '../../support/quorum-nodes.ts'
 
 let root: string
 let nodes: QuorumNodes

@@ -12,8 +12,9 @@ import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { apache } from '../../support/apache-tools.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
+import type { Kind } from '../../support/launch-node.ts'
 import { runChecked } from '../../support/processes.ts'
-import { type Kind, QuorumNodes } from '../../support/quorum-nodes.ts'
+import { QuorumNodes } from '../../support/quorum-nodes.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 
 let root: string

@@ -6,7 +6,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { describeTransactions } from '../../../src/protocol/apis/describe-transactions.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
 import { apache } from '../../support/apache-tools.ts'
-import { type Kind, type OneBroker, startOn } from '../../support/one-broker.ts'
+import type { Kind } from '../../support/launch-node.ts'
+import { type OneBroker, startOn } from '../../support/one-broker.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import {
   ends,
