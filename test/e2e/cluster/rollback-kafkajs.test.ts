@@ -2,14 +2,15 @@
  * KafkaJS across rollbacks. It sends no leader epochs, and recovers a lost position through the
  * group coordinator, so it depends on more of the broker than other clients do.
  */
+
 import kafkajs from 'kafkajs'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { deferred } from '../../../src/base/deferred.ts'
 import { startKafka } from '../../../src/library/kafka.ts'
 import type { Kafka } from '../../../src/library/types.ts'
+import { until } from '../../support/until.ts'
 
 const rounds = 20
-const until = (check: () => unknown) => vi.waitFor(check, { timeout: 30_000, interval: 5 })
 
 describe.each([1, 3])('with %i brokers', { timeout: 120_000 }, (brokers) => {
   let kafka: Kafka

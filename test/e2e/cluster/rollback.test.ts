@@ -1,4 +1,5 @@
 /** `checkpoint` and `rollback`, with clients that stay connected. */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import kafkajs from 'kafkajs'
@@ -20,10 +21,10 @@ import { pythonWith } from '../../support/client-programs.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
 import { run, start } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
+import { until } from '../../support/until.ts'
 
 const timeoutMs = 120_000
 const rounds = 20
-const until = (check: () => void) => vi.waitFor(check, { timeout: 30_000, interval: 5 })
 
 describe.each([1, 3])('with %i brokers', (brokers) => {
   let kafka: Kafka

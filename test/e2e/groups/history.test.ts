@@ -1,7 +1,9 @@
 /**
  * The history of a group, and offsets of a group with members, in the output of consumer-groups.
  */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { retryUntil } from '../../support/retry-until.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -14,15 +16,6 @@ beforeAll(async () => {
   )
 })
 afterAll(() => session?.end())
-
-async function until<T>(look: () => Promise<T>, holds: (found: T) => boolean): Promise<T> {
-  const deadline = performance.now() + 45_000
-  for (;;) {
-    const found = await look()
-    if (holds(found)) return found
-    if (performance.now() > deadline) throw new Error(`unexpected events: ${JSON.stringify(found)}`)
-  }
-}
 
 test.each(['classic', 'consumer'])(
   'the timeline shows what happened to a %s group',
@@ -49,7 +42,7 @@ test.each(['classic', 'consumer'])(
     await first.outputs((output) => output.includes('10\n'), 45_000)
     const second = read('second')
     // Each member has one of the two partitions.
-    await until(
+    await retryUntil(
       ask,
       (events) =>
         events
@@ -75,7 +68,7 @@ test.each(['classic', 'consumer'])(
       each.child.kill('SIGINT')
       await each.finished
     }
-    const events = await until(
+    const events = await retryUntil(
       ask,
       (found) => found.filter(({ event }) => event === 'left').length === 2,
     )
@@ -106,9 +99,9 @@ test('--describe --since shows past lag', { timeout: 120_000 }, async () => {
     return JSON.parse(stdout).groups[0].points as { lag: number | null }[]
   }
   const lastLag = (lag: number) => (points: { lag: number | null }[]) => points.at(-1)?.lag === lag
-  await until(ask, lastLag(0))
+  await retryUntil(ask, lastLag(0))
   await session.sh('seq 7 | console-producer --topic t')
-  const points = await until(ask, lastLag(7))
+  const points = await retryUntil(ask, lastLag(7))
   expect(points[0]!.lag).toBe(0)
   const text = await session.sh('consumer-groups --describe --group past --since 10m')
   expect(text.stdout).toMatch(/^past {2}▁+█\nTIME +LAG +WRITTEN +READ\n/)

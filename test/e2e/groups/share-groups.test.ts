@@ -1,5 +1,6 @@
 /** The group coordinator's side of share groups, on three brokers. */
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { describeTopics } from '../../../src/client/admin/describe-topics.ts'
 import {
   alterGroupOffsets,
@@ -29,8 +30,7 @@ import { describeShareGroupOffsets } from '../../../src/protocol/apis/describe-s
 import { shareGroupHeartbeat } from '../../../src/protocol/apis/share-group-heartbeat.ts'
 import { errorName } from '../../../src/protocol/errors.ts'
 import { ack, RawShareSession } from '../../support/share-session.ts'
-
-const until = <T>(check: () => Promise<T>) => vi.waitFor(check, { timeout: 60_000, interval: 20 })
+import { until } from '../../support/until.ts'
 
 let kafka: Kafka
 let cluster: Cluster

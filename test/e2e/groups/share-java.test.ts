@@ -1,5 +1,6 @@
 /** Java's KafkaShareConsumer in its three ways to acknowledge, across a crash and rollbacks. */
-import { expect, onTestFinished, test, vi } from 'vitest'
+
+import { expect, onTestFinished, test } from 'vitest'
 import { incrementalAlterConfigs } from '../../../src/client/admin/configs.ts'
 import type { Resource } from '../../../src/client/admin/resources.ts'
 import { describeShareGroups, shareGroupOffsets } from '../../../src/client/admin/share-groups.ts'
@@ -9,9 +10,9 @@ import { orThrow } from '../../../src/client/result.ts'
 import { startKafka } from '../../../src/library/kafka.ts'
 import { clients, otherProgram } from '../../support/client-programs.ts'
 import { end, start } from '../../support/processes.ts'
+import { until } from '../../support/until.ts'
 
 const ways = ['poll', 'commit', 'explicit']
-const until = (check: () => unknown) => vi.waitFor(check, { timeout: 90_000, interval: 50 })
 
 test('share consumers lose no record and get no accepted one again', async (ctx) => {
   const prepared = clients.find(({ name }) => name === 'java-client-4.3')!.prepare()

@@ -2,7 +2,9 @@
  * The history of a group is kept when its coordinator is killed, starts again or moves to another
  * broker.
  */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { retryUntil } from '../../support/retry-until.ts'
 import { newSession, type Session } from '../session.ts'
 
 type Told = {
@@ -27,14 +29,8 @@ beforeAll(async () => {
 })
 afterAll(() => session?.end())
 
-async function until<T>(look: () => Promise<T | null>): Promise<T> {
-  const deadline = performance.now() + 60_000
-  for (;;) {
-    const found = await look()
-    if (found !== null) return found
-    if (performance.now() > deadline) throw new Error('there was no such result within a minute')
-  }
-}
+const untilFound = async <T>(look: () => Promise<T | null>): Promise<T> =>
+  (await retryUntil(look, (found) => found !== null))!
 
 const visit = async (id: string) => {
   const read = `console-consumer --topic t --group g --consumer-property client.id=${id} --consumer-property group.protocol=consumer --from-beginning --max-messages 1`
@@ -42,7 +38,7 @@ const visit = async (id: string) => {
 }
 
 const coordinator = () =>
-  until(async () => {
+  untilFound(async () => {
     const { stdout } = await session.sh('consumer-groups --describe --group g --state')
     const found = /^g +\S+ +\((\d)\)/m.exec(stdout)
     return found === null ? null : Number(found[1])
@@ -67,16 +63,16 @@ test('the history of a group survives a change of its coordinator and killed bro
   const member = session.start(
     'exec console-consumer --topic t --group g --consumer-property client.id=staying --consumer-property session.timeout.ms=45000',
   )
-  await until(async () => {
+  await untilFound(async () => {
     const told = await history()
     return told?.groups[0]?.events.at(-1)?.event === 'assigned' ? told : null
   })
   process.kill(brokers.find(({ id }) => id === before)!.pid!, 'SIGKILL')
-  const after = await until(async () => {
+  const after = await untilFound(async () => {
     const id = await coordinator()
     return id === before ? null : id
   })
-  await until(async () => {
+  await untilFound(async () => {
     const told = await history()
     const isTaken = told?.groups[0]?.events.some(
       ({ event, brokerId }) => event === 'taken-over' && brokerId === after,
@@ -92,7 +88,7 @@ test('the history of a group survives a change of its coordinator and killed bro
   expect((await history())!.silentBrokers).toEqual([before])
 
   expect(await session.sh(`jackdaw start ${before}`)).toMatchObject({ code: 0 })
-  const whole = await until(async () => {
+  const whole = await untilFound(async () => {
     const told = await history()
     return told !== null && joined(told).includes('first') ? told : null
   })
@@ -104,12 +100,12 @@ test('the history of a group survives a change of its coordinator and killed bro
 
   member.child.kill('SIGINT')
   await member.finished
-  await until(async () => {
+  await untilFound(async () => {
     const told = await history()
     return told?.groups[0]?.events.some(({ event }) => event === 'emptied') ? told : null
   })
   expect(await session.sh('jackdaw stop')).toMatchObject({ code: 0 })
   expect(await session.sh('jackdaw start --brokers 3')).toMatchObject({ code: 0 })
-  const again = await until(history)
+  const again = await untilFound(history)
   expect(joined(again)).toEqual(['first', 'staying'])
 })
