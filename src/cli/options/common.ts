@@ -17,7 +17,7 @@ export function bootstrapOption(shown: string) {
     {
       name: 'bootstrap-server',
       description: 'Comma-separated broker addresses: host:port, or the path of a Unix socket.',
-      argument: { type: 'String', name: shown },
+      argument: { type: 'String', name: shown, isList: true },
     },
   ] as const satisfies Declarations
 }
@@ -28,7 +28,7 @@ export function bootstrapControllerOption(shown: string) {
     {
       name: 'bootstrap-controller',
       description: 'Comma-separated controller addresses, to connect to instead of brokers.',
-      argument: { type: 'String', name: shown },
+      argument: { type: 'String', name: shown, isList: true },
     },
   ] as const satisfies Declarations
 }
@@ -77,7 +77,7 @@ export const outputOption = [
   {
     name: 'output',
     description: 'Output format: table, plain (the same text as Kafka’s tool) or json.',
-    argument: { type: 'String', name: 'form', oneOf: ['table', 'plain', 'json'] },
+    argument: { type: 'String', name: 'format', oneOf: ['table', 'plain', 'json'] },
     ours: true,
   },
 ] as const satisfies Declarations

@@ -32,6 +32,8 @@ export type ArgumentDeclaration = {
   readonly many?: true
   /** Only for tools with commands: the option may be repeated, and each value counts. */
   readonly collects?: true
+  /** The value is a comma-separated list. */
+  readonly isList?: true
   /** What shell completion offers. */
   readonly completes?: 'topic' | 'group' | 'cluster' | 'file'
   readonly oneOf?: readonly string[]

@@ -86,9 +86,8 @@ function wordsFrom(argv: readonly string[], index: number): readonly string[] {
 
 /** Explains how to write the option so that it takes all these words. */
 function valueHint(option: OptionDeclaration, values: readonly string[]): string {
-  const { name, argument, description } = option
-  // The help texts of all lists contain these words.
-  const isList = description.includes('separated by commas')
+  const { name, argument } = option
+  const isList = argument?.isList
   if (!isList && values.every(fileExists)) {
     return `The shell expanded * to file names. Quote it: --${name} '*'`
   }

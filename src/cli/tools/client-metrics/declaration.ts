@@ -22,7 +22,7 @@ export const clientMetricsDeclaration = {
       name: 'metrics',
       description:
         'Comma-separated metric name prefixes, or "*" for all metrics. An empty value removes the setting.',
-      argument: { type: 'String', name: 'm1,m2' },
+      argument: { type: 'String', name: 'm1,m2', isList: true },
     },
     {
       name: 'interval',
@@ -34,7 +34,7 @@ export const clientMetricsDeclaration = {
       name: 'match',
       description:
         'Comma-separated client selectors of the form name=regex, such as client_id=app.*. The other names are client_instance_id, client_software_name, client_software_version, client_source_address and client_source_port. An empty value matches all clients.',
-      argument: { type: 'String', name: 'k1=v1,k2=v2' },
+      argument: { type: 'String', name: 'k1=v1,k2=v2', isList: true },
     },
     ...usualOptions,
   ],

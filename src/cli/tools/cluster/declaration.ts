@@ -6,13 +6,13 @@ const connection = [
     name: 'bootstrap-server',
     short: 'b',
     description: 'Comma-separated broker addresses: host:port, or the path of a Unix socket.',
-    argument: { type: 'String', name: 'BOOTSTRAP_SERVER' },
+    argument: { type: 'String', name: 'BOOTSTRAP_SERVER', isList: true },
   },
   {
     name: 'bootstrap-controller',
     short: 'C',
     description: 'Comma-separated controller addresses, to connect to instead of brokers.',
-    argument: { type: 'String', name: 'BOOTSTRAP_CONTROLLER' },
+    argument: { type: 'String', name: 'BOOTSTRAP_CONTROLLER', isList: true },
   },
   {
     name: 'config',

@@ -96,7 +96,7 @@ export const configsDeclaration = {
       name: 'add-config',
       description:
         'Comma-separated configs to set (name=value). Put a value that contains commas in brackets: name=[a,b].',
-      argument: { type: 'String' },
+      argument: { type: 'String', isList: true },
     },
     {
       name: 'add-config-file',
@@ -106,7 +106,7 @@ export const configsDeclaration = {
     {
       name: 'delete-config',
       description: 'Comma-separated names of the configs to remove.',
-      argument: { type: 'String' },
+      argument: { type: 'String', isList: true },
     },
     ...usualOptions,
   ],

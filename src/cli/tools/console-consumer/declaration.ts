@@ -128,7 +128,7 @@ export const consoleConsumerDeclaration = {
         'Output format: plain (uses the formatter), jsonl (one JSON object per record), objects (like jsonl, but JSON keys and values stay JSON) or pretty (human-readable).',
       argument: {
         type: 'String',
-        name: 'form',
+        name: 'format',
         oneOf: ['plain', 'json', 'jsonl', 'objects', 'pretty'],
       },
       ours: true,
@@ -214,7 +214,7 @@ export const consoleConsumerDeclaration = {
     {
       name: 'sample',
       description: 'Print a random sample of the records, such as 0.01 or 1%.',
-      argument: { type: 'String', name: 'share' },
+      argument: { type: 'String', name: 'fraction' },
       ours: true,
     },
   ],

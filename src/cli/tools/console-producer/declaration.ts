@@ -153,7 +153,7 @@ export const consoleProducerDeclaration = {
         'Input format: plain (each line is a value), jsonl (records as "jackdaw consume" prints them), kcat (the output of kcat -J), file (the whole input is one value), or auto, which is the default of "jackdaw produce".',
       argument: {
         type: 'String',
-        name: 'form',
+        name: 'format',
         oneOf: ['auto', 'plain', 'json', 'jsonl', 'kcat', 'file'],
       },
       ours: true,

@@ -138,13 +138,13 @@ export const consumerGroupsDeclaration = {
       name: 'state',
       description:
         'Show the group’s state. With --list, add a state column, or filter by a comma-separated list of states.',
-      argument: { type: 'String', optional: true },
+      argument: { type: 'String', isList: true, optional: true },
       availableIf: listOrDescribe,
     },
     {
       name: 'type',
       description: 'With --list, add a type column, or filter by a comma-separated list of types.',
-      argument: { type: 'String', optional: true },
+      argument: { type: 'String', isList: true, optional: true },
       availableIf: ['list'],
     },
     { name: 'verbose', description: 'Show additional columns.', availableIf: ['describe'] },
@@ -194,7 +194,7 @@ export const consumerGroupsDeclaration = {
         'Output format: table, plain (the same text as Kafka’s tool), json, or prometheus (OpenMetrics, with --describe).',
       argument: {
         type: 'String',
-        name: 'form',
+        name: 'format',
         oneOf: ['table', 'plain', 'json', 'prometheus'],
       },
     },

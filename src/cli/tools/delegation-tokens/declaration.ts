@@ -9,7 +9,7 @@ export const delegationTokensDeclaration = {
     {
       name: 'bootstrap-server',
       description: 'Comma-separated broker addresses (host:port).',
-      argument: { type: 'String' },
+      argument: { type: 'String', isList: true },
       required: true,
     },
     {

@@ -12,7 +12,7 @@ export const dumpLogDeclaration = {
     {
       name: 'files',
       description: 'Comma-separated files to dump: segments, indexes, snapshots or checkpoints.',
-      argument: { type: 'String', name: 'file1, file2, ...', completes: 'file' },
+      argument: { type: 'String', name: 'file1, file2, ...', isList: true, completes: 'file' },
       required: true,
     },
     {

@@ -11,12 +11,12 @@ export const getOffsetsDeclaration = {
     {
       name: 'topic',
       description: 'Comma-separated topic names or regular expressions (default: all topics).',
-      argument: { type: 'String', name: 'topic', completes: 'topic' },
+      argument: { type: 'String', name: 'topic', isList: true, completes: 'topic' },
     },
     {
       name: 'partitions',
       description: 'Comma-separated partitions (default: all partitions).',
-      argument: { type: 'String', name: 'partition ids' },
+      argument: { type: 'String', name: 'partition ids', isList: true },
     },
     {
       name: 'topic-partitions',
@@ -25,6 +25,7 @@ export const getOffsetsDeclaration = {
       argument: {
         type: 'String',
         name: 'topic1:1, topic2:0-3,topic3,topic4:5-,topic5:-3 ',
+        isList: true,
         completes: 'topic',
       },
     },

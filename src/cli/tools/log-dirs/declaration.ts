@@ -12,13 +12,13 @@ export const logDirsDeclaration = {
     {
       name: 'topic-list',
       description: 'Comma-separated topics (default: all topics).',
-      argument: { type: 'String', name: 'Topic list', completes: 'topic' },
+      argument: { type: 'String', name: 'Topic list', isList: true, completes: 'topic' },
       default: '',
     },
     {
       name: 'broker-list',
       description: 'Comma-separated broker IDs (default: all brokers).',
-      argument: { type: 'String', name: 'Broker list' },
+      argument: { type: 'String', name: 'Broker list', isList: true },
       default: '',
     },
     ...usualOptions,

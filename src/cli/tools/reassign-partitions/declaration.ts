@@ -9,12 +9,22 @@ export const reassignPartitionsDeclaration = {
     {
       name: 'bootstrap-server',
       description: 'Comma-separated broker addresses: host:port, or the path of a Unix socket.',
-      argument: { type: 'String', name: 'Server(s) to use for bootstrapping', optional: true },
+      argument: {
+        type: 'String',
+        name: 'Server(s) to use for bootstrapping',
+        isList: true,
+        optional: true,
+      },
     },
     {
       name: 'bootstrap-controller',
       description: 'Comma-separated controller addresses, for --cancel and --list.',
-      argument: { type: 'String', name: 'bootstrap controller to connect to', optional: true },
+      argument: {
+        type: 'String',
+        name: 'bootstrap controller to connect to',
+        isList: true,
+        optional: true,
+      },
     },
     ...commandConfigOption('Admin client property file'),
     {
@@ -44,7 +54,7 @@ export const reassignPartitionsDeclaration = {
     {
       name: 'broker-list',
       description: 'Comma-separated IDs of the brokers to assign replicas to.',
-      argument: { type: 'String', name: 'brokerlist' },
+      argument: { type: 'String', name: 'brokerlist', isList: true },
     },
     { name: 'disable-rack-aware', description: 'Ignore racks when assigning replicas.' },
     {

@@ -9,7 +9,7 @@ export const replicaVerificationDeclaration = {
     {
       name: 'broker-list',
       description: 'Comma-separated broker addresses.',
-      argument: { type: 'String', name: 'hostname: port,...,hostname:port' },
+      argument: { type: 'String', name: 'hostname: port,...,hostname:port', isList: true },
     },
     {
       name: 'topics-include',

@@ -43,7 +43,7 @@ export const shareGroupsDeclaration = {
       name: 'state',
       description:
         'Show the group’s state. With --list, add a state column, or filter by a comma-separated list of states.',
-      argument: { type: 'String', optional: true },
+      argument: { type: 'String', isList: true, optional: true },
       availableIf: ['describe', 'list'],
     },
     { name: 'verbose', description: 'Show additional columns.', availableIf: ['describe'] },

@@ -18,20 +18,20 @@ export const streamsApplicationResetDeclaration = {
       name: 'bootstrap-server',
       description:
         'Comma-separated broker addresses. The default applies only if no local cluster exists and none may be started.',
-      argument: { type: 'String', name: 'server to connect to' },
+      argument: { type: 'String', name: 'server to connect to', isList: true },
       default: 'localhost:9092',
     },
     {
       name: 'input-topics',
       description:
         'Comma-separated input topics. They are reset to the earliest offset unless you choose another position.',
-      argument: { type: 'String', name: 'list', completes: 'topic' },
+      argument: { type: 'String', name: 'list', isList: true, completes: 'topic' },
     },
     {
       name: 'intermediate-topics',
       description:
         'Comma-separated topics that the application both writes and reads. They are reset to the latest offset.',
-      argument: { type: 'String', name: 'list', completes: 'topic' },
+      argument: { type: 'String', name: 'list', isList: true, completes: 'topic' },
       deprecated: true,
     },
     {

@@ -34,7 +34,7 @@ export const verifiableShareConsumerDeclaration = {
       name: 'ack-pattern',
       description:
         'Comma-separated cycle of accept, release, reject and renew. A record’s offset selects the entry, and a renewed record gets the next one. Requires --acknowledgement-mode sync or async.',
-      argument: { type: 'String', name: 'ACK-PATTERN' },
+      argument: { type: 'String', name: 'ACK-PATTERN', isList: true },
     },
     ...asInVerifiableConsumer('command-config', 'bootstrap-server'),
     ...ownOptions,
