@@ -290,6 +290,23 @@ export function watchTerminal(): () => boolean {
   return () => !terminals.every((descriptor) => tty.isatty(descriptor))
 }
 
+/**
+ * At exit, Node.js restores the settings of its terminal, and aborts if the terminal was closed
+ * (`ResetStdio`). It skips a descriptor that refers to another file by then.
+ */
+export function releaseClosedTerminalAtExit(): void {
+  const terminals = isWindows ? [] : [0, 1, 2].filter((descriptor) => tty.isatty(descriptor))
+  if (terminals.length === 0) return
+  process.once('exit', () => {
+    for (const descriptor of terminals) {
+      if (tty.isatty(descriptor) || statOf(descriptor) == null) continue
+      fs.closeSync(descriptor)
+      // The lowest free descriptor is the one that was just closed.
+      fs.openSync('/dev/null', 'r+')
+    }
+  })
+}
+
 const answerBytesMax = 1024
 
 /**

@@ -4,6 +4,7 @@ import { systemClock } from '../../host/clock.ts'
 import {
   type Output,
   readAnswer,
+  releaseClosedTerminalAtExit,
   standardError,
   standardInput,
   standardOutput,
@@ -77,6 +78,7 @@ export async function runToEnd(
  * `name` is the name of the tool. A script that starts it under another name sets JACKDAW_COMMAND.
  */
 export function systemMachine(name: string): Machine {
+  releaseClosedTerminalAtExit()
   const called = process.env.JACKDAW_COMMAND ?? basename(process.argv[1] ?? '')
   return {
     argv: process.argv.slice(2),

@@ -6,6 +6,7 @@
 import { chmodSync, chownSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { gone } from '../../support/jackdaw-cluster.ts'
 import { freePorts } from '../../support/processes.ts'
 import { which } from '../../support/project.ts'
 import { hasTerminals } from '../../support/terminal.ts'
@@ -111,7 +112,7 @@ test('run exits with 125 if TMPDIR does not exist', async () => {
 test.skipIf(!hasTerminals)(
   'a broker in the foreground stops when its terminal is closed',
   async () => {
-    const terminal = session.start('exec script -qec "exec jackdaw broker" /dev/null')
+    const terminal = session.start('exec script -qec "exec jackdaw broker 2> errors" /dev/null')
     await session.until('jackdaw status --json', (text) => text.includes('"running"'))
     const { pid } = (await session.status()).brokers[0]!
     process.kill(pid!, 'SIGHUP')
@@ -122,5 +123,7 @@ test.skipIf(!hasTerminals)(
     expect((await session.sh('find "$JACKDAW_HOME" -name .kafka_cleanshutdown')).stdout).not.toBe(
       '',
     )
+    await gone(pid!)
+    expect((await session.sh('cat errors')).stdout).not.toContain('Assertion')
   },
 )
