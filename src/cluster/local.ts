@@ -11,13 +11,15 @@ import {
 import { assertNotGone } from './graduation.ts'
 import { type Environment, findHome, type Home } from './home.ts'
 import { portNote } from './ports.ts'
-import { startBrokers } from './start.ts'
+import { startBrokers, withHome } from './start.ts'
 
 export interface LocalOptions {
   readonly host: ClusterHost
   readonly env: Environment
   readonly home?: string | undefined
   readonly autoStart: boolean
+  /** How many brokers the command needs. Only a new cluster gets them. */
+  readonly brokers?: number | undefined
   /** Called before a start, which takes a moment. */
   readonly onStarting: (message: string) => void
   /** Called after an existing cluster was started. */
@@ -30,7 +32,12 @@ export interface LocalOptions {
 
 const usualAdvice = 'start one with "jackdaw start", or specify a cluster with --bootstrap-server'
 
-const firstBroker = 1
+/** A larger replication factor is more likely a mistake than a wish for that many processes. */
+export const impliedBrokersMax = 5
+
+/** The size of a new cluster for a command that needs this many brokers. */
+export const chooseBrokerCount = (needed = 1): number =>
+  needed >= 1 && needed <= impliedBrokersMax ? needed : 1
 
 /** The unix sockets of the running brokers. */
 export async function findOrStartLocal(options: LocalOptions): Promise<Address[]> {
@@ -42,7 +49,12 @@ export async function findOrStartLocal(options: LocalOptions): Promise<Address[]
 
 async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]> {
   const { host, autoStart, onStarting, advice = usualAdvice, isForPerson = false } = options
-  const answering = answeringBrokers(host, home)
+  const count = chooseBrokerCount(options.brokers)
+  let answering = answeringBrokers(host, home)
+  // Another command may still be starting the other brokers, and holds the lock meanwhile.
+  if (answering.length > 0 && answering.length < count) {
+    answering = await withHome(host, home, () => answeringBrokers(host, home))
+  }
   if (answering.length > 0) return answering.map(({ socket }) => ({ path: socket }))
   assertNotGone(host, home)
   const brokers = statusOf(host, home)
@@ -53,13 +65,15 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
     throw new ClusterError(`no broker is running in ${home.root}; ${advice}`)
   }
   const known = brokerIds(host, home)
-  const all = known.length === 0 ? [firstBroker] : known
+  const all = known.length === 0 ? Array.from({ length: count }, (_, index) => index + 1) : known
   const brokerProcesses = await startBrokers(host, home, {
     all,
     ids: all,
+    prefersExisting: true,
     onStarting: (addresses, registryUrl) => {
       const schemas = registryUrl === null ? '' : ` and a schema registry on ${registryUrl}`
-      onStarting(`starting a local broker on ${addresses.join(', ')}${schemas} in ${home.root}`)
+      const what = addresses.length === 1 ? 'a local broker' : `${addresses.length} local brokers`
+      onStarting(`starting ${what} on ${addresses.join(', ')}${schemas} in ${home.root}`)
       const note = isForPerson && known.length === 0 ? portNote(host, home) : null
       if (note !== null) onStarting(note)
     },

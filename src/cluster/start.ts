@@ -45,6 +45,11 @@ import type { BrokerFailure } from './start-failure.ts'
 
 export interface Start extends Preparation {
   readonly ids: readonly number[]
+  /**
+   * If the home has brokers once it's locked, they replace `all` and `ids`. Another command may
+   * have created a cluster of another size meanwhile.
+   */
+  readonly prefersExisting?: boolean
   /** Whether a supervisor restarts the brokers after a crash. */
   readonly restart?: boolean
   /** The brokers end with this process, however it ends, and may remove their home then. */
@@ -84,12 +89,14 @@ export function startBrokers(
   home: Home,
   start: Start,
 ): Promise<BrokerProcess[]> {
-  const { all, ids, overrides = [], restart = false, attached, port, onStarting } = start
+  const { overrides = [], restart = false, attached, port, onStarting } = start
   const { onWarning = () => {}, interrupted } = start
   // No other process knows a temporary home before its first start.
   const isUnknown = attached?.removesHome === true && host.disk.stat(home.run) === null
   const launch = async () => {
     assertNotGone(host, home)
+    const existing = start.prefersExisting ? brokerIds(host, home) : []
+    const { all, ids } = existing.length > 0 ? { all: existing, ids: existing } : start
     if (port !== undefined) assertNoneRuns(host, home)
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
     const waiting: WaitingProcesses = new Map()
@@ -111,7 +118,12 @@ export function startBrokers(
       const leaveToBrokers = (quorum: NewQuorum) => {
         newQuorum = quorum
       }
-      const usable = await prepare(host, home, start, isUnknown ? leaveToBrokers : undefined)
+      const usable = await prepare(
+        host,
+        home,
+        { ...start, all },
+        isUnknown ? leaveToBrokers : undefined,
+      )
       const overridesOf = (id: number) => ownListeners(overrides, all.indexOf(id))
       if (starting.length > 0) {
         onStarting?.(

@@ -17,6 +17,14 @@ import { openAdmin } from './admin.ts'
 import { ensureLocalIsMeant, findServer, type Server } from './server.ts'
 import { ensureLogin, type NamedCluster } from './settings/named-clusters.ts'
 
+type ClusterChoice = ConnectOptions & {
+  /** How many brokers the command needs, in case it creates the local cluster. */
+  readonly brokers?: number
+}
+
+export const isLocalCluster = ({ cluster, bootstrapServer }: ConnectOptions): boolean =>
+  cluster === undefined && bootstrapServer === undefined
+
 function givenOptions({ home, cluster, bootstrapServer, commandConfig }: ConnectOptions) {
   return Object.entries({
     home,
@@ -38,7 +46,7 @@ export const connectWords = (options: ConnectOptions): string =>
  */
 export function withNamedCluster<T>(
   machine: Machine,
-  options: ConnectOptions,
+  options: ClusterChoice,
   work: (cluster: Cluster) => Promise<T>,
 ): Promise<T> {
   return withPlainErrors(async () => {
@@ -51,12 +59,14 @@ export function withNamedCluster<T>(
   })
 }
 
-export async function openNamedCluster(machine: Machine, named: ConnectOptions): Promise<Cluster> {
+export async function openNamedCluster(machine: Machine, named: ClusterChoice): Promise<Cluster> {
   const given = givenOptions(named)
   const options = new Options(new Map(given), [...ownOptions, ...commandConfigOption('file')])
-  const isLocal = named.cluster === undefined && named.bootstrapServer === undefined
+  const isLocal = isLocalCluster(named)
   if (isLocal) await ensureLocalIsMeant(options, machine)
-  const server: Server = isLocal ? { kind: 'local' } : await findServer(options, machine)
+  const server: Server = isLocal
+    ? { kind: 'local', brokers: named.brokers }
+    : await findServer(options, machine)
   return openAdmin(options, { tool: 'jackdaw', server, machine })
 }
 

@@ -20,7 +20,11 @@ export type Server =
       /** The client configurations that are saved with the name of the cluster. */
       readonly settings?: ReadonlyMap<string, string>
     }
-  | { readonly kind: 'local' }
+  | {
+      readonly kind: 'local'
+      /** How many brokers the command needs, in case it creates the cluster. */
+      readonly brokers?: number | undefined
+    }
   /**
    * There is no local cluster, and it must not be started. Tools then report a missing option, as
    * Kafka's tools do.
@@ -98,7 +102,8 @@ export async function findAddresses(
   options: Options,
   machine: Machine,
 ): Promise<Address[]> {
-  if (server.kind !== 'given') return await findLocalAddresses(options, machine)
+  if (server.kind === 'local') return await findLocalAddresses(options, machine, server.brokers)
+  if (server.kind === 'none') return await findLocalAddresses(options, machine)
   ensureNoneEmpty(server.text)
   return keepResolvable(parseAddresses(server.text), machine)
 }
@@ -163,7 +168,11 @@ export function mayStart(options: Options, { env }: Machine): boolean {
   return !options.has('no-start') && [undefined, '', '0', 'false'].includes(env.JACKDAW_NO_START)
 }
 
-async function findLocalAddresses(options: Options, machine: Machine): Promise<Address[]> {
+async function findLocalAddresses(
+  options: Options,
+  machine: Machine,
+  brokers?: number,
+): Promise<Address[]> {
   const [{ findOrStartLocal }, { clusterHost }] = await Promise.all([
     import('../../cluster/local.ts'),
     import('../../cluster/system-host.ts'),
@@ -173,6 +182,7 @@ async function findLocalAddresses(options: Options, machine: Machine): Promise<A
     env: machine.env,
     home: options.text('home'),
     autoStart: mayStart(options, machine),
+    brokers,
     onStarting: (message) => machine.stderr.write(`jackdaw: ${message}\n`),
     onRestarted: async (brokers) =>
       (await import('../local/old-records.ts')).warnOfOldRecords({ machine }, brokers),

@@ -1,7 +1,9 @@
 import { AttachedCluster, type AttachedOptions } from '../../cluster/attached.ts'
+import { brokerIds } from '../../cluster/brokers.ts'
 import type { Login } from '../../cluster/login.ts'
 import { unlessInterrupted } from '../../cluster/start.ts'
 import type { Context } from '../run/context.ts'
+import { sizeNewCluster } from './needed-brokers.ts'
 
 export interface PrivateCluster {
   readonly cluster: AttachedCluster
@@ -14,14 +16,17 @@ export interface PrivateCluster {
  * also gets a user.
  */
 export async function startAttachedCluster(
-  { host }: Pick<Context, 'host'>,
+  { host, machine }: Pick<Context, 'host' | 'machine'>,
   { topicFile, ...options }: AttachedOptions & { readonly topicFile: string | undefined },
 ): Promise<PrivateCluster> {
   const topics =
     topicFile === undefined
       ? null
       : (await import('../../operations/apply/apply.ts')).applyLater({ host }, topicFile)
-  const cluster = await AttachedCluster.start(host, options)
+  const isNew = options.home === undefined || brokerIds(host, options.home).length === 0
+  const brokers =
+    options.brokers ?? (isNew ? sizeNewCluster(machine, topics?.brokersNeeded) : undefined)
+  const cluster = await AttachedCluster.start(host, { ...options, brokers })
   try {
     const { interrupted } = options
     if (topics) await unlessInterrupted(topics.apply(cluster.home, cluster.brokers), interrupted)

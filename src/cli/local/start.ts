@@ -1,5 +1,5 @@
 import { replacesListeners } from '../../cluster/addresses.ts'
-import { type BrokerProcess, brokerIds, ClusterError, statusOf } from '../../cluster/brokers.ts'
+import { brokerIds, ClusterError, statusOf } from '../../cluster/brokers.ts'
 import { securityPath } from '../../cluster/home.ts'
 import { isPort, portMax, portNote } from '../../cluster/ports.ts'
 import { brokersMax } from '../../cluster/properties.ts'
@@ -7,6 +7,8 @@ import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
 import { startBrokers } from '../../cluster/start.ts'
 import type { Context } from '../run/context.ts'
 import { brokersNamed } from './ids.ts'
+import { introduction } from './introduction.ts'
+import { offerMoreBrokers, sizeNewCluster } from './needed-brokers.ts'
 
 export interface StartOptions {
   readonly override?: readonly string[]
@@ -29,10 +31,11 @@ export interface StartOptions {
  * are left alone.
  */
 export async function start(
-  { machine, host, home }: Context,
+  context: Context,
   { override = [], brokers, restart = false, port, apply, secure = false, registry }: StartOptions,
   named: readonly string[] = [],
 ): Promise<void> {
+  const { machine, host, home } = context
   const topics =
     apply === undefined
       ? null
@@ -43,7 +46,10 @@ export async function start(
       .map(({ id }) => id),
   )
   const known = brokerIds(host, home)
-  const all = known.length === 0 ? newBrokerIds(brokers) : known
+  const all =
+    known.length === 0
+      ? newBrokerIds(brokers ?? `${sizeNewCluster(machine, topics?.brokersNeeded)}`)
+      : known
   if (brokers !== undefined && all.length !== Number(brokers)) {
     throw new ClusterError(
       `--brokers ${brokers}: the cluster in ${home.root} has ${all.length} ` +
@@ -88,6 +94,8 @@ export async function start(
       `with TLS and SASL on ${secured.join(',')}; run "jackdaw user add NAME" to create a user\n`,
     )
   }
+  if (topics !== null && brokers === undefined)
+    await offerMoreBrokers(context, topics.brokersNeeded)
   for (const line of (await topics?.apply(home, brokerProcesses)) ?? [])
     machine.stdout.write(`${line}\n`)
   if (known.length > 0 && before.size === 0) {
@@ -113,9 +121,4 @@ function portOf(text: string, brokers: number): number {
   const port = Number(text)
   if (isPort(port) && isPort(port + brokers - 1)) return port
   throw new ClusterError(`--port must be a number from 1 to ${portMax}, not "${text}"`)
-}
-
-export function introduction({ id, pid, address, socket }: BrokerProcess, before: boolean): string {
-  const where = [address, socket].filter((each) => each !== '').join(' and ')
-  return `broker ${id} ${before ? 'runs already' : 'runs'} on ${where} (process ${pid})`
 }

@@ -36,6 +36,7 @@ export function adminTool<Wanted = void>(
     act,
     failure,
     parserFailure,
+    countBrokers,
     configFile = (options) => options.text('command-config'),
   }: {
     /** Checks the command line in the order of Kafka's tool, before there is a client. */
@@ -45,17 +46,20 @@ export function adminTool<Wanted = void>(
     failure: NonNullable<Tool['failure']>
     /** The output for an error of the option parser, if it is not that of other errors. */
     parserFailure?: (error: ToolError) => ToolError
+    /** How many brokers the command needs, in case it creates the local cluster. */
+    countBrokers?: (options: Options, wanted: Wanted) => number
     configFile?: (options: Options, machine: Machine) => string | undefined
   },
 ): Tool {
   const run = async (machine: Machine): Promise<number> => {
     const options = parse(machine.argv, declaration.options, parserFailure)
     if (printsVersion(options, declaration, machine)) return 0
-    const server = await findServer(options, machine)
+    let server = await findServer(options, machine)
     const needsServer = server.kind === 'none'
     if (check === undefined && needsServer) requireOptions(options, 'bootstrap-server')
     requireOptions(options, ...required)
     const wanted = (await check?.(options, { needsServer, server, machine })) as Wanted
+    if (server.kind === 'local') server = { ...server, brokers: countBrokers?.(options, wanted) }
     const form = chosenForm(options, machine)
     const at = { tool: declaration.name, server, machine, file: configFile(options, machine) }
     const code = await withCluster(options, at, (cluster, quiet) =>

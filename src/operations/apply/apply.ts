@@ -44,6 +44,10 @@ interface FileWithSchemas extends TopicFile {
 
 export const hasSchemas = ({ schemas }: FileWithSchemas): boolean => schemas.size > 0
 
+/** How many brokers the topics need. */
+export const countBrokers = ({ topics }: TopicFile): number =>
+  topics.reduce((count, { replicas }) => Math.max(count, replicas?.value ?? 1), 1)
+
 export function readFileWithSchemas(path: string): FileWithSchemas {
   const file = readTopicFile(path)
   const { topics: schemas, faults } = readSchemaFiles(file.topics, dirname(path))
@@ -58,9 +62,13 @@ export function readFileWithSchemas(path: string): FileWithSchemas {
 export function applyLater(
   { host }: Pick<LocalCluster, 'host'>,
   path: string,
-): { apply(home: Home, brokers: readonly BrokerProcess[]): Promise<readonly string[]> } {
+): {
+  readonly brokersNeeded: number
+  apply(home: Home, brokers: readonly BrokerProcess[]): Promise<readonly string[]>
+} {
   const file = readFileWithSchemas(path)
   return {
+    brokersNeeded: countBrokers(file),
     async apply(home, brokers) {
       const cluster = new Cluster({ bootstrap: brokers.map(({ socket }) => ({ path: socket })) })
       const run = async (registry: SchemaRegistry | null) => {

@@ -5,7 +5,7 @@ import { assertNotMoving } from '../../../cluster/graduation.ts'
 import * as operations from '../../../operations/brokers.ts'
 import type { Move } from '../../../operations/replicas.ts'
 import { brokersNamed } from '../../local/ids.ts'
-import { introduction } from '../../local/start.ts'
+import { introduction } from '../../local/introduction.ts'
 import type { Context } from '../../run/context.ts'
 
 export async function addBroker(context: Context): Promise<void> {

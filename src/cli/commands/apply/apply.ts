@@ -2,14 +2,16 @@
 
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import {
+  countBrokers,
   hasSchemas,
   keptText,
   planApply,
   readFileWithSchemas,
 } from '../../../operations/apply/apply.ts'
 import type { SchemaRegistry } from '../../../registry/client/schema-registry.ts'
-import { connectWords, withNamedCluster } from '../../connect/cluster.ts'
+import { connectWords, isLocalCluster, withNamedCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
+import { offerMoreBrokers } from '../../local/needed-brokers.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface ApplyOptions extends ConnectOptions {
@@ -31,8 +33,10 @@ export async function apply(
   const file = readFileWithSchemas(path)
   const { machine, host, home } = context
   const { stdout, stderr } = machine
-  return withNamedCluster(machine, options, async (cluster) => {
+  const brokers = countBrokers(file)
+  return withNamedCluster(machine, { ...options, brokers }, async (cluster) => {
     const { plan, prune, recreate } = options
+    if (isLocalCluster(options) && !plan) await offerMoreBrokers(context, brokers)
     const run = async (registry: SchemaRegistry | null) => {
       const configs = machine.commands.of('configs') + connectWords(options)
       const at = { host, home, path, registry, prune, recreate, configs }

@@ -15,7 +15,11 @@ export const runCommand: Command = {
     { syntax: '[arguments...]', description: 'Its arguments' },
   ],
   options: [
-    { flags: '--brokers <count>', description: 'Number of brokers', default: '1' },
+    {
+      flags: '--brokers <count>',
+      description: 'Number of brokers',
+      default: '1, or as many as --apply needs',
+    },
     overrideOption,
     envOption,
     {

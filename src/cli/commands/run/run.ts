@@ -45,10 +45,10 @@ export async function run(
   let started: PrivateCluster
   try {
     more = wanted.map(parseVariable)
-    const count = newBrokerIds(brokers).length
+    const count = brokers === undefined ? undefined : newBrokerIds(brokers).length
     const options = { brokers: count, overrides: override, topicFile: apply, secure, registry }
     started = await postponeSignals((interrupted) =>
-      startAttachedCluster({ host }, { ...options, interrupted }),
+      startAttachedCluster({ host, machine }, { ...options, interrupted }),
     )
   } catch (error) {
     // Whatever the reason, exit code 1 would look like a failed test.

@@ -9,7 +9,11 @@ export const startCommand: Command = {
     { syntax: '[ids...]', description: 'Brokers to start (default: all)', completes: 'broker' },
   ],
   options: [
-    { flags: '--brokers <count>', description: 'Number of brokers in a new cluster', default: '1' },
+    {
+      flags: '--brokers <count>',
+      description: 'Number of brokers in a new cluster',
+      default: '1, or as many as --apply needs',
+    },
     {
       flags: '--port <number>',
       description: 'Port of the first broker (persists across restarts)',

@@ -42,7 +42,7 @@ export async function startAttached(
   const introduced = deferred<AttachedCommands>()
   const ended = answerLines(machine, async (line) => (await introduced.promise).run(line))
   const { cluster, login } = await startAttachedCluster(
-    { host },
+    { host, machine },
     {
       brokers: brokers === undefined ? undefined : newBrokerIds(brokers).length,
       overrides: override,

@@ -2,34 +2,78 @@ import { plural } from '../../../base/format.ts'
 import { createTopics, unnamedTopic } from '../../../client/admin/topics.ts'
 import { illegalArgument } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import type { KafkaError } from '../../../protocol/errors.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
+import type { Options } from '../../options/options.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { isForPerson } from '../../run/machine.ts'
 import { type TopicRequest, topicRequest } from './topic-options.ts'
 
-export async function create({ options, cluster, machine }: Run): Promise<void> {
+export async function create(run: Run): Promise<void> {
+  const { options, cluster, machine } = run
   const { stdout } = machine
   const request = topicRequest(options)
   const { name, partitions, replicationFactor, assignment, configs } = request
-  if (canCollide(name)) stdout.write(collisionWarning)
+  // `jackdaw topics create a b` arrives as "a,b". No topic name contains a comma.
+  const names = machine.verb === undefined ? [name] : [...new Set(name.split(','))]
+  if (names.some(canCollide)) stdout.write(collisionWarning)
   ensureCreatable(request)
-  ensureName(name)
-  await confirmNewNames('topic', [name], { cluster, machine })
-  const results = await createTopics(cluster, [
-    {
-      name,
-      configs: Object.fromEntries(configs),
-      ...(partitions === undefined ? {} : { partitions }),
-      ...(replicationFactor === undefined ? {} : { replicationFactor }),
-      ...(assignment === undefined ? {} : { assignments: assignment }),
-    },
-  ])
-  const result = results.get(name)!
-  if (result.ok) stdout.write(`Created topic ${name}.\n`)
-  else if (!(result.error.error === 'TOPIC_ALREADY_EXISTS' && options.has('if-not-exists'))) {
-    const isTooFew = result.error.error === 'INVALID_REPLICATION_FACTOR' && isForPerson(machine)
-    throw (isTooFew && explainTooFewBrokers(request, { options, cluster })) || result.error
+  names.forEach(ensureName)
+  await confirmNewNames('topic', names, { cluster, machine })
+  const topics = names.map((topic) => ({
+    name: topic,
+    configs: Object.fromEntries(configs),
+    ...(partitions === undefined ? {} : { partitions }),
+    ...(replicationFactor === undefined ? {} : { replicationFactor }),
+    ...(assignment === undefined ? {} : { assignments: assignment }),
+  }))
+  const send = async (validateOnly: boolean): Promise<KafkaError | null> => {
+    let failure: KafkaError | null = null
+    for (const [topic, result] of await createTopics(cluster, topics, { validateOnly })) {
+      if (result.ok && !validateOnly) stdout.write(`Created topic ${topic}.\n`)
+      if (result.ok) continue
+      const isTolerated =
+        result.error.error === 'TOPIC_ALREADY_EXISTS' && options.has('if-not-exists')
+      if (!isTolerated) failure ??= result.error
+    }
+    return failure
   }
+  // Several topics are validated first, so that one bad name creates none of them.
+  const attempt = async () => (topics.length > 1 ? await send(true) : null) ?? send(false)
+  let failure = await attempt()
+  if (failure !== null && (await addMissingBrokers(failure, run))) failure = await attempt()
+  if (failure === null) return
+  const isTooFew = failure.error === 'INVALID_REPLICATION_FACTOR' && isForPerson(machine)
+  throw (isTooFew && explainTooFewBrokers(request, run)) || failure
+}
+
+/** How many brokers, numbered from 1, the new topic needs. */
+export function countBrokers(options: Options): number {
+  try {
+    const { replicationFactor = 1, assignment } = topicRequest(options)
+    const ids = assignment?.flat() ?? [replicationFactor]
+    return ids.some((id) => id < 1) ? 1 : ids.reduce((highest, id) => Math.max(highest, id), 1)
+  } catch {
+    // `create` reports the invalid option, at the point where Kafka's tool does.
+    return 1
+  }
+}
+
+const isLocal = (options: Options): boolean =>
+  !options.has('bootstrap-server') && !options.has('cluster')
+
+async function addMissingBrokers(
+  { error }: KafkaError,
+  { options, machine }: Run,
+): Promise<boolean> {
+  const lacksBrokers =
+    error === 'INVALID_REPLICATION_FACTOR' || error === 'INVALID_REPLICA_ASSIGNMENT'
+  if (!lacksBrokers || !isLocal(options)) return false
+  const [{ offerMoreBrokers }, { context }] = await Promise.all([
+    import('../../local/needed-brokers.ts'),
+    import('../../run/context.ts'),
+  ])
+  return offerMoreBrokers(context(machine, { home: options.text('home') }), countBrokers(options))
 }
 
 /** Kafka's own message also blames cordoned log directories, which are rarely the reason. */
@@ -39,12 +83,11 @@ function explainTooFewBrokers(
 ): ToolError | null {
   const brokers = cluster.cache.brokers.size
   if (brokers === 0 || replicationFactor <= brokers) return null
-  const isLocal = !options.has('bootstrap-server') && !options.has('cluster')
   const fewer = `--replication-factor ${brokers}`
   return new ToolError(
     `a replication factor of ${replicationFactor} needs ${replicationFactor} brokers, but the cluster has ${plural(brokers, 'running broker')}`,
     {
-      hint: isLocal
+      hint: isLocal(options)
         ? `Use ${fewer}, or run "jackdaw add-broker" for each missing broker.`
         : `Use ${fewer}.`,
     },

@@ -8,7 +8,7 @@ import { adminTool, type Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import { executionFailure, traced } from '../../run/reports.ts'
 import { type Action, ensureSensible, onlyAction } from './checks.ts'
-import { create } from './create.ts'
+import { countBrokers, create } from './create.ts'
 import { topicsDeclaration } from './declaration.ts'
 import { describe } from './describe.ts'
 import { list } from './list.ts'
@@ -30,6 +30,7 @@ export const tool = adminTool<Action>(topicsDeclaration, {
     }
     return action
   },
+  countBrokers: (options, action) => (action === 'create' ? countBrokers(options) : 1),
   async act({ wanted: action, ...run }) {
     try {
       await actions[action](run)
