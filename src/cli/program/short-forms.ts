@@ -14,6 +14,8 @@ interface Action {
   readonly flag?: string
   /** The option that receives the name after the action. */
   readonly subject?: string
+  /** Whether several names may follow. The option receives them separated by commas. */
+  readonly takesSeveral?: boolean
   readonly aliases?: { readonly [alias: string]: string }
 }
 
@@ -37,7 +39,7 @@ const groupActions = {
 
 export const shortForms: { readonly [tool: string]: { readonly [action: string]: Action } } = {
   topics: {
-    create: topicAction('--create'),
+    create: { ...topicAction('--create'), takesSeveral: true },
     list: topicAction('--list'),
     describe: topicAction('--describe'),
     alter: topicAction('--alter'),
@@ -80,7 +82,7 @@ export function findShortForm(
 /** Returns the tool's own command line. Without a short form, only the common aliases apply. */
 export function translateWords(
   { options }: ToolDeclaration,
-  { words: given, flag, subject, aliases }: ShortForm,
+  { words: given, flag, subject, takesSeveral, aliases }: ShortForm,
 ): { argv: string[]; spellings: Spellings } {
   const { words, spellings } = expandAliases(given, { ...commonAliases, ...aliases }, options)
   if (flag === undefined) return { argv: words, spellings }
@@ -89,7 +91,14 @@ export function translateWords(
   if (subject !== undefined && !named.some((word) => word.startsWith(`${subject}=`))) {
     typed.set(subject, `the ${subject.slice(2)} name`)
     const position = ignored.find((index) => !words[index]!.startsWith('-'))
-    if (position !== undefined) words.splice(position, 0, subject)
+    // In "topics create orders 3" and "topics create orders partitions 3", the rest aren't names.
+    const isName = (word = '') =>
+      /^(?!-|\d+$)[\w.-]+$/.test(word) && !options.some(({ name }) => name === word)
+    if (position !== undefined) {
+      let end = position + 1
+      while (takesSeveral && isName(words[end])) end++
+      words.splice(position, end - position, subject, words.slice(position, end).join(','))
+    }
   }
   return { argv: [flag, ...words], spellings: typed }
 }

@@ -50,6 +50,16 @@ test('export --json prints a file that apply accepts, and user list has JSON too
   ])
 })
 
+test('the short form of create takes several names, and creates all or none', async () => {
+  expect(await succeed('jackdaw topics create one two -p 2')).toBe(
+    'Created topic one.\nCreated topic two.\n',
+  )
+  expect((await session.sh('jackdaw topics create three two')).code).toBe(1)
+  expect(await succeed('jackdaw topics create three two --if-not-exists')).toBe(
+    'Created topic three.\n',
+  )
+})
+
 test('the short form of delete takes a name, not a pattern', async () => {
   await succeed(
     'jackdaw topics create a.b && jackdaw topics create a-b && jackdaw topics delete a.b',
