@@ -7,7 +7,16 @@
  *     audit:
  */
 
-import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, parseDocument } from 'yaml'
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseAllDocuments,
+  parseDocument,
+} from 'yaml'
 import { expandConfigDuration } from '../../base/duration.ts'
 import { nearest } from '../../base/nearest.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
@@ -103,30 +112,38 @@ function textOf(path: string): string {
 /** Throws a ClusterError that names all faults. */
 export function parseTopicFile(text: string, name: string): TopicFile {
   const lines = new LineCounter()
-  const document = parseDocument(text, {
+  const options = {
     // With bigints, integers of 64 bits keep all their digits.
     intAsBigInt: true,
     merge: true,
     stringKeys: true,
     prettyErrors: false,
-    lineCounter: lines,
-  })
+  }
+  const documents = parseAllDocuments(text, { ...options, lineCounter: lines })
   const errorAt = (faults: readonly { offset: number; message: string }[]) => {
     const places = faults.map(
       ({ offset, message }) => `${name}:${Math.max(1, lines.linePos(offset).line)}: ${message}`,
     )
     return new ClusterError(places.join('\n'))
   }
-  if (document.errors.length > 0) {
-    throw errorAt(document.errors.map(({ pos, message }) => ({ offset: pos[0], message })))
+  const isManifest = documents.some((document) => isMap(document.contents) && document.has('kind'))
+  // Only Kubernetes manifests may have several documents. `parseDocument` reports a second one.
+  const read = isManifest || documents.length === 1 ? documents : [parseDocument(text, options)]
+  const errors = read.flatMap((document) => document.errors)
+  if (errors.length > 0) {
+    throw errorAt(errors.map(({ pos, message }) => ({ offset: pos[0], message })))
   }
+  const locate = (path: Path) =>
+    isManifest ? offsetOf(read[Number(path[0])]!, path.slice(1)) : offsetOf(read[0]!, path)
   const errorOf = (faults: readonly Fault[]) =>
-    errorAt(faults.map(({ path, message }) => ({ offset: offsetOf(document, path), message })))
+    errorAt(faults.map(({ path, message }) => ({ offset: locate(path), message })))
   const reader = new Reader()
-  keepAsTyped(document)
-  const content = contentOf(document, errorAt)
-  const topics = reader.file(content)
-  const settings = reader.settings(content)
+  const contents = read.map((document) => {
+    keepAsTyped(document)
+    return contentOf(document, errorAt)
+  })
+  const topics = isManifest ? reader.manifests(contents) : reader.file(contents[0])
+  const settings = reader.settings(isManifest ? {} : contents[0])
   if (reader.faults.length > 0)
     throw errorOf([...reader.faults, ...topics.flatMap(misspeltConfigs)])
   return { topics, settings, errorOf }
@@ -153,7 +170,7 @@ function contentOf(
  */
 function offsetOf(document: Document, path: Path): number {
   let node: unknown = document.contents
-  let offset = 0
+  let offset = path.length === 0 ? 0 : (document.contents?.range?.[0] ?? 0)
   for (const step of path) {
     const at = isAlias(node) ? node.resolve(document) : node
     if (isMap(at)) {
@@ -222,6 +239,37 @@ class Reader {
       )
     }
     this.#fault(['topics'], '"topics" must be a list of names, or a mapping with one key per topic')
+    return []
+  }
+
+  /** Reads Strimzi's `KafkaTopic` resources. Paths start with the index of the document. */
+  manifests(documents: readonly unknown[]): WantedTopic[] {
+    const topics = documents.flatMap((document, index) => this.#resource(document, [index]))
+    const seen = new Set<string>()
+    for (const { name, path } of topics) {
+      if (seen.has(name)) this.#fault(path, `topic ${name} is listed twice`)
+      seen.add(name)
+    }
+    return topics
+  }
+
+  #resource(resource: unknown, path: Path): WantedTopic[] {
+    if (resource === null) return []
+    const { kind, items, metadata, spec = null } = isObject(resource) ? resource : {}
+    if ((kind === 'List' || kind === 'KafkaTopicList') && Array.isArray(items)) {
+      return items.flatMap((item, index) => this.#resource(item, [...path, 'items', index]))
+    }
+    const { topicName, ...settings } = isObject(spec) ? spec : {}
+    const name = topicName ?? (isObject(metadata) ? metadata.name : undefined)
+    if (kind !== 'KafkaTopic') {
+      const found = kind === undefined ? 'has no kind' : `is a ${kind}`
+      this.#fault(
+        [...path, 'kind'],
+        `only KafkaTopic resources can be applied, but this one ${found}`,
+      )
+    } else if (name === undefined || !isText(name)) {
+      this.#fault([...path, 'kind'], 'a KafkaTopic needs metadata.name or spec.topicName')
+    } else return [this.#topic(String(name), isObject(spec) ? settings : spec, [...path, 'spec'])]
     return []
   }
 

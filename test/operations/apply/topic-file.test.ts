@@ -250,3 +250,33 @@ test('a misspelt key and a misspelt config are reported together', () => {
     /:2: .*partitons.*\n.*:3: .*retension\.ms/,
   )
 })
+
+const resource = (name: string, spec: string) =>
+  `apiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nmetadata: {name: ${name}}\nspec: ${spec}\n`
+
+test("reads Strimzi's KafkaTopic resources, in several documents and in lists", () => {
+  const text = [
+    resource('orders', '{partitions: 3, replicas: 2, config: {retention.ms: 1000}}'),
+    resource('audit-log', '{topicName: Audit_Log}'),
+    'kind: List\nitems: [{kind: KafkaTopic, metadata: {name: listed}}]\n',
+    '',
+  ].join('---\n')
+  expect(parse(text).map(said)).toEqual([
+    orders,
+    { ...usual, name: 'Audit_Log' },
+    { ...usual, name: 'listed' },
+  ])
+})
+
+test.each([
+  [resource('b', '{partitons: 3}'), ':9: unknown key "partitons"'],
+  [resource('b', '{topicName: a}'), ':9: topic a is listed twice'],
+  [
+    'kind: KafkaUser\n',
+    ':6: only KafkaTopic resources can be applied, but this one is a KafkaUser',
+  ],
+  ['topics: [b]\n', ':6: only KafkaTopic resources can be applied, but this one has no kind'],
+  ['kind: KafkaTopic\n', ':6: a KafkaTopic needs metadata.name'],
+])('a fault in a second document has its line number (%#)', (second, message) => {
+  expect(() => parse(`${resource('a', '{}')}---\n${second}`)).toThrow(message)
+})
