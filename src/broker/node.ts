@@ -79,7 +79,7 @@ export interface Host {
   readonly random: Random
   readonly disk: Disk
   readonly net: Net
-  /** Whether the process of another node is suspended. Absent: the machine does not tell. */
+  /** Whether another node is suspended. Absent: the machine does not tell. */
   readonly isPaused?: ((nodeId: number) => boolean) | undefined
 }
 

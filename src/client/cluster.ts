@@ -22,7 +22,7 @@ export type Call = { callName: string; timeoutMs?: number | undefined }
 const unreachable: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT']
 
 export const silenceText = (address: Address): string =>
-  `${addressText(address)} takes connections and does not answer: is the broker paused?`
+  `${addressText(address)} accepts connections but does not respond; is the broker paused?`
 
 export class Cluster {
   readonly settings: ClientSettings
@@ -107,7 +107,7 @@ export class Cluster {
     const { firstContactTimeoutMs: timeoutMs, host } = this.settings
     const isRefused = !this.#hasMetadata && this.#connections.refusals > 1
     if (!isRefused || host.clock.monotonic() - since < timeoutMs) return
-    const text = 'no broker answers requests: do they ask for a login (security.protocol)?'
+    const text = 'no broker responded; if the cluster requires TLS or SASL, set security.protocol'
     throw new KafkaError('BROKER_NOT_AVAILABLE', text)
   }
 

@@ -97,7 +97,7 @@ function timedOut(step: Step, timer: string): void {
 /** A static member keeps its partitions for the program that takes its place. */
 function onDisconnected(step: Step, memberId: string): void {
   const { classic, consumer } = step.group
-  const reason = 'its program has ended'
+  const reason = 'its process exited'
   if (classic?.members.get(memberId)?.instanceId === null) {
     sessionTimedOut(step, classic, memberId, reason)
   }

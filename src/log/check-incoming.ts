@@ -44,7 +44,7 @@ export function checkIncoming(
     if (timestamp > maxTimestamp) maxTimestamp = timestamp
     at += size
   }
-  if (at === 0) throw new KafkaError('CORRUPT_MESSAGE', `No whole batch for ${topicPartition}`)
+  if (at === 0) throw new KafkaError('CORRUPT_MESSAGE', `No complete batch for ${topicPartition}`)
   if (firstOffset < logEndOffset) {
     throw new KafkaError(
       'CORRUPT_MESSAGE',

@@ -65,17 +65,17 @@ function checkEnd(
   if (stoppedAtEpoch === null || stoppedAtEpoch < logEndOffset) return
   const ends = disk.names(folder).map((name) => /^(\d{20})-\d{10}\.checkpoint$/.exec(name)?.[1])
   if (ends.some((end) => end !== undefined && BigInt(end) > stoppedAtEpoch)) return
-  const what = `${folder} ends at offset ${logEndOffset}, although this broker was registered at offset ${stoppedAtEpoch} of it and closed cleanly`
+  const what = `${folder} ends at offset ${logEndOffset}, although this broker registered at offset ${stoppedAtEpoch} and shut down cleanly`
   if (leaderIn(disk, `${folder}/quorum-state`) !== identity?.nodeId) {
     logger.warn(
       { directory: directory.path },
-      `${what}: the missing records are copied from the other controllers. Without other controllers, some topics and configurations are lost, and the folders of unknown partitions are renamed to -stray: stop the broker and restore a copy of the folder`,
+      `${what}: the missing records are copied from the other controllers. Without other controllers, some topics and configurations are lost, and the directories of unknown partitions are renamed to -stray: stop the broker and restore the directory from a backup`,
     )
     return
   }
   throw new KafkaError(
     'KAFKA_STORAGE_ERROR',
-    `${what}: some of the topics and configurations are lost. Put back a copy of the folder; or remove ${cleanShutdownFile} from the log directory, and the broker goes on with what is left, and puts topics that it does not know aside as -stray`,
+    `${what}: some of the topics and configurations are lost. Restore the directory from a backup, or remove ${cleanShutdownFile} from the log directory to continue with the remaining metadata, which renames the directories of unknown topics to -stray`,
   )
 }
 

@@ -25,7 +25,7 @@ export function* advanceLogStart(log: PartitionLog, now: number, logger: Logger)
     advanceWhile(log, beyondSize(log, retentionBytes), 'retention.bytes is exceeded', logger)
   }
   if (retentionMs < 0) return
-  advanceWhile(log, olderThan(now - retentionMs), 'retention.ms is over', logger)
+  advanceWhile(log, olderThan(now - retentionMs), 'retention.ms is exceeded', logger)
   warnOfFutureTimes(log, now, logger)
 }
 

@@ -98,6 +98,6 @@ export function isCommand(api: AnyApi): boolean {
 
 export function commandOf(api: AnyApi): AnyRule {
   const found = rules.get(api.key)
-  assert(found !== undefined, `${api.name} is no command of the controller`)
+  assert(found !== undefined, `${api.name} is not a controller request`)
   return found
 }

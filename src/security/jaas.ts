@@ -85,7 +85,7 @@ export function parseLoginFile(
     const last = tokens[tokens.length - left.length - 1]!
     const line = text.slice(0, last.at).split('\n').length
     const expected = `${wanted} { ${loginModules.PLAIN} required NAME="VALUE" …; };`
-    const message = `${path} is not written as ${expected} (line ${line}: ${error.reason})`
+    const message = `${path} must have the form ${expected} (line ${line}: ${error.reason})`
     throw new KafkaError('INVALID_CONFIG', message)
   }
 }
@@ -95,10 +95,11 @@ function readSections(tokens: Token[]): ReadonlyMap<string, readonly JaasEntry[]
   const sections = new Map<string, readonly JaasEntry[]>()
   while (tokens.length > 0) {
     const name = textOf(tokens.shift())
-    if (name === null || !isMark(tokens.shift(), '{')) throw inFile('a section begins with NAME {')
+    if (name === null || !isMark(tokens.shift(), '{'))
+      throw inFile('a section must begin with NAME {')
     const entries: JaasEntry[] = []
     while (!isMark(tokens[0], '}')) {
-      if (tokens.length === 0) throw inFile('the section has no end };')
+      if (tokens.length === 0) throw inFile('the section is missing its closing };')
       entries.push(readEntry(tokens))
     }
     tokens.shift()
@@ -149,7 +150,7 @@ function readEntry(tokens: Token[]): JaasEntry {
     if (value === null) {
       throw new JaasError(
         `Value not specified for key '${name}' in JAAS config`,
-        'an option is not written as NAME="VALUE"',
+        'options must have the form NAME="VALUE"',
       )
     }
     options.set(name, value)

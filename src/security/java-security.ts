@@ -61,7 +61,7 @@ export function versionsOf(names: readonly string[]): { least: TlsVersion; most:
   const [least, most] = [enabled[0] ?? 'TLSv1.2', enabled.at(-1) ?? 'TLSv1.3']
   const range = tlsVersions.slice(tlsVersions.indexOf(least), tlsVersions.indexOf(most) + 1)
   if (enabled.length > 0 && range.length > enabled.length) {
-    const why = `ssl.enabled.protocols=${names.join(',')} leaves out a version between others, which is not possible here`
+    const why = `ssl.enabled.protocols=${names.join(',')} skips a version; the enabled versions must be consecutive`
     throw new KafkaError('INVALID_CONFIG', why)
   }
   return { least, most }

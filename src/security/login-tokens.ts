@@ -121,7 +121,7 @@ function tokenIn(text: string, url: string): string {
   }
   const token = answer?.access_token ?? answer?.id_token
   if (typeof token === 'string' && parseJwt(token) !== null) return token
-  throw refused(`the answer of ${url} has no JSON Web Token`)
+  throw refused(`the response from ${url} contains no JSON Web Token`)
 }
 
 /** Request Timeout and Too Many Requests: the next attempt may succeed. */
@@ -133,13 +133,13 @@ function asLoginError(error: unknown, url: string): Error {
   const { message, cause } = error as Error & { readonly cause?: NodeJS.ErrnoException }
   if (error instanceof HttpStatusError) {
     const isRefusal = error.status < 500 && !busyStatuses.includes(error.status)
-    if (isRefusal) return refused(`no token for the login: ${message}`)
+    if (isRefusal) return refused(`cannot get an OAuth token: ${message}`)
   }
   // The error of `fetch` has the reason as its cause, which has only a code if a name has several
   // addresses.
   const reason = cause?.message || cause?.code || message
   const where = reason.includes(url) ? '' : `${url}: `
-  return new TokenFailure('NETWORK_EXCEPTION', `no token for the login: ${where}${reason}`, {
+  return new TokenFailure('NETWORK_EXCEPTION', `cannot get an OAuth token: ${where}${reason}`, {
     cause: error,
   })
 }

@@ -28,7 +28,7 @@ export function parseRules(text: string): Rule[] {
   while (ruleAndComma.lastIndex < text.length) {
     const start = ruleAndComma.lastIndex
     const found = ruleAndComma.exec(text)
-    if (found === null) throw invalid(`${text.slice(start).trim()} is not understood`)
+    if (found === null) throw invalid(`${text.slice(start).trim()} is not a valid rule`)
     const [, isDefault, pattern, replacement = '', letterCase = ''] = found
     if (isDefault) rules.push({ pattern: null, replacement: [], letterCase: '' })
     if (pattern === undefined) continue
@@ -74,6 +74,8 @@ function partsOf(replacement: string, { groupCount, groupNames }: Re2): (string 
       if (group <= groupCount) return [group, digits.slice(length)]
     }
     if (digits !== '' && groupCount > 0) return piece
-    throw invalid(`${replacement}: ${piece} is no group of the expression (\\$ is a dollar sign)`)
+    throw invalid(
+      `${replacement}: ${piece} is not a group in the pattern (write \\$ for a dollar sign)`,
+    )
   })
 }

@@ -47,11 +47,11 @@ export const signedTokenValidator =
   (options: SignedTokenOptions): ValidateToken =>
   async (token) => {
     const jwt = parseJwt(token)
-    if (jwt === null) return invalid('it is no token, or only a part of one')
+    if (jwt === null) return invalid('it is not a complete JWT')
     const { header, claims } = jwt
     const { alg } = header
     if (!isText(alg) || !Object.hasOwn(algorithms, alg)) {
-      return invalid('it is not signed, or with an unknown algorithm')
+      return invalid('it is unsigned, or uses an unsupported algorithm')
     }
     const fault = headerFault(header)
     if (fault !== null) return invalid(fault)
@@ -60,7 +60,7 @@ export const signedTokenValidator =
       // As in Kafka, `alg` of a key only decides between several.
       const isNamed = (key: Claims) => key.alg == null || key.alg === alg
       const keys = fitting.length > 1 ? fitting.filter(isNamed) : fitting
-      if (keys.length === 0) return invalid('the key set has no key for it')
+      if (keys.length === 0) return invalid('the key set has no matching key')
       const faults = keys.map((key) => signatureFault(jwt, alg, key))
       if (!faults.includes(null)) return invalid(faults[0]!)
     } catch (error) {
@@ -76,9 +76,9 @@ const thumbprints = ['x5t', 'x5t#S256']
 function headerFault(header: Claims): string | null {
   const { crit, b64, cty } = header
   // A token with an unknown extension must be refused (RFC 7515, section 4.1.11).
-  if (crit != null || (b64 ?? true) !== true) return 'it has an extension that is unknown here'
+  if (crit != null || (b64 ?? true) !== true) return 'it requires an unsupported extension'
   if (!haveText(header, ['kid', 'cty', ...thumbprints])) return 'its header is malformed'
-  return /^(application\/)?jwt$/i.test(String(cty)) ? 'it has another token inside' : null
+  return /^(application\/)?jwt$/i.test(String(cty)) ? 'nested tokens are not supported' : null
 }
 
 function isFor(key: Claims, header: Claims, { kty, crv }: Algorithm): boolean {
@@ -110,28 +110,30 @@ function signatureFault({ signed, signature }: Jwt, name: string, jwk: Claims): 
     : {}
   const options = { key, dsaEncoding: 'ieee-p1363', ...padding } as const
   const isRight = verify(algorithms[name]!.hash, Buffer.from(signed), options, signature)
-  return isRight ? null : 'its signature is wrong'
+  return isRight ? null : 'its signature is invalid'
 }
 
 function validated(claims: Claims, options: SignedTokenOptions): Validated {
   const { issuer, nameClaim, scopeClaim, skewMs } = options
   const now = options.now()
-  if (!haveText(claims, ['iss', 'sub', 'jti'])) return invalid('iss, sub or jti is no text')
+  if (!haveText(claims, ['iss', 'sub', 'jti']))
+    return invalid('the iss, sub or jti claim is not a string')
   const [expiresAt, issuedAt, notBefore] = [claims.exp, claims.iat, claims.nbf].map(timeOf)
-  if (expiresAt == null) return invalid('it has no exp')
-  if (issuedAt == null || issuedAt < 0) return invalid('it has no iat')
-  if (notBefore == null && claims.nbf != null) return invalid('its nbf is no time')
+  if (expiresAt == null) return invalid('it has no exp claim')
+  if (issuedAt == null || issuedAt < 0) return invalid('it has no iat claim')
+  if (notBefore == null && claims.nbf != null) return invalid("the nbf claim isn't a timestamp")
   if (now - skewMs >= expiresAt) return invalid('it has expired')
   if (notBefore != null && now + skewMs < notBefore) return invalid('it is not valid yet')
-  if (expiresAt < Math.max(issuedAt, notBefore ?? 0)) return invalid('it ends before it begins')
-  if (issuer !== null && claims.iss !== issuer) return invalid('it has another issuer')
-  if (!isForUs(claims.aud, options.audiences)) return invalid('it is for another audience')
+  if (expiresAt < Math.max(issuedAt, notBefore ?? 0))
+    return invalid('the token expires before it becomes valid')
+  if (issuer !== null && claims.iss !== issuer) return invalid('its issuer is not the expected one')
+  if (!isForUs(claims.aud, options.audiences)) return invalid('its audience is not an expected one')
   const scope = claims[scopeClaim]
   const scopes = isText(scope) ? [scope] : Array.isArray(scope) ? scope : []
   const named = new Set(scopes.map((each) => isText(each) && trimmed(each)).filter(Boolean))
-  if (named.size < scopes.length) return invalid(`its ${scopeClaim} is malformed`)
+  if (named.size < scopes.length) return invalid(`its ${scopeClaim} claim is malformed`)
   const name = claims[nameClaim]
-  if (!isText(name) || trimmed(name) === '') return invalid(`it has no ${nameClaim}`)
+  if (!isText(name) || trimmed(name) === '') return invalid(`it has no ${nameClaim} claim`)
   return { ok: true, name: trimmed(name), expiresAt }
 }
 
@@ -144,6 +146,6 @@ function isForUs(audience: unknown, ours: readonly string[]): boolean {
 
 const invalid = (why: string): Validated => ({
   ok: false,
-  why: `the token is refused: ${why}`,
+  why: `the token was rejected: ${why}`,
   status: 'invalid_token',
 })

@@ -20,31 +20,34 @@ export function unsecuredValidator(options: Options, now: () => number): Validat
   if (!Number.isInteger(skewMs) || skewMs < 0) {
     throw new KafkaError(
       'INVALID_CONFIG',
-      `unsecuredValidatorAllowableClockSkewMs is ${skewMs}, not a whole number from 0 on`,
+      `unsecuredValidatorAllowableClockSkewMs is ${skewMs}, but must be a non-negative integer`,
     )
   }
 
   return (token): Validated => {
     const jwt = parseJwt(token)
-    if (jwt === null) return invalid('it is no token, or only a part of one')
+    if (jwt === null) return invalid('it is not a complete JWT')
     const { header, claims } = jwt
     if (header.alg !== 'none' || !token.endsWith('.')) {
       return invalid('it is signed, and only unsecured tokens are accepted here')
     }
     const name = claims[nameClaim]
-    if (!isText(name) || trimmed(name) === '') return invalid(`it has no ${nameClaim}`)
+    if (!isText(name) || trimmed(name) === '') return invalid(`it has no ${nameClaim} claim`)
     const [expiresAt, issuedAt] = [timeOf(claims.exp), timeOf(claims.iat)]
-    if (expiresAt === null) return invalid('it has no exp')
-    if (claims.iat !== undefined && issuedAt === null) return invalid('its iat is no number')
+    if (expiresAt === null) return invalid('it has no exp claim')
+    if (claims.iat !== undefined && issuedAt === null)
+      return invalid('the iat claim is not a number')
     if (now() - skewMs >= expiresAt) return invalid('it has expired')
-    if (issuedAt !== null && issuedAt > now() + skewMs) return invalid('its iat is in the future')
-    if (issuedAt !== null && issuedAt >= expiresAt) return invalid('its exp is before its iat')
+    if (issuedAt !== null && issuedAt > now() + skewMs)
+      return invalid('it was issued in the future')
+    if (issuedAt !== null && issuedAt >= expiresAt)
+      return invalid('it expires before it was issued')
     const scope = claims[scopeClaim]
-    if (typeof scope === 'number') return invalid(`its ${scopeClaim} is a number`)
+    if (typeof scope === 'number') return invalid(`its ${scopeClaim} claim is a number`)
     // A text is one scope, even with blanks in it.
     const scopes = [scope ?? []].flat().map((each) => trimmed(String(each)))
     if (required.some((each) => !scopes.includes(each))) {
-      const why = `the token of ${name} lacks a scope of ${required.join(' ')}`
+      const why = `the token for ${name} lacks one of the required scopes: ${required.join(' ')}`
       return { ok: false, why, status: 'insufficient_scope', scope: required.join(' ') }
     }
     return { ok: true, name, expiresAt }
@@ -53,7 +56,7 @@ export function unsecuredValidator(options: Options, now: () => number): Validat
 
 const invalid = (why: string): Validated => ({
   ok: false,
-  why: `the token is refused: ${why}`,
+  why: `the token was rejected: ${why}`,
   status: 'invalid_token',
 })
 
@@ -78,7 +81,7 @@ export function unsecuredToken(options: Options, now: number): string {
   if (typeof claims[nameClaim] !== 'string') {
     throw new KafkaError(
       'INVALID_CONFIG',
-      `sasl.jaas.config holds no unsecuredLoginStringClaim_${nameClaim}`,
+      `sasl.jaas.config does not set unsecuredLoginStringClaim_${nameClaim}`,
     )
   }
   return unsecuredJwt({ iat: seconds, exp: seconds + lifetime, ...claims })

@@ -47,7 +47,7 @@ async function requestVersions(
     { clientSoftwareName: software.name, clientSoftwareVersion: software.version },
     version,
   )
-  if (body.length < 2) throw malformed('an ApiVersions answer of less than 2 bytes')
+  if (body.length < 2) throw malformed('an ApiVersions response of less than 2 bytes')
   const refused = int16At(body, 0) === code('UNSUPPORTED_VERSION')
   return decode(apiVersions.response, refused ? 0 : version, body)
 }

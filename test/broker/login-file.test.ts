@@ -97,7 +97,7 @@ test.each([
 })
 
 test.each([
-  ['KafkaServer {', 'line 1: the section has no end };'],
+  ['KafkaServer {', 'line 1: the section is missing its closing };'],
   [
     'KafkaServer {\n a required\n  password=secret',
     'line 3: there is no semicolon after the options',
@@ -106,12 +106,12 @@ test.each([
     'KafkaServer {\n a password="secret"; };',
     'line 2: the login module is not followed by "required"',
   ],
-  ['KafkaServer {\n a required password=1; };', 'line 2: an option is not written as NAME="VALUE"'],
+  ['KafkaServer {\n a required password=1; };', 'line 2: options must have the form NAME="VALUE"'],
   ['KafkaServer { a required; }\nsecret { };', 'line 2: there is no semicolon after the section'],
-  ['\n\na required x="secret";', 'line 3: a section begins with NAME {'],
+  ['\n\na required x="secret";', 'line 3: a section must begin with NAME {'],
 ])('the file %j is refused with the reason and without a word of it: %s', (file, reason) => {
   const refused = () => loginsWith(listeners, file)
-  expect(refused).toThrow(/^jaas\.conf is not written as KafkaServer \{/)
+  expect(refused).toThrow(/^jaas\.conf must have the form KafkaServer \{/)
   expect(refused).toThrow(`(${reason})`)
   expect(refused).not.toThrow('secret')
 })

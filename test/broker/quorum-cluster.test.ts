@@ -245,7 +245,9 @@ test('a node without a majority keeps the metadata but accepts no changes', asyn
     configs: [],
   }
   const request = { topics: [topic], timeoutMs: 100, validateOnly: false }
-  await expect(leader.quorum!.forward(createTopics, request, 100)).rejects.toThrow('no leader')
+  await expect(leader.quorum!.forward(createTopics, request, 100)).rejects.toThrow(
+    'no reachable leader',
+  )
   await Promise.all(
     [...world.nodes.values()].filter(({ quorum }) => quorum === null).map((node) => node.start()),
   )

@@ -209,7 +209,7 @@ test('a node keeps its log when the snapshot from the leader is damaged', () => 
     onSnapshot: never,
   })
   const install = { kind: 'install-snapshot', snapshotId: kept } as const
-  expect(() => writer.write(install, never)).toThrow('is damaged')
+  expect(() => writer.write(install, never)).toThrow('is corrupt')
   expect(log.logEndOffset).toBe(10n)
   expect(snapshotsIn(files)).toEqual([])
 })

@@ -92,8 +92,8 @@ describe.each(Object.entries(mechanisms))('%s', (name, mechanism) => {
   })
 
   test.skipIf(name === 'OAUTHBEARER').each([
-    { what: 'a wrong password', user: 'alice', logged: 'wrong password of alice' },
-    { what: 'an unknown user', user: 'my-password', logged: /no such user|no user has this name/ },
+    { what: 'a wrong password', user: 'alice', logged: 'wrong password for alice' },
+    { what: 'an unknown user', user: 'my-password', logged: /no such user|this user has no/ },
   ])('the broker refuses $what without telling which it is', async ({ user, logged }) => {
     const at = await serve()
     const text =
@@ -114,14 +114,18 @@ describe.each(Object.entries(mechanisms))('%s', (name, mechanism) => {
 describe('OAUTHBEARER refuses a token', () => {
   const soon = Date.now() / 1000 + 600
   test.each([
-    { why: 'that is cut off', token: tokenOf('alice').slice(0, -9), logged: 'only a part of one' },
+    { why: 'that is cut off', token: tokenOf('alice').slice(0, -9), logged: 'not a complete JWT' },
     {
       why: 'that has expired',
       token: unsecuredJwt({ sub: 'alice', exp: 1 }),
       logged: 'it has expired',
     },
     { why: 'without a name', token: unsecuredJwt({ exp: soon }), logged: 'it has no sub' },
-    { why: 'that never ends', token: unsecuredJwt({ sub: 'alice' }), logged: 'it has no exp' },
+    {
+      why: 'that never ends',
+      token: unsecuredJwt({ sub: 'alice' }),
+      logged: 'it has no exp claim',
+    },
     {
       why: 'with a signature that nobody can verify',
       token: `${unsecuredJwt({ sub: 'alice', exp: soon })}abcd`,

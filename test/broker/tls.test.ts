@@ -154,7 +154,9 @@ test('a listener that wants certificates and trusts none warns', async () => {
     },
   })
   await expect(connect(at, { as: alice })).rejects.toThrow(rejectedCertificate)
-  expect(at.lines[0]!.message).toContain(`${store} (ssl.truststore.location) has no certificate`)
+  expect(at.lines[0]!.message).toContain(
+    `${store} (ssl.truststore.location) has no trusted certificate`,
+  )
 })
 
 test('a listener whose own certificate has expired warns', async () => {
@@ -417,7 +419,7 @@ describe('a listener does not start', () => {
         'ssl.keystore.location': join(folder, 'broker.p12'),
         'ssl.keystore.password': 'geheim',
       },
-      'ssl.keystore.password is not its password',
+      'ssl.keystore.password is wrong',
     ],
     [
       'with an unknown cipher suite',
@@ -427,7 +429,7 @@ describe('a listener does not start', () => {
     [
       'with rules that are not understood',
       { ...inline(broker), 'ssl.principal.mapping.rules': 'default' },
-      'ssl.principal.mapping.rules: default is not understood',
+      'ssl.principal.mapping.rules: default is not a valid rule',
     ],
   ])('%s', async (_, properties, says) => {
     const starting = securedServer({ protocol: 'SSL', properties })

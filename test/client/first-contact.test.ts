@@ -60,7 +60,7 @@ test('a client gives up if every broker closes the connection at its first reque
   const cluster = new Cluster({ ...scripted.options(), ...patient })
   await expect(play(scripted.clock, listTopics(cluster))).rejects.toMatchObject({
     error: 'BROKER_NOT_AVAILABLE',
-    message: expect.stringContaining('do they ask for a login'),
+    message: expect.stringContaining('if the cluster requires TLS or SASL'),
   })
   expect(scripted.clock.monotonic()).toBeLessThan(7000)
   cluster.close()

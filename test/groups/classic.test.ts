@@ -246,7 +246,7 @@ test('a member whose program has ended is removed at once, and a static one stay
   const { memberIds } = stableGroup(harness, 2, [{}, { instanceId: 'i', apiVersion: 9 }])
   for (const memberId of memberIds) harness.play({ kind: 'disconnected', memberId })
   expect([...harness.group.classic!.members.keys()]).toEqual([memberIds[1]])
-  expect(harness.history.at(-2)).toMatchObject({ reason: 'its program has ended' })
+  expect(harness.history.at(-2)).toMatchObject({ reason: 'its process exited' })
 })
 
 test('a rebalance waits for a pending member only until its session times out', () => {

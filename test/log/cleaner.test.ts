@@ -118,7 +118,7 @@ test('a log with a batch of more keys than the map is reported once and skipped,
   const errors = lines.filter((line) => line.startsWith('error'))
   expect(errors).toHaveLength(1)
   expect(errors[0]).toContain(
-    'cannot compact t-0: a single batch has more keys than log.cleaner.dedupe.buffer.size has room for',
+    'cannot compact t-0: a single batch has too many keys for log.cleaner.dedupe.buffer.size',
   )
   expect(contents(log)).toEqual(before)
   expect(contents(other)).toEqual(compacted(other, 10))
@@ -152,7 +152,7 @@ test('each cleaner round applies retention.ms to topics with compact,delete', as
   const onlyDeleted = logs.create('u', 0, otherId, { ...both, cleanupPolicies: ['delete'] })
   for (const each of [log, onlyDeleted]) fill(each, { keys: 10, count: 3000 })
   // The cleaner does this after a minute, although log.retention.check.interval.ms is five minutes.
-  await until(/t-0 now begins at offset 3000: retention.ms is over/)
+  await until(/t-0 now begins at offset 3000: retention.ms is exceeded/)
   expect(log.logStartOffset).toBe(3000n)
   expect(onlyDeleted.logStartOffset).toBe(0n)
 })

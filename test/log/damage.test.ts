@@ -73,13 +73,13 @@ describe('a start after a kill, with', () => {
       what: 'a flipped bit in a record: cuts off that batch and all later ones',
       damage: (disk) => edit(disk, file(4, '.log'), inSecond(65, 0xff)),
       left: '0 1 2 3 4',
-      says: /a batch whose checksum is wrong.*now ends at offset 5/,
+      says: /a batch with an invalid checksum.*now ends at offset 5/,
     },
     {
       what: 'a length beyond the end of the file',
       damage: (disk) => edit(disk, file(8, '.log'), inSecond(8, 0x7f)),
       left: '0 1 2 3 4 5 6 7 8',
-      says: /of which \d+ are there/,
+      says: /a truncated batch \(\d+ of \d+ bytes\)/,
     },
     {
       what: 'a negative length',
@@ -91,25 +91,25 @@ describe('a start after a kill, with', () => {
       what: 'an unknown magic number',
       damage: (disk) => edit(disk, file(8, '.log'), inSecond(16, 9)),
       left: '0 1 2 3 4 5 6 7 8',
-      says: /a batch of magic 9/,
+      says: /a batch with the unknown magic byte 9/,
     },
     {
       what: 'batches that are in the segment twice',
       damage: (disk) => edit(disk, file(8, '.log'), (b) => Buffer.concat([b, b])),
       left: all,
-      says: /a batch that ends at offset 8 where 12 is due/,
+      says: /a batch that ends at offset 8, where offset 12 was expected/,
     },
     {
       what: 'a missing segment: drops the later ones',
       damage: (disk) => disk.remove(file(4, '.log')),
       left: '0 1 2 3',
-      says: /the records before it, from offset 4 on, are lost/,
+      says: /the records before it, starting at offset 4, are lost/,
     },
     {
       what: 'a segment that repeats records of another one',
       damage: (disk) => disk.writeFile(file(6, '.log'), disk.readFile(file(4, '.log'))),
       left: all,
-      says: /its records are also in the segment before it.*0+6\.log/,
+      says: /its records are also in the previous segment.*0+6\.log/,
     },
     {
       what: 'a copy of a flushed segment under another name',
@@ -118,7 +118,7 @@ describe('a start after a kill, with', () => {
         disk.writeFile(file(10, '.log'), disk.readFile(file(8, '.log')))
       },
       left: all,
-      says: /its records are also in the segment before it.*0+10\.log/,
+      says: /its records are also in the previous segment.*0+10\.log/,
     },
     {
       what: 'an empty last segment',
@@ -240,17 +240,19 @@ describe('a start after a clean stop', () => {
   })
 
   test.each([
-    ['recovery-point-offset-checkpoint', 'the broker reads all segments again'],
+    ['recovery-point-offset-checkpoint', 'the broker recovers every segment'],
     ['replication-offset-checkpoint', 'from their leaders again'],
-    ['log-start-offset-checkpoint', 'you may have to delete them again'],
-    ['cleaner-offset-checkpoint', 'compacted again from their first record'],
+    ['log-start-offset-checkpoint', 'You may have to delete them again'],
+    ['cleaner-offset-checkpoint', 'compacted again from the beginning'],
   ])('ignores a damaged %s and logs the consequences', async (name, cost) => {
     for (const text of ['garbage', '1\n0\n', '0\n2\nt 0 5\n', '0\n1\nt 0 x\n']) {
       const disk = await written('clean')
       disk.writeFile(`/data/${name}`, Buffer.from(text))
       const { found, said } = await reopened(disk)
       expect(found).toBe(all)
-      expect(said).toMatch(new RegExp(`/data/${name} is malformed: .*the file is ignored.*${cost}`))
+      expect(said).toMatch(
+        new RegExp(`/data/${name} is malformed: .*the file will be ignored.*${cost}`),
+      )
     }
   })
 
@@ -259,19 +261,19 @@ describe('a start after a clean stop', () => {
       what: 'a last batch that is cut in two',
       change: (bytes) => bytes.subarray(0, bytes.length - 20),
       left: '0 1 2 3 4 5 6 7 8 9 10',
-      says: /after a clean stop it ends with a batch of \d+ bytes, of which/,
+      says: /it ends with a truncated batch \(\d+ of \d+ bytes\) despite a clean shutdown/,
     },
     {
       what: 'a last batch whose end was not copied',
       change: (bytes) => bytes.fill(0, bytes.length - 5),
       left: '0 1 2 3 4 5 6 7 8 9 10',
-      says: /after a clean stop it ends with a batch whose checksum is wrong/,
+      says: /it ends with a batch with an invalid checksum despite a clean shutdown/,
     },
     {
       what: 'garbage after the last batch',
       change: (bytes) => Buffer.concat([bytes, Buffer.alloc(40, 7)]),
       left: all,
-      says: /after a clean stop it ends with .*is read again/,
+      says: /it ends with .* despite a clean shutdown, .*is being recovered/,
     },
   ])('cuts off $what, so that later records can be read', async (row) => {
     const disk = await written('clean')

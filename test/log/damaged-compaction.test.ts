@@ -16,12 +16,12 @@ test.each<{ what: string; damage: (second: Buffer) => void; says: RegExp }>([
   {
     what: 'a length that is too large',
     damage: (second) => second.writeInt32BE(1 << 20, 8),
-    says: /byte \d+: a batch of 1048588 bytes, of which/,
+    says: /byte \d+: a truncated batch \(\d+ of 1048588 bytes\)/,
   },
   {
     what: 'a flipped bit in a record',
     damage: (second) => second.writeUInt8(0xff, headerSize + 4),
-    says: /byte \d+: a batch whose checksum is wrong/,
+    says: /byte \d+: a batch with an invalid checksum/,
   },
 ])(
   'a compaction that reaches $what reports the place and changes nothing',

@@ -80,7 +80,7 @@ const kinds: { what: string; damage: (second: Buffer) => void; says: RegExp }[] 
   {
     what: 'a length beyond the end of the file, where Kafka continues with the next segment',
     damage: (second) => second.writeInt32BE(1 << 20, 8),
-    says: /byte \d+: a batch of 1048588 bytes, of which/,
+    says: /byte \d+: a truncated batch \(\d+ of 1048588 bytes\)/,
   },
   {
     what: 'a negative length',
@@ -90,7 +90,7 @@ const kinds: { what: string; damage: (second: Buffer) => void; says: RegExp }[] 
   {
     what: 'an unknown magic number',
     damage: (second) => second.writeUInt8(9, 16),
-    says: /byte \d+: a batch of magic 9/,
+    says: /byte \d+: a batch with the unknown magic byte 9/,
   },
 ]
 
@@ -126,7 +126,7 @@ test.each([
   {
     what: 'a flipped bit in a record',
     damage: (second: Buffer) => second.writeUInt8(0xff, headerSize + 4),
-    says: /byte \d+: a batch whose checksum is wrong/,
+    says: /byte \d+: a batch with an invalid checksum/,
   },
 ])('a lookup by time that reaches $what gets CORRUPT_MESSAGE', async ({ damage, says }) => {
   const { log, errors } = await damaged(damage)
@@ -144,7 +144,7 @@ test.each([
 test('a start that reads damaged records logs them', async () => {
   const { lines } = await damaged((second) => second.writeUInt8(0x7f, 8))
   expect(lines.join('\n')).toMatch(
-    /warn: a batch of \d+ bytes, of which .*: the records from there to 7 cannot be read.*4\.log/,
+    /warn: a truncated batch \(\d+ of \d+ bytes\): the records from there to 7 cannot be read.*4\.log/,
   )
 })
 

@@ -37,42 +37,42 @@ describe('a start is refused because it finds', () => {
     {
       what: 'another cluster',
       damage: metaSays('version=1\ncluster.id=theirs\nnode.id=1\ndirectory.id=x\n'),
-      says: /^\/data\/meta\.properties says .* the cluster theirs, not to ours: give another directory in log\.dirs$/,
+      says: /^\/data\/meta\.properties says .* the cluster theirs, not to ours: set log\.dirs to another directory$/,
     },
     {
       what: 'another node',
       damage: metaSays('version=1\ncluster.id=ours\nnode.id=7\ndirectory.id=x\n'),
-      says: /^\/data\/meta\.properties says .* node 7, but this is node 1: give node\.id=7, or another directory in log\.dirs$/,
+      says: /^\/data\/meta\.properties says .* node 7, but this is node 1: set node\.id=7, or set log\.dirs to another directory$/,
     },
     {
       what: 'the format of a cluster with ZooKeeper',
       damage: metaSays('version=0\nbroker.id=1\n'),
-      says: /^\/data\/meta\.properties has version 0; only 1 is known: it is of ZooKeeper times, and must be migrated by an older Kafka first$/,
+      says: /^\/data\/meta\.properties has version 0; only version 1 is supported: it belongs to a ZooKeeper-based cluster, so migrate it to KRaft with an older Kafka release first$/,
     },
     {
       what: 'an unknown newer version',
       damage: metaSays('version=2\ncluster.id=ours\nnode.id=1\n'),
-      says: /^\/data\/meta\.properties has version 2; only 1 is known: a newer Kafka wrote it; give another directory in log\.dirs$/,
+      says: /^\/data\/meta\.properties has version 2; only version 1 is supported: a newer Kafka release wrote it; set log\.dirs to another directory$/,
     },
     {
       what: 'a meta.properties with garbage',
       damage: metaSays('\0\0\0\0'),
-      says: /^\/data\/meta\.properties is damaged: it has no version; write there what is known of/,
+      says: /^\/data\/meta\.properties is damaged: it has no version; restore node\.id and cluster\.id/,
     },
     {
       what: 'a meta.properties without a cluster id',
       damage: metaSays('version=1\nnode.id=1\n'),
-      says: /^\/data\/meta\.properties is damaged: it has no cluster\.id; write there/,
+      says: /^\/data\/meta\.properties is damaged: it has no cluster\.id; restore node\.id/,
     },
     {
       what: 'a node id that is not a number',
       damage: metaSays('version=1\ncluster.id=ours\nnode.id=one\n'),
-      says: /^\/data\/meta\.properties is damaged: node\.id is "one" there; write there/,
+      says: /^\/data\/meta\.properties is damaged: node\.id is "one"; restore node\.id/,
     },
     {
       what: 'a folder that does not belong to a partition',
       damage: (disk) => disk.makeDirectory('/data/photos'),
-      says: /^\/data\/photos is not the folder of a partition \(topic-number\).*move it away$/,
+      says: /^\/data\/photos is not a partition directory \(TOPIC-NUMBER\); move it out of the log directory$/,
     },
     {
       what: 'a partition.metadata of a newer version',
@@ -81,7 +81,7 @@ describe('a start is refused because it finds', () => {
           '/data/t-0/partition.metadata',
           Buffer.from(`version: 9\ntopic_id: ${'x'.repeat(22)}`),
         ),
-      says: /^\/data\/t-0\/partition\.metadata has version 9; only 0 is known: a newer Kafka wrote it$/,
+      says: /^\/data\/t-0\/partition\.metadata has version 9; only version 0 is supported, so a newer Kafka release must have written it$/,
     },
     {
       what: 'a partition.metadata with other text',
@@ -92,7 +92,7 @@ describe('a start is refused because it finds', () => {
     {
       what: 'a leader-epoch-checkpoint with garbage',
       damage: (disk) => disk.writeFile('/data/t-0/leader-epoch-checkpoint', Buffer.from('garbage')),
-      says: /^\/data\/t-0\/leader-epoch-checkpoint is not what it should be: .*move it away/,
+      says: /^\/data\/t-0\/leader-epoch-checkpoint is malformed: .*move it away/,
     },
   ])('$what', async ({ damage, says }) => {
     const disk = await written()
@@ -118,7 +118,7 @@ describe('a start is refused because it finds', () => {
     }
     const before = paths(both.root)
     await expect(world(both, { directories: ['/data', '/more'] })).rejects.toThrow(
-      /^the partition t-0 lies in two log directories, \/data\/t-0 and \/more\/t-0: move one of them away$/,
+      /^the partition t-0 exists in two log directories, \/data\/t-0 and \/more\/t-0: move one of them away$/,
     )
     expect(paths(both.root)).toEqual(before)
   })
@@ -148,9 +148,7 @@ describe('a start names a folder that has the name of a file', () => {
       const opened = world(disk, { clusterId: 'ours' })
       await expect(opened).rejects.toThrow(KafkaError)
       await expect(opened).rejects.toThrow(path)
-      await expect(opened).rejects.toThrow(
-        '): a folder stands where a file should be: move it away',
-      )
+      await expect(opened).rejects.toThrow('): expected a file but found a directory; move it')
       expect(paths(disk.root)).toEqual(before)
     }
   })
@@ -173,7 +171,7 @@ test('a start refuses a metadata log that ends in the middle of a batch after a 
     return logs.metadataLog().logEndOffset
   }
   const refusal =
-    /^\/data\/__cluster_metadata-0\/0+\.log ends with a batch of \d+ bytes, .*Put back a copy of the file; or remove \.kafka_cleanshutdown/
+    /^\/data\/__cluster_metadata-0\/0+\.log ends with a truncated batch \(\d+ of \d+ bytes\), .*Restore the file from a backup, or remove \.kafka_cleanshutdown/
   for (let i = 0; i < 2; i++) await expect(opening()).rejects.toThrow(refusal)
   expect(left.readFile(path)).toHaveLength(whole.length - 5)
   left.remove('/data/.kafka_cleanshutdown')
@@ -184,7 +182,7 @@ test('a start names a file that has the name of a log directory', async () => {
   const disk = new SimDisk()
   disk.writeFile('/data', Buffer.from('mine'))
   await expect(world(disk)).rejects.toThrow(
-    /'\/data'\): a file stands where a folder should be: move it away/,
+    /'\/data'\): expected a directory but found a file; move it/,
   )
   expect(Buffer.from(disk.readFile('/data')).toString()).toBe('mine')
 })
@@ -218,7 +216,7 @@ test.each(
     disk.readOnly = new RegExp(`\\.${suffix}$`)
     const before = paths(disk.root)
     await expect(world(disk, { clusterId: 'ours' })).rejects.toThrow(
-      `permission denied, open '/data/t-0/00000000000000000000.${suffix}'): give the user of this process the right to read and write there`,
+      `permission denied, open '/data/t-0/00000000000000000000.${suffix}'): give this user read and write permission`,
     )
     expect(paths(disk.root)).toEqual(before)
     const { logs } = await world(disk.afterKill(), { clusterId: 'ours' })

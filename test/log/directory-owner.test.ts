@@ -24,17 +24,17 @@ test.each<{ what: string; damage: (disk: SimDisk) => void; says: RegExp }>([
   {
     what: 'partitions without meta.properties',
     damage: (disk) => disk.remove(meta),
-    says: /^\/data holds the folder \S+, but no meta\.properties that says whose it is: put that file back, or give an empty directory in log\.dirs$/,
+    says: /^\/data contains \S+, but no meta\.properties to identify its owner: restore that file, or set log\.dirs to an empty directory$/,
   },
   {
     what: 'partitions without meta.properties in a second directory',
     damage: (disk) => disk.makeDirectory('/more/theirs-0'),
-    says: /^\/more holds the folder theirs-0, but no meta\.properties/,
+    says: /^\/more contains theirs-0, but no meta\.properties/,
   },
   {
     what: 'a user’s photos in a second directory',
     damage: (disk) => disk.makeDirectory('/more/photos'),
-    says: /^\/more holds the folder photos, but no meta\.properties/,
+    says: /^\/more contains photos, but no meta\.properties/,
   },
   {
     what: 'a copy of a log directory',
@@ -42,7 +42,7 @@ test.each<{ what: string; damage: (disk: SimDisk) => void; says: RegExp }>([
       disk.makeDirectory('/more')
       disk.writeFile('/more/meta.properties', disk.readFile(meta))
     },
-    says: /^\/data\/meta\.properties and \/more\/meta\.properties have the same directory\.id \S{22}, so that one is a copy of the other: take the copy out of log\.dirs$/,
+    says: /^\/data\/meta\.properties and \/more\/meta\.properties have the same directory\.id \S{22}, so one is a copy of the other: remove the copy from log\.dirs$/,
   },
   {
     what: 'a metadata log in a wrong directory',
@@ -51,7 +51,7 @@ test.each<{ what: string; damage: (disk: SimDisk) => void; says: RegExp }>([
       const theirs = 'version=1\ncluster.id=ours\nnode.id=1\ndirectory.id=x\n'
       disk.writeFile('/more/meta.properties', Buffer.from(theirs))
     },
-    says: /^\/more\/__cluster_metadata-0 lies where no metadata log should be, which is \/data: give metadata\.log\.dir=\/more if/,
+    says: /^\/more\/__cluster_metadata-0 is a metadata log outside the metadata log directory, \/data: set metadata\.log\.dir=\/more to use it/,
   },
 ])('a start refuses $what', async ({ damage, says }) => {
   const disk = await written()

@@ -57,17 +57,17 @@ describe('a start finds the file', () => {
     {
       what: '.cleaned: removed',
       leave: (disk) => copy(disk, 0, '.cleaned'),
-      says: /deleted files that an earlier stop left behind/,
+      says: /deleted files left over from an earlier shutdown/,
     },
     {
       what: '.deleted: removed',
       leave: (disk) => copy(disk, 0, '.deleted'),
-      says: /deleted files that an earlier stop left behind/,
+      says: /deleted files left over from an earlier shutdown/,
     },
     {
       what: 'the .tmp of a checkpoint: removed',
       leave: (disk) => disk.writeFile(`${folder}/leader-epoch-checkpoint.tmp`, Buffer.from('0\n')),
-      says: /deleted files that an earlier stop left behind.*leader-epoch-checkpoint\.tmp/,
+      says: /deleted files left over from an earlier shutdown.*leader-epoch-checkpoint\.tmp/,
     },
     {
       what: '.swap: replaces its segment',
@@ -97,12 +97,12 @@ describe('a start finds the file', () => {
         disk.writeFile(`${folder}/${name(0, '.log.swap')}`, new Uint8Array(0))
         copy(disk, 0, '.cleaned')
       },
-      says: /deleted files that an earlier stop left behind.*\.swap/,
+      says: /deleted files left over from an earlier shutdown.*\.swap/,
     },
     {
       what: 'an index without its log: removed',
       leave: (disk) => disk.writeFile(`${folder}/${name(2, '.index')}`, Buffer.alloc(8)),
-      says: /deleted files that an earlier stop left behind.*0+2\.index/,
+      says: /deleted files left over from an earlier shutdown.*0+2\.index/,
     },
   ])('$what', async ({ leave, says }) => {
     const disk = await written()
@@ -181,7 +181,7 @@ describe('a start finds the folder', () => {
     clock.advance(10 * config.fileDeleteDelayMs)
     expect(logs.get('t', 0)).toBeUndefined()
     expect(disk.names(path)).toContain(name(0, '.log'))
-    expect(logger.lines.join('\n')).toContain('ends in -stray was not opened')
+    expect(logger.lines.join('\n')).toContain('skipped a directory whose name ends in -stray')
   })
 
   test('of a partition that the metadata does not assign to this broker: renamed to -stray', async () => {

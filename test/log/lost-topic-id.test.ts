@@ -25,7 +25,7 @@ test('a partition with records but without its topic id is renamed to -stray and
   expect(folders).not.toContain('t-0')
   const stray = folders.find((name) => /^t-0\.[0-9a-f]{32}-stray$/.test(name))
   expect(left.stat(`/data/${stray}/00000000000000000000.log`)?.size).toBeGreaterThan(0)
-  expect(said.join('\n')).toContain("lost its topic's id")
+  expect(said.join('\n')).toContain('has no topic ID')
   const log = logs.create('t', 0, anotherId, defaults)
   expect(contents(log)).toEqual([])
 })

@@ -33,8 +33,7 @@ async function opened(disk: SimDisk): Promise<string> {
   return logger.lines.join('\n')
 }
 
-const says =
-  'ends at offset 3, although this broker was registered at offset 3 of it and closed cleanly'
+const says = 'ends at offset 3, although this broker registered at offset 3 and shut down cleanly'
 
 test('a start on the former leader refuses a shortened metadata log until the user decides', async () => {
   const disk = await stopped({ lost: 2, leaderId: 1 })

@@ -64,15 +64,19 @@ describe('an unusable key store is refused with its file and a solution', () => 
   const damaged = client.certificate.replace(/MI.{20}/, 'MI')
   test.each([
     ['SHA-1', unknown.certificate + unknown.key, /signed with SHA-1 .* signed again with SHA-256/],
-    ['a weak key', short.certificate + short.key, /its key is too short; make a new one/],
-    ['another key', client.certificate + root.key, /its certificate is for another private key/],
+    ['a weak key', short.certificate + short.key, /its key is too short; generate a new one/],
+    [
+      'another key',
+      client.certificate + root.key,
+      /its certificate does not match the private key/,
+    ],
     ['no key', client.certificate, /has no private key/],
     ['no certificate', client.key, /has no certificate/],
     ['a damaged certificate', damaged + client.key, /it is damaged/],
     [
-      'a wrong password of the store',
+      'a wrong password for the store',
       pkcs12(client.key, [client.certificate], 'secret'),
-      /ssl.keystore.password is not its password/,
+      /ssl.keystore.password is wrong/,
     ],
   ])('%s', (_, content, says) => {
     const values = new Map([
@@ -84,7 +88,7 @@ describe('an unusable key store is refused with its file and a solution', () => 
     expect(read).toThrow('/etc/own')
   })
 
-  test('a wrong password of the key', () => {
+  test('a wrong password for the key', () => {
     const store = pkcs12(client.key, [client.certificate], 'secret')
     const values = new Map([
       ['ssl.keystore.location', '/etc/own'],
@@ -92,7 +96,7 @@ describe('an unusable key store is refused with its file and a solution', () => 
       ['ssl.key.password', 'wrong'],
     ])
     expect(() => identityOf(configsOf(values), () => store)).toThrow(
-      /^\/etc\/own \(ssl.keystore.location\): ssl.key.password is not the password/,
+      /^\/etc\/own \(ssl.keystore.location\): ssl.key.password does not decrypt/,
     )
   })
 })

@@ -115,12 +115,12 @@ test.each([
   { status: 401, text: 'no', error: 'SASL_AUTHENTICATION_FAILED', says: 'returned status 401' },
   { status: 503, text: 'no', error: 'NETWORK_EXCEPTION', says: 'returned status 503' },
   { status: 429, text: 'no', error: 'NETWORK_EXCEPTION', says: 'returned status 429' },
-  { text: '<html>', error: 'SASL_AUTHENTICATION_FAILED', says: 'has no JSON Web Token' },
-  { text: 'null', error: 'SASL_AUTHENTICATION_FAILED', says: 'has no JSON Web Token' },
+  { text: '<html>', error: 'SASL_AUTHENTICATION_FAILED', says: 'contains no JSON Web Token' },
+  { text: 'null', error: 'SASL_AUTHENTICATION_FAILED', says: 'contains no JSON Web Token' },
   {
     text: '{"access_token":"opaque"}',
     error: 'SASL_AUTHENTICATION_FAILED',
-    says: 'has no JSON Web Token',
+    says: 'contains no JSON Web Token',
   },
 ])('the answer %j is an error without secrets', async ({ error, says, ...given }) => {
   answer = given
@@ -138,7 +138,7 @@ test('an identity provider that cannot be reached is named in the error', async 
   await new Promise((resolve) => closed.close(resolve))
   await expect(tokens({ [endpoint]: nowhere, ...credentials })()).rejects.toMatchObject({
     error: 'NETWORK_EXCEPTION',
-    message: expect.stringContaining(`no token for the login: ${nowhere}: connect ECONNREFUSED`),
+    message: expect.stringContaining(`cannot get an OAuth token: ${nowhere}: connect ECONNREFUSED`),
   })
 })
 

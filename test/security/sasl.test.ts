@@ -52,9 +52,9 @@ describe('SCRAM', () => {
       'v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=',
     )
     for (const [last, says] of [
-      [`c=biws,r=${nonce}${joint},p=${proof}`, 'wrong password of user'],
-      [`c=biws,r=${nonce},p=${proof}`, 'has another nonce'],
-      [`c=biws,r=${joint}`, 'has another nonce'],
+      [`c=biws,r=${nonce}${joint},p=${proof}`, 'wrong password for user'],
+      [`c=biws,r=${nonce},p=${proof}`, 'has the wrong nonce'],
+      [`c=biws,r=${joint}`, 'has the wrong nonce'],
     ] as const) {
       const other = server()
       answer(other, first)
@@ -79,7 +79,7 @@ describe('SCRAM', () => {
       answer: `r=${nonce},s=W22Z,i=4096`,
       says: /nonce/,
     },
-    { why: 'too few iterations', answer: `r=${joint},s=W22Z,i=1000`, says: /must be 4096 to/ },
+    { why: 'too few iterations', answer: `r=${joint},s=W22Z,i=1000`, says: /range is 4096 to/ },
     {
       why: 'too many iterations',
       answer: `r=${joint},s=W22Z,i=99999999999`,
@@ -91,7 +91,11 @@ describe('SCRAM', () => {
 
   test.each([
     { why: 'an error', answer: 'e=invalid-proof', says: /reports an error: invalid-proof/ },
-    { why: 'a wrong signature', answer: 'v=AAAA', says: /does not know the password/ },
+    {
+      why: 'a wrong signature',
+      answer: 'v=AAAA',
+      says: /could not prove that it knows the password/,
+    },
   ])('refuses a last message with $why', ({ answer, says }) => {
     const { mechanism } = opened()
     mechanism.next(Buffer.from(challenge))

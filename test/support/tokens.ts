@@ -42,7 +42,7 @@ const usualKeys = [key(rsa, { kid: 'a' }), key(otherRsa, { kid: 'b' })]
 export interface TokenCase {
   readonly what: string
   readonly token: string
-  /** The expected user, or null if the token is refused. */
+  /** The expected user, or null if the token was rejected. */
   readonly user: string | null
   /** The reason in the broker's log. */
   readonly logged?: string
@@ -96,7 +96,7 @@ export const tokenCases: readonly TokenCase[] = [
       keys: [key(rsa, { kid: 'a', ...members })],
       token: token({}, { header: { x5t: 'y' } }),
       user: null,
-      logged: 'no key for it',
+      logged: 'no matching key',
     }),
   ),
   {
@@ -116,21 +116,21 @@ export const tokenCases: readonly TokenCase[] = [
     what: 'an unknown key',
     token: token({}, { header: { kid: 'x' } }),
     user: null,
-    logged: 'no key for it',
+    logged: 'no matching key',
   },
   {
     what: 'an algorithm for other keys',
     token: token({}, { alg: 'ES256' }),
     user: null,
-    logged: 'no key for it',
+    logged: 'no matching key',
   },
   {
     what: 'a secret in place of a key',
     token: token({}, { alg: 'HS256' }),
     user: null,
-    logged: 'unknown algorithm',
+    logged: 'unsupported algorithm',
   },
-  { what: 'no signature', token: unsecuredJwt(usual), user: null, logged: 'not signed' },
+  { what: 'no signature', token: unsecuredJwt(usual), user: null, logged: 'unsigned' },
   ...[{ crit: ['x'], x: 1 }, { crit: 'x' }, { b64: false }].map((header) => ({
     what: `${JSON.stringify(header)} in its header`,
     token: token({}, { header }),
@@ -141,7 +141,7 @@ export const tokenCases: readonly TokenCase[] = [
     what: 'another token inside',
     token: token({}, { header: { cty: 'JWT' } }),
     user: null,
-    logged: 'another token inside',
+    logged: 'nested tokens',
   },
   ...[
     { claims: { exp: now - 60 }, logged: 'has expired' },
@@ -149,18 +149,18 @@ export const tokenCases: readonly TokenCase[] = [
     { claims: { exp: 1e19 }, logged: 'no exp' },
     { claims: { iat: undefined }, logged: 'no iat' },
     { claims: { iat: -5 }, logged: 'no iat' },
-    { claims: { iat: now + 7200 }, logged: 'ends before it begins' },
+    { claims: { iat: now + 7200 }, logged: 'expires before it becomes valid' },
     { claims: { nbf: now + 3000 }, logged: 'not valid yet' },
-    { claims: { nbf: `${now}` }, logged: 'nbf is no time' },
-    { claims: { iss: 'x' }, logged: 'another issuer' },
-    { claims: { iss: 5 }, logged: 'no text' },
-    { claims: { jti: 5 }, logged: 'no text' },
-    { claims: { aud: 'x' }, logged: 'another audience' },
-    { claims: { aud: undefined }, logged: 'another audience' },
-    { claims: { aud: ['kafka', 5] }, logged: 'another audience' },
-    { claims: { scope: ' ' }, logged: 'scope is malformed' },
-    { claims: { scope: ['a', 'a '] }, logged: 'scope is malformed' },
-    { claims: { scope: ['a', 5] }, logged: 'scope is malformed' },
+    { claims: { nbf: `${now}` }, logged: "nbf claim isn't a timestamp" },
+    { claims: { iss: 'x' }, logged: 'its issuer' },
+    { claims: { iss: 5 }, logged: 'not a string' },
+    { claims: { jti: 5 }, logged: 'not a string' },
+    { claims: { aud: 'x' }, logged: 'its audience' },
+    { claims: { aud: undefined }, logged: 'its audience' },
+    { claims: { aud: ['kafka', 5] }, logged: 'its audience' },
+    { claims: { scope: ' ' }, logged: 'scope claim is malformed' },
+    { claims: { scope: ['a', 'a '] }, logged: 'scope claim is malformed' },
+    { claims: { scope: ['a', 5] }, logged: 'scope claim is malformed' },
   ].map(({ claims, logged }) => ({
     what: JSON.stringify(claims, (_, value) => value ?? null),
     token: token(claims),
@@ -172,7 +172,7 @@ export const tokenCases: readonly TokenCase[] = [
       what: `two members of one name: ${claims.slice(0, 20)}`,
       token: token(claims),
       user: null,
-      logged: 'no token',
+      logged: 'not a complete JWT',
     }),
   ),
   {
@@ -180,7 +180,7 @@ export const tokenCases: readonly TokenCase[] = [
     expectsNone: true,
     token: token({ aud: [] }),
     user: null,
-    logged: 'another audience',
+    logged: 'its audience',
   },
   { what: 'no audience', expectsNone: true, token: token({ aud: undefined }), user: 'alice' },
 ]

@@ -56,7 +56,7 @@ export interface LifecycleOptions {
 /** Explanations for errors that keep a node out of its cluster. */
 export const refusals: { readonly [error in ErrorName]?: string } = {
   DUPLICATE_BROKER_REGISTRATION: 'another broker is registered with this id',
-  INCONSISTENT_CLUSTER_ID: 'this directory belongs to another cluster than the quorum',
+  INCONSISTENT_CLUSTER_ID: 'this directory and the quorum belong to different clusters',
 }
 
 const retryDelayMs = 20
@@ -130,7 +130,7 @@ export class BrokerLifecycle {
       } catch (cause) {
         logger.warn(
           { error: cause },
-          'the controller does not answer; stopping without a controlled shutdown',
+          'the controller is not responding; stopping without a controlled shutdown',
         )
         break
       }

@@ -46,7 +46,7 @@ export class ControllerRequests {
   ): Promise<ResponseOf<A>> {
     const handle = this.#quorumHandlers.get(api.key)
     if (handle !== undefined) return handle(request as never, controller) as Promise<ResponseOf<A>>
-    assert(isCommand(api), `${api.name} is no command of the controller`)
+    assert(isCommand(api), `${api.name} is not a controller request`)
     return controller.submit(api, request, client)
   }
 

@@ -69,7 +69,7 @@ export async function forwardRequest<A extends AnyApi>(
       if (!(error instanceof KafkaError) || !retriable.has(error.error)) throw error
     }
     if (leftMs <= 0) {
-      throw new KafkaError('REQUEST_TIMED_OUT', 'the metadata quorum has no leader that answers')
+      throw new KafkaError('REQUEST_TIMED_OUT', 'the metadata quorum has no reachable leader')
     }
     await changes.next(Math.min(leftMs, retryDelayMs))
   }

@@ -56,7 +56,7 @@ export function readIntact(
     if (!(cause instanceof KafkaError && cause.error === 'CORRUPT_MESSAGE')) throw cause
     throw new KafkaError(
       'KAFKA_STORAGE_ERROR',
-      `${cause.message}: some of the topics and configurations cannot be read. Put back a copy of the file; if there are other controllers, move the folder __cluster_metadata-0 away instead, and the node fetches the metadata from them`,
+      `${cause.message}: some of the topics and configurations cannot be read. Restore the file from a backup. If there are other controllers, move the __cluster_metadata-0 directory away instead, and this node will fetch the metadata from them`,
       { cause },
     )
   }

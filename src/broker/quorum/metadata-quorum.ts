@@ -279,7 +279,7 @@ export class MetadataQuorum {
     updater.endpointsChanged()
     await this.#changes.until(() => !updater.isOutdated, forwardTimeoutMs)
     if (updater.isOutdated) {
-      throw new KafkaError('REQUEST_TIMED_OUT', 'the metadata quorum has no leader that answers')
+      throw new KafkaError('REQUEST_TIMED_OUT', 'the metadata quorum has no reachable leader')
     }
     await this.#controllerRegistration.register()
   }
@@ -357,7 +357,7 @@ export class MetadataQuorum {
    * if its timeout were over, and the controller fences the broker until its next heartbeat.
    */
   #peerPaused(id: number): void {
-    this.#options.logger.warn({ node: id }, 'the process of another node is suspended')
+    this.#options.logger.warn({ node: id }, 'another node is suspended')
     this.#peerWatch.notePaused(id)
     // Requests to it would only fail after their timeouts.
     this.#peers.drop?.(id)

@@ -55,7 +55,7 @@ export interface QuorumOptions {
   readonly isBroker?: boolean
   readonly registration: Registration
   readonly peers?: Peers
-  /** Whether the process of another node is suspended. Absent: the machine does not tell. */
+  /** Whether another node is suspended. Absent: the machine does not tell. */
   readonly isPaused?: ((nodeId: number) => boolean) | undefined
   /** Authorizes a request of a client, and submits what the client may do. */
   readonly authorize?: Authorize | undefined

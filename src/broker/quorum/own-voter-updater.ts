@@ -121,7 +121,7 @@ export class OwnVoterUpdater {
           const isDone = errorCode === 0 || errorCode === code('UNSUPPORTED_VERSION')
           if (isDone) this.#reportedIn = epoch
         } else if (errorCode === 0) {
-          logger.info({ change: change.kind }, 'the voters of the quorum change')
+          logger.info({ change: change.kind }, 'the quorum voters are changing')
         }
         isRemoved = errorCode === 0 && change.kind === 'remove'
       }

@@ -34,7 +34,7 @@ function parseState(text: string): ReturnType<typeof parseQuorumState> {
   } catch (cause) {
     throw new KafkaError(
       'KAFKA_STORAGE_ERROR',
-      `__cluster_metadata-0/${name} in the log directory of the metadata cannot be read: ${(cause as Error).message}; put back a copy of the file, or, if this is the only controller, move it away`,
+      `__cluster_metadata-0/${name} in the metadata log directory cannot be read: ${(cause as Error).message}; restore the file from a backup, or move it away if this is the only controller`,
       { cause },
     )
   }

@@ -205,7 +205,7 @@ function snapshotResponse(response: ResponseOf<typeof fetchSnapshot>): RaftRespo
 function partitionOf<T>(response: { errorCode: number }, partition: T | undefined): T {
   if (response.errorCode !== 0) throw new KafkaError(errorName(response.errorCode))
   if (partition === undefined)
-    throw new KafkaError('INVALID_REQUEST', 'a response without the metadata partition')
+    throw new KafkaError('INVALID_REQUEST', 'the response does not include the metadata partition')
   return partition
 }
 

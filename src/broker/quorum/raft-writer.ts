@@ -104,7 +104,7 @@ function assertWhole(files: QuorumFiles, name: string): void {
   if (bytes !== null && readWholeSnapshot(bytes) !== null) return
   throw new KafkaError(
     'KAFKA_STORAGE_ERROR',
-    `the snapshot ${name} that came from the leader of the metadata quorum is damaged`,
+    `the snapshot ${name} from the metadata quorum leader is corrupt`,
   )
 }
 

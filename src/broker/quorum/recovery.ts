@@ -49,7 +49,7 @@ export function recover(log: MetadataLog, files: QuorumFiles, configured: VoterS
   if (log.logStartOffset > known) {
     throw new KafkaError(
       'KAFKA_STORAGE_ERROR',
-      `the log __cluster_metadata-0 starts at offset ${log.logStartOffset}, but there is no complete snapshot (.checkpoint file) up to this offset: put back a copy of the snapshot; if there are other controllers, move the folder away instead, and the node fetches the metadata from them`,
+      `the log __cluster_metadata-0 starts at offset ${log.logStartOffset}, but there is no complete snapshot (.checkpoint file) up to this offset: restore the snapshot from a backup. If there are other controllers, move the directory away instead, and this node will fetch the metadata from them`,
     )
   }
   let scanned = scan(log, newest ?? null)

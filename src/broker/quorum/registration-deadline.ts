@@ -69,7 +69,7 @@ export class RegistrationDeadline {
   }
 
   #expired(timeoutMs: number): KafkaError {
-    const why = refusals[this.#lastError] ?? 'the metadata quorum has no leader that answers'
+    const why = refusals[this.#lastError] ?? 'the metadata quorum has no reachable leader'
     const what = `not registered within ${timeoutMs} ms (initial.broker.registration.timeout.ms)`
     return new KafkaError(this.#lastError, `${what}: ${why}`)
   }

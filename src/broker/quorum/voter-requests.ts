@@ -106,7 +106,7 @@ export class VoterRequests {
     for (const voter of this.#knownVoters()) {
       const isMissing = voter.directoryId === null || voter.endpoints.length === 0
       if (!isMissing && voter.kraftVersion.max >= kraftVersion) continue
-      const why = isMissing ? 'has not been heard of yet' : 'does not support this version'
+      const why = isMissing ? 'has not contacted the leader yet' : 'does not support this version'
       return {
         error: 'INVALID_UPDATE_VERSION',
         message: `Invalid update version ${kraftVersion} for feature ${feature}. Controller ${voter.id} ${why}.`,

@@ -176,7 +176,7 @@ async function prepare(
     if (latest.takenAt < 0n) {
       throw new KafkaError(
         'INVALID_REQUEST',
-        'there is no checkpoint to go back to: take one first',
+        'there is no checkpoint to roll back to; take one first',
       )
     }
     const isLatest = ({ takenAt }: Prepared) => takenAt === latest.takenAt
@@ -189,7 +189,7 @@ async function prepare(
       return { latest, changed: union(prepared), brokerIds }
     }
     if (clock.monotonic() >= deadline) {
-      const text = 'there are new transactions all the time: let their producers end first'
+      const text = 'new transactions keep starting; stop their producers first'
       throw new KafkaError('REQUEST_TIMED_OUT', text)
     }
     takenAt = latest.takenAt

@@ -128,7 +128,10 @@ export async function describeTopicsById(
     const connection = await cluster.any()
     attempt.begin()
     if ((connection.version(metadata) ?? 0) < 12) {
-      throw new KafkaError('UNSUPPORTED_VERSION', 'the broker does not describe topics by id')
+      throw new KafkaError(
+        'UNSUPPORTED_VERSION',
+        'the broker does not support describing topics by ID',
+      )
     }
     const response = await connection.call(metadata, {
       topics: left.map((topicId) => ({ topicId, name: null })),

@@ -23,7 +23,10 @@ export async function electLeaders(
     attempt.begin()
     const hasTypes = (connection.version(electApi) ?? 0) >= 1
     if (!hasTypes && type !== 'PREFERRED') {
-      throw new KafkaError('UNSUPPORTED_VERSION', 'the broker elects preferred leaders only')
+      throw new KafkaError(
+        'UNSUPPORTED_VERSION',
+        'the broker only supports preferred leader elections',
+      )
     }
     const response = await connection.call(electApi, {
       ...(hasTypes ? { electionType: electionTypes[type] } : {}),

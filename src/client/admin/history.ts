@@ -166,7 +166,7 @@ function sendDescribeHistory(
   if (connection.version(describeHistory) === null) {
     throw new KafkaError(
       'UNSUPPORTED_VERSION',
-      'the broker keeps no history of its groups; a local broker of Jackdaw does, and sends it over its unix socket',
+      'this broker does not provide group history; it is only available from a local Jackdaw broker, over its unix socket',
     )
   }
   return connection.call(describeHistory, request)

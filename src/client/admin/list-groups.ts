@@ -38,7 +38,7 @@ export async function listGroups(
     attempt.begin()
     await cluster.metadata([], { on })
     if (cluster.cache.brokers.size > 0) return
-    throw new KafkaError('COORDINATOR_NOT_AVAILABLE', 'the metadata names no broker')
+    throw new KafkaError('COORDINATOR_NOT_AVAILABLE', 'the metadata lists no brokers')
   })
   const groups = new Map<string, GroupListing>()
   const errors: KafkaError[] = []

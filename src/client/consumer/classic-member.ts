@@ -246,7 +246,7 @@ export class ClassicMember implements Membership {
 
   #handleHeartbeatError(error: KafkaError): void {
     if (this.#coordinator.handleError(error)) return
-    if (error.error === 'REBALANCE_IN_PROGRESS') this.#rejoin('the group rebalances')
+    if (error.error === 'REBALANCE_IN_PROGRESS') this.#rejoin('the group is rebalancing')
     else if (fencingErrors.includes(error.error)) {
       if (error.error === 'UNKNOWN_MEMBER_ID') this.#memberId = ''
       this.#isFenced = true

@@ -21,7 +21,10 @@ export function membershipOf(
     const assignor = assignors.get(name)
     if (assignor !== undefined) return assignor
     const names = [...assignors.keys()].join(', ')
-    throw new KafkaError('INVALID_CONFIG', `there is no assignor ${name}, only ${names}`)
+    throw new KafkaError(
+      'INVALID_CONFIG',
+      `unknown assignor ${name}; the supported ones are ${names}`,
+    )
   })
   return new ClassicMember(cluster, ofGroup, { ...group, assignors: chosen })
 }

@@ -405,7 +405,7 @@ const appendedErrors: readonly ErrorName[] = [
   'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
 ]
 
-const noPartitionText = 'the broker did not answer for the partition'
+const noPartitionText = 'the response has no result for the partition'
 
 function expiredError(batch: PartitionBatch, now: number, cause?: KafkaError): KafkaError {
   const { topic, partition } = batch.queue

@@ -133,6 +133,6 @@ function transactionVersionOf({ answer }: Connection): number {
 function versionError(level: number): KafkaError {
   return new KafkaError(
     'UNSUPPORTED_VERSION',
-    `Transactions of these tools need ${featureName}=${levelNeeded}; the cluster has ${level}`,
+    `Transactions in these tools require ${featureName}=${levelNeeded}; the cluster has ${level}`,
   )
 }

@@ -122,7 +122,10 @@ export class ShareRun {
   /** Acknowledges the current record, or an earlier one. The consumer sends this later. */
   acknowledge(type: AcknowledgeType, offset = this.offset()): void {
     const index = this.#offsets.lastIndexOf(Number(offset - this.#base))
-    assert(index >= 0 && this.#types[index] !== taken, `offset ${offset} is not held`)
+    assert(
+      index >= 0 && this.#types[index] !== taken,
+      `offset ${offset} is not acquired by this consumer`,
+    )
     this.#types[index] = acknowledgeTypeIds[type]
   }
 

@@ -37,7 +37,7 @@ export function handleShare(step: Step, event: GroupEvent): void {
     case 'disconnected':
       return removeMember(step, share, {
         memberId: event.memberId,
-        reason: 'its program has ended',
+        reason: 'its process exited',
       })
     case 'loaded':
       dropDeletedTopics(step, share)

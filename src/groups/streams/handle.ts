@@ -55,7 +55,7 @@ function handleInGroup(step: Step, group: StreamsGroup, event: GroupEvent): void
     case 'disconnected':
       // A static member is expected to come back within its session timeout.
       if (group.members.get(event.memberId)?.instanceId !== null) return
-      return removeSilent(step, group, event.memberId, 'its program has ended')
+      return removeSilent(step, group, event.memberId, 'its process exited')
     case 'loaded':
       deleteOffsetsOfDeletedTopics(step, null)
       return startSessions(step, group)

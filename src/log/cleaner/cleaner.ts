@@ -138,7 +138,7 @@ export class Cleaner {
       if (cleaned.cleanedUpTo <= cleaning.firstDirtyOffset) {
         throw new KafkaError(
           'INVALID_RECORD',
-          'a single batch has more keys than log.cleaner.dedupe.buffer.size has room for',
+          'a single batch has too many keys for log.cleaner.dedupe.buffer.size',
         )
       }
       const { bytesBefore, bytesAfter, cleanedUpTo } = cleaned

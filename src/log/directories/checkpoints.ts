@@ -20,13 +20,12 @@ export type CheckpointName = keyof typeof checkpointFiles
  */
 export const withoutCheckpoint: { readonly [name in CheckpointName]: string } = {
   recoveryPoint:
-    'After an unclean stop the broker reads all segments again, which takes longer. You need not do anything.',
+    'After an unclean shutdown, the broker recovers every segment, which takes longer. No action is needed.',
   highWatermark:
-    'The replicas get their high watermarks from their leaders again. You need not do anything.',
+    'The replicas get their high watermarks from their leaders again. No action is needed.',
   logStart:
-    'Logs begin at their first segment. So records that were deleted with DeleteRecords may exist again, and you may have to delete them again.',
-  cleaner:
-    'Compacted topics are compacted again from their first record on. You need not do anything.',
+    'Each log now starts at its first segment, so records that were deleted with DeleteRecords may reappear. You may have to delete them again.',
+  cleaner: 'Compacted topics are compacted again from the beginning. No action is needed.',
 }
 
 /** Offsets by `topic-partition`. */
@@ -58,15 +57,15 @@ export function parseCheckpoint(text: string, path: string): Checkpoint {
   const checkpoint: Checkpoint = new Map()
   if (text === '') return checkpoint
   const [version, count, ...lines] = text.split('\n')
-  if (version !== '0') throw malformed(path, `version "${version}"; only 0 is known`)
+  if (version !== '0') throw malformed(path, `version "${version}"; only version 0 is supported`)
   for (const line of lines) {
     if (line === '') continue
     const match = /^(\S+) (\d+) (\d+)$/.exec(line)
-    if (match === null) throw malformed(path, `the line "${line}"`)
+    if (match === null) throw malformed(path, `invalid line "${line}"`)
     checkpoint.set(`${match[1]}-${match[2]}`, BigInt(match[3]!))
   }
   if (checkpoint.size !== Number(count)) {
-    throw malformed(path, `${checkpoint.size} entries where it says ${count}`)
+    throw malformed(path, `expected ${count} entries but found ${checkpoint.size}`)
   }
   return checkpoint
 }

@@ -26,7 +26,7 @@ export function readMetaProperties(disk: Disk, directory: string): MetaPropertie
   if (version !== '1') throw refused(`${path} ${versionFault(version)}`)
   const nodeId = readRequired(properties, 'node.id', path)
   if (!/^\d+$/.test(nodeId)) {
-    throw refused(`${path} is damaged: node.id is "${nodeId}" there; ${correction}`)
+    throw refused(`${path} is damaged: node.id is "${nodeId}"; ${correction}`)
   }
   return {
     clusterId: readRequired(properties, 'cluster.id', path),
@@ -36,14 +36,14 @@ export function readMetaProperties(disk: Disk, directory: string): MetaPropertie
 }
 
 const correction =
-  'write there what is known of node.id and cluster.id, or give another directory in log.dirs'
+  'restore node.id and cluster.id in that file, or set log.dirs to another directory'
 
 function versionFault(version: string | undefined): string {
   if (version === undefined) return `is damaged: it has no version; ${correction}`
-  const known = `has version ${version}; only 1 is known`
+  const known = `has version ${version}; only version 1 is supported`
   return version === '0'
-    ? `${known}: it is of ZooKeeper times, and must be migrated by an older Kafka first`
-    : `${known}: a newer Kafka wrote it; give another directory in log.dirs`
+    ? `${known}: it belongs to a ZooKeeper-based cluster, so migrate it to KRaft with an older Kafka release first`
+    : `${known}: a newer Kafka release wrote it; set log.dirs to another directory`
 }
 
 const refused = (message: string) => new KafkaError('INCONSISTENT_CLUSTER_ID', message)
@@ -103,8 +103,8 @@ export function readTopicId(disk: Disk, folder: string): string | null {
   throw new KafkaError(
     'KAFKA_STORAGE_ERROR',
     version !== undefined && version !== '0'
-      ? `${path} has version ${version}; only 0 is known: a newer Kafka wrote it`
-      : `${path} is malformed: it should be "version: 0" and "topic_id: " with the 22 characters of the topic's id (dump-log --cluster-metadata-decoder shows it): write it so, or move it away, and the partition is put aside as -stray`,
+      ? `${path} has version ${version}; only version 0 is supported, so a newer Kafka release must have written it`
+      : `${path} is malformed: expected "version: 0", then "topic_id: " and the 22-character topic ID (dump-log --cluster-metadata-decoder shows it). Correct the file, or move it away to have the partition renamed to -stray`,
   )
 }
 

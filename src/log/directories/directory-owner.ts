@@ -19,13 +19,13 @@ export function checkIdentity(
   if (identity.nodeId !== nodeId) {
     throw new KafkaError(
       'INCONSISTENT_CLUSTER_ID',
-      `${file} says that the directory belongs to node ${identity.nodeId}, but this is node ${nodeId}: give node.id=${identity.nodeId}, or another directory in log.dirs`,
+      `${file} says that the directory belongs to node ${identity.nodeId}, but this is node ${nodeId}: set node.id=${identity.nodeId}, or set log.dirs to another directory`,
     )
   }
   if (clusterId !== null && identity.clusterId !== clusterId) {
     throw new KafkaError(
       'INCONSISTENT_CLUSTER_ID',
-      `${file} says that the directory belongs to the cluster ${identity.clusterId}, not to ${clusterId}: give another directory in log.dirs`,
+      `${file} says that the directory belongs to the cluster ${identity.clusterId}, not to ${clusterId}: set log.dirs to another directory`,
     )
   }
 }
@@ -42,7 +42,7 @@ export function checkUnclaimed({ identity, context: { disk }, path }: LogDirecto
   if (folder === undefined) return
   throw new KafkaError(
     'KAFKA_STORAGE_ERROR',
-    `${path} holds the folder ${folder.name}, but no ${metaPropertiesFile} that says whose it is: put that file back, or give an empty directory in log.dirs`,
+    `${path} contains ${folder.name}, but no ${metaPropertiesFile} to identify its owner: restore that file, or set log.dirs to an empty directory`,
   )
 
   function isSomebodys(name: string, folder: string): boolean {
@@ -64,7 +64,7 @@ export function checkDistinct(directories: readonly LogDirectory[]): void {
     if (id !== '' && other !== undefined) {
       throw new KafkaError(
         'KAFKA_STORAGE_ERROR',
-        `${other}/${metaPropertiesFile} and ${path}/${metaPropertiesFile} have the same directory.id ${id}, so that one is a copy of the other: take the copy out of log.dirs`,
+        `${other}/${metaPropertiesFile} and ${path}/${metaPropertiesFile} have the same directory.id ${id}, so one is a copy of the other: remove the copy from log.dirs`,
       )
     }
     paths.set(id, path)
@@ -80,6 +80,6 @@ export function checkMetadataDirectory(directory: LogDirectory, metadata: LogDir
   if (directory === metadata || directory.context.disk.stat(folder) === null) return
   throw new KafkaError(
     'KAFKA_STORAGE_ERROR',
-    `${folder} lies where no metadata log should be, which is ${metadata.path}: give metadata.log.dir=${directory.path} if it is the one that counts, else move it away`,
+    `${folder} is a metadata log outside the metadata log directory, ${metadata.path}: set metadata.log.dir=${directory.path} to use it, or move it away`,
   )
 }

@@ -6,22 +6,21 @@ export function adviceOn(code: string | undefined): string | null {
   return code === undefined ? null : (advice.get(code) ?? null)
 }
 
-const permissions =
-  'give the user of this process the right to read and write there, or give another directory in log.dirs'
+const permissions = 'give this user read and write permission, or set log.dirs to another directory'
 
 const advice = new Map([
   ['EACCES', permissions],
   ['EPERM', permissions],
   [
     'EROFS',
-    'the file system is mounted read-only: mount it for writing, or give another directory in log.dirs',
+    'the file system is read-only; remount it read-write, or set log.dirs to another directory',
   ],
-  ['EISDIR', 'a folder stands where a file should be: move it away'],
+  ['EISDIR', 'expected a file but found a directory; move it'],
   [
     'ENOTDIR',
-    'a file stands where a folder should be: move it away, or give another directory in log.dirs',
+    'expected a directory but found a file; move it, or set log.dirs to another directory',
   ],
-  ['EIO', 'the medium could not do it: the log of the kernel (dmesg) tells more'],
-  ['EMFILE', 'allow this process more open files (ulimit -n)'],
-  ['ENFILE', 'the machine has no room for more open files'],
+  ['EIO', 'I/O error; check the kernel log (dmesg)'],
+  ['EMFILE', 'raise the limit on open files (ulimit -n)'],
+  ['ENFILE', 'the system-wide limit on open files has been reached'],
 ])

@@ -155,7 +155,7 @@ export class FutureLogs {
     const cleanedUpTo = directory.checkpoints.cleaner.get(future.name) ?? null
     try {
       const log = this.#promote(found, future, cleanedUpTo)
-      logger.warn({ path: log.directory }, 'a copy replaced the log, which was missing')
+      logger.warn({ path: log.directory }, 'the log was missing, so its future replica replaced it')
       return log
     } catch (error) {
       throw directory.handleDiskError(error, { final: true })

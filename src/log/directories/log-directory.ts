@@ -320,7 +320,7 @@ export class LogDirectory {
     const failure = new KafkaError(
       'KAFKA_STORAGE_ERROR',
       full
-        ? `the disk of ${this.path} is full (${error.message}): free some space, or set a retention`
+        ? `the disk of ${this.path} is full (${error.message}): free some space, or set a retention limit`
         : `the log directory ${this.path} failed (${error.message})${advice === null ? '' : `: ${advice}`}`,
       { cause: error },
     )
@@ -335,7 +335,7 @@ export class LogDirectory {
     this.#damages.add(message)
     this.context.logger.error(
       { directory: this.path },
-      `${message}: clients that read there get CORRUPT_MESSAGE. Stop the broker and restore a copy of the file, or let the readers skip these records`,
+      `${message}: consumers that reach these records get CORRUPT_MESSAGE. Stop the broker and restore the file from a backup, or move the consumers past these records`,
     )
   }
 
@@ -361,7 +361,7 @@ export class LogDirectory {
       if (!(error instanceof KafkaError)) throw error
       this.context.logger.warn(
         { directory: this.path },
-        `${error.message}: the file is ignored and written again. ${withoutCheckpoint[name]}`,
+        `${error.message}: the file will be ignored and rewritten. ${withoutCheckpoint[name]}`,
       )
       return new Map()
     }

@@ -44,7 +44,7 @@ export class PartitionFolders {
       if (found === null) {
         throw new KafkaError(
           'KAFKA_STORAGE_ERROR',
-          `${path} is not the folder of a partition (topic-number): log directories hold nothing else; move it away`,
+          `${path} is not a partition directory (TOPIC-NUMBER); move it out of the log directory`,
         )
       }
       const { topic, partition, state } = found
@@ -54,7 +54,7 @@ export class PartitionFolders {
       } else if (state === 'future') {
         yield () => this.#openFuture(directory, name, { topic, partition }, options)
       } else if (state !== 'live') {
-        logger.warn({ path }, `a folder that ends in -${state} was not opened`)
+        logger.warn({ path }, `skipped a directory whose name ends in -${state}`)
       } else {
         yield () => this.#open(directory, name, { topic, partition }, options)
       }
@@ -71,7 +71,7 @@ export class PartitionFolders {
     if (other !== undefined) {
       throw new KafkaError(
         'KAFKA_STORAGE_ERROR',
-        `the partition ${folder} lies in two log directories, ${other.directory} and ${directory.path}/${folder}: move one of them away`,
+        `the partition ${folder} exists in two log directories, ${other.directory} and ${directory.path}/${folder}: move one of them away`,
       )
     }
     const log = this.load(directory, folder, at, config(at.topic))
@@ -107,7 +107,7 @@ export class PartitionFolders {
       this.#host.logger.warn(
         { path },
         isWithoutId
-          ? "what lies here has lost its topic's id, and may be of an older topic of the name; none of it was flushed"
+          ? 'this partition has no topic ID, and may belong to an earlier topic with the same name; none of it was flushed'
           : 'the partition is not assigned to this broker',
       )
     })

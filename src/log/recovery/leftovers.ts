@@ -51,7 +51,7 @@ export function cleanUpFolder(
   }
   const contents = contentsOf(leftovers.length > 0 ? disk.names(folder) : present, remove)
   if (removed.length > 0)
-    logger.info({ folder, removed }, 'deleted files that an earlier stop left behind')
+    logger.info({ folder, removed }, 'deleted files left over from an earlier shutdown')
   return contents
 }
 

@@ -188,7 +188,7 @@ function openClean(loaded: Loaded): bigint | null {
     warn(
       context,
       active,
-      `after a clean stop it ends with ${fault}, so the whole segment is read again`,
+      `it ends with ${fault} despite a clean shutdown, so the whole segment is being recovered`,
     )
     return null
   }
@@ -236,7 +236,7 @@ function recover(loaded: Loaded): bigint {
       warn(
         context,
         segment,
-        'deleted: its records are also in the segment before it, or were truncated before the stop',
+        'deleted: its records are also in the previous segment, or were truncated before the shutdown',
       )
       store.drop([segment], { snapshots: true, config })
       continue
@@ -245,7 +245,7 @@ function recover(loaded: Loaded): bigint {
       warn(
         context,
         segment,
-        `deleted: the records before it, from offset ${nextOffset} on, are lost`,
+        `deleted: the records before it, starting at offset ${nextOffset}, are lost`,
       )
       store.drop(rest, { snapshots: true, config })
       break
@@ -283,7 +283,7 @@ function recover(loaded: Loaded): bigint {
 function damagedMetadataLog({ log }: Segment, fault: string): KafkaError {
   return new KafkaError(
     'KAFKA_STORAGE_ERROR',
-    `${log.path} ends with ${fault}, although it was closed cleanly: some of the topics and configurations are lost. Put back a copy of the file; or remove ${cleanShutdownFile} from the log directory, and the broker goes on with what is left, and puts topics that it does not know aside as -stray`,
+    `${log.path} ends with ${fault}, although it was closed cleanly: some of the topics and configurations are lost. Restore the file from a backup, or remove ${cleanShutdownFile} from the log directory to continue with the remaining metadata, which renames the directories of unknown topics to -stray`,
   )
 }
 
@@ -348,7 +348,7 @@ function warnOfGap(segment: Segment, nextOffset: bigint, options: LoadOptions): 
   warn(
     options.context,
     segment,
-    `records ${nextOffset} to ${baseOffset - 1n} are missing before this segment. Readers continue after them. If a file was moved away, stop the broker and put it back`,
+    `records ${nextOffset} to ${baseOffset - 1n} are missing before this segment. Consumers skip them. If a file was moved, stop the broker and restore it`,
   )
 }
 

@@ -177,12 +177,12 @@ function faultOf(
   const lastOffset = fields.lastOffsetOf(bytes, at)
   const relative = lastOffset - segment.baseOffset
   if (relative < 0n || relative > BigInt(relativeOffsetMax) || lastOffset < nextOffset) {
-    return `a batch that ends at offset ${lastOffset} where ${nextOffset} is due`
+    return `a batch that ends at offset ${lastOffset}, where offset ${nextOffset} was expected`
   }
   // The checksum does not cover the base offset, so a torn write can damage it unnoticed.
   const baseOffset = baseOffsetOf(bytes, at)
   if (baseOffset < nextOffset) {
-    return `a batch that begins at offset ${baseOffset} where ${nextOffset} is due`
+    return `a batch that begins at offset ${baseOffset}, where offset ${nextOffset} was expected`
   }
   return null
 }

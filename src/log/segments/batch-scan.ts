@@ -64,7 +64,7 @@ export class BatchScan implements BatchPosition {
     const start = this.#next
     const left = this.#end - start
     if (left === 0 || this.fault !== null) return false
-    if (left < headerSizeMin) return this.#stop(`${left} bytes are too few for a batch`)
+    if (left < headerSizeMin) return this.#stop(`a partial batch header of ${left} bytes`)
     this.#bring(start, Math.min(headerSize, left))
     const at = start - this.#chunkStart
     const batchLength = int32At(this.bytes, at + 8)
@@ -72,10 +72,10 @@ export class BatchScan implements BatchPosition {
     const magic = magicOf(this.bytes, at)
     const size = sizePrefix + batchLength
     if (!this.#lenient) {
-      if (magic < 0 || magic > 2) return this.#stop(`a batch of magic ${magic}`)
+      if (magic < 0 || magic > 2) return this.#stop(`a batch with the unknown magic byte ${magic}`)
       if (magic === 2 && size < headerSize) return this.#stop(`a batch of ${size} bytes`)
     }
-    if (size > left) return this.#stop(`a batch of ${size} bytes, of which ${left} are there`)
+    if (size > left) return this.#stop(`a truncated batch (${left} of ${size} bytes)`)
     this.position = start
     this.size = size
     this.#next = start + size

@@ -6,7 +6,7 @@ import { isIntact } from '../../protocol/batch/integrity.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { BatchScan } from './batch-scan.ts'
 
-export const wrongChecksum = 'a batch whose checksum is wrong'
+export const wrongChecksum = 'a batch with an invalid checksum'
 
 type Segment = { readonly log: { readonly path: string } }
 

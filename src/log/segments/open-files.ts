@@ -100,7 +100,7 @@ export class PooledFile {
     if (this.#file !== null) return this.#file.size()
     const stat = this.#pool.disk.stat(this.path)
     if (stat?.isDirectory) {
-      const message = `EISDIR: a folder stands where a file should be, '${this.path}'`
+      const message = `EISDIR: expected a file but found a directory, '${this.path}'`
       throw Object.assign(new Error(message), { code: 'EISDIR' })
     }
     return stat?.size ?? 0

@@ -13,7 +13,7 @@ export function indexFault({ offsetIndex, timeIndex, size, baseOffset }: Segment
   const inTimes = timeIndex.fault()
   if (inTimes !== null) return `${timeIndex.entries.file.path}: ${inTimes}`
   if (size > 0 || timeIndex.count === 0) return null
-  return `${timeIndex.entries.file.path}: it has entries, and no batch stands in the segment at ${baseOffset}`
+  return `${timeIndex.entries.file.path}: it has entries, but there are no batches in the segment at ${baseOffset}`
 }
 
 /**

@@ -44,7 +44,7 @@ export class TransactionIndex {
       if (int16At(bytes, at) !== 0) {
         throw new KafkaError(
           'KAFKA_STORAGE_ERROR',
-          `${this.file.path} is of version ${int16At(bytes, at)}; only 0 is known`,
+          `${this.file.path} has version ${int16At(bytes, at)}; only version 0 is supported`,
         )
       }
       yield {
@@ -64,7 +64,7 @@ export class TransactionIndex {
       const lastOffset = int64At(bytes, at + 18)
       if (int16At(bytes, at) !== 0) return `it has an entry of version ${int16At(bytes, at)}`
       if (lastOffset < baseOffset || lastOffset >= endOffset) {
-        return `it tells of a transaction that was aborted at offset ${lastOffset}`
+        return `it lists a transaction that was aborted at offset ${lastOffset}`
       }
     }
     return null

@@ -210,7 +210,7 @@ export class RecordEncoder {
       const notes = [
         error.message,
         ...(messages.length > 1
-          ? [`${messageOptions[side]} chooses another message than ${messages[0]}`]
+          ? [`${messageOptions[side]} selects a message other than ${messages[0]}`]
           : []),
         ...(line === undefined ? [] : this.#explainAsValue(line)),
       ]

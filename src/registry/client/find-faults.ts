@@ -59,7 +59,7 @@ function adviceOn(
 ): string[] {
   if (level === 'NONE') return []
   if (schema.type !== earlier.type) {
-    return [`It is of type ${earlier.type}, and not ${schema.type}. Use another subject.`]
+    return [`Its type is ${earlier.type}, not ${schema.type}. Use another subject.`]
   }
   const found = findIncompatibility(level, schema, [{ schema: earlier }], { isLenient })
   return found?.differences.map(({ advice }) => advice) ?? []

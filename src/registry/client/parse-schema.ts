@@ -26,7 +26,7 @@ export async function prepareContent(
   return (options) => {
     const format = formats.get(schemaType)
     if (format === undefined)
-      throw new SchemaError(`Schemas of type ${schemaType} are unknown here`)
+      throw new SchemaError(`Schemas of type ${schemaType} are not supported`)
     return format.parse(schema, { references: texts, ...options })
   }
 }
@@ -52,7 +52,7 @@ export async function fetchReferences(
     for (const { name, subject, version } of needed) {
       if (visited.has(name)) continue
       if (visited.size === referencedMax) {
-        throw new SchemaError(`The schema needs more than ${referencedMax} others`)
+        throw new SchemaError(`The schema references more than ${referencedMax} other schemas`)
       }
       visited.add(name)
       const found = await registry.getVersion(subjectBeside(user, subject), version)

@@ -205,7 +205,7 @@ export class SchemaDecoder implements RecordDecoder {
 }
 
 const noRegistry =
-  'no schema registry is named for this cluster; --registry or SCHEMA_REGISTRY_URL names one'
+  'no schema registry is configured for this cluster; set --registry or SCHEMA_REGISTRY_URL'
 
 /** JSON that violates its JSON Schema has both a text and an error. */
 function decodeData(

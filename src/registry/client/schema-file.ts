@@ -95,7 +95,7 @@ function findType(file: string): string {
   throw new UserError(
     extension === '.avdl'
       ? `${file} is Avro IDL; convert it to .avsc files with "avro-tools idl2schemata"`
-      : `${file} has no ending that names its type: .avsc (Avro), .proto (Protobuf) or .json (JSON Schema)`,
+      : `${file} has no recognized extension; use .avsc (Avro), .proto (Protobuf) or .json (JSON Schema)`,
   )
 }
 

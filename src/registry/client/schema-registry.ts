@@ -237,7 +237,7 @@ export class SchemaRegistry {
         }
       }
     }
-    throw new RegistryError('no schema registry is named', null)
+    throw new RegistryError('no schema registry is configured', null)
   }
 
   async #sendTo<T>(
@@ -265,7 +265,7 @@ export class SchemaRegistry {
     if (status >= 200 && status < 300 && isExpected(answer)) return answer
     if (isRefusal(answer)) {
       const message = terminalText(answer.message.slice(0, messageMax))
-      throw new RegistryError(`the registry refuses: ${message}`, answer.error_code)
+      throw new RegistryError(`the registry rejected the request: ${message}`, answer.error_code)
     }
     throw new RegistryError(strangeAnswer(url, status, (login ?? token) !== undefined), null)
   }
@@ -290,12 +290,12 @@ function pathOf(subject: string): string {
 }
 
 function strangeAnswer(url: string, status: number, hasLogin: boolean): string {
-  if ((status === 401 || status === 403) && hasLogin) return `${url} refuses the login`
+  if ((status === 401 || status === 403) && hasLogin) return `${url} rejected the credentials`
   if (status === 401 || status === 403) {
-    return `${url} needs a login: write http://USER:PASSWORD@HOST:PORT, or set basic.auth.user.info`
+    return `${url} requires authentication: use http://USER:PASSWORD@HOST:PORT, or set basic.auth.user.info`
   }
-  if (status >= 300 && status < 400) return `${url} has moved: it answers with status ${status}`
-  return `${url} is no schema registry, or has a fault: it answers with status ${status}`
+  if (status >= 300 && status < 400) return `${url} has moved: it returned HTTP ${status}`
+  return `${url} returned HTTP ${status}; check that it's a schema registry`
 }
 
 const isRefusedConnection = (error: unknown): boolean => codeOf(error) === 'ECONNREFUSED'
@@ -314,11 +314,11 @@ function errorFor(
 
 function sentenceFor(url: string, error: unknown, timeoutMs: number): string {
   const code = String(codeOf(error))
-  if (code === 'ECONNREFUSED') return `no schema registry listens on ${url}${startHint(url)}`
-  if (isTimeout(error)) return `${url} did not answer within ${timeoutMs / 1000} seconds`
+  if (code === 'ECONNREFUSED') return `no schema registry is listening on ${url}${startHint(url)}`
+  if (isTimeout(error)) return `${url} did not respond within ${timeoutMs / 1000} seconds`
   if (code === 'ECONNRESET') return `${url} closed the connection: is it a schema registry?`
-  if (code === 'EPROTO') return `${url} does not speak TLS: does its address begin with http://?`
-  if (code.startsWith('HPE_')) return `${url} is no schema registry: it does not speak HTTP`
+  if (code === 'EPROTO') return `${url} does not use TLS; try http:// instead`
+  if (code.startsWith('HPE_')) return `${url} is not a schema registry: it does not use HTTP`
   const message = terminalText(error instanceof Error ? error.message : String(error))
   return reasonOf(error) ?? `${url} cannot be used: ${message}`
 }

@@ -155,7 +155,7 @@ async function planLatest(registry: SchemaRegistry, request: Request): Promise<P
   const schema = versions.at(-1)
   if (schema === undefined && isAsked) {
     throw new UserError(
-      `${subject} has no schema yet: name a file, as in ${schemaOptions[side]} order.avsc`,
+      `${subject} has no schema yet: specify a file, such as ${schemaOptions[side]} order.avsc`,
     )
   }
   const message =

@@ -17,7 +17,7 @@ import {
 export function versionNumber(text: string): number | 'latest' {
   if (/^[1-9]\d{0,8}$/.test(text)) return Number(text)
   if (text === 'latest') return text
-  throw new UserError(`a version is a number above 0 or "latest", not "${text}"`)
+  throw new UserError(`the version must be a positive number or "latest", not "${text}"`)
 }
 
 export const findVersion = (
@@ -59,7 +59,7 @@ export async function withSubjectHint<T>(
 export async function missingText(registry: SchemaRegistry, subject: string): Promise<string> {
   const subjects = await registry.listSubjects()
   if (subjects.includes(subject)) {
-    return `${subject} has only the versions ${ranges(await registry.listVersions(subject))}`
+    return `${subject} only has versions ${ranges(await registry.listVersions(subject))}`
   }
   const meant = nearest(subject, subjects)
   const hint = meant === null ? '' : `; did you mean ${meant}?`

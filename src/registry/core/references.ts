@@ -41,7 +41,7 @@ export function resolveReferences(
       if (!visited.has(name)) {
         visited.add(name)
         if (visited.size > referencedMax) {
-          throw new SchemaError(`The schema needs more than ${referencedMax} others`)
+          throw new SchemaError(`The schema references more than ${referencedMax} other schemas`)
         }
         resolve(found.subject, found.references)
         texts.set(name, found.schema)

@@ -32,9 +32,9 @@ export function readJks(
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   if (password !== null) ensureUnchanged(file, password)
   const reader = new Reader(file.subarray(0, file.length - digestSize))
-  if (reader.int() !== jksMagic) throw new Error('it does not begin as a JKS file does')
+  if (reader.int() !== jksMagic) throw new Error('it is not a JKS file')
   const version = reader.int()
-  if (version !== 1 && version !== 2) throw new Error(`a JKS file of version ${version}`)
+  if (version !== 1 && version !== 2) throw new Error(`JKS version ${version} is not supported`)
   const certificate = () => {
     if (version === 2) reader.text()
     return pem('CERTIFICATE', reader.sized())
@@ -46,7 +46,8 @@ export function readJks(
     const tag = reader.int()
     reader.text()
     reader.skip(8)
-    if (tag !== tags.certificate && tag !== tags.key) throw new Error(`an entry of kind ${tag}`)
+    if (tag !== tags.certificate && tag !== tags.key)
+      throw new Error(`entry type ${tag} is not supported`)
     if (tag === tags.key) keys.push(reader.sized())
     const chain = Array.from({ length: tag === tags.key ? reader.int() : 1 }, certificate)
     trusted.push(...chain.slice(0, 1))
@@ -89,7 +90,7 @@ function unshrouded(info: Buffer, password: string): Buffer {
   }
   const expected = createHash('sha1').update(utf16(password)).update(key).digest()
   if (timingSafeEqual(expected, protectedKey.subarray(saltSize + size))) return key
-  throw new Error('the password of its private key is wrong')
+  throw new Error('the private key password is wrong')
 }
 
 const octetString = 0x04

@@ -32,7 +32,7 @@ export function trustFault(
   path: string | null,
 ): string | null {
   if (authorities === null || authorities.length > 0) return null
-  return `${path} (ssl.truststore.location) has no certificate that Java would trust: "keytool -importcert" adds the certificate of an authority`
+  return `${path} (ssl.truststore.location) has no trusted certificate; add a CA certificate with "keytool -importcert"`
 }
 
 /** The own certificate and its key. Null if none is configured. Throws if TLS refuses them. */
@@ -87,9 +87,9 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     /md too weak/,
     'a certificate in it is signed with SHA-1 or MD5; have it signed again with SHA-256',
   ],
-  [/key too small/, 'its key is too short; make a new one, with 2048 bits for RSA'],
-  [/key values mismatch/, 'its certificate is for another private key'],
-  [/bad decrypt|interrupted|password/, 'ssl.key.password is not the password of its private key'],
+  [/key too small/, 'its key is too short; generate a new one (at least 2048 bits for RSA)'],
+  [/key values mismatch/, 'its certificate does not match the private key'],
+  [/bad decrypt|interrupted|password/, 'ssl.key.password does not decrypt its private key'],
   [/./, 'it is damaged'],
 ]
 
@@ -142,7 +142,7 @@ function readStore(
   } catch (cause) {
     const kind = isJks ? 'is damaged' : 'is neither PEM, PKCS#12 nor JKS'
     throw invalid(
-      `Failed to load SSL keystore ${path}: it ${kind}, or ${what}.password is not its password (${(cause as Error).message})`,
+      `Failed to load SSL keystore ${path}: it ${kind}, or ${what}.password is wrong (${(cause as Error).message})`,
     )
   }
 }

@@ -59,7 +59,7 @@ export function oauthBearerServer(validate: ValidateToken): SaslServer {
     const { name, expiresAt } = validated
     if (authorizationId !== '' && authorizationId !== name) {
       throw new LoginRefused(
-        `the client wants to be another user than ${name}, whose token it has`,
+        `the client has a token for ${name}, but requested a different authorization ID`,
         `Authentication failed: Client requested an authorization id (${authorizationId}) that is different from the token's principal name (${name})`,
       )
     }
@@ -73,7 +73,7 @@ export function oauthBearerServer(validate: ValidateToken): SaslServer {
         firstMessage.exec(Buffer.from(message).toString()) ?? []
       const token = pairs === undefined ? undefined : authorization.exec(pairs)?.[1]
       if (token === undefined) {
-        throw new LoginRefused('the message with the token is malformed or cut off')
+        throw new LoginRefused('the OAUTHBEARER message is malformed or truncated')
       }
       const name = authorizationId.replaceAll('=2C', ',').replaceAll('=3D', '=')
       const validated = validate(token)

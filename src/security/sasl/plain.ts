@@ -34,7 +34,7 @@ export const plainServer = (passwords: ReadonlyMap<string, string>): SaslServer 
     const isRight = isSame(password, expected ?? `${password} `)
     if (!isRight) {
       // A name that does not exist may be a password in the wrong field, so it is not logged.
-      const why = expected === undefined ? 'there is no such user' : `wrong password of ${name}`
+      const why = expected === undefined ? 'there is no such user' : `wrong password for ${name}`
       throw new LoginRefused(why, 'Authentication failed: Invalid username or password')
     }
     if (authorizationId !== '' && authorizationId !== name) {

@@ -44,11 +44,11 @@ export function scram(
     const { r, s, i } = attributes(challenge)
     const iterations = Number(i)
     if (r === undefined || s === undefined || !r.startsWith(nonce) || r === nonce) {
-      throw failure('the nonce of the broker does not begin with the nonce of the client')
+      throw failure('the server nonce does not begin with the client nonce')
     }
     if (!(iterations >= iterationsMin && iterations <= iterationsMax)) {
       throw failure(
-        `the broker asks for ${i} iterations, but they must be ${iterationsMin} to ${iterationsMax}`,
+        `the broker requested ${i} iterations, but the allowed range is ${iterationsMin} to ${iterationsMax}`,
       )
     }
     const length = createHash(digest).digest().length
@@ -72,7 +72,7 @@ export function scram(
       theirSignature.length !== signature!.length ||
       !timingSafeEqual(theirSignature, signature!)
     ) {
-      throw failure('the broker does not know the password')
+      throw failure('the broker could not prove that it knows the password')
     }
     return null
   }
@@ -122,14 +122,15 @@ export function scramServer({
   const challenge = (text: string): SaslAnswer => {
     const [, authorizationId = '', bare, saslName, clientNonce, extensions] =
       firstMessage.exec(text) ?? []
-    if (bare === undefined) throw new LoginRefused('the first message of SCRAM is malformed')
+    if (bare === undefined) throw new LoginRefused('the first SCRAM message is malformed')
     const name = unescaped(saslName!)
     const isToken = extensions!.split(',').includes('tokenauth=true')
     const token = isToken ? tokenOf(name) : undefined
     if (isToken && token === undefined) throw new LoginRefused('there is no such delegation token')
     const { credential, user } = token ?? { credential: credentialOf(name), user: { name } }
     // A name that does not exist may be a password in the wrong field, so it is not logged.
-    if (credential === undefined) throw new LoginRefused(`no user has this name for ${mechanism}`)
+    if (credential === undefined)
+      throw new LoginRefused(`this user has no ${mechanism} credentials`)
     if (authorizationId !== '' && unescaped(authorizationId) !== name) {
       const why =
         'Authentication failed: Client requested an authorization id that is different from username'
@@ -149,7 +150,7 @@ export function scramServer({
     const [, withoutProof, itsNonce, proofText] = lastMessage.exec(text) ?? []
     // Old releases of librdkafka repeat their own nonce before that of both sides.
     if (!itsNonce?.endsWith(joint)) {
-      throw new LoginRefused(`the last message of ${name} has another nonce`)
+      throw new LoginRefused(`the final message from ${name} has the wrong nonce`)
     }
     const message = `${messages},${withoutProof}`
     const hmac = (key: Uint8Array) => createHmac(digest, key).update(message).digest()
@@ -160,7 +161,7 @@ export function scramServer({
       storedKey.length !== credential.storedKey.length ||
       !timingSafeEqual(storedKey, credential.storedKey)
     ) {
-      throw new LoginRefused(`wrong password of ${name}`)
+      throw new LoginRefused(`wrong password for ${name}`)
     }
     const signature = hmac(credential.serverKey).toString('base64')
     return { message: Buffer.from(`v=${signature}`), user }

@@ -150,7 +150,7 @@ describe('check', () => {
     await register(order(id))
     const { code, out } = await check('order.json', { type: 'object' })
     expect(code).toBe(1)
-    expect(out).toContain('version 1: It is of type AVRO, and not JSON. Use another subject.')
+    expect(out).toContain('version 1: Its type is AVRO, not JSON. Use another subject.')
   })
 
   test('takes the schemas that a file refers to', async () => {
@@ -202,8 +202,10 @@ test('a misspelt subject and a wrong version have a hint', async () => {
   const show = (subject: string, version: string) =>
     run((machine) => showSchema(machine, { subject, version }, {}))
   await expect(show('order-value', '1')).rejects.toThrow('did you mean orders-value?')
-  await expect(show(subject, '3')).rejects.toThrow('orders-value has only the versions 1')
-  await expect(show(subject, '-3')).rejects.toThrow('a version is a number above 0 or "latest"')
+  await expect(show(subject, '3')).rejects.toThrow('orders-value only has versions 1')
+  await expect(show(subject, '-3')).rejects.toThrow(
+    'the version must be a positive number or "latest"',
+  )
 })
 
 test('texts of strangers cannot change the terminal', async () => {

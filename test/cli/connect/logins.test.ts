@@ -72,7 +72,7 @@ test.each([
 
 test('an unsecured token needs a principal', () => {
   const properties = { 'sasl.mechanism': 'OAUTHBEARER', 'sasl.jaas.config': `${tokenModule};` }
-  expect(() => authenticateWith(properties)).toThrow('holds no unsecuredLoginStringClaim_sub')
+  expect(() => authenticateWith(properties)).toThrow('does not set unsecuredLoginStringClaim_sub')
 })
 
 describe('the login file in KAFKA_OPTS', () => {
@@ -102,7 +102,7 @@ describe('the login file in KAFKA_OPTS', () => {
 
   test.each([
     ['does not exist', join(folder, 'none.conf'), /^.*none\.conf$/],
-    ['is something else', tokenFile, /token is not written as KafkaClient \{/],
+    ['is something else', tokenFile, /token must have the form KafkaClient \{/],
   ])('is an error if it %s', (_, path, message) => {
     const properties = new Map(Object.entries(settings))
     const KAFKA_OPTS = `-Djava.security.auth.login.config=${path}`

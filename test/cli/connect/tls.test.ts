@@ -117,7 +117,7 @@ describe('versions and cipher suites', () => {
   test.each([
     ['ssl.cipher.suites', 'X', 'Unsupported CipherSuite: X'],
     ['ssl.enabled.protocols', 'X', 'Unsupported protocolX'],
-    ['ssl.enabled.protocols', 'TLSv1.1,TLSv1.3', 'leaves out a version'],
+    ['ssl.enabled.protocols', 'TLSv1.1,TLSv1.3', 'skips a version'],
     ['ssl.protocol', 'X', 'X SSLContext not available'],
     ['ssl.keymanager.algorithm', 'X', 'X KeyManagerFactory not available'],
     ['ssl.trustmanager.algorithm', 'X', 'X TrustManagerFactory not available'],

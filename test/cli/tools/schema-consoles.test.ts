@@ -183,7 +183,7 @@ test('the consumer asks again for a schema that was missing', async () => {
     await formatter.prepare(record)
     formatter.write(record, out)
   }
-  await expect(print()).rejects.toThrow('the registry refuses: Schema 1 not found')
+  await expect(print()).rejects.toThrow('the registry rejected the request: Schema 1 not found')
   served.registry.send('POST', '/subjects/t-value/versions', { schema: '"int"' })
   await print()
   expect(out.take().toString()).toBe('1\n')

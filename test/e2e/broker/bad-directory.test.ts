@@ -61,17 +61,17 @@ test.each<{ what: string; damage: () => void; says: RegExp }>([
   {
     what: 'of another node',
     damage: () => edit('meta.properties', (text) => text.replace('node.id=1', 'node.id=7')),
-    says: /meta\.properties says that the directory belongs to node 7, but this is node 1: give node\.id=7, or another directory in log\.dirs$/,
+    says: /meta\.properties says that the directory belongs to node 7, but this is node 1: set node\.id=7, or set log\.dirs to another directory$/,
   },
   {
     what: 'of a newer version',
     damage: () => edit('meta.properties', (text) => text.replace('version=1', 'version=2')),
-    says: /meta\.properties has version 2; only 1 is known: a newer Kafka wrote it; give another directory in log\.dirs$/,
+    says: /meta\.properties has version 2; only version 1 is supported: a newer Kafka release wrote it; set log\.dirs to another directory$/,
   },
   {
     what: 'whose meta.properties is a folder',
     damage: () => asFolder('meta.properties'),
-    says: /meta\.properties'\): a folder stands where a file should be: move it away$/,
+    says: /meta\.properties'\): expected a file but found a directory; move it$/,
   },
   {
     what: 'that is a file',
@@ -79,22 +79,22 @@ test.each<{ what: string; damage: () => void; says: RegExp }>([
       rmSync(data, { recursive: true })
       writeFileSync(data, 'mine')
     },
-    says: /a file stands where a folder should be: move it away, or give another directory in log\.dirs$/,
+    says: /expected a directory but found a file; move it, or set log\.dirs to another directory$/,
   },
   {
     what: 'with a folder of another program',
     damage: () => mkdirSync(at('Photos')),
-    says: /Photos is not the folder of a partition \(topic-number\): .*move it away$/,
+    says: /Photos is not a partition directory \(TOPIC-NUMBER\); move it out of the log directory$/,
   },
   {
     what: 'in which a segment is a folder',
     damage: () => asFolder(log),
-    says: /t-0\/0+\.log'\): a folder stands where a file should be: move it away$/,
+    says: /t-0\/0+\.log'\): expected a file but found a directory; move it$/,
   },
   {
     what: 'whose quorum-state is garbage',
     damage: () => edit('__cluster_metadata-0/quorum-state', () => '{'),
-    says: /__cluster_metadata-0\/quorum-state in the log directory of the metadata cannot be read: .*move it away$/,
+    says: /__cluster_metadata-0\/quorum-state in the metadata log directory cannot be read: .*move it away if this is the only controller$/,
   },
   {
     what: 'in which the metadata log ends too soon',
@@ -102,7 +102,7 @@ test.each<{ what: string; damage: () => void; says: RegExp }>([
       const name = '__cluster_metadata-0/00000000000000000000.log'
       writeFileSync(at(name), readFileSync(at(name)).subarray(0, -9))
     },
-    says: /__cluster_metadata-0\/0+\.log ends with a batch of .* Put back a copy of the file; or remove \.kafka_cleanshutdown/,
+    says: /__cluster_metadata-0\/0+\.log ends with a truncated batch .* Restore the file from a backup, or remove \.kafka_cleanshutdown/,
   },
 ])(
   'a broker does not start with a directory $what',
@@ -120,7 +120,7 @@ test.each<{ what: string; damage: () => void; says: RegExp }>([
   {
     what: 'a malformed checkpoint',
     damage: () => edit('recovery-point-offset-checkpoint', () => 'garbage'),
-    says: /recovery-point-offset-checkpoint is malformed: .*the file is ignored/,
+    says: /recovery-point-offset-checkpoint is malformed: .*the file will be ignored/,
   },
   {
     what: 'an index that points beyond the log',
@@ -133,7 +133,7 @@ test.each<{ what: string; damage: () => void; says: RegExp }>([
       rmSync(at('.kafka_cleanshutdown'))
       cpSync(at(log), at('t-0/00000000000000000001.log'))
     },
-    says: /its records are also in the segment before it/,
+    says: /its records are also in the previous segment/,
   },
 ])(
   'a broker with $what starts, logs the damage and serves the records',

@@ -93,7 +93,7 @@ test.each(pairs)(
     const cluster = 'AnotherClusterAAAAAAAA'
     const foreign = asBroker(3, { 'jackdaw.cluster.id': cluster })
     if (stranger === 'apache') await nodes.format(3, { as: 'joining', more: foreign, cluster })
-    const why = 'this directory belongs to another cluster than the quorum'
+    const why = 'this directory and the quorum belong to different clusters'
     const said = await endsInVain(stranger, foreign, why)
     if (stranger === 'apache') expect(said).toContain('INCONSISTENT_CLUSTER_ID')
     await expectUndisturbed()
@@ -115,6 +115,6 @@ test('a broker whose id is in use registers after the other one has stopped', as
 }, 120_000)
 
 test('a broker whose controllers do not answer exits after its timeout', async () => {
-  const why = 'the metadata quorum has no leader that answers'
+  const why = 'the metadata quorum has no reachable leader'
   await endsInVain('jackdaw', asBroker(3), why)
 })

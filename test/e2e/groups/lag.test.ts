@@ -265,7 +265,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       // Over TCP, a broker answers only Kafka's own requests.
       const asked = await ask(`--group ${group} --since 1h`)
       const stderr =
-        'the broker keeps no history of its groups; a local broker of Jackdaw does, and sends it over its unix socket\n'
+        'this broker does not provide group history; it is only available from a local Jackdaw broker, over its unix socket\n'
       expect(asked).toEqual({ code: 2, stdout: '', stderr })
     })
 

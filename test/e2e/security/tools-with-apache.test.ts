@@ -233,7 +233,7 @@ describe.skipIf(!has.ok)('an Apache Kafka that requires logins', () => {
       says: /sasl\.mechanism=GSSAPI is not possible with these tools/,
     },
     {
-      why: 'a wrong password of the key store',
+      why: 'a wrong password for the key store',
       listener: 'TLS',
       config: () => ({
         'security.protocol': 'SSL',
@@ -243,7 +243,7 @@ describe.skipIf(!has.ok)('an Apache Kafka that requires logins', () => {
       says: /Failed to load SSL keystore .*trusts-broker\.p12/,
     },
     {
-      why: 'a wrong password of a JKS file',
+      why: 'a wrong password for a JKS file',
       listener: 'TLS',
       config: () => ({
         'security.protocol': 'SSL',

@@ -114,7 +114,7 @@ test('a record that cannot be decoded stays as it is, and the reason comes once'
   for (const record of [unknown, cut, unknown, cut])
     expect(await decoder.decode(record)).toBe(record)
   expect(reasons).toEqual([
-    'orders 0:5 stays as bytes: schema 77: the registry refuses: Schema 77 not found',
+    'orders 0:5 stays as bytes: schema 77: the registry rejected the request: Schema 77 not found',
     expect.stringContaining('orders 0:5 does not fit Order v1: customer: '),
   ])
   expect(served.requests).toHaveLength(3)
@@ -163,7 +163,7 @@ test('a console says why it shows bytes, and asks again while records pass by', 
   expect(decoder.problemOf(recordOf({ value: Buffer.from('{}') }))).toBe(null)
   expect(await decoder.decode(record)).toBe(record)
   expect(decoder.problemOf(record)).toMatch(
-    /^The value stays as bytes. Schema 1: no schema registry listens on http:\/\/127.0.0.1:1;/,
+    /^The value stays as bytes. Schema 1: no schema registry is listening on http:\/\/127.0.0.1:1;/,
   )
   env.SCHEMA_REGISTRY_URL = served.url
   atMs = 6000
@@ -179,7 +179,7 @@ test('a console says why it shows bytes, and asks again while records pass by', 
   const unknown = recordOf({ key: framed(9, Buffer.of(2)), value: Buffer.from('x') })
   await decoder.decode(unknown)
   expect(decoder.problemOf(unknown)).toBe(
-    'The key stays as bytes. Schema 9: the registry refuses: Schema 9 not found',
+    'The key stays as bytes. Schema 9: the registry rejected the request: Schema 9 not found',
   )
 })
 

@@ -48,20 +48,24 @@ const failureOf = (url: string, timeoutMs?: number): Promise<RegistryError> =>
     })
 
 test.each<[string, RequestListener, string]>([
-  ['no login', (_, response) => response.writeHead(401).end(), 'URL needs a login'],
+  ['no login', (_, response) => response.writeHead(401).end(), 'URL requires authentication'],
   [
     'another address',
     (_, response) => response.writeHead(302, { location: '/x' }).end(),
-    'URL has moved: it answers with status 302',
+    'URL has moved: it returned HTTP 302',
   ],
-  ['a page', (_, response) => response.end('<html>'), 'URL is no schema registry'],
-  ['other JSON', (_, response) => response.end('{"subjects":[]}'), 'URL is no schema registry'],
+  ['a page', (_, response) => response.end('<html>'), "check that it's a schema registry"],
+  [
+    'other JSON',
+    (_, response) => response.end('{"subjects":[]}'),
+    "check that it's a schema registry",
+  ],
   ['a closed connection', (request) => request.destroy(), 'URL closed the connection'],
   [
     'a refusal with control characters',
     (_, response) =>
       response.writeHead(422).end(JSON.stringify({ error_code: 42201, message: 'a\n\u001b[2J' })),
-    'the registry refuses: a\\n\\u001b[2J',
+    'the registry rejected the request: a\\n\\u001b[2J',
   ],
 ])('a registry that answers with %s', async (_, handle, expected) => {
   const url = await serve(handle)
@@ -74,14 +78,14 @@ test.each<[string, RequestListener]>([
 ])('a registry that %s has a time limit', async (_, handle) => {
   const url = await serve(handle)
   const { message } = await failureOf(url, 200)
-  expect(message).toBe(`${url} did not answer within 0.2 seconds`)
+  expect(message).toBe(`${url} did not respond within 0.2 seconds`)
 })
 
 test('where nothing listens, the error says how to start a registry', async () => {
   const port = await silentPort()
   const url = `http://127.0.0.1:${port}`
   expect((await failureOf(url)).message).toBe(
-    `no schema registry listens on ${url}; "jackdaw registry --port ${port}" starts one`,
+    `no schema registry is listening on ${url}; "jackdaw registry --port ${port}" starts one`,
   )
   const other = await serve((_, response) => response.end('["orders"]'))
   expect(await new SchemaRegistry([{ url }, { url: other }]).listSubjects()).toEqual(['orders'])
@@ -95,7 +99,7 @@ test('TLS is used for https, and its errors name the address', async () => {
   )
   const plain = await serve(() => {})
   const { message } = await failureOf(plain.replace('http:', 'https:'))
-  expect(message).toContain('does not speak TLS')
+  expect(message).toContain('does not use TLS')
 })
 
 test('a login reaches the registry and no error', async () => {
@@ -107,7 +111,7 @@ test('a login reaches the registry and no error', async () => {
   const given = url.replace('//', '//ann:s%40cret@')
   const [server] = await registryServers({ registry: given }, scriptedMachine())
   const refusal = await new SchemaRegistry([server!]).listSubjects().catch((error) => error)
-  expect(refusal.message).toBe(`${url} refuses the login`)
+  expect(refusal.message).toBe(`${url} rejected the credentials`)
   expect(seen).toEqual([`Basic ${Buffer.from('ann:s@cret').toString('base64')}`])
 })
 
