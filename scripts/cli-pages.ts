@@ -8,24 +8,29 @@ import {
   type Shorthand,
 } from '../src/cli/options/command.ts'
 import type { OptionDeclaration, ToolDeclaration } from '../src/cli/options/declare.ts'
+import { nameExamples } from '../src/cli/options/examples.ts'
 import { synopsis } from '../src/cli/options/help.ts'
 import { type CommandHelp, describeCommand } from '../src/cli/program/command-help.ts'
-import { commands } from '../src/cli/program/commands.ts'
-import { shortForms } from '../src/cli/program/short-forms.ts'
+import {
+  commands,
+  documentedCommands,
+  findNestedName,
+  findToolCommands,
+} from '../src/cli/program/commands.ts'
+import { listActions } from '../src/cli/program/short-forms.ts'
+import { formatScriptName } from '../src/cli/program/tool-help.ts'
 import { toolGroups } from '../src/cli/program/tool-summaries.ts'
-import { toolNames } from '../src/cli/tools.ts'
 import { generated, table } from './markdown.ts'
 
 /** The text of each page by its path in the project. */
 export async function cliPages(): Promise<Record<string, string>> {
   const tools = await loadDeclarations()
-  const listed = commands.filter(({ group }) => group !== undefined)
   const pages = [
     ['README', formatIndex(tools)],
     ...(await Promise.all(
-      listed.map(async (command) => [command.name, await formatCommandPage(command)]),
+      documentedCommands.map(async (command) => [command.name, await formatCommandPage(command)]),
     )),
-    ...tools.map((tool) => [tool.name, formatToolPage(tool)]),
+    ...(await Promise.all(tools.map(async (tool) => [tool.name, await formatToolPage(tool)]))),
   ]
   return Object.fromEntries(pages.map(([name, text]) => [`docs/reference/cli/${name}.md`, text!]))
 }
@@ -34,14 +39,17 @@ const joinBlocks = (blocks: readonly string[]): string =>
   `${blocks.map((block) => block.trimEnd()).join('\n\n')}\n`
 
 function formatIndex(tools: readonly ToolDeclaration[]): string {
-  const link = (name: string) => `[${name}](${name}.md)`
+  const link = (name: string) => {
+    const [page, nested] = name.split(' ')
+    return `[${name}](${page}.md${nested === undefined ? '' : `#jackdaw-${page}-${nested}`})`
+  }
   const own = commandGroups.flatMap((group) => [
     `### ${group}`,
     table(
       ['Command', 'Description'],
       commands
         .filter((command) => command.group === group)
-        .map(({ name, summary }) => [link(name), cell(summary)]),
+        .map((command) => [link(findNestedName(command) ?? command.name), cell(command.summary)]),
     ),
   ])
   const mirrored = Object.entries(toolGroups).flatMap(([heading, summaries]) => [
@@ -50,7 +58,7 @@ function formatIndex(tools: readonly ToolDeclaration[]): string {
       ['Command', 'Mirrors', 'Description'],
       Object.entries(summaries).map(([name, summary]) => [
         link(name),
-        quoted(scriptOf(tools.find((tool) => tool.name === name)!)),
+        quoted(formatScriptName(tools.find((tool) => tool.name === name)!)),
         cell(summary),
       ]),
     ),
@@ -66,6 +74,15 @@ function formatIndex(tools: readonly ToolDeclaration[]): string {
 terminal, they add tables, colour and hints. Each one is also installed as \`jackdaw-<command>\`, and [\`jackdaw shims\`](shims.md)
 provides Kafka's own script names.`,
     ...mirrored,
+    '## Older names',
+    'These names keep working.',
+    table(
+      ['Older name', 'Command'],
+      commands.flatMap((command) => {
+        const nested = findNestedName(command)
+        return nested === undefined ? [] : [[quoted(command.name), link(nested)]]
+      }),
+    ),
   ])
 }
 
@@ -76,11 +93,16 @@ async function formatCommandPage(command: Command | Shorthand): Promise<string> 
     generated,
     ...formatHelp(await describeCommand(command, title), '##'),
   ]
-  for (const subcommand of isShorthand(command) ? [] : (command.subcommands ?? [])) {
-    const help = await describeCommand(subcommand, `${title} ${subcommand.name}`)
+  return joinBlocks([...blocks, ...(isShorthand(command) ? [] : await formatSubcommands(command))])
+}
+
+async function formatSubcommands(parent: Command | undefined): Promise<string[]> {
+  const blocks = []
+  for (const subcommand of parent?.subcommands ?? []) {
+    const help = await describeCommand(subcommand, `jackdaw ${parent!.name} ${subcommand.name}`)
     blocks.push(`## ${help.title}`, ...formatHelp(help, '###'))
   }
-  return joinBlocks(blocks)
+  return blocks
 }
 
 function formatHelp(
@@ -104,30 +126,24 @@ function formatHelp(
   ]
 }
 
-/** The examples of the tools use bare names, which only work after `jackdaw shims --short`. */
-const toolInCommand = new RegExp(`(?<=^|[|&] )(?:${toolNames.join('|')})(?= |$)`, 'g')
-
-const scriptOf = ({ kafkaName, isConfluents }: ToolDeclaration): string =>
-  isConfluents ? kafkaName : `${kafkaName}.sh`
-
-function formatToolPage(tool: ToolDeclaration): string {
-  const { name, summary, helpSummary, examples, options } = tool
+async function formatToolPage(tool: ToolDeclaration): Promise<string> {
+  const { name, summary, helpSummary, options } = tool
   const [maker, product] = tool.isConfluents
     ? ['Confluent', 'Confluent Platform']
     : ['Apache Kafka', 'Apache Kafka']
   const current = options.filter(({ deprecated, ours }) => deprecated === undefined && !ours)
   const old = options.filter(({ deprecated }) => deprecated !== undefined)
   const ours = options.filter((option) => option.ours && option.deprecated === undefined)
-  const prefixed = examples.map(({ does, command }) => ({
-    does,
-    command: command.replace(toolInCommand, 'jackdaw $&'),
-  }))
+  const examples = [
+    ...listActions(name).map(({ example }) => example),
+    ...nameExamples(tool, (called) => `jackdaw ${called}`),
+  ]
   return joinBlocks([
     `# jackdaw ${name}`,
     generated,
     helpSummary ?? summary,
-    `This command mirrors \`${scriptOf(tool)}\` from ${product}.`,
-    ...(examples.length === 0 ? [] : ['## Examples', code(prefixed)]),
+    `This command mirrors \`${formatScriptName(tool)}\` from ${product}.`,
+    ...(examples.length === 0 ? [] : ['## Examples', code(examples)]),
     ...formatShortForms(name),
     `## ${maker}'s options`,
     optionTable(current),
@@ -135,17 +151,15 @@ function formatToolPage(tool: ToolDeclaration): string {
     ...(old.length === 0 ? [] : ['## Deprecated options', optionTable(old)]),
     '## Exit codes',
     `As with ${maker}'s tool, the exit code is 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C.`,
+    ...(await formatSubcommands(findToolCommands(name))),
   ])
 }
 
 function formatShortForms(tool: string): string[] {
-  const rows = Object.entries(shortForms[tool] ?? {}).map(
-    ([action, { command = tool, flag, subject }]) => {
-      const name = action === 'list' ? '' : ' NAME'
-      const meant = ['jackdaw', command, flag, name && subject].filter(Boolean).join(' ')
-      return [quoted(`jackdaw ${tool} ${action}${name}`), quoted(meant + name)]
-    },
-  )
+  const rows = listActions(tool).map(({ form, meaning }) => [
+    quoted(`jackdaw ${tool} ${form}`),
+    quoted(meaning),
+  ])
   if (rows.length === 0) return []
   return [
     '## Short forms',

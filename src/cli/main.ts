@@ -10,15 +10,17 @@ import { runTool, systemMachine } from './run/run-tool.ts'
 import { findTool } from './tools.ts'
 
 const machine = systemMachine('jackdaw')
-const isToolHelp = machine.argv[0] === 'help' && findTool(machine.argv[1] ?? '') !== undefined
-const [name = '', ...words] = isToolHelp ? [machine.argv[1]!, '--help'] : machine.argv
+const [name = '', ...words] = machine.argv
 
 if (findShorthand(name) === undefined ? findTool(name) === undefined : asksForHelp()) {
-  void import('./program/program.ts').then(async ({ runProgram }) =>
-    process.exit(await runProgram(machine)),
-  )
+  void runOwnCommand(machine.argv)
 } else {
   void run(name, { words })
+}
+
+async function runOwnCommand(argv: readonly string[]): Promise<never> {
+  const { runProgram } = await import('./program/program.ts')
+  process.exit(await runProgram({ ...machine, argv }))
 }
 
 /** Runs a tool or a shorthand. `command` differs from `name` if a short form has selected it. */
@@ -34,6 +36,7 @@ async function run(command: string, form: ShortForm): Promise<never> {
   if (form.flag !== undefined) return runTool(tool, own, () => translateWords(declaration, form))
   if (/^(jackdaw )?kafka-/.test(called)) return runTool(tool, given)
   const short = findShortForm(declaration, given)
+  if (short?.nested !== undefined) return runOwnCommand([name, short.nested, ...short.words])
   if (short !== null) return run(short.command ?? command, short)
   return runTool(tool, given, () => translateWords(declaration, form))
 }

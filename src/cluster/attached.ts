@@ -140,7 +140,7 @@ export class AttachedCluster {
     return ids.length === 0 ? this.#ids : ids
   }
 
-  /** Includes the brokers that `jackdaw add-broker` has added to a temporary home. */
+  /** Includes the brokers that `jackdaw broker add` has added to a temporary home. */
   get #ids(): readonly number[] {
     return this.#isTemporary
       ? [...new Set([...this.#all, ...brokerIds(this.#host, this.home)])]

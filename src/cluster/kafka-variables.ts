@@ -9,7 +9,7 @@ import { ClusterError } from './brokers.ts'
 type Environment = { readonly [name: string]: string | undefined }
 
 /**
- * Variables for Java, for the tools or for clients, such as those of `jackdaw client-config --for
+ * Variables for Java, for the tools or for clients, such as those of `jackdaw user config --for
  * env`.
  */
 const notForBroker =

@@ -1,5 +1,5 @@
 /**
- * The passwords of the users of a local cluster. `jackdaw client-config` prints them. The brokers
+ * The passwords of the users of a local cluster. `jackdaw user config` prints them. The brokers
  * cannot return them, because they only have hashes.
  */
 import type { Random } from '../host/random.ts'

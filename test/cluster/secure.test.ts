@@ -40,7 +40,7 @@ test("a start keeps a certificate of the user's own authority", async () => {
   writeFileSync(securityPath(home, 'broker-1.pem'), own.key + own.certificate)
   await start()
   expect(certificate()).toBe(own.key + own.certificate)
-  // The user also replaces the authority that `client-config` names.
+  // The user also replaces the authority that `user config` names.
   writeFileSync(securityPath(home, 'authority.pem'), root.certificate)
   await start()
   expect(certificate()).toBe(own.key + own.certificate)

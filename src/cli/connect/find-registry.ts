@@ -120,7 +120,7 @@ export async function registryServers(
     if (named !== null) return secureServers(named.servers, named.settings, warnOn(machine))
     throw refused(
       `${cluster} has no schema.registry.url: name its registry with --registry, or start one ` +
-        `with "jackdaw registry --cluster ${cluster}"`,
+        `with "jackdaw schemas serve --cluster ${cluster}"`,
     )
   }
   const { SCHEMA_REGISTRY_URL: url } = machine.env

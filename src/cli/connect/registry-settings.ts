@@ -10,7 +10,7 @@ import { readNamed } from './settings/file.ts'
 
 export type Settings = ReadonlyMap<string, string>
 
-/** Where `jackdaw registry` listens. */
+/** Where `jackdaw schemas serve` listens. */
 export const usualRegistry = 'http://127.0.0.1:8081'
 
 const prefix = 'schema.registry.'

@@ -54,7 +54,7 @@ export async function start(
     throw new ClusterError(
       `--brokers ${brokers}: the cluster in ${home.root} has ${all.length} ` +
         `${all.length === 1 ? 'broker' : 'brokers'}\n` +
-        'Run "jackdaw add-broker" to add one, or use another --home for a new cluster.',
+        'Run "jackdaw broker add" to add one, or use another --home for a new cluster.',
     )
   }
   const warn = (message: string) => machine.stderr.write(`jackdaw: ${message}\n`)

@@ -36,6 +36,8 @@ export interface Command extends Described {
   /** Options that many commands have. The help lists them last. */
   readonly shared?: readonly CommandOption[]
   readonly subcommands?: readonly Command[]
+  /** The documented name, such as `['broker', 'add']`. `name` keeps working as an older name. */
+  readonly nestedAs?: readonly [parent: string, name: string]
   /** The exit code for errors such as an invalid command line, if 1 has another meaning. */
   readonly errorExitCode?: number
   /** Options after the first argument belong to another program. */
@@ -94,6 +96,8 @@ export interface Shorthand extends Described {
   readonly presets: (words: readonly string[], machine: Machine) => string[]
   /** The tool's options that the help describes. It only lists the others. */
   readonly featured: readonly string[]
+  /** Replacements for descriptions that only make sense in the tool's own help. */
+  readonly descriptions?: { readonly [option: string]: string }
   /** The tool's options that make no sense for this command, and are rejected. */
   readonly inapplicable?: readonly string[]
   /** Other names of the tool's options. A replacement such as `--to=end` includes the value. */

@@ -1,6 +1,7 @@
 import type { CommandNames } from '../../compat/command-names.ts'
 import { hasTerminal, type Machine } from '../run/machine.ts'
 import type { OptionDeclaration, ToolDeclaration } from './declare.ts'
+import { formatExample, nameExamples } from './examples.ts'
 
 const widthMax = 80
 const gap = 2
@@ -29,27 +30,19 @@ export function helpText(tool: ToolDeclaration, commands: CommandNames): string 
   }
   if (ownRows.length > 0) lines.push('', 'Options added by Jackdaw:', ...columns(ownRows, left))
   if (tool.examples.length > 0) lines.push('', 'Examples:')
-  lines.push(...exampleLines(tool, commands))
+  lines.push(...nameExamples(tool, commands.of).flatMap(formatExample))
   return `${lines.map((line) => line.trimEnd()).join('\n')}\n`
 }
 
-/** The answer to `--help`. At a terminal, the first example stands before the long table. */
+/** The answer to `--help`. A terminal gets a wrapped summary, and an example before the table. */
 export function askedHelp(
   tool: ToolDeclaration,
   machine: Pick<Machine, 'commands' | 'stdout' | 'stderr'>,
   summary = tool.summary,
 ): string {
-  const first = hasTerminal(machine) ? exampleLines(tool, machine.commands).slice(0, 2) : []
-  const head = first.length === 0 ? [summary] : [summary, '', ...first, '']
+  const first = nameExamples(tool, machine.commands.of).slice(0, 1).flatMap(formatExample)
+  const head = hasTerminal(machine) ? [...wrap(summary, widthMax), '', ...first, ''] : [summary]
   return `${head.join('\n')}\n${helpText(tool, machine.commands)}`
-}
-
-function exampleLines({ name, examples }: ToolDeclaration, commands: CommandNames): string[] {
-  const names = new RegExp(`(?<=^|\\| )(?:${name}|console-\\w+)(?= )`, 'g')
-  return examples.flatMap(({ does, command }) => [
-    `  # ${does}`,
-    `  ${command.replace(names, commands.of)}`,
-  ])
 }
 
 function sorted(options: readonly OptionDeclaration[]): OptionDeclaration[] {

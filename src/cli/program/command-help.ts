@@ -5,7 +5,8 @@ import {
   isShorthand,
   type Shorthand,
 } from '../options/command.ts'
-import type { Example, OptionDeclaration } from '../options/declare.ts'
+import type { ArgumentDeclaration, Example, OptionDeclaration } from '../options/declare.ts'
+import { formatExample } from '../options/examples.ts'
 import { formatRows, joinLines, type Row, wrap } from './layout.ts'
 import { listAliases } from './shorthands.ts'
 
@@ -85,13 +86,18 @@ function describeWithNotes(
 }
 
 async function describeShorthand(shorthand: Shorthand): Promise<Parts> {
-  const { usage, tool, featured, inapplicable = [] } = shorthand
+  const { usage, tool, featured, descriptions = {}, inapplicable = [] } = shorthand
   const { options } = (await shorthand.load()).declaration
   const aliases = Object.entries(listAliases(shorthand))
   const rows = featured.map((name) => {
     const option = options.find((declared) => declared.name === name)!
     const names = aliases.flatMap(([alias, meant]) => (meant === `--${name}` ? [alias] : []))
-    return describeWithNotes(formatToolFlags(option), option.description, names, [])
+    const { description, argument } = option
+    // The shorthand has defaults of its own, and takes the required option as an argument.
+    return describeToolOption(
+      { name, description: descriptions[name] ?? description, ...(argument && { argument }) },
+      names,
+    )
   })
   const abbreviations = aliases
     .filter(([, meant]) => !featured.includes(meant.slice(2)) && meant !== '--help')
@@ -110,11 +116,37 @@ async function describeShorthand(shorthand: Shorthand): Promise<Parts> {
   }
 }
 
-/** Kafka's names for some values are whole sentences, so those show their type instead. */
-function formatToolFlags({ name, argument }: OptionDeclaration): string {
+export function describeToolOption(option: OptionDeclaration, aliases: readonly string[]): Row {
+  const { description, argument, required, default: preset = '' } = option
+  const choices = argument?.oneOf ?? []
+  // Most descriptions explain the choices, and leave out synonyms.
+  const isExplained = choices.filter((choice) => description.includes(choice)).length > 1
+  const notes = [
+    ...(required ? ['required'] : []),
+    ...(choices.length === 0 || isExplained ? [] : [`one of: ${choices.join(', ')}`]),
+    ...(preset === '' ? [] : [`default: ${preset}`]),
+  ]
+  return describeWithNotes(formatToolFlags(option), description.replace(/\.$/, ''), aliases, notes)
+}
+
+export function formatToolFlags({ name, argument }: OptionDeclaration): string {
   if (argument === undefined) return `--${name}`
-  const { name: value = '', type } = argument
-  return `--${name} <${/^\w+$/.test(value) ? value : type.toLowerCase()}>`
+  const value = `${nameValue(name, argument)}${argument.many ? '...' : ''}`
+  return argument.optional ? `--${name} [${value}]` : `--${name} <${value}>`
+}
+
+/** Kafka's names for many values are whole phrases, so those are derived from the declaration. */
+function nameValue(
+  option: string,
+  { name = '', type, completes, isList }: ArgumentDeclaration,
+): string {
+  if (option.startsWith('bootstrap-')) return 'addresses'
+  if (option.endsWith('property')) return 'name=value'
+  if (isList) return 'list'
+  if (/^[a-z=]+$/.test(name)) return name
+  if (completes !== undefined) return completes
+  if (name.includes('regex')) return 'regex'
+  return type === 'String' ? 'value' : 'number'
 }
 
 export function formatCommandHelp({
@@ -129,15 +161,8 @@ export function formatCommandHelp({
     `Usage: ${usage}`,
     '',
     'Examples:',
-    ...examples.flatMap(({ does, command }) => [`  # ${does}`, ...formatExample(command)]),
+    ...examples.flatMap(formatExample),
     ...sections.flatMap(({ heading, rows }) => ['', `${heading}:`, ...formatRows(rows)]),
     ...lists.flatMap(({ heading, names }) => ['', `${heading}:`, ...wrap(names.join(' '), 2)]),
   ])
-}
-
-/** Continues a long command on the next line, so that it can still be pasted into a shell. */
-function formatExample(command: string): string[] {
-  const cut = command.lastIndexOf(' --', 74)
-  if (command.length <= 78 || cut < 0) return [`  ${command}`]
-  return [`  ${command.slice(0, cut)} \\`, `   ${command.slice(cut)}`]
 }

@@ -36,10 +36,10 @@ import { topCommand } from '../commands/top/declaration.ts'
 import { uiCommand } from '../commands/ui/declaration.ts'
 import { userCommand } from '../commands/user/declaration.ts'
 import { whyCommand } from '../commands/why/declaration.ts'
-import type { Command, Shorthand } from '../options/command.ts'
+import { type Command, isShorthand, type Shorthand } from '../options/command.ts'
+import { connectOptions } from '../options/shared-options.ts'
 
-/** Jackdaw's own commands, in the order of the help. */
-export const commands: readonly (Command | Shorthand)[] = [
+const declared: readonly (Command | Shorthand)[] = [
   startCommand,
   superviseCommand,
   stopCommand,
@@ -83,3 +83,34 @@ export const commands: readonly (Command | Shorthand)[] = [
   kafkaRunClassCommand,
   completionCommand,
 ]
+
+/** Jackdaw's own commands, in the order of the help. It includes the older names of nested ones. */
+export const commands: readonly (Command | Shorthand)[] = declared.map((command) => {
+  const nested = listNested(command.name)
+  if (isShorthand(command) || nested.length === 0) return command
+  return { ...command, subcommands: [...(command.subcommands ?? []), ...nested] }
+})
+
+/** The documented name of a nested command, such as `broker add`, or undefined for any other. */
+export const findNestedName = (command: Command | Shorthand): string | undefined =>
+  isShorthand(command) ? undefined : command.nestedAs?.join(' ')
+
+/** The top-level commands that the overview, completion and the reference pages offer. */
+export const documentedCommands = commands.filter(
+  (command) => command.group !== undefined && findNestedName(command) === undefined,
+)
+
+/** A parent for the commands that are nested in a Kafka tool, as in `share-groups archived`. */
+export function findToolCommands(tool: string): Command | undefined {
+  const subcommands = listNested(tool)
+  if (subcommands.length === 0) return undefined
+  return { name: tool, summary: '', examples: [], shared: connectOptions, subcommands }
+}
+
+function listNested(parent: string): Command[] {
+  return declared.flatMap((command) =>
+    !isShorthand(command) && command.nestedAs?.[0] === parent
+      ? [{ ...command, name: command.nestedAs[1] }]
+      : [],
+  )
+}

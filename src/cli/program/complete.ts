@@ -19,8 +19,9 @@ import { context } from '../run/context.ts'
 import { type Machine, silent } from '../run/machine.ts'
 import { toolNames } from '../tools.ts'
 import { type Candidate, candidatesOf, fitting } from './candidates.ts'
-import { commands } from './commands.ts'
+import { commands, documentedCommands, findToolCommands } from './commands.ts'
 import { listOptions } from './parse-command.ts'
+import { listActions } from './short-forms.ts'
 import { findShorthand } from './shorthands.ts'
 import { toolGroups } from './tool-summaries.ts'
 
@@ -43,7 +44,12 @@ export async function complete(machine: Machine, words: readonly string[]): Prom
   machine.stdout.write(lines.map((line) => `${line}\n`).join(''))
 }
 
-type Line = { readonly tool: string | null; readonly words: readonly string[] }
+type Line = {
+  readonly tool: string | null
+  readonly words: readonly string[]
+  /** The short forms and nested commands that may come next. */
+  readonly actions?: readonly Candidate[]
+}
 
 /**
  * `jackdaw topics …`, `jackdaw-topics …`, `kafka-topics.sh …` and `topics …` are completed alike.
@@ -60,20 +66,26 @@ function named(command: string, rest: readonly string[]): Line {
         words: isNamed ? [`--${shorthand.subject}`, ...others] : others,
       }
     }
-    return toolNames.includes(first) && others.length > 0
-      ? { tool: first, words: others }
-      : { tool: null, words: rest }
+    const nested = findToolCommands(first)?.subcommands ?? []
+    const isNested = others.length > 1 && nested.some(({ name }) => name === others[0])
+    if (!toolNames.includes(first) || others.length === 0 || isNested)
+      return { tool: null, words: rest }
+    const actions = [
+      ...listActions(first).map(({ name, example }) => ({ text: name, description: example.does })),
+      ...nested.map(({ name, summary }) => ({ text: name, description: summary })),
+    ]
+    return { tool: first, words: others, actions: others.length === 1 ? actions : [] }
   }
   const tool = name.replace(/^(kafka|jackdaw)-/, '')
   return { tool: toolNames.includes(tool) ? tool : null, words: rest }
 }
 
-async function candidates(machine: Machine, { tool, words }: Line): Promise<Found> {
+async function candidates(machine: Machine, { tool, words, actions = [] }: Line): Promise<Found> {
   if (tool === null) return completeOwn(machine, words)
   const wanted = candidatesOf(await loadDeclaration(tool), words)
   switch (wanted.kind) {
     case 'words':
-      return wanted.words
+      return [...actions, ...wanted.words]
     case 'file':
       return 'file'
     case 'cluster':
@@ -87,16 +99,15 @@ type Found = readonly Candidate[] | 'file'
 
 function completeOwn(machine: Machine, words: readonly string[]): Found | Promise<Found> {
   if (words.length <= 1 || (words.length === 2 && words[0] === 'help')) return listCommands()
-  const command = commands.find(({ name }) => name === words[0])
+  const command = commands.find(({ name }) => name === words[0]) ?? findToolCommands(words[0]!)
   if (command === undefined || isShorthand(command)) return []
   return completeCommand(machine, command, words.slice(1))
 }
 
 function listCommands(): Candidate[] {
-  const own = commands.filter(({ group }) => group !== undefined)
   const tools = Object.values(toolGroups).flatMap((summaries) => Object.entries(summaries))
   return [
-    ...own.map(({ name, summary }) => ({ text: name, description: summary })),
+    ...documentedCommands.map(({ name, summary }) => ({ text: name, description: summary })),
     ...tools.map(([text, description]) => ({ text, description })),
     { text: 'help', description: 'Print the help of a command' },
   ]

@@ -3,7 +3,7 @@ import { jackdawVersion } from '../../base/version.ts'
 import { commandGroups } from '../options/command.ts'
 import { kafkaVersion } from '../options/common.ts'
 import { toolNames } from '../tools.ts'
-import { commands } from './commands.ts'
+import { commands, documentedCommands, findNestedName } from './commands.ts'
 import { formatRows, joinLines, wrap } from './layout.ts'
 import { toolGroups } from './tool-summaries.ts'
 
@@ -25,7 +25,7 @@ const featuredTools = ['console-producer', 'console-consumer', 'consumer-groups'
 export function formatOverview(): string {
   const shown = featured.flatMap(([names]) => names.split(', '))
   const others = commandGroups.flatMap((group) => {
-    const names = commands
+    const names = documentedCommands
       .filter((command) => command.group === group && !shown.includes(command.name))
       .map(({ name }) => name)
     return names.length === 0 ? [] : [`${`${group}:`.padEnd(13)}${names.join(', ')}`]
@@ -53,15 +53,22 @@ export function formatAllCommands(): string {
     heading: group,
     rows: commands
       .filter((command) => command.group === group)
-      .map(({ name, summary }) => [name, summary] as const),
+      .map((command) => [findNestedName(command) ?? command.name, command.summary] as const),
   }))
+  const older = {
+    heading: 'Older names',
+    rows: commands.flatMap((command) => {
+      const nested = findNestedName(command)
+      return nested === undefined ? [] : [[command.name, `Same as "jackdaw ${nested}"`] as const]
+    }),
+  }
   const tools = Object.entries(toolGroups).map(([heading, summaries]) => ({
     heading: `Kafka tools: ${heading.toLowerCase()}`,
     rows: Object.entries(summaries),
   }))
   return joinLines([
     'Usage: jackdaw <command> [options]',
-    ...[...own, ...tools].flatMap(({ heading, rows }) => ['', heading, ...formatRows(rows)]),
+    ...[...own, ...tools, older].flatMap(({ heading, rows }) => ['', heading, ...formatRows(rows)]),
     '',
     'Run "jackdaw help <command>" for examples and options.',
   ])

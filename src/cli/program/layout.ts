@@ -24,8 +24,12 @@ export function formatRows(rows: readonly Row[]): string[] {
   const widths = rows.map(([term]) => term.length).filter((length) => length <= termWidthMax)
   const indent = 2 + Math.max(10, ...widths) + 2
   return rows.flatMap(([term, description]) => {
-    const [first = '', ...rest] = wrap(description, indent)
+    const [first = '', ...rest] = wrap(description, indent).map(outdentIfWide)
     if (term.length > termWidthMax) return [`  ${term}`, first, ...rest]
     return [`  ${term}`.padEnd(indent) + first.trimStart(), ...rest]
   })
 }
+
+/** A Java class name can be wider than the column of descriptions. */
+const outdentIfWide = (line: string): string =>
+  line.trimStart().padStart(Math.min(line.length, width))

@@ -5,20 +5,24 @@ import { respell } from '../options/words.ts'
 import { context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import { runToEnd } from '../run/run-tool.ts'
-import { commands } from './commands.ts'
-import { parseCommand } from './parse-command.ts'
+import { findTool } from '../tools.ts'
+import { commands, findToolCommands } from './commands.ts'
+import { parseCommand, selectSubcommand } from './parse-command.ts'
 import { reportError } from './report-error.ts'
 
-const findCommand = (name: string | undefined) => commands.find((command) => command.name === name)
+const findCommand = (name = '') =>
+  commands.find((command) => command.name === name) ?? findToolCommands(name)
 
 /** Returns the exit code. */
 export async function runProgram(machine: Machine): Promise<number> {
-  const command = findCommand(machine.argv.find((word) => word !== '--debug'))
+  const [name, ...words] = machine.argv.filter((word) => word !== '--debug')
+  const command = findCommand(name)
   const errorCode = (command && !isShorthand(command) && command.errorExitCode) || 1
   const report = (error: unknown, given: Machine) =>
     reportError(error, given, command?.name) && errorCode
   const run = (given: Machine) => dispatch(given).catch((error) => report(error, given))
-  if (command !== undefined && 'endsWithReader' in command) return run(machine)
+  if (command && !isShorthand(command) && selectSubcommand(command, words).command.endsWithReader)
+    return run(machine)
   const { code, failure } = await runToEnd(machine, run)
   return code === 0 && failure !== null ? report(failure, machine) : code
 }
@@ -44,6 +48,7 @@ async function dispatch(machine: Machine): Promise<number> {
   else if (words.includes('--all')) stdout.write(formatAllCommands())
   else if (words.length === 0 || ['help', '--help', '-h'].includes(words[0]!))
     stdout.write(formatOverview())
+  else if (asksForToolHelp(words)) await printToolHelp(words[0]!, stdout)
   else return dispatch({ ...machine, argv: [...words, '--help'] })
   return 0
 }
@@ -79,6 +84,18 @@ async function printHelp(
   const { describeCommand, formatCommandHelp } = await import('./command-help.ts')
   output.write(formatCommandHelp(await describeCommand(command, title)))
   return 0
+}
+
+function asksForToolHelp([tool = '', word]: readonly string[]): boolean {
+  const isNested = findToolCommands(tool)?.subcommands?.some(({ name }) => name === word)
+  return findTool(tool) !== undefined && !isNested
+}
+
+async function printToolHelp(tool: string, output: Machine['stdout']): Promise<void> {
+  const { loadDeclaration } = await import('../declarations.ts')
+  const { formatCommandHelp } = await import('./command-help.ts')
+  const { describeTool } = await import('./tool-help.ts')
+  output.write(formatCommandHelp(describeTool(await loadDeclaration(tool))))
 }
 
 async function rejectUnknown(name: string): Promise<UserError> {

@@ -2,9 +2,9 @@
  * Short forms of the Kafka tools, such as `jackdaw topics create orders`. Kafka's own script names
  * don't have them.
  */
-import type { ToolDeclaration } from '../options/declare.ts'
+import type { Example, ToolDeclaration } from '../options/declare.ts'
 import { normalize } from '../options/normalize.ts'
-import { expandAliases, type Spellings } from '../options/words.ts'
+import { expandAliases, hasOption, type Spellings } from '../options/words.ts'
 import type { Machine } from '../run/machine.ts'
 
 interface Action {
@@ -17,10 +17,17 @@ interface Action {
   /** Whether several names may follow. The option receives them separated by commas. */
   readonly takesSeveral?: boolean
   readonly aliases?: { readonly [alias: string]: string }
+  /** Options that the action adds, given the user's own. */
+  readonly presets?: (words: readonly string[]) => string[]
+  /** The action is one of Jackdaw's own commands, which declares this name in `nestedAs`. */
+  readonly nested?: string
+  /** For the help: what the action does, and the words that follow it. */
+  readonly example?: readonly [does: string, words?: string]
 }
 
-const topicAction = (flag: string): Action => ({
+const topicAction = (flag: string, ...example: NonNullable<Action['example']>): Action => ({
   flag,
+  example,
   subject: '--topic',
   aliases: {
     '-p': '--partitions',
@@ -31,22 +38,71 @@ const topicAction = (flag: string): Action => ({
   },
 })
 
-const groupActions = {
-  list: { flag: '--list' },
-  describe: { command: 'lag' },
-  delete: { command: 'consumer-groups', flag: '--delete', subject: '--group' },
+const groupActions: { readonly [action: string]: Action } = {
+  list: { flag: '--list', example: ['List all groups'] },
+  describe: { command: 'lag', example: ['Show a group’s lag', 'billing'] },
+  reset: {
+    command: 'consumer-groups',
+    flag: '--reset-offsets',
+    subject: '--group',
+    presets: (words) =>
+      ['topic', 'all-topics', 'from-file'].some((name) => hasOption(words, name))
+        ? []
+        : ['--all-topics'],
+    example: [
+      'Preview a reset of all its topics; add --execute to apply it',
+      'billing --to-earliest',
+    ],
+  },
+  delete: {
+    command: 'consumer-groups',
+    flag: '--delete',
+    subject: '--group',
+    example: ['Delete an inactive group', 'billing'],
+  },
 }
 
-export const shortForms: { readonly [tool: string]: { readonly [action: string]: Action } } = {
+const shortForms: { readonly [tool: string]: { readonly [action: string]: Action } } = {
   topics: {
-    create: { ...topicAction('--create'), takesSeveral: true },
-    list: topicAction('--list'),
-    describe: topicAction('--describe'),
-    alter: topicAction('--alter'),
-    delete: topicAction('--delete'),
+    create: {
+      ...topicAction(
+        '--create',
+        'Create a topic with 3 partitions and 1 replica',
+        'orders -p 3 -r 1',
+      ),
+      takesSeveral: true,
+    },
+    list: topicAction('--list', 'List all topics'),
+    describe: topicAction('--describe', 'Show a topic’s partitions and configs', 'orders'),
+    alter: topicAction('--alter', 'Grow a topic to 6 partitions', 'orders -p 6'),
+    delete: topicAction('--delete', 'Delete a topic', 'orders'),
   },
   groups: groupActions,
   'consumer-groups': groupActions,
+  'share-groups': { deliveries: { nested: 'deliveries' }, archived: { nested: 'archived' } },
+}
+
+/** A tool's short forms as the help, completion and the reference pages show them. */
+export function listActions(
+  tool: string,
+): { name: string; form: string; meaning: string; example: Example }[] {
+  return Object.entries(shortForms[tool] ?? {}).flatMap(([name, action]) => {
+    if (action.example === undefined) return []
+    const {
+      command = tool,
+      flag,
+      subject,
+      example: [does, words],
+    } = action
+    const operand = words && 'NAME'
+    const join = (...parts: (string | undefined)[]) => parts.filter(Boolean).join(' ')
+    return {
+      name,
+      form: join(name, operand),
+      meaning: join('jackdaw', command, flag, operand && subject, operand),
+      example: { does, command: join('jackdaw', tool, name, words) },
+    }
+  })
 }
 
 const commonAliases = { '--json': '--output=json', '-b': '--bootstrap-server', '-h': '--help' }
@@ -68,7 +124,9 @@ export function findShortForm(
   const [position] = ignored
   if (position === undefined) {
     const isBare = unknown === undefined && words.every((word) => connectOptions.test(word))
-    return isBare && stdout.isTerminal ? { ...actions.list, words: argv } : null
+    return isBare && stdout.isTerminal && 'list' in actions
+      ? { ...actions.list, words: argv }
+      : null
   }
   const action = argv[position]!
   // Kafka's tools ignore stray words, so a line that already has an action keeps its meaning.
@@ -82,7 +140,7 @@ export function findShortForm(
 /** Returns the tool's own command line. Without a short form, only the common aliases apply. */
 export function translateWords(
   { options }: ToolDeclaration,
-  { words: given, flag, subject, takesSeveral, aliases }: ShortForm,
+  { words: given, flag, subject, takesSeveral, aliases, presets }: ShortForm,
 ): { argv: string[]; spellings: Spellings } {
   const { words, spellings } = expandAliases(given, { ...commonAliases, ...aliases }, options)
   if (flag === undefined) return { argv: words, spellings }
@@ -100,5 +158,5 @@ export function translateWords(
       words.splice(position, end - position, subject, words.slice(position, end).join(','))
     }
   }
-  return { argv: [flag, ...words], spellings: typed }
+  return { argv: [flag, ...(presets?.(named) ?? []), ...words], spellings: typed }
 }

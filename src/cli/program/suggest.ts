@@ -1,7 +1,7 @@
 /** Suggests what the user meant by an unknown command. */
 import { nearest } from '../../base/nearest.ts'
 import { toolNames } from '../tools.ts'
-import { commands } from './commands.ts'
+import { commands, findNestedName } from './commands.ts'
 
 /** Words that other tools use, by the command that does the same job. */
 const synonyms: { readonly [command: string]: readonly string[] } = {
@@ -52,5 +52,7 @@ export function suggestCommand(typed: string): string | null {
   if (byMeaning !== undefined) return byMeaning
   const own = commands.flatMap(({ name, group }) => (group === undefined ? [] : [name]))
   const bySpelling = nearest(word, [...own, ...toolNames, 'help'])
-  return bySpelling === null || destructiveCommands.includes(bySpelling) ? null : bySpelling
+  if (bySpelling === null || destructiveCommands.includes(bySpelling)) return null
+  const command = commands.find(({ name }) => name === bySpelling)
+  return (command && findNestedName(command)) ?? bySpelling
 }

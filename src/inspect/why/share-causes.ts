@@ -77,7 +77,7 @@ function findDeliveryCauses({
       text: `Group ${group.id} can't finish processing some records.`,
       evidence,
       candidates: handlerCandidates,
-      command: ['deliveries', group.id],
+      command: ['share-groups', 'deliveries', group.id],
     })
   }
   const [last] = givenUp
@@ -93,7 +93,7 @@ function findDeliveryCauses({
           ? `Its dead-letter topic is ${deadLetterTopic.name}. This command prints the original records.`
           : 'This command prints the records. Add --send-to TOPIC to send them to a dead-letter topic.',
       ],
-      command: ['given-up', group.id],
+      command: ['share-groups', 'archived', group.id],
     })
   }
   return causes
@@ -115,7 +115,7 @@ function findSharePace({ id, about, group, detail, showHistory }: GroupCase): Fi
         text: `Group ${id} isn't acknowledging records in ${waiting.topic} ${waiting.partition}.`,
         evidence: [`${waitText(waiting.lag!)}.`, ...(detail.deliveries?.missing ?? [])],
         candidates: handlerCandidates,
-        command: detail.deliveries?.isKnown ? ['deliveries', id] : showHistory,
+        command: detail.deliveries?.isKnown ? ['share-groups', 'deliveries', id] : showHistory,
       },
     ]
   }

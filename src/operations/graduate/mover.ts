@@ -345,7 +345,7 @@ export class Mover {
     )
     if (hasRegistry) {
       this.#report.say(
-        `The schema registry has stopped. To serve its schemas: jackdaw registry --bootstrap-server ${addresses}`,
+        `The schema registry has stopped. To serve its schemas: jackdaw schemas serve --bootstrap-server ${addresses}`,
       )
     }
     return true

@@ -326,7 +326,7 @@ function sentenceFor(url: string, error: unknown, timeoutMs: number): string {
 function startHint(url: string): string {
   const { hostname, port } = new URL(url)
   if (!['127.0.0.1', 'localhost', '[::1]'].includes(hostname)) return ''
-  return `; "jackdaw registry${port === '8081' ? '' : ` --port ${port || 80}`}" starts one`
+  return `; "jackdaw schemas serve${port === '8081' ? '' : ` --port ${port || 80}`}" starts one`
 }
 
 function parsed(text: string | null): unknown {

@@ -13,7 +13,7 @@ import { addRules, removeRule } from '../../operations/access-rules.ts'
 import type { AddedUser, AddUserInput } from '../api.ts'
 import type { CallTable } from './console.ts'
 
-/** A local cluster keeps the passwords for `jackdaw client-config`, as with `jackdaw user`. */
+/** A local cluster keeps the passwords for `jackdaw user config`, as with `jackdaw user`. */
 export function accessCalls(cluster: Cluster, local: LocalCluster | null): CallTable {
   return {
     users: { run: () => readUsers(cluster) },

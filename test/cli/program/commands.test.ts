@@ -6,8 +6,14 @@ import { describe, expect, test } from 'vitest'
 import { loadDeclarations } from '../../../src/cli/declarations.ts'
 import { parseCommand as parseArgparse } from '../../../src/cli/options/argparse.ts'
 import { isShorthand, optionName } from '../../../src/cli/options/command.ts'
+import { askedHelp } from '../../../src/cli/options/help.ts'
 import { parse } from '../../../src/cli/options/parse.ts'
-import { commands } from '../../../src/cli/program/commands.ts'
+import {
+  commands,
+  documentedCommands,
+  findNestedName,
+  findToolCommands,
+} from '../../../src/cli/program/commands.ts'
 import { listOptions, parseCommand } from '../../../src/cli/program/parse-command.ts'
 import { runProgram } from '../../../src/cli/program/program.ts'
 import { translateShorthand } from '../../../src/cli/program/shorthands.ts'
@@ -17,8 +23,8 @@ import { projectRoot } from '../../support/project.ts'
 import { scriptedMachine } from '../machine.ts'
 
 const listed = commands.filter(({ group }) => group !== undefined)
-const all = listed.flatMap((command) => [
-  { path: command.name, command },
+const all = [...documentedCommands, findToolCommands('share-groups')!].flatMap((command) => [
+  ...(toolNames.includes(command.name) ? [] : [{ path: command.name, command }]),
   ...(isShorthand(command) ? [] : (command.subcommands ?? [])).map((subcommand) => ({
     path: `${command.name} ${subcommand.name}`,
     command: subcommand,
@@ -38,15 +44,20 @@ test('jackdaw --help fits 80 × 24 and names every command of its own', async ()
   expect(findWideLines(out)).toEqual([])
   // The last line is the prompt's.
   expect(out.split('\n').length).toBeLessThanOrEqual(24)
-  expect(out.split(/[\s,]+/)).toEqual(expect.arrayContaining(listed.map(({ name }) => name)))
+  expect(out.split(/[\s,]+/)).toEqual(
+    expect.arrayContaining(documentedCommands.map(({ name }) => name)),
+  )
 })
 
 test('jackdaw help --all lists every command on a line of its own', async () => {
   const { out } = await run('help --all')
   const indented = out.split('\n').filter((line) => line.startsWith(' '))
   expect(findWideLines(out)).toEqual([])
-  expect(indented.map((line) => /^ {2}(\S+)/.exec(line)?.[1]).sort()).toEqual(
-    [...listed.map(({ name }) => name), ...toolNames].sort(),
+  expect(indented.map((line) => /^ {2}(\S+(?: [a-z]+(?= {2}))?)/.exec(line)?.[1]).sort()).toEqual(
+    [
+      ...listed.flatMap((command) => [command.name, findNestedName(command) ?? []].flat()),
+      ...toolNames,
+    ].sort(),
   )
 })
 
@@ -68,7 +79,8 @@ describe.each(all)('jackdaw $path', ({ path, command }) => {
     )
     expect(calls.some((words) => words.slice(1).join(' ').startsWith(path))).toBe(true)
     for (const [, name, ...argv] of calls) {
-      const called = commands.find((candidate) => candidate.name === name)!
+      const called =
+        commands.find((candidate) => candidate.name === name) ?? findToolCommands(name!)!
       if (isShorthand(called)) {
         const { declaration } = await called.load()
         const translated = translateShorthand(called, declaration, scriptedMachine({ argv }))
@@ -107,7 +119,59 @@ test('the code behind a command reads every option that the command declares', (
   expect(unread).toEqual([])
 })
 
+test.each([
+  ['deliveries', 'share-groups deliveries'],
+  ['given-up', 'share-groups archived'],
+  ['add-broker', 'broker add'],
+  ['remove-broker', 'broker remove'],
+  ['client-config', 'user config'],
+  ['registry', 'schemas serve'],
+])('%s is an older name of %s, which only help --all lists', async (older, documented) => {
+  const help = await run(`help ${older}`)
+  expect(help.out).toContain(`Usage: jackdaw ${documented} `)
+  expect(help).toEqual(await run(`help ${documented}`))
+  expect((await run('--help')).out.split(/[\s,]+/)).not.toContain(older)
+  expect((await run('help --all')).out).toMatch(
+    new RegExp(`^  ${older} +Same as "jackdaw ${documented}"`, 'm'),
+  )
+  expect((await run(`complete -- jackdaw ${older}`)).out).toBe('')
+  expect((await run(`complete -- jackdaw ${documented}`)).out).toMatch(
+    `${documented.split(' ')[1]}\t`,
+  )
+  expect((await run(`complete -- jackdaw ${documented} --ho`)).out).toMatch(/^--home\t/m)
+})
+
+test('the help of topics begins its examples with the short forms', async () => {
+  expect((await run('help topics')).out).toMatch(/Examples:\n.*\n {2}jackdaw topics create orders/)
+})
+
+test('the help of lag describes its gates, and names no action of consumer-groups', async () => {
+  const [own = ''] = (await run('help lag')).out.split('More options')
+  expect(own).toMatch(/--max-time-lag <duration> +Exit/)
+  expect(own).toMatch(/--timeout <\w+> +How long/)
+  expect(own).not.toMatch(/--(history|describe)/)
+})
+
 describe.each(tools)('jackdaw $name', (tool) => {
+  test('has help on stdout that fits 80 columns and has every option', async () => {
+    const { code, out, err } = await run(`help ${tool.name}`)
+    expect({ code, err }).toEqual({ code: 0, err: '' })
+    expect(findWideLines(out)).toEqual([])
+    const options = [tool, ...(tool.commands ?? [])].flatMap(({ options }) => options)
+    expect(out.split(/[\s,]+/)).toEqual(
+      expect.arrayContaining(options.map(({ name }) => `--${name}`)),
+    )
+    const unwrapped = out.replaceAll(/ \\\n +/g, ' ').replaceAll('jackdaw ', '')
+    for (const { command } of tool.examples)
+      expect(unwrapped).toContain(command.replaceAll('jackdaw ', ''))
+  })
+
+  test('has a --help that fits 80 columns in a terminal', () => {
+    expect(findWideLines(askedHelp(tool, scriptedMachine({ argv: [], terminal: true })))).toEqual(
+      [],
+    )
+  })
+
   test.each(tool.examples)('accepts the example $command', ({ command: line }) => {
     const calls = splitCalls(line).filter(([program]) => program === tool.name)
     expect(calls).not.toEqual([])
@@ -185,6 +249,7 @@ test.each([
   ['up', 'start'],
   ['stauts', 'status'],
   ['consumer-group', 'consumer-groups'],
+  ['client-confg', 'user config'],
   ['xyzzy', null],
 ])('jackdaw %s suggests %s', (typed, meant) => {
   expect(suggestCommand(typed)).toBe(meant)

@@ -21,6 +21,23 @@ test.each([
   ['topics --cluster staging', true, 'topics --list --cluster staging'],
   ['groups delete g', false, 'consumer-groups --delete --group g'],
   ['groups describe g', false, 'lag g'],
+  [
+    'groups reset g --to-earliest',
+    false,
+    'consumer-groups --reset-offsets --all-topics --group g --to-earliest',
+  ],
+  [
+    'groups reset g --topic t --shift-by -1',
+    false,
+    'consumer-groups --reset-offsets --group g --topic t --shift-by -1',
+  ],
+  [
+    'consumer-groups reset --from-file f g',
+    false,
+    'consumer-groups --reset-offsets --from-file f --group g',
+  ],
+  ['share-groups', true, null],
+  ['share-groups --describe --group archived', true, null],
   ['topics', false, null],
   ['topics --help', true, null],
   ['topics --topic delete', true, null],

@@ -32,10 +32,10 @@ describe.each(releases)('release %s', (release) => {
       { command: join(folder, 'surface.sh'), args: [], env: { NODE_OPTIONS: '' } },
       { timeoutMs: 110_000 },
     )
-    const now = new Set(offered.stdout.toString().split('\n'))
-    const then = readFileSync(join(folder, release, 'surface.txt'), 'utf8')
-      .trim()
-      .split('\n')
+    // An option at the end of a sentence is listed with the period.
+    const split = (text: string) => text.replaceAll(/\.$/gm, '').trim().split('\n')
+    const now = new Set(split(offered.stdout.toString()))
+    const then = split(readFileSync(join(folder, release, 'surface.txt'), 'utf8'))
       // These came from the examples in the text that `jackdaw help` printed. They aren't options.
       .filter((line) => !line.startsWith('jackdaw help'))
     expect(then.length).toBeGreaterThan(300)

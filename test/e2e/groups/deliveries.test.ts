@@ -33,7 +33,8 @@ async function run(line: string): Promise<string> {
 const json = async (line: string) => JSON.parse(await run(line))
 const values = (lines: string) =>
   lines.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line).value]))
-const givenUpValues = async (more = '') => values(await run(`jackdaw given-up workers ${more}`))
+const givenUpValues = async (more = '') =>
+  values(await run(`jackdaw share-groups archived workers ${more}`))
 const valuesOf = async (topic: string) =>
   values((await session.sh(`jackdaw find ${topic} --oldest`)).stdout)
 
@@ -87,8 +88,8 @@ afterAll(async () => {
 })
 
 describe('a share group with records in work and given up', { timeout: 180_000 }, () => {
-  test('jackdaw deliveries says who has which records, and which were given up', async () => {
-    const told = await json('jackdaw deliveries workers --json')
+  test('jackdaw share-groups deliveries says who has which records, and which were given up', async () => {
+    const told = await json('jackdaw share-groups deliveries workers --json')
     const held = { memberId: 'anna-id', clientId: 'anna', heldMs: expect.any(Number) }
     expect(told).toMatchObject({
       missing: [],
@@ -108,7 +109,7 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
       ],
     })
     expect(told.inFlight[0].heldMs + told.inFlight[0].lockLeftMs).toBeCloseTo(3_600_000, -1)
-    const text = await run('jackdaw deliveries workers')
+    const text = await run('jackdaw share-groups deliveries workers')
     expect(text).toContain('workers  2 acquired, 1 awaiting redelivery, 4 archived')
     expect(text).toMatch(/^jobs +0 +3 +2 +over the delivery limit +\S+ +ben ben-$/m)
   })
@@ -135,7 +136,10 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
   test('jackdaw why names the given-up records, and what became of a single one', async () => {
     const { causes } = JSON.parse((await session.sh('jackdaw why workers --json')).stdout)
     expect(causes).toContainEqual(
-      expect.objectContaining({ cause: 'given-up', command: 'jackdaw given-up workers' }),
+      expect.objectContaining({
+        cause: 'given-up',
+        command: 'jackdaw share-groups archived workers',
+      }),
     )
     const { stdout } = await session.sh('for at in 0 3 4 9; do jackdaw why jobs 0:$at; done')
     expect(stdout.split('\n').filter((line) => line.startsWith('workers'))).toEqual([
@@ -150,10 +154,10 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     const remote = `--bootstrap-server ${address}`
     const lag = await json(`jackdaw lag workers --max-lag 5 --output json ${remote}`)
     expect(lag.groups).toMatchObject([{ lag: 5, deliveries: null }])
-    const said = await session.sh(`jackdaw deliveries workers --json ${remote}`)
+    const said = await session.sh(`jackdaw share-groups deliveries workers --json ${remote}`)
     expect(said).toMatchObject({ code: 2, stderr: expect.stringContaining("don't report") })
     expect(JSON.parse(said.stdout)).toMatchObject({ givenUpCount: null, inFlight: null })
-    expect(await session.sh(`jackdaw given-up workers ${remote}`)).toMatchObject({
+    expect(await session.sh(`jackdaw share-groups archived workers ${remote}`)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining("don't report"),
     })
@@ -172,9 +176,9 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     expect(await session.sh(`jackdaw ${words}`)).toMatchObject({ code: 1, stdout: '', stderr })
   })
 
-  test('jackdaw given-up prints the records, and sends each of them once', async () => {
+  test('jackdaw share-groups archived prints the records, and sends each of them once', async () => {
     expect(await givenUpValues()).toEqual(['job-1', 'job-2', 'job-3', 'job-5'])
-    const sent = await json('jackdaw given-up workers 0:2 --send-to failed --json')
+    const sent = await json('jackdaw share-groups archived workers 0:2 --send-to failed --json')
     expect(sent).toMatchObject({ sentCount: 1, leftCount: 0, problems: [] })
     expect(await valuesOf('failed')).toEqual(['job-2'])
     expect(await givenUpValues()).toEqual(['job-1', 'job-3', 'job-5'])
@@ -212,7 +216,10 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     const before = await givenUpValues()
     const { id } = await leader()
     await run(`jackdaw kill --hard ${id}`)
-    const partial = await session.until('jackdaw deliveries workers --json', (text) => text !== '')
+    const partial = await session.until(
+      'jackdaw share-groups deliveries workers --json',
+      (text) => text !== '',
+    )
     expect(JSON.parse(partial).missing).toEqual([
       expect.stringContaining(`Broker ${id} is unreachable`),
     ])
@@ -259,7 +266,7 @@ describe('a share group with records in work and given up', { timeout: 180_000 }
     const dora = await worker('dora')
     expect((await dora.fetch(one)).acquired).toEqual(['0-0 #1'])
     expect(await dora.acknowledge([[0, 0, reject]], { shareSessionEpoch: -1 })).toBe('NONE')
-    await run('jackdaw given-up workers 0:1 --forget')
+    await run('jackdaw share-groups archived workers 0:1 --forget')
     expect(await givenUpValues()).toContain('job-0')
     const preview = await previewReset(cluster, { group: 'workers', target: { to: 'earliest' } })
     expect(preview.rows).toMatchObject([{ offset: 0n, text: 'replays 6 records' }])

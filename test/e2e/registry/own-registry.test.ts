@@ -36,7 +36,7 @@ test('it starts with its first request, and ends with the cluster', async () => 
     const { stdout } = await sh('jackdaw start --brokers 2')
     const [url] = /http:\S+/.exec(stdout)!
     expect((await sh('jackdaw status')).stdout).toContain(`schemas on ${url}\n`)
-    expect((await sh('jackdaw registry')).stdout).toBe(`${url}\n`)
+    expect((await sh('jackdaw schemas serve')).stdout).toBe(`${url}\n`)
     expect((await processesOf(home, sh)).stdout).toBe('')
 
     expect(await register(url, 'orders')).toBe(1)
@@ -147,7 +147,7 @@ test('a secured cluster asks for a login, and its ACLs decide who sees and chang
     await allow('reader', 'Read', 'orders')
 
     const loginOf = async (user: string) => {
-      const settings = parseProperties(await say('jackdaw', `client-config ${user} --for registry`))
+      const settings = parseProperties(await say('jackdaw', `user config ${user} --for registry`))
       return {
         url: settings.get('schema.registry.url')!,
         auth: settings.get('basic.auth.user.info')!,

@@ -1,4 +1,4 @@
-/** `jackdaw registry`, as clients of a schema registry use it. */
+/** `jackdaw schemas serve`, as clients of a schema registry use it. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import http from 'node:http'
 import { tmpdir } from 'node:os'

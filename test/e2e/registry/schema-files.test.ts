@@ -123,7 +123,7 @@ test('the settings of client-config reach a registry with TLS and a login', asyn
   try {
     const prepared =
       await secured.sh(`jackdaw start --secure --registry && jackdaw user add alice &&
-      jackdaw client-config alice --for registry > registry.properties &&
+      jackdaw user config alice --for registry > registry.properties &&
       jackdaw produce t --schema ${join(session.folder, 'key.avsc')} --command-config registry.properties '{"id":7}' &&
       sed -n 's/^schema.registry.url=//p' registry.properties | tr -d '\\\\' > url`)
     expect(prepared).toMatchObject({ code: 0 })

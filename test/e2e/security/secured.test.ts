@@ -1,5 +1,5 @@
 /**
- * `jackdaw start --secure`, its users, and clients that log in with the output of `client-config`.
+ * `jackdaw start --secure`, its users, and clients that log in with the output of `user config`.
  */
 import {
   copyFileSync,

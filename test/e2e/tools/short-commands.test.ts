@@ -26,6 +26,11 @@ test('a user creates a topic, writes, reads, checks the lag and cleans up', asyn
     await succeed('consumer-groups --describe --group billing --output json'),
   )
   expect(await succeed('jackdaw groups list')).toContain('billing')
+  await succeed('jackdaw groups reset billing --topic orders --to-latest --execute')
+  await succeed('jackdaw groups reset billing --to-earliest')
+  await succeed('jackdaw lag billing --max-lag 0')
+  await succeed('jackdaw groups reset billing --to-earliest --execute')
+  expect((await session.sh('jackdaw lag billing --max-lag 9')).code).toBe(1)
   await succeed('jackdaw groups delete billing')
   expect(await succeed('consumer-groups --list')).toBe('')
 
@@ -70,7 +75,7 @@ test('the short form of delete takes a name, not a pattern', async () => {
 
 test.each([
   ['jackdaw topics create', 'jackdaw topics: the topic name is missing'],
-  ['jackdaw topics create t -r 3', '"jackdaw add-broker"'],
+  ['jackdaw topics create t -r 3', '"jackdaw broker add"'],
   [
     'jackdaw topics alter t -c retention.ms=1000',
     'Run: jackdaw configs --alter --topic t --add-config retention.ms=1000',

@@ -85,7 +85,7 @@ test('where nothing listens, the error says how to start a registry', async () =
   const port = await silentPort()
   const url = `http://127.0.0.1:${port}`
   expect((await failureOf(url)).message).toBe(
-    `no schema registry is listening on ${url}; "jackdaw registry --port ${port}" starts one`,
+    `no schema registry is listening on ${url}; "jackdaw schemas serve --port ${port}" starts one`,
   )
   const other = await serve((_, response) => response.end('["orders"]'))
   expect(await new SchemaRegistry([{ url }, { url: other }]).listSubjects()).toEqual(['orders'])

@@ -3,15 +3,17 @@ import { localOptions } from '../../options/shared-options.ts'
 
 export const addBrokerCommand: Command = {
   name: 'add-broker',
+  nestedAs: ['broker', 'add'],
   group: 'Cluster',
   summary: 'Add a broker to the running cluster',
   shared: localOptions,
-  examples: [{ does: 'Add a broker with the next free ID', command: 'jackdaw add-broker' }],
+  examples: [{ does: 'Add a broker with the next free ID', command: 'jackdaw broker add' }],
   run: async (context) => (await import('./add-remove-broker.ts')).addBroker(context),
 }
 
 export const removeBrokerCommand: Command = {
   name: 'remove-broker',
+  nestedAs: ['broker', 'remove'],
   group: 'Cluster',
   summary: 'Drain a broker and remove it permanently',
   arguments: [{ syntax: '<id>', description: 'Broker to remove', completes: 'broker' }],
@@ -19,7 +21,7 @@ export const removeBrokerCommand: Command = {
   examples: [
     {
       does: "Move broker 3's partitions to the other brokers, then remove it",
-      command: 'jackdaw remove-broker 3',
+      command: 'jackdaw broker remove 3',
     },
   ],
   run: async (context, values) =>

@@ -4,7 +4,7 @@ import { localOptions, overrideOption } from '../../options/shared-options.ts'
 export const brokerCommand: Command = {
   name: 'broker',
   group: 'Cluster',
-  summary: 'Run one broker in the foreground',
+  summary: 'Run one broker in the foreground, or add or remove one',
   options: [
     {
       flags: '--config <file>',

@@ -3,6 +3,7 @@ import { localOptions } from '../../options/shared-options.ts'
 
 export const clientConfigCommand: Command = {
   name: 'client-config',
+  nestedAs: ['user', 'config'],
   group: 'Setup',
   summary: 'Print client settings for a user',
   arguments: [{ syntax: '<user>', description: 'User to authenticate as' }],
@@ -27,7 +28,7 @@ export const clientConfigCommand: Command = {
   examples: [
     {
       does: 'Write a properties file for a Java client',
-      command: 'jackdaw client-config alice --for java > client.properties',
+      command: 'jackdaw user config alice --for java > client.properties',
     },
   ],
   run: async (context, values) =>

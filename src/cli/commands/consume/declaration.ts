@@ -5,6 +5,7 @@ export const consumeCommand: Shorthand = {
   name: 'consume',
   group: 'Data',
   summary: 'Read records from a topic',
+  details: ['By default, this prints only new records, and keeps waiting until you press Ctrl-C.'],
   usage: '<topic> [options]',
   tool: 'console-consumer',
   load: async () => (await import('../../tools/console-consumer/console-consumer.ts')).tool,
@@ -18,8 +19,19 @@ export const consumeCommand: Shorthand = {
   featured: [
     ...['from-beginning', 'tail', 'from', 'offset', 'partition', 'group', 'to', 'follow'],
     ...['max-messages', 'key', 'grep', 'where', 'output', 'key-format', 'value-format'],
-    ...['registry', 'cluster', 'bootstrap-server'],
+    ...[
+      'timeout-ms',
+      'isolation-level',
+      'registry',
+      'cluster',
+      'bootstrap-server',
+      'command-config',
+    ],
   ],
+  descriptions: {
+    output:
+      'Output format: pretty (the default in a terminal), jsonl (one JSON object per record, the default in a pipe), objects (like jsonl, but JSON keys and values stay JSON) or plain (only the values).',
+  },
   aliases: {
     '--limit': '--max-messages',
     '-n': '--max-messages',

@@ -1,4 +1,4 @@
-/** `jackdaw deliveries`: the records of a share group that are in work, or were given up. */
+/** `jackdaw share-groups deliveries`: a share group's acquired and archived records. */
 
 import { plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
@@ -40,7 +40,7 @@ export async function deliveries(
   else if (!json && found.givenUpCount > 0 && machine.stderr.isTerminal) {
     hint(
       'To print the archived records, or send them to a dead-letter topic with --send-to TOPIC',
-      ['given-up', group],
+      ['share-groups', 'archived', group],
     )
   }
   return found.isKnown ? 0 : 2

@@ -7,6 +7,7 @@ import {
 
 export const givenUpCommand: Command = {
   name: 'given-up',
+  nestedAs: ['share-groups', 'archived'],
   group: 'Data',
   summary: "Print or redrive a share group's archived records",
   details: [
@@ -41,12 +42,15 @@ export const givenUpCommand: Command = {
   ],
   shared: connectOptions,
   examples: [
-    { does: 'Print the archived records', command: 'jackdaw given-up jobs' },
+    { does: 'Print the archived records', command: 'jackdaw share-groups archived jobs' },
     {
       does: 'Move them to a dead-letter topic',
-      command: 'jackdaw given-up jobs --send-to jobs-failed',
+      command: 'jackdaw share-groups archived jobs --send-to jobs-failed',
     },
-    { does: 'Remove one from the list', command: 'jackdaw given-up jobs 0:17 --forget' },
+    {
+      does: 'Remove one from the list',
+      command: 'jackdaw share-groups archived jobs 0:17 --forget',
+    },
   ],
   run: async (context, values) => (await import('./given-up.ts')).givenUp(context, values, values),
 }

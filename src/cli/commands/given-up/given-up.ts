@@ -1,4 +1,4 @@
-/** `jackdaw given-up`: prints the records that a share group has given up, or sends them on. */
+/** `jackdaw share-groups archived`: prints or redrives a share group's archived records. */
 
 import { plural } from '../../../base/format.ts'
 import { OutputBuffer } from '../../../base/output-buffer.ts'
@@ -70,7 +70,8 @@ export async function givenUp(
     const run = { cluster, machine, group, options, ranges: chosen(all, wanted, options) }
     const act = sendTo !== undefined ? send : forget ? forgetAll : print
     const problems = new Set([...missing, ...(await act(run))])
-    for (const text of problems) machine.stderr.write(`jackdaw given-up: ${terminalText(text)}\n`)
+    for (const text of problems)
+      machine.stderr.write(`jackdaw share-groups archived: ${terminalText(text)}\n`)
     return problems.size === 0 ? 0 : 1
   })
 }
@@ -114,7 +115,7 @@ async function print({ cluster, machine, group, ranges, options }: Run): Promise
   const decoder =
     output === 'pretty' || options.registry !== undefined
       ? await openDecoder(options, machine, (text) =>
-          stderr.write(`jackdaw given-up: ${terminalText(text)}\n`),
+          stderr.write(`jackdaw share-groups archived: ${terminalText(text)}\n`),
         )
       : null
   const out = new OutputBuffer()

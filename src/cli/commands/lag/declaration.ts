@@ -5,6 +5,9 @@ export const lagCommand: Shorthand = {
   name: 'lag',
   group: 'Monitoring',
   summary: 'Show consumer group lag',
+  details: [
+    'Lag is the number of records that a group has yet to consume. Name a group, or a topic to see the groups that consume it. Without a name, all groups are shown.',
+  ],
   usage: '[group|topic] [options]',
   tool: 'consumer-groups',
   load: async () => (await import('../../tools/consumer-groups/consumer-groups.ts')).tool,
@@ -15,9 +18,36 @@ export const lagCommand: Shorthand = {
     ...(beginsWithName(words) || hasOption(words, 'group') ? [] : ['--all-groups']),
   ],
   featured: [
-    ...['watch', 'until-lag', 'max-lag', 'since', 'members', 'topic'],
-    ...['output', 'cluster', 'bootstrap-server'],
+    'group',
+    'topic',
+    'members',
+    'state',
+    'verbose',
+    'since',
+    'watch',
+    'interval',
+    'top',
+    'max-lag',
+    'max-time-lag',
+    'until-lag',
+    'timeout',
+    'output',
+    'cluster',
+    'bootstrap-server',
+    'command-config',
   ],
+  descriptions: {
+    group: 'Group to show. Repeatable.',
+    topic: 'Show only this topic. Repeatable.',
+    state: 'Show the state of each group instead of its lag.',
+    since:
+      'Show how the lag changed over this period, such as 5m or 1h. Requires Jackdaw brokers, which keep about an hour.',
+    interval: 'Polling interval for --watch and --until-lag, such as 500ms or 2s (default: 1s).',
+    top: 'Number of partitions that --watch shows, highest lag first (default: 20).',
+    timeout:
+      'How long to wait for --until-lag, or for a broker’s response, such as 1m or 60000 (default: 30s).',
+    output: 'Output format: table, plain, json or prometheus (OpenMetrics).',
+  },
   inapplicable: [
     ...[
       'list',
@@ -39,5 +69,9 @@ export const lagCommand: Shorthand = {
     { does: 'Show the groups that consume a topic', command: 'jackdaw lag orders' },
     { does: 'Follow one group', command: 'jackdaw lag billing --watch' },
     { does: 'Wait until a group has caught up', command: 'jackdaw lag billing --until-lag 0' },
+    {
+      does: 'Fail if a record has waited for more than 5 minutes',
+      command: 'jackdaw lag billing --max-time-lag 5m',
+    },
   ],
 }

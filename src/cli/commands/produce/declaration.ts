@@ -5,6 +5,9 @@ export const produceCommand: Shorthand = {
   name: 'produce',
   group: 'Data',
   summary: 'Write records to a topic',
+  details: [
+    'Pass a value to write one record, or pipe in lines or the output of "jackdaw consume".',
+  ],
   usage: '<topic> [value] [options]',
   tool: 'console-producer',
   load: async () => (await import('../../tools/console-producer/console-producer.ts')).tool,
@@ -35,10 +38,16 @@ export const produceCommand: Shorthand = {
     'message',
     'key-message',
     'input',
+    'compression-codec',
     'registry',
     'cluster',
     'bootstrap-server',
+    'command-config',
   ],
+  descriptions: {
+    input:
+      'Input format: auto (the default, which detects it), plain (each line is a value), jsonl (records as "jackdaw consume" prints them), kcat (the output of kcat -J) or file (the whole input is one value).',
+  },
   aliases: {
     '-k': '--key',
     '-K': '--key-separator',

@@ -3,6 +3,7 @@ import { connectOptions, localOptions } from '../../options/shared-options.ts'
 
 export const registryCommand: Command = {
   name: 'registry',
+  nestedAs: ['schemas', 'serve'],
   group: 'Cluster',
   summary: 'Run a schema registry for a cluster',
   details: [
@@ -19,10 +20,10 @@ export const registryCommand: Command = {
   ],
   shared: connectOptions,
   examples: [
-    { does: "Print the URL of the local cluster's registry", command: 'jackdaw registry' },
+    { does: "Print the URL of the local cluster's registry", command: 'jackdaw schemas serve' },
     {
       does: 'Serve the schemas of another cluster until you press Ctrl-C',
-      command: 'jackdaw registry --cluster staging',
+      command: 'jackdaw schemas serve --cluster staging',
     },
   ],
   run: async (context, values) => (await import('./registry.ts')).registry(context, values),

@@ -1,4 +1,4 @@
-/** `jackdaw registry`: serves the schemas of a cluster, as Confluent's Schema Registry does. */
+/** `jackdaw schemas serve`: runs a Confluent-compatible schema registry for a cluster. */
 
 import { within } from '../../../client/within.ts'
 import { registryIdsPath } from '../../../cluster/home.ts'
@@ -77,4 +77,4 @@ export async function serveSchemas({ machine, host, home }: Context): Promise<nu
   })
 }
 
-const warn = ({ stderr }: Machine, text: string) => stderr.write(`jackdaw registry: ${text}\n`)
+const warn = ({ stderr }: Machine, text: string) => stderr.write(`jackdaw schemas serve: ${text}\n`)

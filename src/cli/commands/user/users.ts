@@ -42,7 +42,7 @@ export async function addUser(
   const next =
     securedAddresses(host, context.home).length === 0
       ? ' once the cluster has a SASL listener: run "jackdaw stop", then "jackdaw start --secure"'
-      : `; run "jackdaw client-config --for java ${lastWord(name)}" to print the client settings`
+      : `; run "jackdaw user config --for java ${lastWord(name)}" to print the client settings`
   machine.stdout.write(`${name} can log in${made}${next}\n`)
 }
 

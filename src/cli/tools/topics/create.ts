@@ -88,7 +88,7 @@ function explainTooFewBrokers(
     `a replication factor of ${replicationFactor} needs ${replicationFactor} brokers, but the cluster has ${plural(brokers, 'running broker')}`,
     {
       hint: isLocal(options)
-        ? `Use ${fewer}, or run "jackdaw add-broker" for each missing broker.`
+        ? `Use ${fewer}, or run "jackdaw broker add" for each missing broker.`
         : `Use ${fewer}.`,
     },
   )

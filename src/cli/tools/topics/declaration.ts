@@ -108,10 +108,7 @@ export const topicsDeclaration = {
       does: 'Create a topic with three partitions',
       command: 'topics --create --topic orders --partitions 3 --replication-factor 1',
     },
-    {
-      does: 'List all topics',
-      command: 'topics --list',
-    },
+    { does: 'List the topics, except internal ones', command: 'topics --list --exclude-internal' },
     {
       does: 'Find under-replicated partitions in another cluster',
       command: 'topics --bootstrap-server host:9092 --describe --under-replicated-partitions',
