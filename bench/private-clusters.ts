@@ -13,7 +13,7 @@ import { jackdawCommand } from '../test/support/jackdaw-cluster.ts'
 import type { Command } from '../test/support/processes.ts'
 import { apacheRecreationMs, cleaningMs } from './support/clean-state.ts'
 import { kinds } from './support/contestants.ts'
-import { median, secondsToRun, sideBySide } from './support/measure.ts'
+import { secondsToRun, sideBySide } from './support/measure.ts'
 import { print, row } from './support/table.ts'
 
 const rounds = Number(process.env.ROUNDS ?? 2)
@@ -64,12 +64,7 @@ async function compareRunWithNode(): Promise<void> {
       )
     )
   })
-  const nodeMs = median(runs['node -e 0']!.slice(1))
-  for (const name of names) {
-    const times = runs[name]!.slice(1)
-    row(`${name}, ms`, { jackdaw: times }, 0)
-    row('   in multiples of node -e 0', { jackdaw: median(times) / nodeMs }, 1)
-  }
+  for (const name of names) row(`${name}, ms`, { jackdaw: runs[name]!.slice(1) }, 0)
 }
 
 async function ours(brokers: number): Promise<number> {

@@ -487,3 +487,9 @@ test('the rules detect what they forbid', () => {
   expect(worldlyModules.test('node:path')).toBe(false)
   expect(isLongComment(`  // ${'word '.repeat(20)}`)).toBe(true)
 })
+
+test("only node-internals.ts uses Node's private APIs", () => {
+  const isPrivate = /\._[a-z]|\{ _[a-z]\w*[,: ]|getOwnPropertySymbols|process\.binding/
+  const users = sources.filter(({ code }) => isPrivate.test(code)).map(({ path }) => path)
+  expect(users).toEqual(['src/host/node-internals.ts'])
+})

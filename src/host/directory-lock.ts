@@ -20,7 +20,6 @@ import fs from 'node:fs'
 import net from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { listenDirectly } from './listen-directly.ts'
 import { isWindows } from './platform.ts'
 import { isAlive, startOf, systemProcesses } from './processes.ts'
 import { lockFile } from './windows/lock.ts'
@@ -228,7 +227,7 @@ function takeSocket(name: string): net.Server | 'taken' | null {
   const server = net.createServer((connection) => connection.destroy())
   // `listening` tells at once whether the socket is ours. The error event comes later.
   server.on('error', () => {})
-  listenDirectly(server, { path: `\0jackdaw-directory-${name}` })
+  server.listen({ path: `\0jackdaw-directory-${name}`, exclusive: true })
   if (!server.listening) return 'taken'
   server.unref()
   return server

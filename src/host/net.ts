@@ -1,7 +1,6 @@
 import { chmodSync } from 'node:fs'
 import net from 'node:net'
 import { CorkedWriter, writeNow } from './corked-writer.ts'
-import { listenDirectly } from './listen-directly.ts'
 import { openFilesFault } from './open-files.ts'
 import { isWindows } from './platform.ts'
 import type { PortHolder } from './ports.ts'
@@ -159,7 +158,8 @@ export async function listenRaw(
       server.off('error', reject)
       resolve()
     })
-    listenDirectly(server, address)
+    // A worker of node:cluster would otherwise share its primary's listener.
+    server.listen({ ...address, exclusive: true })
   })
   if ('path' in address) chmodSync(address.path, 0o600)
   const bound = server.address()

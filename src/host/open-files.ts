@@ -1,6 +1,7 @@
 /** How many files a process may have open. Connections count as files. */
-import { readFileSync } from 'node:fs'
+import { closeSync, openSync, readFileSync } from 'node:fs'
 import type net from 'node:net'
+import { nodeInternals } from './node-internals.ts'
 
 /** The part of the open files that is kept for the logs, and its minimum. */
 const logsShare = 0.1
@@ -29,18 +30,27 @@ function readLimit(): number {
  * Explains why this new connection must be closed. Null if there are enough files. Without any
  * left, the broker could not write its logs and would end.
  */
-export function openFilesFault(socket: net.Socket): string | null {
-  // A new descriptor is the lowest free number, so at least this many files are open.
-  const { fd = -1 } =
-    (socket as unknown as { readonly _handle?: { readonly fd?: number } })._handle ?? {}
-  const max = openFilesMax()
+export function openFilesFault(socket: net.Socket, max = openFilesMax()): string | null {
   if (max === Number.POSITIVE_INFINITY) return null
+  // A new descriptor is the lowest free number, so at least this many files are open.
+  const fd = nodeInternals.getDescriptor(socket) ?? findFreeDescriptor() ?? max
   const forLogs = Math.max(Math.ceil(max * logsShare), logsLeast)
   if (fd < max - forLogs) return null
   return (
     `${fd} files are open, and the last ${forLogs} of ${max} are reserved for the logs: ` +
     'raise the open file limit (ulimit -n)'
   )
+}
+
+/** Undefined if no descriptor is free. Only Linux reports a limit, so this file exists. */
+function findFreeDescriptor(): number | undefined {
+  try {
+    const fd = openSync('/dev/null', 'r')
+    closeSync(fd)
+    return fd
+  } catch {
+    return undefined
+  }
 }
 
 /** Whether the logs have to close other files when one of them gets this descriptor. */

@@ -4,7 +4,8 @@
  * one buffer that all sockets share. Fresh buffers for all that arrives would cause a full garbage
  * collection every few dozen megabytes.
  */
-import net from 'node:net'
+import type net from 'node:net'
+import { nodeInternals } from './node-internals.ts'
 
 export interface Receiver {
   data(chunk: Uint8Array): void
@@ -27,15 +28,11 @@ export function receiveFor(receiver: () => Receiver | undefined): net.OnReadOpts
 
 /**
  * A socket for the same connection with the option `onread`, which Node's servers cannot set. The
- * accepted socket must be paused, and ends here.
+ * accepted socket must be paused. If Node's internals aren't as expected, the result is that same
+ * socket, which emits `data` instead.
  */
 export function receivingInstead(accepted: net.Socket, onread: net.OnReadOpts): net.Socket {
-  const owner = accepted as unknown as { _handle: unknown }
-  const handle = owner._handle
-  owner._handle = null
-  accepted.destroy()
-  const options = { handle, onread, allowHalfOpen: true }
-  return new net.Socket(options as net.SocketConstructorOpts)
+  return nodeInternals.moveConnection(accepted, onread) ?? accepted.resume()
 }
 
 /**
@@ -44,17 +41,5 @@ export function receivingInstead(accepted: net.Socket, onread: net.OnReadOpts): 
  * as expected, the socket keeps emitting `data`.
  */
 export function receiveDecrypted(secured: net.Socket, onread: net.OnReadOpts): void {
-  const { _handle: handle } = secured as { _handle?: { useUserBuffer?(buffer: Uint8Array): void } }
-  const symbols = Object.getOwnPropertySymbols(secured)
-  const [buffer, nextBuffer, callback] = ['kBuffer', 'kBufferGen', 'kBufferCb'].map((name) =>
-    symbols.find(({ description }) => description === name),
-  )
-  if (!(buffer && nextBuffer && callback && handle?.useUserBuffer)) return
-  if (secured.readableLength > 0) return
-  Object.assign(secured, {
-    [buffer]: shared,
-    [nextBuffer]: onread.buffer,
-    [callback]: onread.callback,
-  })
-  handle.useUserBuffer(shared)
+  if (secured.readableLength === 0) nodeInternals.setOnRead(secured, onread, shared)
 }

@@ -13,6 +13,7 @@ import {
   type SocketEvents,
   withoutMapping,
 } from './net.ts'
+import { nodeInternals } from './node-internals.ts'
 import { receiveDecrypted, receiveFor, receivingInstead } from './receive-buffers.ts'
 import { contextOptions, hungUp, reasonOf, type TlsContext } from './tls.ts'
 
@@ -57,9 +58,12 @@ export class TlsServer {
       accepted,
       receiveFor(() => receiver),
     )
+    const onData = (chunk: Buffer) => receiver!.data(chunk)
+    if (raw === accepted) raw.on('data', onData)
     const connection = new TlsConnection(raw, {
       handshakes: this.#handshakes,
       begin: () => {
+        raw.off('data', onData)
         this.#begun.set(raw, connection)
         this.#server.emit('connection', raw)
       },
@@ -69,10 +73,13 @@ export class TlsServer {
     connection.start(accept)
   }
 
-  /** Node's server reports only the new socket. Its `_parent` is the one below it. */
+  /** Node's server reports only the new socket, not the one below it. */
   #of(secured: tls.TLSSocket): TlsConnection | undefined {
-    const { _parent } = secured as unknown as { readonly _parent: net.Socket }
-    return this.#begun.get(_parent)
+    const parent = nodeInternals.getParent(secured)
+    if (parent !== undefined) return this.#begun.get(parent)
+    if (secured.remotePort === undefined) return undefined
+    const ends = ['remoteAddress', 'remotePort', 'localAddress', 'localPort'] as const
+    return [...this.#begun].find(([raw]) => ends.every((end) => raw[end] === secured[end]))?.[1]
   }
 }
 
@@ -82,11 +89,12 @@ const serverOptions = ({ clientAuth, ...context }: TlsServerOptions): tls.TlsOpt
   rejectUnauthorized: clientAuth === 'required',
 })
 
-/** Node's server does not hand the option `allowPartialTrustChain` on to its context. */
+/**
+ * Node's server does not hand the option `allowPartialTrustChain` on to its context. If Node's
+ * internals aren't as expected, a client's chain must end in a trusted root, which is stricter.
+ */
 function trustPartialChains(server: tls.Server, { authorities }: TlsContext): void {
-  if (authorities === null) return
-  const { _sharedCreds } = server as unknown as { readonly _sharedCreds: tls.SecureContext }
-  _sharedCreds.context.setAllowPartialTrustChain()
+  if (authorities !== null) nodeInternals.allowPartialTrustChain(server)
 }
 
 /**

@@ -2,9 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { deferred } from '../../src/base/deferred.ts'
 import { type ServerSocket, type Socket, type SocketEvents, systemNet } from '../../src/host/net.ts'
+import { nodeInternals } from '../../src/host/node-internals.ts'
 
 let folder: string
 let server: ServerSocket | null
@@ -16,6 +17,7 @@ beforeEach(() => {
   sockets = []
 })
 afterEach(async () => {
+  vi.restoreAllMocks()
   for (const socket of sockets) socket.destroy()
   await server?.close()
   rmSync(folder, { recursive: true, force: true })
@@ -35,7 +37,11 @@ async function connected(events: SocketEvents): Promise<Socket> {
   return client
 }
 
-test('received bytes are written to the buffer that the receiver offers, without a copy', async () => {
+test.each([
+  { how: 'in the buffer that the receiver offers', canMove: true },
+  { how: "as copies if Node.js can't move a connection", canMove: false },
+])('received bytes arrive $how', async ({ canMove }) => {
+  if (!canMove) vi.spyOn(nodeInternals, 'moveConnection').mockReturnValue(undefined)
   const sent = Buffer.alloc(300_000, 'abcdefgh')
   const whole = Buffer.alloc(sent.length)
   const done = deferred<void>()
@@ -54,5 +60,5 @@ test('received bytes are written to the buffer that the receiver offers, without
   client.write([sent])
   await done.promise
   expect(whole.equals(sent)).toBe(true)
-  expect(chunksInPlace).toBeGreaterThan(0)
+  expect(chunksInPlace > 0).toBe(canMove)
 })

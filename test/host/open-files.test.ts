@@ -1,26 +1,35 @@
-/** Connections on a system without a known limit for open files, such as macOS. */
-import { expect, test, vi } from 'vitest'
-import { deferred } from '../../src/base/deferred.ts'
-import { systemNet } from '../../src/host/net.ts'
+import { once } from 'node:events'
+import net from 'node:net'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import { nodeInternals } from '../../src/host/node-internals.ts'
+import { openFilesFault } from '../../src/host/open-files.ts'
 
-vi.mock('node:fs', async (original) => ({
-  ...(await original<typeof import('node:fs')>()),
-  readFileSync(path: string) {
-    throw new Error(`ENOENT: no such file or directory, open '${path}'`)
-  },
-}))
+afterEach(() => void vi.restoreAllMocks())
 
-test('a client connects although the limit for open files is unknown', async () => {
-  const received = deferred<string>()
-  const server = await systemNet.listen({ host: '127.0.0.1', port: 0 }, () => ({
-    data: (chunk) => received.resolve(String(chunk)),
-    drain() {},
-    close: () => received.resolve('closed'),
-  }))
-  server.onRefused?.((reason) => received.resolve(reason))
-  const client = await systemNet.connect(server.address, { data() {}, drain() {}, close() {} })
-  client.write([Buffer.from('hello')])
-  expect(await received.promise).toBe('hello')
-  client.destroy()
-  await server.close()
+async function accept(): Promise<net.Socket> {
+  const server = net.createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const client = net.connect((server.address() as net.AddressInfo).port, '127.0.0.1')
+  const [accepted] = await once(server, 'connection')
+  onTestFinished(() => {
+    client.destroy()
+    accepted.destroy()
+    server.close()
+  })
+  return accepted
+}
+
+test('Node.js still reveals the descriptor of a socket', async () => {
+  expect(nodeInternals.getDescriptor(await accept())).toBeGreaterThan(2)
+})
+
+test.each([
+  { max: 52, isRefused: true, why: 'the last 50 files are reserved' },
+  { max: 100_000, isRefused: false, why: 'plenty of files are left' },
+  { max: Number.POSITIVE_INFINITY, isRefused: false, why: 'the limit is unknown, as on macOS' },
+])('with a limit of $max, refusing a connection is $isRefused: $why', async (row) => {
+  const socket = await accept()
+  expect(openFilesFault(socket, row.max) !== null).toBe(row.isRefused)
+  vi.spyOn(nodeInternals, 'getDescriptor').mockReturnValue(undefined)
+  expect(openFilesFault(socket, row.max) !== null, 'without the descriptor').toBe(row.isRefused)
 })

@@ -4,6 +4,7 @@ import tls from 'node:tls'
 import { afterEach, expect, test, vi } from 'vitest'
 import { deferred } from '../../src/base/deferred.ts'
 import type { ServerSocket, Socket } from '../../src/host/net.ts'
+import { nodeInternals } from '../../src/host/node-internals.ts'
 import { ensureConnects, TlsServer, type TlsServerOptions } from '../../src/host/tls-server.ts'
 import { subjectOf } from '../../src/security/certificate.ts'
 import { issue } from '../support/certificates.ts'
@@ -19,6 +20,7 @@ const allowingSha1 = 'DEFAULT@SECLEVEL=0'
 
 const open: (ServerSocket | net.Socket)[] = []
 afterEach(async () => {
+  vi.restoreAllMocks()
   for (const each of open.splice(0).reverse()) {
     if (each instanceof net.Socket) each.destroy()
     else await each.close()
@@ -275,4 +277,40 @@ test.each([
   const trial = ensureConnects(from, { ...trusting(broker), versions, clientAuth: 'required' })
   if (says === null) await trial
   else await expect(trial).rejects.toThrow(says)
+})
+
+const privateApis = ['moveConnection', 'setOnRead', 'getParent', 'allowPartialTrustChain'] as const
+
+test.each(privateApis)('the private API behind %s still works in this Node.js', async (name) => {
+  const spy = vi.spyOn(nodeInternals, name)
+  expect(await exchange((await serve()).port)).toBe('hello')
+  expect(spy).toHaveBeenCalled()
+  expect(spy).not.toHaveReturnedWith(undefined)
+})
+
+test.each(privateApis)('without %s, clients keep their identities or are refused', async (name) => {
+  vi.spyOn(nodeInternals, name).mockReturnValue(undefined)
+  const { port, subjects, ended } = await serve({ clientAuth: 'requested' })
+  const as = ({ certificate, key }: typeof client) => exchange(port, { cert: certificate, key })
+  expect(await as(stranger)).not.toBe('hello')
+  await ended()
+  expect(await Promise.all([as(client), exchange(port), as(broker)])).toEqual(
+    Array(3).fill('hello'),
+  )
+  expect(subjects.sort()).toEqual(['CN=broker', 'CN=client', null])
+})
+
+test('a trusted intermediate authority ends a chain, unless Node.js no longer allows that', async () => {
+  const intermediate = issue('intermediate', root, { isAuthority: true })
+  const { certificate, key } = issue('member', intermediate)
+  const connect = async () => {
+    const { port } = await serve({
+      authorities: [intermediate.certificate],
+      clientAuth: 'required',
+    })
+    return exchange(port, { cert: certificate, key })
+  }
+  expect(await connect()).toBe('hello')
+  vi.spyOn(nodeInternals, 'allowPartialTrustChain').mockReturnValue(undefined)
+  expect(await connect()).not.toBe('hello')
 })
