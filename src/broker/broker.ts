@@ -55,6 +55,8 @@ export interface Broker {
   /** Where the records that share groups give up are noted. Null: only in memory. */
   readonly givenUpFile: LineFileOptions | null
   readonly fetchSessions: FetchSessions
+  /** The config `jackdaw.backlog.pacing`. */
+  readonly pacesBacklogs: boolean
   readonly faults: Faults
   readonly timeline: ClientTimeline
   /** Null: every client has full access. */

@@ -118,6 +118,7 @@ export class BrokerNode implements Broker {
   shareLeader: ShareLeader | null = null
   readonly givenUpFile: Broker['givenUpFile']
   readonly fetchSessions: FetchSessions
+  readonly pacesBacklogs: boolean
   readonly faults = new Faults()
   readonly timeline: ClientTimeline
   readonly authorizer: ClusterAuthorizer | null
@@ -261,6 +262,7 @@ export class BrokerNode implements Broker {
     })
     const slots = settings.get('max.incremental.fetch.session.cache.slots')
     this.fetchSessions = new FetchSessions({ slots, random, clock })
+    this.pacesBacklogs = own(properties, 'jackdaw.backlog.pacing')
     this.producerIds = new ProducerIds(() => producerIdBlock(this.quorum, this.id))
     const historyPath = own(properties, 'jackdaw.history.file')
     this.givenUpFile =

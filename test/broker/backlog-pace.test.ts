@@ -133,8 +133,9 @@ test.each([
   { client: "Java's client", name: 'apache-kafka-java', isPaced: false },
   { client: 'kafkajs, which sends no name', name: '', isPaced: false },
   { client: 'franz-go', name: 'kgo', isPaced: false },
-])('only clients on librdkafka can be paced: $client', async ({ name, isPaced }) => {
-  const broker = { image: emptyImage(), quorum: { kraftVersion: 1 } }
+  { client: 'kcat, with pacing turned off', name: 'librdkafka', isPaced: false, isOff: true },
+])('only clients on librdkafka can be paced: $client', async ({ name, isPaced, isOff }) => {
+  const broker = { pacesBacklogs: !isOff, image: emptyImage(), quorum: { kraftVersion: 1 } }
   const call = { apiVersion: 2, served: new Map(), disconnected: new AbortController().signal }
   const request = { clientSoftwareName: name, clientSoftwareVersion: '1' }
   await apiVersions.handle(broker as never, request, call as never)

@@ -35,6 +35,8 @@ export const ownConfigs = table({
   'jackdaw.history.file': string(null, readOnly),
   /** End the session of a group member on this machine soon after its program has ended. */
   'jackdaw.end.sessions': boolean(false, readOnly),
+  /** Pace the responses to a librdkafka consumer that reads a backlog. */
+  'jackdaw.backlog.pacing': boolean(true, readOnly),
   /** The folder for a checkpoint, to which a test can roll back the cluster. */
   'jackdaw.checkpoint.folder': string(null, readOnly),
   /** The port of the schema registry. Without it, there is none. */

@@ -12,7 +12,8 @@ const namePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 
 export default handler(apiVersions, (broker, request, call) => {
   const { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId } = request
-  if (isLibrdkafka(clientSoftwareName)) paces.set(call.disconnected, new BacklogPace())
+  if (broker.pacesBacklogs && isLibrdkafka(clientSoftwareName))
+    paces.set(call.disconnected, new BacklogPace())
   const named = namePattern.test(clientSoftwareName) && namePattern.test(clientSoftwareVersion)
   if ((call.apiVersion >= 3 && !named) || (clusterId === null) !== (nodeId === -1)) {
     return { errorCode: code('INVALID_REQUEST'), apiKeys: [] }
