@@ -12,7 +12,7 @@ import type { Logger } from '../logger.ts'
 export function logGroupEvent(logger: Logger, group: string, event: HistoryEvent): void {
   const { kind, ...rest } = event
   const fields = 'partitions' in event ? assignmentFields(event) : rest
-  logger.info({ group, event: kind, ...fields }, describeError(group, event))
+  logger.info({ group, event: kind, ...fields }, describeEvent(group, event))
 }
 
 /** Without the partitions themselves: there may be thousands. */
@@ -22,7 +22,7 @@ const assignmentFields = ({ generation, protocol, partitions }: AssignmentSummar
   partitions: Object.fromEntries(partitions),
 })
 
-function describeError(group: string, event: HistoryEvent): string {
+function describeEvent(group: string, event: HistoryEvent): string {
   switch (event.kind) {
     case 'joined':
       return `${nameOf(event.member)} joined group ${group}${because(event.reason)}`

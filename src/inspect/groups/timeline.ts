@@ -58,7 +58,7 @@ export function timelineOf(events: readonly HistoryEvent[]): TimelineEvent[] {
     const tookMs = event.kind === 'assigned' && beganAt !== null ? at - beganAt : null
     // Without members, no partitions are assigned, so the rebalance has ended.
     if (event.kind === 'assigned' || event.kind === 'emptied') beganAt = null
-    const text = describeError(event, { nameOf, tookMs })
+    const text = describeEvent(event, { nameOf, tookMs })
     timeline.push({ at, kind: event.kind, text, moved: movedLines(event, nameOf) })
   }
   return timeline.reverse()
@@ -85,7 +85,7 @@ function namesOf(events: readonly HistoryEvent[]): Map<string, string> {
 
 type Naming = { readonly nameOf: (memberId: string) => string; readonly tookMs: number | null }
 
-function describeError(event: HistoryEvent, { nameOf, tookMs }: Naming): string {
+function describeEvent(event: HistoryEvent, { nameOf, tookMs }: Naming): string {
   const { kind, memberId, clientHost, brokerId } = event
   const who = memberId === null ? 'a member' : nameOf(memberId)
   const why = reasonOf(event, nameOf)
