@@ -100,7 +100,7 @@ export async function begin(
         (name) => `the new nodes will not inherit ${name} unless their properties files set it`,
       ),
     ]
-    for (const note of notes) beginning.reporter.warn(note)
+    for (const graduation of notes) beginning.reporter.warn(graduation)
 
     // Voters that only the configuration names cannot change.
     if ((await describeQuorum(cluster)).voters.some(isStatic)) await makeDynamic(cluster)

@@ -22,7 +22,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import type { Reporter } from '../reporter.ts'
 import { begin, hostFaults, readNodeFile, sampleFile, withPorts } from './begin.ts'
 import { openedText } from './messages.ts'
-import { connectAsNode, Mover, startHome } from './mover.ts'
+import { connectAsNode, Mover, startLocalBrokers } from './mover.ts'
 import { assertHomeFits, assertOverridesKept } from './preflight.ts'
 import { Report } from './report.ts'
 
@@ -82,51 +82,53 @@ async function move(
 ): Promise<'done' | 'unconfirmed'> {
   const { host, home } = local
   const { limits } = options
-  const note = { ...(await noteFor(local, report.reporter, options)), ...limits }
+  const graduation = { ...(await planGraduation(local, report.reporter, options)), ...limits }
   const brokers =
-    note.target === 'home'
+    graduation.target === 'home'
       ? brokerIds(host, home).length
-      : note.nodes.filter(({ forBrokers }) => forBrokers !== null).length
+      : graduation.nodes.filter(({ forBrokers }) => forBrokers !== null).length
   if ((limits.replicationFactor ?? 0) > brokers) {
     throw new ClusterError(
       `--replication-factor: the cluster will have ${plural(brokers, 'broker')}`,
     )
   }
-  assertOverridesKept(local, note)
-  writeGraduation(host, home, note)
+  assertOverridesKept(local, graduation)
+  writeGraduation(host, home, graduation)
   // A move can do without the nodes that leave, and a broker must be able to give up a port.
-  const mayFail = note.isTurnedBack
+  const mayFail = graduation.isTurnedBack
   const unlessNeeded = (error: unknown): never[] => {
     if (!mayFail || !(error instanceof ClusterError)) throw error
     report.obstacle(error.message)
     return []
   }
-  await openListeners(host, home, note).catch(unlessNeeded)
-  const running = await (note.target === 'away'
-    ? startHome(local).catch(unlessNeeded)
-    : startHome(local))
+  await openListeners(host, home, graduation).catch(unlessNeeded)
+  const running = await (graduation.target === 'away'
+    ? startLocalBrokers(local).catch(unlessNeeded)
+    : startLocalBrokers(local))
   const closed = running.find(({ remote }) => remote?.fault)
   if (closed !== undefined && !mayFail) {
     throw new ClusterError(`broker ${closed.id} cannot open a listener: ${closed.remote!.fault}`)
   }
-  const opened = note.isTurnedBack ? null : openedText(note)
+  const opened = graduation.isTurnedBack ? null : openedText(graduation)
   if (opened !== null) report.say(opened)
-  const isDone = await new Mover(local, report, note, running).run({ yes: options.yes === true })
+  const isDone = await new Mover(local, report, graduation, running).run({
+    yes: options.yes === true,
+  })
   return isDone ? 'done' : 'unconfirmed'
 }
 
 /** The note in the home, with what this command line changes. */
-async function noteFor(
+async function planGraduation(
   local: LocalCluster,
   reporter: Reporter,
   options: Migration,
 ): Promise<Graduation> {
   const { host, home } = local
   const { to, from, back, port, secure = false } = options
-  const note = readGraduation(host, home)
-  if (note === null) {
+  const graduation = readGraduation(host, home)
+  if (graduation === null) {
     if (to !== undefined) {
-      return begin(local, await startHome(local), {
+      return begin(local, await startLocalBrokers(local), {
         files: to,
         host: options.host,
         port,
@@ -141,31 +143,38 @@ async function noteFor(
     throw new ClusterError(`${first}: jackdaw graduate --to FILE…\n${sampleFile}`)
   }
   if (!from) assertNotGone(host, home)
-  if (secure && !note.hasTls) {
+  if (secure && !graduation.hasTls) {
     throw new ClusterError(
       '--secure can only be set when a migration starts\nRun "jackdaw graduate --back" first.',
     )
   }
-  if (to !== undefined) assertSameFiles(local, note, to)
-  if (note.phase === 'gone') {
-    await checkWayHome(local, note, reporter)
-    const opened = await withAddress(local, note, { host: options.host, port })
-    return { ...note, opened, overrides: {}, target: 'home', phase: 'moving', isTurnedBack: false }
+  if (to !== undefined) assertSameFiles(local, graduation, to)
+  if (graduation.phase === 'gone') {
+    await checkWayHome(local, graduation, reporter)
+    const opened = await withAddress(local, graduation, { host: options.host, port })
+    return {
+      ...graduation,
+      opened,
+      overrides: {},
+      target: 'home',
+      phase: 'moving',
+      isTurnedBack: false,
+    }
   }
-  const [opened] = Object.values(note.opened).flat()
+  const [opened] = Object.values(graduation.opened).flat()
   if (opened !== undefined && (options.host ?? opened.host) !== opened.host) {
     throw new ClusterError(
       `the migration was started with --host ${opened.host}\nRun "jackdaw graduate --back" first.`,
     )
   }
-  if (back && !note.isTurnedBack) {
-    const target = note.target === 'away' ? 'home' : 'away'
-    return { ...note, target, phase: 'agreed', isTurnedBack: true }
+  if (back && !graduation.isTurnedBack) {
+    const target = graduation.target === 'away' ? 'home' : 'away'
+    return { ...graduation, target, phase: 'agreed', isTurnedBack: true }
   }
-  const target = to ? 'away' : from ? 'home' : note.target
-  if (target === note.target) return note
+  const target = to ? 'away' : from ? 'home' : graduation.target
+  if (target === graduation.target) return graduation
   // --from during a move away turns it back, and --to after that begins it again.
-  return { ...note, target, phase: 'moving', isTurnedBack: !note.isTurnedBack }
+  return { ...graduation, target, phase: 'moving', isTurnedBack: !graduation.isTurnedBack }
 }
 
 function assertSameFiles(
@@ -187,20 +196,22 @@ function assertSameFiles(
 /** Runs before the local brokers start, because they serve clients as soon as they join. */
 async function checkWayHome(
   local: LocalCluster,
-  note: Graduation,
+  graduation: Graduation,
   reporter: Reporter,
 ): Promise<void> {
-  const cluster = connectAsNode(local, note, [])
+  const cluster = connectAsNode(local, graduation, [])
   try {
     const { clusterId } = await describeCluster(cluster)
-    if (clusterId === note.clusterId)
-      return await assertHomeFits(local, cluster, { note, reporter })
+    if (clusterId === graduation.clusterId)
+      return await assertHomeFits(local, cluster, { graduation, reporter })
     throw new ClusterError(
-      `a different cluster (${clusterId}) is now running on ${addressesOf(note)}`,
+      `a different cluster (${clusterId}) is now running on ${addressesOf(graduation)}`,
     )
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    throw new ClusterError(`the cluster on ${addressesOf(note)} is unreachable\nStart it first.`)
+    throw new ClusterError(
+      `the cluster on ${addressesOf(graduation)} is unreachable\nStart it first.`,
+    )
   } finally {
     cluster.close()
   }

@@ -1,4 +1,4 @@
-/** Takes the steps of a move until it is complete, or until the user has to agree. */
+/** Executes the steps of a migration until it's complete, or needs the user's confirmation. */
 
 import { plural, sizeText } from '../../base/format.ts'
 import { describeCluster, unregisterBroker } from '../../client/admin/cluster.ts'
@@ -28,46 +28,59 @@ import { isCoordinatorTopic, type Move } from '../replicas.ts'
 import { duplicatesWarning, named, startText } from './messages.ts'
 import { assertOverridesKept } from './preflight.ts'
 import type { Report } from './report.ts'
-import { awaitLeaders, handOver, lookAt, measure, reassign, throttle } from './requests.ts'
+import {
+  awaitLeaders,
+  handOver,
+  measure,
+  readClusterState,
+  reassign,
+  throttle,
+} from './requests.ts'
 import { Safeguards } from './safeguards.ts'
 import { type Staying, stayingNodes } from './staying.ts'
 import { type ClusterState, nextStep, type Step, type TargetState } from './steps.ts'
 
-const lookAgainMs = 200
-const measureEveryMs = 1000
+const pollIntervalMs = 200
+const measureIntervalMs = 1000
 /**
- * Clients know the new brokers only from the old ones. So these stay for this long after the last
- * change of a leader. franz-go asks for metadata at most every 5 s.
+ * Clients discover the new brokers through the old ones, so the old ones stay for this long after
+ * the last leader change. franz-go refreshes its metadata at most every 5 s.
  */
-const followMs = 6000
-/** A call that takes longer is reported, and repeated. */
+const clientSwitchMs = 6000
+/** A call that takes longer is reported and retried. */
 const callTimeoutMs = 15_000
-/** A step that was taken twice, or a node that has just changed. The next look shows which. */
-const passing: readonly ErrorName[] = ['DUPLICATE_VOTER', 'VOTER_NOT_FOUND', 'BROKER_NOT_AVAILABLE']
+/** A step was repeated, or a node has just changed. The next read of the state shows which. */
+const transientErrors: readonly ErrorName[] = [
+  'DUPLICATE_VOTER',
+  'VOTER_NOT_FOUND',
+  'BROKER_NOT_AVAILABLE',
+]
 
-export function startHome({ host, home }: LocalCluster): Promise<BrokerProcess[]> {
+export function startLocalBrokers({ host, home }: LocalCluster): Promise<BrokerProcess[]> {
   const all = brokerIds(host, home)
   return startBrokers(host, home, { all, ids: all })
 }
 
-/** Connects as a node does, because only the listener between brokers reaches all of them. */
+/** Connects to the inter-broker listener, which is the only one that every node has. */
 export function connectAsNode(
   { host, home }: LocalCluster,
   { nodes, interBrokerListener, hasTls }: Graduation,
   brokers: readonly BrokerProcess[],
 ): Cluster {
   const listeners = [
-    ...brokers.map((each) => listenerNamed(listenersOf(each), interBrokerListener)),
+    ...brokers.map((broker) => listenerNamed(listenersOf(broker), interBrokerListener)),
     ...nodes.map(({ forBrokers }) => forBrokers),
   ]
-  const bootstrap = listeners.flatMap((each) => (each ? { host: each.host, port: each.port } : []))
-  const kept = hasTls ? keptCertificate(host, home) : null
+  const bootstrap = listeners.flatMap((listener) =>
+    listener ? { host: listener.host, port: listener.port } : [],
+  )
+  const identity = hasTls ? keptCertificate(host, home) : null
   const net =
-    kept === null
+    identity === null
       ? systemHost.net
       : tlsNet({
-          authorities: [kept.authority],
-          identity: { chain: kept.certificate, key: kept.key },
+          authorities: [identity.authority],
+          identity: { chain: identity.certificate, key: identity.key },
           checksHost: false,
         })
   return new Cluster({
@@ -85,58 +98,61 @@ export class Mover {
   readonly #cluster: Cluster
   readonly #staying: Staying
   readonly #safeguards: Safeguards
-  #note: Graduation
-  /** The topics that this process has throttled. Null: no throttle is left from any process. */
+  #graduation: Graduation
+  /**
+   * The topics that this process has throttled. Null once all throttles are removed, including
+   * those of an interrupted run.
+   */
   #throttled: Set<string> | null = new Set()
   #measuredAtMs = Number.NEGATIVE_INFINITY
-  /** Since when the brokers of the goal lead all partitions, as far as this process has seen. */
-  #ledSinceMs: number | null = null
-  #hasExplained = false
+  /** When this process first saw the target brokers lead every partition. */
+  #leadersMovedAtMs: number | null = null
+  #hasExplainedJoin = false
   #hasAskedToStop = false
 
-  /** `running`: the brokers of the home. */
+  /** `running` are the local brokers. */
   constructor(
     local: LocalCluster,
     report: Report,
-    note: Graduation,
+    graduation: Graduation,
     running: readonly BrokerProcess[],
   ) {
     this.#local = local
     this.#report = report
-    this.#note = note
-    this.#staying = stayingNodes(note, running)
-    this.#cluster = connectAsNode(local, note, running)
+    this.#graduation = graduation
+    this.#staying = stayingNodes(graduation, running)
+    this.#cluster = connectAsNode(local, graduation, running)
     this.#safeguards = new Safeguards(local, this.#cluster, {
-      note,
+      graduation,
       report,
-      staying: this.#brokers,
+      staying: this.#targetBrokers,
     })
   }
 
-  /** Resolves with false if the user has not agreed to the last step. */
+  /** Resolves with false if the user doesn't confirm the removal of the old brokers. */
   async run({ yes }: { yes: boolean }): Promise<boolean> {
     try {
       for (;;) {
         try {
-          const seen = await this.#look()
-          const step = nextStep(seen, this.#goal)
-          if (step.kind !== 'copy' && step.kind !== 'join') await this.#endThrottle(seen)
-          const mayBeLost = this.#clientsMayBeLost(step, seen)
-          if (!(await this.#safeguards.allow(step, seen))) await this.#pause()
+          const state = await this.#readState()
+          const step = nextStep(state, this.#targetState)
+          if (step.kind !== 'copy' && step.kind !== 'join') await this.#endThrottle(state)
+          const areOldBrokersNeeded = this.#clientsNeedOldBrokers(step, state)
+          if (!(await this.#safeguards.allow(step, state))) await this.#pause()
           else if (step.kind === 'ask') {
-            if (!(await this.#ask(yes))) return false
-          } else if (step.kind === 'leave' && mayBeLost) {
+            if (!(await this.#confirmRemoval(yes))) return false
+          } else if (step.kind === 'leave' && areOldBrokersNeeded) {
             this.#report.reporter.progress('waiting for clients to switch over')
             await this.#pause()
           } else if (step.kind === 'leave') {
-            const isAway = this.#note.target === 'away'
-            if (await (isAway ? this.#leaveHome() : this.#comeHome(seen))) return true
-          } else await this.#take(step, seen)
+            const isAway = this.#graduation.target === 'away'
+            if (await (isAway ? this.#finishMoveAway() : this.#finishMoveBack(state))) return true
+          } else await this.#executeStep(step, state)
         } catch (error) {
           if (!(error instanceof KafkaError)) throw error
-          if (error.fate === 'final' && !passing.includes(error.error)) throw error
-          this.#ledSinceMs = null
-          this.#report.obstacle(`${obstacleOf(error)}; retrying`)
+          if (error.fate === 'final' && !transientErrors.includes(error.error)) throw error
+          this.#leadersMovedAtMs = null
+          this.#report.obstacle(`${describeObstacle(error)}; retrying`)
           await this.#pause()
         }
       }
@@ -146,53 +162,58 @@ export class Mover {
     }
   }
 
-  #clientsMayBeLost({ kind }: Step, { brokers }: ClusterState): boolean {
+  #clientsNeedOldBrokers({ kind }: Step, { brokers }: ClusterState): boolean {
     const now = this.#local.host.clock.monotonic()
-    if (['join', 'offline', 'copy', 'lead'].includes(kind)) this.#ledSinceMs = null
-    else this.#ledSinceMs ??= now
-    const hasOld = brokers.some((id) => !this.#brokers.includes(id))
-    return hasOld && now - (this.#ledSinceMs ?? now) < followMs
+    if (['join', 'offline', 'copy', 'lead'].includes(kind)) this.#leadersMovedAtMs = null
+    else this.#leadersMovedAtMs ??= now
+    const hasOld = brokers.some((id) => !this.#targetBrokers.includes(id))
+    return hasOld && now - (this.#leadersMovedAtMs ?? now) < clientSwitchMs
   }
 
-  get #brokers(): readonly number[] {
+  get #targetBrokers(): readonly number[] {
     return this.#staying.brokers
   }
 
-  get #goal(): TargetState {
+  get #targetState(): TargetState {
     const { controllers } = this.#staying
-    const { target, phase } = this.#note
+    const { target, phase } = this.#graduation
     const voterCount = target === 'away' ? controllers.length : votersWanted(controllers.length)
-    return { brokers: this.#brokers, controllers, voterCount, isAgreed: phase === 'agreed' }
+    return { brokers: this.#targetBrokers, controllers, voterCount, isAgreed: phase === 'agreed' }
   }
 
   get #destination(): string {
-    return named(this.#note.target === 'away' ? 'node' : 'broker', this.#brokers)
+    return named(this.#graduation.target === 'away' ? 'node' : 'broker', this.#targetBrokers)
   }
 
-  #look(): Promise<ClusterState> {
-    return lookAt(this.#cluster, this.#note.clusterId, (topics) => this.#copiesOf(topics))
+  #readState(): Promise<ClusterState> {
+    return readClusterState(this.#cluster, this.#graduation.clusterId, (topics) =>
+      this.#chooseReplicationFactors(topics),
+    )
   }
 
-  /** Notes the replication factor of a topic before the move changes it. */
-  #copiesOf(topics: readonly TopicDescription[]): number[] {
+  /**
+   * Saves each new topic's replication factor first, because the migration adds replicas
+   * temporarily, and a resumed run needs the original.
+   */
+  #chooseReplicationFactors(topics: readonly TopicDescription[]): number[] {
     const keyOf = ({ topicId, name }: TopicDescription) => topicId ?? name
     const added = topics
-      .filter((topic) => !Object.hasOwn(this.#note.copies, keyOf(topic)))
+      .filter((topic) => !Object.hasOwn(this.#graduation.copies, keyOf(topic)))
       .map((topic) => [keyOf(topic), topic.partitions[0]?.replicas.length ?? 1])
     if (added.length > 0)
-      this.#write({ copies: { ...this.#note.copies, ...Object.fromEntries(added) } })
-    const { copies, replicationFactor, isTurnedBack } = this.#note
+      this.#save({ copies: { ...this.#graduation.copies, ...Object.fromEntries(added) } })
+    const { copies, replicationFactor, isTurnedBack } = this.#graduation
     return topics.map((topic) => {
-      const least = Math.max(
+      const minimum = Math.max(
         replicationFactor ?? 1,
         isCoordinatorTopic(topic.name) ? internalCopies : 1,
       )
-      const wanted = Math.max(copies[keyOf(topic)]!, isTurnedBack ? 1 : least)
-      return Math.min(wanted, this.#brokers.length)
+      const wanted = Math.max(copies[keyOf(topic)]!, isTurnedBack ? 1 : minimum)
+      return Math.min(wanted, this.#targetBrokers.length)
     })
   }
 
-  async #take(step: Step, seen: ClusterState): Promise<void> {
+  async #executeStep(step: Step, state: ClusterState): Promise<void> {
     const cluster = this.#cluster
     const report = this.#report
     switch (step.kind) {
@@ -201,21 +222,21 @@ export class Mover {
         return this.#pause()
       case 'offline': {
         const { topic, partition, replicas } = step.partition
-        const down = replicas.filter((id) => !seen.brokers.includes(id))
+        const down = replicas.filter((id) => !state.brokers.includes(id))
         const start = down.length === 0 ? '' : `: start ${named('node', down)} again`
         report.obstacle(`${topic}-${partition} has no leader${start}`)
         return this.#pause()
       }
       case 'copy':
         report.say(`copying the partitions to ${this.#destination}`)
-        await this.#showCopied(seen, step.left)
-        await this.#beginThrottle(seen)
+        await this.#reportCopyProgress(state, step.left)
+        await this.#beginThrottle(state)
         await reassign(cluster, step.moves)
         return this.#pause()
       case 'lead':
         if (
-          this.#note.target === 'home' &&
-          step.moves.some((move) => this.#isLedAway(move, seen))
+          this.#graduation.target === 'home' &&
+          step.moves.some((move) => this.#hasOldLeader(move, state))
         ) {
           report.warnOnce(duplicatesWarning)
         }
@@ -239,33 +260,35 @@ export class Mover {
     }
   }
 
-  #isLedAway({ topic, partition }: Move, { partitions }: ClusterState): boolean {
-    const found = partitions.find((seen) => seen.topic === topic && seen.partition === partition)
-    return !this.#brokers.includes(found!.leader!)
+  #hasOldLeader({ topic, partition }: Move, { partitions }: ClusterState): boolean {
+    const found = partitions.find(
+      (candidate) => candidate.topic === topic && candidate.partition === partition,
+    )
+    return !this.#targetBrokers.includes(found!.leader!)
   }
 
   async #explainJoin(ids: readonly number[]): Promise<void> {
-    if (this.#note.target === 'home') {
+    if (this.#graduation.target === 'home') {
       return this.#report.obstacle(`waiting for ${named('broker', ids)}: "jackdaw start"`)
     }
-    if (this.#hasExplained)
+    if (this.#hasExplainedJoin)
       return this.#report.reporter.progress(`waiting for ${named('node', ids)}`)
     const { features } = await describeFeatures(this.#cluster)
     const level = features.find(({ name }) => name === 'metadata.version')?.level ?? 0
     const release = metadataVersion(level)?.name.split('-')[0] ?? '4.0'
-    this.#report.say(startText(this.#note, { ids, release }))
+    this.#report.say(startText(this.#graduation, { ids, release }))
     this.#report.say(`waiting for ${named('node', ids)}; Ctrl-C is safe at any time`)
-    this.#hasExplained = true
+    this.#hasExplainedJoin = true
   }
 
-  /** Throws if the disks have no room for what is left. */
-  async #showCopied(seen: ClusterState, left: number): Promise<void> {
+  /** Throws if the remaining data doesn't fit on the target brokers' disks. */
+  async #reportCopyProgress(state: ClusterState, left: number): Promise<void> {
     const now = this.#local.host.clock.monotonic()
-    if (now - this.#measuredAtMs < measureEveryMs) return
+    if (now - this.#measuredAtMs < measureIntervalMs) return
     const { copiedBytes, totalBytes, usableBytes } = await measure(
       this.#cluster,
-      seen,
-      this.#brokers,
+      state,
+      this.#targetBrokers,
     )
     this.#measuredAtMs = now
     if (totalBytes - copiedBytes > usableBytes) {
@@ -280,35 +303,37 @@ export class Mover {
   }
 
   async #beginThrottle({ partitions }: ClusterState): Promise<void> {
-    if (this.#note.throttle === null) return
+    if (this.#graduation.throttle === null) return
     this.#throttled ??= new Set()
     const known = this.#throttled
-    const topics = new Set(partitions.map(({ topic }) => topic).filter((each) => !known.has(each)))
-    if (topics.size > 0) await throttle(this.#cluster, topics, this.#note.throttle)
+    const topics = new Set(
+      partitions.map(({ topic }) => topic).filter((topic) => !known.has(topic)),
+    )
+    if (topics.size > 0) await throttle(this.#cluster, topics, this.#graduation.throttle)
     for (const topic of topics) known.add(topic)
   }
 
   async #endThrottle({ partitions }: ClusterState): Promise<void> {
-    if (this.#note.throttle === null || this.#throttled === null) return
+    if (this.#graduation.throttle === null || this.#throttled === null) return
     await throttle(this.#cluster, new Set(partitions.map(({ topic }) => topic)), null)
     this.#throttled = null
   }
 
-  async #ask(yes: boolean): Promise<boolean> {
+  async #confirmRemoval(yes: boolean): Promise<boolean> {
     const { host, home } = this.#local
     const old =
-      this.#note.target === 'away'
+      this.#graduation.target === 'away'
         ? named('broker', brokerIds(host, home))
         : named(
             'node',
-            this.#note.nodes.map(({ id }) => id),
+            this.#graduation.nodes.map(({ id }) => id),
           )
     this.#report.say(
       `all partitions are led by ${this.#destination}, and still have their replicas on ${old}`,
     )
     const question = `Remove ${old} from the cluster and delete the records stored there?`
     if (yes || (await this.#report.reporter.confirm(question))) {
-      this.#write({ phase: 'agreed' })
+      this.#save({ phase: 'agreed' })
       return true
     }
     this.#report.say(
@@ -318,26 +343,29 @@ export class Mover {
     return false
   }
 
-  /** Stops the brokers of the home. False if they have got a new partition at the last moment. */
-  async #leaveHome(): Promise<boolean> {
+  /**
+   * Stops and unregisters the local brokers. If they were assigned a new partition at the last
+   * moment, restarts them and resolves with false.
+   */
+  async #finishMoveAway(): Promise<boolean> {
     const { host, home } = this.#local
     const ids = brokerIds(host, home)
     const hasRegistry = plannedRegistryUrl(host, home) !== null
-    // With the lock, no tool starts the brokers again.
+    // The lock keeps other commands from restarting the brokers.
     const hasLeft = await withHome(host, home, async () => {
       await stopBrokers(host, home, ids)
-      if (nextStep(await this.#look(), this.#goal).kind !== 'leave') return false
+      if (nextStep(await this.#readState(), this.#targetState).kind !== 'leave') return false
       await this.#unregister(ids)
       await closeListeners(host, home)
-      this.#write({ phase: 'gone', copies: {}, throttle: null, replicationFactor: null })
+      this.#save({ phase: 'gone', copies: {}, throttle: null, replicationFactor: null })
       return true
     })
     if (!hasLeft) {
-      assertOverridesKept(this.#local, this.#note)
-      await startHome(this.#local)
+      assertOverridesKept(this.#local, this.#graduation)
+      await startLocalBrokers(this.#local)
       return false
     }
-    const addresses = addressesOf(this.#note)
+    const addresses = addressesOf(this.#graduation)
     this.#report.say(`${named('broker', ids)} stopped`)
     this.#report.say(`\nThis cluster now runs on ${addresses}.`)
     this.#report.say(
@@ -351,10 +379,13 @@ export class Mover {
     return true
   }
 
-  /** The other nodes need the controller for an orderly stop. False while they still run. */
-  async #comeHome({ brokers }: ClusterState): Promise<boolean> {
+  /**
+   * Unregisters the remote nodes. Resolves with false while they still run, because they need the
+   * controller for a controlled shutdown.
+   */
+  async #finishMoveBack({ brokers }: ClusterState): Promise<boolean> {
     const { host, home } = this.#local
-    const running = brokers.filter((id) => !this.#brokers.includes(id))
+    const running = brokers.filter((id) => !this.#targetBrokers.includes(id))
     if (running.length > 0) {
       if (!this.#hasAskedToStop)
         this.#report.say(
@@ -366,12 +397,12 @@ export class Mover {
       return false
     }
     const { nodes } = await describeCluster(this.#cluster, { includeFenced: true })
-    const ids = new Set([...nodes, ...this.#note.nodes].map(({ id }) => id))
-    await this.#unregister([...ids].filter((id) => !this.#brokers.includes(id)))
+    const ids = new Set([...nodes, ...this.#graduation.nodes].map(({ id }) => id))
+    await this.#unregister([...ids].filter((id) => !this.#targetBrokers.includes(id)))
     await closeListeners(host, home)
     removeGraduation(host, home)
-    const addresses = (await startHome(this.#local)).map(({ address }) => address).join(',')
-    const hadPorts = Object.values(this.#note.opened).flat().length > 0
+    const addresses = (await startLocalBrokers(this.#local)).map(({ address }) => address).join(',')
+    const hadPorts = Object.values(this.#graduation.opened).flat().length > 0
     const closed = hadPorts ? ' The ports for other nodes are closed.' : ''
     this.#report.say(`\nThis cluster now runs on ${addresses}.${closed}`)
     return true
@@ -386,18 +417,18 @@ export class Mover {
     }
   }
 
-  #write(changes: Partial<Graduation>): void {
-    this.#note = { ...this.#note, ...changes }
-    writeGraduation(this.#local.host, this.#local.home, this.#note)
+  #save(changes: Partial<Graduation>): void {
+    this.#graduation = { ...this.#graduation, ...changes }
+    writeGraduation(this.#local.host, this.#local.home, this.#graduation)
   }
 
   #pause(): Promise<void> {
-    return pause(this.#local.host.clock, lookAgainMs)
+    return pause(this.#local.host.clock, pollIntervalMs)
   }
 }
 
-/** The message of a timeout has only the name of the call and times. Its cause says more. */
-export function obstacleOf(error: KafkaError): string {
+/** A timeout's own message only has the call's name and timestamps, so this shows its cause. */
+export function describeObstacle(error: KafkaError): string {
   if (error.error !== 'REQUEST_TIMED_OUT') return error.message
   const cause = error.cause instanceof KafkaError ? ` (${error.cause.message})` : ''
   return (

@@ -98,16 +98,16 @@ export function readLocalBroker({ host, home }: LocalCluster, id: number): NodeS
 export async function describeOtherNode(
   { host: { disk } }: LocalCluster,
   cluster: Cluster,
-  { id, note }: { id: number; note: Graduation },
+  { id, graduation }: { id: number; graduation: Graduation },
 ): Promise<NodeSettings & { id: number; hidden: string[] }> {
   // A node that joined later most likely has the settings of the others.
-  const node = note.nodes.find((other) => other.id === id) ?? note.nodes[0]!
+  const node = graduation.nodes.find((other) => other.id === id) ?? graduation.nodes[0]!
   const file =
     disk.stat(node.readyFile) === null
       ? new Map(Object.entries(node.authorizerConfigs ?? {}))
       : parseProperties(decodeProperties(disk.readFile(node.readyFile), node.readyFile))
   const { configs, hidden } = await describeBroker(cluster, id, file)
-  const { opened, interBrokerListener } = note
+  const { opened, interBrokerListener } = graduation
   const isInternal = Object.values(opened).every((all) => listenerNamed(all, interBrokerListener))
   const listeners = findClientListeners(configs, isInternal ? [interBrokerListener] : [])
   const unknown = authorizerConfigs.filter((name) => hidden.includes(name))

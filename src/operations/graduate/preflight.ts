@@ -18,11 +18,11 @@ import { findShorterGroupRetention } from './retention.ts'
 export async function assertHomeFits(
   local: LocalCluster,
   cluster: Cluster,
-  { note, reporter }: { note: Graduation; reporter: Reporter },
+  { graduation, reporter }: { graduation: Graduation; reporter: Reporter },
 ): Promise<void> {
   const { nodes } = await describeCluster(cluster)
   const sources = await Promise.all(
-    nodes.map(({ id }) => describeOtherNode(local, cluster, { id, note })),
+    nodes.map(({ id }) => describeOtherNode(local, cluster, { id, graduation })),
   )
   const targets = brokerIds(local.host, local.home).map((id) => readLocalBroker(local, id))
   const brokers = targets.filter(({ configs }) => configs.get('process.roles') !== 'controller')

@@ -17,7 +17,7 @@ import { describeAllTopics } from '../replicas.ts'
 import type { ClusterState } from './steps.ts'
 
 /** `copiesOf`: how many replicas the partitions of each of these topics need. */
-export async function lookAt(
+export async function readClusterState(
   cluster: Cluster,
   clusterId: string,
   copiesOf: (topics: readonly TopicDescription[]) => readonly number[],

@@ -32,7 +32,7 @@ const topicsNamedMax = 3
 export class Safeguards {
   readonly #local: LocalCluster
   readonly #cluster: Cluster
-  readonly #note: Graduation
+  readonly #graduation: Graduation
   readonly #report: Report
   readonly #staying: readonly number[]
   readonly #verifier: ReplicaVerifier
@@ -47,16 +47,20 @@ export class Safeguards {
   constructor(
     local: LocalCluster,
     cluster: Cluster,
-    { note, report, staying }: { note: Graduation; report: Report; staying: readonly number[] },
+    {
+      graduation,
+      report,
+      staying,
+    }: { graduation: Graduation; report: Report; staying: readonly number[] },
   ) {
     this.#local = local
     this.#cluster = cluster
-    this.#note = note
+    this.#graduation = graduation
     this.#report = report
     this.#staying = staying
     this.#verifier = new ReplicaVerifier(cluster, {
       clock: local.host.clock,
-      bytesPerSecond: note.isTurnedBack ? null : note.throttle,
+      bytesPerSecond: graduation.isTurnedBack ? null : graduation.throttle,
       onProgress: (left) =>
         report.reporter.progress(`verifying, ${plural(left, 'partition')} to go`),
     })
@@ -94,7 +98,7 @@ export class Safeguards {
   }
 
   async #compareBrokers({ brokers }: ClusterState): Promise<void> {
-    const [local, cluster, note] = [this.#local, this.#cluster, this.#note]
+    const [local, cluster, graduation] = [this.#local, this.#cluster, this.#graduation]
     const { host, home } = local
     const localIds = brokerIds(host, home)
     const locals = await Promise.all(
@@ -103,15 +107,15 @@ export class Safeguards {
         .map((broker) => describeLocalBroker(local, cluster, broker)),
     )
     const lost = locals.flatMap(({ id, started }) =>
-      findLostOverrides(id, note.overrides ?? {}, started),
+      findLostOverrides(id, graduation.overrides ?? {}, started),
     )
     if (lost.length > 0) refuseLostOverrides(lost)
     const others = await Promise.all(
       brokers
         .filter((id) => !localIds.includes(id))
-        .map((id) => describeOtherNode(local, cluster, { id, note })),
+        .map((id) => describeOtherNode(local, cluster, { id, graduation })),
     )
-    const isAway = note.target === 'away'
+    const isAway = graduation.target === 'away'
     const [sources, targets] = isAway ? [locals, others] : [others, locals]
     const missing = findMissingListeners(sources, targets, { everywhere: isAway })
     const faults = [
@@ -119,7 +123,7 @@ export class Safeguards {
       ...missing.faults,
       ...findShorterGroupRetention(sources, targets),
     ]
-    if (note.isTurnedBack) {
+    if (graduation.isTurnedBack) {
       // These brokers have served clients all along, so a rollback opens nothing that was closed.
       for (const fault of faults) this.#report.warnOnce(fault)
       return
@@ -127,7 +131,7 @@ export class Safeguards {
     // Without an authorizer on the old brokers, no value could widen access.
     const hasAuthorizer = locals.some(({ configs }) => configs.get('authorizer.class.name'))
     for (const { id, name, hidden } of isAway && hasAuthorizer ? others : []) {
-      const isRecorded = note.nodes.some((node) => node.id === id && node.authorizerConfigs)
+      const isRecorded = graduation.nodes.some((node) => node.id === id && node.authorizerConfigs)
       for (const config of hidden) {
         const text = `${name}: ${config} is set, but not in its .ready.properties file`
         if (isRecorded) faults.push(text)
@@ -175,7 +179,7 @@ export class Safeguards {
       for (const name of plan.conflicts) {
         conflicts.push(`${topic}: ${name} differs between ${named('broker', [...old])}`)
       }
-      const place = named(this.#note.target === 'away' ? 'node' : 'broker', this.#staying)
+      const place = named(this.#graduation.target === 'away' ? 'node' : 'broker', this.#staying)
       for (const gain of plan.gains) tell(`on ${place}, ${describeDifference(gain)}, for`, topic)
       for (const pin of plan.pins) {
         tell(`on ${place}, ${describeDifference(pin)}; setting ${pin.name}=${pin.source} on`, topic)
@@ -225,7 +229,7 @@ export class Safeguards {
     { brokers }: ClusterState,
     { isComplete }: { isComplete: boolean },
   ): Promise<boolean> {
-    const { isTurnedBack, clusterId } = this.#note
+    const { isTurnedBack, clusterId } = this.#graduation
     const isOld = (id: number) => !this.#stays(id) && brokers.includes(id)
     const placements = partitions.map(({ topic, topicId, partition, replicas, isr }) => {
       const [alive, inSync] = [replicas.filter(isOld), isr.filter(isOld)]

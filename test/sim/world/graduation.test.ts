@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest'
 import { pause } from '../../../src/host/clock.ts'
-import { handOver, lookAt, reassign } from '../../../src/operations/graduate/requests.ts'
+import { handOver, readClusterState, reassign } from '../../../src/operations/graduate/requests.ts'
 import { nextStep } from '../../../src/operations/graduate/steps.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import { clusterId } from './broker.ts'
@@ -32,7 +32,7 @@ class MovingWorld extends ClusterWorld {
     const { admin, machine } = this.client
     while (!this.hasMoved) {
       try {
-        const seen = await lookAt(admin, clusterId, (topics) => topics.map(() => 3))
+        const seen = await readClusterState(admin, clusterId, (topics) => topics.map(() => 3))
         const step = nextStep(seen, goal)
         this.trace.add('graduate', step.kind)
         if (step.kind === 'lead') await handOver(admin, step.moves)
