@@ -24,20 +24,23 @@ interface Task {
   readonly run: () => void
 }
 
-interface Shortening {
-  /** The log start in the checkpoint. It may have moved since. */
+interface PendingRemoval {
+  /**
+   * The checkpointed log start offset. Only segments below it may go, even if the log's start has
+   * advanced since.
+   */
   readonly start: bigint
-  /** Those of the log when the checkpoint was written. */
+  /** The log's truncation count when the checkpoint was written. */
   readonly truncations: number
 }
 
-const flushLookMs = 1000
+const flushCheckMs = 1000
 /**
- * The segments that retention removes before the broker does its other work. Each has several files
- * to rename.
+ * How many segments retention removes before it yields to the event loop. Each has several files to
+ * rename.
  */
-export const removedAtOnceMax = 20
-/** How long a look for such segments may occupy the event loop at a time. */
+export const segmentsPerTurnMax = 20
+/** How long the search for expired segments may block the event loop. */
 const sliceMs = 10
 
 export class Maintenance {
@@ -45,7 +48,7 @@ export class Maintenance {
   readonly #timers = new Map<Task, Cancel>()
   readonly #cleaner: Cleaner
   /** The logs that may still have segments below their start. */
-  readonly #toShorten = new Map<PartitionLog, Shortening>()
+  readonly #pendingRemovals = new Map<PartitionLog, PendingRemoval>()
   #cancelRemoval: Cancel | null = null
   #closed = false
 
@@ -67,17 +70,18 @@ export class Maintenance {
     every(
       () => settings().get('replica.high.watermark.checkpoint.interval.ms'),
       () =>
-        this.#eachDirectory(
-          (each) => void each.writeCheckpointLater('highWatermark', (log) => log.highWatermark),
+        this.#forEachDirectory(
+          (directory) =>
+            void directory.writeCheckpointLater('highWatermark', (log) => log.highWatermark),
         ),
     )
     every(
       () => settings().get('log.flush.offset.checkpoint.interval.ms'),
-      () => this.#eachDirectory((each) => this.checkpointRecoveryPoints(each)),
+      () => this.#forEachDirectory((directory) => this.checkpointRecoveryPoints(directory)),
     )
     every(
       () => settings().get('log.flush.start.offset.checkpoint.interval.ms'),
-      () => this.#eachDirectory((each) => this.checkpointLogStarts(each)),
+      () => this.#forEachDirectory((directory) => this.checkpointLogStarts(directory)),
     )
     every(
       () => settings().get('log.retention.check.interval.ms'),
@@ -89,10 +93,10 @@ export class Maintenance {
       () => this.#expireProducers(clock.now()),
     )
     every(
-      () => Math.min(flushLookMs, Number(settings().get('log.flush.scheduler.interval.ms'))),
+      () => Math.min(flushCheckMs, Number(settings().get('log.flush.scheduler.interval.ms'))),
       () => {
         const now = clock.now()
-        this.#eachLog((log) => log.tick(now))
+        this.#forEachLog((log) => log.tick(now))
       },
     )
     this.#expireProducers(clock.now())
@@ -111,33 +115,34 @@ export class Maintenance {
     void this.#applyRetention(now, () => true)
     const { logger } = this.#options
     const metadataLog = this.#options.metadataLog()
-    if (metadataLog !== null) this.#retain(metadataLog, () => removeInOrder(metadataLog, logger))
+    if (metadataLog !== null)
+      this.#logFailures(metadataLog, () => removeInOrder(metadataLog, logger))
   }
 
-  #applyRetention(now: number, isMeant: (log: PartitionLog) => boolean): Promise<void> {
+  #applyRetention(now: number, isSelected: (log: PartitionLog) => boolean): Promise<void> {
     const { clock } = this.#options
-    return takeInSlices(this.#retainLogs(now, isMeant), { clock, sliceMs })
+    return takeInSlices(this.#retentionSteps(now, isSelected), { clock, sliceMs })
   }
 
   /**
-   * Removal goes on even if the checkpoint cannot be written because the disk is full: it makes
-   * room.
+   * Advances the log start offsets, checkpoints them, and only then removes segments. Removal
+   * continues if a full disk prevents the checkpoint, because it frees space.
    */
-  *#retainLogs(now: number, isMeant: (log: PartitionLog) => boolean): Generator<void> {
+  *#retentionSteps(now: number, isSelected: (log: PartitionLog) => boolean): Generator<void> {
     for (const directory of this.#options.directories) {
-      const logs = [...directory.logs.values()].filter(isMeant)
+      const logs = [...directory.logs.values()].filter(isSelected)
       for (const log of logs) {
         yield* this.#advanceLogStart(log, now)
         yield
       }
       if (this.#closed) return
-      // The start of a future log moves with that of the current log.
-      const held = [...logs, ...directory.futures.values()].filter(isFree)
-      if (!held.some((log) => segmentsBelowStart(log).length > 0)) continue
+      // A future log's start offset follows that of the current log.
+      const eligible = [...logs, ...directory.futures.values()].filter(canApplyRetention)
+      if (!eligible.some((log) => segmentsBelowStart(log).length > 0)) continue
       this.checkpointLogStarts(directory)
-      for (const log of held) {
+      for (const log of eligible) {
         const { logStartOffset: start, truncations } = log
-        this.#toShorten.set(log, { start, truncations })
+        this.#pendingRemovals.set(log, { start, truncations })
       }
     }
     if (this.#cancelRemoval === null) this.#removeSegments()
@@ -147,28 +152,29 @@ export class Maintenance {
     const { logger } = this.#options
     try {
       const steps = advanceLogStart(log, now, logger)
-      while (!this.#closed && isFree(log) && !steps.next().done) yield
+      while (!this.#closed && canApplyRetention(log) && !steps.next().done) yield
     } catch (error) {
       logger.error({ log: log.name, error }, 'retention failed')
     }
   }
 
-  /** Removes the next segments below the log starts, and continues when clients were served. */
+  /** Removes some segments below the log start offsets, and schedules the rest for later turns. */
   #removeSegments(): void {
     const { clock, logger } = this.#options
     this.#cancelRemoval = null
-    let room = removedAtOnceMax
-    for (const [log, { start, truncations }] of this.#toShorten) {
-      // A log that began anew has other records there, and its start may not be in the checkpoint.
-      if (isFree(log) && log.truncations === truncations) {
-        this.#retain(log, () => {
-          room -= removeBelow(start, log, { logger, max: room })
+    let budget = segmentsPerTurnMax
+    for (const [log, { start, truncations }] of this.#pendingRemovals) {
+      // After a truncation, these offsets may hold other records, and the new start may not be
+      // checkpointed yet.
+      if (canApplyRetention(log) && log.truncations === truncations) {
+        this.#logFailures(log, () => {
+          budget -= removeBelow(start, log, { logger, max: budget })
         })
       }
-      if (room === 0) break
-      this.#toShorten.delete(log)
+      if (budget === 0) break
+      this.#pendingRemovals.delete(log)
     }
-    if (this.#toShorten.size === 0 || this.#closed) return
+    if (this.#pendingRemovals.size === 0 || this.#closed) return
     this.#cancelRemoval = clock.schedule(0, () => this.#removeSegments())
   }
 
@@ -190,7 +196,7 @@ export class Maintenance {
     directory.writeCheckpoint('logStart', startToWrite)
   }
 
-  #retain(log: PartitionLog, work: () => void): void {
+  #logFailures(log: PartitionLog, work: () => void): void {
     if (log.closed) return
     try {
       work()
@@ -201,7 +207,7 @@ export class Maintenance {
 
   #expireProducers(now: number): void {
     const expirationMs = this.#options.settings().get('producer.id.expiration.ms')
-    this.#eachLog((log) => log.producers.expire(now, expirationMs))
+    this.#forEachLog((log) => log.producers.expire(now, expirationMs))
   }
 
   #schedule(task: Task, delayMs: number): void {
@@ -213,16 +219,16 @@ export class Maintenance {
     this.#timers.set(task, cancel)
   }
 
-  #eachDirectory(work: (directory: LogDirectory) => void): void {
+  #forEachDirectory(work: (directory: LogDirectory) => void): void {
     for (const directory of this.#options.directories) if (directory.online) work(directory)
   }
 
-  #eachLog(work: (log: PartitionLog) => void): void {
-    this.#eachDirectory((directory) => {
+  #forEachLog(work: (log: PartitionLog) => void): void {
+    this.#forEachDirectory((directory) => {
       for (const log of [...directory.held()]) if (!log.closed) work(log)
     })
   }
 }
 
-/** The cleaner applies retention again after a compaction. */
-const isFree = ({ closed, compacting }: PartitionLog): boolean => !closed && !compacting
+/** A log that is being compacted is skipped. The cleaner applies retention afterwards. */
+const canApplyRetention = ({ closed, compacting }: PartitionLog): boolean => !closed && !compacting

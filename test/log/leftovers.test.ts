@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { offsetName } from '../../src/log/directories/names.ts'
 import type { LogConfig } from '../../src/log/log-config.ts'
-import { removedAtOnceMax } from '../../src/log/maintenance.ts'
+import { segmentsPerTurnMax } from '../../src/log/maintenance.ts'
 import type { PartitionLog } from '../../src/log/partition-log.ts'
 import { SimClock } from '../sim/clock.ts'
 import { SimDisk } from '../sim/disk.ts'
@@ -239,7 +239,7 @@ describe('the order of writes', () => {
     const small = { ...config, retentionBytes: 0 }
     const { logs, clock } = await world(new SimDisk(), { config: () => small })
     const log = logs.create('t', 0, topicId, small)
-    const count = 2 * removedAtOnceMax + 50
+    const count = 2 * segmentsPerTurnMax + 50
     for (let i = 0; i < count; i++) {
       append(log, `k=${i}`)
       log.roll()
@@ -247,7 +247,7 @@ describe('the order of writes', () => {
     log.advanceHighWatermark(log.logEndOffset)
     logs.applyRetention()
     expect(log.logStartOffset).toBe(BigInt(count))
-    expect(log.store.segments.count).toBe(count + 1 - removedAtOnceMax)
+    expect(log.store.segments.count).toBe(count + 1 - segmentsPerTurnMax)
     clock.advance(1)
     expect(log.store.segments.count).toBe(1)
   })
@@ -281,7 +281,7 @@ describe('the order of writes', () => {
     const small = { ...config, retentionBytes: -1 }
     const { logs, clock } = await world(new SimDisk(), { config: () => small })
     const log = logs.create('t', 0, topicId, small)
-    const count = removedAtOnceMax + 50
+    const count = segmentsPerTurnMax + 50
     for (let i = 0; i < count; i++) {
       append(log, `k=${i}`)
       log.roll()
@@ -308,17 +308,17 @@ describe('the order of writes', () => {
       }
       log.advanceHighWatermark(log.logEndOffset)
     }
-    write(removedAtOnceMax + 50)
+    write(segmentsPerTurnMax + 50)
     logs.applyRetention()
     log.restartAt(5n)
     write(3)
     clock.advance(1)
     expect([...log.store.segments].map(({ baseOffset }) => baseOffset)).toEqual([5n, 6n, 7n, 8n])
     // The log grows past its earlier start offset.
-    write(removedAtOnceMax + 60)
+    write(segmentsPerTurnMax + 60)
     logs.applyRetention()
     log.restartAt(5n)
-    write(removedAtOnceMax + 100)
+    write(segmentsPerTurnMax + 100)
     log.advanceLogStartOffset(log.logEndOffset)
     clock.advance(1)
     expect(log.store.segments.first.baseOffset).toBe(5n)
