@@ -21,12 +21,12 @@ import { describeClassic } from './describe.ts'
 import { addToHistory, type GroupEffect, type Step } from './effects.ts'
 import type { GroupEvent, GroupRequest, RequestId } from './events.ts'
 import type { Group } from './group.ts'
+import { type CommonEvent, findLazyHandler } from './lazy-types.ts'
 import { commit } from './offsets/commit.ts'
 import { deleteOffsets } from './offsets/delete.ts'
 import { deleteOffsetsOfDeletedTopics } from './offsets/deleted-topics.ts'
 import { fetchOffsets } from './offsets/fetch.ts'
 import { restoreOffsets } from './offsets/restore.ts'
-import { rareHandler, type UsualEvent } from './rare-kinds.ts'
 import type { World } from './world.ts'
 
 export function step(group: Group, event: GroupEvent, world: World): GroupEffect[] {
@@ -37,11 +37,11 @@ export function step(group: Group, event: GroupEvent, world: World): GroupEffect
 }
 
 function handle(step: Step, event: GroupEvent): void {
-  const handleRare = rareHandler(step.group, event)
-  return handleRare === null ? handleUsual(step, event as UsualEvent) : handleRare(step, event)
+  const handleRare = findLazyHandler(step.group, event)
+  return handleRare === null ? handleUsual(step, event as CommonEvent) : handleRare(step, event)
 }
 
-export function handleUsual(step: Step, event: UsualEvent): void {
+export function handleUsual(step: Step, event: CommonEvent): void {
   switch (event.kind) {
     case 'consumer-heartbeat':
       return consumerHeartbeat(step, event as GroupRequest<'consumer-heartbeat'>)

@@ -11,8 +11,12 @@ import type {
   SavedOffset,
 } from '../../groups/events.ts'
 import { type Group, isVacant, newGroup } from '../../groups/group.ts'
+import {
+  findLazyTypeOfEvent,
+  findLazyTypeOfGroup,
+  loadedHandlers,
+} from '../../groups/lazy-types.ts'
 import { hasOffsetsOf } from '../../groups/offsets/deleted-topics.ts'
-import { kindOfGroup, kindOfRequest, rareHandlers } from '../../groups/rare-kinds.ts'
 import { decodeRecord, encodeRecord, type GroupRecord, groupIdOf } from '../../groups/records.ts'
 import { refuse } from '../../groups/refuse.ts'
 import { completeReplay, replay } from '../../groups/replay.ts'
@@ -25,7 +29,7 @@ import type { CoordinatorJournal, JournalMarker, RecordListener } from '../coord
 import type { Logger } from '../logger.ts'
 import { logGroupEvent } from './event-log.ts'
 import type { History } from './history.ts'
-import { loadKind } from './load-kind.ts'
+import { loadGroupType } from './load-group-type.ts'
 import type { PartitionOffset } from './offset-history.ts'
 import { Timers } from './timers.ts'
 
@@ -65,8 +69,8 @@ export class Shard {
       onMarker: (ended) => this.#replayEnd(ended),
       prepare: async () => {
         for (const group of this.#groups.values()) {
-          const kind = kindOfGroup(group)
-          if (kind !== null) await loadKind(kind)
+          const kind = findLazyTypeOfGroup(group)
+          if (kind !== null) await loadGroupType(kind)
         }
       },
       counts: () => ({ groups: this.#groups.size }),
@@ -92,9 +96,9 @@ export class Shard {
   }
 
   request<E extends RequestEvent>(groupId: string, event: E): Promise<OutcomeOf<E>> {
-    const kind = kindOfRequest(event)
-    if (kind !== null && !rareHandlers.has(kind)) {
-      return loadKind(kind).then(() => this.request(groupId, event))
+    const kind = findLazyTypeOfEvent(event)
+    if (kind !== null && !loadedHandlers.has(kind)) {
+      return loadGroupType(kind).then(() => this.request(groupId, event))
     }
     if (this.#state.isActive && this.#isFenced(event)) {
       return Promise.resolve(refuse(event, 'INVALID_PRODUCER_EPOCH') as OutcomeOf<E>)

@@ -1,12 +1,12 @@
 /** Members of a share group: heartbeats, assignments, sessions, and which partitions have state. */
 import { beforeAll, describe, expect, test } from 'vitest'
-import { loadKind } from '../../../src/broker/groups/load-kind.ts'
+import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
 import type { ShareHeartbeatEvent } from '../../../src/groups/share/events.ts'
 import { held } from '../consumer/consumer-client.ts'
 import { defaults, GroupHarness, topicId } from '../harness.ts'
 import { answerInitialization, joinShare, shareHeartbeat } from './share-client.ts'
 
-beforeAll(() => loadKind('share'))
+beforeAll(() => loadGroupType('share'))
 
 /** A group whose partitions of topic t have share state, and its member `a`. */
 function started() {

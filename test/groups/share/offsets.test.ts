@@ -1,11 +1,11 @@
 /** Offsets of share groups for administrators, and the deletion of groups. */
 import { beforeAll, expect, test } from 'vitest'
-import { loadKind } from '../../../src/broker/groups/load-kind.ts'
+import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
 import { summaryOf } from '../../../src/groups/describe.ts'
 import { GroupHarness, topicId } from '../harness.ts'
 import { answerInitialization, joinShare, shareHeartbeat } from './share-client.ts'
 
-beforeAll(() => loadKind('share'))
+beforeAll(() => loadGroupType('share'))
 
 const alter = (harness: GroupHarness, topics: Record<string, Record<number, number>>) =>
   harness.request({

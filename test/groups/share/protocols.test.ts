@@ -1,11 +1,11 @@
 import { beforeAll, expect, test } from 'vitest'
-import { loadKind } from '../../../src/broker/groups/load-kind.ts'
+import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
 import { summaryOf } from '../../../src/groups/describe.ts'
 import type { RequestEvent } from '../../../src/groups/events.ts'
 import { joinEvent, syncEvent } from '../classic-requests.ts'
 import { GroupHarness } from '../harness.ts'
 
-beforeAll(() => loadKind('share'))
+beforeAll(() => loadGroupType('share'))
 
 /** A coordinator that has loaded an empty share group. */
 function withShareGroup(): GroupHarness {

@@ -1,6 +1,6 @@
 /** Members of a streams group join, get tasks and leave. */
 import { beforeAll, expect, test } from 'vitest'
-import { loadKind } from '../../../src/broker/groups/load-kind.ts'
+import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
 import { statusCodes } from '../../../src/groups/streams/status.ts'
 import { noTasks } from '../../../src/groups/streams/tasks.ts'
 import { streamsDefaults } from '../harness.ts'
@@ -17,7 +17,7 @@ import {
 } from './streams-client.ts'
 import { listed, tasks, topic, topology } from './topologies.ts'
 
-beforeAll(() => loadKind('streams'))
+beforeAll(() => loadGroupType('streams'))
 
 const details = (thread: Thread) => thread.beat().statuses.map(({ detail }) => detail)
 

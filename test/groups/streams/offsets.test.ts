@@ -1,6 +1,6 @@
 /** The offsets of a streams group, its deletion, and groups of other kinds with the same id. */
 import { beforeAll, expect, test } from 'vitest'
-import { loadKind } from '../../../src/broker/groups/load-kind.ts'
+import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
 import { summaryOf } from '../../../src/groups/describe.ts'
 import type { RequestEvent } from '../../../src/groups/events.ts'
 import {
@@ -24,7 +24,7 @@ import {
 } from './streams-client.ts'
 import { topology } from './topologies.ts'
 
-beforeAll(() => Promise.all([loadKind('streams'), loadKind('share')]))
+beforeAll(() => Promise.all([loadGroupType('streams'), loadGroupType('share')]))
 
 /** Member a is at epoch 4. It has had task 0 since epoch 2, and task 2 since epoch 4. */
 function afterRebalances(): GroupHarness {

@@ -3,7 +3,7 @@
  * topics grow. No task is ever active twice or twice in one process, and in the end all tasks run.
  */
 import { beforeAll, expect, test } from 'vitest'
-import { loadKind } from '../../../src/broker/groups/load-kind.ts'
+import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
 import {
   forEachRole,
   noTasks,
@@ -23,7 +23,7 @@ import {
 } from './streams-client.ts'
 import { listed, topology } from './topologies.ts'
 
-beforeAll(() => loadKind('streams'))
+beforeAll(() => loadGroupType('streams'))
 
 const seeds = Number(process.env.JACKDAW_STREAMS_SEEDS ?? 40)
 const stepsPerSeed = 300

@@ -1,12 +1,12 @@
 /** A streams group writes the bytes that Apache Kafka 4.3.1 wrote for the same requests. */
 import { beforeAll, expect, test } from 'vitest'
-import { loadKind } from '../../../src/broker/groups/load-kind.ts'
+import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
 import { summaryOf } from '../../../src/groups/describe.ts'
 import { decodeRecord, encodeRecord } from '../../../src/groups/records.ts'
 import { streamsHarness, Thread } from './streams-client.ts'
 import { topology } from './topologies.ts'
 
-beforeAll(() => loadKind('streams'))
+beforeAll(() => loadGroupType('streams'))
 
 /** Key and value. Member a joins and gets all tasks, then member b joins and gets a standby. */
 const kafkas = `

@@ -1,6 +1,6 @@
 /** Heartbeats that a streams group refuses. None of them changes the group. */
 import { beforeAll, expect, test } from 'vitest'
-import { loadKind } from '../../../src/broker/groups/load-kind.ts'
+import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
 import { isVacant } from '../../../src/groups/group.ts'
 import {
   counting,
@@ -14,7 +14,7 @@ import {
 } from './streams-client.ts'
 import { type Part, tasks, topology } from './topologies.ts'
 
-beforeAll(() => loadKind('streams'))
+beforeAll(() => loadGroupType('streams'))
 
 const withParts = (parts: Record<string, Part>): Given => ({ topology: topology(parts) })
 const [part] = counting.subtopologies

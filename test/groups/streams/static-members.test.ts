@@ -1,6 +1,6 @@
 /** What version 1 of the heartbeat adds: static members, task offsets and required client tags. */
 import { beforeAll, expect, test } from 'vitest'
-import { loadKind } from '../../../src/broker/groups/load-kind.ts'
+import { loadGroupType } from '../../../src/broker/groups/load-group-type.ts'
 import { statusCodes } from '../../../src/groups/streams/status.ts'
 import {
   durable,
@@ -13,7 +13,7 @@ import {
   Thread,
 } from './streams-client.ts'
 
-beforeAll(() => loadKind('streams'))
+beforeAll(() => loadGroupType('streams'))
 
 const isStatic: Given = { apiVersion: 1, instanceId: 'one', processId: 'p' }
 
