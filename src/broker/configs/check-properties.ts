@@ -10,7 +10,12 @@ import { parseListeners } from '../network/listener-addresses.ts'
 import { protocolsOf } from '../network/security-protocols.ts'
 import { authorizerConfigs, authorizerSettings, authorizerWarnings } from './authorizer-configs.ts'
 import { own, ownConfigs } from './jackdaw-configs.ts'
-import { isOfSecurity, restricts, seemsToRestrict, unknownConfig } from './misspelt-configs.ts'
+import {
+  controlsAccess,
+  describeUnknownConfig,
+  isTlsOrSaslConfig,
+  resemblesAccessConfig,
+} from './misspelt-configs.ts'
 import { isPerListener, type Support, supportOf } from './supported-configs.ts'
 
 /**
@@ -32,7 +37,7 @@ export function checkProperties(properties: Properties): string[] {
     }
     const support = supportOfName(name)
     if (support === null) {
-      const isMisspelt = seemsToRestrict(name) && text.trim() !== ''
+      const isMisspelt = resemblesAccessConfig(name) && text.trim() !== ''
       ;(isMisspelt ? misspelt : unknown).push(name)
     } else if (support.fate !== 'obeyed' && !hasNoEffect(brokerConfig(name), text)) {
       const found = support.fate === 'refused' ? refused : unused
@@ -43,7 +48,7 @@ export function checkProperties(properties: Properties): string[] {
   // Without `ssl.client.auth` a listener would let everybody in, for example, and without
   // `authorizer.class.name` everybody may do everything.
   if (misspelt.length > 0) {
-    throw new KafkaError('INVALID_CONFIG', misspelt.map(unknownConfig).join('; '))
+    throw new KafkaError('INVALID_CONFIG', misspelt.map(describeUnknownConfig).join('; '))
   }
   const overrides = connectionOverridesFault(configs.get('max.connections.per.ip.overrides'))
   if (overrides !== null) throw new KafkaError('INVALID_CONFIG', overrides)
@@ -54,7 +59,7 @@ export function checkProperties(properties: Properties): string[] {
   return [
     ...authorizerWarnings(properties),
     ...securityWarnings(configs, properties),
-    ...unknown.map(unknownConfig),
+    ...unknown.map(describeUnknownConfig),
     ...[...unused].map(([why, names]) => `ignored configs: ${names.join(', ')} (${why})`),
     ...(contradiction === null ? [] : [`Apache Kafka would not start with this: ${contradiction}`]),
   ]
@@ -66,7 +71,7 @@ export function checkProperties(properties: Properties): string[] {
  */
 function securityWarnings(configs: BrokerConfigs, properties: Properties): string[] {
   const names = [...properties].flatMap(([name, text]) =>
-    isOfSecurity(name) &&
+    isTlsOrSaslConfig(name) &&
     supportOfName(name)?.fate === 'obeyed' &&
     !hasNoEffect(brokerConfig(name), text)
       ? name
@@ -128,7 +133,7 @@ export function supportOfName(name: string): Support | null {
   const support = supportOf('broker', known)
   if (known === name || support?.fate !== 'obeyed' || isPerListener(known)) return support
   // To ignore `authorizer.class.name` would let every client do everything.
-  const fate = restricts(known) ? 'refused' : 'unused'
+  const fate = controlsAccess(known) ? 'refused' : 'unused'
   return { fate, why: 'it has one value for all listeners' }
 }
 

@@ -1,60 +1,65 @@
-/** Finds the configuration for which an unknown name probably stands. */
+/** Suggests the config that an unknown name is probably a misspelling of. */
 import { nearest } from '../../base/nearest.ts'
 import { brokerConfigs } from '../../protocol/configs/broker.ts'
 import { authorizerConfigs } from './authorizer-configs.ts'
 import { isPerListener } from './supported-configs.ts'
 
-const known: readonly string[] = [...Object.keys(brokerConfigs), ...authorizerConfigs]
+const knownNames: readonly string[] = [...Object.keys(brokerConfigs), ...authorizerConfigs]
 
-/** With or without the prefix of a listener. */
-export const isOfSecurity = (name: string): boolean =>
+/** With or without a listener prefix. */
+export const isTlsOrSaslConfig = (name: string): boolean =>
   /^(?:listener\.name\.[^.]+\.(?:[^.]+\.)?)?(?:ssl|sasl)\./i.test(name)
 
-/** Whether a configuration decides who gets in, or what clients may do. */
-export const restricts = (name: string): boolean =>
-  isOfSecurity(name) ||
+/** Whether a config affects authentication, encryption or authorization. */
+export const controlsAccess = (name: string): boolean =>
+  isTlsOrSaslConfig(name) ||
   /^(?:authori[sz]|super\.user|allow\.everyone|delegation\.token|listener\.security|security\.inter|principal\.|connections\.max\.reauth)/i.test(
     name,
   )
 
-/** A file for brokers and clients may have these. They restrict nobody. */
-const ofClients = ['sasl.mechanism', 'sasl.oauthbearer.header.urlencode']
+/** A file that brokers and clients share may contain these. They don't control access. */
+const clientOnlyConfigs = ['sasl.mechanism', 'sasl.oauthbearer.header.urlencode']
 
-/** Whether an unknown name probably stands for a configuration that restricts clients. */
-export const seemsToRestrict = (name: string): boolean =>
-  !ofClients.includes(name) && (restricts(name) || restricts(meantBy(name)?.name ?? ''))
+/** Whether an unknown name looks like an access control, so that ignoring it would be unsafe. */
+export const resemblesAccessConfig = (name: string): boolean =>
+  !clientOnlyConfigs.includes(name) &&
+  (controlsAccess(name) || controlsAccess(suggestConfig(name)?.name ?? ''))
 
-export function unknownConfig(name: string): string {
-  const meant = meantBy(name)
-  const hint = meant === null ? '' : `; did you mean ${meant.prefix}${meant.name}?`
+export function describeUnknownConfig(name: string): string {
+  const suggestion = suggestConfig(name)
+  const hint = suggestion === null ? '' : `; did you mean ${suggestion.prefix}${suggestion.name}?`
   return `unknown configuration: ${name}${hint}`
 }
 
-interface Meant {
-  /** Of a listener, such as `listener.name.internal.` */
+interface Suggestion {
+  /** A listener prefix, such as `listener.name.internal.`, or empty. */
   readonly prefix: string
   readonly name: string
 }
 
-function meantBy(name: string): Meant | null {
-  const [, prefix = '', plain = name] = withPrefix.exec(name) ?? []
-  // Variables and other files have such signs and capitals.
+function suggestConfig(name: string): Suggestion | null {
+  const [, prefix = '', plain = name] = listenerPrefix.exec(name) ?? []
+  // Environment variables and other formats use capitals, underscores and hyphens.
   const text = plain.toLowerCase().replace(/[_-]/g, '.')
-  const similar = nearest(text, known) ?? onlyOneEndingWith(text)
+  const similar = nearest(text, knownNames) ?? findBySuffix(text)
   if (similar !== null) return { prefix: isPerListener(similar) ? prefix : '', name: similar }
   if (!/^listener/i.test(name)) return null
   // The prefix itself is misspelt.
-  const ending = known.filter((each) => text.endsWith(`.${each}`)).sort(byLength)[0]
+  const ending = knownNames
+    .filter((candidate) => text.endsWith(`.${candidate}`))
+    .sort(longestFirst)[0]
   if (ending === undefined) return null
   return { prefix: isPerListener(ending) ? 'listener.name.LISTENER.' : '', name: ending }
 }
 
-const withPrefix = /^(listener\.name\.[^.]+\.(?:[^.]+\.(?=ssl\.|sasl\.))?)(.+)$/
+const listenerPrefix = /^(listener\.name\.[^.]+\.(?:[^.]+\.(?=ssl\.|sasl\.))?)(.+)$/
 
-/** Such as `ssl.client.auth` for `client.auth`. */
-function onlyOneEndingWith(text: string): string | null {
-  const found = text.includes('.') ? known.filter((each) => each.endsWith(`.${text}`)) : []
+/** The only config with this suffix, such as `ssl.client.auth` for `client.auth`. */
+function findBySuffix(text: string): string | null {
+  const found = text.includes('.')
+    ? knownNames.filter((candidate) => candidate.endsWith(`.${text}`))
+    : []
   return found.length === 1 ? found[0]! : null
 }
 
-const byLength = (a: string, b: string): number => b.length - a.length
+const longestFirst = (a: string, b: string): number => b.length - a.length
