@@ -17,7 +17,7 @@ import {
   contextOf,
   contextPrefix,
   parseSubject,
-  subjectBeside,
+  resolveSubject,
 } from '../../registry/core/subject-name.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
 import { DataError, type Schema, SchemaError, UnprintableError } from '../../schemas/format.ts'
@@ -160,7 +160,7 @@ export class Schemas {
   /** With references to the versions here. */
   async #contentHere(given: SchemaContent & { readonly subject: string }): Promise<SchemaContent> {
     const { schema, schemaType, metadata, ruleSet, references } = given
-    const qualify = (subject: string) => subjectBeside(given.subject, subject)
+    const qualify = (subject: string) => resolveSubject(given.subject, subject)
     for (const used of references) await this.#bringSubject(qualify(used.subject))
     const here = references.map((used) => ({
       ...used,

@@ -4,7 +4,7 @@ import { inParallel } from '../../base/in-parallel.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { SchemaRegistry, SchemaVersion } from '../../registry/client/schema-registry.ts'
 import { linesOf } from '../../registry/client/versions.ts'
-import { subjectBeside } from '../../registry/core/subject-name.ts'
+import { resolveSubject } from '../../registry/core/subject-name.ts'
 import { schemaKeys } from '../apply/topic-file.ts'
 
 interface Entry {
@@ -55,7 +55,7 @@ class SchemaReader {
     for (const { name, subject, version } of schema.references) {
       references[name] = await this.#reference(
         name,
-        subjectBeside(schema.subject, subject),
+        resolveSubject(schema.subject, subject),
         version,
       )
     }

@@ -9,7 +9,7 @@ import {
   contextPrefix,
   defaultContext,
   parseSubject,
-  subjectBeside,
+  resolveSubject,
 } from '../../registry/core/subject-name.ts'
 import type { Sides } from '../copy/sides.ts'
 import type { Findings, TopicPair } from './findings.ts'
@@ -47,7 +47,7 @@ class Inventory {
     // An import can create a cycle of references.
     this.#known.set(version, 0)
     const references = version.references.map(({ name, subject, version: wanted }) => {
-      const candidates = this.bySubject.get(subjectBeside(version.subject, subject))
+      const candidates = this.bySubject.get(resolveSubject(version.subject, subject))
       const found = candidates?.find((candidate) => candidate.version === wanted)
       return [name, found === undefined ? [subject, wanted] : this.number(found)]
     })

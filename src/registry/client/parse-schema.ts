@@ -2,7 +2,7 @@
 import { type ReferencedSchema, type Schema, SchemaError } from '../../schemas/format.ts'
 import { formats } from '../../schemas/formats.ts'
 import { type SchemaReference, schemaGuid } from '../../schemas/guid.ts'
-import { subjectBeside } from '../core/subject-name.ts'
+import { resolveSubject } from '../core/subject-name.ts'
 import type { SchemaContent, SchemaRegistry } from './schema-registry.ts'
 
 /** More than any schema needs, and few enough to follow a long chain. */
@@ -55,7 +55,7 @@ export async function fetchReferences(
         throw new SchemaError(`The schema references more than ${referencedMax} other schemas`)
       }
       visited.add(name)
-      const found = await registry.getVersion(subjectBeside(user, subject), version)
+      const found = await registry.getVersion(resolveSubject(user, subject), version)
       await collect(found.subject, found.references)
       texts.set(name, { name, text: found.schema })
     }

@@ -1,6 +1,6 @@
 /**
- * Answers a request from the state of the registry. A request that changes something gives records:
- * they are written to `_schemas`, read back and applied, and only then the response is sent.
+ * Handles a request from the registry's state. A change returns records, which the server must
+ * write to `_schemas`, read back and apply before it sends the response.
  */
 import { SchemaError } from '../../schemas/format.ts'
 import { JsonError } from '../../schemas/json-value.ts'
@@ -15,12 +15,12 @@ import type { RegistryIdentity, RegistryRequest, RegistryResponse } from './requ
 import type { RegistryState } from './state.ts'
 
 export interface Answer {
-  /** To be written in this order. */
+  /** Must be written in this order. */
   readonly records: readonly RegistryRecord[]
   readonly response: RegistryResponse
 }
 
-/** Before a request that is no GET, the state must have all records of the topic. */
+/** For any method but GET, the state must be caught up with the end of the topic. */
 export function answer(
   state: RegistryState,
   request: RegistryRequest,
@@ -46,7 +46,7 @@ export function answer(
     const json = result.text ?? compactJson(result.body ?? null)
     return { records, response: { status, contentType, body: method === 'HEAD' ? '' : json } }
   } catch (error) {
-    return { records: [], response: refusalResponse(refusalOf(error), contentType) }
+    return { records: [], response: refusalResponse(toRefusal(error), contentType) }
   }
 }
 
@@ -59,7 +59,7 @@ export function refusalResponse(
   return { status, ...(contentType !== undefined && { contentType }), body }
 }
 
-/** A page, as from Confluent's web server. */
+/** Confluent's web server also responds with HTML here. */
 const emptyNameResponse: RegistryResponse = {
   status: 400,
   contentType: 'text/html;charset=iso-8859-1',
@@ -72,12 +72,12 @@ function describeMethods(methods: ReadonlyMap<string, Endpoint>): RegistryRespon
   return { status: 200, contentType: 'text/plain', allow, body }
 }
 
-function refusalOf(error: unknown): Refusal {
+function toRefusal(error: unknown): Refusal {
   if (error instanceof Refusal) return error
   if (error instanceof JsonError || error instanceof FieldError) {
     return new Refusal(400, error.message)
   }
-  // The topic has a text that is no schema.
+  // The topic contains an invalid schema.
   if (error instanceof SchemaError) return new Refusal(42201, error.message)
   throw error
 }

@@ -1,4 +1,4 @@
-/** Gives the records of `_schemas` their meaning, now and when the topic is read again. */
+/** Applies a `_schemas` record to the state, both live and on replay. */
 import { schemaGuid } from '../../schemas/guid.ts'
 import type { RegistryRecord, SchemaVersion } from './records.ts'
 import {
@@ -11,9 +11,9 @@ import {
   versionKey,
   versionsOf,
 } from './state.ts'
-import { contextOf, subjectBeside } from './subject-name.ts'
+import { contextOf, resolveSubject } from './subject-name.ts'
 
-/** Returns why the record is ignored, if it is. */
+/** Returns the reason if the record is ignored. */
 export function apply(
   state: RegistryState,
   record: RegistryRecord,
@@ -62,7 +62,7 @@ function putSchema(
   value: SchemaVersion,
   timestamp: number,
 ): string | undefined {
-  const [other] = idsOf(state, value.subject).schemas.get(value.id)?.values() ?? []
+  const [other] = getContextIds(state, value.subject).schemas.get(value.id)?.values() ?? []
   if (other !== undefined && other.schema !== value.schema) {
     return (
       `version ${value.version} of ${value.subject} has the id ${value.id}, ` +
@@ -76,13 +76,13 @@ function putSchema(
 
 export function addSchema(state: RegistryState, schema: StoredSchema): void {
   const { subject, version, id } = schema
-  entryOf(state.subjects, subject, () => new Map()).set(version, schema)
-  const ids = idsOf(state, subject)
-  entryOf(ids.schemas, id, () => new Map<string, StoredSchema>()).set(subject, schema)
+  getOrCreate(state.subjects, subject, () => new Map()).set(version, schema)
+  const ids = getContextIds(state, subject)
+  getOrCreate(ids.schemas, id, () => new Map<string, StoredSchema>()).set(subject, schema)
   ids.byGuid.set(guidKey(schema.schemaType, schema.guid), id)
   ids.highest = Math.max(ids.highest, id, 1)
-  for (const key of referredVersions(schema)) {
-    entryOf(state.referrers, key, () => new Set()).add(schema)
+  for (const key of listReferencedVersions(schema)) {
+    getOrCreate(state.referrers, key, () => new Set()).add(schema)
   }
 }
 
@@ -92,7 +92,7 @@ function removeSchema(state: RegistryState, schema: StoredSchema | undefined): v
   const versions = state.subjects.get(subject)!
   versions.delete(version)
   if (versions.size === 0) state.subjects.delete(subject)
-  const ids = idsOf(state, subject)
+  const ids = getContextIds(state, subject)
   const schemas = ids.schemas.get(id)!
   if (schemas.get(subject) === schema) {
     const other = [...versions.values()].findLast((each) => each.id === id)
@@ -104,20 +104,20 @@ function removeSchema(state: RegistryState, schema: StoredSchema | undefined): v
     const key = guidKey(schema.schemaType, schema.guid)
     if (ids.byGuid.get(key) === id) ids.byGuid.delete(key)
   }
-  for (const key of referredVersions(schema)) {
+  for (const key of listReferencedVersions(schema)) {
     const referrers = state.referrers.get(key)!
     referrers.delete(schema)
     if (referrers.size === 0) state.referrers.delete(key)
   }
 }
 
-const idsOf = (state: RegistryState, subject: string): ContextIds =>
-  entryOf(state.ids, contextOf(subject), newContextIds)
+const getContextIds = (state: RegistryState, subject: string): ContextIds =>
+  getOrCreate(state.ids, contextOf(subject), newContextIds)
 
-const referredVersions = ({ subject, references }: StoredSchema): Set<string> =>
-  new Set(references.map((each) => versionKey(subjectBeside(subject, each.subject), each.version)))
+const listReferencedVersions = ({ subject, references }: StoredSchema): Set<string> =>
+  new Set(references.map((each) => versionKey(resolveSubject(subject, each.subject), each.version)))
 
-function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
+function getOrCreate<K, V>(map: Map<K, V>, key: K, create: () => V): V {
   let value = map.get(key)
   if (value === undefined) {
     value = create()

@@ -1,4 +1,4 @@
-/** Compares a schema with earlier versions, as the settings of the subject say. */
+/** Checks a schema against earlier versions, at the subject's compatibility level. */
 import type { EarlierVersion } from '../../schemas/compatibility.ts'
 import { findIncompatibility } from '../../schemas/compatibility.ts'
 import { SchemaError } from '../../schemas/format.ts'
@@ -9,7 +9,7 @@ import { checkReservedFields } from './reserved-fields.ts'
 import type { Settings } from './settings.ts'
 import type { RegistryState, StoredSchema } from './state.ts'
 
-/** `earlier` begins with the oldest version. Returns the reasons of a refusal. */
+/** `earlier` is sorted oldest first. Returns the incompatibilities. */
 export function checkCompatibility(
   state: RegistryState,
   settings: Settings,
@@ -20,12 +20,12 @@ export function checkCompatibility(
   const validateFields = settings.validateFields === true
   const level = settings.compatibilityLevel ?? 'BACKWARD'
   const compared = group
-    ? earlier.filter((each) => groupOf(each, group) === groupOf(schema, group))
+    ? earlier.filter((each) => readGroup(each, group) === readGroup(schema, group))
     : earlier
   const found = findIncompatibility(
     level,
     schema.parsed,
-    compared.map((each) => parsedWhenNeeded(state, each)),
+    compared.map((each) => parseLazily(state, each)),
     { isLenient: compatibilityPolicy === 'LENIENT' },
   )
   const reserved = validateFields ? checkReservedFields(schema, earlier.at(-1)) : []
@@ -34,13 +34,13 @@ export function checkCompatibility(
   return [...reasons, `{validateFields: '${validateFields}', compatibility: '${level}'}`]
 }
 
-const groupOf = (
+const readGroup = (
   { metadata }: Pick<CanonicalSchema, 'metadata'>,
   group: string,
 ): string | undefined => metadata?.properties?.[group]
 
 /** Most levels compare only with the latest version. */
-const parsedWhenNeeded = (state: RegistryState, stored: StoredSchema): EarlierVersion => ({
+const parseLazily = (state: RegistryState, stored: StoredSchema): EarlierVersion => ({
   version: stored.version,
   get schema() {
     try {

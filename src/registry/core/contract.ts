@@ -1,4 +1,4 @@
-/** What belongs to a schema besides its text: references, metadata and rules. */
+/** A schema's data contract: its references, metadata and rules. */
 import type { Metadata, Rule, RuleSet, SchemaReference } from '../../schemas/guid.ts'
 import type { JsonValue } from '../../schemas/json-value.ts'
 import {
@@ -74,20 +74,20 @@ function sortedMap<T>(
 const sortedSet = (texts: readonly string[] | null | undefined): string[] | undefined =>
   texts && texts.length > 0 ? [...new Set(texts)].sort() : undefined
 
-/** Where both have a tag or a property, that of `over` counts. */
+/** If both have the same tag or property, `override` wins. */
 export function mergeMetadata(
   metadata: Metadata | null | undefined,
-  over: Metadata | null | undefined,
+  override: Metadata | null | undefined,
 ): Metadata | null {
-  if (!metadata || !over) return over ?? metadata ?? null
+  if (!metadata || !override) return override ?? metadata ?? null
   return {
-    tags: { ...metadata.tags, ...over.tags },
-    properties: { ...metadata.properties, ...over.properties },
-    sensitive: [...(metadata.sensitive ?? []), ...(over.sensitive ?? [])],
+    tags: { ...metadata.tags, ...override.tags },
+    properties: { ...metadata.properties, ...override.properties },
+    sensitive: [...(metadata.sensitive ?? []), ...(override.sensitive ?? [])],
   }
 }
 
-/** A schema has this property if its client asked for a certain version. */
+/** Set if the client requested a specific version number. */
 export const versionProperty = 'confluent:version'
 
 export const withVersion = (metadata: Metadata | null, version: number): Metadata => ({
@@ -95,7 +95,9 @@ export const withVersion = (metadata: Metadata | null, version: number): Metadat
   properties: { ...metadata?.properties, [versionProperty]: String(version) },
 })
 
-/** Only requests are checked. A later release may have written other kinds into the topic. */
+/**
+ * Only requests are validated, because a newer release may have written other values to the topic.
+ */
 interface RuleReaders {
   readonly kind: ReadField<string>
   readonly mode: ReadField<string>
@@ -126,11 +128,11 @@ function readRule(value: JsonValue | undefined, readers: RuleReaders): Rule {
   }
 }
 
-export const readRuleSet = (value: JsonValue | undefined) => ruleSetOf(value, inTopic)
+export const readRuleSet = (value: JsonValue | undefined) => parseRuleSet(value, inTopic)
 
-export const readGivenRuleSet = (value: JsonValue | undefined) => ruleSetOf(value, inRequest)
+export const readGivenRuleSet = (value: JsonValue | undefined) => parseRuleSet(value, inRequest)
 
-function ruleSetOf(value: JsonValue | undefined, readers: RuleReaders): RuleSet | null {
+function parseRuleSet(value: JsonValue | undefined, readers: RuleReaders): RuleSet | null {
   if (value === null || value === undefined) return null
   const members = readObject('RuleSet', value)
   const rules = (name: string) => readList((rule) => readRule(rule, readers))(members.get(name))

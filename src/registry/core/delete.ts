@@ -1,19 +1,19 @@
-/** Deletes versions and subjects: softly first, then for good. */
+/** Deletes versions and subjects. A soft delete must precede a permanent one. */
 import type { RegistryRecord } from './records.ts'
 import { Refusal, referenceExists, subjectNotFound, versionNotFound } from './refusal.ts'
 import { checkWritable } from './register.ts'
 import {
   findVersion,
   hasSubjects,
-  livingVersionsOf,
+  listLiveVersions,
   type RegistryState,
   type StoredSchema,
   versionKey,
   versionsOf,
 } from './state.ts'
 
-const permanently = 'Set permanent=true to delete permanently'
-const tooEarly = 'was not deleted first before being permanently deleted'
+const permanentHint = 'Set permanent=true to delete permanently'
+const notSoftDeleted = 'was not deleted first before being permanently deleted'
 
 export interface Deletion {
   readonly versions: readonly number[]
@@ -35,10 +35,10 @@ export function deleteVersion(
   }
   const name = `Subject '${subject}' Version ${schema.version}`
   if (schema.deleted && !isPermanent) {
-    throw new Refusal(40406, `${name} was soft deleted.${permanently}`)
+    throw new Refusal(40406, `${name} was soft deleted.${permanentHint}`)
   }
   checkWritable(state, subject)
-  if (referrersOf(state, schema, isPermanent).length > 0) throw referenceExists(schema)
+  if (findReferrers(state, schema, isPermanent).length > 0) throw referenceExists(schema)
   const versions = [schema.version]
   if (!isPermanent) {
     const { guid: _guid, timestamp: _timestamp, ...value } = schema
@@ -48,7 +48,7 @@ export function deleteVersion(
       records: [{ kind: 'SCHEMA', subject, version: schema.version, value: deleted }],
     }
   }
-  if (!schema.deleted) throw new Refusal(40407, `${name} ${tooEarly}`)
+  if (!schema.deleted) throw new Refusal(40407, `${name} ${notSoftDeleted}`)
   const isLast = state.subjects.get(subject)!.size === 1
   return {
     versions,
@@ -64,14 +64,15 @@ export function deleteSubject(
 ): Deletion {
   if (!hasSubjects(state, subject, { withDeleted: true })) throw subjectNotFound(subject)
   if (!isPermanent && !hasSubjects(state, subject)) {
-    throw new Refusal(40404, `Subject '${subject}' was soft deleted.${permanently}`)
+    throw new Refusal(40404, `Subject '${subject}' was soft deleted.${permanentHint}`)
   }
   checkWritable(state, subject)
-  const schemas = isPermanent ? versionsOf(state, subject) : livingVersionsOf(state, subject)
+  const schemas = isPermanent ? versionsOf(state, subject) : listLiveVersions(state, subject)
   for (const schema of schemas) {
-    const referrers = referrersOf(state, schema, isPermanent)
+    const referrers = findReferrers(state, schema, isPermanent)
     if (referrers.some((each) => each.subject !== subject)) throw referenceExists(schema)
-    if (isPermanent && !schema.deleted) throw new Refusal(40405, `Subject '${subject}' ${tooEarly}`)
+    if (isPermanent && !schema.deleted)
+      throw new Refusal(40405, `Subject '${subject}' ${notSoftDeleted}`)
   }
   const versions = schemas.map(({ version }) => version)
   const records: RegistryRecord[] = isPermanent
@@ -80,7 +81,7 @@ export function deleteSubject(
   return { versions, records }
 }
 
-export const referrersOf = (
+export const findReferrers = (
   state: RegistryState,
   { subject, version }: StoredSchema,
   withDeleted: boolean,

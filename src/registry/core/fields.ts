@@ -1,6 +1,6 @@
 /**
- * Reads fields of JSON as Jackson does for Confluent's registry: a number is taken for a string,
- * and the other way round. Null stands for a field that is null or missing.
+ * Reads JSON fields with Jackson's coercions, as Confluent's registry does: numbers and strings are
+ * interchangeable. Each reader returns null for a null or missing field.
  */
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../../schemas/json-value.ts'
 
@@ -18,7 +18,7 @@ export function readText(value: JsonValue | undefined): string | null {
   if (typeof value === 'string') return value
   if (typeof value === 'boolean') return String(value)
   if (value instanceof JsonNumber) return value.text
-  return failAt('String', value)
+  return rejectType('String', value)
 }
 
 export function readInteger(value: JsonValue | undefined): number | null {
@@ -30,7 +30,7 @@ export function readInteger(value: JsonValue | undefined): number | null {
       `Numeric value (${value.text}) out of range of int (-2147483648 - ${integerMax})`,
     )
   }
-  if (typeof value !== 'string') return failAt('Integer', value)
+  if (typeof value !== 'string') return rejectType('Integer', value)
   if (value.trim() === '') return null
   const number = parseInteger(value)
   if (number !== undefined) return number
@@ -40,7 +40,7 @@ export function readInteger(value: JsonValue | undefined): number | null {
   )
 }
 
-/** Java's Integer.parseInt, with blanks around the number. */
+/** Java's Integer.parseInt, ignoring surrounding whitespace. */
 export function parseInteger(text: string): number | undefined {
   const trimmed = text.trim()
   if (!/^[+-]?\d+$/.test(trimmed)) return undefined
@@ -52,7 +52,7 @@ export function readBoolean(value: JsonValue | undefined): boolean | null {
   if (value === null || value === undefined || value === '') return null
   if (typeof value === 'boolean') return value
   if (value instanceof JsonNumber && value.isInteger) return Number(value.text) !== 0
-  if (typeof value !== 'string') return failAt('Boolean', value)
+  if (typeof value !== 'string') return rejectType('Boolean', value)
   if (/^(true|True|TRUE)$/.test(value)) return true
   if (/^(false|False|FALSE)$/.test(value)) return false
   throw new FieldError(
@@ -65,7 +65,7 @@ export const readList =
   <T>(read: ReadField<T>): ReadField<T[]> =>
   (value) => {
     if (value === null || value === undefined) return null
-    if (!isJsonArray(value)) return failAt('ArrayList', value)
+    if (!isJsonArray(value)) return rejectType('ArrayList', value)
     return value.flatMap((each) => read(each) ?? [])
   }
 
@@ -73,7 +73,7 @@ export const readMap =
   <T>(read: ReadField<T>): ReadField<{ readonly [name: string]: T }> =>
   (value) => {
     if (value === null || value === undefined) return null
-    if (!isJsonObject(value)) return failAt('LinkedHashMap', value)
+    if (!isJsonObject(value)) return rejectType('LinkedHashMap', value)
     const entries = [...value].map(([name, each]) => [name, read(each)] as const)
     return Object.fromEntries(entries.filter((entry): entry is [string, T] => entry[1] !== null))
   }
@@ -89,24 +89,24 @@ export const readOneOf =
     )
   }
 
-/** The members of an object. Members that nobody asks for are ignored. */
+/** The members of an object. Unknown members are ignored. */
 export function readObject(type: string, value: JsonValue): ReadonlyMap<string, JsonValue> {
   if (isJsonObject(value)) return value
-  if (typeof value !== 'string') return failAt(type, value)
+  if (typeof value !== 'string') return rejectType(type, value)
   throw new FieldError(
     `Cannot construct instance of \`${type}\` (although at least one Creator exists): ` +
       `no String-argument constructor/factory method to deserialize from String value ('${value}')`,
   )
 }
 
-function failAt(type: string, value: JsonValue): never {
-  const [kind, token] = kindOf(value)
+function rejectType(type: string, value: JsonValue): never {
+  const [kind, token] = describeToken(value)
   throw new FieldError(
     `Cannot deserialize value of type \`${type}\` from ${kind} value (token \`JsonToken.${token}\`)`,
   )
 }
 
-function kindOf(value: JsonValue): readonly [string, string] {
+function describeToken(value: JsonValue): readonly [string, string] {
   if (isJsonObject(value)) return ['Object', 'START_OBJECT']
   if (isJsonArray(value)) return ['Array', 'START_ARRAY']
   if (typeof value === 'boolean') return ['Boolean', `VALUE_${String(value).toUpperCase()}`]

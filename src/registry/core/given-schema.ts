@@ -1,4 +1,4 @@
-/** A schema as a request has it, and what the registry makes of it. */
+/** Reads the schema in a request, and converts it to its canonical form. */
 import { type Schema, SchemaError, type SchemaType, schemaTextMax } from '../../schemas/format.ts'
 import { formats } from '../../schemas/formats.ts'
 import {
@@ -23,9 +23,9 @@ import type { RegistryState } from './state.ts'
 
 export interface GivenSchema {
   readonly subject: string
-  /** 0: the next one. -1: the next one, too, and the schema keeps its number as metadata. */
+  /** 0 and -1 both mean the next version. With -1, the number is also stored as metadata. */
   readonly version: number
-  /** Below 0: the registry chooses it. */
+  /** Negative if the registry assigns the ID. */
   readonly id: number
   readonly schemaType: string
   readonly references: readonly GivenReference[]
@@ -38,7 +38,7 @@ export function readGivenSchema(
   subject: string,
   request: ReadonlyMap<string, JsonValue>,
 ): GivenSchema {
-  // Rules need Confluent's enterprise registry: the free one reads and drops them.
+  // Rules require Confluent's enterprise registry. The community edition validates and drops them.
   readGivenRuleSet(request.get('ruleSet'))
   return {
     subject,
@@ -54,7 +54,7 @@ export function readGivenSchema(
 
 export const isBlank = ({ schema }: GivenSchema): boolean => schema.trim() === ''
 
-/** What decides whether two schemas are equal. */
+/** The parts that determine whether two schemas are equal. */
 export interface CanonicalSchema {
   readonly schemaType: SchemaType
   readonly references: readonly SchemaReference[]
@@ -65,7 +65,7 @@ export interface CanonicalSchema {
   readonly parsed: Schema
 }
 
-/** `isNew`: checks what stored schemas may have got wrong. Throws a Refusal. */
+/** `isNew` enables validations that stored schemas may predate. Throws a Refusal. */
 export function canonicalize(
   state: RegistryState,
   given: GivenSchema,
@@ -77,11 +77,11 @@ export function canonicalize(
   if (given.schema.length > schemaTextMax) {
     throw schemaTooLarge(`it has more than ${schemaTextMax} characters`)
   }
-  const { references, texts } = refusing(
+  const { references, texts } = rejectIfInvalid(
     () => resolveReferences(state, given, { isNew }),
     () => `Invalid schema of type ${schemaType}`,
   )
-  return refusing(
+  return rejectIfInvalid(
     () => {
       const parsed = format.parse(given.schema, { references: texts, isNew })
       const content = {
@@ -94,13 +94,13 @@ export function canonicalize(
       return { ...content, schemaType: format.type, schema, guid, parsed }
     },
     (message) =>
-      isReadable(given, message)
+      hasValidSyntax(given, message)
         ? `Invalid schema ${describeGiven(given, references)}`
         : `Invalid schema of type ${schemaType}`,
   )
 }
 
-function refusing<T>(run: () => T, describe: (message: string) => string): T {
+function rejectIfInvalid<T>(run: () => T, describe: (message: string) => string): T {
   try {
     return run()
   } catch (error) {
@@ -117,10 +117,10 @@ const sortedReferences = (references: readonly SchemaReference[]): SchemaReferen
 }
 
 /**
- * Confluent's registry first reads a text, and then checks what it says. For JSON and Protobuf, the
- * second step has a message of its own, which shows the request.
+ * Confluent's registry parses a schema, then validates it. For JSON Schema and Protobuf, a
+ * validation error has a different message, which includes the request.
  */
-function isReadable({ schemaType, schema }: GivenSchema, message: string): boolean {
+function hasValidSyntax({ schemaType, schema }: GivenSchema, message: string): boolean {
   if (schemaType === 'PROTOBUF') return !message.startsWith('Could not parse')
   if (schemaType !== 'JSON') return false
   try {

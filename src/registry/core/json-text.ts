@@ -1,9 +1,9 @@
-/** Compact JSON, with the bytes that Confluent's registry writes to the topic and to clients. */
+/** Compact JSON, byte for byte as Confluent's registry writes it to the topic and to clients. */
 import { quotedForStream } from '../../schemas/java-json.ts'
 
 export type Json = null | boolean | number | string | readonly Json[] | JsonMembers
 
-/** Members that are undefined are left out. A Map keeps its order, also of names like numbers. */
+/** Undefined members are omitted. Use a Map to keep the order of numeric keys. */
 export type JsonMembers =
   | ReadonlyMap<string, Json | undefined>
   | { readonly [name: string]: Json | undefined }

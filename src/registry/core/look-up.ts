@@ -23,7 +23,7 @@ export interface LookUpOptions {
   readonly onlyLatest?: boolean
 }
 
-/** Confluent's registry tells the time of the record only if it had to compare the schemas. */
+/** Confluent's registry includes the record's timestamp only if it had to compare the schemas. */
 export interface FoundSchema {
   readonly schema: StoredSchema
   readonly isCompared: boolean
@@ -39,7 +39,7 @@ export function lookUp(
   if (found !== undefined) return found
   const latest = findVersion(state, given.subject, -1)
   if (latest === undefined) return undefined
-  const inherited = inherit(settingsInScope(state, given.subject), given, latest)
+  const inherited = inheritContract(settingsInScope(state, given.subject), given, latest)
   const isChanged = inherited.metadata !== given.metadata || inherited.ruleSet !== given.ruleSet
   return isChanged ? lookUpExactly(state, { ...given, ...inherited }, options) : undefined
 }
@@ -66,7 +66,7 @@ export function lookUpExactly(
   return equivalent && { schema: equivalent, isCompared: true }
 }
 
-/** The id that the schema has in this context already. */
+/** The schema's existing ID in the subject's context. */
 export const findId = (
   state: RegistryState,
   subject: string,
@@ -74,8 +74,8 @@ export const findId = (
 ): number | undefined => state.ids.get(contextOf(subject))?.byGuid.get(guidKey(schemaType, guid))
 
 /**
- * Whether they differ at most in that one of them has its types written out in place of references,
- * or its number as metadata.
+ * Whether two schemas are equal, apart from inlined references and a version number in the
+ * metadata.
  */
 export function isEquivalent(
   state: RegistryState,
@@ -118,8 +118,8 @@ function withoutVersion(metadata: Metadata | null): Metadata {
   return { ...metadata, properties }
 }
 
-/** The metadata and rules that a schema gets, those of the latest version included. */
-export function inherit(
+/** A schema's effective metadata and rules, including those inherited from the latest version. */
+export function inheritContract(
   settings: Settings,
   given: GivenSchema,
   latest: StoredSchema | undefined,

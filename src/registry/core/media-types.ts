@@ -1,33 +1,33 @@
-/** What the registry reads and writes. All three types are JSON. */
+/** Content negotiation. All supported media types are JSON. */
 
-const written = [
+const responseTypes = [
   'application/vnd.schemaregistry.v1+json',
   'application/vnd.schemaregistry+json',
   'application/json',
 ] as const
 
-const defaultType = written[0]
+const defaultType = responseTypes[0]
 
-const read: readonly string[] = [...written, 'application/octet-stream']
+const requestTypes: readonly string[] = [...responseTypes, 'application/octet-stream']
 
 export const canRead = (contentType: string | undefined): boolean =>
-  contentType === undefined || read.includes(typeOf(contentType))
+  contentType === undefined || requestTypes.includes(stripParameters(contentType))
 
-const typeOf = (text: string): string => text.split(';', 1)[0]!.trim().toLowerCase()
+const stripParameters = (text: string): string => text.split(';', 1)[0]!.trim().toLowerCase()
 
-/** The type of the answer, or undefined if the client takes none of them. */
+/** The response's media type, or undefined if the client accepts none of ours. */
 export function chooseType(accept: string | undefined): string | undefined {
   if (accept === undefined || accept.trim() === '') return defaultType
   const ranges = accept.split(',').map((text) => {
     const [, ...parameters] = text.split(';').map((part) => part.trim())
     const quality = parameters.find((each) => /^q=/i.test(each))
     return {
-      type: typeOf(text),
+      type: stripParameters(text),
       quality: quality === undefined ? 1 : Number(quality.slice(2)),
       parameters: parameters.filter((each) => each !== quality),
     }
   })
-  const choices = written.flatMap((type) =>
+  const choices = responseTypes.flatMap((type) =>
     ranges
       .filter((range) => range.quality > 0 && covers(range.type, type))
       .map(({ type: range, quality, parameters }) => ({

@@ -4,12 +4,12 @@ import { formatOf } from '../../schemas/formats.ts'
 import { resolveReferences } from './references.ts'
 import type { RegistryState, StoredSchema } from './state.ts'
 
-/** A parsed schema needs some ten times the memory of its text. */
+/** A parsed schema takes about ten times the memory of its text. */
 const parsedMax = 1000
 
 const parsed = new Map<StoredSchema, Schema>()
 
-/** Throws a SchemaError if the topic has a text that is no schema. */
+/** Throws a SchemaError if the stored schema is invalid. */
 export function parseStored(state: RegistryState, stored: StoredSchema): Schema {
   let schema = parsed.get(stored)
   if (schema === undefined) {

@@ -1,7 +1,7 @@
-/** Brings all ways to name a subject in a request to one form. */
+/** Normalizes a request's path and query by resolving contexts and aliases. */
 import { Refusal } from './refusal.ts'
 import type { RegistryState } from './state.ts'
-import { anyContext, contextPrefix, normalizeSubject, subjectBeside } from './subject-name.ts'
+import { anyContext, contextPrefix, normalizeSubject, resolveSubject } from './subject-name.ts'
 
 export interface Target {
   readonly segments: readonly string[]
@@ -12,9 +12,9 @@ export interface Target {
 export function parseTarget(state: RegistryState, target: string): Target {
   const [path = '', ...query] = target.split('?')
   const segments = path.split('/').filter(Boolean).map(decode)
-  return withoutAlias(
+  return resolveAlias(
     state,
-    withoutContext({ segments, query: new URLSearchParams(query.join('?')) }),
+    resolveContext({ segments, query: new URLSearchParams(query.join('?')) }),
   )
 }
 
@@ -26,19 +26,19 @@ function decode(segment: string): string {
   }
 }
 
-const asksForId = ([first, second]: readonly string[]): boolean =>
+const isIdLookup = ([first, second]: readonly string[]): boolean =>
   first === 'schemas' && second === 'ids'
 
 /** `/contexts/.c1/subjects/s` is `/subjects/:.c1:s`. */
-function withoutContext({ segments, query }: Target): Target {
+function resolveContext({ segments, query }: Target): Target {
   const [first, name, ...rest] = segments
   if (first !== 'contexts' || name === undefined) return { segments, query }
-  const prefix = contextPrefix(contextNamed(name))
+  const prefix = contextPrefix(parseContext(name))
   if (rest.length === 0) return { segments: prefix === '' ? [] : [first, prefix], query }
   const qualify = (text: string) =>
     text.startsWith(':.') || text.startsWith(anyContext) ? text : prefix + text
   const [kind] = rest
-  if (asksForId(rest)) query.set('subject', qualify(query.get('subject') ?? ''))
+  if (isIdLookup(rest)) query.set('subject', qualify(query.get('subject') ?? ''))
   if (rest.length === 1 && (kind === 'schemas' || kind === 'subjects')) {
     query.set('subjectPrefix', qualify(query.get('subjectPrefix') ?? ''))
   }
@@ -49,7 +49,7 @@ function withoutContext({ segments, query }: Target): Target {
   return { segments: changeSubject(rest, qualify), query }
 }
 
-function contextNamed(text: string): string {
+function parseContext(text: string): string {
   const name = text.replace(/^:/, '').replace(/:$/, '')
   if (name.includes(':')) throw new Refusal(400, `Context name '${name}' cannot contain a colon`)
   return name.startsWith('.') ? name : `.${name}`
@@ -63,13 +63,13 @@ function changeSubject(
   return at === 0 ? segments : segments.map((each, index) => (index === at ? change(each) : each))
 }
 
-/** A subject can be another name of one. Its settings stay its own. */
-function withoutAlias(state: RegistryState, { segments, query }: Target): Target {
+/** Replaces an alias with its subject. Config and mode requests still address the alias itself. */
+function resolveAlias(state: RegistryState, { segments, query }: Target): Target {
   const replace = (text: string) => {
     const subject = normalizeSubject(text)
     const alias = subject === '' ? undefined : state.settings.get(subject)?.alias
-    return alias ? subjectBeside(subject, alias) : text
+    return alias ? resolveSubject(subject, alias) : text
   }
-  if (asksForId(segments)) query.set('subject', replace(query.get('subject') ?? ''))
+  if (isIdLookup(segments)) query.set('subject', replace(query.get('subject') ?? ''))
   return { segments: changeSubject(segments, replace), query }
 }

@@ -1,6 +1,6 @@
 /**
- * The records of the topic `_schemas`, with the bytes of Confluent's registry. Compaction needs the
- * same bytes in each key. Their registry stops at a kind of record that it does not know.
+ * The records of the `_schemas` topic, byte for byte as Confluent's registry writes them.
+ * Compaction requires identical keys, and Confluent's registry stops at an unknown record type.
  */
 import type { SchemaType } from '../../schemas/format.ts'
 import type { Metadata, RuleSet, SchemaReference } from '../../schemas/guid.ts'
@@ -33,10 +33,7 @@ export interface SchemaVersion {
 export const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'] as const
 export type Mode = (typeof modes)[number]
 
-/**
- * A value that is null deletes what the key stands for. An empty subject stands for the default
- * context.
- */
+/** A null value is a tombstone. An empty subject means the default context. */
 export type RegistryRecord =
   | {
       readonly kind: 'SCHEMA'
@@ -44,14 +41,14 @@ export type RegistryRecord =
       readonly version: number
       readonly value: SchemaVersion | null
     }
-  /** Deletes the versions up to this one softly. */
+  /** Soft-deletes all versions up to this one. */
   | { readonly kind: 'DELETE_SUBJECT'; readonly subject: string; readonly value: number | null }
-  /** Forgets the versions that are softly deleted. */
+  /** Permanently removes the soft-deleted versions. */
   | { readonly kind: 'CLEAR_SUBJECT'; readonly subject: string; readonly value: true | null }
   | { readonly kind: 'CONFIG'; readonly subject: string; readonly value: Settings | null }
   | { readonly kind: 'MODE'; readonly subject: string; readonly value: Mode | null }
   | { readonly kind: 'CONTEXT'; readonly context: string; readonly value: true | null }
-  /** Shows a registry that it has read all records before this one. */
+  /** A barrier: a registry that reads it back has read all earlier records. */
   | { readonly kind: 'NOOP'; readonly value: null }
 
 export interface TopicRecord {
@@ -59,17 +56,17 @@ export interface TopicRecord {
   readonly value: string | null
 }
 
-/** Confluent's cloud has several tenants in a topic. */
+/** Only Confluent Cloud stores several tenants in one topic. */
 const tenant = 'default'
 
 export function encodeRecord(record: RegistryRecord): TopicRecord {
   return {
-    key: compactJson({ keytype: record.kind, ...keyOf(record) }),
-    value: record.value === null ? null : compactJson(contentOf(record)),
+    key: compactJson({ keytype: record.kind, ...encodeKey(record) }),
+    value: record.value === null ? null : compactJson(encodeValue(record)),
   }
 }
 
-function keyOf(record: RegistryRecord): { readonly [name: string]: Json | undefined } {
+function encodeKey(record: RegistryRecord): { readonly [name: string]: Json | undefined } {
   if (record.kind === 'NOOP') return { magic: 0 }
   if (record.kind === 'CONTEXT') return { tenant, context: record.context, magic: 0 }
   const subject = record.subject || undefined
@@ -78,7 +75,7 @@ function keyOf(record: RegistryRecord): { readonly [name: string]: Json | undefi
     : { subject, magic: 0 }
 }
 
-function contentOf(record: RegistryRecord): JsonMembers {
+function encodeValue(record: RegistryRecord): JsonMembers {
   if (record.kind === 'NOOP') return {}
   if (record.kind === 'CONTEXT') return { tenant, context: record.context }
   const subject = record.subject || undefined
@@ -108,7 +105,7 @@ const schemaJson = (value: SchemaVersion): JsonMembers => ({
   deleted: value.deleted,
 })
 
-/** The record is none of a registry, or of a part that Jackdaw does not have. */
+/** The record isn't a registry record, or belongs to a feature that Jackdaw doesn't support. */
 export class UnknownRecord extends Error {
   override name = 'UnknownRecord'
 }
@@ -133,14 +130,14 @@ function decode(key: Members, value: Members | null): RegistryRecord {
   const subject = readText(key.get('subject')) ?? ''
   switch (kind) {
     case 'SCHEMA': {
-      const version = needed('version', readInteger(key.get('version')))
+      const version = requireField('version', readInteger(key.get('version')))
       return { kind, subject, version, value: value && decodeSchema(subject, version, value) }
     }
     case 'DELETE_SUBJECT':
       return {
         kind,
         subject,
-        value: value && needed('version', readInteger(value.get('version'))),
+        value: value && requireField('version', readInteger(value.get('version'))),
       }
     case 'CLEAR_SUBJECT':
       return { kind, subject, value: value && true }
@@ -149,12 +146,12 @@ function decode(key: Members, value: Members | null): RegistryRecord {
     case 'MODE': {
       const text = value && readText(value.get('mode'))
       const mode = modes.find((each) => each === text)
-      return { kind, subject, value: value && needed('mode', mode) }
+      return { kind, subject, value: value && requireField('mode', mode) }
     }
     case 'CONTEXT':
       return {
         kind,
-        context: needed('context', readText(key.get('context'))),
+        context: requireField('context', readText(key.get('context'))),
         value: value && true,
       }
     case 'NOOP':
@@ -166,22 +163,22 @@ function decode(key: Members, value: Members | null): RegistryRecord {
 const decodeSchema = (subject: string, version: number, value: Members): SchemaVersion => ({
   subject,
   version,
-  id: needed('id', readInteger(value.get('id'))),
+  id: requireField('id', readInteger(value.get('id'))),
   // Old releases had only Avro, and wrote no type.
-  schemaType: schemaTypeOf(readText(value.get('schemaType')) ?? 'AVRO'),
+  schemaType: parseSchemaType(readText(value.get('schemaType')) ?? 'AVRO'),
   references: readReferences(value.get('references')),
   metadata: readMetadata(value.get('metadata')),
   ruleSet: readRuleSet(value.get('ruleSet')),
-  schema: needed('schema', readText(value.get('schema'))),
+  schema: requireField('schema', readText(value.get('schema'))),
   deleted: readBoolean(value.get('deleted')) ?? false,
 })
 
-function schemaTypeOf(text: string): SchemaType {
+function parseSchemaType(text: string): SchemaType {
   if (text === 'AVRO' || text === 'JSON' || text === 'PROTOBUF') return text
   throw new UnknownRecord(`unknown schemaType ${text}`)
 }
 
-function needed<T>(name: string, value: T | null | undefined): T {
+function requireField<T>(name: string, value: T | null | undefined): T {
   if (value === null || value === undefined) throw new UnknownRecord(`${name} is missing`)
   return value
 }

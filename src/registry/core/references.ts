@@ -1,15 +1,15 @@
-/** Finds the texts of all schemas that a schema needs. */
+/** Resolves a schema's references, transitively. */
 import { type ReferencedSchema, SchemaError } from '../../schemas/format.ts'
 import type { SchemaReference } from '../../schemas/guid.ts'
 import { type GivenReference, isComplete } from './contract.ts'
 import { findVersion, type RegistryState } from './state.ts'
-import { subjectBeside } from './subject-name.ts'
+import { resolveSubject } from './subject-name.ts'
 
-/** More than any schema needs, and few enough to follow a long chain. */
+/** Well above what real schemas need, and low enough to recurse through a long chain. */
 const referencedMax = 1000
 
 export interface ResolvedReferences {
-  /** With the latest version in place of -1. */
+  /** Version -1 is replaced with the latest version's number. */
   readonly references: readonly SchemaReference[]
   readonly texts: readonly ReferencedSchema[]
 }
@@ -31,7 +31,7 @@ export function resolveReferences(
         throw new SchemaError(`Invalid reference: ${referenceText(reference)}`)
       }
       const { name, version } = reference
-      const target = subjectBeside(subject, reference.subject)
+      const target = resolveSubject(subject, reference.subject)
       const found = findVersion(state, target, version, { withDeleted: !isNew })
       if (found === undefined) {
         throw new SchemaError(

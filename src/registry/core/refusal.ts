@@ -1,4 +1,4 @@
-/** A request that the registry refuses. Codes and messages are those of Confluent's registry. */
+/** An error response. The codes and messages are those of Confluent's registry. */
 export class Refusal extends Error {
   override name = 'Refusal'
   /** Its first three digits are the HTTP status. */
@@ -21,7 +21,7 @@ export const schemaNotFound = (which?: number | string) =>
 
 export const invalidSchema = (reason: string) => new Refusal(42201, reason)
 
-/** Also if the topic takes no record of this size. */
+/** Also used if the record exceeds the topic's size limit. */
 export const schemaTooLarge = (reason: string) =>
   new Refusal(42209, `Register operation failed because schema is too large: ${reason}`)
 

@@ -1,9 +1,9 @@
-/** Gives a schema its id and its version. */
+/** Assigns a schema its ID and version. */
 import { checkCompatibility } from './check-compatibility.ts'
 import { versionProperty, withVersion } from './contract.ts'
 import { integerMax } from './fields.ts'
 import { type CanonicalSchema, canonicalize, type GivenSchema, isBlank } from './given-schema.ts'
-import { findId, inherit, isEquivalent, lookUpExactly } from './look-up.ts'
+import { findId, inheritContract, isEquivalent, lookUpExactly } from './look-up.ts'
 import type { RegistryRecord, SchemaVersion } from './records.ts'
 import { invalidSchema, notPermitted, Refusal } from './refusal.ts'
 import type { Settings } from './settings.ts'
@@ -21,7 +21,7 @@ import { contextOf, contextPrefix, defaultContext } from './subject-name.ts'
 export interface Registration {
   readonly records: readonly RegistryRecord[]
   readonly schema: SchemaVersion & { readonly guid: string }
-  /** The record of a version that is there already, if Confluent's registry tells of it. */
+  /** The existing version's record, if Confluent's registry includes it in the response. */
   readonly stored?: StoredSchema
 }
 
@@ -34,9 +34,9 @@ export const register = (
   state: RegistryState,
   given: GivenSchema,
   options: RegisterOptions,
-): Registration => findRegistered(state, given, options) ?? add(state, given, options)
+): Registration => findRegistered(state, given, options) ?? addVersion(state, given, options)
 
-/** Answers from what is there, also if the subject can only be read. */
+/** Finds an existing registration. This succeeds even if the subject is read-only. */
 function findRegistered(
   state: RegistryState,
   given: GivenSchema,
@@ -64,25 +64,25 @@ function findRegistered(
 export function checkWritable(state: RegistryState, subject: string): void {
   const mode = modeInScope(state, subject)
   if (mode !== 'READONLY' && mode !== 'READONLY_OVERRIDE') return
-  throw notPermitted(`${inContext(subject)} is in read-only mode`)
+  throw notPermitted(`${describeSubject(subject)} is in read-only mode`)
 }
 
-const inContext = (subject: string): string =>
+const describeSubject = (subject: string): string =>
   `Subject ${subject || null} in context ${contextPrefix(contextOf(subject))}`
 
 function checkMode(state: RegistryState, { subject, id }: GivenSchema): void {
   checkWritable(state, subject)
   const mode = modeInScope(state, subject)
   if (id >= 0 && mode === 'READWRITE') {
-    throw notPermitted(`${inContext(subject)} is not in import mode`)
+    throw notPermitted(`${describeSubject(subject)} is not in import mode`)
   }
   if (id < 0 && mode !== 'READWRITE') {
-    throw notPermitted(`${inContext(subject)} is not in read-write mode`)
+    throw notPermitted(`${describeSubject(subject)} is not in read-write mode`)
   }
 }
 
-/** Adds a version, or finds one that is the same but for what it inherits. Throws a Refusal. */
-export function add(
+/** Adds a version, unless one matches once inherited fields are filled in. Throws a Refusal. */
+export function addVersion(
   state: RegistryState,
   request: GivenSchema,
   { normalize }: RegisterOptions,
@@ -91,31 +91,33 @@ export function add(
   const { subject } = request
   const settings = settingsInScope(state, subject)
   const versions = versionsOf(state, subject)
-  const living = versions.filter(({ deleted }) => !deleted)
+  const liveVersions = versions.filter(({ deleted }) => !deleted)
   const next = (versions.at(-1)?.version ?? 0) + 1
   const isImport = modeInScope(state, subject) !== 'READWRITE'
-  const given = isImport ? request : complete(settings, request, living.at(-1), next)
+  const given = isImport ? request : fillDefaults(settings, request, liveVersions.at(-1), next)
   if (isBlank(given)) throw invalidSchema('Empty schema')
   const schema = canonicalize(state, given, { isNew: given.id < 0, normalize })
   const { parsed: _parsed, ...content } = schema
   const id = given.id < 0 ? findId(state, subject, schema) : given.id
-  const existing = living.findLast(
+  const existing = liveVersions.findLast(
     (each) => (id === undefined || id === each.id) && isEquivalent(state, schema, each),
   )
   if (given.version === 0 && existing !== undefined) {
     return { records: [], schema: { ...existing, ...content } }
   }
-  const reasons = isImport ? [] : checkCompatibility(state, settings, schema, living)
+  const reasons = isImport ? [] : checkCompatibility(state, settings, schema, liveVersions)
   if (reasons.length > 0) throw incompatible(subject, reasons)
   const version = given.version > 0 ? given.version : next
   if (version !== next && !isImport) {
     throw invalidSchema('Version is not one more than previous version')
   }
-  if (version > integerMax) throw notPermitted(`${inContext(subject)} has no versions left`)
+  if (version > integerMax) throw notPermitted(`${describeSubject(subject)} has no versions left`)
   if (id !== undefined) checkId(state, subject, id, schema)
   const added = {
     ...content,
-    ...{ subject, version, deleted: false },
+    subject,
+    version,
+    deleted: false,
     id: id ?? nextId(state, subject),
   }
   return {
@@ -135,14 +137,14 @@ const incompatible = (subject: string, reasons: readonly string[]) =>
       `"${subject}", details: [${reasons.join(', ')}]`,
   )
 
-/** What a request leaves out comes from the latest version. */
-function complete(
+/** Fills in what the request omits from the latest version. */
+function fillDefaults(
   settings: Settings,
   given: GivenSchema,
   latest: StoredSchema | undefined,
   next: number,
 ): GivenSchema {
-  const { metadata, ruleSet } = inherit(settings, given, latest)
+  const { metadata, ruleSet } = inheritContract(settings, given, latest)
   const text =
     isBlank(given) && latest !== undefined
       ? { schema: latest.schema, schemaType: latest.schemaType, references: latest.references }
@@ -156,11 +158,11 @@ function complete(
   }
 }
 
-/** Clients keep ids in memory, so an id is never given to a second schema. */
+/** Clients cache IDs, so an ID is never reused for another schema. */
 function nextId(state: RegistryState, subject: string): number {
   const id = (state.ids.get(contextOf(subject))?.highest ?? 0) + 1
   if (id <= integerMax) return id
-  throw notPermitted(`${inContext(subject)} cannot get an id: the highest one is in use`)
+  throw notPermitted(`${describeSubject(subject)} cannot get an id: the highest one is in use`)
 }
 
 function checkId(state: RegistryState, subject: string, id: number, schema: CanonicalSchema): void {
@@ -176,7 +178,7 @@ function contextRecords(state: RegistryState, subject: string): RegistryRecord[]
   return [{ kind: 'CONTEXT', context, value: true }]
 }
 
-/** A deleted version with the same id gives way, unless another schema refers to it. */
+/** Removes soft-deleted versions with the same ID, unless another schema references them. */
 const tombstones = (
   state: RegistryState,
   versions: readonly StoredSchema[],

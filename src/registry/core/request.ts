@@ -1,4 +1,4 @@
-/** A request to the registry, and what the registry answers. */
+/** The registry's requests and responses, and helpers that read a request. */
 import { type JsonValue, parseJson } from '../../schemas/json-value.ts'
 import { parseInteger, readObject } from './fields.ts'
 import type { Json } from './json-text.ts'
@@ -8,7 +8,7 @@ import type { RegistryState } from './state.ts'
 
 export interface RegistryRequest {
   readonly method: string
-  /** With the query, as in the first line of an HTTP request. */
+  /** Includes the query string. */
   readonly path: string
   readonly accept?: string | undefined
   readonly contentType?: string | undefined
@@ -18,23 +18,23 @@ export interface RegistryRequest {
 export interface RegistryResponse {
   readonly status: number
   readonly contentType?: string
-  /** The methods that the path has. */
+  /** The Allow header. */
   readonly allow?: string
   readonly body: string
 }
 
-/** The registry that answers. */
+/** Identifies this registry in responses. */
 export interface RegistryIdentity {
   readonly kafkaClusterId: string
-  /** The group in which several registries of a cluster choose a leader. */
+  /** The group in which a cluster's registries elect their leader. */
   readonly groupId: string
 }
 
-/** A request that has found its endpoint. */
+/** A request that has been routed to an endpoint. */
 export interface Call {
   readonly state: RegistryState
   readonly identity: RegistryIdentity
-  /** The parts of the path that stand for a name or a number. */
+  /** The path parameters. */
   readonly parts: readonly string[]
   readonly query: URLSearchParams
   readonly body: string
@@ -43,7 +43,7 @@ export interface Call {
 export interface Result {
   readonly status?: number
   readonly body?: Json
-  /** In place of `body`: the JSON of a schema as it is stored. */
+  /** A schema's stored text, sent instead of `body`. */
   readonly text?: string
   readonly records?: readonly RegistryRecord[]
 }
@@ -53,7 +53,7 @@ export const isSet = ({ query }: Call, name: string): boolean =>
 
 const notFound = () => new Refusal(404, 'HTTP 404 Not Found')
 
-export function integerPart(text: string): number {
+export function parsePathInteger(text: string): number {
   const number = parseInteger(text)
   if (number === undefined) throw notFound()
   return number
@@ -61,19 +61,19 @@ export function integerPart(text: string): number {
 
 function integerParameter({ query }: Call, name: string): number | undefined {
   const text = query.get(name)
-  return text === null || text.trim() === '' ? undefined : integerPart(text)
+  return text === null || text.trim() === '' ? undefined : parsePathInteger(text)
 }
 
-/** The part of a list that `offset` and `limit` name. */
-export function page<T>(call: Call, list: readonly T[], max = Number.POSITIVE_INFINITY): T[] {
+/** Applies the `offset` and `limit` parameters. */
+export function paginate<T>(call: Call, list: readonly T[], max = Number.POSITIVE_INFINITY): T[] {
   const offset = integerParameter(call, 'offset') ?? 0
   const limit = integerParameter(call, 'limit') ?? 0
   if (offset < 0) throw new Refusal(400, `offset must not be negative (was ${offset})`)
   return list.slice(offset, offset + (limit > 0 ? Math.min(limit, max) : max))
 }
 
-/** `argument` is Confluent's name for the body, which its message shows. */
-export function members(
+/** `argument` is Confluent's name for the body, which appears in its error message. */
+export function readBody(
   { body }: Call,
   type: string,
   argument: string,

@@ -1,13 +1,13 @@
 /**
- * With `validateFields`, a schema can name fields that it and later versions must not have, in its
- * property `confluent:reserved`.
+ * With `validateFields`, the property `confluent:reserved` lists field names that neither the
+ * schema nor its later versions may use.
  */
 import { isJsonObject, type JsonValue, parseJson } from '../../schemas/json-value.ts'
 import { decodeDescriptor } from '../../schemas/protobuf/descriptors/descriptor.ts'
 import type { CanonicalSchema } from './given-schema.ts'
 import type { StoredSchema } from './state.ts'
 
-/** Returns the reasons of a refusal. */
+/** Returns the violations. */
 export function checkReservedFields(
   schema: CanonicalSchema,
   previous: StoredSchema | undefined,

@@ -1,4 +1,4 @@
-/** What a caller may do: with a subject, what the cluster allows him with its topic. */
+/** Authorization. A caller's permissions on a subject are its permissions on the topic. */
 import { addSchema } from './apply.ts'
 import type { RegistryRecord } from './records.ts'
 import { Refusal } from './refusal.ts'
@@ -7,14 +7,14 @@ import { contextOf, parseSubject } from './subject-name.ts'
 
 export interface Rights {
   readonly user: string
-  /** Those who write records need the schemas, too. */
+  /** Also true for producers, which need the schemas too. */
   mayRead(topic: string): boolean
   mayWrite(topic: string): boolean
-  /** Change what holds for several subjects. */
+  /** Whether the caller may change the settings of a context or of the whole registry. */
   readonly mayConfigure: boolean
 }
 
-/** Other subjects than those of a topic's keys and values count as a topic of the same name. */
+/** A subject without a `-key` or `-value` suffix maps to the topic of the same name. */
 export const topicOf = (subject: string): string =>
   parseSubject(subject).name.replace(/-(key|value)$/, '')
 
@@ -29,8 +29,8 @@ export function visibleTo(rights: Rights, state: RegistryState): RegistryState {
   }
   for (const kind of ['settings', 'modes'] as const) {
     for (const [scope, value] of state[kind]) {
-      const isOfMany = parseSubject(scope).name === ''
-      if (isOfMany || maySee(scope)) (visible[kind] as Map<string, unknown>).set(scope, value)
+      const isContextWide = parseSubject(scope).name === ''
+      if (isContextWide || maySee(scope)) (visible[kind] as Map<string, unknown>).set(scope, value)
     }
   }
   return visible
@@ -40,9 +40,9 @@ export function visibleTo(rights: Rights, state: RegistryState): RegistryState {
 export function ensureMayWrite(rights: Rights, records: readonly RegistryRecord[]): void {
   for (const record of records) {
     const subject = 'subject' in record ? record.subject : ''
-    const isOfMany = parseSubject(subject).name === ''
-    if (isOfMany ? rights.mayConfigure : rights.mayWrite(topicOf(subject))) continue
-    const where = isOfMany ? 'settings of the whole registry' : `subject ${subject}`
+    const isContextWide = parseSubject(subject).name === ''
+    if (isContextWide ? rights.mayConfigure : rights.mayWrite(topicOf(subject))) continue
+    const where = isContextWide ? 'settings of the whole registry' : `subject ${subject}`
     throw new Refusal(40301, `User ${rights.user} is denied operation Write on ${where}`)
   }
 }

@@ -1,4 +1,4 @@
-/** Schemas in answers. */
+/** The JSON forms of a schema in responses. */
 
 import { formatOf } from '../../schemas/formats.ts'
 import { metadataJson, referencesJson, ruleSetJson } from './contract.ts'
@@ -8,44 +8,44 @@ import { resolveReferences } from './references.ts'
 import type { Call } from './request.ts'
 import type { RegistryState, StoredSchema } from './state.ts'
 
-export type AnsweredSchema = SchemaVersion & { readonly guid: string }
+export type ResponseSchema = SchemaVersion & { readonly guid: string }
 
 export interface Details {
   readonly tags?: Json | undefined
   readonly maxId?: number | undefined
-  /** The answer also tells of the record in the topic. */
+  /** If set, the response includes the record's timestamp and deleted flag. */
   readonly stored?: StoredSchema | undefined
 }
 
-export const versionJson = (schema: AnsweredSchema, details: Details): JsonMembers => ({
+export const versionJson = (schema: ResponseSchema, details: Details): JsonMembers => ({
   subject: schema.subject,
   version: schema.version,
   id: schema.id,
   ...restJson(schema, details),
 })
 
-export const registrationJson = (schema: AnsweredSchema, details: Details): JsonMembers => ({
+export const registrationJson = (schema: ResponseSchema, details: Details): JsonMembers => ({
   id: schema.id,
   version: schema.version,
   ...restJson(schema, details),
 })
 
-const restJson = (schema: AnsweredSchema, details: Details) => ({
+const restJson = (schema: ResponseSchema, details: Details) => ({
   guid: schema.guid,
   ...contractJson(schema),
   schema: schema.schema,
   ...detailsJson(details),
 })
 
-/** A schema that was asked for by its id. */
-export const idJson = (schema: AnsweredSchema, details: Details): JsonMembers => ({
+/** The response to a lookup by ID. */
+export const idJson = (schema: ResponseSchema, details: Details): JsonMembers => ({
   subject: schema.subject,
   version: schema.version,
   ...guidJson(schema, details),
 })
 
-/** A schema that was asked for by its guid, which many subjects can have. */
-export function guidJson(schema: AnsweredSchema, details: Details) {
+/** The response to a lookup by GUID. It names no subject, because many can share a GUID. */
+export function guidJson(schema: ResponseSchema, details: Details) {
   const { schemaType, ...contract } = contractJson(schema)
   const { guid, schema: text } = schema
   return { guid, schemaType, schema: text, ...contract, ...detailsJson(details) }
@@ -65,14 +65,14 @@ const detailsJson = ({ tags, maxId, stored }: Details) => ({
   deleted: stored?.deleted,
 })
 
-/** With the text that `format=…` asks for. */
-export function formatted<T extends SchemaVersion>({ state, query }: Call, schema: T): T {
+/** Applies the `format` query parameter. */
+export function withRequestedFormat<T extends SchemaVersion>({ state, query }: Call, schema: T): T {
   const format = query.get('format') ?? ''
-  return format.trim() === '' ? schema : { ...schema, schema: textIn(state, schema, format) }
+  return format.trim() === '' ? schema : { ...schema, schema: formatSchema(state, schema, format) }
 }
 
-/** Throws a SchemaError if the topic has a text that is no schema. */
-export function textIn(state: RegistryState, schema: SchemaVersion, format: string): string {
+/** Throws a SchemaError if the stored schema is invalid. */
+export function formatSchema(state: RegistryState, schema: SchemaVersion, format: string): string {
   const { texts } = resolveReferences(state, schema, { isNew: false })
   const parsed = formatOf(schema.schemaType).parse(schema.schema, { references: texts })
   return parsed.formatted(format)

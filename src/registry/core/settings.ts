@@ -1,11 +1,11 @@
-/** The compatibility level of a subject or a context, and what else its configuration has. */
+/** The config of a subject or context, such as its compatibility level. */
 import { type CompatibilityLevel, compatibilityLevels } from '../../schemas/compatibility.ts'
 import type { JsonValue } from '../../schemas/json-value.ts'
 import { metadataJson, readMetadata, readRuleSet, ruleSetJson } from './contract.ts'
 import { readBoolean, readText } from './fields.ts'
 import type { Json } from './json-text.ts'
 
-/** In the order in which the topic and the answers have them. */
+/** In the order in which records and responses list them. */
 const readers = {
   alias: readText,
   aliasForDeks: readText,
@@ -29,7 +29,7 @@ export type Settings = {
   readonly [Name in SettingName]?: ReturnType<(typeof readers)[Name]>
 }
 
-/** Null if the text names no level. */
+/** Null if the value isn't a compatibility level. */
 export function readLevel(value: JsonValue | undefined): CompatibilityLevel | null {
   const text = readText(value)?.toUpperCase()
   return compatibilityLevels.find((level) => level === text) ?? null
@@ -44,8 +44,8 @@ export const readSettings = (members: ReadonlyMap<string, JsonValue>): Settings 
   Object.fromEntries(settingNames.map((name) => [name, readers[name](members.get(name))]))
 
 /**
- * A request leaves out what stays as it was, and has null for what is removed. It calls the level
- * `compatibility`. Rules need Confluent's enterprise registry: the free one drops them.
+ * An omitted setting is unchanged, and null removes it. Requests call the level `compatibility`.
+ * Rules are dropped, as in Confluent's community edition.
  */
 export function updateSettings(old: Settings, request: ReadonlyMap<string, JsonValue>): Settings {
   const hasRules = [request.get('defaultRuleSet'), request.get('overrideRuleSet')].some(Boolean)

@@ -1,4 +1,4 @@
-/** What the records of `_schemas` say. Only `apply` changes it. */
+/** The state that the `_schemas` records add up to. Only `apply` changes it. */
 import { javaHashMapOrder } from '../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../protocol/names.ts'
 import type { SchemaType } from '../../schemas/format.ts'
@@ -21,7 +21,7 @@ export interface StoredSchema extends SchemaVersion {
 
 /** Each context has its own ids. */
 export interface ContextIds {
-  /** The schemas with an id, by subject. */
+  /** By ID, then by subject. */
   readonly schemas: Map<number, Map<string, StoredSchema>>
   /** By `guidKey`. */
   readonly byGuid: Map<string, number>
@@ -32,18 +32,18 @@ export interface RegistryState {
   /** The versions of a subject, by number. */
   readonly subjects: Map<string, Map<number, StoredSchema>>
   readonly ids: Map<string, ContextIds>
-  /** Those that have a record. The default context has none. */
+  /** The contexts that have a CONTEXT record. The default context never has one. */
   readonly contexts: Set<string>
   /** The schemas that refer to a version, by `versionKey`. */
   readonly referrers: Map<string, Set<StoredSchema>>
-  /** Those of the default context have an empty subject. */
+  /** By subject or context. The default context's key is the empty string. */
   readonly settings: Map<string, Settings>
   readonly modes: Map<string, Mode>
 }
 
 /**
- * `highestIds` are those that were given out before a topic lost records: it went back in time, or
- * compaction removed a deleted schema. Clients still have these ids, so no other schema gets them.
+ * `highestIds` preserves IDs whose records are gone, after a rollback or the compaction of a
+ * deleted schema. Clients may have cached these IDs, so they're never reused.
  */
 export const emptyState = (highestIds: HighestIds = new Map()): RegistryState => {
   const ids = [...highestIds].map(([context, id]) => [context, newContextIds(id)] as const)
@@ -69,31 +69,31 @@ export const newContextIds = (highest = 0): ContextIds => ({
   highest,
 })
 
-/** A text can be a schema of two types. */
+/** The same text can be a valid schema of two types. */
 export const guidKey = (schemaType: SchemaType, guid: string): string => `${schemaType} ${guid}`
 
 export const versionKey = (subject: string, version: number): string => `${version} ${subject}`
 
-/** With the oldest first. */
+/** Oldest first, including soft-deleted versions. */
 export const versionsOf = (state: RegistryState, subject: string): StoredSchema[] =>
   [...(state.subjects.get(subject)?.values() ?? [])].sort((a, b) => a.version - b.version)
 
-export const livingVersionsOf = (state: RegistryState, subject: string): StoredSchema[] =>
+export const listLiveVersions = (state: RegistryState, subject: string): StoredSchema[] =>
   versionsOf(state, subject).filter(({ deleted }) => !deleted)
 
-/** The version -1 is the latest one, which is never a deleted one. */
+/** Version -1 means the latest one that isn't deleted. */
 export function findVersion(
   state: RegistryState,
   subject: string,
   version: number,
   { withDeleted = false } = {},
 ): StoredSchema | undefined {
-  if (version === -1) return livingVersionsOf(state, subject).at(-1)
+  if (version === -1) return listLiveVersions(state, subject).at(-1)
   const found = state.subjects.get(subject)?.get(version)
   return found?.deleted && !withDeleted ? undefined : found
 }
 
-/** `scope` is a subject or a context. Empty: all contexts. */
+/** `scope` is a subject, a context, or empty for all contexts. */
 export function subjectsWithin(state: RegistryState, scope: string): string[] {
   if (state.subjects.has(scope)) return [scope]
   if (parseSubject(scope).name !== '') return []
@@ -106,15 +106,15 @@ export const hasSubjects = (
   { withDeleted = false } = {},
 ): boolean =>
   subjectsWithin(state, scope).some(
-    (subject) => withDeleted || hasLivingVersion(state.subjects.get(subject)!),
+    (subject) => withDeleted || hasLiveVersion(state.subjects.get(subject)!),
   )
 
-function hasLivingVersion(versions: ReadonlyMap<number, StoredSchema>): boolean {
+function hasLiveVersion(versions: ReadonlyMap<number, StoredSchema>): boolean {
   for (const { deleted } of versions.values()) if (!deleted) return true
   return false
 }
 
-/** In the order of Confluent's registry, which has them in a hash map. */
+/** In Java's HashMap order, to match Confluent's responses. */
 export function schemasWithId(
   state: RegistryState,
   context: string,
@@ -131,7 +131,7 @@ export const findInSubject = (
 ): StoredSchema | undefined => state.ids.get(contextOf(subject))?.schemas.get(id)?.get(subject)
 
 /**
- * `scope` is a subject that has the id, or its context. A subject without a context is also looked
+ * `scope` is a subject that uses the ID, or its context. An unqualified subject is also searched
  * for in the other contexts.
  */
 export function findById(
@@ -142,7 +142,7 @@ export function findById(
   const { context, name } = parseSubject(scope)
   const ofSubject = findInSubject(state, id, scope)
   if (ofSubject !== undefined || (name !== '' && context !== defaultContext)) return ofSubject
-  for (const other of name === '' ? [] : contextsOf(state)) {
+  for (const other of name === '' ? [] : listContextNames(state)) {
     const found = findInSubject(state, id, contextPrefix(other) + name)
     if (found !== undefined) return found
   }
@@ -150,9 +150,9 @@ export function findById(
 }
 
 /** Without the default context. */
-export const contextsOf = (state: RegistryState): string[] => [...state.contexts].sort()
+export const listContextNames = (state: RegistryState): string[] => [...state.contexts].sort()
 
-/** Looks at the subject, its context, and the settings for all contexts. */
+/** Falls back from the subject to its context, then to the global context. */
 function inScope<T>(values: ReadonlyMap<string, T>, subject: string): T | undefined {
   return (
     values.get(subject) ??

@@ -3,12 +3,12 @@
 export interface SubjectName {
   /** Begins with a dot. */
   readonly context: string
-  /** Empty: the name stands for the whole context. */
+  /** Empty if the whole context is meant. */
   readonly name: string
 }
 
 export const defaultContext = '.'
-/** Its level and mode hold for all contexts that have none. */
+/** Its compatibility level and mode are the defaults for all contexts. */
 export const globalContext = '.__GLOBAL'
 export const anyContext = ':*:'
 
@@ -22,7 +22,7 @@ export function parseSubject(text: string): SubjectName {
 export const contextPrefix = (context: string): string =>
   context === defaultContext ? '' : `:${context}:`
 
-/** One subject has one text: `:.:orders` is `orders`. */
+/** The canonical spelling of a subject: `:.:orders` becomes `orders`. */
 export function normalizeSubject(text: string): string {
   const { context, name } = parseSubject(text)
   return contextPrefix(context) + name
@@ -30,16 +30,13 @@ export function normalizeSubject(text: string): string {
 
 export const contextOf = (subject: string): string => parseSubject(subject).context
 
-/** A reference or an alias without a context means the context of the subject that has it. */
-export function subjectBeside(subject: string, other: string): string {
+/** Resolves an unqualified reference or alias in the context of the subject that contains it. */
+export function resolveSubject(subject: string, other: string): string {
   const { context, name } = parseSubject(other)
   return contextPrefix(context === defaultContext ? contextOf(subject) : context) + name
 }
 
-/**
- * Whether the subject belongs to the context that `scope` stands for. An empty scope stands for all
- * contexts.
- */
+/** Whether the subject is in the context of `scope`. An empty scope matches all contexts. */
 export function isWithin(subject: string, scope: string): boolean {
   const { context } = parseSubject(scope)
   return scope === '' || context === globalContext || context === contextOf(subject)

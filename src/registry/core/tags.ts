@@ -26,7 +26,7 @@ export function findEntities(schema: JsonValue): TaggedEntity[] {
   return entities
 }
 
-/** `change` gets each record and field, and returns the tags that it shall have. */
+/** Calls `change` for each record and field, and sets the tags that it returns. */
 export const withTags = (
   schema: JsonValue,
   change: (entity: TaggedEntity) => readonly string[],

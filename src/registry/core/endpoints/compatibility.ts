@@ -1,9 +1,9 @@
-/** Tries a schema against the versions of a subject, without registering it. */
+/** Checks a schema's compatibility with a subject's versions, without registering it. */
 import { checkCompatibility } from '../check-compatibility.ts'
 import { canonicalize, isBlank, readGivenSchema } from '../given-schema.ts'
 import { invalidSchema, Refusal, versionNotFound } from '../refusal.ts'
-import { type Call, isSet, members, type Result } from '../request.ts'
-import { findVersion, livingVersionsOf, type StoredSchema, settingsInScope } from '../state.ts'
+import { type Call, isSet, type Result, readBody } from '../request.ts'
+import { findVersion, listLiveVersions, type StoredSchema, settingsInScope } from '../state.ts'
 import { normalizeSubject } from '../subject-name.ts'
 import { isNormalizing } from './registration.ts'
 import { parseVersion } from './requested-version.ts'
@@ -24,11 +24,11 @@ export const compareWithSubject = (call: Call): Result =>
   compare(
     call,
     'testCompatibilityForSubject.arg3',
-    livingVersionsOf(call.state, normalizeSubject(call.parts[0]!)),
+    listLiveVersions(call.state, normalizeSubject(call.parts[0]!)),
   )
 
 function compare(call: Call, argument: string, earlier: readonly StoredSchema[]): Result {
-  const request = members(call, 'RegisterSchemaRequest', argument)
+  const request = readBody(call, 'RegisterSchemaRequest', argument)
   const subject = normalizeSubject(call.parts[0]!)
   const isVerbose = isSet(call, 'verbose')
   const messages = findReasons()

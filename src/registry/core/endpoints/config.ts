@@ -1,14 +1,14 @@
-/** The compatibility levels of subjects and contexts, and their other settings. */
+/** The `/config` endpoints: compatibility levels and other settings of subjects and contexts. */
 import { readText } from '../fields.ts'
 import { Refusal, subjectNotFound } from '../refusal.ts'
 import { checkWritable } from '../register.ts'
-import { type Call, isSet, members, type Result } from '../request.ts'
+import { type Call, isSet, type Result, readBody } from '../request.ts'
 import { readLevel, settingsJson, updateSettings } from '../settings.ts'
 import { settingsInScope, withLevel } from '../state.ts'
-import { hasDefault, scopeOf, writtenScope } from './scope.ts'
+import { hasDefault, readScope, readWritableScope } from './scope.ts'
 
 export function getConfig(call: Call): Result {
-  const scope = scopeOf(call)
+  const scope = readScope(call)
   const { state } = call
   if (isSet(call, 'defaultToGlobal')) return { body: settingsJson(settingsInScope(state, scope)) }
   const settings = state.settings.get(scope)
@@ -24,7 +24,7 @@ export function getConfig(call: Call): Result {
 export function putConfig(call: Call): Result {
   const isTop = call.parts.length === 0
   const argument = isTop ? 'updateTopLevelConfig.arg1' : 'updateSubjectLevelConfig.arg2'
-  const request = members(call, 'ConfigUpdateRequest', argument)
+  const request = readBody(call, 'ConfigUpdateRequest', argument)
   const level = request.get('compatibility')
   if (readText(level) !== null && readLevel(level) === null) {
     throw new Refusal(
@@ -33,7 +33,7 @@ export function putConfig(call: Call): Result {
         'backward_transitive, forward_transitive, and full_transitive',
     )
   }
-  const subject = writtenScope(call)
+  const subject = readWritableScope(call)
   checkWritable(call.state, subject)
   const value = updateSettings(call.state.settings.get(subject) ?? {}, request)
   return {
@@ -43,7 +43,7 @@ export function putConfig(call: Call): Result {
 }
 
 export function deleteConfig(call: Call): Result {
-  const subject = scopeOf(call)
+  const subject = readScope(call)
   const old = call.state.settings.get(subject)
   if (old === undefined && !hasDefault(subject)) throw subjectNotFound(subject)
   checkWritable(call.state, subject)

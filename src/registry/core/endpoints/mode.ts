@@ -1,9 +1,9 @@
-/** The modes of subjects and contexts: who may write there, and with which ids. */
-import { referrersOf, tombstone } from '../delete.ts'
+/** The `/mode` endpoints. A mode determines whether a subject is writable, and who assigns IDs. */
+import { findReferrers, tombstone } from '../delete.ts'
 import { readText } from '../fields.ts'
 import { type Mode, modes, type RegistryRecord } from '../records.ts'
 import { notPermitted, Refusal, referenceExists, subjectNotFound } from '../refusal.ts'
-import { type Call, isSet, members, type Result } from '../request.ts'
+import { type Call, isSet, type Result, readBody } from '../request.ts'
 import {
   hasSubjects,
   modeInScope,
@@ -12,10 +12,10 @@ import {
   versionsOf,
 } from '../state.ts'
 import { contextOf, globalContext, parseSubject } from '../subject-name.ts'
-import { hasDefault, scopeOf, writtenScope } from './scope.ts'
+import { hasDefault, readScope, readWritableScope } from './scope.ts'
 
 export function getMode(call: Call): Result {
-  const scope = scopeOf(call)
+  const scope = readScope(call)
   const { state } = call
   if (isSet(call, 'defaultToGlobal')) return { body: { mode: modeInScope(state, scope) } }
   const mode = ownMode(state, scope)
@@ -28,8 +28,8 @@ const ownMode = (state: RegistryState, scope: string): Mode | undefined =>
 
 export function putMode(call: Call): Result {
   const argument = call.parts.length === 0 ? 'updateTopLevelMode.arg1' : 'updateMode.arg2'
-  const request = members(call, 'ModeUpdateRequest', argument)
-  const subject = writtenScope(call)
+  const request = readBody(call, 'ModeUpdateRequest', argument)
+  const subject = readWritableScope(call)
   const text = readText(request.get('mode'))
   const value = modes.find((mode) => mode === text?.toUpperCase()) ?? null
   if (value === null && (text !== null || !request.has('mode'))) {
@@ -42,15 +42,15 @@ export function putMode(call: Call): Result {
     throw new Refusal(42204, 'Forward mode only supported on global level')
   }
   const isStart = value === 'IMPORT' && modeInScope(call.state, subject) !== 'IMPORT'
-  const cleared = isStart && !isSet(call, 'force') ? clear(call.state, subject) : []
+  const cleared = isStart && !isSet(call, 'force') ? clearForImport(call.state, subject) : []
   return { body: { mode: text }, records: [...cleared, { kind: 'MODE', subject, value }] }
 }
 
-/** Ids and versions can be chosen freely only where nothing is left. */
-function clear(state: RegistryState, scope: string): RegistryRecord[] {
+/** Importing with explicit IDs and versions requires an empty scope. */
+function clearForImport(state: RegistryState, scope: string): RegistryRecord[] {
   if (hasSubjects(state, scope)) throw notPermitted('Cannot import since found existing subjects')
   const deleted = subjectsWithin(state, scope).flatMap((subject) => versionsOf(state, subject))
-  const referred = deleted.find((schema) => referrersOf(state, schema, true).length > 0)
+  const referred = deleted.find((schema) => findReferrers(state, schema, true).length > 0)
   if (referred !== undefined) throw referenceExists(referred)
   return [...deleted.map(tombstone), { kind: 'CLEAR_SUBJECT', subject: scope, value: true }]
 }
@@ -58,7 +58,7 @@ function clear(state: RegistryState, scope: string): RegistryRecord[] {
 /** `recursive` also deletes the modes of the subjects in a context. */
 export function deleteMode(call: Call): Result {
   const { state } = call
-  const scope = scopeOf(call)
+  const scope = readScope(call)
   const isRecursive = isSet(call, 'recursive')
   const old = ownMode(state, scope)
   if (old === undefined && !isRecursive) throw subjectNotFound(scope)

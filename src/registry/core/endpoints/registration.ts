@@ -4,18 +4,18 @@ import { type GivenSchema, readGivenSchema } from '../given-schema.ts'
 import { lookUp } from '../look-up.ts'
 import { invalidSubject, Refusal, schemaNotFound, subjectNotFound } from '../refusal.ts'
 import { type Registration, register } from '../register.ts'
-import { type Call, isSet, members, type Result } from '../request.ts'
-import { formatted, registrationJson, versionJson } from '../schema-json.ts'
+import { type Call, isSet, type Result, readBody } from '../request.ts'
+import { registrationJson, versionJson, withRequestedFormat } from '../schema-json.ts'
 import { hasSubjects, settingsInScope } from '../state.ts'
 import { isValidSubject, normalizeSubject } from '../subject-name.ts'
-import { inContexts } from './requested-version.ts'
+import { findInAnyContext } from './requested-version.ts'
 
 export const isNormalizing = (call: Call, subject: string): boolean =>
   isSet(call, 'normalize') || settingsInScope(call.state, subject).normalize === true
 
 export function registerVersion(call: Call): Result {
-  const request = members(call, 'RegisterSchemaRequest', 'register.arg5')
-  const subject = validSubject(call.parts[0]!)
+  const request = readBody(call, 'RegisterSchemaRequest', 'register.arg5')
+  const subject = requireValidSubject(call.parts[0]!)
   const given = readGivenSchema(subject, request)
   return registrationResult(call, register(call.state, given, normalizing(call, subject)))
 }
@@ -23,16 +23,16 @@ export function registerVersion(call: Call): Result {
 const normalizing = (call: Call, subject: string) => ({ normalize: isNormalizing(call, subject) })
 
 export function registrationResult(call: Call, { schema, stored, records }: Registration): Result {
-  return { body: registrationJson(formatted(call, schema), { stored }), records }
+  return { body: registrationJson(withRequestedFormat(call, schema), { stored }), records }
 }
 
-export function validSubject(text: string): string {
+export function requireValidSubject(text: string): string {
   if (isValidSubject(text)) return normalizeSubject(text)
   throw invalidSubject(text)
 }
 
 export function lookUpVersion(call: Call): Result {
-  const request = members(call, 'RegisterSchemaRequest', 'lookUpSchemaUnderSubject.arg5')
+  const request = readBody(call, 'RegisterSchemaRequest', 'lookUpSchemaUnderSubject.arg5')
   const subject = normalizeSubject(call.parts[0]!)
   const withDeleted = isSet(call, 'deleted')
   const found = findGiven(call, subject, request, withDeleted)
@@ -43,7 +43,9 @@ export function lookUpVersion(call: Call): Result {
   }
   const { schema, isCompared } = found
   return {
-    body: versionJson(formatted(call, schema), { stored: isCompared ? schema : undefined }),
+    body: versionJson(withRequestedFormat(call, schema), {
+      stored: isCompared ? schema : undefined,
+    }),
   }
 }
 
@@ -55,7 +57,7 @@ function findGiven(
 ) {
   const options = { ...normalizing(call, subject), withDeleted }
   const given: GivenSchema = readGivenSchema(subject, request)
-  return inContexts(call.state, subject, (each) => {
+  return findInAnyContext(call.state, subject, (each) => {
     try {
       return lookUp(call.state, { ...given, subject: each }, options)
     } catch (error) {

@@ -2,9 +2,9 @@
 import { parseInteger } from '../fields.ts'
 import { Refusal, subjectNotFound, versionNotFound } from '../refusal.ts'
 import {
-  contextsOf,
   findVersion,
   hasSubjects,
+  listContextNames,
   type RegistryState,
   type StoredSchema,
 } from '../state.ts'
@@ -21,29 +21,29 @@ export function parseVersion(text: string): number {
   )
 }
 
-/** A subject without a context is also looked for in the other contexts. */
-export function inContexts<T>(
+/** An unqualified subject is also searched for in the other contexts. */
+export function findInAnyContext<T>(
   state: RegistryState,
   subject: string,
   find: (subject: string) => T | undefined,
 ): T | undefined {
   const found = find(subject)
   if (found !== undefined || contextOf(subject) !== defaultContext) return found
-  for (const context of contextsOf(state)) {
+  for (const context of listContextNames(state)) {
     const other = find(contextPrefix(context) + subject)
     if (other !== undefined) return other
   }
   return undefined
 }
 
-export function neededVersion(
+export function requireVersion(
   state: RegistryState,
   subject: string,
   versionText: string,
   withDeleted: boolean,
 ): StoredSchema {
   const version = parseVersion(versionText)
-  const found = inContexts(state, subject, (each) =>
+  const found = findInAnyContext(state, subject, (each) =>
     findVersion(state, each, version, { withDeleted }),
   )
   if (found !== undefined) return found

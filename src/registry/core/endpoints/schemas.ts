@@ -1,12 +1,12 @@
-/** What the registry answers about schemas that are asked for by id or guid, or all together. */
+/** The `/schemas` endpoints: listing, and lookups by ID or GUID. */
 import { formats } from '../../../schemas/formats.ts'
 import { schemaNotFound } from '../refusal.ts'
-import { type Call, integerPart, isSet, page, type Result } from '../request.ts'
-import { formatted, guidJson, idJson, versionJson } from '../schema-json.ts'
+import { type Call, isSet, paginate, parsePathInteger, type Result } from '../request.ts'
+import { guidJson, idJson, versionJson, withRequestedFormat } from '../schema-json.ts'
 import {
-  contextsOf,
   findById,
   guidKey,
+  listContextNames,
   type RegistryState,
   type StoredSchema,
   schemasWithId,
@@ -17,11 +17,11 @@ import {
   contextPrefix,
   defaultContext,
   normalizeSubject,
-  subjectBeside,
+  resolveSubject,
 } from '../subject-name.ts'
-import { beginsWith } from './subjects.ts'
+import { matchPrefix } from './subjects.ts'
 import { findTags } from './tags.ts'
-import { answeredReferences } from './versions.ts'
+import { formatReferences } from './versions.ts'
 
 export const listTypes = (): Result => ({ body: [...formats.keys()] })
 
@@ -29,7 +29,7 @@ const listedMax = 1000
 
 export function listSchemas(call: Call): Result {
   const { state, query } = call
-  const isWanted = beginsWith(query.get('subjectPrefix') ?? '')
+  const isWanted = matchPrefix(query.get('subjectPrefix') ?? '')
   const aliases = isSet(call, 'aliases') ? aliasesOf(state, isWanted) : new Map<string, string[]>()
   const wanted = [...state.subjects.keys()].filter(isWanted)
   const subjects = [...new Set([...wanted, ...aliases.keys()])].sort()
@@ -41,7 +41,7 @@ export function listSchemas(call: Call): Result {
   })
   const listed = ruleType ? schemas.filter((schema) => hasRule(schema, ruleType)) : schemas
   return {
-    body: page(call, listed, listedMax).map((schema) => ({
+    body: paginate(call, listed, listedMax).map((schema) => ({
       ...versionJson(schema, { stored: schema }),
       aliases: aliases.get(schema.subject),
     })),
@@ -53,7 +53,7 @@ const hasRule = ({ ruleSet }: StoredSchema, ruleType: string): boolean =>
     rules?.some(({ type }) => type === ruleType),
   )
 
-/** The wanted names that stand for another subject, by this subject. */
+/** The matching aliases, by the subject that they point to. */
 function aliasesOf(
   state: RegistryState,
   isWanted: (subject: string) => boolean,
@@ -61,14 +61,14 @@ function aliasesOf(
   const aliases = new Map<string, string[]>()
   for (const [subject, { alias }] of state.settings) {
     if (!alias || !isWanted(subject)) continue
-    const target = subjectBeside(subject, alias)
+    const target = resolveSubject(subject, alias)
     aliases.set(target, [...(aliases.get(target) ?? []), subject])
   }
   return aliases
 }
 
 function requestedSchema({ state, parts, query }: Call): StoredSchema {
-  const id = integerPart(parts[0]!)
+  const id = parsePathInteger(parts[0]!)
   const found = findById(state, id, normalizeSubject(query.get('subject') ?? ''))
   if (found === undefined) throw schemaNotFound(id)
   return found
@@ -79,20 +79,23 @@ export function getById(call: Call): Result {
   const maxId = isSet(call, 'fetchMaxId')
     ? call.state.ids.get(contextOf(schema.subject))?.highest
     : undefined
-  const answered = { ...formatted(call, schema), references: answeredReferences(call, schema) }
+  const answered = {
+    ...withRequestedFormat(call, schema),
+    references: formatReferences(call, schema),
+  }
   return { body: idJson(answered, { tags: findTags(call, schema), maxId, stored: schema }) }
 }
 
 export const getTextById = (call: Call): Result => ({
-  text: formatted(call, requestedSchema(call)).schema,
+  text: withRequestedFormat(call, requestedSchema(call)).schema,
 })
 
 function versionsWithId(call: Call): StoredSchema[] {
-  const id = integerPart(call.parts[0]!)
+  const id = parsePathInteger(call.parts[0]!)
   const found = findById(call.state, id, normalizeSubject(call.query.get('subject') ?? ''))
   if (found === undefined) throw schemaNotFound()
   const schemas = schemasWithId(call.state, contextOf(found.subject), id)
-  return page(
+  return paginate(
     call,
     schemas.filter(({ deleted }) => isSet(call, 'deleted') || !deleted),
   )
@@ -111,7 +114,7 @@ export function getByGuid(call: Call): Result {
   const [first] = idsWithGuid(call.state, guid)
   const schema = first && findById(call.state, first.id, contextPrefix(first.context))
   if (schema === undefined) throw schemaNotFound(guid)
-  return { body: guidJson(formatted(call, schema), { stored: schema }) }
+  return { body: guidJson(withRequestedFormat(call, schema), { stored: schema }) }
 }
 
 export const listIdsWithGuid = ({ state, parts }: Call): Result => ({
@@ -119,7 +122,7 @@ export const listIdsWithGuid = ({ state, parts }: Call): Result => ({
 })
 
 function idsWithGuid(state: RegistryState, guid: string): { context: string; id: number }[] {
-  return [defaultContext, ...contextsOf(state)].flatMap((context) =>
+  return [defaultContext, ...listContextNames(state)].flatMap((context) =>
     [...formats.values()].flatMap(({ type }) => {
       const id = state.ids.get(context)?.byGuid.get(guidKey(type, guid.toLowerCase()))
       return id === undefined ? [] : [{ context, id }]

@@ -4,15 +4,15 @@ import type { Call } from '../request.ts'
 import { contextOf, globalContext, isValidSubject, normalizeSubject } from '../subject-name.ts'
 
 /** Empty for the default context. */
-export const scopeOf = ({ parts }: Call): string => normalizeSubject(parts[0] ?? '')
+export const readScope = ({ parts }: Call): string => normalizeSubject(parts[0] ?? '')
 
 /** Throws a Refusal. */
-export function writtenScope(call: Call): string {
+export function readWritableScope(call: Call): string {
   const text = call.parts[0] ?? ''
   if (!isValidSubject(text, { forSettings: true })) throw invalidSubject(text)
   return normalizeSubject(text)
 }
 
-/** The default context and the one for all have settings even if nobody has set any. */
+/** The default and global contexts always have settings, even if none were set. */
 export const hasDefault = (scope: string): boolean =>
   scope === '' || contextOf(scope) === globalContext

@@ -1,9 +1,9 @@
-/** What the registry answers about subjects and contexts. */
+/** The endpoints that list and delete subjects and contexts. */
 import { deleteSubject } from '../delete.ts'
 import { Refusal, schemaNotFound, subjectNotFound } from '../refusal.ts'
-import { type Call, isSet, page, type Result } from '../request.ts'
-import { formatted, versionJson } from '../schema-json.ts'
-import { contextsOf, hasSubjects, versionsOf } from '../state.ts'
+import { type Call, isSet, paginate, type Result } from '../request.ts'
+import { versionJson, withRequestedFormat } from '../schema-json.ts'
+import { hasSubjects, listContextNames, versionsOf } from '../state.ts'
 import {
   anyContext,
   contextOf,
@@ -12,8 +12,8 @@ import {
   parseSubject,
 } from '../subject-name.ts'
 
-/** Whether a subject begins with a text. `:*:` in front of it stands for any context. */
-export function beginsWith(prefix: string): (subject: string) => boolean {
+/** Matches subjects by prefix. A leading `:*:` matches any context. */
+export function matchPrefix(prefix: string): (subject: string) => boolean {
   const isAny = prefix.startsWith(anyContext)
   const wanted = parseSubject(isAny ? prefix.slice(anyContext.length) : prefix)
   const isPartOfContext = prefix.startsWith(':.') && !prefix.includes(':', 2)
@@ -26,15 +26,15 @@ export function beginsWith(prefix: string): (subject: string) => boolean {
 
 export function listSubjects(call: Call): Result {
   const { state, query } = call
-  const isWanted = beginsWith(query.get('subjectPrefix') ?? anyContext)
+  const isWanted = matchPrefix(query.get('subjectPrefix') ?? anyContext)
   const subjects = [...state.subjects.keys()].filter(isWanted).sort()
-  const isLiving = (subject: string) => hasSubjects(state, subject)
+  const isLive = (subject: string) => hasSubjects(state, subject)
   const listed = isSet(call, 'deletedOnly')
-    ? subjects.filter((subject) => !isLiving(subject))
+    ? subjects.filter((subject) => !isLive(subject))
     : isSet(call, 'deleted')
       ? subjects
-      : subjects.filter(isLiving)
-  return { body: page(call, listed) }
+      : subjects.filter(isLive)
+  return { body: paginate(call, listed) }
 }
 
 export function removeSubject(call: Call): Result {
@@ -62,14 +62,14 @@ export function findByMetadata(call: Call): Result {
   if (schema === undefined) {
     throw hasSubjects(state, subject, { withDeleted }) ? schemaNotFound() : subjectNotFound(subject)
   }
-  return { body: versionJson(formatted(call, schema), { stored: schema }) }
+  return { body: versionJson(withRequestedFormat(call, schema), { stored: schema }) }
 }
 
 export function listContexts(call: Call): Result {
   const prefix = call.query.get('contextPrefix') ?? ''
-  const contexts = [defaultContext, ...contextsOf(call.state)]
+  const contexts = [defaultContext, ...listContextNames(call.state)]
   return {
-    body: page(
+    body: paginate(
       call,
       contexts.filter((context) => context.startsWith(prefix)),
     ),

@@ -1,4 +1,4 @@
-/** All paths of the registry, with their methods. */
+/** The registry's routing table. */
 import { Refusal } from '../refusal.ts'
 import type { Call, Result } from '../request.ts'
 import { compareWithSubject, compareWithVersion } from './compatibility.ts'
@@ -12,13 +12,13 @@ import * as versions from './versions.ts'
 
 export type Endpoint = (call: Call) => Result
 
-/** The release of Confluent's registry whose answers these are. */
+/** The release of Confluent's registry that these responses match. */
 const release = '8.3.1'
 
 const config = { GET: getConfig, PUT: putConfig, DELETE: deleteConfig }
 const mode = { GET: getMode, PUT: putMode, DELETE: deleteMode }
 
-/** A star stands for a name or a number. */
+/** An asterisk is a path parameter. */
 const endpoints: readonly (readonly [path: string, { readonly [method: string]: Endpoint }])[] = [
   ['', { GET: () => ({ body: {} }), POST: () => ({ body: {} }) }],
   ['subjects', { GET: subjects.listSubjects }],
@@ -48,7 +48,7 @@ const endpoints: readonly (readonly [path: string, { readonly [method: string]: 
   ['v1/metadata/id', { GET: describeClusters }],
   ['v1/metadata/version', { GET: () => ({ body: { version: release, commitId: `v${release}` } }) }],
   ['v1/metadata/deployment', { GET: () => ({ body: { attributes: [] } }) }],
-  // Clients ask whether a topic has another subject than its name says.
+  // Clients check whether a topic is associated with a subject other than its default.
   ['associations/resources/*/*', { GET: () => ({ body: [] }) }],
 ]
 

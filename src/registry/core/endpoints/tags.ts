@@ -1,22 +1,22 @@
-/** Finds the tags in the text of a schema, and adds some in a new version. */
+/** Finds the tags in a schema's text, and changes them by registering a new version. */
 import { isJsonObject, type JsonValue, parseJson } from '../../../schemas/json-value.ts'
 import { readMetadata, withVersion } from '../contract.ts'
 import { readInteger, readList, readObject, readText } from '../fields.ts'
 import type { Json } from '../json-text.ts'
 import { invalidSchema } from '../refusal.ts'
-import { add } from '../register.ts'
-import { type Call, members, type Result } from '../request.ts'
-import { textIn } from '../schema-json.ts'
+import { addVersion } from '../register.ts'
+import { type Call, type Result, readBody } from '../request.ts'
+import { formatSchema } from '../schema-json.ts'
 import type { StoredSchema } from '../state.ts'
 import { findEntities, type TaggedEntity, withTags } from '../tags.ts'
-import { registrationResult, validSubject } from './registration.ts'
-import { neededVersion } from './requested-version.ts'
+import { registrationResult, requireValidSubject } from './registration.ts'
+import { requireVersion } from './requested-version.ts'
 
 /** `findTags=*` finds all. */
 export function findTags({ state, query }: Call, schema: StoredSchema): Json | undefined {
   const wanted = query.getAll('findTags')
   if (wanted.length === 0 || schema.schemaType !== 'AVRO') return undefined
-  const found = findEntities(parseJson(textIn(state, schema, 'resolved')))
+  const found = findEntities(parseJson(formatSchema(state, schema, 'resolved')))
     .filter(({ tags }) => tags.some((tag) => wanted.includes('*') || wanted.includes(tag)))
     .map(({ path, type, tags }) => ({
       schemaEntity: { entityPath: path, entityType: type },
@@ -27,9 +27,9 @@ export function findTags({ state, query }: Call, schema: StoredSchema): Json | u
 
 export function changeTags(call: Call): Result {
   const [subjectText = '', version = ''] = call.parts
-  const request = members(call, 'TagSchemaRequest', 'modifyTags.arg4')
-  const subject = validSubject(subjectText)
-  const schema = neededVersion(call.state, subject, version, false)
+  const request = readBody(call, 'TagSchemaRequest', 'modifyTags.arg4')
+  const subject = requireValidSubject(subjectText)
+  const schema = requireVersion(call.state, subject, version, false)
   if (schema.schemaType !== 'AVRO') {
     throw invalidSchema(`Tags can be changed in Avro schemas only, not in ${schema.schemaType}`)
   }
@@ -37,7 +37,7 @@ export function changeTags(call: Call): Result {
   const found = new Set<Change>()
   const text = withTags(parseJson(schema.schema), (entity) => {
     let tags = entity.tags
-    for (const change of changes.filter((each) => isMeant(each, entity))) {
+    for (const change of changes.filter((each) => appliesTo(each, entity))) {
       found.add(change)
       tags =
         change.field === 'tagsToAdd'
@@ -59,12 +59,12 @@ export function changeTags(call: Call): Result {
     version: newVersion,
     metadata: withVersion(metadata, newVersion),
   }
-  return registrationResult(call, add(call.state, given, { normalize: false }))
+  return registrationResult(call, addVersion(call.state, given, { normalize: false }))
 }
 
 interface Change {
   readonly field: 'tagsToAdd' | 'tagsToRemove'
-  /** A dot in front stands for any namespace. */
+  /** A leading dot matches any namespace. */
   readonly path: string
   readonly type: string
   readonly tags: readonly string[]
@@ -88,6 +88,6 @@ function readChanges(
   return read(request.get(field)) ?? []
 }
 
-const isMeant = ({ path, type }: Change, entity: TaggedEntity): boolean =>
+const appliesTo = ({ path, type }: Change, entity: TaggedEntity): boolean =>
   type === entity.type &&
   (path === entity.path || (path.startsWith('.') && `.${entity.path}`.endsWith(path)))

@@ -1,44 +1,47 @@
-/** What the registry answers about the versions of a subject, and how it deletes them. */
-import { deleteVersion, referrersOf } from '../delete.ts'
+/** The endpoints that read and delete a subject's versions. */
+import { deleteVersion, findReferrers } from '../delete.ts'
 import { subjectNotFound } from '../refusal.ts'
-import { type Call, isSet, page, type Result } from '../request.ts'
-import { formatted, versionJson } from '../schema-json.ts'
+import { type Call, isSet, paginate, type Result } from '../request.ts'
+import { versionJson, withRequestedFormat } from '../schema-json.ts'
 import { hasSubjects, type StoredSchema, versionsOf } from '../state.ts'
-import { contextOf, normalizeSubject, subjectBeside } from '../subject-name.ts'
-import { neededVersion, parseVersion } from './requested-version.ts'
+import { contextOf, normalizeSubject, resolveSubject } from '../subject-name.ts'
+import { parseVersion, requireVersion } from './requested-version.ts'
 import { findTags } from './tags.ts'
 
 function requestedVersion(call: Call): StoredSchema {
   const [subject = '', version = ''] = call.parts
-  return neededVersion(call.state, normalizeSubject(subject), version, isSet(call, 'deleted'))
+  return requireVersion(call.state, normalizeSubject(subject), version, isSet(call, 'deleted'))
 }
 
 export function getVersion(call: Call): Result {
   const schema = requestedVersion(call)
-  const answered = { ...formatted(call, schema), references: answeredReferences(call, schema) }
+  const answered = {
+    ...withRequestedFormat(call, schema),
+    references: formatReferences(call, schema),
+  }
   return { body: versionJson(answered, { tags: findTags(call, schema), stored: schema }) }
 }
 
 /** `referenceFormat=qualified` adds the context to the subjects. */
-export function answeredReferences({ query }: Call, { subject, references }: StoredSchema) {
+export function formatReferences({ query }: Call, { subject, references }: StoredSchema) {
   if (query.get('referenceFormat') !== 'qualified') return references
-  return references.map((each) => ({ ...each, subject: subjectBeside(subject, each.subject) }))
+  return references.map((each) => ({ ...each, subject: resolveSubject(subject, each.subject) }))
 }
 
 export const getVersionText = (call: Call): Result => ({
-  text: formatted(call, requestedVersion(call)).schema,
+  text: withRequestedFormat(call, requestedVersion(call)).schema,
 })
 
 export function listReferrers(call: Call): Result {
   const [subject = '', version = ''] = call.parts
-  const schema = neededVersion(call.state, normalizeSubject(subject), version, true)
-  const referrers = referrersOf(call.state, schema, isSet(call, 'deleted')).map((each) => ({
+  const schema = requireVersion(call.state, normalizeSubject(subject), version, true)
+  const referrers = findReferrers(call.state, schema, isSet(call, 'deleted')).map((each) => ({
     context: contextOf(each.subject),
     id: each.id,
   }))
   referrers.sort((a, b) => (a.context === b.context ? a.id - b.id : a.context < b.context ? -1 : 1))
   const unique = new Map(referrers.map((each) => [`${each.id} ${each.context}`, each.id]))
-  return { body: page(call, [...unique.values()], 1000) }
+  return { body: paginate(call, [...unique.values()], 1000) }
 }
 
 export function listVersions(call: Call): Result {
@@ -51,11 +54,11 @@ export function listVersions(call: Call): Result {
   const versions = versionsOf(call.state, subject)
   if (isSet(call, 'deletedAsNegative')) {
     const numbers = versions.map(({ version, deleted }) => (deleted ? -version : version))
-    return { body: page(call, numbers) }
+    return { body: paginate(call, numbers) }
   }
   const listed = versions.filter(({ deleted }) => (onlyDeleted ? deleted : withDeleted || !deleted))
   return {
-    body: page(
+    body: paginate(
       call,
       listed.map(({ version }) => version),
     ),
