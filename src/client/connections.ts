@@ -86,7 +86,7 @@ export class Connections {
   }
 
   async #connect(slot: Slot): Promise<Connection> {
-    const { host, clientId, requestTimeoutMs, authenticate } = this.#settings
+    const { host, clientId, requestTimeoutMs, isReadOnly, authenticate } = this.#settings
     const { clock, net } = host
     this.#ensureOpen()
     const waitMs = slot.retryAt - clock.monotonic()
@@ -99,6 +99,7 @@ export class Connections {
         address: slot.address,
         clientId,
         requestTimeoutMs,
+        isReadOnly,
         connectTimeoutMs: this.#setupTimeoutMs(slot),
         ...(authenticate === undefined ? {} : { authenticate, chance: host.random.number() }),
       })

@@ -14,6 +14,8 @@ export type ClientSettings = {
   clientId: string
   /** The bootstrap addresses are those of controllers (KIP-919). */
   viaControllers: boolean
+  /** The client can only send requests that change nothing. */
+  isReadOnly: boolean
   host: ClientHost
   requestTimeoutMs: number
   defaultApiTimeoutMs: number
@@ -42,6 +44,7 @@ export function clientSettings(options: ClientOptions): ClientSettings {
   return {
     clientId: 'jackdaw',
     viaControllers: false,
+    isReadOnly: false,
     host: systemHost,
     requestTimeoutMs: 30_000,
     defaultApiTimeoutMs: 60_000,

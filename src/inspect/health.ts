@@ -100,6 +100,7 @@ export async function askCluster(
   if (bootstrap.length === 0) return null
   const cluster = new Cluster({
     bootstrap,
+    isReadOnly: true,
     requestTimeoutMs: oneTimeoutMs,
     defaultApiTimeoutMs: askTimeoutMs,
     socketConnectionSetupTimeoutMs: oneTimeoutMs,

@@ -26,6 +26,7 @@ import { addressText } from './address.ts'
 import { FrameReader, finishFrame, frameSize, newFrame } from './frames.ts'
 import { type ApiVersionsAnswer, negotiate } from './negotiate.ts'
 import { Pending, type PendingRequest } from './pending.ts'
+import { isReadRequest } from './read-requests.ts'
 
 export type ConnectionOptions = {
   net: Net
@@ -41,6 +42,8 @@ export type ConnectionOptions = {
    * same limit here the error names the reason.
    */
   requestBytesMax?: number
+  /** Refuses to send any request that could change the cluster. */
+  isReadOnly?: boolean
   software?: { name: string; version: string }
   /** Correlation ids count up from here, and start at 0 again after 2³¹ − 1. */
   firstCorrelationId?: number
@@ -273,6 +276,9 @@ export class Connection {
 
   #write(api: AnyApi, version: number, request: unknown): number {
     if (this.#closed !== null) throw this.#closed
+    if (this.#options.isReadOnly && !isReadRequest(api, version, request)) {
+      throw new KafkaError('POLICY_VIOLATION', `${api.name} was not sent: the client is read-only`)
+    }
     const correlationId = this.#correlationId
     const writer = newFrame()
     encodeInto(writer, requestHeader, requestHeaderVersion(api, version), {

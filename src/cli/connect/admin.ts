@@ -16,6 +16,15 @@ import { resolveVariables } from './settings/providers.ts'
 
 const kafkaException = 'org.apache.kafka.common.KafkaException'
 
+type AdminOptions = {
+  readonly tool: string
+  readonly server: Server
+  readonly machine: Machine
+  /** The client's properties, if they don't come from --command-config. */
+  readonly file?: string | undefined
+  readonly isReadOnly?: boolean
+}
+
 /** Creates a client from the addresses and --command-config. It does not connect yet. */
 export async function openAdmin(
   options: Options,
@@ -24,7 +33,8 @@ export async function openAdmin(
     server,
     machine,
     file = options.text('command-config'),
-  }: { tool: string; server: Server; machine: Machine; file?: string | undefined },
+    isReadOnly = false,
+  }: AdminOptions,
 ): Promise<Cluster> {
   const properties = withSettingsOf(server, file === undefined ? new Map() : readProperties(file))
   properties.delete('bootstrap.servers')
@@ -43,6 +53,7 @@ export async function openAdmin(
       })),
       defaultApiTimeoutMs: configs.get('default.api.timeout.ms'),
       retries: configs.get('retries'),
+      isReadOnly,
       viaControllers: server.kind === 'given' && server.viaControllers === true,
     })
   } catch (error) {
@@ -66,7 +77,7 @@ function ensureTimeouts(configs: ClientConfigs<typeof adminConfigs>): void {
 /** Creates a client, runs `work` with a spinner, and closes the client. */
 export async function withCluster<T>(
   options: Options,
-  at: { tool: string; server: Server; machine: Machine; file?: string | undefined },
+  at: AdminOptions,
   work: (cluster: Cluster, machine: Machine) => Promise<T>,
 ): Promise<T> {
   return withAdmin(await openAdmin(options, at), at.machine, work)

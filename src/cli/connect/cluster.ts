@@ -20,6 +20,7 @@ import { ensureLogin, type NamedCluster } from './settings/named-clusters.ts'
 type ClusterChoice = ConnectOptions & {
   /** How many brokers the command needs, in case it creates the local cluster. */
   readonly brokers?: number
+  readonly isReadOnly?: boolean
 }
 
 export const isLocalCluster = ({ cluster, bootstrapServer }: ConnectOptions): boolean =>
@@ -59,6 +60,15 @@ export function withNamedCluster<T>(
   })
 }
 
+/** Like `withNamedCluster`, with a client that can't change anything. */
+export function withReadOnlyCluster<T>(
+  machine: Machine,
+  options: ConnectOptions,
+  work: (cluster: Cluster) => Promise<T>,
+): Promise<T> {
+  return withNamedCluster(machine, { ...options, isReadOnly: true }, work)
+}
+
 export async function openNamedCluster(machine: Machine, named: ClusterChoice): Promise<Cluster> {
   const given = givenOptions(named)
   const options = new Options(new Map(given), [...ownOptions, ...commandConfigOption('file')])
@@ -67,7 +77,8 @@ export async function openNamedCluster(machine: Machine, named: ClusterChoice): 
   const server: Server = isLocal
     ? { kind: 'local', brokers: named.brokers }
     : await findServer(options, machine)
-  return openAdmin(options, { tool: 'jackdaw', server, machine })
+  const { isReadOnly = false } = named
+  return openAdmin(options, { tool: 'jackdaw', server, machine, isReadOnly })
 }
 
 /**

@@ -89,6 +89,7 @@ async function askClusterId({ host, port }: Listener, clock: Clock): Promise<str
   const cluster = new Cluster({
     bootstrap: [{ host, port }],
     clientId: probeClientId,
+    isReadOnly: true,
     warn: () => {},
   })
   try {

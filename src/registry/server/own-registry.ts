@@ -19,7 +19,9 @@ export async function withOwnRegistry<T>(
   const running = isOfHome ? runningRegistry(host, home) : null
   if (running !== null) return work(new SchemaRegistry([running]))
   const served = await serveRegistry(cluster, {
-    ...{ address: '127.0.0.1', ports: [0], readOnly: false },
+    address: '127.0.0.1',
+    ports: [0],
+    readOnly: cluster.settings.isReadOnly,
     warn,
   })
   try {

@@ -12,7 +12,7 @@ import {
 import { readDeliveries } from '../../../inspect/groups/read-deliveries.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/watch/columns.ts'
 import { commandText } from '../../../inspect/why/explain.ts'
-import { withNamedCluster } from '../../connect/cluster.ts'
+import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { jsonLine } from '../../output/json.ts'
 import { colours, sheetText } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
@@ -28,7 +28,7 @@ export async function deliveries(
   group: string,
   { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
 ): Promise<number> {
-  const found = await withNamedCluster(withoutStart(machine), options, (cluster) =>
+  const found = await withReadOnlyCluster(withoutStart(machine), options, (cluster) =>
     readDeliveries(cluster, group),
   )
   if (json) machine.stdout.write(jsonLine(deliveriesJson(group, found, machine.clock.now())))

@@ -86,7 +86,7 @@ async function whyLines(
   options: ConnectOptions,
 ): Promise<string[]> {
   const { explain } = await import('../../../inspect/why/explain.ts')
-  const cluster = new Cluster({ bootstrap, requestTimeoutMs: whyTimeoutMs })
+  const cluster = new Cluster({ bootstrap, requestTimeoutMs: whyTimeoutMs, isReadOnly: true })
   try {
     const { causes } = await explain(cluster, null, { ...options, patienceMs: 0 })
     return causes.flatMap((cause) => causeLines(cause, { mark: '!! ', machine }))

@@ -46,6 +46,7 @@ export async function* examineLogin(
       clientId: 'doctor',
       connectTimeoutMs: timeoutMs,
       requestTimeoutMs: timeoutMs,
+      isReadOnly: true,
       ...options,
     })
   const opened = await attempt(() => open())
@@ -142,7 +143,12 @@ async function examineCluster(
   address: TcpAddress,
   protection: ReturnType<typeof protectionOf>,
 ): Promise<Finding> {
-  const client = new Cluster({ ...protection, bootstrap: [address], requestTimeoutMs: timeoutMs })
+  const client = new Cluster({
+    ...protection,
+    bootstrap: [address],
+    requestTimeoutMs: timeoutMs,
+    isReadOnly: true,
+  })
   try {
     const { nodes } = await describeCluster(client, { timeoutMs })
     const all = nodes.map(({ host, port }) => addressText({ host, port })).join(', ')

@@ -137,7 +137,11 @@ async function askOverHttp(address: Address): Promise<Uint8Array | null> {
 }
 
 async function* cluster(address: Address, known: ReadonlySet<string>): AsyncGenerator<Finding> {
-  const client = new Cluster({ bootstrap: [address], requestTimeoutMs: timeoutMs })
+  const client = new Cluster({
+    bootstrap: [address],
+    requestTimeoutMs: timeoutMs,
+    isReadOnly: true,
+  })
   try {
     const { clusterId, controllerId, nodes } = await describeCluster(client, {
       timeoutMs,

@@ -5,7 +5,7 @@ import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { type ExportedTopics, exportCluster } from '../../../operations/export/export.ts'
 import { readTopicSchemas, type TopicSchemas } from '../../../operations/export/export-schemas.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { withNamedCluster } from '../../connect/cluster.ts'
+import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import {
   isOfThisMachine,
@@ -24,7 +24,7 @@ export interface ExportOptions extends ConnectOptions {
 
 export async function exportTopics(context: Context, options: ExportOptions): Promise<void> {
   const { machine } = context
-  await withNamedCluster(machine, options, async (cluster) => {
+  await withReadOnlyCluster(machine, options, async (cluster) => {
     const file = await exportCluster(cluster, {
       includesSettings: options.all ?? false,
       format: options.json ? 'json' : 'yaml',

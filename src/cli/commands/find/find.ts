@@ -17,7 +17,7 @@ import type { MessageFilter, MessageQuery, SearchResult } from '../../../inspect
 import type { RecordPlace } from '../../../inspect/why/passages.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { ConditionError } from '../../../record-json/where.ts'
-import { withNamedCluster } from '../../connect/cluster.ts'
+import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { makeOutputFormatter } from '../../formatters/choice.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
@@ -49,7 +49,7 @@ export async function find(
   const output = options.output ?? (machine.stdout.isTerminal ? 'pretty' : 'jsonl')
   const formatter = await makeOutputFormatter(output, machine)
   const formats = await loadFormats(options)
-  return withNamedCluster(machine, options, async (cluster) => {
+  return withReadOnlyCluster(machine, options, async (cluster) => {
     const stop = new AbortController()
     let signal: Signal | null = null
     machine.onSignal((received) => {

@@ -9,7 +9,7 @@ import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { isoText, passageLines } from '../../../inspect/why/passage-text.ts'
 import { passagesOf } from '../../../inspect/why/passages.ts'
-import { withNamedCluster } from '../../connect/cluster.ts'
+import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Context } from '../../run/context.ts'
 import { withoutStart } from '../../run/without-start.ts'
@@ -25,7 +25,7 @@ export async function whyRecord(
   const found = /^(\d{1,9}):(\d{1,18})$/.exec(place)
   if (found === null) throw refused(`expected PARTITION:OFFSET, such as 0:17, not "${place}"`)
   const at = { topic, partition: Number(found[1]), offset: BigInt(found[2]!) }
-  return withNamedCluster(withoutStart(machine), options, async (cluster) => {
+  return withReadOnlyCluster(withoutStart(machine), options, async (cluster) => {
     await cluster.metadata([topic])
     const known = cluster.cache.topics.get(topic)?.partitions ?? []
     if (known.length === 0) throw refused(await noSuchTopic(cluster, topic))

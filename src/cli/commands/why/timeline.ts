@@ -4,7 +4,7 @@ import { UserError } from '../../../base/user-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { listLaneLines } from '../../../inspect/why/lane-lines.ts'
 import { readLanes } from '../../../inspect/why/lanes.ts'
-import { withNamedCluster } from '../../connect/cluster.ts'
+import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { jsonLine } from '../../output/json.ts'
 import { colours } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
@@ -18,7 +18,7 @@ export async function printTimeline(
 ): Promise<number> {
   if (group === undefined)
     throw new UserError('--timeline requires a group: jackdaw why GROUP --timeline')
-  const lanes = await withNamedCluster(withoutStart(machine), options, (cluster) =>
+  const lanes = await withReadOnlyCluster(withoutStart(machine), options, (cluster) =>
     readLanes(cluster, group),
   )
   const exitCode = lanes.lanes.length === 0 ? 1 : 0

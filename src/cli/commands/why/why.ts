@@ -5,7 +5,7 @@ import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import type { Answer, ShownFinding } from '../../../inspect/why/cause.ts'
 import { commandText, explain, possibilities } from '../../../inspect/why/explain.ts'
-import { withNamedCluster } from '../../connect/cluster.ts'
+import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { causeLines } from '../../output/cause-lines.ts'
 import { jsonLine } from '../../output/json.ts'
 import { colours } from '../../output/table.ts'
@@ -52,7 +52,7 @@ async function examine(
   options: ConnectOptions,
 ): Promise<Answer> {
   try {
-    return await withNamedCluster(withoutStart(machine), options, (cluster) =>
+    return await withReadOnlyCluster(withoutStart(machine), options, (cluster) =>
       explain(cluster, asked, options),
     )
   } catch (error) {

@@ -76,15 +76,20 @@ async function perform(
   { options, server, machine }: Perform,
 ): Promise<number> {
   const { name: tool } = consumerGroupsDeclaration
-  const code = await withCluster(options, { tool, server, machine }, (cluster, quiet) => {
-    readScenarioValues(options)
-    const timeoutMs = Number(options.long('timeout'))
-    const run = { options, admin: adminOf(cluster, timeoutMs), machine: quiet }
-    return actions[action](run).catch((error) => {
-      if (!isForPerson(machine)) throw error
-      return suggestGroup(error, options.all('group'), cluster)
-    })
-  })
+  const isReadOnly = ['list', 'describe', 'history'].includes(action)
+  const code = await withCluster(
+    options,
+    { tool, server, machine, isReadOnly },
+    (cluster, quiet) => {
+      readScenarioValues(options)
+      const timeoutMs = Number(options.long('timeout'))
+      const run = { options, admin: adminOf(cluster, timeoutMs), machine: quiet }
+      return actions[action](run).catch((error) => {
+        if (!isForPerson(machine)) throw error
+        return suggestGroup(error, options.all('group'), cluster)
+      })
+    },
+  )
   return code ?? 0
 }
 
