@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util'
 import { Chalk, type ChalkInstance } from 'chalk'
 import Table from 'cli-table3'
 import type { Machine } from '../run/machine.ts'
-import { wrapText } from './characters.ts'
+import { widthOf, wrapText } from './characters.ts'
 import { measureColumns } from './columns.ts'
 
 /**
@@ -79,20 +79,43 @@ export function tableText(
     return oneBelowTheOther(head, rows, colour)
   }
   const widths = fittingWidths(head, rows, width)
-  const table = new Table({
-    head: head.map((title) => colour.bold(title)),
-    colAligns: [...aligns],
-    style: { head: [], border: [], 'padding-left': 0, 'padding-right': gap },
-    chars: frameless,
-  })
-  for (const row of rows) {
-    table.push(row.map((cell, i) => (widths === null ? cell : wrapCell(cell, widths[i]!))))
+  const titles = head.map((title) => colour.bold(title))
+  const cells = rows.map((row) =>
+    row.map((cell, i) => (widths === null ? cell : wrapCell(cell, widths[i]!))),
+  )
+  const draw = (part: readonly (readonly string[])[]): string[] => {
+    const table = new Table({
+      colAligns: [...aligns],
+      style: { head: [], border: [], 'padding-left': 0, 'padding-right': gap },
+      chars: frameless,
+    })
+    for (const row of part) table.push([...row])
+    return table.toString().split('\n')
   }
-  const lines = table
-    .toString()
-    .split('\n')
-    .slice(isHeadless ? 1 : 0)
+  const lines = drawInParts([titles, ...cells], draw).slice(isHeadless ? 1 : 0)
   return lines.map((line) => `${line.trimEnd()}\n`).join('')
+}
+
+/** cli-table3 takes quadratic time, and overflows the stack at about 100,000 rows. */
+const partRowsMax = 200
+
+/** Each part gets an extra row as wide as the whole table, so that their columns line up. */
+function drawInParts(
+  rows: readonly (readonly string[])[],
+  draw: (part: readonly (readonly string[])[]) => string[],
+): string[] {
+  if (rows.length <= partRowsMax) return draw(rows)
+  const ruler = rows[0]!.map((_, i) => {
+    const lines = rows.flatMap((row) => (row[i] ?? '').split('\n'))
+    return '-'.repeat(
+      lines.reduce((widest, line) => Math.max(widest, widthOf(stripVTControlCharacters(line))), 0),
+    )
+  })
+  const lines: string[] = []
+  for (let start = 0; start < rows.length; start += partRowsMax) {
+    lines.push(...draw([...rows.slice(start, start + partRowsMax), ruler]).slice(0, -1))
+  }
+  return lines
 }
 
 /** Cuts a line to the width, so that the terminal does not wrap it. */

@@ -97,3 +97,19 @@ test.each([
 ])('a line is cut to $width: $why', ({ line, width, cut }) => {
   expect(cutLine(line, width)).toBe(cut)
 })
+
+test('a table that is drawn in several parts keeps its columns aligned', () => {
+  const rows = Array.from({ length: 1000 }, (_, index) => [
+    index === 654 ? '日本語の名前' : 'a',
+    `${index}`,
+  ])
+  const options = { aligns: ['left', 'right'] as const, colour, width: 80 }
+  const lines = tableText(['NAME', 'N'], rows, options).trimEnd().split('\n')
+  expect(lines).toHaveLength(1001)
+  expect([lines[0], lines[1], lines[655], lines[1000]]).toEqual([
+    'NAME            N',
+    'a               0',
+    '日本語の名前  654',
+    'a             999',
+  ])
+})
