@@ -23,7 +23,7 @@ const leaderErrors = [
 ] as const satisfies readonly ErrorName[]
 
 /** Finds the leaders and sends requests to all of them at the same time. */
-export function requestAtLeaders<P extends TopicPartition, V>(
+export async function requestAtLeaders<P extends TopicPartition, V>(
   cluster: Cluster,
   { callName, api, timeoutMs }: { callName: string; api: string; timeoutMs: number | undefined },
   partitions: readonly P[],
@@ -42,7 +42,7 @@ export function requestAtLeaders<P extends TopicPartition, V>(
   }
   const { missingTimeoutMs, host } = cluster.settings
   const missingDeadline = host.clock.monotonic() + missingTimeoutMs
-  return requestEach(cluster, current, partitions, async (left, attempt) => {
+  const outcomes = await requestEach(cluster, current, partitions, async (left, attempt) => {
     current.callName = `${callName}(api=METADATA)`
     const connection = await cluster.any()
     attempt.begin()
@@ -69,6 +69,34 @@ export function requestAtLeaders<P extends TopicPartition, V>(
     )
     return new Map([...results, ...received.flatMap((each) => [...each])])
   })
+  for (const [at, result] of outcomes) {
+    if (!result.ok) outcomes.set(at, failed(explainTimeout(cluster, at, result.error)))
+  }
+  return outcomes
+}
+
+/** Tells a person which partition a call was waiting for. Kafka's tools keep Kafka's text. */
+function explainTimeout(cluster: Cluster, at: TopicPartition, error: KafkaError): KafkaError {
+  if (error.error !== 'REQUEST_TIMED_OUT') return error
+  const reason = describeMissingLeader(cluster, at)
+  if (reason === null) return error
+  const { message: javaText, cause } = error
+  return new KafkaError(error.error, reason, { javaText, ...(cause !== undefined && { cause }) })
+}
+
+/** Null unless the cached metadata has the partition without a leader. */
+export function describeMissingLeader(
+  { cache }: Cluster,
+  { topic, partition }: TopicPartition,
+): string | null {
+  const found = cache.topics.get(topic)?.partitions.find((each) => each.partition === partition)
+  if (found === undefined || found.leaderId >= 0) return null
+  const down = found.replicas.filter((id) => !cache.brokers.has(id))
+  const lead = `partition ${partition} of ${topic} has no leader`
+  if (down.length === 0) return `${lead}; its replicas are on broker ${found.replicas.join(', ')}`
+  return down.length === 1
+    ? `${lead}, because broker ${down[0]} is down`
+    : `${lead}, because brokers ${down.join(', ')} are down`
 }
 
 const none = -1
