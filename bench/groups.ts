@@ -3,15 +3,16 @@
  * groups. If Apache Kafka is installed, it gets the same requests.
  *
  *   npm run bench -- groups            as the environment: ROUNDS=5;
- *                                      ONLY=rebalances,commits,reports,heartbeats,reload;
+ *                                      ONLY=rebalances,commits,reports,lag,heartbeats,reload;
  *                                      ALONE=1: without Apache Kafka
  */
 import { readFileSync } from 'node:fs'
 import kafkajs from 'kafkajs'
 import { startApacheKafka } from '../test/support/apache-cluster.ts'
-import { startJackdaw } from '../test/support/jackdaw-cluster.ts'
+import { jackdawCommand, startJackdaw } from '../test/support/jackdaw-cluster.ts'
 import type { Kind } from '../test/support/launch-node.ts'
 import { connect } from '../test/support/one-broker.ts'
+import { runChecked } from '../test/support/processes.ts'
 import { kinds, ours, stockBroker, theirs } from './support/contestants.ts'
 import { commit, countGroups, findCoordinator, Member } from './support/group-load.ts'
 import { cpuSeconds, measure, sideBySide } from './support/measure.ts'
@@ -36,7 +37,7 @@ const bootstrapOf = { jackdaw: jackdaw.bootstrap, apache: kafka?.bootstrap }
 const bootstraps = kinds.map((kind) => bootstrapOf[kind]!)
 try {
   await topics(bootstraps)
-  for (const job of [rebalances, commits, reports, heartbeats, reload]) {
+  for (const job of [rebalances, commits, reports, lag, heartbeats, reload]) {
     if (only === undefined || only.includes(job.name)) await job()
   }
 } finally {
@@ -144,6 +145,41 @@ async function commits(): Promise<void> {
 /** The tools with our broker, for groups of 10 partitions each. */
 async function reports(): Promise<void> {
   for (const groups of [1000, 10_000]) await report(groups)
+}
+
+/** `jackdaw lag` beside Kafka's report, on a broker of their own with 200,000 committed offsets. */
+async function lag(): Promise<void> {
+  const [groups, partitions] = [2000, Array.from({ length: 100 }, (_, i) => i)]
+  const broker = await startJackdaw({ config: settings })
+  try {
+    const { bootstrap } = broker
+    await topics([bootstrap])
+    // Every partition lags, so `lag` also has to look at the waiting records.
+    const stdin = partitions
+      .map((partition) => `{"partition": ${partition}, "value": "v"}\n`)
+      .join('')
+    await runChecked(jackdawCommand('jackdaw', ['produce', 'wide', '-b', bootstrap])!, { stdin })
+    const connection = await connect(bootstrap)
+    for (let i = 0; i < groups; i++) await commit(connection, `lag-${i}`, 'wide', partitions, 0n)
+    connection.close()
+    const commands = {
+      jackdaw: () => jackdawCommand('jackdaw', ['lag', '-b', bootstrap])!,
+      apache: () => theirs('kafka-consumer-groups', bootstrap, ['--describe', '--all-groups']),
+    }
+    const runs = await sideBySide(kinds, rounds, async (kind) => {
+      const measured = await measure(commands[kind]())
+      if (measured.lines < groups * partitions.length)
+        throw new Error(`only ${measured.lines} lines`)
+      return measured
+    })
+    const pick = (name: 'seconds' | 'cpuSeconds' | 'peakMb') =>
+      Object.fromEntries(kinds.map((kind) => [kind, runs[kind]!.map((run) => run[name])]))
+    row('lag, 2,000 groups × 100, whole process, s', pick('seconds'), 2)
+    row('   CPU time, s', pick('cpuSeconds'), 2)
+    row('   peak memory, MB', pick('peakMb'), 0)
+  } finally {
+    await broker.stop()
+  }
 }
 
 async function report(groups: number): Promise<void> {

@@ -151,6 +151,7 @@ export function viewOf(description: Described): GroupView {
       clientId: member.clientId,
       host: member.host,
       assignment: member.assignment,
+      subscription: member.subscription,
       target: member.targetAssignment,
       epoch: member.memberEpoch,
       upgraded: member.upgraded,

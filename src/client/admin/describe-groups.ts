@@ -2,7 +2,7 @@
 import { consumerGroupDescribe } from '../../protocol/apis/consumer-group-describe.ts'
 import { describeGroups as describeGroupsApi } from '../../protocol/apis/describe-groups.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { readAssignment } from '../../protocol/records/member-bytes.ts'
+import { readAssignment, readSubscription } from '../../protocol/records/member-bytes.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Cluster } from '../cluster.ts'
 import type { BrokerMetadata } from '../metadata-cache.ts'
@@ -18,6 +18,8 @@ export type MemberDescription = {
   /** As the broker sends it, usually with a `/` before it. */
   host: string
   assignment: TopicPartition[]
+  /** The topics that a member of a consumer group has subscribed to by name, if the broker says. */
+  subscription?: readonly string[]
   /** From here on null if the group's protocol has none. */
   targetAssignment: TopicPartition[] | null
   memberEpoch: number | null
@@ -105,6 +107,7 @@ async function describeConsumerGroups({
           clientId: member.clientId,
           host: member.clientHost,
           assignment: partitionsOf(member.assignment),
+          subscription: member.subscribedTopicNames,
           targetAssignment: partitionsOf(member.targetAssignment),
           memberEpoch: member.memberEpoch,
           upgraded: member.memberType === -1 ? null : member.memberType === 1,
@@ -168,6 +171,7 @@ function classicMember(member: ClassicGroup['members'][number]): MemberDescripti
     assignment: (readAssignment(member.memberAssignment)?.assignedPartitions ?? []).flatMap(
       ({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })),
     ),
+    subscription: readSubscription(member.memberMetadata)?.topics ?? [],
     targetAssignment: null,
     memberEpoch: null,
     upgraded: null,

@@ -8,10 +8,11 @@ import {
   groupHistories,
   type HistoryEvent,
 } from '../../client/admin/history.ts'
-import { findFirstRecords } from '../../client/admin/record-times.ts'
+import { findFirstRecords, type RecordPosition } from '../../client/admin/record-times.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { computeLag, findResumeOffset, type LagHints, type LagOffsets } from './compute.ts'
+import { DistinctPositions } from './distinct-positions.ts'
 import type { LagSource } from './offsets.ts'
 
 /** A partition of a consumer group or streams group, with its owner and any earlier hints. */
@@ -23,19 +24,18 @@ export type HintRequest = TopicPartition &
     readonly host: string | null
   }
 
-export async function readLagHints<R extends HintRequest>(
+/** Returns the hints in the order of the requests. */
+export async function readLagHints(
   source: LagSource,
-  requests: readonly R[],
-): Promise<Map<R, LagHints>> {
+  requests: readonly HintRequest[],
+): Promise<LagHints[]> {
   const starts = await readStarts(source, requests.filter(needsStart))
-  const started = requests.map((request) => ({ ...request, startedAt: starts.get(request) }))
-  const gaps = await readGaps(source, started.filter(needsGap))
-  return new Map(
-    started.map((row, index) => [
-      requests[index]!,
-      { startedAt: row.startedAt, gap: gaps.get(row) ?? row.gap },
-    ]),
-  )
+  const started = requests.map((request) => {
+    const startedAt = starts.get(request)
+    return startedAt === request.startedAt ? request : { ...request, startedAt }
+  })
+  const gaps = await readGaps(source, started)
+  return started.map(({ startedAt, gap }, index) => ({ startedAt, gap: gaps[index] ?? gap }))
 }
 
 export const needsStart = (row: HintRequest): boolean =>
@@ -51,32 +51,27 @@ export function needsGap(row: LagOffsets): boolean {
   return !(gap?.isBounded && gap.from <= offset && offset <= gap.to)
 }
 
+/** Returns the gaps in the order of the rows. */
 async function readGaps(
   { cluster, timeoutMs }: LagSource,
   rows: readonly HintRequest[],
-): Promise<Map<HintRequest, LagHints['gap']>> {
-  const gaps = new Map<HintRequest, LagHints['gap']>()
-  if (rows.length === 0) return gaps
-  // Groups at the same offset share a request.
-  const toKey = (row: HintRequest) => `${keyOf(row)}@${findResumeOffset(row)}`
-  const positions = new Map(
-    rows.map((row) => [
-      toKey(row),
-      { topic: row.topic, partition: row.partition, offset: findResumeOffset(row) },
-    ]),
+): Promise<LagHints['gap'][]> {
+  const positions = new DistinctPositions()
+  const wanted = rows.map((row) =>
+    needsGap(row) ? positions.add(row, findResumeOffset(row)) : null,
   )
-  const results = await findFirstRecords(cluster, [...positions.values()], {
+  if (positions.all.length === 0) return []
+  const results = await findFirstRecords(cluster, positions.all, {
     timeoutMs,
     isolationLevel: 'read_committed',
   }).catch(ignoreKafkaError)
-  for (const row of rows) {
-    const position = positions.get(toKey(row))!
-    const result = results?.get(position)
-    if (!result?.ok) continue
+  const gaps = new Map<RecordPosition | null, LagHints['gap']>()
+  for (const [position, result] of results ?? []) {
+    if (!result.ok) continue
     const { offset, timestamp } = result.value
-    gaps.set(row, { from: position.offset, to: offset, isBounded: timestamp !== null })
+    gaps.set(position, { from: position.offset, to: offset, isBounded: timestamp !== null })
   }
-  return gaps
+  return wanted.map((position) => gaps.get(position))
 }
 
 /** Only local Jackdaw brokers report where consumers started. */

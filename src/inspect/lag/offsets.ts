@@ -59,10 +59,17 @@ export async function logEnds(
   partitions: readonly TopicPartition[],
 ): Promise<Map<string, bigint>> {
   if (partitions.length === 0) return new Map()
-  const { cluster } = source
   await knowTopics(source, partitions)
+  return readLedEnds(source, partitions)
+}
+
+/** Like `logEnds`, for topics that the metadata cache already has. */
+export function readLedEnds(
+  source: LagSource,
+  partitions: readonly TopicPartition[],
+): Promise<Map<string, bigint>> {
   const led = partitions.filter(
-    ({ topic, partition }) => cluster.leaderOf(topic, partition) !== null,
+    ({ topic, partition }) => source.cluster.leaderOf(topic, partition) !== null,
   )
   return readOffsets(source, led, 'latest')
 }

@@ -24,7 +24,7 @@ export type RatedRow = LagRow & {
 export function rated(samples: readonly LagSample[]): RatedRow[] {
   const [first, last] = [samples[0]!, samples.at(-1)!]
   const seconds = (last.at - first.at) / 1000
-  const earlier = new Map(first.rows.map((row) => [rowKey(row), row]))
+  const earlier = new Map(seconds > 0 ? first.rows.map((row) => [rowKey(row), row]) : [])
   return last.rows
     .map((row) => rateRow(row, seconds > 0 ? earlier.get(rowKey(row)) : undefined, seconds))
     .sort(byLag)
@@ -35,15 +35,18 @@ const rowKey = (row: LagRow) => `${row.group}\n${keyOf(row)}`
 function byLag(a: RatedRow, b: RatedRow): number {
   const [left, right] = [a.unread ?? -1n, b.unread ?? -1n]
   if (left !== right) return left > right ? -1 : 1
-  return rowKey(a) < rowKey(b) ? -1 : 1
+  if (a.group !== b.group) return a.group < b.group ? -1 : 1
+  return keyOf(a) < keyOf(b) ? -1 : 1
 }
 
 function rateRow(row: LagRow, before: LagRow | undefined, seconds: number): RatedRow {
   const unread = computeLag(row)
   const produced = perSecond(before?.logEndOffset, row.logEndOffset, seconds)
   const consumed = perSecond(before?.currentOffset, row.currentOffset, seconds)
-  const rates = { unread, produced, consumed, ...computePace({ unread, produced, consumed }) }
-  return { ...row, ...rates, isEndangered: isEndangered(row, rates) }
+  const { trend, drainedInMs } = computePace({ unread, produced, consumed })
+  const rates = { unread, produced, consumed, trend, drainedInMs }
+  // Object.assign is several times faster than a spread for objects with this many fields.
+  return Object.assign({ isEndangered: isEndangered(row, rates) }, row, rates)
 }
 
 function perSecond(

@@ -3,10 +3,13 @@
  * and each leader.
  */
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
+import { knowTopics } from '../../client/know-topics.ts'
+import { distinctPartitions, PartitionMap } from '../../client/partition-map.ts'
 import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { offsetOfPosition, readShareProgress, type ShareProgress } from '../groups/positions.ts'
-import { failureOf, type LagSource, logEnds } from './offsets.ts'
+import { failureOf, type LagSource, readLedEnds } from './offsets.ts'
+import { listSubscribed, listUncommitted } from './uncommitted.ts'
 
 /** The members of a group, as far as the rows name them. */
 export type GroupMembers = {
@@ -21,6 +24,7 @@ type GroupMember = {
   readonly host: string
   readonly clientId: string
   readonly assignment: readonly TopicPartition[]
+  readonly subscription?: readonly string[] | undefined
 }
 
 export type OffsetRow = {
@@ -43,6 +47,8 @@ export type Committed = {
   readonly lag?: bigint | null
 }
 
+type CommittedPartition = TopicPartition & Committed
+
 /** Adds to each share group how far it is. */
 export async function withShareProgress<
   G extends GroupMembers & { readonly type?: string | null | undefined },
@@ -57,71 +63,78 @@ export async function withShareProgress<
   })
 }
 
+/** Kafka's report only has the partitions with a committed offset or an owner. */
 export async function readRows<G extends GroupMembers>(
   source: LagSource,
   groups: readonly G[],
+  { includesUncommitted = false } = {},
 ): Promise<Map<G, OffsetRow[]>> {
-  const committed = await readCommittedOffsets(
-    source,
-    groups.filter(({ share }) => share === undefined).map(({ group }) => group),
-  )
-  for (const { group, share } of groups) {
-    const positions = share?.positions.map(
-      (at) => [keyOf(at), { ...at, leaderEpoch: null }] as const,
-    )
-    if (positions !== undefined) committed.set(group, new Map(positions))
-  }
-  const partitions = new Map<string, TopicPartition>()
-  for (const { group, members } of groups) {
-    for (const { assignment } of members) {
-      for (const at of assignment) partitions.set(keyOf(at), at)
-    }
-    for (const [key, at] of committed.get(group)!) partitions.set(key, at)
-  }
-  const ends = await logEnds(source, [...partitions.values()])
+  const committed = await readCommittedOffsets(source, groups)
+  const listKnown = (group: G) => [
+    ...committed.get(group)!,
+    ...group.members.flatMap(({ assignment }) => assignment),
+  ]
+  const known = distinctPartitions(groups.map(listKnown))
+  const subscribed = includesUncommitted
+    ? groups.flatMap(({ members }) => listSubscribed(members))
+    : []
+  const topics = [...known, ...subscribed.map((topic) => ({ topic, partition: 0 }))]
+  if (topics.length > 0) await knowTopics(source, topics)
+  const countPartitions = (topic: string) =>
+    includesUncommitted ? (source.cluster.cache.topics.get(topic)?.partitions.length ?? 0) : 0
+  const others = listUncommitted(known, subscribed, countPartitions)
+  const ends = await readLedEnds(source, [...known, ...others])
   return new Map(
-    groups.map((group) => [
-      group,
-      offsetRows(group, { committed: committed.get(group.group)!, ends }),
-    ]),
+    groups.map((group) => {
+      const uncommitted = listUncommitted(
+        listKnown(group),
+        listSubscribed(group.members),
+        countPartitions,
+      )
+      return [group, offsetRows(group, { committed: committed.get(group)!, uncommitted, ends })]
+    }),
   )
 }
 
-async function readCommittedOffsets(source: LagSource, groupIds: readonly string[]) {
+async function readCommittedOffsets<G extends GroupMembers>(
+  source: LagSource,
+  groups: readonly G[],
+): Promise<Map<G, readonly CommittedPartition[]>> {
   const { cluster, timeoutMs } = source
-  const results = await groupOffsets(cluster, new Map(groupIds.map((id) => [id, null])), {
-    timeoutMs,
-  })
-  const committed = new Map<string, Map<string, TopicPartition & Committed>>()
-  for (const groupId of groupIds) {
-    const result = results.get(groupId)!
-    if (!result.ok) throw failureOf(source, result.error, 'groups')
-    const offsets = result.value.map(({ topic, partition, result: each }) => {
-      const at = { topic, partition, ...orThrow(each) }
-      return [keyOf(at), at] as const
+  const ids = groups.flatMap(({ group, share }) => (share === undefined ? group : []))
+  const results = await groupOffsets(cluster, new Map(ids.map((id) => [id, null])), { timeoutMs })
+  const listOffsets = ({ group, share }: G): CommittedPartition[] => {
+    if (share !== undefined) return share.positions.map((at) => ({ ...at, leaderEpoch: null }))
+    const offsets = results.get(group)!
+    if (!offsets.ok) throw failureOf(source, offsets.error, 'groups')
+    return offsets.value.map(({ topic, partition, result }) => {
+      const { offset, leaderEpoch } = orThrow(result)
+      return { topic, partition, offset, leaderEpoch }
     })
-    committed.set(groupId, new Map(offsets))
   }
-  return committed
+  return new Map(groups.map((group) => [group, listOffsets(group)]))
+}
+
+type Offsets = {
+  readonly committed: readonly CommittedPartition[]
+  /** Partitions without an offset or an owner that get a row too. */
+  readonly uncommitted?: readonly TopicPartition[]
+  readonly ends: ReadonlyMap<string, bigint>
 }
 
 /**
  * One row for each partition. Assigned partitions come first, beginning with the member that has
- * most of them. Partitions that only have a committed offset follow. A partition that several
+ * most of them. Partitions without an owner follow. A partition that several
  * members of a share group read names the first of them.
  */
 export function offsetRows(
   { group, members, share }: GroupMembers,
-  {
-    committed,
-    ends,
-  }: {
-    committed: ReadonlyMap<string, TopicPartition & Committed>
-    ends: ReadonlyMap<string, bigint>
-  },
+  { committed, uncommitted = [], ends }: Offsets,
 ): OffsetRow[] {
+  const commits = new PartitionMap<CommittedPartition>()
+  for (const commit of committed) commits.set(commit, commit)
   const row = (at: TopicPartition, member: GroupMember | null): OffsetRow => {
-    const commit = committed.get(keyOf(at))
+    const commit = commits.get(at)
     const end = ends.get(keyOf(at)) ?? null
     const current =
       commit === undefined || commit.offset < 0n ? null : offsetOfPosition(commit, end)
@@ -139,13 +152,13 @@ export function offsetRows(
     }
   }
   const busy = [...members].sort((a, b) => b.assignment.length - a.assignment.length)
-  const held = new Set<string>()
+  const held = new PartitionMap<true>()
   const assigned = busy.flatMap((member) => {
-    const own = member.assignment.filter((at) => share === undefined || !held.has(keyOf(at)))
-    for (const at of own) held.add(keyOf(at))
+    const own = member.assignment.filter((at) => share === undefined || !held.get(at))
+    for (const at of own) held.set(at, true)
     return inOrder(own).map((at) => row(at, member))
   })
-  const left = [...committed.values()].filter((at) => !held.has(keyOf(at)))
+  const left = [...committed, ...uncommitted].filter((at) => !held.get(at))
   return [...assigned, ...inOrder(left).map((at) => row(at, null))]
 }
 

@@ -2,11 +2,13 @@
 
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import type { GroupDescription } from '../../client/admin/describe-groups.ts'
-import { recordTimes } from '../../client/admin/record-times.ts'
+import { type RecordPosition, recordTimes } from '../../client/admin/record-times.ts'
+import { distinctPartitions } from '../../client/partition-map.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { Deliveries } from '../groups/deliveries.ts'
 import { computeLag, type LagHints } from './compute.ts'
+import { DistinctPositions } from './distinct-positions.ts'
 import { readLagHints } from './hints.ts'
 import { failureOf, type LagSource, readOffsets } from './offsets.ts'
 import { keepsAll, type Retention, readRetentions } from './retention.ts'
@@ -60,21 +62,22 @@ export async function measureRows<G extends GroupMembers>(
   groups: readonly G[],
   includes: PartitionFilter = () => true,
 ): Promise<Map<G, MeasuredRow[]>> {
-  const read = [...(await readRows(source, groups))]
-  const led = read.flatMap(([, rows]) => rows.filter((row) => includes(row) && hasLeader(row)))
-  const starts = await readOffsets(source, distinct(led), 'earliest')
-  const measured = read.map(([group, rows]) => ({
-    group,
-    rows: rows
-      .filter(includes)
-      .map((row) => ({ ...row, logStartOffset: starts.get(keyOf(row)) ?? null })),
-  }))
-  // A share group's position is a count, not an offset to look at.
-  const committing = measured.flatMap(({ group, rows }) => (group.share === undefined ? rows : []))
-  const hints = await readLagHints(source, committing)
-  return new Map(
-    measured.map(({ group, rows }) => [group, rows.map((row) => ({ ...row, ...hints.get(row) }))]),
+  const read = await readRows(source, groups, { includesUncommitted: true })
+  const led = [...read.values()].map((rows) =>
+    rows.filter((row) => includes(row) && hasLeader(row)),
   )
+  const starts = await readOffsets(source, distinctPartitions(led), 'earliest')
+  // The rows are extended in place, because a large cluster has hundreds of thousands.
+  const measure = (row: OffsetRow): MeasuredRow =>
+    Object.assign(row, { logStartOffset: starts.get(keyOf(row)) ?? null })
+  const measured = new Map(
+    [...read].map(([group, rows]) => [group, rows.filter(includes).map(measure)]),
+  )
+  // A share group's position is a count, not an offset to look at.
+  const committing = [...measured].flatMap(([{ share }, rows]) => (share === undefined ? rows : []))
+  const hints = await readLagHints(source, committing)
+  for (const [index, row] of committing.entries()) Object.assign(row, hints[index])
+  return measured
 }
 
 const hasLeader = ({ logEndOffset }: OffsetRow): boolean => logEndOffset !== null
@@ -86,7 +89,7 @@ export async function findConsumingGroups(
   includes: PartitionFilter,
 ): Promise<string[]> {
   const groups = await withShareProgress(source, await describeSampledGroups(source, groupIds))
-  const rows = await readRows(source, groups)
+  const rows = await readRows(source, groups, { includesUncommitted: true })
   return groups.filter((group) => rows.get(group)!.some(includes)).map(({ group }) => group)
 }
 
@@ -98,7 +101,7 @@ export async function takeLagSample(
   const groups = await withShareProgress(source, await describeSampledGroups(source, groupIds))
   const rows = [...(await measureRows(source, groups, includes)).values()].flat()
   const known = rows.filter(hasLeader)
-  const partitions = distinct(known)
+  const partitions = distinctPartitions([known])
   const [stable, retentions] = await Promise.all([
     isComplete
       ? readOffsets(source, partitions, 'latest', { isolationLevel: 'read_committed' })
@@ -119,12 +122,10 @@ export async function takeLagSample(
       const unread = computeLag(row)
       const time = times.get(row) ?? null
       const age = time === null ? null : Math.max(0, at - time)
-      return {
-        ...row,
-        lastStableOffset: stable.get(keyOf(row)) ?? null,
-        timeLagMs: unread === 0n ? 0 : age,
-        ...(retentions.get(keyOf(row)) ?? keepsAll),
-      }
+      const key = keyOf(row)
+      const lastStableOffset = stable.get(key) ?? null
+      const timeLagMs = unread === 0n ? 0 : age
+      return Object.assign(row, { lastStableOffset, timeLagMs }, retentions.get(key) ?? keepsAll)
     }),
   }
 }
@@ -169,14 +170,6 @@ export const oldestUnread = (
   position: bigint,
 ): bigint => (oldest === undefined || oldest < (logStart ?? 0n) ? position : oldest)
 
-function distinct(partitions: readonly TopicPartition[]): TopicPartition[] {
-  return [
-    ...new Map(
-      partitions.map(({ topic, partition }) => [keyOf({ topic, partition }), { topic, partition }]),
-    ).values(),
-  ]
-}
-
 async function findOldestUnread(
   { cluster, timeoutMs }: LagSource,
   rows: readonly MeasuredRow[],
@@ -188,23 +181,19 @@ async function findOldestUnread(
       new Map(share?.positions.map((at) => [keyOf(at), at.oldest])),
     ]),
   )
-  // Several groups can have the same offset. Its time is requested only once.
-  const places = new Map<string, { topic: string; partition: number; offset: bigint }>()
-  const placeOf = new Map<OffsetRow, string>()
+  const positions = new DistinctPositions()
+  const wanted = new Map<OffsetRow, RecordPosition>()
   for (const row of rows) {
     const unread = computeLag(row)
     if (unread === null || unread === 0n) continue
-    const { topic, partition } = row
     const told = oldest.get(row.group)!.get(keyOf(row))
     const offset = oldestUnread(told, row.logStartOffset, row.logEndOffset! - unread)
-    const key = `${keyOf(row)}@${offset}`
-    places.set(key, { topic, partition, offset })
-    placeOf.set(row, key)
+    wanted.set(row, positions.add(row, offset))
   }
-  const results = await recordTimes(cluster, [...places.values()], { timeoutMs })
+  const results = await recordTimes(cluster, positions.all, { timeoutMs })
   const found = new Map<OffsetRow, number>()
-  for (const [row, key] of placeOf) {
-    const result = results.get(places.get(key)!)
+  for (const [row, position] of wanted) {
+    const result = results.get(position)
     // The record may have been deleted since its offset was read. Then its age is unknown in this
     // sample.
     if (result?.ok && result.value !== null && result.value >= 0n) {

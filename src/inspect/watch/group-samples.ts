@@ -13,6 +13,7 @@ import { LagTrend, rateWindowMs } from '../lag/lag-trend.ts'
 import type { LagSource } from '../lag/offsets.ts'
 import type { PastPoint } from '../lag/past-lag.ts'
 import { oldestUnread } from '../lag/sample.ts'
+import { listSubscribed, listUncommitted } from '../lag/uncommitted.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
 import { Flow, Level } from './series.ts'
 import { isSame } from './topic-samples.ts'
@@ -76,13 +77,29 @@ export class GroupSamples {
     }
   }
 
+  /** Adds the partitions of the group's topics that have neither a position nor an owner. */
+  withUncommitted(
+    committed: readonly Position[],
+    countPartitions: (topic: string) => number,
+  ): Position[] {
+    const subscribed = listSubscribed(this.description?.members ?? [])
+    const others = listUncommitted(
+      this.#listPartitions(committed).values(),
+      subscribed,
+      countPartitions,
+    )
+    return [...committed, ...others.map((at) => ({ ...at, offset: -1n }))]
+  }
+
   /**
    * The partitions to look up before the next `measure`. Each lookup fetches a batch, so partitions
    * whose committed offset has just moved are left for a later round.
    */
   listHintRequests(committed: readonly Position[], logOf: LogLookup): HintRequest[] {
     if (this.isShareGroup) return []
-    const offsets = new Map(committed.map((position) => [keyOf(position), position.offset]))
+    const offsets = new Map(
+      committed.flatMap((at) => (at.offset < 0n ? [] : [[keyOf(at), at.offset]])),
+    )
     const owners = new Map(
       this.description?.members.flatMap((member) =>
         member.assignment.map((at) => [keyOf(at), member] as const),
@@ -335,7 +352,8 @@ export async function updateHints(
   groups: ReadonlyMap<string, GroupSamples>,
   requests: readonly HintRequest[],
 ): Promise<void> {
-  for (const [request, hints] of await readLagHints(source, requests)) {
-    groups.get(request.group)?.setHints(request, hints)
+  const hints = await readLagHints(source, requests)
+  for (const [index, request] of requests.entries()) {
+    groups.get(request.group)?.setHints(request, hints[index]!)
   }
 }

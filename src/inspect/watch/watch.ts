@@ -436,6 +436,14 @@ export class Watch {
       const samples = this.#topics.get(topic)
       return { start: samples?.starts[partition] ?? null, end: samples?.ends[partition] ?? null }
     }
+    const countPartitions = (topic: string) =>
+      this.#topics.get(topic)?.metadata.partitions.length ?? 0
+    for (const [groupId, offsets] of committed) {
+      committed.set(
+        groupId,
+        this.#groups.get(groupId)?.withUncommitted(offsets, countPartitions) ?? offsets,
+      )
+    }
     await this.#readHints(committed, logOf)
     for (const [groupId, offsets] of committed) {
       this.#groups.get(groupId)?.measure(at, offsets, logOf)

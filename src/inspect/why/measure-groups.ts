@@ -31,6 +31,7 @@ export type MeasureOptions = {
   readonly hasTimeline: boolean
   /** Only groups that read this topic. Null: all. */
   readonly topic: string | null
+  readonly countPartitions: (topic: string) => number
   readonly readLogs: (partitions: readonly TopicPartition[]) => Promise<Map<string, LogOffsets>>
 }
 
@@ -48,7 +49,7 @@ const oldestMax = 20
 export async function measureGroups(
   cluster: Cluster,
   listings: readonly GroupListing[],
-  { timeoutMs, patienceMs, hasTimeline, topic, readLogs }: MeasureOptions,
+  { timeoutMs, patienceMs, hasTimeline, topic, countPartitions, readLogs }: MeasureOptions,
 ): Promise<{ groups: GroupFacts[]; silent: string[] }> {
   const { clock } = cluster.settings.host
   const samples = new Map(listings.map((each) => [each.groupId, new GroupSamples(each, -1)]))
@@ -76,7 +77,7 @@ export async function measureGroups(
       group.coordinator = description.value.coordinator.id
       const places = [...known, ...assignedTo(group)]
       if (topic !== null && !places.some((each) => each.topic === topic)) samples.delete(id)
-      else committed.set(id, known)
+      else committed.set(id, group.withUncommitted(known, countPartitions))
     }
     const logs = await readLogs(
       [...samples].flatMap(([id, group]) => [...committed.get(id)!, ...assignedTo(group)]),

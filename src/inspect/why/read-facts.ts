@@ -111,6 +111,8 @@ export async function readFacts(
       ]),
     )
   }
+  const counts = new Map(described.map(({ name, partitions }) => [name, partitions.length]))
+  const countPartitions = (topic: string) => counts.get(topic) ?? 0
   const isTopic = asked !== null && names.includes(asked)
   const isGroup = asked !== null && listings.some(({ groupId }) => groupId === asked)
   const wantedGroups = listings.filter(
@@ -123,6 +125,7 @@ export async function readFacts(
     patienceMs,
     hasTimeline,
     topic: isTopic && !isGroup ? asked : null,
+    countPartitions,
     readLogs,
   })
   const groups = isTopic
@@ -138,6 +141,7 @@ export async function readFacts(
     patienceMs: 0,
     hasTimeline,
     topic: null,
+    countPartitions,
     readLogs,
   })
   const ofGroups = new Set(groups.flatMap(({ group }) => group.topics))

@@ -89,6 +89,18 @@ const situations: readonly Situation[] = [
     },
   },
   {
+    group: 'uncommitted-partition',
+    lag: 500,
+    kafkaLags: ['0'],
+    note: 'uncommitted-partition-topic 1: no committed offset, so the lag counts from the start of the log',
+    async setUp(group, topic) {
+      await admin.createPartitions({ topicPartitions: [{ topic, count: 2 }] })
+      await produce(topic, 10)
+      await produce(topic, 500, 1)
+      await commit(group, topic, 10)
+    },
+  },
+  {
     group: 'deleted',
     lag: 4,
     kafkaLags: ['8'],

@@ -58,7 +58,7 @@ test('the leader knows the position of a share group better than the share state
 test('a partition whose offset cannot be read stays a row of the lag report', () => {
   const failed = [{ ...place, startOffset: null, leaderEpoch: null, lag: null, hasFailed: true }]
   const [position] = shareProgressOf('g', failed, new Map()).positions
-  const committed = new Map([['jobs-0', { ...position!, leaderEpoch: null }]])
+  const committed = [{ ...position!, leaderEpoch: null }]
   expect(offsetRows({ group: 'g', members: [] }, { committed, ends: new Map() })).toMatchObject([
     { ...place, currentOffset: null, lag: null },
   ])
@@ -91,7 +91,7 @@ test('a partition that several members share has one row, so that its lag counts
   const rows = offsetRows(
     { group: 'g', members: [member('a'), member('b')], share },
     {
-      committed: new Map([['jobs-0', { ...place, offset: 10n, lag: 7n, leaderEpoch: null }]]),
+      committed: [{ ...place, offset: 10n, lag: 7n, leaderEpoch: null }],
       ends: new Map([['jobs-0', 20n]]),
     },
   )

@@ -22,6 +22,7 @@ export type MemberView = {
   readonly clientId: string
   readonly host: string
   readonly assignment: readonly TopicPartition[]
+  readonly subscription?: readonly string[] | undefined
   readonly target: readonly TopicPartition[] | null
   readonly epoch: number | null
   /**

@@ -28,12 +28,10 @@ const group = (members: MemberView[]): GroupView => ({
 })
 
 const committed = (offsets: Record<string, bigint>) =>
-  new Map(
-    Object.entries(offsets).map(([name, offset]) => {
-      const [topic, partition] = name.split('-') as [string, string]
-      return [name, { topic, partition: Number(partition), offset, leaderEpoch: null }]
-    }),
-  )
+  Object.entries(offsets).map(([name, offset]) => {
+    const [topic, partition] = name.split('-') as [string, string]
+    return { topic, partition: Number(partition), offset, leaderEpoch: null }
+  })
 
 test('the member with the most partitions comes first, and unassigned partitions come last', () => {
   const view = group([
@@ -63,7 +61,7 @@ test('the member with the most partitions comes first, and unassigned partitions
 
 test('columns are as wide as their content', () => {
   const rows = offsetRows(group([member('c', [['a-topic-of-18-chars', 0]])]), {
-    committed: new Map(),
+    committed: [],
     ends: new Map(),
   })
   expect(plainOffsets(rows, { verbose: false })).toBe(

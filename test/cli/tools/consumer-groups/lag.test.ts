@@ -208,7 +208,7 @@ test('--output prometheus is valid OpenMetrics with any group name', () => {
   )
   expect(openMetricsFaults(text)).toEqual([])
   expect(text).toContain(
-    'kafka_consumergroup_lag{group="say \\"hi\\"\\\\\\n",topic="t",partition="0"} 5\n',
+    'kafka_consumergroup_lag{group="say \\"hi\\"\\\\\\n",topic="t",partition="0",consumergroup="say \\"hi\\"\\\\\\n"} 5\n',
   )
   expect(text).toContain(
     'kafka_consumergroup_time_lag_max_seconds{group="say \\"hi\\"\\\\\\n"} 2.5\n',

@@ -46,9 +46,7 @@ test('on 80 columns, long member ids continue on the next line', async () => {
 
 test('the lag of a group counts the partitions without a committed offset', async () => {
   const machine = at(120)
-  const committed = new Map([
-    ['orders-0', { topic: 'orders', partition: 0, offset: 7n, leaderEpoch: null }],
-  ])
+  const committed = [{ topic: 'orders', partition: 0, offset: 7n, leaderEpoch: null }]
   const ends = new Map([
     ['orders-0', 9n],
     ['orders-1', 1000n],
@@ -103,10 +101,10 @@ test.each([
     { ...member, assignment: [first!] },
     { ...other, assignment: [second!] },
   ]
-  const committed = new Map([
-    ['orders-0', { topic: 'orders', partition: 0, offset: 7n, leaderEpoch: null }],
-    ['orders-1', { topic: 'orders', partition: 1, offset: 0n, leaderEpoch: null }],
-  ])
+  const committed = [
+    { topic: 'orders', partition: 0, offset: 7n, leaderEpoch: null },
+    { topic: 'orders', partition: 1, offset: 0n, leaderEpoch: null },
+  ]
   const ends = new Map([
     ['orders-0', 9n],
     ['orders-1', 1000n],

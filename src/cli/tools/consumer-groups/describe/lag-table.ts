@@ -69,8 +69,21 @@ async function checkScope(
 }
 
 function toRow(measured: MeasuredRow): OffsetRow {
-  const { logStartOffset: _start, startedAt: _startedAt, gap: _gap, ...row } = measured
-  return { ...row, lag: computeLag(measured) }
+  const { group, topic, partition, currentOffset, leaderEpoch, logEndOffset } = measured
+  const { consumerId, host, clientId } = measured
+  const lag = computeLag(measured)
+  return {
+    group,
+    topic,
+    partition,
+    currentOffset,
+    leaderEpoch,
+    logEndOffset,
+    lag,
+    consumerId,
+    host,
+    clientId,
+  }
 }
 
 /** One line for each reason why a partition's lag isn't END minus OFFSET. */

@@ -3,20 +3,22 @@ import { computeLag } from '../../../../inspect/lag/compute.ts'
 import type { LagSample } from '../../../../inspect/lag/sample.ts'
 import { lagsOf } from '../../../../inspect/lag/totals.ts'
 
-type Sample = { readonly labels: Record<string, string>; readonly value: number | bigint | null }
+type Sample = { readonly labels: string; readonly value: number | bigint | null }
 type Metric = { name: string; help: string; unit?: string; samples: Sample[] }
 
 export function prometheusText(sample: LagSample): string {
-  const rows = sample.rows.map((row) => ({
-    row,
-    labels: { group: row.group, topic: row.topic, partition: String(row.partition) },
-  }))
+  const rows = sample.rows.map((row) => {
+    const labels = { group: row.group, topic: row.topic, partition: String(row.partition) }
+    // kafka_exporter has two of these metrics, and its dashboards select by `consumergroup`.
+    const exporterLabels = formatLabels({ ...labels, consumergroup: row.group })
+    return { row, labels: formatLabels(labels), exporterLabels }
+  })
   const groups = lagsOf(sample).filter(({ state }) => state !== 'Dead')
   const metrics: Metric[] = [
     {
       name: 'kafka_consumergroup_lag',
       help: 'The number of records of a partition that the group has not read.',
-      samples: rows.map(({ row, labels }) => ({ labels, value: computeLag(row) })),
+      samples: rows.map(({ row, exporterLabels: labels }) => ({ labels, value: computeLag(row) })),
     },
     {
       name: 'kafka_consumergroup_time_lag_seconds',
@@ -27,7 +29,10 @@ export function prometheusText(sample: LagSample): string {
     {
       name: 'kafka_consumergroup_current_offset',
       help: 'The committed offset of the group.',
-      samples: rows.map(({ row, labels }) => ({ labels, value: row.currentOffset })),
+      samples: rows.map(({ row, exporterLabels: labels }) => ({
+        labels,
+        value: row.currentOffset,
+      })),
     },
     {
       name: 'kafka_consumergroup_log_end_offset',
@@ -37,14 +42,14 @@ export function prometheusText(sample: LagSample): string {
     {
       name: 'kafka_consumergroup_total_lag',
       help: 'Lag of all partitions of a group.',
-      samples: groups.map(({ group, lag }) => ({ labels: { group }, value: lag })),
+      samples: groups.map(({ group, lag }) => ({ labels: formatLabels({ group }), value: lag })),
     },
     {
       name: 'kafka_consumergroup_time_lag_max_seconds',
       help: 'The largest time lag of the partitions of a group.',
       unit: 'seconds',
       samples: groups.map(({ group, timeLagMs }) => ({
-        labels: { group },
+        labels: formatLabels({ group }),
         value: inSeconds(timeLagMs),
       })),
     },
@@ -63,12 +68,12 @@ function metricText({ name, help, unit, samples }: Metric): string {
   ]
   // Unknown values are left out, because a gauge cannot express them.
   const lines = samples.flatMap(({ labels, value }) =>
-    value === null ? [] : [`${name}${labelsText(labels)} ${value}`],
+    value === null ? [] : [`${name}${labels} ${value}`],
   )
   return `${[...head, ...lines].join('\n')}\n`
 }
 
-function labelsText(labels: Record<string, string>): string {
+function formatLabels(labels: Record<string, string>): string {
   const pairs = Object.entries(labels).map(([name, value]) => `${name}="${escaped(value)}"`)
   return `{${pairs.join(',')}}`
 }
@@ -81,7 +86,10 @@ function deliveryMetrics({ groups }: LagSample): Metric[] {
   const told = groups.filter(({ deliveries }) => deliveries?.isKnown)
   if (told.length === 0) return []
   const samplesOf = (count: 'acquiredCount' | 'givenUpCount') =>
-    told.map(({ group, deliveries }) => ({ labels: { group }, value: deliveries![count] }))
+    told.map(({ group, deliveries }) => ({
+      labels: formatLabels({ group }),
+      value: deliveries![count],
+    }))
   return [
     {
       name: 'kafka_sharegroup_acquired_records',

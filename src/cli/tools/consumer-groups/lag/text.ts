@@ -3,6 +3,7 @@
  */
 import { stripVTControlCharacters } from 'node:util'
 import { durationText } from '../../../../base/duration.ts'
+import { groupBy } from '../../../../base/group-by.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
 import type { RatedRow } from '../../../../inspect/lag/rates.ts'
 import type { LagSample } from '../../../../inspect/lag/sample.ts'
@@ -17,7 +18,10 @@ export function lagText(rows: readonly RatedRow[], { sample, top, machine }: Sho
   const colour = colours(machine)
   const shown = rows.slice(0, top)
   const groups = lagsOf(sample).sort((a, b) => (a.lag === b.lag ? 0 : a.lag > b.lag ? -1 : 1))
-  const summaries = groups.slice(0, top).map((each) => summary(each, rows, machine))
+  const byGroup = groupBy(rows, ({ group }) => group)
+  const summaries = groups
+    .slice(0, top)
+    .map((lag) => summary(lag, byGroup.get(lag.group) ?? [], machine))
   if (groups.length > top) {
     const all = groups.reduce((sum, { lag }) => sum + lag, 0n)
     const others =
@@ -69,12 +73,11 @@ function heldBack({ unread, logEndOffset, lastStableOffset }: RatedRow): bigint 
 
 function summary(
   { group, state, lag, timeLagMs, deliveries }: GroupLag,
-  rows: readonly RatedRow[],
+  own: readonly RatedRow[],
   machine: Machine,
 ): string {
   const colour = colours(machine)
   if (state === 'Dead') return `${group}  ${colour.red('does not exist')}\n`
-  const own = rows.filter((row) => row.group === group)
   const rate = (of: (row: RatedRow) => number | null) => {
     const known = own.map(of).filter((each) => each !== null)
     return known.length === 0 ? null : known.reduce((sum, each) => sum + each, 0)
