@@ -39,7 +39,7 @@ export interface Command extends Described {
   /** The documented name, such as `['broker', 'add']`. `name` keeps working as an older name. */
   readonly nestedAs?: readonly [parent: string, name: string]
   /** The exit code for errors such as an invalid command line, if 1 has another meaning. */
-  readonly errorExitCode?: number
+  readonly errorExitCode?: (error: unknown) => number
   /** Options after the first argument belong to another program. */
   readonly passesThrough?: true
   /** The command may print indefinitely, so it exits when its stdout is closed. */
@@ -102,6 +102,8 @@ export interface Shorthand extends Described {
   readonly inapplicable?: readonly string[]
   /** Other names of the tool's options. A replacement such as `--to=end` includes the value. */
   readonly aliases?: { readonly [alias: string]: string }
+  /** Options of other Kafka CLIs that this command lacks, and what to use instead. */
+  readonly foreign?: { readonly [flag: string]: string }
 }
 
 export const isShorthand = (command: Command | Shorthand): command is Shorthand => 'tool' in command

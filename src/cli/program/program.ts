@@ -17,9 +17,9 @@ const findCommand = (name = '') =>
 export async function runProgram(machine: Machine): Promise<number> {
   const [name, ...words] = machine.argv.filter((word) => word !== '--debug')
   const command = findCommand(name)
-  const errorCode = (command && !isShorthand(command) && command.errorExitCode) || 1
+  const errorCode = (command && !isShorthand(command) && command.errorExitCode) || (() => 1)
   const report = (error: unknown, given: Machine) =>
-    reportError(error, given, command?.name) && errorCode
+    reportError(error, given, command?.name) && errorCode(error)
   const run = (given: Machine) => dispatch(given).catch((error) => report(error, given))
   if (command && !isShorthand(command) && selectSubcommand(command, words).command.endsWithReader)
     return run(machine)

@@ -13,7 +13,7 @@ import { isHidden } from './scan.ts'
 
 type Range = { readonly first: bigint; readonly last: bigint }
 
-/** The aborted offsets from `first` to `last`. */
+/** The aborted offsets from `first` to `last`. Only a window that couldn't be read expires. */
 type Window = Range & { readonly aborted: readonly Range[]; readonly expiresAt: number }
 
 const windowBytes = 256 * 1024
@@ -30,8 +30,15 @@ export class AbortedRecords {
     this.#cluster = cluster
   }
 
-  /** False while the record's transaction or an earlier one is open, or if the fetch fails. */
   async includes(at: TopicPartition, offset: bigint): Promise<boolean> {
+    return (await this.findOutcome(at, offset)) === 'aborted'
+  }
+
+  /** `unknown` while the record's transaction or an earlier one is open, or if the fetch fails. */
+  async findOutcome(
+    at: TopicPartition,
+    offset: bigint,
+  ): Promise<'committed' | 'aborted' | 'unknown'> {
     const { clock } = this.#cluster.settings.host
     const has = ({ first, last }: Range) => first <= offset && offset <= last
     let window = this.#windows.get(keyOf(at))
@@ -46,7 +53,8 @@ export class AbortedRecords {
       }
       this.#windows.set(keyOf(at), window)
     }
-    return window.aborted.some(has)
+    if (Number.isFinite(window.expiresAt)) return 'unknown'
+    return window.aborted.some(has) ? 'aborted' : 'committed'
   }
 
   async #read({ topic, partition }: TopicPartition, first: bigint): Promise<Window | undefined> {

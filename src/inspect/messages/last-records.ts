@@ -1,5 +1,6 @@
 import type { Cluster } from '../../client/cluster.ts'
 import { searchMatches } from './search.ts'
+import type { MessageQuery } from './types.ts'
 
 /**
  * The offset of the first of the last `count` records of a partition. It may be further from the
@@ -12,8 +13,8 @@ export async function startOfLast(
     count,
     begin,
     end,
-    isCommittedOnly,
-  }: {
+    ...query
+  }: Pick<MessageQuery, 'since' | 'until'> & {
     readonly count: number
     readonly begin: bigint
     readonly end: bigint
@@ -26,7 +27,12 @@ export async function startOfLast(
   await searchMatches(
     cluster,
     {
-      ...{ topic, partitions: [partition], from: 'newest', limit: count, isCommittedOnly },
+      ...query,
+      topic,
+      partitions: [partition],
+      from: 'newest',
+      limit: count,
+      allowsUnorderedTimes: true,
       before: [{ partition, offset: end }],
     },
     {

@@ -14,7 +14,15 @@ export type SearchRanges = {
 
 export async function findRanges(
   cluster: Cluster,
-  { topic, from, since, until, before, isCommittedOnly = false }: MessageQuery,
+  {
+    topic,
+    from,
+    since,
+    until,
+    allowsUnorderedTimes,
+    before,
+    isCommittedOnly = false,
+  }: MessageQuery,
   partitions: readonly number[],
 ): Promise<SearchRanges> {
   const at = async (spec: OffsetSpec): Promise<readonly bigint[]> => {
@@ -30,7 +38,7 @@ export async function findRanges(
     at('earliest'),
     at('latest'),
     atTime(start),
-    atTime(until),
+    atTime(allowsUnorderedTimes ? undefined : until),
   ])
   const positions = positionsIn(from)
   const limits = new Map(before?.map(({ partition, offset }) => [partition, offset]))

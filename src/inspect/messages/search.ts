@@ -123,7 +123,8 @@ async function choosePartitions(
 ) {
   const known = await findExistingTopic(cluster, topic)
   const positions = positionsIn(from)
-  const key = filter?.isInAnyPartition === true ? undefined : filter?.key
+  const isAnywhere = filter?.isInAnyPartition === true || known.partitions.length === 1
+  const key = isAnywhere ? undefined : filter?.key
   const partitionOfKey =
     key === undefined ? null : partitionForKey(Buffer.from(key), known.partitions.length)
   const wanted = known.partitions.filter(

@@ -85,6 +85,8 @@ export interface MessageQuery {
   readonly since?: number
   /** Only records before this time, in milliseconds. */
   readonly until?: number
+  /** Keeps reading past the first record from `until` on, because older ones may follow it. */
+  readonly allowsUnorderedTimes?: boolean
   /** Only records before these offsets. */
   readonly before?: Positions
   /**

@@ -16,7 +16,7 @@ export const drillCommand: Command = {
     "The exit code is 1 if records were lost, reordered or stuck, 2 if there is no repeatable baseline, and 125 if the cluster can't start.",
   ],
   usage: '--reads <topic=file> [options] -- <command> [arguments...]',
-  errorExitCode: 2,
+  errorExitCode: () => 2,
   passesThrough: true,
   arguments: [
     { syntax: '<command>', description: 'Program that runs your service' },

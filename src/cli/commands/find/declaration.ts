@@ -11,8 +11,12 @@ export const findCommand: Command = {
   name: 'find',
   group: 'Data',
   summary: 'Search the records of a topic',
-  details: ['The search starts at the newest record. The exit code is 1 if nothing matches.'],
+  details: [
+    'The search starts at the newest record. The exit code is 1 if nothing matches, and 2 if',
+    "the topic couldn't be searched completely.",
+  ],
   endsWithReader: true,
+  errorExitCode: (error) => ((error as Error).name === 'ClusterError' ? 2 : 1),
   arguments: [
     { syntax: '<topic>', description: 'Topic to search', completes: 'topic' },
     { syntax: '[text]', description: 'A string to look for, or a condition like those of --where' },
@@ -60,7 +64,6 @@ export const findCommand: Command = {
   ],
   run: async (context, values) =>
     (await import('./find.ts')).find(context, values, {
-      limit: '20',
       ...(values.json && { output: 'jsonl' }),
       ...values,
     }),

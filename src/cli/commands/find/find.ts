@@ -12,7 +12,6 @@ import { AbortedRecords } from '../../../inspect/messages/aborted.ts'
 import { filterOf } from '../../../inspect/messages/filter-text.ts'
 import { notSearched } from '../../../inspect/messages/not-searched.ts'
 import { recordOf } from '../../../inspect/messages/scan.ts'
-import { searchMatches } from '../../../inspect/messages/search.ts'
 import type { MessageFilter, MessageQuery, SearchResult } from '../../../inspect/messages/types.ts'
 import type { RecordPlace } from '../../../inspect/why/passages.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
@@ -21,10 +20,14 @@ import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { makeOutputFormatter } from '../../formatters/choice.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import { StatusLine } from '../../output/status-line.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'
 import { parseBoundary } from '../../time/moment.ts'
+import { searchEverywhere } from './search.ts'
+
+const defaultLimit = '20'
 
 export type FindOptions = ConnectOptions &
   FormatOptions & {
@@ -33,13 +36,13 @@ export type FindOptions = ConnectOptions &
     readonly where?: readonly string[]
     readonly from?: string
     readonly to?: string
-    readonly limit: string
+    readonly limit?: string
     readonly oldest?: boolean
     readonly output?: string
     readonly registry?: string
   }
 
-/** The exit code is 1 if nothing was found, as for `grep`. */
+/** As for `grep`, the exit code is 1 if nothing matches, and 2 if that couldn't be established. */
 export async function find(
   { machine }: Context,
   { topic, text }: { topic: string; text: string | undefined },
@@ -69,20 +72,34 @@ export async function find(
     )
     const arePrintedDecoded =
       output === 'pretty' || options.registry !== undefined || formats !== null
-    const aborted = formatter.marksAborted ? new AbortedRecords(cluster) : null
+    const transactions = new AbortedRecords(cluster)
+    // Sets, because a second pass finds the same records again.
+    const leftOut = { aborted: new Set<string>(), unknown: new Set<string>() }
     let first: RecordPlace | undefined
-    const result = await searchMatches(cluster, query, {
+    const result = await searchEverywhere(cluster, query, {
       signal: stop.signal,
       decoder,
       async onMatches(matches) {
+        let printed = 0
         for (const match of matches) {
           const record = recordOf(topic, match)
-          first ??= { topic, partition: match.partition, offset: match.offset }
-          const isAborted = match.isTransactional && (await aborted?.includes(record, match.offset))
-          formatter.write(arePrintedDecoded ? await decoder.decode(record) : record, out, isAborted)
+          const { partition, offset, isTransactional } = match
+          const outcome = isTransactional
+            ? await transactions.findOutcome(record, offset)
+            : 'committed'
+          // Without a mark, `jackdaw produce` would write such a record as a committed one.
+          if (outcome !== 'committed' && !formatter.marksAborted) {
+            leftOut[outcome].add(`${partition}:${offset}`)
+            continue
+          }
+          first ??= { topic, partition, offset }
+          printed++
+          const shown = arePrintedDecoded ? await decoder.decode(record) : record
+          formatter.write(shown, out, outcome === 'aborted')
         }
         status?.clear()
         machine.stdout.write(out.take())
+        return printed
       },
       onProgress: ({ tested, reached }) =>
         status?.show(`${recordsText(tested)} searched${reachedText(reached, options)}`),
@@ -91,15 +108,29 @@ export async function find(
     })
     status?.clear()
     if (machine.stderr.isTerminal) machine.stderr.write(`${summary(result, options)}\n`)
-    for (const reason of notSearched(result.progress))
-      machine.stderr.write(`jackdaw find: ${reason}\n`)
+    const gaps = [
+      ...notSearched(result.progress),
+      ...describeLeftOut(leftOut.unknown, 'a transaction that may still be open'),
+    ]
+    const notes = [...gaps, ...describeLeftOut(leftOut.aborted, 'an aborted transaction')]
+    // A script that sets a limit expects to reach it.
+    const why = options.limit === undefined ? result.why : 'end'
+    if (!machine.stderr.isTerminal) notes.push(...listCaveats({ ...result, why }, options))
+    for (const note of notes) warnAboutData(machine, 'jackdaw find', note)
     if (signal !== null) return exitCodeOf[signal as Signal]
     if (first !== undefined && machine.stdout.isTerminal && machine.stderr.isTerminal) {
       const lines = await readersOf(cluster, first, result.progress.found)
       machine.stderr.write(lines.map((line) => `${terminalText(line)}\n`).join(''))
     }
-    return result.progress.found > 0 ? 0 : 1
+    if (result.progress.found > 0) return 0
+    return gaps.length > 0 ? 2 : 1
   })
+}
+
+function describeLeftOut({ size }: ReadonlySet<string>, transaction: string): string[] {
+  if (size === 0) return []
+  const [matches, them] = size === 1 ? ['1 match', 'it'] : [`${exactText(size)} matches`, 'them']
+  return [`left out ${matches} from ${transaction}; --output pretty shows ${them}`]
 }
 
 const groupsShownMax = 10
@@ -132,7 +163,15 @@ async function errorForPerson(error: unknown, cluster: Cluster, topic: string): 
 function queryOf(
   topic: string,
   text: string | undefined,
-  { key, allPartitions = false, where = [], from, to, limit, oldest = false }: FindOptions,
+  {
+    key,
+    allPartitions = false,
+    where = [],
+    from,
+    to,
+    limit = defaultLimit,
+    oldest = false,
+  }: FindOptions,
   now: number,
 ): MessageQuery {
   if (!/^[1-9]\d{0,8}$/.test(limit))
@@ -162,20 +201,28 @@ function reachedText(reached: number | null, { oldest = false }: FindOptions): s
   return `, ${oldest ? 'up' : 'back'} to ${momentText(Math.floor(reached / 1000) * 1000)}`
 }
 
-function summary({ why, progress, partitionOfKey }: SearchResult, options: FindOptions): string {
-  const { tested, found, reached } = progress
+function summary(result: SearchResult, options: FindOptions): string {
+  const { tested, found, reached } = result.progress
   const records = recordsText(tested)
   const searched =
-    why === 'end' && notSearched(progress).length === 0
+    result.why === 'end' && notSearched(result.progress).length === 0
       ? `all ${records} searched`
       : `${records} searched${reachedText(reached, options)}`
-  const more = why === 'limit' ? `; raise --limit to find more than ${options.limit}` : ''
-  const place =
-    partitionOfKey === null
-      ? ''
-      : `; only in partition ${partitionOfKey}, which this key hashes to (use --all-partitions ` +
-        'to search all)'
-  const mayBeBinary = found === 0 && /^-?\d+$/.test(options.key ?? '') && !options.keyFormat
-  const advice = mayBeBinary ? '; for binary keys, add --key-format long or int' : ''
-  return `${found === 0 ? 'nothing' : exactText(found)} found, ${searched}${more}${place}${advice}`
+  const lead = `${found === 0 ? 'nothing' : exactText(found)} found, ${searched}`
+  return [lead, ...listCaveats(result, options)].join('; ')
+}
+
+/** Why there may be more matches than were printed. */
+function listCaveats(
+  { why, progress, partitionOfKey }: SearchResult,
+  options: FindOptions,
+): string[] {
+  const mayBeBinary =
+    progress.found === 0 && /^-?\d+$/.test(options.key ?? '') && !options.keyFormat
+  return [
+    why === 'limit' && `raise --limit to find more than ${options.limit ?? defaultLimit}`,
+    partitionOfKey !== null &&
+      `only in partition ${partitionOfKey}, which this key hashes to (use --all-partitions to search all)`,
+    mayBeBinary && 'for binary keys, add --key-format long or int',
+  ].filter((caveat) => caveat !== false)
 }
