@@ -1,6 +1,6 @@
 /**
- * Reads records. Call `subscribe` or `assign`, and then `poll` for a run of records of one
- * partition, whose records `next()` gives one by one. These count as processed, and the next `poll`
+ * Reads records. Call `subscribe`, `follow` or `assign`, and then `poll` for a run of records of
+ * one partition, whose records `next()` gives one by one. These count as processed, and the next `poll`
  * may commit their offsets. Rebalances happen only inside `poll`, so that a partition is never
  * revoked while its records are being processed.
  */
@@ -14,8 +14,10 @@ import type { CommitIdentity, ConsumerGroup, OffsetCommit } from './consumer/com
 import { Committer } from './consumer/committer.ts'
 import type { MemberCallbacks, Membership } from './consumer/group.ts'
 import { GroupCoordinator } from './consumer/group-coordinator.ts'
+import { KnownPartitions } from './consumer/known-partitions.ts'
 import { membershipOf } from './consumer/membership.ts'
 import type { RecordRun } from './consumer/record-run.ts'
+import { SelfAssignment } from './consumer/self-assignment.ts'
 import {
   type ConsumerOptions,
   type ConsumerSettings,
@@ -46,6 +48,8 @@ export class Consumer {
   readonly #group: ConsumerGroup | null
   readonly #committer: Committer | null
   #membership: Membership | null = null
+  #selfAssignment: SelfAssignment | null = null
+  #knownPartitions: KnownPartitions | null = null
   #subscription: Subscription | null = null
   #listener: RebalanceListener = {}
   /** The rebalance that is running. */
@@ -79,6 +83,7 @@ export class Consumer {
       assignment: this.#assignment,
       group: this.#group,
       areTopicsMissing: () => areTopicsMissing(this.#subscription, this.cluster.cache),
+      isNew: (at) => this.#knownPartitions?.has(at) === false,
       onMetadata: () => this.#handleMetadata(),
       onProgress: () => this.#signal.raise(),
       onError: (error) => this.#fail(error),
@@ -95,12 +100,36 @@ export class Consumer {
     }
     this.#subscription = subscription
     this.#listener = listener
-    if ('topics' in subscription) this.cluster.watch(subscription.topics)
-    else this.cluster.watchAll()
+    this.#watch(subscription)
     const { coordinator } = this.#group
     const callbacks = this.#memberCallbacks()
     this.#membership ??= membershipOf(this.cluster, this.settings, { coordinator, callbacks })
     this.#membership.topicsChanged()
+  }
+
+  /** Reads all partitions of these topics without a group, including those that appear later. */
+  follow(subscription: Subscription): void {
+    this.#subscription = subscription
+    this.#watch(subscription)
+    this.#selfAssignment = new SelfAssignment(this.#assignment, this.cluster.cache)
+    this.#handleMetadata()
+  }
+
+  /**
+   * From now on, a partition that appears is read from its first record unless the group has an
+   * offset for it. With `auto.offset.reset=latest`, the consumer would skip what was written before
+   * it noticed the partition.
+   */
+  async readNewPartitionsWhole(subscription: Subscription): Promise<void> {
+    const { cluster } = this
+    this.#watch(subscription)
+    await cluster.retrying({ callName: 'metadata' }, () => cluster.refresh())
+    this.#knownPartitions = new KnownPartitions(cluster.cache)
+  }
+
+  #watch(subscription: Subscription): void {
+    if ('topics' in subscription) this.cluster.watch(subscription.topics)
+    else this.cluster.watchAll()
   }
 
   /** Reads exactly these partitions, without a rebalance of the group. */
@@ -259,7 +288,7 @@ export class Consumer {
 
   #memberCallbacks(): MemberCallbacks {
     return {
-      topics: () => subscribedTopics(this.#subscription, this.cluster.cache, this.settings),
+      topics: () => this.#subscribedTopics(),
       owned: () => this.#assignment.partitions(),
       commitProcessed: async () =>
         this.#committer?.commitProcessed(this.settings.defaultApiTimeoutMs),
@@ -288,7 +317,12 @@ export class Consumer {
     const error = topicError(this.#topicsByName(), this.cluster.cache)
     if (error !== null) this.#fail(error)
     this.#membership?.topicsChanged()
+    this.#selfAssignment?.update(this.#subscribedTopics())
     return this.#error !== null
+  }
+
+  #subscribedTopics(): readonly string[] {
+    return subscribedTopics(this.#subscription, this.cluster.cache, this.settings)
   }
 
   /** The topics of the subscription or assignment, unless it is by pattern. */

@@ -71,7 +71,11 @@ export function openFullScreen({ input, redraw }: ScreenEvents): FullScreen {
   return {
     columns: () => standardOutput.columns(),
     rows: () => standardOutput.rows(),
-    write: (text) => standardOutput.writeLater(Buffer.from(text)),
+    write: (text) =>
+      standardOutput.writeLater(Buffer.from(text)).catch((error: NodeJS.ErrnoException) => {
+        // The terminal was closed, and SIGHUP ends the program.
+        if (error.code !== 'EPIPE') throw error
+      }),
     suspend() {
       // Windows has no job control.
       if (isWindows) return

@@ -18,7 +18,10 @@ export interface Output {
    * in Java, standard error never throws: a message that nobody can read must not end the work.
    */
   write(text: string | Uint8Array): void
-  /** Writes in the background, so that timers and sockets go on while the reader is slow. */
+  /**
+   * Writes in the background, so that timers and sockets go on while the reader is slow. Resolves
+   * only if the output has accepted everything: a closed terminal counts as a closed pipe.
+   */
   writeLater(bytes: Uint8Array): Promise<void>
   /** Calls back when the reader of a pipe is gone, even if nothing is written. */
   onReaderGone(gone: () => void): void
@@ -122,7 +125,8 @@ function writeSomeLater(descriptor: number, bytes: Uint8Array, start: number): P
     fs.write(descriptor, bytes, start, (error, written) => {
       if (error === null) resolve(written)
       else if (error.code === 'EAGAIN') setTimeout(() => resolve(0), retryAfterMs)
-      else if (isIgnored(error, descriptor)) resolve(bytes.length - start)
+      else if (descriptor === 2) resolve(bytes.length - start)
+      else if (isClosedTerminal(error, descriptor)) reject(Object.assign(error, { code: 'EPIPE' }))
       else reject(asBrokenPipe(error))
     })
   })

@@ -1,5 +1,5 @@
 import { Cluster } from '../../client/cluster.ts'
-import type { RebalanceListener } from '../../client/consumer/subscription.ts'
+import type { RebalanceListener, Subscription } from '../../client/consumer/subscription.ts'
 import { Consumer } from '../../client/consumer.ts'
 import { illegalArgument, javaError } from '../../compat/exceptions.ts'
 import { javaPattern } from '../../compat/java/regex/pattern.ts'
@@ -20,6 +20,14 @@ import { warnOfIgnoredConfigs } from './settings/ignored-configs.ts'
 /** A consumer and its configurations. */
 export type OpenConsumer = { readonly consumer: Consumer; readonly configs: ConsumerConfigs }
 
+type Use = {
+  /** Whether the consumer chooses its partitions itself. */
+  readonly isAssigned?: boolean
+  readonly isReadOnly?: boolean
+  /** Properties that both the user's and the cluster profile's override. */
+  readonly defaults?: readonly (readonly [string, string])[]
+}
+
 /** Creates a consumer from properties. It does not connect yet. */
 export async function openConsumer(
   {
@@ -29,10 +37,13 @@ export async function openConsumer(
     machine,
   }: { tool: string; server: Server; options: Options; machine: Machine },
   properties: ReadonlyMap<string, string>,
-  { isAssigned = false } = {},
+  { isAssigned = false, isReadOnly = false, defaults = [] }: Use = {},
 ): Promise<OpenConsumer> {
   ensureAddressText(server)
-  const configs = consumerConfigsOf(withSettingsOf(server, properties), machine)
+  const configs = consumerConfigsOf(
+    new Map([...defaults, ...withSettingsOf(server, properties)]),
+    machine,
+  )
   const bootstrap = await findAddresses(server, options, machine).catch(throwConsumerConstruction)
   const wanted = consumerOptions(configs, { isAssigned })
   if (wanted.groupId !== null) ensureMember(configs)
@@ -41,21 +52,27 @@ export async function openConsumer(
   const connecting = await clusterOptions(configs, { bootstrap, contact }).catch(
     throwConsumerConstruction,
   )
-  return { consumer: new Consumer(new Cluster(connecting), wanted), configs }
+  const defaultApiTimeoutMs = configs.get('default.api.timeout.ms')
+  const cluster = new Cluster({ ...connecting, defaultApiTimeoutMs, isReadOnly })
+  return { consumer: new Consumer(cluster, wanted), configs }
 }
 
-/** Subscribes to a topic or to a pattern. Throws if Kafka's consumer would. */
-export function subscribe(
-  consumer: Consumer,
-  { topic, include = '' }: { topic: string | undefined; include?: string | undefined },
-  listener?: RebalanceListener,
-): void {
+type Topics = { readonly topic: string | undefined; readonly include?: string | undefined }
+
+/** A topic or a pattern. Throws if Kafka's consumer would. */
+export function parseSubscription({ topic, include = '' }: Topics): Subscription {
   if (topic !== undefined && topic.trim() === '') {
     throw illegalArgument('Topic collection to subscribe to cannot contain null or empty topic')
   }
   if (topic === undefined && include === '') {
     throw illegalArgument('Topic pattern to subscribe to cannot be empty')
   }
+  return topic === undefined ? { matches: javaPattern(include).matches } : { topics: [topic] }
+}
+
+/** Subscribes as a member of the consumer's group. Throws if Kafka's consumer would. */
+export function subscribe(consumer: Consumer, topics: Topics, listener?: RebalanceListener): void {
+  const wanted = parseSubscription(topics)
   const { groupProtocol, assignors } = consumer.settings
   if (groupProtocol === 'classic' && assignors.length === 0) {
     throw javaError(
@@ -63,7 +80,5 @@ export function subscribe(
       'Must configure at least one partition assigner class name to partition.assignment.strategy configuration property',
     )
   }
-  const wanted =
-    topic === undefined ? { matches: javaPattern(include).matches } : { topics: [topic] }
   consumer.subscribe(wanted, listener)
 }

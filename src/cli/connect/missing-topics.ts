@@ -13,6 +13,7 @@ import { commandName, isForPerson, type Machine } from '../run/machine.ts'
 import { confirmNewNames } from './new-names.ts'
 
 const created = 'did not exist and was created'
+const awaited = "doesn't exist yet, so this waits for it"
 
 export interface TopicUser {
   /** The name of the tool. */
@@ -59,7 +60,7 @@ export async function ensureTopic(
   }
   if (create) await confirmNewNames('topic', [topic], user)
   const isCreated = create && (await createTopic(topic, user))
-  const became = isCreated ? created : 'does not exist'
+  const became = isCreated ? created : verb === undefined ? 'does not exist' : awaited
   tell(topic, user, { ...missing, became })
 }
 

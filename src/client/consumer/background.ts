@@ -19,6 +19,8 @@ export type BackgroundOptions = {
   readonly group: ConsumerGroup | null
   /** Whether a topic that is subscribed by name does not exist yet. */
   readonly areTopicsMissing: () => boolean
+  /** Whether a partition without a committed offset is read from its first record. */
+  readonly isNew: (state: PartitionState) => boolean
   readonly onMetadata: () => void
   /** Called when the next poll may find records, or may go on. */
   readonly onProgress: () => void
@@ -110,10 +112,10 @@ export class Background {
   }
 
   #findPositions(): void {
-    const { assignment, group } = this.#options
+    const { assignment, group, isNew } = this.#options
     const states = [...assignment].filter((state) => !state.hasPosition)
     this.#start(this.#positionTask, () =>
-      findPositions(this.#cluster, states, { settings: this.#settings, group }),
+      findPositions(this.#cluster, states, { settings: this.#settings, group, isNew }),
     )
   }
 

@@ -117,13 +117,24 @@ export class Committer {
     }
   }
 
-  /** Does not wait for the response. */
+  /**
+   * Doesn't wait for the response. The request may be sent while the application works on the next
+   * records, so it carries the positions of this moment.
+   */
   commitIfDue(): void {
     const { enableAutoCommit, autoCommitIntervalMs } = this.#settings
     if (!enableAutoCommit || this.#isCommitting || this.#now() < this.#dueAt) return
     this.#dueAt = this.#now() + autoCommitIntervalMs
     this.#isCommitting = true
-    this.commitProcessed(autoCommitIntervalMs).finally(() => {
+    const processed = this.#positions().map((offset) => ({
+      offset,
+      state: this.#assignment.get(offset),
+    }))
+    const stillAssigned = () =>
+      processed.flatMap(({ offset, state }) =>
+        this.#assignment.get(offset) === state ? offset : [],
+      )
+    this.#autoCommit(stillAssigned, autoCommitIntervalMs).finally(() => {
       this.#isCommitting = false
     })
   }

@@ -9,11 +9,17 @@ import type { ConsumerGroup } from './commit.ts'
 import type { PartitionState } from './partition-state.ts'
 import type { ConsumerSettings } from './settings.ts'
 
+type Starts = {
+  readonly settings: ConsumerSettings
+  readonly group: ConsumerGroup | null
+  readonly isNew: (state: PartitionState) => boolean
+}
+
 /** Skips partitions whose position was set or reset while the requests were running. */
 export async function findPositions(
   cluster: Cluster,
   states: readonly PartitionState[],
-  { settings, group }: { settings: ConsumerSettings; group: ConsumerGroup | null },
+  { settings, group, isNew }: Starts,
 ): Promise<void> {
   const versions = new Map(states.map((state) => [state, state.positionVersion]))
   const isMissing = (state: PartitionState) =>
@@ -23,6 +29,7 @@ export async function findPositions(
     await useCommittedOffsets(cluster, assigned, group, isMissing)
   }
   const missing = states.filter(isMissing)
+  for (const state of missing) if (isNew(state)) state.resetTo ??= 'earliest'
   const uncommitted = missing.filter((state) => state.resetTo === null)
   if (uncommitted.length > 0) {
     const spec = resetSpec(settings, cluster)

@@ -5,7 +5,7 @@ import { Producer } from '../../../src/client/producer.ts'
 import { searchMessages } from '../../../src/inspect/messages/search.ts'
 import { newSession } from '../session.ts'
 
-test('consume, find and the UIs mark exactly the records of aborted transactions', async () => {
+test('consume, find and the UIs mark or leave out exactly the records of aborted transactions', async () => {
   const session = newSession()
   onTestFinished(() => session.end())
   await session.sh('jackdaw start --no-registry && topics --create --topic t --partitions 1')
@@ -44,6 +44,29 @@ test('consume, find and the UIs mark exactly the records of aborted transactions
     )
     expect(readCounts(text), command).toEqual(expected)
   }
+
+  // In a pipe nothing marks them, so they're left out.
+  const readValues = (text: string) =>
+    count(
+      text
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line).value),
+    )
+  const dump = await session.sh('jackdaw consume t --to end')
+  expect(readValues(dump.stdout)).toEqual({ commit: 140 })
+  expect(dump.stderr).toContain('partition 0 of t has an open transaction')
+  const asked = await session.sh('jackdaw consume t --to end --isolation-level read_uncommitted')
+  expect(readValues(asked.stdout)).toEqual({ commit: 140, abort: 140, open: 70 })
+  expect(asked.stderr).toContain('the output includes 140 aborted records')
+  const found = await session.sh('jackdaw find t --limit 100')
+  expect(readValues(found.stdout)).toEqual({ commit: 100 })
+  expect(found.stderr).toContain('left out 140 matches from an aborted transaction')
+  expect(await session.sh('jackdaw find t abort')).toMatchObject({ code: 1, stdout: '' })
+  expect(await session.sh('jackdaw find t open')).toMatchObject({ code: 2, stdout: '' })
+  const kafkas = await session.sh('console-consumer --topic t --from-beginning --max-messages 350')
+  expect(count(kafkas.stdout.trim().split('\n'))).toEqual({ commit: 140, abort: 140, open: 70 })
+
   const views: string[] = []
   await searchMessages(
     cluster,

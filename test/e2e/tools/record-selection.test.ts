@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { partitionForKey } from '../../../src/base/murmur2.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -19,6 +20,15 @@ beforeAll(async () => {
       partition: i < 3 ? 0 : 1,
       timestamp: Date.now() + hours * hourMs,
     })),
+    // Another partitioner has placed this key.
+    misplaced: [
+      { key: 'ann', value: 'a', partition: 1 - partitionForKey(Buffer.from('ann'), 2) },
+      { value: 'no key', partition: 1 },
+    ],
+    unordered: [
+      { value: 'new', timestamp: Date.now() },
+      { value: 'old', timestamp: Date.now() - 2 * hourMs },
+    ],
     counts: [{ key: bytes('00000000000000c6'), value: bytes('0000000000000b74'), partition: 2 }],
     cities: [{ value: '{"city": "K\\u00f6ln", "path": "a\\/b"}' }, { value: 'K\\u00f6ln' }],
     avro: [{ value: bytes('0e0261') }, { value: bytes('00000000630e0261') }],
@@ -54,6 +64,11 @@ test.each([
   ['letters --partition 0 --offset 1 --to now', 'b c'],
   ['letters --partition 0,1 --offset earliest -n 4', 'a b c d'],
   ['letters -o -1 -e', 'c d'],
+  ['letters -p0 --tail 1 --from 150m', 'c'],
+  ['letters -p0 --tail 5 --from 150m', 'b c'],
+  ['letters -p0 --tail 1 --to 90m', 'b'],
+  ['letters -p0 --tail 2 --from beginning', 'b c'],
+  ['unordered --tail 1 --to 90m', 'old'],
   ['letters -o end -e', ''],
   ['letters -p1 -o start:end', 'd'],
   ['--include let.* --tail 1', 'c d'],
@@ -68,6 +83,8 @@ test.each([
 
 test.each([
   ['counts --key 198 --key-format long --value-format long', '2932'],
+  ['misplaced --key ann', 'a'],
+  ['unordered old --to 90m', 'old'],
   ['cities köln', '{"city": "K\\u00f6ln", "path": "a\\/b"}'],
   ['cities a/b', '{"city": "K\\u00f6ln", "path": "a\\/b"}'],
   ['letters --from beginning --to end', 'a b c d'],
@@ -92,4 +109,13 @@ test.each([
 ])('consume %s says %s', async (line, expected) => {
   const { stdout, stderr } = await session.sh(`jackdaw consume ${line}`)
   expect(stdout + stderr).toMatch(expected)
+})
+
+test.each([
+  ["-f '%k %s\\n'", 'jq -r'],
+  ['-K:', 'print.key=true'],
+  ['-e -J', '--json'],
+])("consume names the form that works for kcat's %s", async (flags, hint) => {
+  const { code, stderr } = await session.sh(`jackdaw consume letters ${flags}`)
+  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining(hint) })
 })

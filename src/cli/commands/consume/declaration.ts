@@ -1,6 +1,10 @@
 import type { Shorthand } from '../../options/command.ts'
 import { hasOption } from '../../options/words.ts'
 
+const keyHint = "Use --formatter-property print.key=true --formatter-property key.separator=':'."
+const templateHint = `For your own format, pipe the records to jq: | jq -r '"\\(.key) \\(.value)"'
+For keys and values alone, use --formatter-property print.key=true.`
+
 export const consumeCommand: Shorthand = {
   name: 'consume',
   group: 'Data',
@@ -48,6 +52,17 @@ export const consumeCommand: Shorthand = {
     '-k': '--key',
     '--schema': '--value-format',
     '--key-schema': '--key-format',
+  },
+  foreign: {
+    '-f': `${templateHint}\nTo wait for new records, use --follow.`,
+    '--format': templateHint,
+    '-K': keyHint,
+    '-D': 'Use --formatter-property line.separator=TEXT.',
+    '-J': 'Use --json.',
+    '-G': 'Use --group.',
+    '-X': 'Use --command-property NAME=VALUE.',
+    '-F': 'Use --command-config FILE.',
+    '-s': 'Use --key-format or --value-format.',
   },
   examples: [
     {

@@ -1,13 +1,10 @@
-import { listTopics } from '../../../client/admin/topics.ts'
-import type { Consumer } from '../../../client/consumer.ts'
+import { plural } from '../../../base/format.ts'
 import { illegalArgument, isException } from '../../../compat/exceptions.ts'
-import { javaPattern } from '../../../compat/java/regex/pattern.ts'
-import { ToolError } from '../../../compat/tool-error.ts'
 import { systemRandom } from '../../../host/random.ts'
 import type { Condition } from '../../../record-json/where.ts'
 import { clientEvents, consumerFailure } from '../../connect/client-events.ts'
-import { type OpenConsumer, openConsumer, subscribe } from '../../connect/consumer.ts'
-import { ensureTopic, refuseMissing } from '../../connect/missing-topics.ts'
+import { type OpenConsumer, openConsumer } from '../../connect/consumer.ts'
+import { refuseMissing } from '../../connect/missing-topics.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
 import { findServer, type Server } from '../../connect/server.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
@@ -15,6 +12,7 @@ import type { ToolDeclaration } from '../../options/declare.ts'
 import type { Options } from '../../options/options.ts'
 import { parse } from '../../options/parse.ts'
 import { printsVersion } from '../../options/version.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import {
   commandName,
   exitCodeOf,
@@ -29,10 +27,9 @@ import { parseBoundary, tellMoment } from '../../time/moment.ts'
 import { Consumption, type Ending, type RecordSchemas } from './consume.ts'
 import { consoleConsumerDeclaration } from './declaration.ts'
 import { tellOtherMembers } from './other-members.ts'
-import { Bounds } from './select/bounds.ts'
 import { matchKeys } from './select/conditions.ts'
-import { findRanges } from './select/range.ts'
-import type { Selection } from './select/selection.ts'
+import { findOwnStart } from './select/selection.ts'
+import { startReading } from './select/start-reading.ts'
 import { consumerSettings, type Settings } from './settings.ts'
 import {
   isTimeout,
@@ -55,6 +52,9 @@ export function consumerWith(declaration: ToolDeclaration): Tool {
   const run = (machine: Machine) => runWith(declaration, machine)
   return { declaration, run, failure, endsWithReader: true }
 }
+
+/** New partitions and topics appear in the output after this time, not after Kafka's five minutes. */
+const ownDefaults = [['metadata.max.age.ms', '5000']] as const
 
 const protocolHint =
   'The consumer rebalance protocol (KIP-848) is production-ready! Set group.protocol=consumer to try it out. See https://kafka.apache.org/documentation/#consumer_rebalance_protocol\n'
@@ -87,6 +87,7 @@ async function prepare(tool: string, options: Options, machine: Machine): Promis
       now,
       needsServer: server.kind === 'none',
       isForPerson: isForPerson(machine),
+      isOwnCommand: machine.verb !== undefined,
     })
     for (const name of ['from', 'to'] as const) {
       const boundary = parseBoundary(options.text(name), name, now)
@@ -112,13 +113,16 @@ async function consume({
   machine,
 }: Consume): Promise<number> {
   const { stderr } = machine
-  const { partition, selection, hasResetPolicy } = settings
-  const isAssigned = selection === null ? partition !== undefined : selection.start.kind !== 'group'
+  const { partition, selection, isReadOnly } = settings
+  const isOwnCommand = machine.verb !== undefined
+  const isAssigned = isReadOnly || partition !== undefined
   const messagesMax = limit(options)
   // Kafka's tool reports this later, when it may have created the topic.
   if (typeof messagesMax !== 'number' && isForPerson(machine)) throw messagesMax
   const opened = await openConsumer({ tool, server, options, machine }, settings.properties, {
     isAssigned,
+    isReadOnly,
+    defaults: isOwnCommand || isReadOnly ? ownDefaults : [],
   })
   const { consumer } = opened
   const { cluster } = consumer
@@ -131,19 +135,21 @@ async function consume({
   const topic = options.text('topic')
   const user = { tool, cluster, machine }
   if (topic !== undefined && selection !== null) await refuseMissing(topic, cluster)
-  await confirmNewNames('group', options.all('group'), user)
-  if (topic !== undefined && selection === null) {
-    await ensureTopic(topic, user, { create: consumer.settings.allowAutoCreateTopics })
+  const warn = (text: string) => warnAboutData(machine, commandName(tool, machine), text)
+  if (!isReadOnly) await confirmNewNames('group', options.all('group'), user)
+  else if (options.has('group')) {
+    warn(
+      `--${findOwnStart(options)} reads without a group and commits nothing; to read as ` +
+        `${options.text('group')}, use --from-beginning instead`,
+    )
   }
-  const warn = (text: string) => stderr.write(`${commandName(tool, machine)}: ${text}\n`)
-  const bounds =
-    selection && (await selectRanges(consumer, options, { selection, hasResetPolicy, warn }))
-  if (selection === null) chooseRecords(consumer, options, settings)
+  const bounds = await startReading(consumer, options, { settings, user, warn })
   const progress = progressOf(machine, messagesMax)
-  const marksAborted =
-    formatter.marksAborted && consumer.settings.isolationLevel === 'read_uncommitted'
+  const looksUpAborted =
+    consumer.settings.isolationLevel === 'read_uncommitted' &&
+    (isOwnCommand || (options.text('output') ?? 'plain') !== 'plain')
   const consumption = new Consumption({
-    aborted: marksAborted
+    aborted: looksUpAborted
       ? new (await import('../../../inspect/messages/aborted.ts')).AbortedRecords(cluster)
       : null,
     progress,
@@ -154,12 +160,15 @@ async function consume({
     bounds,
     accepts: addKeys(settings.accepts, options.all('key'), schemas),
     schemas,
+    commitsFailedRecord: !isOwnCommand,
     skipsErrors: options.has('skip-message-on-error'),
     skipped: (error) => log(machine, 'Error processing message, skipping this message: ', error),
     machine,
   })
-  const isWatched = stderr.isTerminal && !isAssigned
-  const untold = isWatched ? tellOtherMembers({ cluster, consumer }, machine) : () => {}
+  const untold =
+    stderr.isTerminal && !isAssigned ? tellOtherMembers({ cluster, consumer }, machine) : () => {}
+  const isWatched =
+    stderr.isTerminal && (selection === null ? partition === undefined : !isReadOnly)
   const hasRecords = () => consumption.count > 0
   const cancelNote =
     isWatched && machine.stdout.isTerminal && selection?.follows !== false
@@ -183,60 +192,16 @@ async function consume({
     cancelNote()
     await consumer.close(stderr.isTerminal ? { timeoutMs: patienceMs } : {})
     cluster.close()
+    if (consumption.abortedCount > 0 && !formatter.marksAborted) {
+      warn(
+        `the output includes ${plural(consumption.abortedCount, 'aborted record')}; to leave ` +
+          'those out, use --isolation-level read_committed',
+      )
+    }
     stderr.write(`Processed a total of ${consumption.count} messages\n`)
     if (options.has('enable-systest-events')) printShutdown(machine)
   }
   return signal === null ? code : exitCodeOf[signal satisfies Signal]
-}
-
-/** Subscribes to one topic or to a pattern, or assigns the partition that the user named. */
-function chooseRecords(
-  consumer: Consumer,
-  options: Options,
-  { partition, offset }: Settings,
-): void {
-  const topic = options.text('topic')
-  if (topic === undefined || partition === undefined) {
-    subscribe(consumer, { topic, include: options.text('include') })
-    return
-  }
-  const at = { topic, partition }
-  consumer.assign([at])
-  if (typeof offset === 'bigint') consumer.seek(at, offset)
-  else consumer.seekTo(at, offset)
-}
-
-async function selectRanges(
-  consumer: Consumer,
-  options: Options,
-  {
-    selection,
-    hasResetPolicy,
-    warn,
-  }: { selection: Selection; hasResetPolicy: boolean; warn: (text: string) => void },
-): Promise<Bounds | null> {
-  const { cluster, settings } = consumer
-  const [topic, include] = [options.text('topic'), options.text('include')]
-  const topics = topic === undefined ? await listMatching(consumer, include!) : [topic]
-  const lookup = { cluster, isolationLevel: settings.isolationLevel, hasResetPolicy, warn }
-  const ranges = (
-    await Promise.all(topics.map((name) => findRanges(name, selection, lookup)))
-  ).flat()
-  const bounds = new Bounds(consumer, ranges)
-  if (selection.start.kind === 'group') subscribe(consumer, { topic, include }, bounds.listener)
-  else bounds.assign(ranges)
-  return selection.follows ? null : bounds
-}
-
-async function listMatching({ cluster, settings }: Consumer, include: string): Promise<string[]> {
-  const { matches } = javaPattern(include)
-  const names = (await listTopics(cluster))
-    .filter(
-      ({ name, isInternal }) => matches(name) && !(isInternal && settings.excludeInternalTopics),
-    )
-    .map(({ name }) => name)
-  if (names.length === 0) throw new ToolError(`no topic matches --include ${include}`)
-  return names
 }
 
 function addKeys(

@@ -14,7 +14,7 @@ import { RecordWriter } from './writer.ts'
 export type ConsumeOptions = {
   consumer: Consumer
   formatter: Formatter
-  /** Set if the formatter marks the records of aborted transactions. */
+  /** Set if records of aborted transactions are to be marked or counted. */
   aborted?: AbortedRecords | null
   /** −1 for no limit. */
   messagesMax: number
@@ -29,6 +29,8 @@ export type ConsumeOptions = {
   /** Whether to report a record that cannot be formatted to `skipped`, and go on. */
   skipsErrors: boolean
   skipped: (error: unknown) => void
+  /** Whether a record that can't be formatted counts as processed, as it does in Kafka's tool. */
+  commitsFailedRecord: boolean
   /** Null if no progress is shown. */
   progress: Progress | null
   machine: Machine
@@ -58,6 +60,8 @@ const rangePollMs = 200
 export class Consumption {
   /** Includes records that could not be formatted. */
   count = 0
+  /** The number of printed records that belong to aborted transactions, if they're looked up. */
+  abortedCount = 0
   readonly #options: ConsumeOptions
   readonly #writer: RecordWriter
   #isStopped = false
@@ -123,8 +127,9 @@ export class Consumption {
       if (run.next()) consumer.seek({ topic, partition }, position)
       return true
     } catch (error) {
+      // Whatever has failed, the position must not be past a record that stdout hasn't accepted.
+      if (written.offset < run.position) consumer.seek({ topic, partition }, written.offset)
       if (!isClosedPipe(error)) throw error
-      consumer.seek({ topic, partition }, written.offset)
       return false
     }
   }
@@ -139,6 +144,7 @@ export class Consumption {
     const writer = this.#writer
     const { buffer } = writer
     let passed = written.offset
+    let failedAt: bigint | null = null
     const end = this.#options.bounds?.findEnd(run) ?? null
     // With a number for "no limit", the loop needs only one comparison for each record.
     const last = messagesMax === -1 ? Number.POSITIVE_INFINITY : messagesMax
@@ -147,8 +153,10 @@ export class Consumption {
         if (end !== null && run.offset() >= end) return run.offset()
         let record: RecordView = run
         if (schemas !== null) {
+          failedAt = run.offset()
           const decoded = schemas.decoder.decode(run)
           record = decoded instanceof Promise ? await decoded : decoded
+          failedAt = null
         }
         if (accepts !== null && !accepts(record)) continue
         this.count++
@@ -157,8 +165,10 @@ export class Consumption {
           if (preparing !== undefined) await preparing
           const isAborted =
             aborted !== null && run.isTransactional && (await aborted.includes(run, run.offset()))
+          if (isAborted) this.abortedCount++
           formatter.write(schemas?.arePrinted === true ? record : run, buffer, isAborted)
         } catch (error) {
+          if (!skipsErrors && !this.#options.commitsFailedRecord) failedAt = run.offset()
           if (!skipsErrors) throw error
           skipped(error)
         }
@@ -172,7 +182,7 @@ export class Consumption {
     } finally {
       await writer.pass()
       await writer.waitForWrite()
-      written.offset = run.position
+      written.offset = failedAt ?? run.position
     }
   }
 }

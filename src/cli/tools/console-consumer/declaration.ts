@@ -57,7 +57,8 @@ export const consoleConsumerDeclaration = {
     },
     {
       name: 'isolation-level',
-      description: 'With read_committed, skip the records of open and aborted transactions.',
+      description:
+        'With read_committed, skip the records of open and aborted transactions. "jackdaw consume" defaults to that, except with --output pretty.',
       argument: { type: 'String', oneOf: ['read_committed', 'read_uncommitted'] },
       default: 'read_uncommitted',
     },
@@ -157,7 +158,7 @@ export const consoleConsumerDeclaration = {
     {
       name: 'tail',
       description:
-        'Read this many records from the end of each partition, without a consumer group.',
+        'Read this many records from the end of each partition, without a consumer group. With --from or --to, only records of that period count.',
       argument: { type: 'Integer', name: 'records' },
       ours: true,
     },

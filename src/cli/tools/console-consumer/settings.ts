@@ -8,11 +8,16 @@ import { reportDeprecated } from '../../formatters/deprecated.ts'
 import { refuseBoth, requireExactlyOne, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { acceptance } from './select/conditions.ts'
-import { parseSelection, type Selection } from './select/selection.ts'
+import { findOwnStart, hasSelection, parseSelection, type Selection } from './select/selection.ts'
 
 /** The settings from the command line, checked in the order of Kafka's tool. */
 export type Settings = {
   readonly properties: ReadonlyMap<string, string>
+  /**
+   * Whether the consumer reads without a group, through a client that can't write. Only Kafka's own
+   * options make up a group when none is named.
+   */
+  readonly isReadOnly: boolean
   readonly partition: number | undefined
   /** The offset at which to start in the partition. */
   readonly offset: 'earliest' | 'latest' | bigint
@@ -42,25 +47,39 @@ export function consumerSettings(
     now,
     needsServer,
     isForPerson,
-  }: Say & { needsServer: boolean; isForPerson: boolean },
+    isOwnCommand,
+  }: Say & { needsServer: boolean; isForPerson: boolean; isOwnCommand: boolean },
 ): Settings {
   requireExactlyOne(options, ['topic', 'include'])
-  const selection = parseSelection(options, { now, isForPerson })
-  if (selection === null) checkPartitionOptions(options)
+  const isSelected = hasSelection(options, isForPerson)
+  if (!isSelected) checkPartitionOptions(options)
   if (needsServer) requireOptions(options, 'bootstrap-server')
   const properties = collectProperties(options, 'consumer.config', out)
-  const partition = selection === null ? options.integer('partition') : undefined
-  const group = onlyGroup(properties.groups, 'consumer.config')
+  const partition = isSelected ? undefined : options.integer('partition')
+  const ignoresGroup = isSelected && findOwnStart(options) !== undefined
+  const group = ignoresGroup ? undefined : onlyGroup(properties.groups, 'consumer.config')
+  const selection = parseSelection(options, { now, isForPerson, hasGroup: group !== undefined })
   if (group !== undefined && options.has('partition')) {
     throw usageError('Options group and partition cannot be specified together.')
   }
+  const formatter = formatterChoice(options, out)
+  const isReadOnly = group === undefined && (isOwnCommand || isSelected)
+  const merged = withDefaults(options, properties.merged, { group, selection }, random)
+  if (isReadOnly || findOwnStart(options) !== undefined) merged.set('enable.auto.commit', 'false')
+  if (isReadOnly || isOwnCommand) merged.set('allow.auto.create.topics', 'false')
+  const hasIsolation = options.has('isolation-level') || properties.merged.has('isolation.level')
+  // Only `pretty` marks aborted records. In any other format they would pass for committed ones.
+  if (isOwnCommand && !hasIsolation && options.text('output') !== 'pretty') {
+    merged.set('isolation.level', 'read_committed')
+  }
   return {
-    properties: withDefaults(options, properties.merged, { group, selection }, random),
+    properties: merged,
+    isReadOnly,
     partition,
     offset: selection === null ? startOffset(options) : 'latest',
     hasResetPolicy: properties.merged.has('auto.offset.reset'),
     timeoutMs: options.long('timeout-ms') ?? -1n,
-    formatter: formatterChoice(options, out),
+    formatter,
     selection,
     accepts: acceptance(options, { random, now }),
   }

@@ -23,7 +23,7 @@ type Lookup = {
   readonly isolationLevel: IsolationLevel
   /** Whether the user's `auto.offset.reset` decides what happens at a missing offset. */
   readonly hasResetPolicy: boolean
-  /** Receives a sentence for each partition that doesn't have the requested offset. */
+  /** Receives a sentence for each partition that can't be read as requested. */
   readonly warn: (text: string) => void
 }
 
@@ -38,7 +38,16 @@ export async function findRanges(
     const found = await listOffsets(cluster, asked, { isolationLevel: isolation })
     return new Map([...found].map(([at, result]) => [at.partition, orThrow(result).offset]))
   }
-  const ends = await lookUp('latest')
+  // The log's end comes first, so that a later stable offset is only below it in a transaction.
+  const logEnds = await lookUp('latest', 'read_uncommitted')
+  const ends = isolationLevel === 'read_committed' ? await lookUp('latest') : logEnds
+  for (const [partition, end] of ends) {
+    if (follows || end >= logEnds.get(partition)!) continue
+    warn(
+      `partition ${partition} of ${topic} has an open transaction, so the records from offset ` +
+        `${end} on aren't included; to read them now, add --isolation-level read_uncommitted`,
+    )
+  }
   const begins = await lookUp('earliest')
   /** Where no record is that recent yet, the result is the end of the log. */
   const lookUpTime = async (time: number) => {
@@ -54,13 +63,18 @@ export async function findRanges(
       const isCommittedOnly = isolationLevel === 'read_committed'
       const findLast = async (partition: number) => {
         const bounds = { begin: begins.get(partition)!, end: ends.get(partition)! }
-        const last = { ...bounds, count: start.count, isCommittedOnly }
+        const { count, since } = start
+        const times = {
+          ...(since !== undefined && { since }),
+          ...(until !== undefined && { until }),
+        }
+        const last = { ...bounds, ...times, count, isCommittedOnly }
         starts.set(partition, await startOfLast(cluster, { topic, partition }, last))
       }
       await Promise.all(partitions.map(findLast))
     } else if (start.kind === 'offset') {
       const { offset } = start
-      for (const [partition, end] of await lookUp('latest', 'read_uncommitted')) {
+      for (const [partition, end] of logEnds) {
         const begin = begins.get(partition)!
         const nearest = offset < begin ? begin : offset > end ? end : offset
         starts.set(partition, hasResetPolicy ? offset : nearest)

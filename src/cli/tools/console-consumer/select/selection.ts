@@ -7,7 +7,8 @@ export type Start =
   | { readonly kind: 'beginning' | 'end' | 'group' }
   | { readonly kind: 'time'; readonly time: number }
   | { readonly kind: 'offset'; readonly offset: bigint }
-  | { readonly kind: 'last'; readonly count: number }
+  /** The last records of each partition, among those from `since` on. */
+  | { readonly kind: 'last'; readonly count: number; readonly since?: number }
 
 export type Selection = {
   /** Undefined for all partitions. */
@@ -21,14 +22,24 @@ export type Selection = {
 
 const rangeOptions = ['from', 'to', 'tail']
 
+/** The option with which the read chooses its own start. Such a read never uses a group. */
+export const findOwnStart = (options: Options): string | undefined =>
+  ['tail', 'from', 'offset'].find((name) => options.has(name))
+
+type Given = {
+  readonly now: number
+  readonly isForPerson: boolean
+  /** Whether `--group` or a `group.id` setting names a group. */
+  readonly hasGroup: boolean
+}
+
 /** Null if Kafka's tool decides what to read. Scripts need an option of ours to get more. */
 export function parseSelection(
   options: Options,
-  { now, isForPerson }: { now: number; isForPerson: boolean },
+  { now, isForPerson, hasGroup }: Given,
 ): Selection | null {
+  if (!hasSelection(options, isForPerson)) return null
   const hasRange = rangeOptions.some((name) => options.has(name))
-  const hasPlace = options.has('offset') || options.has('partition')
-  if (!hasRange && !(isForPerson && hasPlace)) return null
   const offset = readGiven(options, 'offset')
   // rpk writes a start and an end as START:end.
   const stopsAtEnd = options.has('to') || offset?.endsWith(':end') === true
@@ -45,13 +56,19 @@ export function parseSelection(
       "--partition can't be used with --group, because the group assigns the partitions",
     )
   }
+  const partitions = parsePartitions(options.all('partition'))
+  const start = parseStart(options, now) ?? { kind: stopsAtEnd ? 'beginning' : 'end' }
   return {
-    partitions: parsePartitions(options.all('partition')),
-    start: parseStart(options, now) ?? { kind: stopsAtEnd ? 'beginning' : 'end' },
+    partitions,
+    start: hasGroup && findOwnStart(options) === undefined ? { kind: 'group' } : start,
     follows: options.has('follow') || !(hasRange || stopsAtEnd),
     until: parseBoundary(options.text('to'), 'to', now),
   }
 }
+
+export const hasSelection = (options: Options, isForPerson: boolean): boolean =>
+  rangeOptions.some((name) => options.has(name)) ||
+  (isForPerson && (options.has('offset') || options.has('partition')))
 
 /** Ignores the option's default. */
 const readGiven = (options: Options, name: string) =>
@@ -78,13 +95,19 @@ function parseStart(options: Options, now: number): Start | undefined {
       throw refused(`--tail must be a number of records, not "${tail}"`)
     starts.set('--tail', { kind: 'last', count: Number(tail) })
   }
+  const last = [...starts].find(([, { kind }]) => kind === 'last')
+  const since = starts.get('--from')
+  // With --tail, --from only says how far back to look.
+  if (last?.[1].kind === 'last' && since !== undefined) {
+    starts.delete('--from')
+    if (since.kind === 'time') starts.set(last[0], { ...last[1], since: since.time })
+  }
   const names = [...starts.keys()]
   const isBeginning = [...starts.values()].every(({ kind }) => kind === 'beginning')
   if (names.length > 1 && !isBeginning) {
     throw refused(`${names[0]} and ${names[1]} both say where to start; use one of them`)
   }
-  if (!options.has('group')) return starts.get(names[0]!)
-  if (isBeginning) return { kind: 'group' }
+  if (!options.has('group') || isBeginning) return starts.get(names[0]!)
   throw refused(
     `${names[0]} can't be used with --group, which starts at the group's committed offsets; ` +
       'to move those, use "jackdaw consumer-groups --reset-offsets"',

@@ -1,0 +1,92 @@
+/** Gives a consumer the partitions and positions that its command line asks for. */
+import { describeMissingLeader } from '../../../../client/admin/at-leaders.ts'
+import { listTopics } from '../../../../client/admin/topics.ts'
+import type { Consumer } from '../../../../client/consumer.ts'
+import { javaPattern } from '../../../../compat/java/regex/pattern.ts'
+import { ToolError } from '../../../../compat/tool-error.ts'
+import { parseSubscription, subscribe } from '../../../connect/consumer.ts'
+import { ensureTopic, type TopicUser } from '../../../connect/missing-topics.ts'
+import type { Options } from '../../../options/options.ts'
+import type { Settings } from '../settings.ts'
+import { Bounds } from './bounds.ts'
+import { findRanges } from './range.ts'
+
+type Reading = {
+  readonly settings: Settings
+  readonly user: TopicUser
+  readonly warn: (text: string) => void
+}
+
+/** Returns where to stop, or null if the consumer keeps waiting for records. */
+export async function startReading(
+  consumer: Consumer,
+  options: Options,
+  { settings, user, warn }: Reading,
+): Promise<Bounds | null> {
+  const { partition, offset, selection, isReadOnly, hasResetPolicy } = settings
+  const topics = { topic: options.text('topic'), include: options.text('include') }
+  const isOwnCommand = user.machine.verb !== undefined
+  const followsTopics = (selection?.follows ?? true) && !options.has('partition')
+  // This comes before the note about a missing topic, to which the user may react at once.
+  if (followsTopics && (isOwnCommand || isReadOnly)) {
+    await consumer.readNewPartitionsWhole(parseSubscription(topics))
+  }
+  if (topics.topic !== undefined && selection === null) {
+    await ensureTopic(topics.topic, user, { create: consumer.settings.allowAutoCreateTopics })
+  }
+  if (topics.topic !== undefined && partition !== undefined) {
+    const at = { topic: topics.topic, partition }
+    consumer.assign([at])
+    if (typeof offset === 'bigint') consumer.seek(at, offset)
+    else consumer.seekTo(at, offset)
+    return null
+  }
+  if (selection === null) {
+    if (isReadOnly) consumer.follow(parseSubscription(topics))
+    else subscribe(consumer, topics)
+    if (isOwnCommand && topics.topic !== undefined)
+      warnOfMissingLeaders(consumer, topics.topic, { warn })
+    return null
+  }
+  const names =
+    topics.topic === undefined ? await listMatching(consumer, topics.include!) : [topics.topic]
+  const { cluster } = consumer
+  const lookup = { cluster, isolationLevel: consumer.settings.isolationLevel, hasResetPolicy, warn }
+  for (const name of names)
+    warnOfMissingLeaders(consumer, name, { warn, only: selection.partitions })
+  const ranges = (
+    await Promise.all(names.map((name) => findRanges(name, selection, lookup)))
+  ).flat()
+  const bounds = new Bounds(consumer, ranges)
+  if (isReadOnly) bounds.assign(ranges)
+  else subscribe(consumer, topics, bounds.listener)
+  if (isReadOnly && followsTopics) consumer.follow(parseSubscription(topics))
+  return selection.follows ? null : bounds
+}
+
+/** An election takes a moment, so the consumer waits. This says what for. */
+function warnOfMissingLeaders(
+  { cluster }: Consumer,
+  topic: string,
+  { warn, only }: Pick<Reading, 'warn'> & { readonly only?: readonly number[] | undefined },
+): void {
+  const partitions =
+    only ?? cluster.cache.topics.get(topic)?.partitions.map(({ partition }) => partition) ?? []
+  const reasons = partitions.flatMap(
+    (partition) => describeMissingLeader(cluster, { topic, partition }) ?? [],
+  )
+  if (reasons.length === 0) return
+  const others = reasons.length > 1 ? ` and ${reasons.length - 1} more` : ''
+  warn(`${reasons[0]}; waiting for that partition${others}`)
+}
+
+async function listMatching({ cluster, settings }: Consumer, include: string): Promise<string[]> {
+  const { matches } = javaPattern(include)
+  const names = (await listTopics(cluster))
+    .filter(
+      ({ name, isInternal }) => matches(name) && !(isInternal && settings.excludeInternalTopics),
+    )
+    .map(({ name }) => name)
+  if (names.length === 0) throw new ToolError(`no topic matches --include ${include}`)
+  return names
+}
