@@ -5,6 +5,7 @@
 // An image has the files of the archive (scripts/package.mjs), and from Debian the C library that
 // Node needs and a shell. apt-get downloads these, also for another processor, without installing
 // anything. So this runs on Debian, and elsewhere in a container with Node and Debian.
+import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -138,6 +139,16 @@ function system(architecture) {
   ]
 }
 
+/** The URL of one of Debian's archives, from this machine's apt sources. */
+function findMirror(archive) {
+  const query = ['indextargets', '--no-release-info', '--format', '$(REPO_URI)']
+  const urls = execFileSync('apt-get', query, { encoding: 'utf8' }).split('\n')
+  const found = urls.find((url) => new RegExp(`/${archive}(/|\\.list/?)$`).test(url))
+  if (found === undefined)
+    throw new Error(`apt has no source for the "${archive}" archive; add one`)
+  return found
+}
+
 /** The programs and libraries of the packages, and their licences. */
 function debianFiles(architecture) {
   const folder = mkdtempSync(join(tmpdir(), 'jackdaw-debian-'))
@@ -147,7 +158,7 @@ function debianFiles(architecture) {
     }
     const sources = ['debian', 'debian-security'].map((name) => {
       const suite = name === 'debian' ? debian.release : `${debian.release}-security`
-      return `deb [signed-by=${debian.keys}] http://deb.debian.org/${name} ${suite} main\n`
+      return `deb [signed-by=${debian.keys}] ${findMirror(name)} ${suite} main\n`
     })
     writeFileSync(join(folder, 'sources.list'), sources.join(''))
     // Nothing of this machine's own lists and packages is read or changed.
