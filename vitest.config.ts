@@ -62,16 +62,13 @@ export default defineConfig({
     globalSetup: ['test/support/global-setup.ts'],
     // Only for a test that hangs: a busy laptop may need ten times as long as a quiet one.
     testTimeout: 300_000,
-    // More than what a hook waits for gives itself: a hook is not tried again.
+    // Longer than the timeouts of whatever a hook waits for, so that their messages are shown.
     hookTimeout: 300_000,
     // Two processors, and most tests wait for a process of their own a good part of their time.
     maxWorkers: 3,
     // No test may leave anything behind for another; a process for each file costs a sixth of the whole.
     isolate: false,
     sequence: { sequencer: WaitingFirst },
-    // Clients that nobody here wrote have timeouts of their own, which a busy machine does not always keep; .ci/tests.mjs tells of
-    // every test that was tried twice.
-    retry: process.env.CI ? 1 : 0,
     reporters: ['default'],
   },
 })

@@ -32,10 +32,7 @@ try {
     const file = relative(process.cwd(), name)
     if (broken.some((each) => each.name === name)) console.log(`FAILED: ${file}\n  ${said(message)}`)
     for (const { status, fullName, failureMessages } of assertionResults) {
-      // A passed test with a failure was retried.
-      if (failureMessages.length === 0) continue
-      const verdict = status === 'failed' ? 'FAILED' : 'ONLY AT THE SECOND TRY'
-      console.log(`${verdict}: ${file}: ${fullName}\n  ${said(failureMessages[0])}`)
+      if (status === 'failed') console.log(`FAILED: ${file}: ${fullName}\n  ${said(failureMessages[0])}`)
     }
   }
   if (result.numPendingTests > 0) console.log(`${result.numPendingTests} skipped, each with its reason above`)

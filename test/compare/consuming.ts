@@ -194,13 +194,16 @@ function drawStart(
   return { args, records: Math.max(records - at, 0) }
 }
 
-/** Mostly a number that the tool reaches, because a timeout takes long. */
+/**
+ * Mostly a number that the tool reaches, because a timeout takes long. The timeouts include joining
+ * the group, so they leave room for a busy machine.
+ */
 function drawLimit(random: SeededRandom, records: number): string[] {
-  if (random.chance(0.1)) return ['--timeout-ms', '3000']
+  if (random.chance(0.1)) return ['--timeout-ms', '6000']
   const all = Math.floor(records)
   const isReached = random.chance(0.9)
   const max = isReached ? random.pick([Math.min(1, all), all >> 1, all]) : all + 5
-  return ['--max-messages', String(max), '--timeout-ms', isReached ? '10000' : '3000']
+  return ['--max-messages', String(max), '--timeout-ms', isReached ? '20000' : '6000']
 }
 
 function drawFormat(random: SeededRandom): string[] {

@@ -69,11 +69,8 @@ export async function main(argv: readonly string[]): Promise<number> {
       if (values.verbose) report('passed')
       return
     }
-    // On a busy machine a timeout can end a tool before its first record.
-    const again = await play(situationOf(seed, `again-${seed}`, only), brokers.stages)
-    if (again.length === 0) passed++
-    else failed++
-    report(again.length === 0 ? 'ONLY AT THE SECOND TRY' : 'FAILED')
+    failed++
+    report('FAILED')
   }
   const work = async () => {
     while (next < end && seconds() < Number(values.minutes) * 60) await playSeed(next++)

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util'
 import { cacheFolder, projectRoot } from '../support/project.ts'
 import { buildHarness } from './build.ts'
 import { covers, readList, resolveNames } from './lists.ts'
-import { dropResults, formatScore, type Result, readResults } from './results.ts'
+import { formatScore, type Result, readResults } from './results.ts'
 import { runWorkers } from './workers.ts'
 
 const usage = `Usage: npm run kafka-tests -- [OPTION]... [quick | all | FILE | CLASS | CLASS#METHOD]...
@@ -15,7 +15,6 @@ Runs the quick list by default. Leave "org.apache.kafka." out of class names.
   --out DIRECTORY   keep the results here, and skip tests that already have one
   --jobs N          how many classes run side by side (default: 2)
   --timeout SECONDS the limit for one test (default: 180)
-  --no-retry        don't run failed tests a second time
   --broker PATH     another build's bin/jackdaw, or "apache" for Apache Kafka itself
   --score           only print the score of the results in --out`
 
@@ -27,7 +26,6 @@ export async function main(args: string[]): Promise<number> {
       out: { type: 'string' },
       jobs: { type: 'string', default: '2' },
       timeout: { type: 'string', default: '180' },
-      'no-retry': { type: 'boolean' },
       broker: { type: 'string', default: join(projectRoot, 'bin', 'jackdaw') },
       score: { type: 'boolean' },
       help: { type: 'boolean' },
@@ -51,24 +49,10 @@ export async function main(args: string[]): Promise<number> {
   const broker = values.broker === 'apache' ? null : resolve(values.broker)
   const run = { classpath: classpath.value, out, broker, timeoutSeconds }
   const names = resolveNames(positionals.length === 0 ? ['quick'] : positionals)
-  const readOwnResults = () =>
-    readResults(out).filter(({ name }) => names.some((wanted) => overlaps(wanted, name)))
   await runWorkers({ ...run, names, jobs })
-  const failed = readOwnResults().filter(isUnexpected)
-  if (failed.length > 0 && !values['no-retry']) {
-    // Kafka's tests have time limits of their own, which a busy machine doesn't always keep.
-    dropResults(out, failed)
-    await runWorkers({ ...run, names: findRetries(names, failed), jobs: 1 })
-    const stillFailing = new Set(
-      readOwnResults()
-        .filter(isUnexpected)
-        .map(({ name }) => name),
-    )
-    for (const { name, reason } of failed) {
-      if (!stillFailing.has(name)) console.log(`ONLY AT THE SECOND TRY: ${name}\n  ${reason}`)
-    }
-  }
-  const results = readOwnResults()
+  const results = readResults(out).filter(({ name }) =>
+    names.some((wanted) => overlaps(wanted, name)),
+  )
   const unmatched = names.filter((wanted) => !results.some(({ name }) => overlaps(wanted, name)))
   return report([
     ...results,
@@ -77,13 +61,6 @@ export async function main(args: string[]): Promise<number> {
 }
 
 const overlaps = (one: string, other: string): boolean => covers(one, other) || covers(other, one)
-
-/** A class whose set-up has failed is run again only as far as it was asked for. */
-const findRetries = (names: readonly string[], failed: readonly Result[]): string[] =>
-  failed.flatMap(({ name }) => {
-    const narrower = names.filter((wanted) => covers(name, wanted))
-    return narrower.length > 0 ? narrower : [name]
-  })
 
 const knownFailures = [...readList('failing').keys()]
 

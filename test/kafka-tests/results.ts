@@ -1,5 +1,5 @@
 /** results.tsv, in which workers write a line for each test: name, verdict, seconds and reason. */
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 export interface Result {
@@ -20,18 +20,6 @@ export const readResults = (out: string): Result[] =>
     const [name = '', verdict, , reason = ''] = line.split('\t')
     return { name, verdict: verdict as Result['verdict'], reason }
   })
-
-/** Moves results to retried.tsv, so that their tests run again. */
-export function dropResults(out: string, dropped: readonly Result[]): void {
-  const names = new Set(dropped.map(({ name }) => name))
-  const lines = readLines(out)
-  const select = (isDropped: boolean) =>
-    lines
-      .flatMap((line) => (names.has(line.split('\t')[0]!) === isDropped ? `${line}\n` : []))
-      .join('')
-  appendFileSync(join(out, 'retried.tsv'), select(true))
-  writeFileSync(getResultsPath(out), select(false))
-}
 
 /** A test belongs to the first group that matches its class. */
 const groups: readonly (readonly [title: string, pattern: RegExp])[] = [

@@ -68,13 +68,7 @@ async function runAll(
       console.log(`skipped  ${client.name}: ${prepared.reason}`)
       continue
     }
-    // Retry a failed client once, and report it: its own timeouts may be too short for a busy
-    // machine.
-    let result = await played(client, prepared.value, bootstrap, `${client.name}-${process.pid}`)
-    if (failures(result).length > 0) {
-      const prefix = `${client.name}-${process.pid}-again`
-      result = await played(client, prepared.value, bootstrap, prefix)
-    }
+    const result = await played(client, prepared.value, bootstrap, `${client.name}-${process.pid}`)
     rows.push({ client, result })
   }
   console.log(`\n${table(rows)}`)

@@ -36,7 +36,6 @@ export function testScenarios(
       await cluster.close()
     }
   }
-  const tried = new Set<Scenario>()
   const shared = playable.filter(({ transcript }) => !transcript.fresh)
   const fresh = playable.filter(({ transcript }) => transcript.fresh)
 
@@ -52,13 +51,7 @@ export function testScenarios(
       })
       afterAll(() => cluster?.close())
       // With several brokers, run one scenario at a time: a stopped broker would affect the others.
-      inLanes(members, brokers > 1 ? 1 : 2, async (scenario) => {
-        const isSecondTry = tried.has(scenario)
-        tried.add(scenario)
-        // The first try may have left topics and groups behind, so the second one gets its own
-        // cluster.
-        await (isSecondTry ? checkAlone(scenario) : check(scenario, cluster!))
-      })
+      inLanes(members, brokers > 1 ? 1 : 2, (scenario) => check(scenario, cluster!))
     })
   }
 

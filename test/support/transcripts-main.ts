@@ -5,6 +5,7 @@
 
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { findFlakiness } from '../transcripts/flaky-with-kafka.ts'
 import { archiveBrokerClasses } from './apache-cluster.ts'
 import { runInSharedJava } from './apache-tools.ts'
 import { run, type StartOptions } from './processes.ts'
@@ -127,18 +128,21 @@ async function playIn(
     replayAll({ scenarios: some, tools: played, cluster: cluster.value, jobs, onResult: tell })
   const first = combination.tools === 'apache' ? inSharedJava(tools.value) : tools.value
   let results = await play(scenarios, Number(values.jobs), first)
-  const misplayed = new Set(results.filter(isMisplayed).map(({ name }) => name))
-  // Retry failed sessions alone. On a slow machine Apache's tools exceed the short timeouts of some
-  // sessions. And Apache's broker may confirm a change before it shows it, which only fast tools
-  // notice. Each command of Apache's tools is then a Java process of its own, as users run it.
-  if (Object.values(combination).includes('apache') && misplayed.size > 0) {
-    console.log('\nonce more, one after the other:')
+  const retried = new Set<string>()
+  for (const { name } of results.filter(isMisplayed)) {
+    const reason = findFlakiness(name, combination)
+    if (reason === undefined) continue
+    console.log(`${name} gets a second try: ${reason}`)
+    retried.add(name)
+  }
+  if (retried.size > 0) {
+    // One at a time, and each command of Apache's tools in a Java process of its own.
     const again = await play(
-      scenarios.filter(({ name }) => misplayed.has(name)),
+      scenarios.filter(({ name }) => retried.has(name)),
       1,
       tools.value,
     )
-    results = [...results.filter(({ name }) => !misplayed.has(name)), ...again]
+    results = [...results.filter(({ name }) => !retried.has(name)), ...again]
   }
   for (const each of results) {
     verdicts.note(combination, each.name, isMisplayed(each) ? 'FAIL' : 'pass')

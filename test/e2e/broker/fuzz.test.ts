@@ -59,8 +59,7 @@ async function create(connection: Connection, name: string): Promise<void> {
     timeoutMs: 10_000,
     validateOnly: false,
   })
-  // A test that is retried finds the topic of its first attempt.
-  expect(['NONE', 'TOPIC_ALREADY_EXISTS']).toContain(errorName(topics[0]!.errorCode))
+  expect(errorName(topics[0]!.errorCode)).toBe('NONE')
 }
 
 afterEach(closeAll)

@@ -9,9 +9,6 @@ import { run } from '../../support/processes.ts'
 const java = clients.filter(({ name }) => name.startsWith('java-client-'))
 const steps = ['both', 'fenced', 'offsets', 'slow', 'many']
 
-// A retried test finds the transactional ids of its first attempt.
-let tries = 0
-
 describe.each([1, 3])('%i brokers', (brokers) => {
   let jackdaw: Jackdaw | undefined
   beforeAll(async () => {
@@ -31,7 +28,7 @@ describe.each([1, 3])('%i brokers', (brokers) => {
     }
     const program = otherProgram(prepared.value, 'transactions')
     const { stdout, stderr } = await run(
-      { ...program, args: [...program.args, jackdaw!.bootstrap, `${client.name}-${++tries}-`] },
+      { ...program, args: [...program.args, jackdaw!.bootstrap, `${client.name}-`] },
       { timeoutMs: 200_000 },
     )
     expect(`${stdout}${stderr}`.trim().split('\n')).toEqual(steps.map((each) => `ok ${each}`))

@@ -119,7 +119,6 @@ describe.each(clusters)(
       )
     }
 
-    let tries = 0
     let killed = 0
     const killBroker = async () => {
       await jackdaw!.kill((killed++ % brokers) + 1)
@@ -154,8 +153,7 @@ describe.each(clusters)(
         console.warn(`skipped: ${client}: ${prepared.reason}`)
         return ctx.skip(prepared.reason)
       }
-      // A second try needs a topic and a group of its own.
-      const name = `${client}-${protocol}-${++tries}`
+      const name = `${client}-${protocol}${moves === rollingMoves ? '-rolling' : ''}`
       const timedOut = async () => {
         const { events } = await groupEvents(admin!, [name], { since: 0 })
         const lost = events.get(name)!.filter(({ kind }) => kind === 'timed-out')

@@ -56,7 +56,6 @@ afterAll(async () => {
   await kafka?.stop()
 })
 
-// A retried test finds the topics and groups of its first attempt.
 let names = 0
 
 /** A topic with `count` records in each partition. Tests give their group the same name. */
