@@ -1,7 +1,7 @@
 /** CreateAcls and DeleteAcls (KIP-140, KIP-801). */
 
 import { uuidFrom } from '../base/uuid.ts'
-import { isRange, parseRange } from '../protocol/acl-hosts.ts'
+import { findRangeError, isRange, rangesUnsupported } from '../protocol/acl-hosts.ts'
 import {
   type Acl,
   type AclFilter,
@@ -89,13 +89,9 @@ function check(acl: Acl): void {
 function checkHost({ image }: Step, host: string): void {
   if (host === '') refuse('INVALID_REQUEST', 'Host pattern cannot be null or empty')
   if (!isRange(host)) return
-  if (!recordVersions(image).aclHostRanges) {
-    const message = 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.'
-    refuse('UNSUPPORTED_VERSION', message)
-  }
-  const range = parseRange(host)
-  if (typeof range === 'string')
-    refuse('INVALID_REQUEST', `Invalid CIDR notation '${host}': ${range}`)
+  if (!recordVersions(image).aclHostRanges) refuse('UNSUPPORTED_VERSION', rangesUnsupported)
+  const error = findRangeError(host)
+  if (error !== null) refuse('INVALID_REQUEST', error)
 }
 
 type Filters = RequestOf<typeof deleteAcls>['filters']

@@ -3,6 +3,7 @@
  * Source: Apache Kafka 4.4.0.
  */
 
+import { rangesLevel } from '../protocol/acl-hosts.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import {
   metadataVersion,
@@ -94,7 +95,7 @@ export function recordVersions(image: MetadataImage): RecordVersions {
     directories: level >= 17,
     cordons: registerBrokerRecord >= 4,
     epochBumpOnShrink: level < 12,
-    aclHostRanges: level >= 32,
+    aclHostRanges: level >= rangesLevel,
     controllerUnregistration: level >= 33,
   }
 }

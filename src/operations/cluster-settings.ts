@@ -185,7 +185,7 @@ export function aclChange(
   return {
     lines: missing.map((acl) => `add the ACL: ${aclText(acl)}`),
     subject: aclCount(missing),
-    // One request, because the first ACLs may take the right to add the others.
+    // All at once, because the first ACLs may take the right to add the others.
     apply: () => createAcls(cluster, missing),
   }
 }

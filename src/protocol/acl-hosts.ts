@@ -7,6 +7,17 @@ interface AddressRange {
   readonly prefixBits: number
 }
 
+/** The `metadata.version` from which a controller stores ranges. */
+export const rangesLevel = 32
+export const rangesUnsupported =
+  'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.'
+
+/** Kafka's message for a malformed range, or null. */
+export function findRangeError(host: string): string | null {
+  const range = parseRange(host)
+  return typeof range === 'string' ? `Invalid CIDR notation '${host}': ${range}` : null
+}
+
 export const isRange = (host: string): boolean => host.includes('/')
 
 /**

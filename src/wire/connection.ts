@@ -68,7 +68,7 @@ const requestBytesMaxDefault = 2 ** 31 - 1
 const correlationIdMax = 2 ** 31 - 1
 /** A session is renewed after a random part of its lifetime between these two. */
 const renewalShares = [0.85, 0.95] as const
-const softwareDefault = { name: 'jackdaw', version: jackdawVersion }
+export const softwareDefault = { name: 'jackdaw', version: jackdawVersion }
 
 export class Connection {
   readonly address: Address

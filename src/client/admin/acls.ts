@@ -1,11 +1,20 @@
 /** Access control entries (KIP-140). */
 
-import type { Acl, AclFilter } from '../../protocol/acls.ts'
+import { pollUntil } from '../../host/clock.ts'
+import {
+  findRangeError,
+  isRange,
+  rangesLevel,
+  rangesUnsupported,
+} from '../../protocol/acl-hosts.ts'
+import { type Acl, type AclFilter, aclPermissions, aclResourceTypes } from '../../protocol/acls.ts'
 import { createAcls as createApi } from '../../protocol/apis/create-acls.ts'
 import { deleteAcls as deleteApi } from '../../protocol/apis/delete-acls.ts'
 import { describeAcls as describeApi } from '../../protocol/apis/describe-acls.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { Cluster } from '../cluster.ts'
 import { ensureNone } from '../result.ts'
+import { describeFeatures, readFeatureLevel } from './features.ts'
 import { connectionFor } from './resources.ts'
 
 const requestOf = ({ resourceType, resourceName, patternType, ...entry }: AclFilter) => ({
@@ -35,8 +44,40 @@ export async function describeAcls(
   })
 }
 
-/** Throws the error of the first entry that was not created. */
+/** Throws the error that the controller would return for a range of hosts. */
+export async function validateAcls(cluster: Cluster, acls: readonly Acl[]): Promise<void> {
+  const ranges = acls.map(({ host }) => host).filter(isRange)
+  if (ranges.length === 0) return
+  const { features } = await describeFeatures(cluster)
+  const version = features.find(({ name }) => name === 'metadata.version')
+  // Older releases store any text as a host.
+  if (version === undefined || version.maxVersion < rangesLevel) return
+  // A broker learns of an upgrade a moment after the controller has confirmed it.
+  const isEnabled = await pollUntil(
+    cluster.settings.host.clock,
+    async () => (await readFeatureLevel(cluster, 'metadata.version')) >= rangesLevel,
+    { timeoutMs: 500, intervalMs: 50 },
+  )
+  if (!isEnabled) throw new KafkaError('UNSUPPORTED_VERSION', rangesUnsupported)
+  const error = ranges.map(findRangeError).find((text) => text !== null)
+  if (error !== undefined) throw new KafkaError('INVALID_REQUEST', error)
+}
+
+/**
+ * Throws the error of the first entry that was not created. A controller judges each entry alone
+ * and has no dry run, so the DENY entries go first: if one fails, no ALLOW is stored.
+ */
 export async function createAcls(cluster: Cluster, acls: readonly Acl[]): Promise<void> {
+  await validateAcls(cluster, acls)
+  // An entry for the cluster could take away the right to send the second request.
+  const goesFirst = ({ permissionType, resourceType }: Acl) =>
+    permissionType === aclPermissions.DENY && resourceType !== aclResourceTypes.CLUSTER
+  for (const part of [acls.filter(goesFirst), acls.filter((acl) => !goesFirst(acl))]) {
+    if (part.length > 0) await sendAcls(cluster, part)
+  }
+}
+
+async function sendAcls(cluster: Cluster, acls: readonly Acl[]): Promise<void> {
   await cluster.retrying({ callName: 'createAcls' }, async (attempt) => {
     const connection = await cluster.controller()
     attempt.begin()

@@ -1,8 +1,10 @@
 /** Feature levels of a cluster (KIP-584, KIP-1022). */
+import { apiVersions } from '../../protocol/apis/api-versions.ts'
 import { updateFeatures as updateApi } from '../../protocol/apis/update-features.ts'
 import { code, KafkaError } from '../../protocol/errors.ts'
+import { softwareDefault } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
-import { done, errorOf, failed, type Result } from '../result.ts'
+import { done, ensureNone, errorOf, failed, type Result } from '../result.ts'
 import type { TimeoutOption } from './topics.ts'
 
 export type ClusterFeatures = {
@@ -38,6 +40,20 @@ export async function describeFeatures(
         level: levels.get(name) ?? 0,
       })),
     }
+  })
+}
+
+/** Asks again, whereas `describeFeatures` knows the levels from when its connection was opened. */
+export function readFeatureLevel(cluster: Cluster, feature: string): Promise<number> {
+  return cluster.retrying({ callName: 'describeFeatures' }, async (attempt) => {
+    const connection = await cluster.any()
+    attempt.begin()
+    const { errorCode, finalizedFeatures } = await connection.call(apiVersions, {
+      clientSoftwareName: softwareDefault.name,
+      clientSoftwareVersion: softwareDefault.version,
+    })
+    ensureNone(errorCode, null)
+    return finalizedFeatures.find(({ name }) => name === feature)?.maxVersionLevel ?? 0
   })
 }
 

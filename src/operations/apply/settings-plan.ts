@@ -1,6 +1,7 @@
 /** Compares the settings of a file with those of a cluster. */
 
 import { terminalText } from '../../base/terminal-text.ts'
+import { validateAcls } from '../../client/admin/acls.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import {
@@ -57,7 +58,11 @@ export async function planSettings(
     })
   }
   const change = presentAcls && aclChange(cluster, { wanted: acls, present: presentAcls })
-  if (change) changes.push(change)
+  if (change)
+    await add(
+      ['acls'],
+      validateAcls(cluster, acls).then(() => change),
+    )
   const missing = await missingLogins(cluster, { wanted: users, configs })
   const notes = missing.map(({ user, command }) => `${user} needs a password: ${command}`)
   return { changes, faults, notes }

@@ -3,6 +3,7 @@
 import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
+import { validateAcls } from '../../client/admin/acls.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import type { Acl } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -72,6 +73,7 @@ export async function planAccess(sides: Sides, request: AccessRequest): Promise<
   }
   const lost = to.isSuperUser ? [] : findLostPermissions(to, added, target.principal, needs)
   if (lost.length > 0 && to.isSuperUser === false) throw lockoutError(target, lost)
+  await validateAcls(target.cluster, added).catch(rejectAcls(target))
   return {
     change: planChange(target, added),
     async ensureNoLockout() {

@@ -1,6 +1,7 @@
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts'
 import { exceptionText, javaError, ofRequest, textOf } from '../../../compat/exceptions.ts'
 import { ToolError, usageError } from '../../../compat/tool-error.ts'
+import { rangesUnsupported } from '../../../protocol/acl-hosts.ts'
 import {
   type Acl,
   type AclFilter,
@@ -14,7 +15,7 @@ import { principalsOf } from '../../options/principals.ts'
 import { confirm } from '../../output/confirm.ts'
 import { show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
-import { isForPerson, type Machine } from '../../run/machine.ts'
+import { isForKafka, isForPerson, type Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
 import { type Action, ensureSensible, onlyAction } from './checks.ts'
 import { aclsDeclaration } from './declaration.ts'
@@ -44,13 +45,17 @@ const wildcardWarning =
   'acls: * is only a wildcard when it is the whole name of a literal pattern; here it matches a literal *.\n' +
   'To match names that start with "orders", use the name orders with --resource-pattern-type prefixed.\n'
 
+const upgradeHint =
+  'No ACL was added. To enable ranges of hosts, run "jackdaw features upgrade --release-version 4.4".'
+
 const noFileNote = 'Did not load any properties since the property file is not specified\n'
 
 /** Kafka's tool prints errors to stdout. */
 function failure(error: unknown): ToolError {
   const cause = ofRequest(error)
   const stdout = `Error while executing ACL command: ${textOf(cause)}\n${exceptionText(cause)}\n`
-  return new ToolError(describeError(cause), { output: { stdout }, cause })
+  const hint = describeError(cause).includes(rangesUnsupported) ? upgradeHint : null
+  return new ToolError(describeError(cause), { output: { stdout }, cause, hint })
 }
 
 const actions: { readonly [A in Action]: (run: Run) => Promise<void> } = { add, remove, list }
@@ -88,7 +93,13 @@ async function add({ options, cluster, machine, form }: Run): Promise<void> {
     const missing = all.filter((each) => !exists(each))
     if (missing.length === 0) continue
     print(`Adding ACLs for resource \`${resourceText(resource)}\`: ${entryLines(missing)}\n`)
-    await createAcls(cluster, missing)
+    await createAcls(cluster, missing).catch((error) => {
+      // A script gets no hints, but this one needn't look as if it ran Kafka's tool.
+      const isLocalScript = !isForPerson(machine) && !isForKafka(options, machine)
+      if (isLocalScript && describeError(error) === rangesUnsupported)
+        machine.stderr.write(`${upgradeHint}\n`)
+      throw error
+    })
     added.push(...missing)
   }
   if (form === 'plain') return
