@@ -91,9 +91,9 @@ export function comparePositions(
   for (const original of positions.source.get(keyOf({ topic, partition })) ?? []) {
     const problem = describeProblem(original, copies.get(original.group), alignment)
     if (problem === null) continue
-    findings.differences.add(
-      `${topic}-${partition}: in ${sides.target.name}, group ${original.group} ${problem}`,
-    )
+    const subject = `${topic}-${partition}: in ${sides.target.name}, group ${original.group}`
+    if (typeof problem === 'string') findings.differences.add(`${subject} ${problem}`)
+    else findings.notes.add(`${subject} ${problem.note}`)
   }
 }
 
@@ -101,7 +101,7 @@ function describeProblem(
   original: Position,
   copy: Position | undefined,
   alignment: Alignment,
-): string | null {
+): string | { note: string } | null {
   if (copy === undefined) return 'has no offset'
   if (copy.isShare !== original.isShare) return `is ${copy.isShare ? '' : 'not '}a share group`
   const resolve = ({ offset }: Position, side: keyof Sides) =>
@@ -115,10 +115,11 @@ function describeProblem(
   if (ahead > 0 && original.offset !== 'end' && typeof original.lag === 'bigint') {
     const finished = alignment.highWatermarks.source - original.offset - original.lag
     if (ahead <= finished) {
-      return (
-        `is ${plural(ahead, 'record')} past its start offset in the source, which doesn't tell ` +
-        'whether these are among the records that the group has acknowledged'
-      )
+      // An idle share group's start offset trails its acknowledgements, and no copy can fix that.
+      const note =
+        `is ${plural(ahead, 'record')} past its start offset in the source, where it has ` +
+        "acknowledged at least as many; the source doesn't tell which ones"
+      return { note }
     }
   }
   if (ahead > 0) return `is past ${plural(ahead, 'record')} that it hasn't consumed in the source`
