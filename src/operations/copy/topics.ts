@@ -13,6 +13,7 @@ import { type EffectiveConfigs, parseLimit, parsePolicies } from '../effective-s
 import { journalTopic } from '../journal-topic.ts'
 import { ensureJournalsComplete, ensureNoRollback } from './continuity.ts'
 import { backwards, type Journals, type Link, linkTopics, presentOffsets } from './journal.ts'
+import { ensureKeys } from './keyless-records.ts'
 import {
   type Bounds,
   type CopyRange,
@@ -118,6 +119,7 @@ export async function planTopic(
   const now = clock.now()
   const wanted = { ...options, origin, sourceConfigs, name, existing, records, isLinked, now }
   const target = await planTarget(sides, wanted)
+  await ensureKeys(sides, { name, ranges, target })
   const plan = {
     origin,
     name,
@@ -128,7 +130,7 @@ export async function planTopic(
     hasMissed: false,
     warnings: [],
   }
-  const warnings = [...(await warnAboutRetention(sides, plan, options)), ...target.warnings]
+  const warnings = [...(await checkRetention(sides, plan, options)), ...target.warnings]
   if (!isContinued) {
     if (link !== null && hasNamesake(journals, link)) {
       warnings.push(
@@ -245,11 +247,14 @@ async function measurePartitions(
   return bytes ?? 0
 }
 
-/** Retention depends on the timestamps in the records, not on the time of the copy. */
-async function warnAboutRetention(
+/**
+ * Retention depends on the timestamps in the records, not on the time of the copy. Throws for
+ * expired records, unless the copy is a sample or the user has turned off the check.
+ */
+async function checkRetention(
   { source, target: side }: Sides,
   { name, records, isContinued, target: { effective, existing } }: TopicPlan,
-  { clock }: TopicOptions,
+  { clock, isSample, checksConfigs }: TopicOptions,
 ): Promise<string[]> {
   const { ranges, firstTime, bytes } = records
   if (ranges.length === 0 || !parsePolicies(effective).includes('delete')) return []
@@ -282,9 +287,12 @@ async function warnAboutRetention(
   const old = await countOffsetsBefore(source.cluster, ranges, limit)
   // The search by time stops at a recent record before the ranges, which the target won't have.
   const which = `${old === 0n ? 'some' : exactText(old)} of these records ${old === 1n ? 'is' : 'are'}`
-  return [
-    `${which} older than retention.ms (${durationText(retentionMs)}) of ${name}: ${broker} ` +
-      `deletes them within minutes\n${hint('retention.ms')}`,
-    ...warnings,
-  ]
+  const text = `${which} older than retention.ms (${durationText(retentionMs)}) of ${name}`
+  if (isSample || !checksConfigs) {
+    return [`${text}: ${broker} deletes them within minutes\n${hint('retention.ms')}`, ...warnings]
+  }
+  throw new UserError(
+    `${text}, so ${broker} would delete them within minutes\n` +
+      'Add --keep to keep them, use --from TIME to skip them, or copy anyway with --no-config-check.',
+  )
 }

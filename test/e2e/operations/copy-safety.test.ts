@@ -28,7 +28,11 @@ import {
 import { readLogs } from '../../../src/operations/copy/plan.ts'
 import { readRange } from '../../../src/operations/copy/read-range.ts'
 import type { Side } from '../../../src/operations/copy/sides.ts'
-import { readTopicConfigs, toEffective } from '../../../src/operations/copy/topic-configs.ts'
+import {
+  readTopicConfigs,
+  setTopicConfigs,
+  toEffective,
+} from '../../../src/operations/copy/topic-configs.ts'
 import { journalConfigs, journalTopic } from '../../../src/operations/journal-topic.ts'
 import { aclPermissions, everyAcl } from '../../../src/protocol/acls.ts'
 import { compressionOf } from '../../../src/protocol/batch/layout.ts'
@@ -680,12 +684,35 @@ describe('schema IDs that are free in the target', () => {
 describe('what the target does after a copy', () => {
   useClusters()
 
-  test('old records cause a warning, even if a recent one precedes them in the source', async () => {
+  test('old records are refused, even if a recent one precedes them in the source', async () => {
     await create(a, 'backfill')
     const old = { value: Buffer.from('old'), timestamp: Date.now() - 30 * 86_400_000 }
     await write(a, 'backfill', ['recent', old, old])
     const { text } = await copy('backfill', { dryRun: true }, { slice: { last: 2 } })
     expect(text).toContain('some of these records are older than retention.ms')
+    expect(await copy('backfill', {}, { slice: { last: 2 } })).toEqual(outcome('refused', '--keep'))
+    expect((await listTopics(b.cluster)).map(({ name }) => name)).not.toContain('backfill')
+    const unchecked = await copy(
+      'backfill',
+      { dryRun: true, configCheck: false },
+      { slice: { last: 2 } },
+    )
+    expect(unchecked).toEqual(outcome('complete', 'deletes them within minutes'))
+    expect(await copy('backfill', { keep: true }, { slice: { last: 2 } })).toEqual(
+      outcome('complete'),
+    )
+  })
+
+  test('the plan names the records without a key that a compacted target would reject', async () => {
+    await create(a, 'keyless')
+    const keyed = { key: Buffer.from('k'), value: Buffer.from('v') }
+    await write(a, 'keyless', [keyed, { value: keyed.value }, keyed, { value: keyed.value }, keyed])
+    await setTopicConfigs(a, 'keyless', { 'cleanup.policy': 'compact' })
+    await expect
+      .poll(() => copy('keyless', { dryRun: true }))
+      .toEqual(outcome('refused', '2 records without a key: keyless-0 between offsets 1 and 3'))
+    await create(b, 'keyless')
+    expect(await copy('keyless', { keep: true, configCheck: false })).toEqual(outcome('complete'))
   })
 
   test("a copy that pushes out the target's own records causes a warning", async () => {
