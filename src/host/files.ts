@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { decodeText } from '../base/text.ts'
 
 /** Reads a file that a person has named: UTF-8 or UTF-16, without the byte-order mark. */
@@ -9,6 +9,26 @@ export function readTextFile(path: string): string {
 /** Reads the same file as bytes. */
 export function readBinaryFile(path: string): Uint8Array {
   return readFileSync(path)
+}
+
+const chunkBytes = 256 * 1024
+
+/** Null if the file is larger than `bytesMax`. It may be a pipe or a device that never ends. */
+export function readSmallFile(path: string, bytesMax: number): Buffer | null {
+  const descriptor = openSync(path, 'r')
+  try {
+    const buffer = Buffer.allocUnsafe(chunkBytes)
+    const chunks: Buffer[] = []
+    for (let total = 0; total <= bytesMax; ) {
+      const length = readSync(descriptor, buffer)
+      if (length === 0) return Buffer.concat(chunks)
+      chunks.push(Buffer.from(buffer.subarray(0, length)))
+      total += length
+    }
+    return null
+  } finally {
+    closeSync(descriptor)
+  }
 }
 
 export const fileExists = (path: string): boolean => existsSync(path)

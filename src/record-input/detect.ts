@@ -2,6 +2,7 @@
 import { isJson } from '../record-json/json-text.ts'
 import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
 import { ValueCutter } from './json-cutter.ts'
+import { refuseJsonAfterText } from './preamble.ts'
 import { kafkaException } from './reader.ts'
 
 export type Detected = {
@@ -19,13 +20,19 @@ export function detectFormat(head: Buffer, isComplete: boolean): Detected | null
   const start = head.findIndex((byte) => !' \t\r\n'.includes(String.fromCharCode(byte)))
   if (start < 0) return isComplete ? records : null
   const first = String.fromCharCode(head[start]!)
-  if (first !== '{' && first !== '[') return text
+  if (first !== '{' && first !== '[') {
+    const isWhole = isComplete && head.length <= documentBytesMax
+    refuseJsonAfterText(head.toString('utf8', 0, isWhole ? head.length : beginningBytes), isWhole)
+    return text
+  }
+  const beginning = head.toString('latin1', start, start + beginningBytes)
+  // A whole array may be on one line, whose end isn't worth waiting for.
+  if (/^\[\s*\{\s*"/.test(beginning)) return detectObjects(head, isComplete)
   const lineEnd = findLineEnd(head, start)
   if (lineEnd === head.length && !isComplete) return null
   const line = head.toString('utf8', start, lineEnd).trim()
   const names = listMemberNames(line)
   if (names !== null) return { items: classify(names), isLines: true }
-  const beginning = head.toString('latin1', start, start + beginningBytes)
   if (!isComplete && /^(\[\s*\{?|\{|\[\s*\])\s*$/.test(beginning)) return null
   if (/^(\[\s*\{\s*("|\}|$)|\{\s*["}]|\[\s*\]\s*([[{]|$))/.test(beginning)) {
     return detectObjects(head, isComplete)
@@ -40,6 +47,8 @@ export function detectFormat(head: Buffer, isComplete: boolean): Detected | null
 }
 
 const beginningBytes = 64 * 1024
+/** Text up to this size is examined as a whole. */
+const documentBytesMax = 1024 * 1024
 
 function findLineEnd(head: Buffer, start: number): number {
   let at = start

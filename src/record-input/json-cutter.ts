@@ -1,4 +1,5 @@
 import { windowSize } from '../protocol/batch/engine/engine.ts'
+import { limitJsonBytes, rejectLongInput } from './limits.ts'
 import { LineCutter } from './line-cutter.ts'
 import type { CutLines, Cutter } from './parts.ts'
 import { kafkaException } from './reader.ts'
@@ -21,9 +22,14 @@ const isBlank = (byte: number) =>
  * `jq` prints them. The beginning of the input decides which.
  */
 export class JsonCutter implements Cutter {
+  readonly #recordBytesMax: number | undefined
   #cutter: Cutter | null = null
   /** The input that was read before the format was clear. */
   #beginning: Uint8Array = new Uint8Array(0)
+
+  constructor(recordBytesMax?: number) {
+    this.#recordBytesMax = recordBytesMax
+  }
 
   finish(): CutLines | null {
     if (this.#cutter !== null) return this.#cutter.finish()
@@ -39,7 +45,7 @@ export class JsonCutter implements Cutter {
       this.#beginning = new Uint8Array(bytes)
       return
     }
-    this.#cutter = isLines ? new RecordLineCutter() : new ValueCutter()
+    this.#cutter = new (isLines ? RecordLineCutter : ValueCutter)(this.#recordBytesMax)
     yield* this.#cutter.push(bytes)
   }
 }
@@ -62,9 +68,13 @@ function beginsWithLine(bytes: Uint8Array): boolean | null {
 
 /** Splits input into lines, and skips blank lines. */
 export class RecordLineCutter implements Cutter {
-  readonly #cutter = new LineCutter({ replaces: false })
+  readonly #cutter: LineCutter
   #numbers = new Int32Array(1024)
   #line = 0
+
+  constructor(recordBytesMax = Number.POSITIVE_INFINITY) {
+    this.#cutter = new LineCutter({ replaces: false, lineBytesMax: limitJsonBytes(recordBytesMax) })
+  }
 
   finish(): CutLines | null {
     const last = this.#cutter.finish()
@@ -99,10 +109,11 @@ export class RecordLineCutter implements Cutter {
 
 const recordsMax = 4096
 /** Larger than any broker accepts. Without a limit, a missing brace would fill the memory. */
-const recordBytesMax = 256 * 1024 * 1024
+const objectBytesMax = 256 * 1024 * 1024
 
 /** Splits an array, or a sequence of objects, at the ends of the objects. */
 export class ValueCutter implements Cutter {
+  readonly #bytesMax: number
   readonly #bounds = new Int32Array(recordsMax * 2)
   readonly #numbers = new Int32Array(recordsMax)
   #count = 0
@@ -118,6 +129,10 @@ export class ValueCutter implements Cutter {
   #depth = 0
   #isText = false
   #isEscaped = false
+
+  constructor(recordBytesMax = Number.POSITIVE_INFINITY) {
+    this.#bytesMax = limitJsonBytes(recordBytesMax)
+  }
 
   finish(): null {
     if (this.#depth > 0) {
@@ -231,9 +246,12 @@ export class ValueCutter implements Cutter {
 
   #keep(piece: Uint8Array): void {
     this.#restBytes += piece.length
-    if (this.#restBytes > recordBytesMax) {
+    if (this.#restBytes > this.#bytesMax) {
+      throw rejectLongInput(`The object that starts on line ${this.#recordLine}`)
+    }
+    if (this.#restBytes > objectBytesMax) {
       throw kafkaException(
-        `The record that starts on line ${this.#recordLine} is longer than ${recordBytesMax} bytes`,
+        `The record that starts on line ${this.#recordLine} is longer than ${objectBytesMax} bytes`,
       )
     }
     this.#rest.push(new Uint8Array(piece))

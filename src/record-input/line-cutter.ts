@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { beginningMax, cutLines } from '../protocol/batch/engine/engine.ts'
+import { rejectLongInput } from './limits.ts'
 import type { CutLines, Cutter } from './parts.ts'
 
 const newline = 10
@@ -11,6 +12,8 @@ export type LineCutterOptions = {
   replaces?: boolean
   /** Called with the number of the first line that had invalid UTF-8. */
   onReplaced?: (line: number) => void
+  /** An unfinished line that grows beyond this is an error. */
+  lineBytesMax?: number
 }
 
 /**
@@ -19,6 +22,7 @@ export type LineCutterOptions = {
  */
 export class LineCutter implements Cutter {
   readonly #replaces: boolean
+  readonly #lineBytesMax: number
   #onReplaced: ((line: number) => void) | null
   #lineCount = 0
   /** The parts of an unfinished line from earlier chunks. */
@@ -30,7 +34,12 @@ export class LineCutter implements Cutter {
    */
   #skipsNewline = false
 
-  constructor({ replaces = true, onReplaced }: LineCutterOptions = {}) {
+  constructor({
+    replaces = true,
+    onReplaced,
+    lineBytesMax = Number.POSITIVE_INFINITY,
+  }: LineCutterOptions = {}) {
+    this.#lineBytesMax = lineBytesMax
     this.#replaces = replaces
     this.#onReplaced = onReplaced ?? null
   }
@@ -88,6 +97,7 @@ export class LineCutter implements Cutter {
     if (part.length === 0) return
     this.#rest.push(new Uint8Array(part))
     this.#restBytes += part.length
+    if (this.#restBytes > this.#lineBytesMax) throw rejectLongInput(`Line ${this.#lineCount + 1}`)
   }
 
   /** The unfinished line with its end. */

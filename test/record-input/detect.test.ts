@@ -22,3 +22,27 @@ test.each([
     )
   }
 })
+
+const array = '[\n  {"id": 1},\n  {"id": 2}\n]\n'
+
+test.each([
+  ['a comment', `// orders\n${array}`],
+  ['a block comment', `/*\r\n * orders\r\n */\r\n\r\n${array}`],
+  ['a Markdown fence', `Here you are:\n\`\`\`json\n${array}\`\`\`\nAnything else?\n`],
+  ['a title', `Orders\n${array}`],
+  ['a comment, with formatted objects', '# orders\n{\n  "id": 1\n}\n{\n  "id": 2\n}\n'],
+  ['a comment, with scalars', '// ids\n[\n  1,\n  2\n]\n'],
+  ['a comment, on one line', '// orders\n[{"id": 1}, {"id": 2}]\n'],
+])('a JSON document after %s is rejected', (_, text) => {
+  expect(() => detectFormat(Buffer.from(text), true)).toThrow('starts a JSON document')
+})
+
+test.each([
+  ['a log with a dump', `INFO response:\n${array}INFO done\n`],
+  ['a log with a heading', '# started\n[12:00] up\n'],
+  ['an INI file', '# settings\n[main]\na=1\n'],
+  ['a shell script', '#!/bin/sh\n{\n  echo\n}\n'],
+  ['a comment before objects on their own lines', '# orders\n{"id": 1}\n'],
+])('%s is text', (_, text) => {
+  expect(detectFormat(Buffer.from(text), true)?.items).toBe('text')
+})

@@ -26,6 +26,13 @@ export function recordSizeMax(
   return overhead + sizeWithLength(keySize) + sizeWithLength(valueSize) + headers.size
 }
 
+/** The exact size of an uncompressed batch with one record, given its `recordSizeMax`. */
+export function singleBatchSize(sizeMax: number): number {
+  // The attributes, and the deltas of the timestamp and the offset, take one byte each.
+  const length = sizeMax - headerSize - recordOverheadMax + 3
+  return headerSize + varintSize(length) + length
+}
+
 export function headersSize(headers: readonly Header[]): number {
   let size = 0
   for (const { key, value } of headers) {

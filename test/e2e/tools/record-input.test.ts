@@ -2,7 +2,9 @@
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { partitionForKey } from '../../../src/base/murmur2.ts'
 import { listTopics } from '../../../src/client/admin/topics.ts'
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
@@ -97,6 +99,13 @@ test.each<[string, string, string, string[]]>([
   ['a pipe as one record', `${piped} --input file`, 'a\nb\n', values('a\nb\n')],
   ['piped lines with a key', `${piped} -k k`, 'a\nb\n', ['0|k|a|', '0|k|b|']],
   ["kcat's separator", `${piped} -K: -p0`, 'a:1:2\nb\n', ['0|a|1:2|', '0|∅|b|']],
+  ["kcat's nulls", `${piped} -K: -Z`, 'a:\n:1\n', ['0|a|∅|', '0|∅|1|']],
+  [
+    'records with one more header',
+    `${piped} -H replayed=1`,
+    '{"value":1}\n{"headers":{"a":"b"},"value":2}\n{"headers":[{"key":"a"}],"value":9007199254740993}',
+    ['0|∅|1|replayed=1', '0|∅|2|a=b,replayed=1', '0|∅|9007199254740993|a=∅,replayed=1'],
+  ],
   ["Kafka's reader", `${piped} --reader-property parse.key=true`, 'a\t1\n', ['0|a|1|']],
 ])('produce takes %s', async (_, line, input, expected) => {
   const { topic, code, stderr } = await produce(line, input)
@@ -121,6 +130,29 @@ test.each([
     `${piped} --command-property max.request.size=2000000`,
     'x'.repeat(1_100_000),
     /--config max.message.bytes=/,
+  ],
+  ['an endless line', 'cat /dev/zero | jackdaw produce T', '', /Line 1 is too large/],
+  [
+    'an endless plain line',
+    'cat in /dev/zero | jackdaw produce T -K:',
+    'a:b\n',
+    /Line 2 is too large/,
+  ],
+  ['an endless object', 'cat in /dev/zero | jackdaw produce T', '[{"a":"', /too large/],
+  [
+    'an endless record',
+    'cat in /dev/zero | jackdaw produce T',
+    '{"value":1}\n',
+    /Line 2 is too large/,
+  ],
+  ['an endless file', 'jackdaw produce T --file /dev/zero', '', /too large/],
+  ['an endless input', 'cat /dev/zero | jackdaw produce T --input file', '', /too large/],
+  ['an array after a comment', piped, '// orders\n[\n  {"id": 1}\n]\n', /Line 2.*--input plain/],
+  [
+    'a timestamp in microseconds',
+    piped,
+    '{"timestamp":1798364000000000,"value":1}',
+    /future.*--input plain/s,
   ],
   ['UTF-16 without a byte-order mark', piped, 'a\0\r\0\n\0', /--input-encoding/],
   ['an array in Latin-1', piped, '["K\xf6ln"]', /--input-encoding/],
@@ -153,12 +185,77 @@ test.each([
 
 test.each([
   ['own JSON that has only record fields', piped, '{"timestamp":5,"topic":"a"}', 'empty record'],
+  ['a timestamp in seconds', piped, '{"timestamp":1798364000,"value":21.5}', '--input plain'],
+  [
+    'a later object without a value',
+    piped,
+    '{"value":1}\n{"key":"a"}',
+    'line 2 is read as a whole record and has no "value"',
+  ],
+  ['a field that is not stored', piped, '{"topic":"news","value":1}', '"topic"'],
+  [
+    'records that retention deletes',
+    piped,
+    '{"value":1,"timestamp":1700000000000}',
+    'retention.ms=-1',
+  ],
+  ['a separator that no line has', `${piped} -K,`, 'a;1\nb;2\n', "did you mean -K';'?"],
+  ['blank lines among keyed ones', `${piped} -K,`, 'a,1\n\n\n', 'blank lines'],
   ['an argument in Latin-1', 'jackdaw produce T "$(cat in)"', 'K\xf6ln', 'U+FFFD'],
 ])('produce warns of %s', async (_, line, input, warning) => {
   expect(await produce(line, input)).toMatchObject({
     code: 0,
     stderr: expect.stringContaining(warning),
   })
+})
+
+const consumed = (key: string, partition: number) =>
+  `${JSON.stringify({ topic: 'old', partition, offset: 0, key, value: 'v' })}\n`
+const onSix = (line: string) => `jackdaw topics create T -p 6 && ${line}`
+const keys = ['ann', 'bob', 'user-2']
+
+test.each([
+  ['an explicit tombstone', piped, '{"key":"a","value":null}'],
+  ['some lines without the separator', `${piped} -K,`, 'title\na,1\n'],
+  [
+    "Java's layout",
+    piped,
+    keys.map((key) => consumed(key, partitionForKey(Buffer.from(key), 6))).join(''),
+  ],
+  [
+    "librdkafka's layout in an empty topic",
+    piped,
+    keys.map((key) => consumed(key, crc32(key) % 6)).join(''),
+  ],
+  ['repartitioned records', `${piped} -p -1`, consumed('ann', 0)],
+])('produce has no warning for %s', async (_, line, input) => {
+  expect(await produce(onSix(line), input)).toMatchObject({ code: 0, stderr: '' })
+})
+
+test('produce warns if a replay puts a key into a second partition', async () => {
+  const replay = onSix(`jackdaw produce T --key ann old && ${piped}`)
+  const { stderr } = await produce(replay, consumed('ann', 0))
+  expect(stderr).toMatch(/"ann" into partition 0, but it belongs in partition 2.*--partition -1/s)
+})
+
+test.each([
+  // A batch with one value of 130 bytes has exactly 200 bytes.
+  [
+    'max.message.bytes=200',
+    piped,
+    `a\n${'x'.repeat(131)}\nb\n`,
+    /record 2 .* 201 bytes/,
+    'x'.repeat(130),
+  ],
+  ['cleanup.policy=compact', `${piped} -K:`, 'a:1\nb\nc:3\n', /record 2 has no key/, 'a:1'],
+])('produce writes nothing if a record violates %s', async (config, line, input, error, fits) => {
+  const { topic, code, stderr } = await produce(
+    `jackdaw topics create T -c ${config} && ${line}`,
+    input,
+  )
+  expect([code, stderr]).toEqual([1, expect.stringMatching(error)])
+  expect(await readTopic(topic)).toEqual([])
+  expect(await produce(line.replace('T', topic), fits)).toMatchObject({ code: 0, stderr: '' })
 })
 
 test('produce writes nothing to a topic with too few partitions', async () => {

@@ -31,6 +31,7 @@ export const produceCommand: Shorthand = {
     'header',
     'partition',
     'key-separator',
+    'empty-as-null',
     'file',
     'no-value',
     'schema',
@@ -51,6 +52,7 @@ export const produceCommand: Shorthand = {
   aliases: {
     '-k': '--key',
     '-K': '--key-separator',
+    '-Z': '--empty-as-null',
     '-p': '--partition',
     '-H': '--header',
     '-z': '--compression-codec',

@@ -1,4 +1,3 @@
-import type { Producer } from '../../../client/producer.ts'
 import {
   exceptionOf,
   illegalArgument,
@@ -8,6 +7,7 @@ import {
 import { escapeHints, settingFaults } from '../../../compat/setting-faults.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { Input } from '../../../host/stdio.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
 import { JsonParts } from '../../../record-input/json-parts.ts'
 import { LineParts } from '../../../record-input/line-parts.ts'
 import type { LateParts, Parts } from '../../../record-input/parts.ts'
@@ -25,11 +25,11 @@ import type { Options } from '../../options/options.ts'
 import { parse } from '../../options/parse.ts'
 import { recordForm } from '../../options/record-form.ts'
 import { printsVersion } from '../../options/version.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import { Progress } from '../../output/progress.ts'
 import {
   commandName,
   exitCodeOf,
-  hasTerminal,
   isForPerson,
   type Machine,
   type Signal,
@@ -40,14 +40,9 @@ import { consoleProducerDeclaration, lineReader } from './declaration.ts'
 import { Failures } from './failures.ts'
 import { Feed } from './feed.ts'
 import { InputReader, rejectInput, type Source, sourceFromRecords } from './input.ts'
+import { isEmptyTopic, KeyLayoutWarning } from './key-layout.ts'
 import { LookAhead } from './look-ahead.ts'
-import {
-  checkHead,
-  type Demands,
-  ensureNewTopicFits,
-  noDemands,
-  planPartitions,
-} from './preflight.ts'
+import { checkHead, planPartitions, type Rules } from './preflight.ts'
 import {
   listGivenRecords,
   parsePartition,
@@ -55,7 +50,14 @@ import {
   wrappingOptions,
 } from './record-options.ts'
 import { RetentionWarning } from './retention.ts'
-import { ensureSensible, producerProperties, readerProperties, sizedBy } from './settings.ts'
+import {
+  ensureSensible,
+  limitRecordInput,
+  producerProperties,
+  readerProperties,
+  sizedBy,
+} from './settings.ts'
+import { readTopicRules, type TopicRules } from './topic-rules.ts'
 
 export const tool = producerWith(consoleProducerDeclaration)
 
@@ -86,8 +88,14 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
   const { stderr } = machine
   const isKafkas = server.kind === 'given' && !isForPerson(machine)
   const topic = options.text('topic')!
-  const warn = (text: string) => stderr.write(`${commandName(tool, machine)}: ${text}\n`)
-  const given = listGivenRecords(options, machine)
+  const warn = (message: string, ...hints: string[]) =>
+    warnAboutData(machine, commandName(tool, machine), message, ...hints)
+  const hasSchema = options.has('schema') || options.has('key-schema')
+  // Read on first use, because Kafka's tool reports errors in the reader's options first.
+  let properties: Map<string, string> | undefined
+  const readProducerProperties = () => (properties ??= producerProperties(options, server))
+  const findBytesMax = () => limitRecordInput(readProducerProperties(), { hasSchema })
+  const given = listGivenRecords(options, machine, findBytesMax)
   const format = recordForm(options, 'input', readerOptions)
   const partition = parsePartition(options)
   const makeLineParts = await prepareLineReader(options, machine)
@@ -99,7 +107,7 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
   let progress: Progress | null = null
   const { producer, configs } = await openProducer(
     { tool, server, options, machine },
-    producerProperties(options, server),
+    readProducerProperties(),
     { onFailure: (failure) => failures.take(failure) },
     { sized: sizedBy(options) },
   )
@@ -111,35 +119,50 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
     const unit = format === 'file' ? 'the whole input is one record' : 'each line is a record'
     stderr.write(`${unit}${format === 'jsonl' ? ' as JSON' : ''}; press Ctrl-D to finish\n`)
   }
-  const opened = (await reader?.open()) ?? sourceFromRecords(given!)
-  const hasSchema = options.has('schema') || options.has('key-schema')
+  const opened = (await reader?.open(findBytesMax())) ?? sourceFromRecords(given!)
   const encoding = hasSchema
     ? await (await import('./schema-source.ts')).encodeSource(opened, options, {
         isSingle: given !== null,
+        recordBytesMax: findBytesMax(),
         machine,
       })
     : null
   let source = encoding?.draft ?? opened
   const { isJson } = source
   const makeParts = isJson ? () => new JsonParts() : makeLineParts
-  let demands = noDemands
+  let topicRules: Promise<TopicRules> | undefined
+  const readRules = () => (topicRules ??= readTopicRules(cluster, topic))
+  let highestPartition = -1
   // Kafka's tool sends the lines before a faulty one, and typed lines can't wait.
-  if (isForPerson(machine) && (isJson || machine.verb !== undefined) && !stdin.isTerminal) {
-    ;({ source, demands } = await checkSource(source, makeParts(), {
+  const isStrict = isForPerson(machine) && (isJson || machine.verb !== undefined)
+  if (isStrict && !stdin.isTerminal) {
+    const prepareRules = async (): Promise<Rules> => {
+      const rules = await readRules()
+      // The topic's size limit applies after compression.
+      const isCompressed = configs.get('compression.type') !== 'none'
+      return {
+        limits: producer.settings,
+        topic: isCompressed ? { ...rules, batchBytesMax: Number.POSITIVE_INFINITY } : rules,
+        now: machine.clock.now(),
+      }
+    }
+    ;({ source, highestPartition } = await checkSource(source, makeParts(), {
       options,
       machine,
-      producer,
+      prepareRules,
     }))
   }
-  // The topic's limit applies after compression.
-  if (configs.get('compression.type') === 'none')
-    await ensureNewTopicFits(cluster, topic, demands.largestBytes)
   const createTopic = await planPartitions({
-    ...{ cluster, topic, warn },
-    partition: partition ?? demands.highestPartition,
+    cluster,
+    topic,
+    warn,
+    partition: partition ?? highestPartition,
     isOption: partition !== undefined,
     mayCreate: server.kind === 'local',
   })
+  const isEmpty =
+    partition === undefined && highestPartition >= 0 && (await isEmptyTopic(cluster, topic))
+  reader?.review()
   // Nothing has been changed so far.
   if (encoding?.register !== undefined) source = await encoding.register()
   await createTopic?.()
@@ -160,18 +183,34 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
     producer,
     topic,
     input,
-    cutter: source.makeCutter(),
+    cutter: source.makeCutter(isStrict ? findBytesMax() : undefined),
     parts: makeParts(),
     partition,
     failures,
     isSync: options.has('sync'),
     progress,
     tellsHowFar: isJson || !isKafkas,
-    retention: isJson && hasTerminal(machine) ? retentionOf(producer, options, machine) : null,
+    // Keeping records from 1970 forever would be the wrong fix for timestamps in seconds.
+    retention:
+      isJson && !opened.losses?.has('seconds')
+        ? new RetentionWarning({
+            tool: consoleProducerDeclaration.name,
+            readRetentionMs: () =>
+              readRules().then(({ retentionMs }) => retentionMs, ignoreKafkaError),
+            mayBeOwnJson: opened.losses != null,
+            clusterOptions: clusterOptionsOf(options),
+            topic,
+            machine,
+          })
+        : null,
+    // A script that runs Kafka's tool against a named cluster gets the partitions that it asks for.
+    keyLayout:
+      partition === undefined && !isKafkas ? new KeyLayoutWarning({ topic, isEmpty, warn }) : null,
     tool,
     machine: { ...machine, stdin },
   })
   const signal = await feed.run().finally(() => failures.tellRest())
+  reader?.review()
   return signal === null ? failures.exitCode : exitCodeOf[signal satisfies Signal]
 }
 
@@ -179,25 +218,37 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
 async function checkSource(
   source: Source,
   parts: Parts | LateParts,
-  { options, machine, producer }: { options: Options; machine: Machine; producer: Producer },
-): Promise<{ source: Source; demands: Demands }> {
-  if ('isLate' in parts) return { source, demands: noDemands }
+  {
+    options,
+    machine,
+    prepareRules,
+  }: { options: Options; machine: Machine; prepareRules: () => Promise<Rules> },
+): Promise<{ source: Source; highestPartition: number }> {
+  if ('isLate' in parts) return { source, highestPartition: -1 }
   let { input, head } = source
   if (head === undefined) {
     const ahead = new LookAhead(input, machine.clock)
     head = await ahead.hold({ isHasty: options.has('sync') })
     input = ahead
   }
+  const restarted = { input, makeCutter: source.makeCutter, isJson: source.isJson }
+  // An empty input needs no broker.
+  if (head.chunks.length === 0) return { source: restarted, highestPartition: -1 }
+  const rules = await prepareRules()
+  // If the whole input is known, a record that is too large is reported with its size.
+  const cutter = source.makeCutter(head.isComplete ? undefined : rules.limits.maxRequestSize)
   try {
-    const demands = checkHead(head, source.makeCutter(), parts, producer.settings)
-    return {
-      source: { input, makeCutter: source.makeCutter, isJson: source.isJson },
-      demands,
-    }
+    return { source: restarted, highestPartition: checkHead(head, cutter, parts, rules) }
   } catch (error) {
     const isDetected = options.text('input') === 'auto'
     throw isException(error) ? rejectInput(error.message, { isDetected }) : error
   }
+}
+
+/** The producer reports a lost broker itself, so a warning does without the topic's limit. */
+function ignoreKafkaError(error: unknown): number {
+  if (error instanceof KafkaError) return Number.POSITIVE_INFINITY
+  throw error
 }
 
 function checkSchemaOptions(options: Options, { isPlain }: { isPlain: boolean }): void {
@@ -212,13 +263,6 @@ function checkSchemaOptions(options: Options, { isPlain }: { isPlain: boolean })
   } else if (isPlain && !wrappingOptions.some((name) => options.has(name))) {
     throw refused(`--${option} requires JSON records: use --input jsonl`)
   }
-}
-
-function retentionOf({ cluster }: Producer, options: Options, machine: Machine): RetentionWarning {
-  const topic = options.text('topic')!
-  const { name: tool } = consoleProducerDeclaration
-  const clusterOptions = clusterOptionsOf(options)
-  return new RetentionWarning({ tool, cluster, clusterOptions, topic, machine })
 }
 
 function progressOf(machine: Machine, input: Input): Progress {

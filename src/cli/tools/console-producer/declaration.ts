@@ -195,6 +195,12 @@ export const consoleProducerDeclaration = {
       ours: true,
     },
     {
+      name: 'empty-as-null',
+      description:
+        'Write empty keys and values as null, so that a line with only a key is a tombstone.',
+      ours: true,
+    },
+    {
       name: 'partition',
       description: 'Write to this partition. With -1, the partitions in the input are ignored.',
       argument: { type: 'String', name: 'partition' },

@@ -10,6 +10,7 @@ import { openTopic } from '../../connect/missing-topics.ts'
 import type { Progress } from '../../output/progress.ts'
 import { commandName, isForPerson, type Machine, type Signal } from '../../run/machine.ts'
 import type { Failures } from './failures.ts'
+import type { KeyLayoutWarning } from './key-layout.ts'
 import type { RetentionWarning } from './retention.ts'
 
 export type FeedOptions = {
@@ -27,8 +28,10 @@ export type FeedOptions = {
   progress: Progress | null
   /** Whether to print how many records were sent if a line cannot be parsed. */
   tellsHowFar: boolean
-  /** Null for scripts, and for records without timestamps of their own. */
+  /** Null for records without timestamps of their own. */
   retention: RetentionWarning | null
+  /** Null unless the input can name partitions. */
+  keyLayout: KeyLayoutWarning | null
   /** The name of this tool. */
   tool: string
   machine: Machine
@@ -81,12 +84,13 @@ export class Feed {
 
   // Kafka's tool prints the error first, and then sends the records that it has accepted.
   async #handleFailure(error: unknown): Promise<unknown> {
-    const { producer, machine, failures, tellsHowFar, tool } = this.#options
+    const { producer, machine, failures, tellsHowFar, tool, retention } = this.#options
     if (!isException(error)) return error
     const name = commandName(tool, machine)
     if (isForPerson(machine)) machine.stderr.write(`${name}: ${error.message}\n`)
     else machine.stderr.write(exceptionText(error))
     await producer.flush()
+    await retention?.finish()
     producer.cluster.close()
     if (tellsHowFar) machine.stderr.write(howFar(this.#lines - failures.count))
     return new ToolError('', { output: {}, cause: error })
@@ -258,13 +262,14 @@ export class Feed {
   }
 
   #sendTogether(topic: ProducerTopic, lines: CutLines, taken: Taken): void {
-    const { machine, progress, retention } = this.#options
+    const { machine, progress, retention, keyLayout } = this.#options
     const { slices, partitions, fault } = this.#withKnownPartitions(
       topic,
       this.#redirect(taken),
       lines,
     )
     if (slices.timestamps !== undefined) retention?.note(slices.timestamps, slices.count)
+    if (partitions !== null) keyLayout?.note(slices, partitions, topic.partitionCount)
     topic.appendSpans(machine.clock.now(), slices, partitions)
     this.#lines += slices.count
     progress?.add(lines.count, bytesOf(lines))

@@ -8,27 +8,39 @@ import type { Input } from '../../../host/stdio.ts'
 import { ConvertingCutter } from '../../../record-input/converting-cutter.ts'
 import { type Detected, detectFormat, invalidJson } from '../../../record-input/detect.ts'
 import { JsonCutter, RecordLineCutter, ValueCutter } from '../../../record-input/json-cutter.ts'
+import { limitJsonBytes, limitLineBytes, rejectLongInput } from '../../../record-input/limits.ts'
 import { LineCutter } from '../../../record-input/line-cutter.ts'
 import type { Cutter } from '../../../record-input/parts.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
 import { ValuesOnly } from '../../../record-input/values-only.ts'
 import { elementsOf, isJson, withoutBlanks } from '../../../record-json/json-text.ts'
 import { convertKcatJson } from '../../../record-json/kcat-json.ts'
-import { listMemberNames } from '../../../record-json/object-kind.ts'
+import type { Loss } from '../../../record-json/own-json.ts'
 import { isRecordJson } from '../../../record-json/record-json.ts'
 import type { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
 import { type Head, LookAhead, replayChunks } from './look-ahead.ts'
-import { parseWrapping, type Wrap, wrappingOptions } from './record-options.ts'
+import { warnOfOwnJson } from './own-json.ts'
+import {
+  parseAddedHeaders,
+  parseSeparator,
+  parseWrapping,
+  type Wrap,
+  wrappingOptions,
+} from './record-options.ts'
+import type { KeySeparator } from './separator.ts'
 
 export interface Source {
   /** In UTF-8. */
   readonly input: Input
-  readonly makeCutter: () => Cutter
+  /** The cutter throws once an unfinished record is certain to exceed `recordBytesMax`. */
+  readonly makeCutter: (recordBytesMax?: number) => Cutter
   /** Whether the cutter returns JSON records. Otherwise it returns lines for the line reader. */
   readonly isJson: boolean
   /** The beginning of `input`, if it has been read already. */
   readonly head?: Head
+  /** Set if the records may be the user's own JSON: what the user was warned about. */
+  readonly losses?: ReadonlySet<Loss['kind']> | null
 }
 
 export type InputFormat = 'auto' | 'plain' | 'jsonl' | 'kcat' | 'file'
@@ -42,7 +54,7 @@ export const sourceFromRecords = (lines: readonly string[]): Source => ({
 type Reading = {
   readonly format: InputFormat
   readonly machine: Machine
-  readonly warn: (text: string) => void
+  readonly warn: (message: string, ...hints: string[]) => void
   /** Kafka's tool replaces invalid UTF-8 without a message. */
   readonly isKafkas: boolean
   /** Called if the input is UTF-16. Its size then differs from that of the text. */
@@ -52,13 +64,14 @@ type Reading = {
 const encodings =
   'utf-8, utf-16le, utf-16be, latin1, windows-1252 and others by their names, or bytes'
 /** More than any broker accepts. */
-const recordBytesMax = 256 * 1024 * 1024
+const documentBytesMax = 256 * 1024 * 1024
 
 /** The constructor checks the options. `open` may wait for input. */
 export class InputReader {
   readonly #options: Options
   readonly #reading: Reading
   readonly #encoding: string | undefined
+  readonly #separator: KeySeparator | null
   readonly #wrap: Wrap
   /** The first option that adds something to bare values. */
   readonly #wrapping: string | undefined
@@ -66,7 +79,8 @@ export class InputReader {
   constructor(options: Options, reading: Reading) {
     this.#options = options
     this.#reading = reading
-    this.#wrap = parseWrapping(options)
+    this.#separator = parseSeparator(options)
+    this.#wrap = parseWrapping(options, this.#separator)
     this.#wrapping = wrappingOptions.find((name) => options.has(name))
     const encoding = options.text('input-encoding')
     this.#encoding = encoding
@@ -79,19 +93,33 @@ export class InputReader {
     if (reading.format === 'jsonl' || reading.format === 'kcat') this.#refuseWrapping()
   }
 
-  async open(): Promise<Source> {
+  /** Warns if the options don't fit the lines that have been read so far. */
+  review(): void {
+    this.#separator?.review(this.#reading.warn)
+  }
+
+  /** Stops reading if the first record is certain to exceed `recordBytesMax`. */
+  async open(recordBytesMax: number): Promise<Source> {
     const { format, machine } = this.#reading
-    if (format === 'file') return this.#readWhole(new LookAhead(machine.stdin, machine.clock))
-    const hasSchema = this.#options.has('schema') || this.#options.has('key-schema')
+    if (format === 'file')
+      return this.#readWhole(new LookAhead(machine.stdin, machine.clock), recordBytesMax)
     // With a schema, the encoder tells values from records.
-    if (format === 'auto' && (!hasSchema || this.#wrapping !== undefined)) return this.#detect()
+    if (format === 'auto' && (!this.#hasSchema || this.#wrapping !== undefined))
+      return this.#detect(recordBytesMax)
     const input = this.#decode(machine.stdin)
     if (format === 'plain') return this.#wrapValues(input, this.#prepareLineCutter())
-    const makeCutter = () => (format === 'kcat' ? convertKcat(new JsonCutter()) : new JsonCutter())
+    const makeCutter = (limit?: number) =>
+      this.#addHeaders(
+        format === 'kcat' ? convertKcat(new JsonCutter(limit)) : new JsonCutter(limit),
+      )
     return { input, makeCutter, isJson: true }
   }
 
-  async #detect(): Promise<Source> {
+  get #hasSchema(): boolean {
+    return this.#options.has('schema') || this.#options.has('key-schema')
+  }
+
+  async #detect(recordBytesMax: number): Promise<Source> {
     const { stdin, clock } = this.#reading.machine
     const ahead = new LookAhead(stdin, clock)
     for (;;) {
@@ -99,8 +127,11 @@ export class InputReader {
       const head = { ...raw, chunks: this.#decodeNow(raw.chunks) }
       const bytes = Buffer.concat(head.chunks)
       try {
-        const detected = detectFormat(bytes, head.isComplete || bytes.length > recordBytesMax)
-        if (detected !== null) return await this.#openDetected(detected, { ahead, head, bytes })
+        const detected = detectFormat(bytes, head.isComplete || bytes.length > documentBytesMax)
+        if (detected !== null)
+          return await this.#openDetected(detected, { ahead, head, bytes, recordBytesMax })
+        if (bytes.length > limitJsonBytes(recordBytesMax) && !mayBeList(bytes))
+          throw rejectLongInput('The first line or object')
       } catch (error) {
         throw isException(error) ? rejectInput(error.message, { isDetected: true }) : error
       }
@@ -109,26 +140,30 @@ export class InputReader {
 
   async #openDetected(
     { items, isLines }: Detected,
-    { ahead, head, bytes }: { ahead: LookAhead; head: Head; bytes: Buffer },
+    {
+      ahead,
+      head,
+      bytes,
+      recordBytesMax,
+    }: { ahead: LookAhead; head: Head; bytes: Buffer; recordBytesMax: number },
   ): Promise<Source> {
-    const cutObjects = () => (isLines ? new RecordLineCutter() : new ValueCutter())
+    const cutObjects = (limit?: number) =>
+      isLines ? new RecordLineCutter(limit) : new ValueCutter(limit)
     const isEmpty = items === 'record' && bytes.length === 0
     if ((items === 'record' || items === 'kcat') && !isEmpty) {
       this.#refuseWrapping()
-      if (items === 'record' && lacksKeyAndValue(bytes)) {
-        this.#reading.warn(
-          'the first object has no "key" or "value", so it becomes an empty record; use --input plain to write each line as a value',
-        )
-      }
-      const makeCutter = () => (items === 'kcat' ? convertKcat(cutObjects()) : new JsonCutter())
-      return { input: this.#decode(ahead), head, makeCutter, isJson: true }
+      const topic = this.#options.text('topic')!
+      const losses = items === 'record' ? warnOfOwnJson(bytes, topic, this.#reading.warn) : null
+      const makeCutter = (limit?: number) =>
+        this.#addHeaders(items === 'kcat' ? convertKcat(cutObjects(limit)) : new JsonCutter(limit))
+      return { input: this.#decode(ahead), head, makeCutter, isJson: true, losses }
     }
     const isDocument = () => head.isComplete && isJson(bytes.toString())
     const hasKeys = this.#options.has('key-separator')
     // A key suggests one record, and a file has a natural end.
     if (this.#options.has('key') && !hasKeys && ahead.sizeBytes > 0) {
       if (items === 'text' || isDocument())
-        return this.#readWhole(ahead, { isImplied: items === 'text' })
+        return this.#readWhole(ahead, recordBytesMax, { isImplied: items === 'text' })
     }
     if (items === 'list' && !hasKeys) {
       if (!isDocument()) throw invalidJson()
@@ -147,17 +182,19 @@ export class InputReader {
     const requiresUtf8 = this.#encoding !== 'bytes'
     const input = this.#decode(ahead)
     if (isLines || hasKeys) {
-      const cutLines = () =>
-        items === 'value' ? new RecordLineCutter() : new LineCutter({ replaces: false })
+      const cutLines = (limit = Number.POSITIVE_INFINITY) =>
+        items === 'value'
+          ? new RecordLineCutter(limit)
+          : new LineCutter({ replaces: false, lineBytesMax: limitLineBytes(limit) })
       return {
-        ...this.#wrapValues(input, () => new ValuesOnly(cutLines(), { requiresUtf8 })),
+        ...this.#wrapValues(input, (limit) => new ValuesOnly(cutLines(limit), { requiresUtf8 })),
         head,
       }
     }
     const isArray = /^\s*\[/.test(bytes.toString('latin1', 0, 1024))
-    const makeCutter = () =>
+    const makeCutter = (limit?: number) =>
       new ConvertingCutter(
-        new ValuesOnly(new ValueCutter(), { requiresUtf8 }),
+        new ValuesOnly(new ValueCutter(limit), { requiresUtf8 }),
         (object, number) => {
           const json = object.toString()
           if (!isJson(json)) throw kafkaException(`Line ${number} is not valid JSON`)
@@ -171,14 +208,21 @@ export class InputReader {
   }
 
   /** One record with the exact bytes, unless `--input-encoding` converts them. */
-  async #readWhole(ahead: LookAhead, { isImplied = false } = {}): Promise<Source> {
+  async #readWhole(
+    ahead: LookAhead,
+    recordBytesMax: number,
+    { isImplied = false } = {},
+  ): Promise<Source> {
+    // Another encoding may take several bytes for each byte of the record.
+    const bytesMax = Math.min(
+      documentBytesMax,
+      recordBytesMax * (this.#encoding === undefined ? 1 : 4),
+    )
     let head: Head
     do {
       head = await ahead.hold()
-      if (head.chunks.reduce((sum, { length }) => sum + length, 0) > recordBytesMax) {
-        throw new ToolError(
-          `the input is larger than ${recordBytesMax} bytes, which is too large for one record`,
-        )
+      if (head.chunks.reduce((sum, { length }) => sum + length, 0) > bytesMax) {
+        throw rejectLongInput('The input')
       }
     } while (!head.isComplete)
     const value = Buffer.concat(
@@ -194,20 +238,37 @@ export class InputReader {
     return sourceFromRecords([this.#wrap(value)])
   }
 
-  #wrapValues(input: Input, makeCutter: () => Cutter): Source {
+  #wrapValues(input: Input, makeCutter: Source['makeCutter']): Source {
     if (this.#wrapping === undefined) return { input, makeCutter, isJson: false }
-    return { input, makeCutter: () => new ConvertingCutter(makeCutter(), this.#wrap), isJson: true }
+    return {
+      input,
+      makeCutter: (limit) => new ConvertingCutter(makeCutter(limit), this.#wrap),
+      isJson: true,
+    }
+  }
+
+  #addHeaders(cutter: Cutter): Cutter {
+    if (!this.#options.has('header')) return cutter
+    const add = parseAddedHeaders(this.#options)
+    return new ConvertingCutter(cutter, (line, number) => {
+      if (isUtf8(line)) return add(line.toString())
+      throw kafkaException(`Line ${number} is not UTF-8; --input-encoding sets the encoding`)
+    })
   }
 
   #refuseWrapping(): void {
-    if (this.#wrapping === undefined) return
+    // With a schema, JSON input may also be bare values, which can't take a "headers" field.
+    const option = wrappingOptions.find(
+      (name) => this.#options.has(name) && (name !== 'header' || this.#hasSchema),
+    )
+    if (option === undefined) return
     throw refused(
-      `--${this.#wrapping} can't be used with JSON records, which have their own keys and headers; ` +
+      `--${option} can't be used with JSON records, which have their own keys and headers; ` +
         'use --input plain or --input file to write the input as it is',
     )
   }
 
-  #prepareLineCutter(): () => Cutter {
+  #prepareLineCutter(): Source['makeCutter'] {
     const { isKafkas, warn } = this.#reading
     let isWarned = isKafkas
     const onReplaced = (line: number) => {
@@ -217,7 +278,12 @@ export class InputReader {
         `line ${line} is not UTF-8, so invalid bytes become U+FFFD (--input-encoding sets the encoding: latin1, windows-1252, bytes)`,
       )
     }
-    return () => new LineCutter({ replaces: this.#encoding !== 'bytes', onReplaced })
+    return (limit = Number.POSITIVE_INFINITY) =>
+      new LineCutter({
+        replaces: this.#encoding !== 'bytes',
+        onReplaced,
+        lineBytesMax: limitLineBytes(limit),
+      })
   }
 
   #decode(input: Input): Input {
@@ -254,12 +320,9 @@ function parseElement(json: string, index: number): string {
 const looksLikeUtf16 = (bytes: Buffer): boolean =>
   /^(?:(?:[^\0]\0){2,}|(?:\0[^\0]){2,})$/.test(bytes.toString('latin1', 0, 16))
 
-/** Such as `{"timestamp": 1, "topic": "news"}`, which is more likely the user's own JSON. */
-function lacksKeyAndValue(bytes: Buffer): boolean {
-  const [firstLine] = bytes.toString('utf8', 0, 4096).trimStart().split('\n', 1)
-  const names = listMemberNames(firstLine!) ?? []
-  return names.length > 0 && !names.some((name) => ['key', 'value', 'headers'].includes(name))
-}
+/** An array of bare values is only split once it's complete, so it may be longer than a record. */
+const mayBeList = (bytes: Buffer): boolean =>
+  /^\s*(\[\s*(["\d[-]|true|false|null|$)|$)/.test(bytes.toString('latin1', 0, 1024))
 
 const convertKcat = (cutter: Cutter): Cutter =>
   new ConvertingCutter(cutter, (line, number) => {
@@ -274,6 +337,7 @@ const convertKcat = (cutter: Cutter): Cutter =>
 export function rejectInput(message: string, { isDetected }: { isDetected: boolean }): ToolError {
   const advice =
     'To write the input as it is, use --input plain (a record per line) or --input file (one record).'
-  const hint = isDetected && !/--input |--schema|Format"/.test(message) ? advice : null
+  const hint =
+    isDetected && !/--input |--schema|Format"|max\.request\.size/.test(message) ? advice : null
   return new ToolError(`${message.replace(/\.$/, '')}. Nothing was sent.`, { hint })
 }

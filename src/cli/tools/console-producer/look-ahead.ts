@@ -33,10 +33,12 @@ export class LookAhead implements Input {
   /** Reads at least one more chunk, or to the end. `isHasty` doesn't wait for any more. */
   async hold({ isHasty = false } = {}): Promise<Head> {
     const timers: { quiet?: Cancel; total?: Cancel } = {}
+    // The caller examines all that is held after each call, so each one holds twice as much.
+    const bytesMax = Math.max(heldBytesMax, 2 * this.#heldBytes)
     if (this.#ending === null) {
       await new Promise<void>((resolve) => {
         this.#onChange = () => {
-          if (this.#ending !== null || isHasty || this.#heldBytes >= heldBytesMax) return resolve()
+          if (this.#ending !== null || isHasty || this.#heldBytes >= bytesMax) return resolve()
           if (this.sizeBytes > 0) return
           timers.quiet?.()
           timers.quiet = this.#clock.schedule(quietMs, resolve)

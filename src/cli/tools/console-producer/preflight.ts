@@ -4,66 +4,75 @@ import { plainWord } from '../../../base/shell-word.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import {
+  singleBatchSize,
   sizeError,
   sizeMargin,
-  sizesOf,
   spanSizeMax,
 } from '../../../client/producer/record-size.ts'
 import { orThrow } from '../../../client/result.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import { spanWidth } from '../../../protocol/batch/spans.ts'
 import type { CutLines, Cutter, Parts } from '../../../record-input/parts.ts'
 import { isMissing } from '../../connect/missing-topics.ts'
 import type { Head } from './look-ahead.ts'
+import { ownJsonHint } from './own-json.ts'
+import type { TopicRules } from './topic-rules.ts'
 
 /** A higher partition number is more likely a mistake than a wish for that many. */
 const createdPartitionsMax = 1000
 
 type SizeLimits = Parameters<typeof sizeError>[1]
 
-/** Only larger records are worth a request for the topic's limit. */
-const usualBytesMax = 1024 * 1024
-
-export interface Demands {
-  /** −1 if the input names no partition. */
-  readonly highestPartition: number
-  /** The key and value of the largest record. Small records may not be counted. */
-  readonly largestBytes: number
+export type Rules = {
+  readonly limits: SizeLimits
+  readonly topic: TopicRules
+  readonly now: number
 }
 
-export const noDemands: Demands = { highestPartition: -1, largestBytes: 0 }
-
-/** Returns what the head requires of the topic. Throws the head's first fault. */
+/** Returns the highest partition that the head names, or −1. Throws the head's first fault. */
 export function checkHead(
   { chunks, isComplete }: Head,
   cutter: Cutter,
   parts: Parts,
-  limits: SizeLimits,
-): Demands {
+  rules: Rules,
+): number {
+  const { limits, topic, now } = rules
   let highest = -1
-  let largestBytes = 0
   let recordCount = 0
   const sizeMax = Math.min(limits.maxRequestSize, limits.bufferMemory)
+  const [earliest, latest] = [now - topic.beforeMaxMs, now + topic.afterMaxMs]
   const check = (lines: CutLines) => {
     const mayBeLarge =
       lines.bounds[lines.count * 2 - 1]! - lines.bounds[0]! + sizeMargin >
-      Math.min(sizeMax, usualBytesMax)
+      Math.min(sizeMax, topic.batchBytesMax)
     const { slices, partitions, fault } = parts.take(lines)
-    for (let i = 0; mayBeLarge && i < slices.count; i++) {
-      const size = spanSizeMax(slices.spans, i)
+    const { spans, count, timestamps } = slices
+    for (let i = 0; mayBeLarge && i < count; i++) {
+      const size = spanSizeMax(spans, i)
       if (size > sizeMax) throw rejectSize(recordCount + i + 1, size, limits)
-      const { keySize, valueSize } = sizesOf(slices.spans, i)
-      largestBytes = Math.max(largestBytes, keySize + valueSize)
+      const batchBytes = singleBatchSize(size)
+      if (batchBytes > topic.batchBytesMax)
+        throw rejectForTopic(recordCount + i + 1, batchBytes, topic)
     }
-    recordCount += slices.count
+    for (let i = 0; topic.needsKey && i < count; i++) {
+      if (spans[i * spanWidth]! < 0) throw rejectKeyless(recordCount + i + 1, topic)
+    }
+    for (let i = 0; timestamps !== undefined && i < count; i++) {
+      const timestamp = timestamps[i]!
+      if (timestamp > latest || (timestamp >= 0 && timestamp < earliest)) {
+        throw rejectTimestamp(recordCount + i + 1, timestamp, rules)
+      }
+    }
+    recordCount += count
     if (fault !== undefined) throw fault
-    if (partitions === null) return
-    for (let i = 0; i < slices.count; i++) highest = Math.max(highest, partitions[i]!)
+    for (let i = 0; partitions !== null && i < count; i++)
+      highest = Math.max(highest, partitions[i]!)
   }
   // Parsing overwrites its input.
   for (const chunk of chunks) for (const lines of cutter.push(Buffer.from(chunk))) check(lines)
   const last = isComplete ? cutter.finish() : null
   if (last !== null) check(last)
-  return { highestPartition: highest, largestBytes }
+  return highest
 }
 
 function rejectSize(number: number, size: number, limits: SizeLimits): ToolError {
@@ -76,22 +85,33 @@ function rejectSize(number: number, size: number, limits: SizeLimits): ToolError
   )
 }
 
-/** Throws if a missing topic would be created only to reject a record of this size. */
-export async function ensureNewTopicFits(
-  cluster: Cluster,
-  topic: string,
+const mebibyte = 1024 * 1024
+
+function rejectForTopic(
+  number: number,
   bytes: number,
-): Promise<void> {
-  if (bytes <= usualBytesMax || !(await isMissing(topic, cluster))) return
-  const usual = (await createTopics(cluster, [{ name: topic }], { validateOnly: true })).get(topic)!
-  const limit = usual.ok ? usual.value.configs.get('max.message.bytes') : null
-  if (limit == null || bytes <= Number(limit)) return
-  const wanted = (Math.floor(bytes / usualBytesMax) + 2) * usualBytesMax
-  throw new ToolError(
-    `a record has ${bytes} bytes, but a new topic accepts at most ${limit}. Nothing was sent.`,
-    {
-      hint: `Run "jackdaw topics --create --topic ${plainWord(topic)} --config max.message.bytes=${wanted}".`,
-    },
+  { topic, exists, batchBytesMax }: TopicRules,
+): ToolError {
+  const config = `max.message.bytes=${(Math.floor(bytes / mebibyte) + 2) * mebibyte}`
+  const command = exists
+    ? `configs --alter --topic ${plainWord(topic)} --add-config ${config}`
+    : `topics --create --topic ${plainWord(topic)} --config ${config}`
+  return new ToolError(
+    `record ${number} is too large: it needs ${bytes} bytes, but ${exists ? topic : 'a new topic'} accepts at most ${batchBytesMax} (max.message.bytes). Nothing was sent.`,
+    { hint: `Run "jackdaw ${command}".` },
+  )
+}
+
+const rejectKeyless = (number: number, { topic }: TopicRules): ToolError =>
+  new ToolError(`record ${number} has no key, but ${topic} is compacted. Nothing was sent.`, {
+    hint: 'Give every record a key, for example with --key or --key-separator.',
+  })
+
+function rejectTimestamp(number: number, timestamp: number, { topic, now }: Rules): ToolError {
+  const [side, config] = timestamp > now ? ['future', 'after'] : ['past', 'before']
+  return new ToolError(
+    `record ${number} has the timestamp ${timestamp}, which is too far in the ${side} for ${topic.topic} (message.timestamp.${config}.max.ms). Nothing was sent.`,
+    { hint: `Timestamps are in milliseconds. ${ownJsonHint}` },
   )
 }
 

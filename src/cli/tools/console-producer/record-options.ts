@@ -1,28 +1,57 @@
 /** The parts of records that the command line supplies. */
 import { plainWord } from '../../../base/shell-word.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
-import { isFile, readBinaryFile } from '../../../host/files.ts'
+import { isFile, readSmallFile } from '../../../host/files.ts'
+import { rejectLongInput } from '../../../record-input/limits.ts'
+import { elementsOf, type Member, membersOf } from '../../../record-json/json-text.ts'
+import { listMemberNames } from '../../../record-json/object-kind.ts'
 import { formatPart } from '../../../record-json/record-json.ts'
 import type { Options } from '../../options/options.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import { commandName, hasTerminal, isForPerson, type Machine } from '../../run/machine.ts'
+import { KeySeparator } from './separator.ts'
 
 export const readerOptions = ['line-reader', 'reader-config', 'reader-property', 'property']
 /** These options turn a bare value into a record. */
-export const wrappingOptions = ['key', 'header', 'key-separator']
+export const wrappingOptions = ['key', 'header', 'key-separator', 'empty-as-null']
 
 /** Returns a record as a line of JSON. */
 export type Wrap = (value: Buffer | null) => string
 
-export function parseWrapping(options: Options): Wrap {
+export const parseSeparator = (options: Options): KeySeparator | null =>
+  options.has('key-separator') ? new KeySeparator(options.text('key-separator')!) : null
+
+export function parseWrapping(options: Options, separator: KeySeparator | null): Wrap {
   const headers = JSON.stringify(options.all('header').map(parseHeader))
   const defaultKey = JSON.stringify(options.text('key') ?? null)
-  const separator = parseSeparator(options.text('key-separator'))
+  const isEmptyNull = options.has('empty-as-null')
+  const format = (part: Buffer | null) =>
+    formatPart(isEmptyNull && part?.length === 0 ? null : part)
   return (line) => {
-    // As in kcat, a line without the separator is all value.
-    const at = separator === null || line === null ? -1 : line.indexOf(separator)
-    const key = at < 0 ? defaultKey : formatPart(line!.subarray(0, at))
-    const value = at < 0 ? line : line!.subarray(at + separator!.length)
-    return `{"key":${key},"value":${formatPart(value)},"headers":${headers}}`
+    const pair = line === null ? null : separator?.split(line)
+    const key = pair ? format(pair[0]) : defaultKey
+    return `{"key":${key},"value":${format(pair ? pair[1] : line)},"headers":${headers}}`
+  }
+}
+
+/** Returns a function that appends the headers of `--header` to those of a JSON record. */
+export function parseAddedHeaders(options: Options): (record: string) => string {
+  const added = options.all('header').map(parseHeader)
+  const formatMember = ({ name, text }: Member) => `${JSON.stringify(name)}:${text}`
+  const append = (own = '[]') => {
+    if (own.startsWith('['))
+      return `[${[...elementsOf(own), ...added.map((header) => JSON.stringify(header))]}]`
+    if (!own.startsWith('{')) return own
+    const members = added.map(({ key, value }) => ({ name: key, text: JSON.stringify(value) }))
+    return `{${[...membersOf(own), ...members].map(formatMember)}}`
+  }
+  return (record) => {
+    // The parser reports what is wrong with anything but an object.
+    if (listMemberNames(record) === null) return record
+    const members = membersOf(record.trim())
+    const text = append(members.findLast(({ name }) => name === 'headers')?.text)
+    const others = members.filter(({ name }) => name !== 'headers')
+    return `{${[...others, { name: 'headers', text }].map(formatMember)}}`
   }
 }
 
@@ -30,17 +59,6 @@ function parseHeader(text: string): { key: string; value: string } {
   const equals = text.indexOf('=')
   if (equals < 0) throw refused(`--header must be NAME=VALUE, not "${text}"`)
   return { key: text.slice(0, equals), value: text.slice(equals + 1) }
-}
-
-/** Takes `\t` and `\xNN`, as kcat does. */
-function parseSeparator(text: string | undefined): Buffer | null {
-  if (text === undefined) return null
-  if (text === '') throw refused("--key-separator can't be empty")
-  return Buffer.from(
-    text.replace(/\\t|\\x([0-7][\da-fA-F])/g, (_, hex) =>
-      String.fromCharCode(Number.parseInt(hex ?? '9', 16)),
-    ),
-  )
 }
 
 /** −1 leaves every record to the partitioner. Undefined keeps the partitions of the input. */
@@ -55,7 +73,11 @@ export function parsePartition(options: Options): number | undefined {
  * The records of `--value`, `--no-value`, `--file` or `jackdaw produce TOPIC VALUE`, as lines of
  * JSON. Null if they come from standard input.
  */
-export function listGivenRecords(options: Options, machine: Machine): string[] | null {
+export function listGivenRecords(
+  options: Options,
+  machine: Machine,
+  findFileBytesMax: () => number,
+): string[] | null {
   const words = machine.verb === undefined ? [] : options.operands
   const values = [...options.all('value'), ...words]
   const files = options.all('file')
@@ -67,18 +89,24 @@ export function listGivenRecords(options: Options, machine: Machine): string[] |
   }
   const idle = [...readerOptions, 'input-encoding'].find((name) => options.has(name))
   if (idle !== undefined) throw refused(`--${idle} only applies to standard input`)
-  const wrap = parseWrapping(options)
+  const separator = parseSeparator(options)
+  const wrap = parseWrapping(options, separator)
+  const warn = (text: string) =>
+    warnAboutData(machine, commandName('console-producer', machine), text)
+  const wrapAll = (parts: readonly (Buffer | null)[]) => {
+    const records = parts.map(wrap)
+    separator?.review(warn)
+    return records
+  }
   if (files.length > 0) {
     if (!['auto', 'file', undefined].includes(options.text('input'))) {
       throw refused(
         `--file writes a whole file as one record; with --input, use < ${plainWord(files[0]!)}`,
       )
     }
-    return files.map((path) => wrap(readValueFile(path)))
+    return wrapAll(files.map((path) => readValueFile(path, findFileBytesMax())))
   }
   ensureInputFits(options, values)
-  const warn = (text: string) =>
-    machine.stderr.write(`${commandName('console-producer', machine)}: ${text}\n`)
   if (words.length > 0 && words.every(isFile)) {
     const file = plainWord(words[0]!)
     const choices = `--file ${file} to write it as one record, < ${file} to write its lines, or --value ${file} to write its name`
@@ -104,7 +132,7 @@ export function listGivenRecords(options: Options, machine: Machine): string[] |
       'an argument contains U+FFFD, which replaces bytes that are not UTF-8; use --file or standard input to write such bytes',
     )
   }
-  return [wrap(isEmpty ? null : Buffer.from(values[0]!))]
+  return wrapAll([isEmpty ? null : Buffer.from(values[0]!)])
 }
 
 /** An argument is always one bare value, so `--input` mustn't promise anything else. */
@@ -120,9 +148,10 @@ function ensureInputFits(options: Options, values: readonly string[]): void {
   )
 }
 
-function readValueFile(path: string): Buffer {
+function readValueFile(path: string, bytesMax: number): Buffer {
+  let content: Buffer | null
   try {
-    return Buffer.from(readBinaryFile(path))
+    content = readSmallFile(path, bytesMax)
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException
     throw new ToolError(
@@ -130,4 +159,6 @@ function readValueFile(path: string): Buffer {
       { cause },
     )
   }
+  if (content === null) throw rejectLongInput(`The file ${path}`)
+  return content
 }

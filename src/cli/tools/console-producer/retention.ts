@@ -5,14 +5,15 @@
 
 import { durationText } from '../../../base/duration.ts'
 import { momentText } from '../../../base/moment.ts'
-import { type ConfigEntry, describeConfigs } from '../../../client/admin/configs.ts'
-import type { Cluster } from '../../../client/cluster.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import { commandName, type Machine } from '../../run/machine.ts'
+import { ownJsonHint } from './own-json.ts'
 
 interface Written {
   readonly tool: string
-  readonly cluster: Cluster
+  /** Infinite if the topic doesn't delete records by age, or if the user may not know. */
+  readonly readRetentionMs: () => Promise<number>
+  readonly mayBeOwnJson: boolean
   /** The options that connect the suggested command to this cluster. */
   readonly clusterOptions: string
   readonly topic: string
@@ -39,7 +40,7 @@ export class RetentionWarning {
     }
     if (oldest === this.#oldest || this.#isWarned) return
     this.#oldest = oldest
-    this.#retentionMs ??= readRetention(this.#written)
+    this.#retentionMs ??= this.#written.readRetentionMs()
     this.#checked = this.#retentionMs.then((retentionMs) => this.#check(retentionMs))
   }
 
@@ -49,37 +50,16 @@ export class RetentionWarning {
   }
 
   #check(retentionMs: number): void {
-    const { tool, topic, clusterOptions, machine } = this.#written
+    const { tool, topic, clusterOptions, mayBeOwnJson, machine } = this.#written
     if (this.#isWarned || machine.clock.now() - this.#oldest <= retentionMs) return
     this.#isWarned = true
-    machine.stderr.write(
-      `${commandName(tool, machine)}: the topic ${topic} deletes records after ` +
-        `${durationText(retentionMs)} (retention.ms), and some of these are from ` +
-        `${momentText(this.#oldest)}. To keep them, run:\n` +
-        `  ${machine.commands.of('configs')} ${clusterOptions}--alter --topic ${topic} ` +
-        '--add-config retention.ms=-1\n',
+    warnAboutData(
+      machine,
+      commandName(tool, machine),
+      `the topic ${topic} deletes records after ${durationText(retentionMs)} (retention.ms), and ` +
+        `some of these are from ${momentText(this.#oldest)}. To keep them, run:`,
+      `  ${machine.commands.of('configs')} ${clusterOptions}--alter --topic ${topic} --add-config retention.ms=-1`,
+      ...(mayBeOwnJson ? [ownJsonHint] : []),
     )
   }
-}
-
-/**
- * Infinity if the topic never deletes records because of their age, or if the broker does not
- * report it.
- */
-async function readRetention({ cluster, topic }: Written): Promise<number> {
-  const names = ['retention.ms', 'cleanup.policy', 'message.timestamp.type']
-  const resource = { type: 'topic', name: topic } as const
-  let entries: readonly ConfigEntry[]
-  try {
-    const result = (await describeConfigs(cluster, [resource], { names })).get(resource)
-    entries = result?.ok ? result.value : []
-  } catch (error) {
-    if (!(error instanceof KafkaError)) throw error
-    entries = []
-  }
-  const configOf = (name: string) => entries.find((each) => each.name === name)?.value ?? ''
-  const deletes = configOf('cleanup.policy').includes('delete')
-  const retentionMs = Number(configOf('retention.ms') || -1)
-  const isOwnTime = configOf('message.timestamp.type') !== 'LogAppendTime'
-  return deletes && isOwnTime && retentionMs >= 0 ? retentionMs : Number.POSITIVE_INFINITY
 }

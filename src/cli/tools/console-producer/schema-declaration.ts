@@ -17,6 +17,7 @@ const omitted = [
   'key-message',
   'file',
   'key-separator',
+  'empty-as-null',
 ]
 
 const changed: { readonly [option: string]: Partial<OptionDeclaration> } = {

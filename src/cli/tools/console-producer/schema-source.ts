@@ -28,7 +28,11 @@ export interface Encoding {
 export async function encodeSource(
   given: Source,
   options: Options,
-  { isSingle, machine }: { isSingle: boolean; machine: Machine },
+  {
+    isSingle,
+    recordBytesMax,
+    machine,
+  }: { isSingle: boolean; recordBytesMax: number; machine: Machine },
 ): Promise<Encoding> {
   const value = { schema: options.text('schema'), message: options.text('message') }
   const key = { schema: options.text('key-schema'), message: options.text('key-message') }
@@ -42,7 +46,7 @@ export async function encodeSource(
   if (nameFault !== null) throw new ToolError(nameFault)
   const plan = await planTargets(registry, topic, { key, value }, { needsHistory: !isSingle })
   const createCutter = (targets: Targets) =>
-    new SchemaCutter(given.makeCutter(), new RecordEncoder(targets))
+    new SchemaCutter(given.makeCutter(recordBytesMax), new RecordEncoder(targets))
   if (given.input.isTerminal || (options.has('sync') && !isSingle)) {
     const targets = await plan.register()
     return { draft: { ...given, makeCutter: () => createCutter(targets) } }

@@ -1,3 +1,5 @@
+import { producerConfigs } from '../../../protocol/configs/producer.ts'
+import { limitJsonBytes } from '../../../record-input/limits.ts'
 import { type Server, withSettingsOf } from '../../connect/server.ts'
 import { parsePairs, readProperties } from '../../connect/settings/file.ts'
 import { ignoredConfigs } from '../../connect/settings/ignored-configs.ts'
@@ -62,6 +64,19 @@ export function producerProperties(options: Options, server: Server): Map<string
     properties.set(config, String(options[type](name)))
   }
   return properties
+}
+
+/** How many bytes of input can still fit into one record. An encoded record is far shorter. */
+export function limitRecordInput(
+  properties: ReadonlyMap<string, string>,
+  { hasSchema }: { hasSchema: boolean },
+): number {
+  const bytes = Number(
+    properties.get('max.request.size') ?? producerConfigs['max.request.size'].default,
+  )
+  // A config provider may supply the number later.
+  if (Number.isNaN(bytes)) return Number.POSITIVE_INFINITY
+  return hasSchema ? limitJsonBytes(bytes) : bytes
 }
 
 function givenProperties(options: Options): Map<string, string> {

@@ -7,7 +7,7 @@ import { scriptedMachine } from '../../machine.ts'
 function written(...words: readonly string[]) {
   const machine = { ...scriptedMachine(), verb: 'produce' }
   const options = parse(['--topic', 't', ...words], consoleProducerDeclaration.options)
-  const text = listGivenRecords(options, machine)?.[0] ?? null
+  const text = listGivenRecords(options, machine, () => 1000)?.[0] ?? null
   return { record: text === null ? null : JSON.parse(text), said: machine.err() }
 }
 

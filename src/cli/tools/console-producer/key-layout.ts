@@ -1,0 +1,63 @@
+/** Warns if the input puts keys into other partitions than a producer would choose for them. */
+import { crc32 } from '../../../base/checksum.ts'
+import { plural } from '../../../base/format.ts'
+import { partitionForKey } from '../../../base/murmur2.ts'
+import { listOffsets } from '../../../client/admin/offsets.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+
+/** Another layout shows within a few keys, and hashing all of them would slow down the pipe. */
+const keysMax = 10_000
+const shownKeyBytes = 40
+
+type Target = {
+  readonly topic: string
+  /** Whether the topic is known to have no records yet. */
+  readonly isEmpty: boolean
+  readonly warn: (message: string, hint: string) => void
+}
+
+/** Prints the warning once. */
+export class KeyLayoutWarning {
+  readonly #target: Target
+  #keysLeft = keysMax
+
+  constructor(target: Target) {
+    this.#target = target
+  }
+
+  note({ source, spans, count }: Slices, partitions: Int32Array, partitionCount: number): void {
+    const { topic, isEmpty, warn } = this.#target
+    for (let i = 0; i < count && this.#keysLeft > 0 && partitionCount > 1; i++) {
+      const start = spans[i * spanWidth]!
+      if (start < 0 || partitions[i]! < 0) continue
+      this.#keysLeft--
+      const key = source.subarray(start, spans[i * spanWidth + 1])
+      const usual = partitionForKey(key, partitionCount)
+      // librdkafka hashes keys with CRC-32, and an empty topic may as well get that layout.
+      if (usual === partitions[i] || (isEmpty && crc32(key) % partitionCount === partitions[i]))
+        continue
+      this.#keysLeft = 0
+      const shown = JSON.stringify(Buffer.from(key.subarray(0, shownKeyBytes)).toString())
+      warn(
+        `the input puts the key ${shown} into partition ${partitions[i]}, but it belongs in partition ${usual} of ${topic}, which has ${plural(partitionCount, 'partition')}`,
+        'A key in two partitions breaks ordering and compaction. Add --partition -1 to repartition the records by key.',
+      )
+    }
+  }
+}
+
+/** True for a missing topic, and false if the user may not find out. */
+export async function isEmptyTopic(cluster: Cluster, topic: string): Promise<boolean> {
+  try {
+    const { partitions = [] } = (await cluster.metadata([topic])).topics[0] ?? {}
+    if (partitions.some(({ leaderId }) => leaderId < 0)) return false
+    const asked = partitions.map((_, partition) => ({ topic, partition, spec: 'latest' as const }))
+    const ends = await listOffsets(cluster, asked)
+    return [...ends.values()].every((end) => end.ok && end.value.offset === 0n)
+  } catch (error) {
+    if (error instanceof KafkaError) return false
+    throw error
+  }
+}

@@ -1,0 +1,16 @@
+/** How much input a cutter may hold for one record, so that an endless line can't fill memory. */
+import type { ToolError } from '../compat/tool-error.ts'
+import { kafkaException } from './reader.ts'
+
+/** Separators are part of a line, but not of its record. */
+export const limitLineBytes = (recordBytesMax: number): number => recordBytesMax + 64 * 1024
+
+/** JSON is longer than its record: an escape has six bytes, and there may be indentation. */
+export const limitJsonBytes = (recordBytesMax: number): number =>
+  16 * Math.max(recordBytesMax, 1024 * 1024)
+
+/** `what` is such as `Line 3`. */
+export const rejectLongInput = (what: string): ToolError =>
+  kafkaException(
+    `${what} is too large for one record. Split it, or raise the limit with --command-property max.request.size=BYTES`,
+  )

@@ -1,0 +1,30 @@
+import { isJson } from '../record-json/json-text.ts'
+import { kafkaException } from './reader.ts'
+
+const preambleLinesMax = 50
+const comment = /^(\/\/|\/\*|#|--|<!--|```|~~~)|(\*\/|-->)$/
+const jsonStart = /^(\[\s*)*\{\s*"|^\[\s*([\n\r]\s*["\d[-]|["\d-].*,[ \t]*[\n\r])/
+const closingFence = /(```|~~~)\s*$/
+
+/**
+ * Throws if the text is a JSON document behind a comment, a title or a Markdown fence. As plain
+ * text, each of its lines would become a record. A log that merely contains JSON passes.
+ */
+export function refuseJsonAfterText(text: string, isComplete: boolean): void {
+  const lines = text.split(/\r\n|\r|\n/, preambleLinesMax).map((line) => line.trim())
+  const index = lines.findIndex((line) => /^[[{]/.test(line))
+  if (index < 1) return
+  const line = lines[index]!
+  const rest = text.slice(/(?<=[\n\r])[ \t]*[[{]/.exec(text)?.index ?? text.length).trim()
+  if (!jsonStart.test(rest)) return
+  const isDocument = isComplete && isJson(rest.replace(closingFence, ''))
+  const followsComment = comment.test(lines.slice(0, index).findLast((before) => before !== '')!)
+  // An object on a line of its own stays whole as a line of text.
+  const isSplit = isJson(line)
+    ? line.startsWith('[') && followsComment && isDocument
+    : followsComment || isDocument
+  if (!isSplit) return
+  throw kafkaException(
+    `Line ${index + 1} starts a JSON document, but the input starts with text. Remove the lines around the JSON, or use --input plain to write each line as it is`,
+  )
+}

@@ -1,0 +1,44 @@
+/** Finds what gets lost if a user's own JSON happens to have only the fields of a record. */
+
+/** In 1973 as milliseconds, and in the year 5138 as seconds. */
+const secondsMax = 1e11
+const ignoredFields = ['topic', 'offset', 'leaderEpoch', 'timestampType']
+
+export type Loss = {
+  readonly kind: 'seconds' | 'no value' | 'ignored field'
+  /** Continues a sentence about the object. */
+  readonly text: string
+}
+
+/** Whether a consumer has printed the object. A filter such as `jq` may have removed fields. */
+export const isConsumerOutput = (object: object): boolean =>
+  'timestampType' in object ||
+  'leaderEpoch' in object ||
+  ('offset' in object && ('topic' in object || 'partition' in object))
+
+/** `topic` is the topic that receives the record. */
+export function findLosses(object: Record<string, unknown>, topic: string): Loss[] {
+  const losses: Loss[] = []
+  const { timestamp } = object
+  if (typeof timestamp === 'number' && timestamp >= 0 && timestamp < secondsMax) {
+    const day = new Date(timestamp).toISOString().slice(0, 10)
+    losses.push({
+      kind: 'seconds',
+      text: `has the timestamp ${timestamp}, which is ${day} in milliseconds, so retention will delete the record`,
+    })
+  }
+  if (!('value' in object)) {
+    const result =
+      'key' in object
+        ? 'a tombstone, which deletes its key in a compacted topic'
+        : 'an empty record'
+    losses.push({ kind: 'no value', text: `has no "value", so it becomes ${result}` })
+  }
+  const ignored = ignoredFields.find(
+    (name) => name in object && !(name === 'topic' && object.topic === topic),
+  )
+  if (ignored !== undefined) {
+    losses.push({ kind: 'ignored field', text: `has the field "${ignored}", which is not stored` })
+  }
+  return losses
+}
