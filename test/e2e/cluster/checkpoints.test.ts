@@ -35,8 +35,15 @@ test('a rollback to an old checkpoint states its age at a terminal, and does not
   const machine = scriptedMachine({ env: session.env, terminal: true })
   const later = { ...machine, clock: { ...machine.clock, now: () => Date.now() + 2 * 86_400_000 } }
   await expect(rollback(context(later, {}), {})).rejects.toThrow('nothing was rolled back')
-  expect(machine.err()).toContain('The checkpoint is 2d old.')
+  expect(machine.err()).toContain('the checkpoint is 2d old')
   expect((await session.sh('get-offsets --topic orders')).stdout).toBe('orders:0:11\n')
+})
+
+test('a script is warned of the age too, and is not asked', async () => {
+  const machine = scriptedMachine({ env: session.env })
+  const later = { ...machine, clock: { ...machine.clock, now: () => Date.now() + 2 * 86_400_000 } }
+  await rollback(context(later, {}), {})
+  expect(machine.err()).toBe('jackdaw rollback: the checkpoint is 2d old\n')
 })
 
 test('checkpoint --delete removes the checkpoint from a running cluster', async () => {

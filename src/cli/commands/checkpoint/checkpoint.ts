@@ -5,6 +5,7 @@ import { findCheckpointTime } from '../../../cluster/checkpoint-time.ts'
 import { checkpointPath } from '../../../cluster/home.ts'
 import { withBrokers, withHome } from '../../../cluster/start.ts'
 import { confirm } from '../../output/confirm.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import type { Context } from '../../run/context.ts'
 import { hasTerminal } from '../../run/machine.ts'
 
@@ -36,13 +37,14 @@ export async function rollback(
   { yes = false }: { readonly yes?: boolean },
 ): Promise<void> {
   ensureRuns({ host, home })
-  const takenAt = hasTerminal(machine) ? findCheckpointTime({ host, home }) : null
+  const takenAt = findCheckpointTime({ host, home })
   const ageMs = takenAt === null ? 0 : machine.clock.now() - takenAt
   if (ageMs > recentMs) {
-    machine.stderr.write(`The checkpoint is ${durationText(ageMs)} old.\n`)
+    warnAboutData(machine, 'jackdaw rollback', `the checkpoint is ${durationText(ageMs)} old`)
     const isConfirmed =
       yes ||
       !machine.stdin.isTerminal ||
+      !hasTerminal(machine) ||
       (await confirm(machine, 'Discard everything that was written since?'))
     if (!isConfirmed) throw new ClusterError('nothing was rolled back')
   }

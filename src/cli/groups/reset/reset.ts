@@ -19,7 +19,7 @@ import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { logEvent } from '../../output/log.ts'
 import { logOffsetFault } from '../../output/offset-faults.ts'
-import { failureCode, type Machine } from '../../run/machine.ts'
+import { failureCode, isForPerson, type Machine } from '../../run/machine.ts'
 import { scenarios } from '../checks.ts'
 import type { GroupView } from '../describe/view.ts'
 import {
@@ -70,7 +70,7 @@ export async function resetOffsets(run: Run): Promise<number> {
   else if (form !== 'table' || !plan.isRefused || plan.offsets.length > 0) {
     machine.stdout.write(plan.groups === 0 ? '\n' : plainPlan(plan.offsets))
   }
-  if (options.has('from-file') && plan.offsets.length > 0 && machine.stderr.isTerminal) {
+  if (options.has('from-file') && plan.offsets.length > 0 && isForPerson(machine)) {
     machine.stderr.write(
       'Offsets from another cluster do not match copied records, and may skip some. Use ' +
         '"jackdaw copy" to translate them.\n',
