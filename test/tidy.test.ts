@@ -38,7 +38,7 @@ const allowed: { readonly [layer: string]: readonly string[] } = {
   'registry/client': [...lower, 'wire', 'record-json', 'schemas', 'registry/core'],
   'registry/server': [...clientSide, 'cluster', ...registry],
   operations: [...clientSide, 'cluster', 'inspect', ...registry],
-  drill: [...clientSide, 'cluster', 'library', 'operations', 'registry/client'],
+  drill: [...clientSide, 'cluster', 'library', 'operations', 'registry/client', 'record-input'],
   library: [...clientSide, 'cluster', 'registry/client'],
   'ui/server': [...clientSide, 'cluster', 'inspect', 'operations', 'registry/client', 'ui'],
   'ui/web': ['base', 'inspect', 'operations', 'ui'],
@@ -246,6 +246,31 @@ test('the browser imports only types from operations', () => {
       .filter(({ from }) => target(source, from).startsWith('src/operations/'))
       .map(({ from }) => `imports ${from}`),
   )
+  expect(wrong).toEqual([])
+})
+
+test("in Jackdaw's own commands, no warning about data depends on a terminal", () => {
+  // Print such a warning with `warnAboutData`. These files have another reason to look.
+  const reasons: Record<string, string> = {
+    'commands/checkpoint/checkpoint.ts': 'asks for confirmation',
+    'commands/copy/copy.ts': 'shows progress',
+    'commands/deliveries/deliveries.ts': 'suggests the next command',
+    'commands/drill/printer.ts': 'shows a spinner',
+    'commands/find/find.ts': 'shows progress and a summary',
+    'commands/given-up/given-up.ts': 'explains an empty output',
+    'commands/schemas/show.ts': 'prints a heading',
+    'commands/signals/signals.ts': 'explains an empty output',
+    'local/needed-brokers.ts': 'asks for confirmation',
+    'local/start.ts': 'explains the choice of a port',
+    'tools/console-producer/console-producer.ts': 'shows progress and a prompt',
+    'tools/console-producer/record-options.ts': 'turns a warning into an error',
+  }
+  const wrong = complaints(({ path, code }) => {
+    const name = path.slice('src/cli/'.length)
+    const isOwn = /^src\/cli\/(commands|local|tools\/console-producer)\//.test(path)
+    const looks = /\bstderr\.isTerminal\b|\bhasTerminal\(/.test(code)
+    return isOwn && looks && !(name in reasons) ? ['checks whether stderr is a terminal'] : []
+  })
   expect(wrong).toEqual([])
 })
 

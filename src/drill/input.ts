@@ -3,7 +3,11 @@ import { isUtf8 } from 'node:buffer'
 import { decodeText } from '../base/text.ts'
 import { UserError } from '../base/user-error.ts'
 import { readBinaryFile } from '../host/files.ts'
-import { elementsOf, isJson, membersOf, withoutBlanks } from '../record-json/json-text.ts'
+import { type Detected, detectFormat, invalidJson } from '../record-input/detect.ts'
+import { ValueCutter } from '../record-input/json-cutter.ts'
+import { LineCutter } from '../record-input/line-cutter.ts'
+import { listPieces, type Piece } from '../record-input/pieces.ts'
+import { isJson, membersOf, withoutBlanks } from '../record-json/json-text.ts'
 import { convertKcatJson } from '../record-json/kcat-json.ts'
 import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
 import { readRecordJson, type WrittenRecord } from '../record-json/record-json.ts'
@@ -65,9 +69,7 @@ function readFile(topic: string, file: string): InputRecord[] {
       const bytes = readRecordJson(withoutSchemaNames(json))
       return { topic, bytes, json, origin, key: toText(bytes.key), value: toText(bytes.value) }
     } catch (error) {
-      throw new UserError(
-        `${origin}: ${(error as Error).message.replace(/[,;] (or use )?--input plain.*/, '')}`,
-      )
+      throw new UserError(`${origin}: ${dropInputHint((error as Error).message)}`)
     }
   })
 }
@@ -82,35 +84,51 @@ function readText(file: string): string {
   }
 }
 
-/** Lines, or the elements if the file is one JSON array. */
+/** Splits the file as `jackdaw produce` would, and skips blank lines. */
 function splitItems(text: string, file: string): { text: string; origin: string }[] {
-  if (/^\s*\[\s*\{/.test(text) && isJson(text)) {
-    return elementsOf(text.trim()).map((element, index) => ({
-      text: withoutBlanks(element),
-      origin: `${file}, element ${index + 1}`,
-    }))
+  const bytes = Buffer.from(text)
+  let pieces: Piece[]
+  try {
+    const { items, isLines } = hasArrayPerLine(text) ? arrayLines : detectFormat(bytes, true)!
+    if (items === 'list') throw new UserError('The array has no objects; write one value per line')
+    const cutter = isLines ? new LineCutter() : new ValueCutter()
+    pieces = [...listPieces(bytes, cutter)].filter((piece) => piece.text.trim() !== '')
+    if (items === 'text') refuseBrokenJson(pieces)
+    if (!isLines) pieces = pieces.map(compact)
+  } catch (error) {
+    throw error instanceof UserError
+      ? new UserError(`${file}: ${dropInputHint(error.message)}`)
+      : error
   }
-  const lines = text
-    .split(/\r\n|\r|\n/)
-    .map((line, index) => ({ text: line, origin: `${file}, line ${index + 1}` }))
-    .filter((line) => line.text.trim() !== '')
-  const [first] = lines
-  // As plain text, broken JSON would reach the service as malformed records.
-  if (first !== undefined && /^\s*(\{|\[\s*(\{|$))/.test(first.text) && !isJson(first.text)) {
-    throw new UserError(
-      `${first.origin} starts like JSON, but isn't valid JSON; write one record per line, as "jq -c" does`,
-    )
-  }
-  // The first line decides the format, so a comment would turn all records into text.
-  const hasTitle = first !== undefined && !isJson(first.text)
-  const objects = hasTitle ? lines.filter((line) => listMemberNames(line.text) !== null) : []
-  if (objects.length > lines.length / 2) {
-    throw new UserError(
-      `${first!.origin} isn't JSON, unlike most lines; remove it, or move it down`,
-    )
-  }
-  return lines
+  return pieces.map((piece) => ({ text: piece.text, origin: `${file}, line ${piece.line}` }))
 }
+
+const arrayLines: Detected = { items: 'value', isLines: true }
+
+/** A service may expect an array in each record, and a drill has no `--input plain` to say so. */
+function hasArrayPerLine(text: string): boolean {
+  const [first = '', second] = text.trim().split(/[\n\r]+/, 2)
+  return second !== undefined && first.startsWith('[') && isJson(first)
+}
+
+function compact({ text, line }: Piece): Piece {
+  if (!isJson(text)) throw new UserError(`Line ${line} is not valid JSON`)
+  return { text: withoutBlanks(text), line }
+}
+
+/** As plain text, such lines would reach the service as malformed records. */
+function refuseBrokenJson(lines: readonly Piece[]): void {
+  const { text, line } = lines[0]!
+  if (isJson(text)) return
+  if (/^\s*(\{|\[\s*\{)/.test(text)) throw invalidJson()
+  if (lines.filter((piece) => listMemberNames(piece.text) !== null).length > lines.length / 2) {
+    throw new UserError(`Line ${line} isn't JSON, unlike most lines; remove it, or move it down`)
+  }
+}
+
+/** A drill has no such option. */
+const dropInputHint = (message: string): string =>
+  message.replace(/[,;.] (or use |Use )?--input plain.*/, '')
 
 const isSchemaName = ({ name }: { readonly name: string }): boolean =>
   /^(keySchema|valueSchema|mixedSchemas)$/.test(name)

@@ -43,6 +43,7 @@ describe('readInput', () => {
       'a formatted JSON array',
       `[\r\n  ${records.join(',\r\n  ').replaceAll('":', '": ')}\r\n]\r\n`,
     ],
+    ['formatted objects', records.join('\n').replaceAll('{', '{\n  ')],
     ["kcat's format", kcat.join('\n')],
   ])('reads a file with %s', (_name, content) => {
     expect(readInput([save(content)]).map(({ key, value }) => ({ key, value }))).toEqual(
@@ -74,11 +75,15 @@ describe('readInput', () => {
     ['a misspelt field further down', `${lines}\n\n{"Key":"a"}`, /line 12: .*write "key"$/],
     ['text among records', `${lines}\nhello`, /line 11: a record is an object, such as \S+ \S+$/],
     ['a truncated record', `${lines}\n{"key":"a","val`, /line 11: /],
-    ['formatted objects', '{\n  "id": 1\n}\n'.repeat(10), /line 1 starts like JSON.*"jq -c"/],
-    ["Python's dicts", "{'id': 1}\n".repeat(10), /line 1 starts like JSON/],
-    ['commas after the records', records.join(',\n'), /line 1 starts like JSON/],
-    ['an array with a trailing comma', `[${records.join(',\n')},]`, /line 1 starts like JSON/],
-    ['a comment', `// exported today\n${lines}`, /line 1 isn't JSON, unlike most lines/],
+    [
+      'an array after a comment',
+      `// orders\n[\n${records.join(',\n')}\n]`,
+      /Line 2 starts a JSON document.*around the JSON$/,
+    ],
+    ["Python's dicts", "{'id': 1}\n".repeat(10), /starts like JSON/],
+    ['commas after the records', records.join(',\n'), /Line 1 .*found ","/],
+    ['an array with a trailing comma', `[${records.join(',\n')},]`, /Line 10 .*found "]"/],
+    ['a comment', `// exported today\n${lines}`, /Line 1 isn't JSON, unlike most lines/],
     ['Latin-1', Buffer.from(lines, 'latin1'), /line 1: .*save the file as UTF-8$/],
   ])('refuses a file with %s', (_name, content, message) => {
     const read = () => readInput([save(content)])
