@@ -65,7 +65,12 @@ export async function scan(
 ): Promise<Scanned> {
   const { topic, partition, bytes, aborted } = batches
   const scanned: Scanned = {
-    ...{ from: null, next: from, tested: 0, unreadable: 0, firstTime: null, lastTime: null },
+    from: null,
+    next: from,
+    tested: 0,
+    unreadable: 0,
+    firstTime: null,
+    lastTime: null,
   }
   const cursor = new RecordCursor()
   const record = { topic, partition, leaderEpoch: -1, isTransactional: false, cursor }

@@ -125,9 +125,18 @@ export async function begin(
     })
     const { interBrokerListener, hasTls } = plan
     return {
-      ...{ clusterId: facts.clusterId, nodes, opened, interBrokerListener, hasTls, overrides },
-      ...{ target: 'away', phase: 'moving', isTurnedBack: false },
-      ...{ throttle: null, replicationFactor: null, copies: {} },
+      clusterId: facts.clusterId,
+      nodes,
+      opened,
+      interBrokerListener,
+      hasTls,
+      overrides,
+      target: 'away',
+      phase: 'moving',
+      isTurnedBack: false,
+      throttle: null,
+      replicationFactor: null,
+      copies: {},
     }
   } finally {
     cluster.close()

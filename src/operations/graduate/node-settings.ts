@@ -83,8 +83,14 @@ export async function describeLocalBroker(
     }
   const dynamic = [...perBroker].filter(([name]) => !Object.hasOwn(throttleConfigs, name))
   return {
-    ...{ id, name: `broker ${id}`, listeners: findClientListeners(configs, []), configs },
-    ...{ written, started, inheritable: new Map([...written, ...started, ...dynamic]), hidden },
+    id,
+    name: `broker ${id}`,
+    listeners: findClientListeners(configs, []),
+    configs,
+    written,
+    started,
+    inheritable: new Map([...written, ...started, ...dynamic]),
+    hidden,
   }
 }
 

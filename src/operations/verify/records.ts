@@ -165,7 +165,10 @@ async function selectSource({ sides, topic, partition, slice }: PartitionJob) {
   const stableEnd = span.end > firstOffset ? span.end : firstOffset
   return {
     span: { ...span, start, end: smaller(stop, span.end) },
-    ...{ highWatermark, firstOffset, stableEnd, heldBack: stop - stableEnd },
+    highWatermark,
+    firstOffset,
+    stableEnd,
+    heldBack: stop - stableEnd,
   }
 }
 
