@@ -1,6 +1,6 @@
 import { Chalk } from 'chalk'
 import { expect, test } from 'vitest'
-import { fittingColumns } from '../../../src/cli/output/columns.ts'
+import { columns, fittingColumns } from '../../../src/cli/output/columns.ts'
 import { cutLine, tableText } from '../../../src/cli/output/table.ts'
 
 const colour = new Chalk({ level: 0 })
@@ -112,4 +112,12 @@ test('a table that is drawn in several parts keeps its columns aligned', () => {
     '日本語の名前  654',
     'a             999',
   ])
+})
+
+test('columns are aligned by display width', () => {
+  const rows = [
+    ['NAME', 'LAG'],
+    ['注文履歴', '7'],
+  ]
+  expect(columns(rows)).toBe('NAME      LAG\n注文履歴    7\n')
 })
