@@ -236,7 +236,7 @@ test('completion knows commands, files and subjects that a shell can take', asyn
     return out
   }
   expect(await completed('')).toMatch(
-    /^check\t.*\ncompare\t.*\ndelete\t.*\nregister\t.*\nshow\t.*\n$/m,
+    /^check\t.*\ncompare\t.*\ndelete\t.*\nregister\t.*\nserve\t.*\nshow\t.*\n$/m,
   )
   expect(await completed('show', '')).toBe('orders-value\n')
   expect(await completed('check', '')).toBe(':file\n')
