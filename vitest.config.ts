@@ -14,18 +14,26 @@ class WaitingFirst extends BaseSequencer {
   }
 }
 
-/** Tests that run whole clusters, simulate failures or try very many inputs: `npm run test:all` adds them. */
+/** Tests that run dist/, simulate failures or take several seconds: `npm run test:all` adds them. */
 const thorough = [
+  'test/broker/tls.test.ts',
   'test/chaos/**/*.test.ts',
+  'test/cli/{connect/tls,powershell}.test.ts',
   'test/client/{enlarged-batches,group}.test.ts',
+  'test/drill/judge-random.test.ts',
   'test/e2e/**/*.test.ts',
+  'test/groups/streams/random.test.ts',
+  'test/host/stdio.test.ts',
   'test/log/crash/**/*.test.ts',
-  'test/log/{restart,reader-in-the-middle,first-segment}.test.ts',
+  'test/log/{restart,reader-in-the-middle,first-segment,interrupted-compaction}.test.ts',
   'test/metadata/placement.test.ts',
   'test/migration/*.test.ts',
   'test/protocol/batch/engine-source.test.ts',
   'test/protocol/fuzz.test.ts',
+  'test/readme.test.ts',
   'test/schemas/**/bad-input.test.ts',
+  'test/schemas/round-trip.test.ts',
+  'test/registry/client/round-trip.test.ts',
   'test/registry/core/random.test.ts',
   'test/sim/**/*.test.ts',
   'test/transcripts/*.test.ts',
