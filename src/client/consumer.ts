@@ -1,8 +1,8 @@
 /**
  * Reads records. Call `subscribe`, `follow` or `assign`, and then `poll` for a run of records of
- * one partition, whose records `next()` gives one by one. These count as processed, and the next `poll`
- * may commit their offsets. Rebalances happen only inside `poll`, so that a partition is never
- * revoked while its records are being processed.
+ * one partition, whose records `next()` gives one by one. These count as processed, and the next
+ * `poll` may commit their offsets. Rebalances happen only inside `poll`, so that a partition is
+ * never revoked while its records are being processed.
  */
 import { KafkaError } from '../protocol/errors.ts'
 import type { OffsetSpec } from './admin/offsets.ts'

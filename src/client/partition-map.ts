@@ -1,6 +1,6 @@
 import type { TopicPartition } from './topic-partition.ts'
 
-/** A map by partition for hot loops, where building a `keyOf` string for each lookup is too slow. */
+/** A map by partition for hot loops, where building a `keyOf` string per lookup is too slow. */
 export class PartitionMap<T> {
   readonly #topics = new Map<string, Map<number, T>>()
 

@@ -1,4 +1,4 @@
-/** The requests that a read-only connection may send. An API that isn't listed counts as a write. */
+/** The requests that a read-only connection may send. Any other API counts as a write. */
 import type { metadata } from '../protocol/apis/metadata.ts'
 import type { AnyApi, SentRequestOf } from '../protocol/schema.ts'
 

@@ -17,6 +17,8 @@ export class Committer {
   /** The time of the next automatic commit. */
   #dueAt: number
   #isCommitting = false
+  /** The positions for the automatic commit, and the assignment that each belongs to. */
+  #polled = new Map<OffsetCommit, PartitionState | undefined>()
   /** The last offset that this member has committed for each partition. */
   readonly #committed = new WeakMap<PartitionState, bigint>()
   #commitCount = 0
@@ -119,21 +121,17 @@ export class Committer {
 
   /**
    * Doesn't wait for the response. The request may be sent while the application works on the next
-   * records, so it carries the positions of this moment.
+   * records, so it carries the positions of the latest poll, not the current ones.
    */
   commitIfDue(): void {
     const { enableAutoCommit, autoCommitIntervalMs } = this.#settings
-    if (!enableAutoCommit || this.#isCommitting || this.#now() < this.#dueAt) return
+    if (!enableAutoCommit || (!this.#isCommitting && this.#now() < this.#dueAt)) return
+    this.#polled = new Map(this.#positions().map((at) => [at, this.#assignment.get(at)]))
+    if (this.#isCommitting) return
     this.#dueAt = this.#now() + autoCommitIntervalMs
     this.#isCommitting = true
-    const processed = this.#positions().map((offset) => ({
-      offset,
-      state: this.#assignment.get(offset),
-    }))
     const stillAssigned = () =>
-      processed.flatMap(({ offset, state }) =>
-        this.#assignment.get(offset) === state ? offset : [],
-      )
+      [...this.#polled].flatMap(([at, state]) => (this.#assignment.get(at) === state ? at : []))
     this.#autoCommit(stillAssigned, autoCommitIntervalMs).finally(() => {
       this.#isCommitting = false
     })

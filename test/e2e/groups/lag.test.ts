@@ -114,13 +114,14 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
         ]),
       )
     /** The lag of all partitions, including three records of the open transaction. */
-    const total = 20
+    const total = 30
 
     test('counts from the committed offset, or the log start, to the end of the log', async () => {
       const { code, stdout, stderr } = await ask(`--group ${group} --max-lag 100 --output json`)
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
       const found = partitionsOf(stdout)
-      expect([...found.keys()].sort()).toEqual([0, 1, 3, 4, 5])
+      expect([...found.keys()].sort()).toEqual([0, 1, 2, 3, 4, 5])
+      expect(found.get(part.nothingCommitted)).toMatchObject({ lag: 10, currentOffset: null })
       expect(found.get(part.read)).toMatchObject({ lag: 0, timeLagMs: 0, currentOffset: 10 })
       expect(found.get(part.deleted)).toMatchObject({
         lag: 4,
@@ -245,9 +246,9 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
 
     test('waits until the group reaches --until-lag', { timeout: 60_000 }, async () => {
       const waiting = ask(`--group later --until-lag 0 --interval 100ms --timeout 600000`)
-      for (const offset of [9, 10]) {
+      for (const offset of [9, 13]) {
         const set = await session.sh(
-          `consumer-groups --bootstrap-server ${server!.bootstrap} --reset-offsets --group later --topic t:0 --to-offset ${offset} --execute`,
+          `consumer-groups --bootstrap-server ${server!.bootstrap} --reset-offsets --group later --topic t --to-offset ${offset} --execute`,
         )
         expect(set).toMatchObject({ code: 0 })
       }
@@ -284,7 +285,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
       watch.child.kill('SIGINT')
       const { code } = await watch.finished
       expect(code).toBe(130)
-      expect(String(watch.stdout())).toContain('and 3 more partitions with equal or lower lag\n')
+      expect(String(watch.stdout())).toContain('and 4 more partitions with equal or lower lag\n')
     })
 
     test('--watch refreshes a terminal in place, and keeps within its height and width', async (ctx) => {

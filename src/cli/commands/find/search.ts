@@ -1,4 +1,4 @@
-/** The passes of `jackdaw find`. It only reports that nothing matches after it has read everything. */
+/** The passes of `jackdaw find`, which reads everything before it reports that nothing matches. */
 import type { Cluster } from '../../../client/cluster.ts'
 import type { Match } from '../../../inspect/messages/scan.ts'
 import { type MatchEvents, searchMatches } from '../../../inspect/messages/search.ts'

@@ -53,7 +53,7 @@ export function consumerWith(declaration: ToolDeclaration): Tool {
   return { declaration, run, failure, endsWithReader: true }
 }
 
-/** New partitions and topics appear in the output after this time, not after Kafka's five minutes. */
+/** New partitions and topics are noticed within this time, instead of Kafka's five minutes. */
 const ownDefaults = [['metadata.max.age.ms', '5000']] as const
 
 const protocolHint =
