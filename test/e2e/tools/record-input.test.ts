@@ -145,6 +145,7 @@ test.each([
     '{"value":1}\n',
     /Line 2 is too large/,
   ],
+  ['an endless element', 'cat in /dev/zero | jackdaw produce T', '["a","', /too large/],
   ['an endless file', 'jackdaw produce T --file /dev/zero', '', /too large/],
   ['an endless input', 'cat /dev/zero | jackdaw produce T --input file', '', /too large/],
   ['an array after a comment', piped, '// orders\n[\n  {"id": 1}\n]\n', /Line 2.*--input plain/],

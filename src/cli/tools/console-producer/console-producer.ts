@@ -144,6 +144,7 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
         limits: producer.settings,
         topic: isCompressed ? { ...rules, batchBytesMax: Number.POSITIVE_INFINITY } : rules,
         now: machine.clock.now(),
+        clusterOptions: clusterOptionsOf(options),
       }
     }
     ;({ source, highestPartition } = await checkSource(source, makeParts(), {

@@ -130,8 +130,8 @@ export class InputReader {
         const detected = detectFormat(bytes, head.isComplete || bytes.length > documentBytesMax)
         if (detected !== null)
           return await this.#openDetected(detected, { ahead, head, bytes, recordBytesMax })
-        if (bytes.length > limitJsonBytes(recordBytesMax) && !mayBeList(bytes))
-          throw rejectLongInput('The first line or object')
+        if (measureOpenItem(bytes) > limitJsonBytes(recordBytesMax))
+          throw rejectLongInput('A line or object')
       } catch (error) {
         throw isException(error) ? rejectInput(error.message, { isDetected: true }) : error
       }
@@ -320,9 +320,11 @@ function parseElement(json: string, index: number): string {
 const looksLikeUtf16 = (bytes: Buffer): boolean =>
   /^(?:(?:[^\0]\0){2,}|(?:\0[^\0]){2,})$/.test(bytes.toString('latin1', 0, 16))
 
-/** An array of bare values is only split once it's complete, so it may be longer than a record. */
-const mayBeList = (bytes: Buffer): boolean =>
-  /^\s*(\[\s*(["\d[-]|true|false|null|$)|$)/.test(bytes.toString('latin1', 0, 1024))
+/** An array of bare values is only split once it's complete, so just its last element counts. */
+function measureOpenItem(bytes: Buffer): number {
+  const isList = /^\s*\[(?!\s*\{)/.test(bytes.toString('latin1', 0, 1024))
+  return bytes.length - (isList ? bytes.lastIndexOf(',') + 1 : 0)
+}
 
 const convertKcat = (cutter: Cutter): Cutter =>
   new ConvertingCutter(cutter, (line, number) => {

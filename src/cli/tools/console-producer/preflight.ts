@@ -27,6 +27,8 @@ export type Rules = {
   readonly limits: SizeLimits
   readonly topic: TopicRules
   readonly now: number
+  /** The options that connect a suggested command to this cluster. */
+  readonly clusterOptions: string
 }
 
 /** Returns the highest partition that the head names, or −1. Throws the head's first fault. */
@@ -52,7 +54,7 @@ export function checkHead(
       if (size > sizeMax) throw rejectSize(recordCount + i + 1, size, limits)
       const batchBytes = singleBatchSize(size)
       if (batchBytes > topic.batchBytesMax)
-        throw rejectForTopic(recordCount + i + 1, batchBytes, topic)
+        throw rejectForTopic(recordCount + i + 1, batchBytes, rules)
     }
     for (let i = 0; topic.needsKey && i < count; i++) {
       if (spans[i * spanWidth]! < 0) throw rejectKeyless(recordCount + i + 1, topic)
@@ -90,12 +92,12 @@ const mebibyte = 1024 * 1024
 function rejectForTopic(
   number: number,
   bytes: number,
-  { topic, exists, batchBytesMax }: TopicRules,
+  { topic: { topic, exists, batchBytesMax }, clusterOptions }: Rules,
 ): ToolError {
   const config = `max.message.bytes=${(Math.floor(bytes / mebibyte) + 2) * mebibyte}`
   const command = exists
-    ? `configs --alter --topic ${plainWord(topic)} --add-config ${config}`
-    : `topics --create --topic ${plainWord(topic)} --config ${config}`
+    ? `configs ${clusterOptions}--alter --topic ${plainWord(topic)} --add-config ${config}`
+    : `topics ${clusterOptions}--create --topic ${plainWord(topic)} --config ${config}`
   return new ToolError(
     `record ${number} is too large: it needs ${bytes} bytes, but ${exists ? topic : 'a new topic'} accepts at most ${batchBytesMax} (max.message.bytes). Nothing was sent.`,
     { hint: `Run "jackdaw ${command}".` },
