@@ -11,16 +11,23 @@ export type Loss = {
 }
 
 /** Whether a consumer has printed the object. A filter such as `jq` may have removed fields. */
-export const isConsumerOutput = (object: object): boolean =>
-  'timestampType' in object ||
-  'leaderEpoch' in object ||
-  ('offset' in object && ('topic' in object || 'partition' in object))
+export function isConsumerOutput(object: Record<string, unknown>): boolean {
+  if (!('value' in object)) return false
+  if ('timestampType' in object || 'leaderEpoch' in object) return true
+  // Other programs use these names too, so the values have to fit as well.
+  const { offset, timestamp } = object
+  const isPlaced = /^\d+$/.test(String(offset)) && ('topic' in object || 'partition' in object)
+  return isPlaced && !isInSeconds(timestamp)
+}
+
+export const isInSeconds = (timestamp: unknown): timestamp is number =>
+  typeof timestamp === 'number' && timestamp >= 0 && timestamp < secondsMax
 
 /** `topic` is the topic that receives the record. */
 export function findLosses(object: Record<string, unknown>, topic: string): Loss[] {
   const losses: Loss[] = []
   const { timestamp } = object
-  if (typeof timestamp === 'number' && timestamp >= 0 && timestamp < secondsMax) {
+  if (isInSeconds(timestamp)) {
     const day = new Date(timestamp).toISOString().slice(0, 10)
     losses.push({
       kind: 'seconds',

@@ -193,6 +193,26 @@ test.each([
     '{"value":1}\n{"key":"a"}',
     'line 2 is read as a whole record and has no "value"',
   ],
+  [
+    'an object without a value at the end of a long input',
+    piped,
+    `${'{"value":1}\n'.repeat(3000)}{"key":"a"}`,
+    'line 3001 is read as a whole record and has no "value"',
+  ],
+  [
+    'a timestamp in seconds at the end of a long input',
+    piped,
+    `${'{"value":"\\n"}\n'.repeat(3000)}{"value":1,"timestamp":1798364000}`,
+    'line 3001 is read as a whole record and has the timestamp',
+  ],
+  ['own JSON with a topic and an offset', piped, '{"topic":"news","offset":20}', 'empty record'],
+  ['an offset that is no position', piped, '{"topic":"a","offset":0.5,"value":1}', '--input plain'],
+  [
+    'a timestamp in seconds beside a position',
+    piped,
+    '{"partition":0,"offset":3,"timestamp":1798364000,"value":1}',
+    'has the timestamp 1798364000',
+  ],
   ['a field that is not stored', piped, '{"topic":"news","value":1}', '"topic"'],
   [
     'records that retention deletes',

@@ -42,6 +42,7 @@ import { Feed } from './feed.ts'
 import { InputReader, rejectInput, type Source, sourceFromRecords } from './input.ts'
 import { isEmptyTopic, KeyLayoutWarning } from './key-layout.ts'
 import { LookAhead } from './look-ahead.ts'
+import { OwnJsonWarning } from './own-json.ts'
 import { checkHead, planPartitions, type Rules } from './preflight.ts'
 import {
   listGivenRecords,
@@ -129,7 +130,9 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
     : null
   let source = encoding?.draft ?? opened
   const { isJson } = source
-  const makeParts = isJson ? () => new JsonParts() : makeLineParts
+  const ownJson = source.mayBeOwnJson ? new OwnJsonWarning(topic, warn) : null
+  const makeJsonParts = () => ownJson?.watch(new JsonParts()) ?? new JsonParts()
+  const makeParts = isJson ? makeJsonParts : makeLineParts
   let topicRules: Promise<TopicRules> | undefined
   const readRules = () => (topicRules ??= readTopicRules(cluster, topic))
   let highestPartition = -1
@@ -191,19 +194,17 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
     isSync: options.has('sync'),
     progress,
     tellsHowFar: isJson || !isKafkas,
-    // Keeping records from 1970 forever would be the wrong fix for timestamps in seconds.
-    retention:
-      isJson && !opened.losses?.has('seconds')
-        ? new RetentionWarning({
-            tool: consoleProducerDeclaration.name,
-            readRetentionMs: () =>
-              readRules().then(({ retentionMs }) => retentionMs, ignoreKafkaError),
-            mayBeOwnJson: opened.losses != null,
-            clusterOptions: clusterOptionsOf(options),
-            topic,
-            machine,
-          })
-        : null,
+    retention: isJson
+      ? new RetentionWarning({
+          tool: consoleProducerDeclaration.name,
+          readRetentionMs: () =>
+            readRules().then(({ retentionMs }) => retentionMs, ignoreKafkaError),
+          ownJson,
+          clusterOptions: clusterOptionsOf(options),
+          topic,
+          machine,
+        })
+      : null,
     // A script that runs Kafka's tool against a named cluster gets the partitions that it asks for.
     keyLayout:
       partition === undefined && !isKafkas ? new KeyLayoutWarning({ topic, isEmpty, warn }) : null,

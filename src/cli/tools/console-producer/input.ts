@@ -15,12 +15,10 @@ import { kafkaException } from '../../../record-input/reader.ts'
 import { ValuesOnly } from '../../../record-input/values-only.ts'
 import { elementsOf, isJson, withoutBlanks } from '../../../record-json/json-text.ts'
 import { convertKcatJson } from '../../../record-json/kcat-json.ts'
-import type { Loss } from '../../../record-json/own-json.ts'
 import { isRecordJson } from '../../../record-json/record-json.ts'
 import type { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
 import { type Head, LookAhead, replayChunks } from './look-ahead.ts'
-import { warnOfOwnJson } from './own-json.ts'
 import {
   parseAddedHeaders,
   parseSeparator,
@@ -39,8 +37,8 @@ export interface Source {
   readonly isJson: boolean
   /** The beginning of `input`, if it has been read already. */
   readonly head?: Head
-  /** Set if the records may be the user's own JSON: what the user was warned about. */
-  readonly losses?: ReadonlySet<Loss['kind']> | null
+  /** Whether only their field names show that the objects are records. */
+  readonly mayBeOwnJson?: boolean
 }
 
 export type InputFormat = 'auto' | 'plain' | 'jsonl' | 'kcat' | 'file'
@@ -152,11 +150,10 @@ export class InputReader {
     const isEmpty = items === 'record' && bytes.length === 0
     if ((items === 'record' || items === 'kcat') && !isEmpty) {
       this.#refuseWrapping()
-      const topic = this.#options.text('topic')!
-      const losses = items === 'record' ? warnOfOwnJson(bytes, topic, this.#reading.warn) : null
+      const mayBeOwnJson = items === 'record'
       const makeCutter = (limit?: number) =>
         this.#addHeaders(items === 'kcat' ? convertKcat(cutObjects(limit)) : new JsonCutter(limit))
-      return { input: this.#decode(ahead), head, makeCutter, isJson: true, losses }
+      return { input: this.#decode(ahead), head, makeCutter, isJson: true, mayBeOwnJson }
     }
     const isDocument = () => head.isComplete && isJson(bytes.toString())
     const hasKeys = this.#options.has('key-separator')

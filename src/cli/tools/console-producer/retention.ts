@@ -7,13 +7,13 @@ import { durationText } from '../../../base/duration.ts'
 import { momentText } from '../../../base/moment.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import { commandName, type Machine } from '../../run/machine.ts'
-import { ownJsonHint } from './own-json.ts'
+import { type OwnJsonWarning, ownJsonHint } from './own-json.ts'
 
 interface Written {
   readonly tool: string
   /** Infinite if the topic doesn't delete records by age, or if the user may not know. */
   readonly readRetentionMs: () => Promise<number>
-  readonly mayBeOwnJson: boolean
+  readonly ownJson: OwnJsonWarning | null
   /** The options that connect the suggested command to this cluster. */
   readonly clusterOptions: string
   readonly topic: string
@@ -50,7 +50,9 @@ export class RetentionWarning {
   }
 
   #check(retentionMs: number): void {
-    const { tool, topic, clusterOptions, mayBeOwnJson, machine } = this.#written
+    const { tool, topic, clusterOptions, ownJson, machine } = this.#written
+    // Keeping records from 1970 forever would be the wrong fix for timestamps in seconds.
+    if (ownJson?.hasWarnedOfSeconds) return
     if (this.#isWarned || machine.clock.now() - this.#oldest <= retentionMs) return
     this.#isWarned = true
     warnAboutData(
@@ -59,7 +61,7 @@ export class RetentionWarning {
       `the topic ${topic} deletes records after ${durationText(retentionMs)} (retention.ms), and ` +
         `some of these are from ${momentText(this.#oldest)}. To keep them, run:`,
       `  ${machine.commands.of('configs')} ${clusterOptions}--alter --topic ${topic} --add-config retention.ms=-1`,
-      ...(mayBeOwnJson ? [ownJsonHint] : []),
+      ...(ownJson?.hasOwnObject ? [ownJsonHint] : []),
     )
   }
 }
