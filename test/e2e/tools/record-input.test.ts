@@ -255,7 +255,7 @@ test.each([
 
 test('produce warns if a replay puts a key into a second partition', async () => {
   const replay = onSix(`jackdaw produce T --key ann old && ${piped}`)
-  const { stderr } = await produce(replay, consumed('ann', 0))
+  const { stderr } = await produce(replay, consumed('ann', 2).repeat(10_001) + consumed('ann', 0))
   expect(stderr).toMatch(/"ann" into partition 0, but it belongs in partition 2.*--partition -1/s)
 })
 

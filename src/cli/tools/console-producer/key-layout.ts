@@ -7,8 +7,6 @@ import type { Cluster } from '../../../client/cluster.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 
-/** Another layout shows within a few keys, and hashing all of them would slow down the pipe. */
-const keysMax = 10_000
 const shownKeyBytes = 40
 
 type Target = {
@@ -21,7 +19,7 @@ type Target = {
 /** Prints the warning once. */
 export class KeyLayoutWarning {
   readonly #target: Target
-  #keysLeft = keysMax
+  #isWarned = false
 
   constructor(target: Target) {
     this.#target = target
@@ -29,16 +27,16 @@ export class KeyLayoutWarning {
 
   note({ source, spans, count }: Slices, partitions: Int32Array, partitionCount: number): void {
     const { topic, isEmpty, warn } = this.#target
-    for (let i = 0; i < count && this.#keysLeft > 0 && partitionCount > 1; i++) {
+    for (let i = 0; i < count && !this.#isWarned && partitionCount > 1; i++) {
       const start = spans[i * spanWidth]!
       if (start < 0 || partitions[i]! < 0) continue
-      this.#keysLeft--
-      const key = source.subarray(start, spans[i * spanWidth + 1])
-      const usual = partitionForKey(key, partitionCount)
+      const end = spans[i * spanWidth + 1]!
+      const usual = partitionForKey(source, partitionCount, start, end)
+      if (usual === partitions[i]) continue
+      const key = source.subarray(start, end)
       // librdkafka hashes keys with CRC-32, and an empty topic may as well get that layout.
-      if (usual === partitions[i] || (isEmpty && crc32(key) % partitionCount === partitions[i]))
-        continue
-      this.#keysLeft = 0
+      if (isEmpty && crc32(key) % partitionCount === partitions[i]) continue
+      this.#isWarned = true
       const shown = JSON.stringify(Buffer.from(key.subarray(0, shownKeyBytes)).toString())
       warn(
         `the input puts the key ${shown} into partition ${partitions[i]}, but it belongs in partition ${usual} of ${topic}, which has ${plural(partitionCount, 'partition')}`,
