@@ -268,6 +268,13 @@ test.each([
     /record 2 .* 201 bytes/,
     'x'.repeat(130),
   ],
+  [
+    'max.message.bytes=300',
+    `${piped} -z gzip`,
+    `a\n${Array.from({ length: 100 }, (_, i) => crc32(`${i}`)).join('')}\nb\n`,
+    /record 2 is too large/,
+    'x'.repeat(5000),
+  ],
   ['cleanup.policy=compact', `${piped} -K:`, 'a:1\nb\nc:3\n', /record 2 has no key/, 'a:1'],
 ])('produce writes nothing if a record violates %s', async (config, line, input, error, fits) => {
   const { topic, code, stderr } = await produce(

@@ -139,17 +139,12 @@ async function produce(tool: string, options: Options, machine: Machine): Promis
   // Kafka's tool sends the lines before a faulty one, and typed lines can't wait.
   const isStrict = isForPerson(machine) && (isJson || machine.verb !== undefined)
   if (isStrict && !stdin.isTerminal) {
-    const prepareRules = async (): Promise<Rules> => {
-      const rules = await readRules()
-      // The topic's size limit applies after compression.
-      const isCompressed = configs.get('compression.type') !== 'none'
-      return {
-        limits: producer.settings,
-        topic: isCompressed ? { ...rules, batchBytesMax: Number.POSITIVE_INFINITY } : rules,
-        now: machine.clock.now(),
-        clusterOptions: clusterOptionsOf(options),
-      }
-    }
+    const prepareRules = async (): Promise<Rules> => ({
+      limits: producer.settings,
+      topic: await readRules(),
+      now: machine.clock.now(),
+      clusterOptions: clusterOptionsOf(options),
+    })
     ;({ source, highestPartition } = await checkSource(source, makeParts(), {
       options,
       machine,

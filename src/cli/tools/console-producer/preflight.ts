@@ -9,9 +9,11 @@ import {
   sizeMargin,
   spanSizeMax,
 } from '../../../client/producer/record-size.ts'
+import type { ProducerSettings } from '../../../client/producer/settings.ts'
 import { orThrow } from '../../../client/result.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
-import { spanWidth } from '../../../protocol/batch/spans.ts'
+import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
+import { BatchWriter } from '../../../protocol/batch/writer.ts'
 import type { CutLines, Cutter, Parts } from '../../../record-input/parts.ts'
 import { isMissing } from '../../connect/missing-topics.ts'
 import type { Head } from './look-ahead.ts'
@@ -24,7 +26,7 @@ const createdPartitionsMax = 1000
 type SizeLimits = Parameters<typeof sizeError>[1]
 
 export type Rules = {
-  readonly limits: SizeLimits
+  readonly limits: SizeLimits & Pick<ProducerSettings, 'compression' | 'compressionLevel'>
   readonly topic: TopicRules
   readonly now: number
   /** The options that connect a suggested command to this cluster. */
@@ -52,7 +54,8 @@ export function checkHead(
     for (let i = 0; mayBeLarge && i < count; i++) {
       const size = spanSizeMax(spans, i)
       if (size > sizeMax) throw rejectSize(recordCount + i + 1, size, limits)
-      const batchBytes = singleBatchSize(size)
+      if (singleBatchSize(size) <= topic.batchBytesMax) continue
+      const batchBytes = measureBatch(slices, i, limits)
       if (batchBytes > topic.batchBytesMax)
         throw rejectForTopic(recordCount + i + 1, batchBytes, rules)
     }
@@ -75,6 +78,23 @@ export function checkHead(
   const last = isComplete ? cutter.finish() : null
   if (last !== null) check(last)
   return highest
+}
+
+/** The size of a batch with this record alone. The topic's limit applies after compression. */
+function measureBatch(
+  slices: Slices,
+  index: number,
+  { compression, compressionLevel }: Rules['limits'],
+): number {
+  const writer = new BatchWriter(0, { once: true })
+  const base = Math.max(slices.timestamps?.[index] ?? 0, 0)
+  writer.appendSpans(
+    slices,
+    { from: index, to: index + 1 },
+    { times: { base, preset: base }, sizeMax: 0 },
+  )
+  const level = compressionLevel === undefined ? {} : { compressionLevel }
+  return writer.build({ compression, ...level, baseTimestamp: BigInt(base) }).length
 }
 
 function rejectSize(number: number, size: number, limits: SizeLimits): ToolError {
