@@ -1,7 +1,7 @@
 /** CreateAcls and DeleteAcls (KIP-140, KIP-801). */
 
 import { uuidFrom } from '../base/uuid.ts'
-import { findRangeError, isRange, rangesUnsupported } from '../protocol/acl-hosts.ts'
+import { findHostError, isRange, rangesUnsupported } from '../protocol/acl-hosts.ts'
 import {
   type Acl,
   type AclFilter,
@@ -87,10 +87,9 @@ function check(acl: Acl): void {
 }
 
 function checkHost({ image }: Step, host: string): void {
-  if (host === '') refuse('INVALID_REQUEST', 'Host pattern cannot be null or empty')
-  if (!isRange(host)) return
-  if (!recordVersions(image).aclHostRanges) refuse('UNSUPPORTED_VERSION', rangesUnsupported)
-  const error = findRangeError(host)
+  if (isRange(host) && !recordVersions(image).aclHostRanges)
+    refuse('UNSUPPORTED_VERSION', rangesUnsupported)
+  const error = findHostError(host)
   if (error !== null) refuse('INVALID_REQUEST', error)
 }
 

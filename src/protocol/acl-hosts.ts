@@ -12,8 +12,10 @@ export const rangesLevel = 32
 export const rangesUnsupported =
   'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.'
 
-/** Kafka's message for a malformed range, or null. */
-export function findRangeError(host: string): string | null {
+/** Kafka's message for an empty host or a malformed range, or null. */
+export function findHostError(host: string): string | null {
+  if (host === '') return 'Host pattern cannot be null or empty'
+  if (!isRange(host)) return null
   const range = parseRange(host)
   return typeof range === 'string' ? `Invalid CIDR notation '${host}': ${range}` : null
 }

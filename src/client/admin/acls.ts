@@ -1,12 +1,7 @@
 /** Access control entries (KIP-140). */
 
 import { pollUntil } from '../../host/clock.ts'
-import {
-  findRangeError,
-  isRange,
-  rangesLevel,
-  rangesUnsupported,
-} from '../../protocol/acl-hosts.ts'
+import { findHostError, isRange, rangesLevel, rangesUnsupported } from '../../protocol/acl-hosts.ts'
 import { type Acl, type AclFilter, aclPermissions, aclResourceTypes } from '../../protocol/acls.ts'
 import { createAcls as createApi } from '../../protocol/apis/create-acls.ts'
 import { deleteAcls as deleteApi } from '../../protocol/apis/delete-acls.ts'
@@ -44,22 +39,24 @@ export async function describeAcls(
   })
 }
 
-/** Throws the error that the controller would return for a range of hosts. */
+/** Throws the error that the controller would return for a host. */
 export async function validateAcls(cluster: Cluster, acls: readonly Acl[]): Promise<void> {
-  const ranges = acls.map(({ host }) => host).filter(isRange)
-  if (ranges.length === 0) return
+  const hosts = acls.map(({ host }) => host).filter((host) => host === '' || isRange(host))
+  if (hosts.length === 0) return
   const { features } = await describeFeatures(cluster)
   const version = features.find(({ name }) => name === 'metadata.version')
   // Older releases store any text as a host.
   if (version === undefined || version.maxVersion < rangesLevel) return
   // A broker learns of an upgrade a moment after the controller has confirmed it.
-  const isEnabled = await pollUntil(
-    cluster.settings.host.clock,
-    async () => (await readFeatureLevel(cluster, 'metadata.version')) >= rangesLevel,
-    { timeoutMs: 500, intervalMs: 50 },
-  )
-  if (!isEnabled) throw new KafkaError('UNSUPPORTED_VERSION', rangesUnsupported)
-  const error = ranges.map(findRangeError).find((text) => text !== null)
+  const isSupported =
+    !hosts.some(isRange) ||
+    (await pollUntil(
+      cluster.settings.host.clock,
+      async () => (await readFeatureLevel(cluster, 'metadata.version')) >= rangesLevel,
+      { timeoutMs: 500, intervalMs: 50 },
+    ))
+  if (!isSupported) throw new KafkaError('UNSUPPORTED_VERSION', rangesUnsupported)
+  const error = hosts.map(findHostError).find((text) => text !== null)
   if (error !== undefined) throw new KafkaError('INVALID_REQUEST', error)
 }
 

@@ -26,6 +26,12 @@ test.each([
   expect((await session.sh('jackdaw acls --list')).stdout).toBe('')
 })
 
+test('acls stores nothing if a DENY on the cluster has an empty host', async () => {
+  const { code, stdout } = await session.sh(`${add} --cluster --deny-host ''`)
+  expect([code, stdout]).toEqual([1, expect.stringContaining('cannot be null or empty')])
+  expect((await session.sh('jackdaw acls --list')).stdout).toBe('')
+})
+
 test('apply creates no topic if the cluster would reject an ACL', async () => {
   writeFileSync(
     join(session.folder, 'all.yaml'),
