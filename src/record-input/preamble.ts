@@ -4,13 +4,16 @@ import { kafkaException } from './reader.ts'
 const preambleLinesMax = 50
 const comment = /^(\/\/|\/\*|#|--|<!--|```|~~~)|(\*\/|-->)$/
 const jsonStart = /^(\[\s*)*\{\s*"|^\[\s*([\n\r]\s*["\d[-]|["\d-].*,[ \t]*[\n\r])/
+const leadingComment = /^\s*(\/\*.*?\*\/|<!--.*?-->)[ \t]*(?=[[{])/
 const closingFence = /(```|~~~)\s*$/
 
 /**
  * Throws if the text is a JSON document behind a comment, a title or a Markdown fence. As plain
  * text, each of its lines would become a record. A log that merely contains JSON passes.
  */
-export function refuseJsonAfterText(text: string, isComplete: boolean): void {
+export function refuseJsonAfterText(input: string, isComplete: boolean): void {
+  // A comment that shares its line with the JSON is treated as if it had the line before.
+  const text = input.replace(leadingComment, '$&\n')
   const lines = text.split(/\r\n|\r|\n/, preambleLinesMax).map((line) => line.trim())
   const index = lines.findIndex((line) => /^[[{]/.test(line))
   if (index < 1) return
@@ -25,6 +28,6 @@ export function refuseJsonAfterText(text: string, isComplete: boolean): void {
     : followsComment || isDocument
   if (!isSplit) return
   throw kafkaException(
-    `Line ${index + 1} starts a JSON document, but the input starts with text. Remove the lines around the JSON, or use --input plain to write each line as it is`,
+    `Line ${text === input ? index + 1 : index} starts a JSON document, but the input starts with text. Remove the lines around the JSON, or use --input plain to write each line as it is`,
   )
 }

@@ -29,6 +29,7 @@ test.each([
   ['a comment', `// orders\n${array}`],
   ['a block comment', `/*\r\n * orders\r\n */\r\n\r\n${array}`],
   ['a Markdown fence', `Here you are:\n\`\`\`json\n${array}\`\`\`\nAnything else?\n`],
+  ['a comment on the same line', `/* orders */ ${array}`],
   ['a title', `Orders\n${array}`],
   ['a comment, with formatted objects', '# orders\n{\n  "id": 1\n}\n{\n  "id": 2\n}\n'],
   ['a comment, with scalars', '// ids\n[\n  1,\n  2\n]\n'],
