@@ -56,6 +56,8 @@ test('consume, find and the UIs mark or leave out exactly the records of aborted
   const dump = await session.sh('jackdaw consume t --to end')
   expect(readValues(dump.stdout)).toEqual({ commit: 140 })
   expect(dump.stderr).toContain('partition 0 of t has an open transaction')
+  const timedOut = await session.sh('jackdaw consume t --offset latest --timeout-ms 100')
+  expect(timedOut.stderr).toContain('partition 0 of t has an open transaction')
   const asked = await session.sh('jackdaw consume t --to end --isolation-level read_uncommitted')
   expect(readValues(asked.stdout)).toEqual({ commit: 140, abort: 140, open: 70 })
   expect(asked.stderr).toContain('the output includes 140 aborted records')

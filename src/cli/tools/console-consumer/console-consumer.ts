@@ -28,6 +28,7 @@ import { Consumption, type Ending, type RecordSchemas } from './consume.ts'
 import { consoleConsumerDeclaration } from './declaration.ts'
 import { tellOtherMembers } from './other-members.ts'
 import { matchKeys } from './select/conditions.ts'
+import { listHeldBack } from './select/open-transactions.ts'
 import { findOwnStart } from './select/selection.ts'
 import { startReading } from './select/start-reading.ts'
 import { consumerSettings, type Settings } from './settings.ts'
@@ -186,6 +187,9 @@ async function consume({
     progress?.clear()
     tellEnding(ending, opened, machine)
     if (ending.kind === 'failed' && !isTimeout(ending.error)) code = failureCode(machine)
+    else if (ending.kind === 'failed' && isOwnCommand && bounds === null) {
+      for (const text of await listHeldBack(consumer)) warn(text)
+    }
   } finally {
     progress?.clear()
     untold()

@@ -10,6 +10,7 @@ import type { Cluster } from '../../../../client/cluster.ts'
 import { orThrow } from '../../../../client/result.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
 import { startOfLast } from '../../../../inspect/messages/last-records.ts'
+import { describeHeldBack } from './open-transactions.ts'
 import type { Selection } from './selection.ts'
 
 export type Range = TopicPartition & {
@@ -42,11 +43,7 @@ export async function findRanges(
   const logEnds = await lookUp('latest', 'read_uncommitted')
   const ends = isolationLevel === 'read_committed' ? await lookUp('latest') : logEnds
   for (const [partition, end] of ends) {
-    if (follows || end >= logEnds.get(partition)!) continue
-    warn(
-      `partition ${partition} of ${topic} has an open transaction, so the records from offset ` +
-        `${end} on aren't included; to read them now, add --isolation-level read_uncommitted`,
-    )
+    if (!follows && end < logEnds.get(partition)!) warn(describeHeldBack({ topic, partition }, end))
   }
   const begins = await lookUp('earliest')
   /** Where no record is that recent yet, the result is the end of the log. */
