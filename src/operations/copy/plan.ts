@@ -4,7 +4,7 @@ import { groupBy } from '../../base/group-by.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
 import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
-import { recordTimes } from '../../client/admin/record-times.ts'
+import { findFirstRecords } from '../../client/admin/record-times.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
 import { type TopicPartition, withoutRepeats } from '../../client/topic-partition.ts'
@@ -40,7 +40,7 @@ export type Plan = {
   readonly offsets: bigint
   /** The size of the stored records. Null if the cluster does not report it. */
   readonly bytes: number | null
-  /** The timestamp of the first record. Null if there are no records. */
+  /** The timestamp of the first committed record. Null if there are no records. */
   readonly firstTime: number | null
 }
 
@@ -166,9 +166,11 @@ async function findFirstTime(
   const places = ranges
     .filter(({ partition }, index) => partition !== ranges[index - 1]?.partition)
     .map((range) => ({ ...range, offset: range.start }))
-  const times = [...(await recordTimes(cluster, places)).values()].flatMap((time) =>
-    time.ok && time.value !== null && time.value >= 0n ? [Number(time.value)] : [],
-  )
+  const found = await findFirstRecords(cluster, places, { isolationLevel })
+  const times = [...found.values()].flatMap((first) => {
+    const timestamp = first.ok ? first.value.timestamp : null
+    return timestamp !== null && timestamp >= 0n ? [Number(timestamp)] : []
+  })
   return times.length === 0 ? null : Math.min(...times)
 }
 

@@ -703,6 +703,19 @@ describe('what the target does after a copy', () => {
     )
   })
 
+  test('old records are refused if only an aborted recent one precedes them', async () => {
+    await create(a, 'retried')
+    await write(a, 'retried', ['aborted'], { transactionalId: 'retried' })
+    await fenceProducer(a.cluster, 'retried')
+    const old = { value: Buffer.from('old'), timestamp: Date.now() - 30 * 86_400_000 }
+    await write(a, 'retried', [old])
+    await retryUntil(
+      () => read(a, 'retried'),
+      ({ length }) => length === 1,
+    )
+    expect(await copy('retried')).toEqual(outcome('refused', '--keep'))
+  })
+
   test('the plan names the records without a key that a compacted target would reject', async () => {
     await create(a, 'keyless')
     const keyed = { key: Buffer.from('k'), value: Buffer.from('v') }
