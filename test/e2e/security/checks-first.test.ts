@@ -54,3 +54,7 @@ test('produce works for a user who may write but not describe configs', async ()
     stderr: '',
   })
 })
+
+test.each(['--until-lag 0', '--max-lag 0'])('lag %s warns if it sees no group', async (gate) => {
+  expect((await session.sh(`jackdaw lag ${gate}`)).stderr).toContain('no lag was measured')
+})

@@ -41,6 +41,8 @@ export async function lag(request: Run): Promise<number> {
   machine.stdout.write(shown([measurement.sample], request))
   const violations = listViolations(measurement, limits)
   for (const violation of violations) machine.stderr.write(`${violation}\n`)
+  const isGate = options.has('max-lag') || options.has('max-time-lag')
+  if (isGate && violations.length === 0) warnIfNothingChecked(measurement.sample, machine)
   return violations.length === 0 ? 0 : 1
 }
 
@@ -79,6 +81,13 @@ function listViolations({ sample, scope }: Measurement, limits: Limits): string[
     ...unmeasured.map(({ group }) => formatNoPartitions(group, scope)),
     ...idleTopics.map((topic) => `no lag was measured for ${topic}`),
   ]
+}
+
+/** A broker silently leaves out the groups and topics that the user may not describe. */
+function warnIfNothingChecked({ groups, rows }: LagSample, { stderr }: Machine): void {
+  if (rows.length > 0) return
+  const reason = groups.length === 0 ? 'no groups' : 'no committed offsets or assigned partitions'
+  stderr.write(`no lag was measured: there are ${reason}, or you may not describe them\n`)
 }
 
 function listGroupsWithoutRows({ groups, rows }: LagSample): LagSample['groups'] {
@@ -197,6 +206,7 @@ async function until(request: Run, measure: Measure): Promise<number> {
       if (look.ok) stdout.write(shown([look.sample], request))
       for (const each of found) stderr.write(`${each}\n`)
       if (found.length > 0) stderr.write(`not reached within ${admin.timeoutMs} ms (--timeout)\n`)
+      else if (look.ok) warnIfNothingChecked(look.sample, machine)
       return found.length === 0 ? 0 : 1
     }
     const signal = await Promise.race([pause(clock, Math.min(intervalMs, left)), stopped])
