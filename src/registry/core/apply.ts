@@ -1,6 +1,7 @@
 /** Applies a `_schemas` record to the state, both live and on replay. */
 import { schemaGuid } from '../../schemas/guid.ts'
 import type { RegistryRecord, SchemaVersion } from './records.ts'
+import { forget, remember } from './remembered.ts'
 import {
   type ContextIds,
   guidKey,
@@ -22,7 +23,7 @@ export function apply(
   switch (record.kind) {
     case 'SCHEMA':
       if (record.value !== null) return putSchema(state, record.value, timestamp)
-      removeSchema(state, state.subjects.get(record.subject)?.get(record.version))
+      deletePermanently(state, state.subjects.get(record.subject)?.get(record.version))
       return
     case 'DELETE_SUBJECT':
       for (const schema of versionsOf(state, record.subject)) {
@@ -35,7 +36,7 @@ export function apply(
       if (record.value === null) return
       for (const subject of subjectsWithin(state, record.subject)) {
         for (const schema of versionsOf(state, subject)) {
-          if (schema.deleted) removeSchema(state, schema)
+          if (schema.deleted) deletePermanently(state, schema)
         }
       }
       return
@@ -70,8 +71,16 @@ function putSchema(
     )
   }
   removeSchema(state, state.subjects.get(value.subject)?.get(value.version))
-  addSchema(state, { ...value, guid: schemaGuid({ ...value, canonical: value.schema }), timestamp })
+  const schema = { ...value, guid: schemaGuid({ ...value, canonical: value.schema }), timestamp }
+  addSchema(state, schema)
+  remember(state, schema)
   return undefined
+}
+
+function deletePermanently(state: RegistryState, schema: StoredSchema | undefined): void {
+  if (schema === undefined) return
+  removeSchema(state, schema)
+  forget(state, schema)
 }
 
 export function addSchema(state: RegistryState, schema: StoredSchema): void {

@@ -2,6 +2,7 @@
 import { type ReferencedSchema, SchemaError } from '../../schemas/format.ts'
 import type { SchemaReference } from '../../schemas/guid.ts'
 import { type GivenReference, isComplete } from './contract.ts'
+import { findByAlias } from './remembered.ts'
 import { findVersion, type RegistryState } from './state.ts'
 import { resolveSubject } from './subject-name.ts'
 
@@ -32,7 +33,9 @@ export function resolveReferences(
       }
       const { name, version } = reference
       const target = resolveSubject(subject, reference.subject)
-      const found = findVersion(state, target, version, { withDeleted: !isNew })
+      const found =
+        findVersion(state, target, version, { withDeleted: !isNew }) ??
+        (isNew ? undefined : findByAlias(state, target))
       if (found === undefined) {
         throw new SchemaError(
           `No schema reference found for subject "${target}" and version ${version}`,

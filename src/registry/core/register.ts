@@ -6,6 +6,7 @@ import { type CanonicalSchema, canonicalize, type GivenSchema, isBlank } from '.
 import { findId, inheritContract, isEquivalent, lookUpExactly } from './look-up.ts'
 import type { RegistryRecord, SchemaVersion } from './records.ts'
 import { invalidSchema, notPermitted, Refusal } from './refusal.ts'
+import { findFormerId } from './remembered.ts'
 import type { Settings } from './settings.ts'
 import {
   findVersion,
@@ -118,7 +119,7 @@ export function addVersion(
     subject,
     version,
     deleted: false,
-    id: id ?? nextId(state, subject),
+    id: id ?? findFormerId(state, { ...content, subject }) ?? nextId(state, subject),
   }
   return {
     records: [

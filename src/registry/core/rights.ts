@@ -18,10 +18,17 @@ export interface Rights {
 export const topicOf = (subject: string): string =>
   parseSubject(subject).name.replace(/-(key|value)$/, '')
 
+/** The subjects that `visibleTo` asks about. They may repeat. */
+export function* listKnownSubjects(state: RegistryState): Iterable<string> {
+  yield* state.subjects.keys()
+  for (const { schema } of state.remembered.values()) yield schema.subject
+}
+
 /** The part of the state that the caller may see. */
 export function visibleTo(rights: Rights, state: RegistryState): RegistryState {
-  const visible = emptyState(highestIdsOf(state))
   const maySee = (subject: string) => rights.mayRead(topicOf(subject))
+  const remembered = [...state.remembered].filter(([, { schema }]) => maySee(schema.subject))
+  const visible = emptyState(highestIdsOf(state), remembered)
   for (const [subject, versions] of state.subjects) {
     if (!maySee(subject)) continue
     for (const schema of versions.values()) addSchema(visible, schema)

@@ -19,6 +19,13 @@ export interface StoredSchema extends SchemaVersion {
   readonly timestamp: number
 }
 
+/** A schema whose ID clients may have cached. See `remembered.ts`. */
+export interface RememberedSchema {
+  readonly schema: StoredSchema
+  /** The ID that each of its references stood for, or null if that isn't known. */
+  readonly referencedIds: readonly (number | null)[]
+}
+
 /** Each context has its own ids. */
 export interface ContextIds {
   /** By ID, then by subject. */
@@ -39,13 +46,18 @@ export interface RegistryState {
   /** By subject or context. The default context's key is the empty string. */
   readonly settings: Map<string, Settings>
   readonly modes: Map<string, Mode>
+  /** By `rememberedKey`. It includes the schemas that are still in the topic. */
+  readonly remembered: Map<string, RememberedSchema>
 }
 
 /**
  * `highestIds` preserves IDs whose records are gone, after a rollback or the compaction of a
- * deleted schema. Clients may have cached these IDs, so they're never reused.
+ * deleted schema. Clients may have cached these IDs, so no other schema gets them.
  */
-export const emptyState = (highestIds: HighestIds = new Map()): RegistryState => {
+export const emptyState = (
+  highestIds: HighestIds = new Map(),
+  remembered: Iterable<[string, RememberedSchema]> = [],
+): RegistryState => {
   const ids = [...highestIds].map(([context, id]) => [context, newContextIds(id)] as const)
   return {
     subjects: new Map(),
@@ -54,6 +66,7 @@ export const emptyState = (highestIds: HighestIds = new Map()): RegistryState =>
     referrers: new Map(),
     settings: new Map(),
     modes: new Map(),
+    remembered: new Map(remembered),
   }
 }
 

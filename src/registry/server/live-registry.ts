@@ -10,7 +10,13 @@ import { answer, refusalResponse } from '../core/answer.ts'
 import { chooseType } from '../core/media-types.ts'
 import { notPermitted, Refusal, schemaTooLarge } from '../core/refusal.ts'
 import type { RegistryIdentity, RegistryRequest, RegistryResponse } from '../core/request.ts'
-import { ensureMayWrite, type Rights, topicOf, visibleTo } from '../core/rights.ts'
+import {
+  ensureMayWrite,
+  listKnownSubjects,
+  type Rights,
+  topicOf,
+  visibleTo,
+} from '../core/rights.ts'
 import type { Callers, RegistryLogin } from './callers.ts'
 import type { Leadership } from './leadership.ts'
 import type { SchemaTopic } from './schema-topic.ts'
@@ -67,7 +73,7 @@ export class LiveRegistry {
       if (request.method === 'GET' || request.method === 'HEAD') await this.#waitBriefly(reading)
       else await reading
       const { state } = this.#topic
-      const rights = await this.#rightsOf(request, state.subjects.keys())
+      const rights = await this.#rightsOf(request, listKnownSubjects(state))
       const seen = rights === null ? state : visibleTo(rights, state)
       const { records, response } = answer(seen, request, this.#identity)
       if (records.length === 0) return response

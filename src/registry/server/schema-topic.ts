@@ -55,7 +55,7 @@ export class SchemaTopic {
 
   constructor(cluster: Cluster, warn: (text: string) => void, memory: IdMemory | null = null) {
     this.#memory = memory
-    this.#state = emptyState(memory?.read())
+    this.#state = memory?.read() ?? emptyState()
     this.#cluster = cluster
     this.#warn = warn
     this.#reader = new TopicReader(cluster, name, { isCommittedOnly: false })
@@ -96,7 +96,7 @@ export class SchemaTopic {
   async #read(): Promise<void> {
     const before = this.#position
     await this.#readNew()
-    if (this.#position !== before) this.#memory?.write(highestIdsOf(this.#state))
+    if (this.#position !== before) this.#memory?.write(this.#state)
   }
 
   async #readNew(): Promise<void> {
@@ -162,9 +162,9 @@ export class SchemaTopic {
     this.#position = offset
   }
 
-  /** Clients keep the ids that they have seen, so no other schema gets them. */
+  /** Clients keep the ids that they have seen, so those keep their schemas. */
   #forget(): void {
-    this.#state = emptyState(highestIdsOf(this.#state))
+    this.#state = emptyState(highestIdsOf(this.#state), this.#state.remembered)
     this.#position = 0n
     this.#id = null
   }

@@ -111,7 +111,7 @@ test('startKafka reads records with a schema as JSON', async () => {
   }
 })
 
-test('after a rollback without it, no other schema gets an id that clients may still know', async () => {
+test('after a rollback without it, an id that clients may still know keeps its schema', async () => {
   const kafka = await startKafka()
   try {
     const url = kafka.schemaRegistryUrl
@@ -122,6 +122,8 @@ test('after a rollback without it, no other schema gets an id that clients may s
     await kafka.start(1)
     await kafka.rollback()
     expect(await register(url, 'later')).toBe(3)
+    await kafka.produce('undone', { value: Buffer.from([0, 0, 0, 0, 2]) })
+    expect(await kafka.records('undone')).toMatchObject([{ value: '{}', schema: 'undone v1' }])
   } finally {
     await kafka.stop()
   }

@@ -52,8 +52,8 @@ export function readAgain({ topic }: LiveRegistry) {
   }
 }
 
-/** Without the highest id that was ever given out, which may be gone from a compacted topic. */
-export const contentOf = ({ ids, ...state }: RegistryState) => ({
+/** Without what was ever given out, which may be gone from a compacted topic. */
+export const contentOf = ({ ids, remembered: _, ...state }: RegistryState) => ({
   ...state,
   ids: new Map(
     [...ids].flatMap(([context, { schemas }]) => (schemas.size > 0 ? [[context, schemas]] : [])),

@@ -6,7 +6,7 @@ import { runningRegistry } from '../../../cluster/registry.ts'
 import { securedIdentity } from '../../../cluster/secure.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { Callers } from '../../../registry/server/callers.ts'
-import { idMemory } from '../../../registry/server/id-memory.ts'
+import { IdMemory } from '../../../registry/server/id-memory.ts'
 import { serveHandedRegistry, serveRegistry } from '../../../registry/server/serve.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { parseListenPort } from '../../options/port.ts'
@@ -60,7 +60,7 @@ export async function registry(
 /** The registry of a local cluster. The broker that holds its port starts and ends it. */
 export async function serveSchemas({ machine, host, home }: Context): Promise<number> {
   const { host: address, port } = runningRegistry(host, home)!
-  const memory = idMemory(host.disk, registryIdsPath(home))
+  const memory = new IdMemory(host.disk, registryIdsPath(home))
   // It must not start brokers that have been stopped.
   const env = { ...machine.env, JACKDAW_NO_START: '1' }
   return withNamedCluster({ ...machine, env }, { home: home.root }, async (cluster) => {

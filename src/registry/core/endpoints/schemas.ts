@@ -1,10 +1,10 @@
 /** The `/schemas` endpoints: listing, and lookups by ID or GUID. */
 import { formats } from '../../../schemas/formats.ts'
 import { schemaNotFound } from '../refusal.ts'
+import { listRolledBack, resolveId } from '../remembered.ts'
 import { type Call, isSet, paginate, parsePathInteger, type Result } from '../request.ts'
 import { guidJson, idJson, versionJson, withRequestedFormat } from '../schema-json.ts'
 import {
-  findById,
   guidKey,
   listContextNames,
   type RegistryState,
@@ -69,7 +69,7 @@ function aliasesOf(
 
 function requestedSchema({ state, parts, query }: Call): StoredSchema {
   const id = parsePathInteger(parts[0]!)
-  const found = findById(state, id, normalizeSubject(query.get('subject') ?? ''))
+  const found = resolveId(state, id, normalizeSubject(query.get('subject') ?? ''))
   if (found === undefined) throw schemaNotFound(id)
   return found
 }
@@ -92,7 +92,7 @@ export const getTextById = (call: Call): Result => ({
 
 function versionsWithId(call: Call): StoredSchema[] {
   const id = parsePathInteger(call.parts[0]!)
-  const found = findById(call.state, id, normalizeSubject(call.query.get('subject') ?? ''))
+  const found = resolveId(call.state, id, normalizeSubject(call.query.get('subject') ?? ''))
   if (found === undefined) throw schemaNotFound()
   const schemas = schemasWithId(call.state, contextOf(found.subject), id)
   return paginate(
@@ -112,7 +112,7 @@ export const listVersionsWithId = (call: Call): Result => ({
 export function getByGuid(call: Call): Result {
   const guid = call.parts[0]!
   const [first] = idsWithGuid(call.state, guid)
-  const schema = first && findById(call.state, first.id, contextPrefix(first.context))
+  const schema = first && resolveId(call.state, first.id, contextPrefix(first.context))
   if (schema === undefined) throw schemaNotFound(guid)
   return { body: guidJson(withRequestedFormat(call, schema), { stored: schema }) }
 }
@@ -122,10 +122,14 @@ export const listIdsWithGuid = ({ state, parts }: Call): Result => ({
 })
 
 function idsWithGuid(state: RegistryState, guid: string): { context: string; id: number }[] {
-  return [defaultContext, ...listContextNames(state)].flatMap((context) =>
+  const live = [defaultContext, ...listContextNames(state)].flatMap((context) =>
     [...formats.values()].flatMap(({ type }) => {
       const id = state.ids.get(context)?.byGuid.get(guidKey(type, guid.toLowerCase()))
       return id === undefined ? [] : [{ context, id }]
     }),
   )
+  if (live.length > 0) return live
+  return listRolledBack(state, (schema) => schema.guid === guid.toLowerCase())
+    .slice(0, 1)
+    .map(({ schema }) => ({ context: contextOf(schema.subject), id: schema.id }))
 }

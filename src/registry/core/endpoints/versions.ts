@@ -1,6 +1,7 @@
 /** The endpoints that read and delete a subject's versions. */
 import { deleteVersion, findReferrers } from '../delete.ts'
 import { subjectNotFound } from '../refusal.ts'
+import { findByAlias } from '../remembered.ts'
 import { type Call, isSet, paginate, type Result } from '../request.ts'
 import { versionJson, withRequestedFormat } from '../schema-json.ts'
 import { hasSubjects, type StoredSchema, versionsOf } from '../state.ts'
@@ -10,7 +11,9 @@ import { findTags } from './tags.ts'
 
 function requestedVersion(call: Call): StoredSchema {
   const [subject = '', version = ''] = call.parts
-  return requireVersion(call.state, normalizeSubject(subject), version, isSet(call, 'deleted'))
+  const normalized = normalizeSubject(subject)
+  const aliased = findByAlias(call.state, normalized)
+  return aliased ?? requireVersion(call.state, normalized, version, isSet(call, 'deleted'))
 }
 
 export function getVersion(call: Call): Result {
