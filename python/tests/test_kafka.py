@@ -72,6 +72,11 @@ def test_value_with_a_schema_is_json(kafka: Kafka) -> None:
     assert order.value_bytes == encoded
 
 
+def test_repeated_and_binary_headers(kafka: Kafka) -> None:
+    kafka.produce("orders", "x", headers=[("a", "1"), ("a", "2"), ("b", b"\xff")])
+    assert kafka.records("orders")[0].headers == {"a": "2", "b": "\ufffd"}
+
+
 def test_errors_say_what_is_wrong(kafka: Kafka) -> None:
     kafka.create_topic("orders")
     with pytest.raises(JackdawError, match="already exists") as error:

@@ -1,5 +1,6 @@
 /** Writes records and waits for the result, for callers that don't stream. */
 import type { Header } from '../protocol/batch/headers.ts'
+import { missingPartition } from './admin/at-leaders.ts'
 import type { Cluster } from './cluster.ts'
 import type { Delivery, DeliveryFailure, ProducerOptions } from './producer/settings.ts'
 import { Producer } from './producer.ts'
@@ -16,7 +17,12 @@ export type OutgoingRecord = {
   readonly timestamp?: number | null | undefined
 }
 
-export type TopicRecords = { readonly topic: string; readonly records: Iterable<OutgoingRecord> }
+export type TopicRecords = {
+  readonly topic: string
+  readonly records: Iterable<OutgoingRecord>
+  /** The partitions that the records name. If one is missing, none of the records is written. */
+  readonly partitions?: Iterable<number>
+}
 
 export type Written = {
   readonly partition: number
@@ -72,8 +78,13 @@ export class RecordWriter {
     const producer = this.#producer
     const { clock } = this.cluster.settings.host
     const firstNumber = producer.recordCount
-    for (const { topic, records } of topics) {
+    for (const { topic, records, partitions = [] } of topics) {
       const target = await producer.topic(topic)
+      for (const partition of partitions) {
+        const count = target.partitionCount
+        const exists = Number.isInteger(partition) && partition >= 0 && partition < count
+        if (!exists) throw missingPartition({ topic, partition }, count)
+      }
       for (const { key, value, headers, partition, timestamp } of records) {
         const hasRoom = target.append(timestamp ?? clock.now(), key, value, headers, partition)
         if (!hasRoom) await producer.room()

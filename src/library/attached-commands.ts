@@ -10,14 +10,8 @@ import { elementsOf, membersOf } from '../record-json/json-text.ts'
 import { readRecordJson } from '../record-json/record-json.ts'
 import type { ExistingKafka } from './existing-kafka.ts'
 import type { AttachedKafka } from './kafka.ts'
-import type {
-  Failure,
-  FailureOptions,
-  KafkaOptions,
-  KafkaRecord,
-  NewRecord,
-  ReadOptions,
-} from './types.ts'
+import type { ReadRecord } from './read.ts'
+import type { Failure, FailureOptions, KafkaOptions, NewRecord, ReadOptions } from './types.ts'
 
 interface Request {
   readonly command: string
@@ -208,8 +202,10 @@ function newRecord(json: string): NewRecord {
   }
 }
 
-/** Bytes are left out if they are the text in UTF-8. */
-function recordJson({ keyBytes, valueBytes, headerBytes, ...record }: KafkaRecord) {
+/** Bytes are left out if they are the text in UTF-8, and the list if `headers` says the same. */
+function recordJson({ keyBytes, valueBytes, headerBytes, headerList, ...record }: ReadRecord) {
+  const names = Object.keys(record.headers)
+  const needsList = headerList.some(([name], index) => name !== names[index])
   const binaryHeaders = Object.entries(headerBytes)
     .filter(([name, bytes]) => !isText(record.headers[name]!, bytes))
     .map(([name, bytes]) => [name, base64(bytes!)])
@@ -218,7 +214,13 @@ function recordJson({ keyBytes, valueBytes, headerBytes, ...record }: KafkaRecor
     ...(!isText(record.key, keyBytes) && { keyBytes: base64(keyBytes!) }),
     ...(!isText(record.value, valueBytes) && { valueBytes: base64(valueBytes!) }),
     ...(binaryHeaders.length > 0 && { headerBytes: Object.fromEntries(binaryHeaders) }),
+    ...(needsList && { headerList: headerList.map(headerJson) }),
   }
+}
+
+function headerJson([key, bytes]: ReadRecord['headerList'][number]) {
+  const value = bytes?.toString() ?? null
+  return { key, value, ...(!isText(value, bytes) && { valueBytes: base64(bytes!) }) }
 }
 
 const isText = (text: string | null, bytes: Uint8Array | null) =>

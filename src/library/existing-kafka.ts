@@ -15,8 +15,8 @@ import { ClusterError } from '../cluster/brokers.ts'
 import { describeError } from '../protocol/describe-error.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { listNewTopics } from './new-topics.ts'
-import { createDecoderFactory, type OffsetRange, readTopic } from './read.ts'
-import type { KafkaOptions, KafkaRecord, NewRecord, ReadOptions } from './types.ts'
+import { createDecoderFactory, type OffsetRange, type ReadRecord, readTopic } from './read.ts'
+import type { KafkaOptions, NewRecord, ReadOptions } from './types.ts'
 import { writeTopic } from './write.ts'
 
 const connectTimeoutMs = 10_000
@@ -75,7 +75,7 @@ export class ExistingKafka {
     return writeTopic(this.#options, topic, records)
   }
 
-  records(topic: string, options: ReadOptions): Promise<KafkaRecord[]> {
+  records(topic: string, options: ReadOptions): Promise<ReadRecord[]> {
     return readTopic(this.#options, topic, options, {
       newDecoder: createDecoderFactory(this.registryUrl, systemHost.clock),
       findHidden: (described, partition) =>

@@ -11,13 +11,13 @@ import { AttachedCluster } from '../cluster/attached.ts'
 import { ClusterError, statusOf } from '../cluster/brokers.ts'
 import { clusterHost } from '../cluster/system-host.ts'
 import { listNewTopics } from './new-topics.ts'
+import type { ReadRecord } from './read.ts'
 import type {
   DisconnectOptions,
   Failure,
   FailureOptions,
   Kafka,
   KafkaOptions,
-  KafkaRecord,
   Login,
   NetworkFailureOptions,
   NewRecord,
@@ -89,7 +89,7 @@ export class AttachedKafka implements Kafka {
     })
   }
 
-  records(topic: string, options: ReadOptions = {}): Promise<KafkaRecord[]> {
+  records(topic: string, options: ReadOptions = {}): Promise<ReadRecord[]> {
     return this.#untilStopped(async () => {
       const { createDecoderFactory, readTopic } = await import('./read.ts')
       const newDecoder = createDecoderFactory(this.#cluster.registryUrl, clusterHost.clock)

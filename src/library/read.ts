@@ -15,7 +15,7 @@ import type { KafkaRecord, ReadOptions } from './types.ts'
 /** Called for the first record that may have a schema. Null: there is no registry. */
 export type NewDecoder = () => Promise<RecordDecoder | null>
 
-/** After a rollback an ID may refer to another schema, so each read gets its own decoder. */
+/** A decoder remembers that an ID is unknown, so each read gets its own. */
 export const createDecoderFactory =
   (registryUrl: string | null, clock: Clock): NewDecoder =>
   async () => {
@@ -30,6 +30,11 @@ export interface OffsetRange {
   readonly end: bigint
 }
 
+export interface ReadRecord extends KafkaRecord {
+  /** All headers in their stored order. An object drops repeated names and moves numeric ones. */
+  readonly headerList: readonly (readonly [string, Buffer | null])[]
+}
+
 interface ReadSettings {
   readonly newDecoder?: NewDecoder
   /** The offsets to leave out, in ascending order. */
@@ -40,6 +45,8 @@ interface ReadSettings {
 const waiting = { pollMs: 1000, fetchMaxWaitMs: 500 }
 const hurrying = { pollMs: 5, fetchMaxWaitMs: 0 }
 const topicPollMs = 20
+/** A shorter timeout only limits the wait for new records, not the reading of the stored ones. */
+const storedTimeoutMs = 10_000
 
 /**
  * Without a count, reads each partition up to the end offset that its first fetch returns. With
@@ -50,18 +57,21 @@ export async function readTopic(
   topic: string,
   { count, timeoutMs = 10_000, committedOnly = false }: ReadOptions,
   { newDecoder, findHidden = () => [] }: ReadSettings = {},
-): Promise<KafkaRecord[]> {
+): Promise<ReadRecord[]> {
   const cluster = new Cluster(options)
   const isolationLevel = committedOnly ? 'read_committed' : 'read_uncommitted'
   const { pollMs, fetchMaxWaitMs } = count === undefined ? hurrying : waiting
   const consumer = new Consumer(cluster, {
-    ...{ autoOffsetReset: 'earliest', isolationLevel, fetchMaxWaitMs },
+    autoOffsetReset: 'earliest',
+    isolationLevel,
+    fetchMaxWaitMs: Math.max(0, Math.min(fetchMaxWaitMs, Math.floor(timeoutMs))),
     // After a rollback, a reader that still waits must not create its topic again.
     allowAutoCreateTopics: false,
   })
   const { clock } = cluster.settings.host
   const deadline = clock.monotonic() + timeoutMs
-  const records: KafkaRecord[] = []
+  const storedDeadline = clock.monotonic() + storedTimeoutMs
+  const records: ReadRecord[] = []
   let decoder: RecordDecoder | null = null
   try {
     const described = await findTopic(cluster, topic, count ? deadline : null)
@@ -78,10 +88,14 @@ export async function readTopic(
       return position !== null && end !== null && position >= end
     }
     const isEnough = () => (count === undefined ? all.every(isRead) : records.length >= count)
+    let unread = all
     while (!isEnough()) {
-      const leftMs = deadline - clock.monotonic()
-      if (leftMs <= 0) throw tooFew(topic, records, { count, timeoutMs })
-      const run = await consumer.poll(Math.min(leftMs, pollMs))
+      unread = unread.filter((at) => !isRead(at))
+      const now = clock.monotonic()
+      if (now >= deadline && (unread.length === 0 || now >= storedDeadline)) {
+        throw tooFew(topic, records, { count, timeoutMs })
+      }
+      const run = await consumer.poll(Math.max(hurrying.pollMs, Math.min(deadline - now, pollMs)))
       if (run === null) continue
       const hidden = findHidden(described, run.partition)
       while (run.next()) {
@@ -119,10 +133,7 @@ async function findTopic(cluster: Cluster, topic: string, deadline: number | nul
   }
 }
 
-export async function recordOf(
-  run: RecordRun,
-  decoder: RecordDecoder | null,
-): Promise<KafkaRecord> {
+export async function recordOf(run: RecordRun, decoder: RecordDecoder | null): Promise<ReadRecord> {
   const { cursor, topic, partition } = run
   const keyBytes = copied(recordKey(cursor))
   const valueBytes = copied(recordValue(cursor))
@@ -143,8 +154,12 @@ export async function recordOf(
   }
   // Not enumerable, so that tests can compare a record with a plain object.
   const json = () => JSON.parse(record.value ?? 'null')
-  const hidden = { json: { value: json }, headerBytes: { value: Object.fromEntries(headers) } }
-  return Object.defineProperties(record, hidden) as KafkaRecord
+  const hidden = {
+    json: { value: json },
+    headerBytes: { value: Object.fromEntries(headers) },
+    headerList: { value: headers },
+  }
+  return Object.defineProperties(record, hidden) as ReadRecord
 }
 
 /** The consumer reuses its buffers, so the bytes must be copied. */

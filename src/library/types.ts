@@ -79,7 +79,7 @@ export interface ReadOptions {
    * count, returns the records that are in the topic now.
    */
   count?: number
-  /** 10,000 by default. */
+  /** 10,000 by default. Even with 0, the records that are already stored are read. */
   timeoutMs?: number
   /** Leave out records of transactions that are open or were aborted. */
   committedOnly?: boolean

@@ -8,7 +8,11 @@ export async function writeTopic(
   topic: string,
   records: readonly (string | NewRecord)[],
 ): Promise<void> {
-  await writeRecords(options, [{ topic, records: encodeRecords(records) }], { lingerMs: 0 })
+  const partitions = new Set(
+    records.flatMap((record) => (typeof record === 'string' ? [] : (record.partition ?? []))),
+  )
+  const encoded = { topic, records: encodeRecords(records), partitions }
+  await writeRecords(options, [encoded], { lingerMs: 0 })
 }
 
 /** Lazy, so that the encoded records don't all have to fit in memory. */

@@ -436,6 +436,8 @@ def _written(part: Part) -> Any:
 
 def _record(answer: dict[str, Any]) -> Record:
     key_bytes, value_bytes = answer.pop("keyBytes", None), answer.pop("valueBytes", None)
+    answer.pop("headerBytes", None)
+    answer.pop("headerList", None)
     return Record(
         **answer,
         key_bytes=_bytes(answer["key"], key_bytes),

@@ -65,6 +65,43 @@ test('records come back as they were written', async () => {
   ])
 })
 
+test('headers that an object would drop or move are also listed', async () => {
+  const bytes = { base64: '/w==' }
+  const repeated = [
+    { key: 'a', value: '1' },
+    { key: 'a', value: bytes },
+  ]
+  const numeric = [
+    { key: 'a', value: null },
+    { key: '7', value: '2' },
+  ]
+  const written = [{ headers: repeated }, { headers: numeric }]
+  await ask({ command: 'produce', topic: 'headers', records: written })
+  expect((await ask({ command: 'records', topic: 'headers' })).records).toMatchObject([
+    { headerList: [repeated[0], { key: 'a', value: '\ufffd', valueBytes: bytes }] },
+    { headerList: numeric },
+  ])
+})
+
+test('a record for a missing partition fails the whole command', async () => {
+  await ask({ command: 'createTopics', topics: { narrow: 2 } })
+  const records = [{ value: 'a' }, { value: 'b', partition: 2 }]
+  expect(await ask({ command: 'produce', topic: 'narrow', records })).toEqual({
+    error: 'narrow has no partition 2, only 0 to 1',
+    code: 'UNKNOWN_TOPIC_OR_PARTITION',
+  })
+  expect(await ask({ command: 'records', topic: 'narrow' })).toMatchObject({ records: [] })
+})
+
+test('the stored records are read before the timeout applies', async () => {
+  await ask({ command: 'createTopics', topics: { stored: 3 } })
+  await ask({ command: 'produce', topic: 'stored', records: [{ value: 'x' }] })
+  const read = (count?: number) => ask({ command: 'records', topic: 'stored', count, timeoutMs: 0 })
+  expect(await read(1)).toMatchObject({ records: [{ value: 'x' }] })
+  expect(await read()).toMatchObject({ records: [{ value: 'x' }] })
+  expect((await read(2)).error).toContain('within 0 ms; 1 arrived')
+})
+
 test('a value with a schema is JSON', async () => {
   const schema = { type: 'record', name: 'Order', fields: [{ name: 'id', type: 'int' }] }
   const response = await fetch(`${registry}/subjects/sales-value/versions`, {
