@@ -91,12 +91,15 @@ export function describeMissingLeader(
 ): string | null {
   const found = cache.topics.get(topic)?.partitions.find((each) => each.partition === partition)
   if (found === undefined || found.leaderId >= 0) return null
-  const down = found.replicas.filter((id) => !cache.brokers.has(id))
+  // A broker that has just stopped can still be listed for a moment.
+  const down = found.replicas.filter(
+    (id) => found.offlineReplicas.includes(id) || !cache.brokers.has(id),
+  )
   const lead = `partition ${partition} of ${topic} has no leader`
   if (down.length === 0) return `${lead}; its replicas are on broker ${found.replicas.join(', ')}`
   return down.length === 1
-    ? `${lead}, because broker ${down[0]} is down`
-    : `${lead}, because brokers ${down.join(', ')} are down`
+    ? `${lead}, because its replica on broker ${down[0]} is offline`
+    : `${lead}, because its replicas on brokers ${down.join(', ')} are offline`
 }
 
 const none = -1

@@ -183,7 +183,7 @@ test('consume and find name a partition that has no leader', async () => {
   )
   expect({ code, last: stderr.trimEnd().split('\n').at(-1) }).toEqual({
     code: 1,
-    last: 'jackdaw consume: partition 1 of t has no leader, because broker 3 is down',
+    last: 'jackdaw consume: partition 1 of t has no leader, because its replica on broker 3 is offline',
   })
   expect(await cluster.sh('jackdaw find t anything')).toMatchObject({
     code: 2,
