@@ -9,10 +9,13 @@ import { alterFaults } from '../src/protocol/apis/alter-faults.ts'
 import { completeRollback } from '../src/protocol/apis/complete-rollback.ts'
 import { describeDeliveries } from '../src/protocol/apis/describe-deliveries.ts'
 import { describeHistory } from '../src/protocol/apis/describe-history.ts'
+import { describeReverts } from '../src/protocol/apis/describe-reverts.ts'
 import { describeTimeline } from '../src/protocol/apis/describe-timeline.ts'
 import { forgetGivenUp } from '../src/protocol/apis/forget-given-up.ts'
 import { apis } from '../src/protocol/apis/index.ts'
+import { prepareRevert } from '../src/protocol/apis/prepare-revert.ts'
 import { prepareRollback } from '../src/protocol/apis/prepare-rollback.ts'
+import { revertLogs } from '../src/protocol/apis/revert-logs.ts'
 import { rollBackMetadata } from '../src/protocol/apis/roll-back-metadata.ts'
 import { saveCheckpoint } from '../src/protocol/apis/save-checkpoint.ts'
 import { brokerConfigs } from '../src/protocol/configs/broker.ts'
@@ -58,7 +61,7 @@ encoded bytes with the output of Kafka's own classes.`,
   ].join('\n\n')
 }
 
-const rollbacks = '[Checkpoints and rollbacks](test-api.md#checkpoints)'
+const rollbacks = '[Checkpoints, reverts and rollbacks](test-api.md#checkpoints)'
 const deliveries = '[Share group deliveries](../concepts/share-groups.md#inspecting-deliveries)'
 const ownApis: readonly (readonly [AnyApi, string])[] = [
   [
@@ -70,6 +73,9 @@ const ownApis: readonly (readonly [AnyApi, string])[] = [
   [prepareRollback, rollbacks],
   [rollBackMetadata, rollbacks],
   [completeRollback, rollbacks],
+  [prepareRevert, rollbacks],
+  [revertLogs, rollbacks],
+  [describeReverts, rollbacks],
   [describeDeliveries, deliveries],
   [forgetGivenUp, deliveries],
   [adoptGivenUp, deliveries],

@@ -80,6 +80,7 @@ export class AttachedCommands {
 
   readonly #commands: { readonly [name: string]: Run } = {
     checkpoint: async () => (await this.#loadControls()).checkpoint(),
+    revert: async () => (await this.#loadControls()).revert(),
     rollback: async () => (await this.#loadControls()).rollback(),
     createTopics: async ({ topics }) => {
       if (typeof topics !== 'object' || topics === null) throw missing('topics', '{"orders": 3}')
@@ -169,7 +170,7 @@ export class AttachedCommands {
 
 /** Null if the line is no command. */
 function requestIn(line: string): Request | null {
-  if (line === 'checkpoint' || line === 'rollback') return { command: line }
+  if (['checkpoint', 'revert', 'rollback'].includes(line)) return { command: line }
   try {
     const request = JSON.parse(line)
     return typeof request?.command === 'string' ? request : null

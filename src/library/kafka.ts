@@ -153,6 +153,11 @@ export class AttachedKafka implements Kafka {
     return this.#untilStopped(() => this.#cluster.withBrokers(takeCheckpoint))
   }
 
+  async revert(): Promise<void> {
+    const { revert } = await import('../client/admin/revert.ts')
+    return this.#untilStopped(() => this.#cluster.withBrokers(revert))
+  }
+
   rollback(): Promise<void> {
     return this.#untilStopped(() => this.#cluster.withBrokers(rollBack))
   }

@@ -191,10 +191,15 @@ export interface Kafka {
   // TypeScript explains a wrong call with the last signature. This one knows all names of fields.
   fail(failure: FailureOptions | DisconnectOptions | NetworkFailureOptions): Promise<NetworkFailure>
   /**
-   * Saves topics, records, configurations and committed offsets for `rollback`. Replaces an earlier
-   * checkpoint.
+   * Saves topics, records, configurations and committed offsets for `revert` and `rollback`.
+   * Replaces an earlier checkpoint.
    */
   checkpoint(): Promise<void>
+  /**
+   * Undoes everything since the checkpoint without moving the logs' offsets back, so any client can
+   * stay connected. Topics that were created since are emptied.
+   */
+  revert(): Promise<void>
   /** Restores the checkpoint, as often as needed. Clients stay connected. */
   rollback(): Promise<void>
   /** Stops brokers in an orderly way. Without ids, stops the whole cluster and deletes its data. */

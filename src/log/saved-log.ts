@@ -48,6 +48,20 @@ export function hasOnlyGrown(log: PartitionLog, saved: Outline): boolean {
   )
 }
 
+/**
+ * Whether the log still has every saved record. Unlike `hasOnlyGrown`, this allows for deleted
+ * records before the log start that are still in the first segment.
+ */
+export function hasSavedRecords(log: PartitionLog, saved: Outline): boolean {
+  const { logStartOffset, logEndOffset, sizeBytes, leaderEpoch } = saved
+  return (
+    log.logStartOffset <= logStartOffset &&
+    log.logEndOffset >= logEndOffset &&
+    log.epochs.epochAt(logEndOffset - 1n) === leaderEpoch &&
+    bytesBelow(log, logEndOffset) - bytesBelow(log, logStartOffset) === sizeBytes
+  )
+}
+
 function bytesBelow({ store: { segments }, logEndOffset }: PartitionLog, offset: bigint): number {
   if (offset === logEndOffset) return segments.sizeBytes()
   const last = segments.indexOf(offset)

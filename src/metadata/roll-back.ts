@@ -34,6 +34,7 @@ type SavedTopic = Saved['topics'][number]
 
 export function rollBack(step: Step, request: Request): Response {
   const answered = attempt(() => {
+    if (request.isRevert) return revert(step, request)
     const { metadata } = request
     // Check everything first: either the whole cluster goes back, or nothing.
     for (const topic of metadata.topics) check(step, topic, request)
@@ -48,6 +49,16 @@ export function rollBack(step: Step, request: Request): Response {
     resetQuotas(step, metadata)
   })
   return { throttleTimeMs: 0, ...answered, endOffset: nextRecordOffset(step) }
+}
+
+/** Topics that were created since the checkpoint stay, and so do their configs. */
+function revert(step: Step, request: Request): void {
+  const { metadata } = request
+  const missing = metadata.topics.filter(({ name }) => !step.image.topicsByName.has(name))
+  for (const topic of missing) check(step, topic, request)
+  for (const topic of missing) createAgain(step, topic, request)
+  resetConfigs(step, metadata)
+  resetQuotas(step, metadata)
 }
 
 /**
@@ -132,7 +143,8 @@ function changeLeaderEpochs(
   }
 }
 
-function resetConfigs(step: Step, { configs }: Saved): void {
+function resetConfigs(step: Step, { topics, configs }: Saved): void {
+  const savedTopics = new Set(topics.map(({ name }) => name))
   const saved = new Map<number, Map<string, Map<string, string>>>()
   for (const { resourceType, resourceName, name, value } of configs) {
     const resources = saved.get(resourceType) ?? new Map<string, Map<string, string>>()
@@ -147,7 +159,9 @@ function resetConfigs(step: Step, { configs }: Saved): void {
       ...(saved.get(type)?.keys() ?? []),
     ]
     for (const name of new Set(names)) {
-      if (kind === 'topic' && !step.image.topicsByName.has(name)) continue
+      const isRestored =
+        step.image.topicsByName.has(name) && (savedTopics.has(name) || isInternalTopic(name))
+      if (kind === 'topic' && !isRestored) continue
       resetResource(step, { kind, name }, saved.get(type)?.get(name) ?? new Map())
     }
   }

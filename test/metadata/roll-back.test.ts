@@ -23,6 +23,7 @@ function checkpoint(cluster: Cluster) {
       metadata,
       changed: Object.entries(changed).map(([name, partitions]) => ({ name, partitions })),
       brokerIds: [1, 2, 3],
+      isRevert: false,
       ...more,
     })
     return { error: errorName(response.errorCode), message: response.errorMessage }

@@ -47,6 +47,7 @@ import { describeHistory } from '../../protocol/apis/describe-history.ts'
 import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
 import { describeProducers } from '../../protocol/apis/describe-producers.ts'
 import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
+import { describeReverts } from '../../protocol/apis/describe-reverts.ts'
 import { describeShareGroupOffsets } from '../../protocol/apis/describe-share-group-offsets.ts'
 import { describeTimeline } from '../../protocol/apis/describe-timeline.ts'
 import { describeTopicPartitions } from '../../protocol/apis/describe-topic-partitions.ts'
@@ -77,12 +78,14 @@ import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { offsetDelete } from '../../protocol/apis/offset-delete.ts'
 import { offsetFetch } from '../../protocol/apis/offset-fetch.ts'
 import { offsetForLeaderEpoch } from '../../protocol/apis/offset-for-leader-epoch.ts'
+import { prepareRevert } from '../../protocol/apis/prepare-revert.ts'
 import { prepareRollback } from '../../protocol/apis/prepare-rollback.ts'
 import { produce } from '../../protocol/apis/produce.ts'
 import { readShareGroupState } from '../../protocol/apis/read-share-group-state.ts'
 import { readShareGroupStateSummary } from '../../protocol/apis/read-share-group-state-summary.ts'
 import { removeRaftVoter } from '../../protocol/apis/remove-raft-voter.ts'
 import { renewDelegationToken } from '../../protocol/apis/renew-delegation-token.ts'
+import { revertLogs } from '../../protocol/apis/revert-logs.ts'
 import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
 import { saslAuthenticate } from '../../protocol/apis/sasl-authenticate.ts'
 import { saslHandshake } from '../../protocol/apis/sasl-handshake.ts'
@@ -193,6 +196,9 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(prepareRollback, onlyOwner),
   entry(rollBackMetadata, onlyOwner),
   entry(completeRollback, onlyOwner),
+  entry(prepareRevert, onlyOwner),
+  entry(revertLogs, onlyOwner),
+  entry(describeReverts, onlyOwner),
 
   // Records
   entry(produce, mayProduce),

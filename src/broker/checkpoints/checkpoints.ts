@@ -13,6 +13,7 @@ import type { RequestOf } from '../../protocol/schema.ts'
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts'
 import type { HostedReplica } from '../replication/hosted-replica.ts'
 import { CheckpointFolder } from './checkpoint-folder.ts'
+import { RevertedRanges } from './reverted-ranges.ts'
 
 export interface CheckpointsOptions {
   /** Null: this broker has no folder for checkpoints. */
@@ -30,10 +31,13 @@ const bytesMax = 256 << 20
 export class Checkpoints {
   readonly #options: CheckpointsOptions
   readonly folder: CheckpointFolder | null
+  readonly reverted: RevertedRanges | null
 
   constructor(options: CheckpointsOptions) {
     this.#options = options
-    this.folder = options.path === null ? null : new CheckpointFolder(options.disk, options.path)
+    const { disk, path } = options
+    this.folder = path === null ? null : new CheckpointFolder(disk, path)
+    this.reverted = path === null ? null : new RevertedRanges(disk, `${path}.reverted`)
   }
 
   /** Whether a rollback is possible. */
@@ -61,6 +65,7 @@ export class Checkpoints {
     const replicas = this.#replicas(request)
     checkSize(replicas.map(({ hosted }) => hosted.log.sizeBytes))
     for (const each of replicas) await this.#untilStable(each, deadline)
+    for (const { hosted } of replicas) if (isWorthRolling(hosted.log)) hosted.log.roll()
     const found = new Map(replicas.map((each) => [each.hosted.log.name, each]))
     const logs = replicas.map(({ hosted: { log }, endOffset }) => ({
       topic: log.topic,
@@ -125,6 +130,13 @@ interface Saved {
   readonly hosted: HostedReplica
   readonly endOffset: bigint
 }
+
+/** A revert rewrites the segment in which the checkpoint ends, so that one should be small. */
+const rewrittenBytesMax = 1 << 20
+
+/** Rolling a compacted log would let the cleaner remove records of the checkpoint. */
+const isWorthRolling = ({ store, config }: HostedReplica['log']): boolean =>
+  store.segments.active.size > rewrittenBytesMax && !config.cleanupPolicies.includes('compact')
 
 function checkSize(sizes: readonly number[]): void {
   const size = sizes.reduce((sum, each) => sum + each, 0)

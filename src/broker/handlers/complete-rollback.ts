@@ -7,16 +7,19 @@ import { handler } from './handler.ts'
 import { outcomeOf } from './outcome-of.ts'
 
 export default handler(completeRollback, async (broker, request) => {
-  const { quorum, rollback, groups } = broker
-  const { metadataOffset, timeoutMs } = request
+  const { quorum, rollback, groups, checkpoints } = broker
+  const { metadataOffset, timeoutMs, isRevert } = request
   const outcome = await outcomeOf(async () => {
     const hasMetadata = () => broker.image.offset >= metadataOffset
     await quorum.until(hasMetadata, timeoutMs)
     if (!hasMetadata()) throw new KafkaError('REQUEST_TIMED_OUT', 'this broker lags behind')
-    rollback.complete()
+    if (!isRevert) {
+      rollback.complete()
+      checkpoints.reverted?.forget(checkpoints.folder?.latest?.takenAt ?? -1n)
+    }
     broker.timeline.forgetOffsets(null)
     await groups.restoreOffsets(request.groups, timeoutMs)
-    rollback.oldCommits.endRollback(request.groups)
+    if (!isRevert) rollback.oldCommits.endRollback(request.groups)
     await restoreShareGroups(broker, request)
     await forgetLaterNotes(broker)
   })

@@ -47,6 +47,7 @@ import offsetForLeaderEpoch from './offset-for-leader-epoch.ts'
 import prepareRollback from './prepare-rollback.ts'
 import produce from './produce.ts'
 import { quorumHandlers } from './quorum.ts'
+import { revertHandlers } from './revert.ts'
 import { saslHandlers } from './sasl.ts'
 import saveCheckpoint from './save-checkpoint.ts'
 import { shareFetchHandlers } from './share-fetch.ts'
@@ -110,6 +111,7 @@ export const handlers: readonly Handler[] = [
   saveCheckpoint,
   prepareRollback,
   completeRollback,
+  ...revertHandlers,
   ...controllerHandlers,
   ...quorumHandlers,
   ...aclHandlers,
@@ -144,6 +146,7 @@ const ownKeys = [
   saveCheckpoint,
   prepareRollback,
   completeRollback,
+  ...revertHandlers,
   ...deliveryHandlers,
   { api: rollBackMetadata },
 ].map(({ api }) => api.key)

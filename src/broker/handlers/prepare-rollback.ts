@@ -1,5 +1,6 @@
 import { groupBy } from '../../base/group-by.ts'
 import { prepareRollback } from '../../protocol/apis/prepare-rollback.ts'
+import type { Broker } from '../broker.ts'
 import type { CheckpointLog } from '../checkpoints/checkpoint-folder.ts'
 import { handler } from './handler.ts'
 import { outcomeOf } from './outcome-of.ts'
@@ -11,23 +12,25 @@ export default handler(prepareRollback, async (broker, request, { disconnected }
   const outcome = await outcomeOf(async () => {
     abortedTransactions = await transactions.abortAll(request.timeoutMs)
     prepared = rollback.prepare(request, () => !disconnected.aborted)
-    rollback.holdShares(disconnected)
-    for (const group of [...(broker.shareLeader?.groups.values() ?? [])]) group.closePartitions()
+    pauseShareGroups(broker, disconnected)
   })
-  const { checkpoint, changed } = prepared ?? nothing
+  const { checkpoint, changed } = prepared ?? { checkpoint: noCheckpoint, changed: [] }
   const { takenAt, metadata, groups, shareGroups } = checkpoint
   const found = { takenAt, metadata, groups, shareGroups, changed: byTopic(changed) }
   return { throttleTimeMs: 0, ...outcome, abortedTransactions, ...found }
 })
 
-const nothing = {
-  checkpoint: {
-    takenAt: -1n,
-    metadata: { topics: [], configs: [], quotas: [] },
-    groups: [],
-    shareGroups: [],
-  },
-  changed: [],
+/** Share groups get no records, and have no state in memory, until the client has disconnected. */
+export function pauseShareGroups(broker: Broker, disconnected: AbortSignal): void {
+  broker.rollback.holdShares(disconnected)
+  for (const group of [...(broker.shareLeader?.groups.values() ?? [])]) group.closePartitions()
+}
+
+export const noCheckpoint = {
+  takenAt: -1n,
+  metadata: { topics: [], configs: [], quotas: [] },
+  groups: [],
+  shareGroups: [],
 }
 
 const byTopic = (logs: readonly CheckpointLog[]): { name: string; partitions: number[] }[] =>

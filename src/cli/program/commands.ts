@@ -1,7 +1,11 @@
 import { addBrokerCommand, removeBrokerCommand } from '../commands/add-remove-broker/declaration.ts'
 import { applyCommand } from '../commands/apply/declaration.ts'
 import { brokerCommand } from '../commands/broker/declaration.ts'
-import { checkpointCommand, rollbackCommand } from '../commands/checkpoint/declaration.ts'
+import {
+  checkpointCommand,
+  revertCommand,
+  rollbackCommand,
+} from '../commands/checkpoint/declaration.ts'
 import { clientConfigCommand } from '../commands/client-config/declaration.ts'
 import { clustersCommand } from '../commands/clusters/declaration.ts'
 import { completionCommand } from '../commands/completion/declaration.ts'
@@ -66,6 +70,7 @@ const declared: readonly (Command | Shorthand)[] = [
   uiCommand,
   runCommand,
   checkpointCommand,
+  revertCommand,
   rollbackCommand,
   failCommand,
   drillCommand,

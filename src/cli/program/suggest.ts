@@ -41,7 +41,7 @@ const synonyms: { readonly [command: string]: readonly string[] } = {
 
 /** These can delete data or break a running cluster, so a guess never leads to one. */
 export const destructiveCommands = [
-  ...['reset', 'rollback', 'remove-broker', 'kill', 'pause', 'fail', 'graduate'],
+  ...['reset', 'revert', 'rollback', 'remove-broker', 'kill', 'pause', 'fail', 'graduate'],
   ...['delete-records', 'streams-application-reset'],
 ]
 

@@ -33,9 +33,9 @@ export interface BrokerSocket {
 }
 
 /** How long a broker may wait for its replicas, transactions or metadata. */
-const timeoutMs = 10_000
+export const timeoutMs = 10_000
 
-function ensureRunning(brokers: readonly BrokerSocket[]): void {
+export function ensureRunning(brokers: readonly BrokerSocket[]): void {
   if (brokers.length === 0) throw new KafkaError('BROKER_NOT_AVAILABLE', 'no broker is running')
 }
 
@@ -204,14 +204,14 @@ function union(prepared: readonly Prepared[]): Changed {
   return [...topics].map(([name, partitions]) => ({ name, partitions: [...partitions] }))
 }
 
-interface BrokerConnection {
+export interface BrokerConnection {
   readonly id: number
   readonly cluster: Cluster
   readonly connection: Connection
 }
 
 /** One connection to each broker, because each answers for itself. */
-async function withConnections<T>(
+export async function withConnections<T>(
   brokers: readonly BrokerSocket[],
   settings: Partial<ClientSettings>,
   use: (connections: readonly BrokerConnection[]) => Promise<T>,

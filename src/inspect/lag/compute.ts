@@ -2,7 +2,9 @@
  * The definitions of lag, trend and record count, shared by `jackdaw lag`, its gates, `why`, `top`
  * and the web UI. See docs/concepts/lag.md.
  */
+
 import type { Trend } from '../types.ts'
+import { countReverted, type Reverted, skipReverted } from './reverted.ts'
 
 /** What offsets alone don't reveal. `hints.ts` looks it up. */
 export type LagHints = {
@@ -21,6 +23,7 @@ export type LagOffsets = LagHints & {
   readonly currentOffset: bigint | null
   readonly logStartOffset: bigint | null
   readonly logEndOffset: bigint | null
+  readonly reverted?: Reverted | undefined
 }
 
 /** The first offset that the group can still consume. */
@@ -36,8 +39,12 @@ export function computeLag(offsets: LagOffsets): bigint | null {
   if (logEndOffset === null) return null
   const from = findResumeOffset(offsets)
   if (gap !== undefined && gap.from <= from && gap.to >= logEndOffset) return 0n
-  return countOffsets(from, logEndOffset)
+  return countOffsets(from, logEndOffset) - countReverted(offsets.reverted, from, logEndOffset)
 }
+
+/** Whether retention or DeleteRecords has removed records that the group hadn't committed. */
+export const hasLostRecords = ({ currentOffset, logStartOffset, reverted }: LagOffsets): boolean =>
+  currentOffset !== null && skipReverted(reverted, currentOffset) < (logStartOffset ?? 0n)
 
 /** An upper bound on the records in a range: transaction markers and compaction leave gaps. */
 export const countOffsets = (from: bigint, to: bigint): bigint => (to > from ? to - from : 0n)
@@ -77,8 +84,9 @@ export function explainLag(offsets: LagOffsets): string | null {
       : 'no committed offset, so the lag counts from where the consumer started'
   }
   if (currentOffset > logEndOffset) return 'the committed offset is past the end of the log'
-  if (currentOffset < (logStartOffset ?? 0n))
-    return 'records were deleted before they were consumed'
+  if (hasLostRecords(offsets)) return 'records were deleted before they were consumed'
+  if (countReverted(offsets.reverted, currentOffset, logEndOffset) > 0n)
+    return "reverted records don't count"
   if (lag === 0n && currentOffset < logEndOffset) {
     return 'only transaction markers or aborted records remain'
   }

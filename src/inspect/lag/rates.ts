@@ -4,7 +4,7 @@
  */
 import { keyOf } from '../../client/topic-partition.ts'
 import type { Trend } from '../types.ts'
-import { computeLag, computePace, type Rates } from './compute.ts'
+import { computeLag, computePace, hasLostRecords, type Rates } from './compute.ts'
 import type { LagRow, LagSample } from './sample.ts'
 
 export type RatedRow = LagRow & {
@@ -63,10 +63,8 @@ type Pace = Rates & Pick<RatedRow, 'trend'>
 
 /** True if unread records have already been deleted, or will be if the rates stay the same. */
 function isEndangered(row: LagRow, pace: Pace): boolean {
-  const { currentOffset, logStartOffset } = row
   if (pace.unread === null || pace.unread === 0n) return false
-  if (currentOffset !== null && logStartOffset !== null && currentOffset < logStartOffset)
-    return true
+  if (hasLostRecords(row)) return true
   if (pace.trend === null || pace.consumed === null || pace.produced === null) return false
   const neededMs =
     pace.consumed === 0 ? Number.POSITIVE_INFINITY : (Number(pace.unread) / pace.consumed) * 1000

@@ -7,15 +7,16 @@ import { distinctPartitions } from '../../client/partition-map.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { Deliveries } from '../groups/deliveries.ts'
-import { computeLag, type LagHints } from './compute.ts'
+import { computeLag, findResumeOffset, type LagOffsets } from './compute.ts'
 import { DistinctPositions } from './distinct-positions.ts'
 import { readLagHints } from './hints.ts'
 import { failureOf, type LagSource, readOffsets } from './offsets.ts'
 import { keepsAll, type Retention, readRetentions } from './retention.ts'
+import { readReverted } from './reverted.ts'
 import { type GroupMembers, type OffsetRow, readRows, withShareProgress } from './rows.ts'
 
 /** Its `lag` is Kafka's. `computeLag` gives Jackdaw's. */
-export type MeasuredRow = OffsetRow & LagHints & { readonly logStartOffset: bigint | null }
+export type MeasuredRow = OffsetRow & LagOffsets
 
 export type LagRow = MeasuredRow &
   Retention & {
@@ -67,9 +68,15 @@ export async function measureRows<G extends GroupMembers>(
     rows.filter((row) => includes(row) && hasLeader(row)),
   )
   const starts = await readOffsets(source, distinctPartitions(led), 'earliest')
+  const reverted = await readReverted(source.cluster)
   // The rows are extended in place, because a large cluster has hundreds of thousands.
-  const measure = (row: OffsetRow): MeasuredRow =>
-    Object.assign(row, { logStartOffset: starts.get(keyOf(row)) ?? null })
+  const measure = (row: OffsetRow): MeasuredRow => {
+    const key = keyOf(row)
+    return Object.assign(row, {
+      logStartOffset: starts.get(key) ?? null,
+      reverted: reverted.get(key),
+    })
+  }
   const measured = new Map(
     [...read].map(([group, rows]) => [group, rows.filter(includes).map(measure)]),
   )
@@ -187,7 +194,7 @@ async function findOldestUnread(
     const unread = computeLag(row)
     if (unread === null || unread === 0n) continue
     const told = oldest.get(row.group)!.get(keyOf(row))
-    const offset = oldestUnread(told, row.logStartOffset, row.logEndOffset! - unread)
+    const offset = oldestUnread(told, row.logStartOffset, findResumeOffset(row))
     wanted.set(row, positions.add(row, offset))
   }
   const results = await recordTimes(cluster, positions.all, { timeoutMs })

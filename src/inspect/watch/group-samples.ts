@@ -7,11 +7,12 @@ import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { churnOf, churnWindowMs, eventsBetween, type MemberEvent } from '../groups/churn.ts'
 import type { Deliveries } from '../groups/deliveries.ts'
 import { offsetOfPosition, type Position } from '../groups/positions.ts'
-import { computeLag, type LagHints } from '../lag/compute.ts'
+import { computeLag, findResumeOffset, type LagHints } from '../lag/compute.ts'
 import { type HintRequest, needsGap, needsStart, readLagHints } from '../lag/hints.ts'
 import { LagTrend, rateWindowMs } from '../lag/lag-trend.ts'
 import type { LagSource } from '../lag/offsets.ts'
 import type { PastPoint } from '../lag/past-lag.ts'
+import { type Reverted, skipReverted } from '../lag/reverted.ts'
 import { oldestUnread } from '../lag/sample.ts'
 import { listSubscribed, listUncommitted } from '../lag/uncommitted.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../types.ts'
@@ -19,7 +20,11 @@ import { Flow, Level } from './series.ts'
 import { isSame } from './topic-samples.ts'
 
 /** The start and end offset of a partition. Null if unknown. */
-export type LogOffsets = { readonly start: bigint | null; readonly end: bigint | null }
+export type LogOffsets = {
+  readonly start: bigint | null
+  readonly end: bigint | null
+  readonly reverted?: Reverted | undefined
+}
 
 export type LogLookup = (topic: string, partition: number) => LogOffsets
 
@@ -29,6 +34,7 @@ type Partition = TopicPartition & {
   end: bigint | null
   start: bigint | null
   unread: bigint | null
+  reverted?: Reverted | undefined
   readonly read: Flow
   readonly written: Flow
   readonly trend: LagTrend
@@ -134,6 +140,10 @@ export class GroupSamples {
     return this.#hints.get(keyOf(at))
   }
 
+  getReverted(at: TopicPartition): Reverted | undefined {
+    return this.#partitions.get(keyOf(at))?.reverted
+  }
+
   setHints(at: TopicPartition, hints: LagHints): void {
     this.#hints.set(keyOf(at), hints)
   }
@@ -168,19 +178,23 @@ export class GroupSamples {
         }
         this.#partitions.set(key, known)
       }
-      const offset =
+      const stored =
         position === null || position.offset < 0n ? null : offsetNow(known, position, log.end)
+      // After a revert, a member may still commit an offset from before it.
+      const offset = stored === null ? null : skipReverted(log.reverted, stored)
       known.read.add(at, growthOf(known.committed, offset))
       known.written.add(at, growthOf(known.end, log.end))
       known.position = position
       known.committed = offset
       known.start = log.start
       known.end = log.end
+      known.reverted = log.reverted
       known.unread = computeLag({
         ...this.#hints.get(key),
         currentOffset: offset,
         logStartOffset: log.start,
         logEndOffset: log.end,
+        reverted: log.reverted,
       })
       if (known.unread !== null) known.trend.add(at, Number(known.unread))
     }
@@ -202,8 +216,9 @@ export class GroupSamples {
     this.#events = [...events, ...this.#events]
     // The recorded lag is the end offset minus the committed offset. If the lag is measured
     // differently now, joining the two would show a jump that never happened.
-    const isComparable = [...this.#partitions.values()].every(({ committed, start, unread }) =>
-      committed === null ? !unread : committed >= (start ?? 0n),
+    const isComparable = [...this.#partitions.values()].every(
+      ({ committed, start, unread, reverted }) =>
+        reverted === undefined && (committed === null ? !unread : committed >= (start ?? 0n)),
     )
     if (!isComparable) return
     this.#lags.begin(past.map(({ lag }) => (lag === null ? null : Number(lag))))
@@ -235,11 +250,11 @@ export class GroupSamples {
     return [...this.#partitions.values()]
       .filter(({ unread }) => unread !== null && unread > 0n)
       .sort(byUnread)
-      .map(({ topic, partition, position, start, end, unread }) => ({
-        topic,
-        partition,
-        offset: oldestUnread(position?.oldest, start, end! - unread!),
-      }))
+      .map(({ topic, partition, position, committed, start, end }) => {
+        const offsets = { currentOffset: committed, logStartOffset: start, logEndOffset: end }
+        const next = findResumeOffset({ ...this.getHints({ topic, partition }), ...offsets })
+        return { topic, partition, offset: oldestUnread(position?.oldest, start, next) }
+      })
   }
 
   view(): GroupView {

@@ -20,6 +20,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { debuggingConsumer } from '../../protocol/replica-ids.ts'
 import type { Connection } from '../../wire/connection.ts'
 import { type Position, shareProgressOf } from '../groups/positions.ts'
+import { readReverted } from '../lag/reverted.ts'
 import { isToolGroup } from '../tool-groups.ts'
 import type {
   ClusterView,
@@ -432,9 +433,14 @@ export class Watch {
 
   async #measureGroups(committed: Committed): Promise<void> {
     const at = this.#clock.now()
+    const reverted = await readReverted(this.#cluster)
     const logOf: LogLookup = (topic, partition) => {
       const samples = this.#topics.get(topic)
-      return { start: samples?.starts[partition] ?? null, end: samples?.ends[partition] ?? null }
+      return {
+        start: samples?.starts[partition] ?? null,
+        end: samples?.ends[partition] ?? null,
+        reverted: reverted.size === 0 ? undefined : reverted.get(partitionKey(topic, partition)),
+      }
     }
     const countPartitions = (topic: string) =>
       this.#topics.get(topic)?.metadata.partitions.length ?? 0

@@ -7,6 +7,7 @@ import type { BrokerTimeline } from '../../client/admin/timeline.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
 import type { MemberEvent } from '../groups/churn.ts'
 import type { DeadLetterTopic } from '../groups/dead-letters.ts'
+import type { Reverted } from '../lag/reverted.ts'
 import type { GroupDetail, GroupView } from '../types.ts'
 
 /** The groups that the console tools make up. */
@@ -123,6 +124,7 @@ export interface WatchedPartition extends TopicPartition {
    * records. `none`: there is no such record. Null if that wasn't looked up.
    */
   readonly nextRecord: bigint | 'none' | null
+  readonly reverted?: Reverted | undefined
   /** The timestamp of the first waiting record. Only looked up without a timeline. */
   readonly oldestAt: number | null
 }

@@ -1,5 +1,7 @@
 /** A group's evidence, arranged by partition, for the functions that look for causes in it. */
 import { keyOf } from '../../client/topic-partition.ts'
+import { countOffsets } from '../lag/compute.ts'
+import { countReverted } from '../lag/reverted.ts'
 import type { GroupPartitionView } from '../types.ts'
 import { type Clients, type Fetcher, isOpen } from './clients.ts'
 import type { Facts, GroupFacts, Point, WatchedPartition } from './facts.ts'
@@ -17,7 +19,9 @@ export interface GroupCase extends GroupFacts {
   readonly showHistory: readonly string[]
 }
 
-export interface PartitionCase extends GroupPartitionView, Pick<WatchedPartition, 'oldestAt'> {
+export interface PartitionCase
+  extends GroupPartitionView,
+    Pick<WatchedPartition, 'oldestAt' | 'reverted'> {
   /** A member id, or the client id of a consumer that has assigned itself the partition. */
   readonly owner: string | null
   /** The first record that the group hasn't committed. */
@@ -44,6 +48,7 @@ export function buildGroupCase(
       ends = [],
       nextRecord = null,
       oldestAt = null,
+      reverted,
     } = watched.get(keyOf(view)) ?? {}
     const fetchers = clients?.listFetchers(id, view) ?? []
     const manualClient = view.memberId === null ? findManualClient(id, view, clients) : null
@@ -62,6 +67,7 @@ export function buildGroupCase(
       ends: clients?.traceEnd(view) ?? ends,
       fetchers,
       oldestAt,
+      reverted,
     }
   })
   const showMembers =
@@ -119,6 +125,10 @@ export const findAssignmentTime = ({ events }: GroupFacts, before: number): numb
 /** A full timeline may have left out the partition's commits or appends. */
 export const isUnrecorded = ({ clients }: GroupCase, { commits, ends }: PartitionCase): boolean =>
   clients?.isComplete === false && (commits.length === 0 || ends.length === 0)
+
+/** An upper bound on the partition's records before this offset. */
+export const countRecords = ({ start, reverted }: PartitionCase, end: bigint): bigint =>
+  countOffsets(start ?? 0n, end) - countReverted(reverted, start ?? 0n, end)
 
 export const sumWaiting = (partitions: readonly PartitionCase[]): number =>
   partitions.reduce((sum, { waiting }) => sum + waiting, 0)

@@ -119,6 +119,7 @@ export async function measureGroups(
           commits,
           ends,
           nextRecord,
+          reverted: group.getReverted({ topic, partition }),
           oldestAt: oldest?.get(`${key} ${id}`) ?? null,
         }
       }),
@@ -297,7 +298,7 @@ function replay(
       return offset === null ? [] : [{ topic, partition, offset }]
     })
     group.measure(at, offsets, (topic, partition) => ({
-      start: logOf(topic, partition).start,
+      ...logOf(topic, partition),
       end: offsetAt(ends.get(partitionKey(topic, partition))?.points ?? [], at),
     }))
   }

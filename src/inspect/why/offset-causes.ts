@@ -3,7 +3,7 @@ import { groupBy } from '../../base/group-by.ts'
 import type { GroupView } from '../types.ts'
 import { type Finding, recordsText, waitText } from './cause.ts'
 import { describeClient } from './clients.ts'
-import type { GroupCase, PartitionCase } from './group-case.ts'
+import { countRecords, type GroupCase, type PartitionCase } from './group-case.ts'
 import { namesOf } from './why-lag.ts'
 
 export const isPastEnd = ({ committed, end }: PartitionCase): boolean =>
@@ -111,8 +111,8 @@ export function findUnsubscribed({
   })
 }
 
-/** Where a consumer without a committed offset began, if that is past the start of the log. */
-function findSkip({ id, clients, facts }: GroupCase, at: PartitionCase): number {
+/** Where a consumer without a committed offset began. 0 if that is unknown. */
+function findFirstFetch({ id, clients, facts }: GroupCase, at: PartitionCase): number {
   const uncommitted = (clients?.list('resume', at) ?? [])
     .filter(({ name }) => name === id)
     .flatMap(({ steps }) => steps.find(({ from }) => from < 0) ?? [])
@@ -127,7 +127,7 @@ function findSkip({ id, clients, facts }: GroupCase, at: PartitionCase): number 
   const offsets = at.fetchers.flatMap(({ steps }) =>
     steps.flatMap(({ lastAt, from }) => (lastAt >= since ? from : [])),
   )
-  return offsets.length === 0 ? 0 : Math.max(0, Math.min(...offsets) - Number(at.start))
+  return offsets.length === 0 ? 0 : Math.min(...offsets)
 }
 
 /** For how long a skip is worth a note, once the group gets newer records. */
@@ -137,7 +137,10 @@ export function findStartAtEnd(group: GroupCase): Finding[] {
   const { id, about, evidence, facts } = group
   const owned = evidence.filter(({ owner }) => owner !== null)
   const skips = owned
-    .map((at) => ({ ...at, count: findSkip(group, at) }))
+    .map((at) => {
+      const firstFetch = findFirstFetch(group, at)
+      return { ...at, firstFetch, count: Number(countRecords(at, BigInt(firstFetch))) }
+    })
     .filter(({ count }) => count > 0)
   if (skips.length === 0) return []
   const hasRecords = owned.some(
@@ -155,7 +158,7 @@ export function findStartAtEnd(group: GroupCase): Finding[] {
       kind: 'started-at-end',
       text: `Group ${id} started ${hasRecords ? 'in the middle' : 'at the end'} of ${namesOf(skips)} and skipped the ${recordsText(count)} already there.`,
       evidence: [
-        `It had no committed offset, and its first fetch from ${first.topic} ${first.partition} was at offset ${Number(first.start) + first.count}.${hasRecords ? ' It has been getting newer records since.' : ''}`,
+        `It had no committed offset, and its first fetch from ${first.topic} ${first.partition} was at offset ${first.firstFetch}.${hasRecords ? ' It has been getting newer records since.' : ''}`,
         'A group without committed offsets starts at the end by default (auto.offset.reset=latest). To consume the earlier records, stop its members and run:',
       ],
       command: resetToEarliest(group.group, first.topic),

@@ -5,13 +5,13 @@ export const noPassage = 'No group has committed an offset in this partition.'
 
 /** What a group has done with the record at this offset. The sentence follows the group's name. */
 export function passageText(
-  { committed, hasPassed, at, members, delivery }: Passage,
+  { committed, hasPassed, at, members, delivery, revertedAhead = 0n }: Passage,
   offset: bigint,
   timeText: (at: number) => string,
 ): string {
   if (delivery !== undefined) return `${delivery}.`
   if (!hasPassed) {
-    const before = offset - committed
+    const before = offset - committed - revertedAhead
     const others = before === 1n ? '1 record is' : `${exactText(before)} records are`
     return `hasn't consumed it yet: ${before === 0n ? 'it is next' : `${others} ahead of it`}.`
   }

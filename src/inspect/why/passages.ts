@@ -12,6 +12,7 @@ import { findDeadLetter } from '../groups/dead-letters.ts'
 import { type OffsetRange, reasonText, workerText } from '../groups/deliveries.ts'
 import { offsetOfPosition, readShareProgress, type ShareProgress } from '../groups/positions.ts'
 import { logEnds } from '../lag/offsets.ts'
+import { countReverted, readReverted } from '../lag/reverted.ts'
 
 export type RecordPlace = TopicPartition & { readonly offset: bigint }
 
@@ -19,6 +20,8 @@ export interface Passage {
   readonly group: string
   readonly committed: bigint
   readonly hasPassed: boolean
+  /** How many offsets between the committed one and the record were reverted, if any. */
+  readonly revertedAhead?: bigint
   /** Up to 5 s late. Null if the history does not reach back to it. */
   readonly at: number | null
   /** The client ids of the members that held the partition at that time. */
@@ -61,12 +64,14 @@ export async function passagesOf(
   const ofShares = [...shares].flatMap(([group, found]) =>
     found.ok ? (sharePassage(group, found.value, { ...place, end }) ?? []) : [],
   )
-  return [
-    ...passages,
-    ...(await Promise.all(
-      ofShares.map((passage) => withDeadLetter(cluster, passage, place, timeoutMs)),
-    )),
-  ]
+  const withLetters = await Promise.all(
+    ofShares.map((passage) => withDeadLetter(cluster, passage, place, timeoutMs)),
+  )
+  const reverted = (await readReverted(cluster)).get(keyOf(place))
+  return [...passages, ...withLetters].map((passage) => {
+    const revertedAhead = countReverted(reverted, passage.committed, place.offset)
+    return revertedAhead === 0n ? passage : { ...passage, revertedAhead }
+  })
 }
 
 /**

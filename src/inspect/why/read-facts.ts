@@ -16,6 +16,7 @@ import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
+import { readReverted } from '../lag/reverted.ts'
 import type { LogOffsets } from '../watch/group-samples.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
 import {
@@ -100,14 +101,15 @@ export async function readFacts(
   }
   const readLogs = async (partitions: readonly TopicPartition[]) => {
     const distinct = [...new Map(partitions.map((at) => [keyOf(at), at])).values()]
-    const [ends, starts] = await Promise.all([
+    const [ends, starts, reverted] = await Promise.all([
       offsets(distinct, 'latest'),
       offsets(distinct, 'earliest'),
+      readReverted(cluster),
     ])
     return new Map<string, LogOffsets>(
       [...ends].map(([key, { offset }]) => [
         key,
-        { end: offset, start: starts.get(key)?.offset ?? null },
+        { end: offset, start: starts.get(key)?.offset ?? null, reverted: reverted.get(key) },
       ]),
     )
   }

@@ -3,7 +3,7 @@ import { plural } from '../../base/format.ts'
 import { reasonText, workerText } from '../groups/deliveries.ts'
 import type { GroupPartitionView } from '../types.ts'
 import { type Candidate, type Finding, recordsText, secondsText, waitText } from './cause.ts'
-import type { GroupCase } from './group-case.ts'
+import { countRecords, type GroupCase } from './group-case.ts'
 import { resetToEarliest } from './offset-causes.ts'
 import { type LagReason, lagReasons } from './why-lag.ts'
 
@@ -144,12 +144,12 @@ function findShareStart({
   id,
   about,
   group,
-  detail,
+  evidence,
   facts,
   isNew,
   readsSince,
 }: GroupCase): Finding[] {
-  const filled = detail.partitions.filter(({ start, end }) => (end ?? 0n) > (start ?? 0n))
+  const filled = evidence.filter((at) => countRecords(at, at.end ?? 0n) > 0n)
   const isOlder = ({ topic, partition }: GroupPartitionView) => {
     const log = facts.topics
       .find(({ name }) => name === topic)
@@ -158,7 +158,7 @@ function findShareStart({
   }
   const isAtEnd = isNew && group.lag === 0n && group.members > 0 && filled.length > 0
   if (facts.asked === null || !isAtEnd || !filled.every(isOlder)) return []
-  const count = filled.reduce((sum, { start, end }) => sum + end! - (start ?? 0n), 0n)
+  const count = filled.reduce((sum, at) => sum + countRecords(at, at.end!), 0n)
   return [
     {
       ...about,

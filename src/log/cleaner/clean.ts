@@ -17,6 +17,7 @@ import type { AbortedTransaction } from '../segments/transaction-index.ts'
 import { BatchFilter, type LastOfProducer, type SegmentOptions } from './filter.ts'
 import { KeyMap } from './key-map.ts'
 import { type Cleanable, groupSegments, mayCompact } from './select.ts'
+import { appendCleaned, discard, swap } from './swap.ts'
 import { CleanedTransactions } from './transactions.ts'
 
 export interface CleanOptions {
@@ -255,60 +256,6 @@ interface CopyOptions {
   readonly filter: BatchFilter
   readonly transactions: CleanedTransactions
   readonly legacyHorizonMs: number
-}
-
-function appendCleaned(cleaned: Segment, batch: Uint8Array, indexIntervalBytes: number): void {
-  const position = cleaned.append(batch)
-  const lastOffset = fields.lastOffsetOf(batch, 0)
-  const maxTimestamp = fields.maxTimestampOf(batch, 0)
-  cleaned.updateIndexes(
-    { position, size: batch.length, lastOffset, maxTimestamp },
-    indexIntervalBytes,
-  )
-}
-
-function discard(log: PartitionLog, cleaned: Segment): void {
-  cleaned.close()
-  if (log.offline) return
-  for (const path of cleaned.paths()) log.store.context.disk.remove(path)
-}
-
-/**
- * Replaces the old segments with the new one, in four steps. Each step is flushed before the next
- * one, so a start always finds either all old segments or the whole new one.
- *
- *   1. The new segment's files get the suffix `.swap`.
- *   2. The old segments get the suffix `.deleted`.
- *   3. The new `.log` file gets its final name.
- *   4. The new indexes get their final names.
- */
-function swap(log: PartitionLog, cleaned: Segment, group: readonly Segment[]): void {
-  try {
-    replaceSegments(log, cleaned, group)
-  } catch (error) {
-    // The replacement is half done, and only a restart can complete it.
-    throw log.store.context.handleDiskError(error, { final: true })
-  }
-}
-
-function replaceSegments(
-  { store, config }: PartitionLog,
-  cleaned: Segment,
-  group: readonly Segment[],
-) {
-  const { disk } = store.context
-  disk.setModified(cleaned.log.path, group.at(-1)!.modifiedMs())
-  cleaned.changeSuffix(names.cleanedSuffix, names.swapSuffix)
-  disk.syncDirectory(store.folder)
-  store.drop(group, { snapshots: false, config })
-  for (const { baseOffset } of group.slice(1)) store.dropSnapshot(baseOffset, config)
-  store.segments.add(cleaned)
-  disk.syncDirectory(store.folder)
-  cleaned.log.changeSuffix(names.swapSuffix, '')
-  disk.syncDirectory(store.folder)
-  cleaned.changeSuffix(names.swapSuffix, '')
-  cleaned.transactionIndex.removeIfEmpty()
-  store.folderDirty = true
 }
 
 function abortedIn(log: PartitionLog, segment: Segment): AbortedTransaction[] {

@@ -1,4 +1,4 @@
-import { api, int16, int32, int64, nullableString } from '../schema.ts'
+import { api, boolean, int16, int32, int64, nullableString, tagged } from '../schema.ts'
 import { savedGroups, savedShareGroups } from './save-checkpoint.ts'
 
 /**
@@ -16,6 +16,8 @@ export const completeRollback = api({
     groups: savedGroups,
     timeoutMs: int32,
     shareGroups: savedShareGroups,
+    /** The last step of a revert, in which no log was replaced. */
+    isRevert: tagged(1, 0, boolean),
   },
   response: { throttleTimeMs: int32, errorCode: int16, errorMessage: nullableString },
 })

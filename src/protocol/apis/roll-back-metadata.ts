@@ -1,12 +1,14 @@
 import {
   api,
   array,
+  boolean,
   int16,
   int32,
   int64,
   nullableString,
   string,
   structs,
+  tagged,
   uuid,
 } from '../schema.ts'
 import { savedMetadata } from './prepare-rollback.ts'
@@ -27,6 +29,8 @@ export const rollBackMetadata = api({
     changed: structs({ name: string, partitions: array(int32) }),
     /** The brokers that have the checkpoint. Only their replicas can lead. */
     brokerIds: array(int32),
+    /** For a revert: existing topics stay, and only missing ones are created. */
+    isRevert: tagged(0, 0, boolean),
   },
   response: {
     throttleTimeMs: int32,

@@ -9,7 +9,7 @@ import { warnAboutData } from '../../output/data-warning.ts'
 import type { Context } from '../../run/context.ts'
 import { hasTerminal } from '../../run/machine.ts'
 
-/** A rollback to an older checkpoint probably discards work that the user has forgotten about. */
+/** Going back to an older checkpoint probably discards work that the user has forgotten about. */
 const recentMs = 10 * 60_000
 
 export async function checkpoint(
@@ -32,24 +32,36 @@ async function removeCheckpoint({ machine, host, home }: Context): Promise<void>
   machine.stdout.write('Deleted the checkpoint.\n')
 }
 
-export async function rollback(
+type Confirmation = { readonly yes?: boolean }
+
+export async function revert(context: Context, { yes = false }: Confirmation): Promise<void> {
+  const { machine, host, home } = context
+  if (!(await confirmAge(context, 'revert', yes))) throw new ClusterError('nothing was reverted')
+  const reverts = await import('../../../client/admin/revert.ts')
+  await withBrokers(host, home, (brokers) => reverts.revert(brokers))
+  machine.stdout.write('Reverted to the checkpoint.\n')
+}
+
+export async function rollback(context: Context, { yes = false }: Confirmation): Promise<void> {
+  const { machine, host, home } = context
+  if (!(await confirmAge(context, 'rollback', yes)))
+    throw new ClusterError('nothing was rolled back')
+  await withBrokers(host, home, (brokers) => rollBack(brokers))
+  machine.stdout.write('Rolled back to the checkpoint.\n')
+}
+
+async function confirmAge(
   { machine, host, home }: Context,
-  { yes = false }: { readonly yes?: boolean },
-): Promise<void> {
+  command: string,
+  yes: boolean,
+): Promise<boolean> {
   ensureRuns({ host, home })
   const takenAt = findCheckpointTime({ host, home })
   const ageMs = takenAt === null ? 0 : machine.clock.now() - takenAt
-  if (ageMs > recentMs) {
-    warnAboutData(machine, 'jackdaw rollback', `the checkpoint is ${durationText(ageMs)} old`)
-    const isConfirmed =
-      yes ||
-      !machine.stdin.isTerminal ||
-      !hasTerminal(machine) ||
-      (await confirm(machine, 'Discard everything that was written since?'))
-    if (!isConfirmed) throw new ClusterError('nothing was rolled back')
-  }
-  await withBrokers(host, home, (brokers) => rollBack(brokers))
-  machine.stdout.write('Rolled back to the checkpoint.\n')
+  if (ageMs <= recentMs) return true
+  warnAboutData(machine, `jackdaw ${command}`, `the checkpoint is ${durationText(ageMs)} old`)
+  if (yes || !machine.stdin.isTerminal || !hasTerminal(machine)) return true
+  return confirm(machine, 'Discard everything that was written since?')
 }
 
 function ensureRuns({ host, home }: Pick<Context, 'host' | 'home'>): void {

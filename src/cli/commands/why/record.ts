@@ -5,8 +5,10 @@ import { listOffsets } from '../../../client/admin/offsets.ts'
 import { recordTimes } from '../../../client/admin/record-times.ts'
 import { noSuchTopic } from '../../../client/admin/topics.ts'
 import { orThrow } from '../../../client/result.ts'
+import { keyOf } from '../../../client/topic-partition.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { readReverted, skipReverted } from '../../../inspect/lag/reverted.ts'
 import { isoText, passageLines } from '../../../inspect/why/passage-text.ts'
 import { passagesOf } from '../../../inspect/why/passages.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
@@ -38,6 +40,10 @@ export async function whyRecord(
       throw refused(
         `that record doesn't exist yet: the log end offset of ${topic} ${at.partition} is ${offset}`,
       )
+    }
+    const reverted = (await readReverted(cluster)).get(keyOf(at))
+    if (skipReverted(reverted, at.offset) > at.offset) {
+      throw refused(`${topic} ${place} was removed when the cluster was reverted to its checkpoint`)
     }
     const time = (await recordTimes(cluster, [at], { timeoutMs })).get(at)
     const writtenAt = time?.ok && time.value !== null ? isoText(Number(time.value)) : null

@@ -1,0 +1,132 @@
+/**
+ * Undoes everything since the checkpoint of a local cluster, without moving an offset of a log
+ * back. Each step can be repeated, so running a revert again finishes one that was interrupted.
+ */
+import { uuidFrom } from '../../base/uuid.ts'
+import { pause } from '../../host/clock.ts'
+import { completeRollback } from '../../protocol/apis/complete-rollback.ts'
+import { prepareRevert } from '../../protocol/apis/prepare-revert.ts'
+import { revertLogs } from '../../protocol/apis/revert-logs.ts'
+import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { Connection } from '../../wire/connection.ts'
+import type { Cluster } from '../cluster.ts'
+import { ensureNone, orThrow } from '../result.ts'
+import type { ClientSettings } from '../settings.ts'
+import { describeAnyGroups } from './any-groups.ts'
+import {
+  type BrokerConnection,
+  type BrokerSocket,
+  ensureRunning,
+  timeoutMs,
+  withConnections,
+} from './checkpoints.ts'
+import { groupOffsets } from './group-offsets.ts'
+import { isShareGroup, listGroups, readsTopics } from './list-groups.ts'
+import { type CurrentGroup, type LogsPlan, planGroups, planLogs } from './revert-plan.ts'
+import { shareGroupOffsets } from './share-groups.ts'
+
+export async function revert(
+  brokers: readonly BrokerSocket[],
+  settings: Partial<ClientSettings> = {},
+): Promise<void> {
+  ensureRunning(brokers)
+  await withConnections(brokers, settings, async (connections) => {
+    const { cluster, connection } = connections[0]!
+    await prepare(connections, { begins: false })
+    const plan = await prepare(connections, { begins: true })
+    const { takenAt, metadata } = plan.checkpoint
+    const partitions = plan.partitions.filter(({ from, to }) => from < to)
+    await callAll(connections, (on) => on.call(revertLogs, { takenAt, timeoutMs, partitions }))
+    const restored = await connection.call(rollBackMetadata, {
+      rollbackId: uuidFrom(cluster.settings.host.random),
+      metadata,
+      changed: [],
+      brokerIds: connections.map(({ id }) => id),
+      isRevert: true,
+    })
+    ensureNone(restored.errorCode, restored.errorMessage)
+    const groups = planGroups(plan, await describeCurrentGroups(cluster))
+    const completion = { metadataOffset: restored.endOffset, timeoutMs, isRevert: true, ...groups }
+    await callAll(connections, (on) => on.call(completeRollback, completion))
+  })
+}
+
+async function callAll<T extends { errorCode: number; errorMessage: string | null }>(
+  connections: readonly BrokerConnection[],
+  call: (connection: Connection) => Promise<T>,
+): Promise<(T & { readonly brokerId: number })[]> {
+  const responses = await Promise.all(
+    connections.map(async ({ id, connection }) => ({ ...(await call(connection)), brokerId: id })),
+  )
+  for (const { errorCode, errorMessage } of responses) ensureNone(errorCode, errorMessage)
+  return responses
+}
+
+const retryMs = 20
+
+/** Asks until every partition has a leader, and no transaction had to be aborted. */
+async function prepare(
+  connections: readonly BrokerConnection[],
+  { begins }: { begins: boolean },
+): Promise<LogsPlan> {
+  const outdated = connections.find(({ connection }) => connection.version(prepareRevert) === null)
+  if (outdated !== undefined) {
+    throw new KafkaError(
+      'UNSUPPORTED_VERSION',
+      `broker ${outdated.id} is from a release without revert; restart it`,
+    )
+  }
+  const { clock } = connections[0]!.cluster.settings.host
+  const deadline = clock.monotonic() + timeoutMs
+  for (;;) {
+    const states = await callAll(connections, (on) => on.call(prepareRevert, { begins, timeoutMs }))
+    const isLate = clock.monotonic() >= deadline
+    // The markers of an aborted transaction may have reached a broker after its response.
+    if (states.some(({ abortedTransactions }) => abortedTransactions > 0)) {
+      if (!isLate) continue
+      throw new KafkaError(
+        'REQUEST_TIMED_OUT',
+        'new transactions keep starting; stop their producers first',
+      )
+    }
+    try {
+      return planLogs(states)
+    } catch (error) {
+      if (isLate || !(error instanceof KafkaError) || error.fate === 'final') throw error
+    }
+    await pause(clock, retryMs)
+  }
+}
+
+async function describeCurrentGroups(cluster: Cluster): Promise<CurrentGroup[]> {
+  const listed = await listGroups(cluster, { timeoutMs })
+  if (listed.errors.length > 0) throw listed.errors[0]
+  const groups = listed.groups.filter(readsTopics)
+  const ids = groups.map(({ groupId }) => groupId)
+  const shareIds = groups.filter(isShareGroup).map(({ groupId }) => groupId)
+  const others = groups.flatMap((group) =>
+    isShareGroup(group) ? [] : [[group.groupId, null] as const],
+  )
+  const [described, committed, shared] = await Promise.all([
+    describeAnyGroups(cluster, ids, { timeoutMs }),
+    groupOffsets(cluster, new Map(others), { timeoutMs }),
+    shareGroupOffsets(cluster, shareIds, { timeoutMs, keepsFailed: true }),
+  ])
+  return ids.flatMap((groupId) => {
+    const description = described.get(groupId)!
+    // It was deleted a moment ago.
+    if (!description.ok && description.error.error === 'GROUP_ID_NOT_FOUND') return []
+    const { members } = orThrow(description)
+    const offsets = shared.has(groupId)
+      ? orThrow(shared.get(groupId)!)
+      : orThrow(committed.get(groupId)!)
+    return {
+      groupId,
+      isShareGroup: shared.has(groupId),
+      hasMembers: members.length > 0,
+      partitions: [...offsets, ...members.flatMap(({ assignment }) => assignment)],
+      subscribed: members.flatMap(({ subscription = [] }) => subscription),
+    }
+  })
+}
