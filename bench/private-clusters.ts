@@ -28,8 +28,9 @@ for (const brokers of [1, 3] as const) {
   row(what, firstRecord, 3)
 }
 for (const brokers of [1, 3] as const) {
-  const { rollback, recreation } = await cleaningMs(brokers, rounds)
+  const { revert, rollback, recreation } = await cleaningMs(brokers, rounds)
   const what = `${brokers} ${brokers === 1 ? 'broker' : 'brokers'}, 1,000 records in 10 topics`
+  row(`${what}: revert, ms`, { jackdaw: revert }, 0)
   row(`${what}: rollback, ms`, { jackdaw: rollback }, 0)
   const theirs = kinds.includes('apache')
     ? { apache: await apacheRecreationMs(brokers, rounds) }

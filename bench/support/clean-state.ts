@@ -14,12 +14,13 @@ const lines = Array.from({ length: 100 }, (_, i) => `record ${i}`)
 export async function cleaningMs(
   brokers: 1 | 3,
   rounds: number,
-): Promise<{ rollback: number[]; recreation: number[] }> {
+): Promise<{ revert: number[]; rollback: number[]; recreation: number[] }> {
   await using kafka = await startKafka({ brokers })
   return await withTopics(kafka.bootstrapServers, brokers, async (recreate, write) => {
     const recreation = await timed(rounds, write, recreate)
     await kafka.checkpoint()
-    return { rollback: await timed(rounds, write, () => kafka.rollback()), recreation }
+    const rollback = await timed(rounds, write, () => kafka.rollback())
+    return { revert: await timed(rounds, write, () => kafka.revert()), rollback, recreation }
   })
 }
 
