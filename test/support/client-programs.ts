@@ -43,7 +43,15 @@ export type Client = {
   prepare(): Available<Command>
 }
 
-type Program = 'actor' | 'member' | 'producer' | 'writer' | 'transactions' | 'login' | 'workers'
+type Program =
+  | 'actor'
+  | 'member'
+  | 'producer'
+  | 'writer'
+  | 'transactions'
+  | 'login'
+  | 'workers'
+  | 'printer'
 
 /** The command of another program of the same client. */
 export function otherProgram(client: Command, program: Program): Command {

@@ -95,6 +95,9 @@ func main() {
 	case "actor":
 		actor(os.Args[2], os.Args[3:])
 		return
+	case "printer":
+		printer(os.Args[2], os.Args[3], os.Args[4])
+		return
 	case "writer":
 		writer(os.Args[2], os.Args[3])
 		return

@@ -189,6 +189,10 @@ func remove(ctx context.Context) error {
 }
 
 func main() {
+	if os.Args[1] == "printer" {
+		printer(os.Args[2], os.Args[3], os.Args[4])
+		return
+	}
 	step("create", create)
 	step("describe", describe)
 	step("none", produce("none", 0))

@@ -175,6 +175,10 @@ func inGroup(admin sarama.ClusterAdmin) error {
 }
 
 func main() {
+	if os.Args[1] == "printer" {
+		printer(os.Args[2], os.Args[3], os.Args[4])
+		return
+	}
 	client, err := sarama.NewClient(bootstrap, config())
 	if err != nil {
 		fmt.Println("fail create", err)

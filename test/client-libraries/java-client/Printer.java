@@ -1,0 +1,21 @@
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+
+/** BOOTSTRAP TOPIC GROUP PROTOCOL: prints each value, with the library's default settings. */
+public class Printer {
+  public static void main(String[] args) {
+    Properties properties = new Properties();
+    properties.put("bootstrap.servers", args[0]);
+    properties.put("group.id", args[2]);
+    properties.put("group.protocol", args[3]);
+    properties.put("auto.offset.reset", "earliest");
+    var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer());
+    consumer.subscribe(List.of(args[1]));
+    while (true) {
+      consumer.poll(Duration.ofSeconds(1)).forEach(record -> System.out.println(record.value()));
+    }
+  }
+}

@@ -1,0 +1,22 @@
+import java.util.Properties;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.Repartitioned;
+
+/** BOOTSTRAP TOPIC APPLICATION: prints each value after it has passed a repartition topic. */
+public class Printer {
+  public static void main(String[] args) {
+    Properties properties = new Properties();
+    properties.put("bootstrap.servers", args[0]);
+    properties.put("application.id", args[2]);
+    properties.put("state.dir", System.getProperty("java.io.tmpdir") + "/" + ProcessHandle.current().pid());
+    StreamsBuilder builder = new StreamsBuilder();
+    builder.stream(args[1], Consumed.with(Serdes.String(), Serdes.String()))
+        .selectKey((key, value) -> value)
+        .repartition(Repartitioned.with(Serdes.String(), Serdes.String()))
+        .foreach((key, value) -> System.out.println(value));
+    new KafkaStreams(builder.build(), properties).start();
+  }
+}
