@@ -3,7 +3,7 @@
  * exactly each test's records. `JACKDAW_REVERTS=all` runs every setup at its full length.
  */
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { beforeAll, describe, expect, test } from 'vitest'
 import { startKafka } from '../../../src/library/kafka.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import { mavenClasspath } from '../../support/apache-tools.ts'
@@ -52,11 +52,17 @@ const setups =
 
 const partitions = 3
 
+// A build blocks this process, so none may run beside the tests.
+const commands = new Map<string, Available<Command>>()
+beforeAll(() => {
+  for (const { name, prepare } of printers) commands.set(name, prepare())
+}, 900_000)
+
 describe.each(setups)('with $title', ({ brokers, hasSeeds, latencyMs, tests }) => {
   test.concurrent.for(printers)(
     `$name gets exactly the records of ${tests} tests`,
     async (printer, context) => {
-      const command = printer.prepare()
+      const command = commands.get(printer.name)!
       if (!command.ok) return context.skip(command.reason)
       const kafka = await startKafka({
         brokers,
