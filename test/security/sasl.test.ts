@@ -2,6 +2,7 @@ import { pbkdf2Sync } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { scramKeys } from '../../src/base/scram-keys.ts'
 import type { SaslAnswer } from '../../src/security/sasl/mechanism.ts'
+import { oauthBearer, parseExtensions } from '../../src/security/sasl/oauthbearer.ts'
 import { plain } from '../../src/security/sasl/plain.ts'
 import { scram, scramServer } from '../../src/security/sasl/scram.ts'
 
@@ -101,4 +102,24 @@ describe('SCRAM', () => {
     mechanism.next(Buffer.from(challenge))
     expect(() => mechanism.next(Buffer.from(answer))).toThrow(says)
   })
+})
+
+test('OAUTHBEARER sends the extensions of sasl.jaas.config after the token', () => {
+  const options = new Map([
+    ['clientId', 'app'],
+    ['extension_logicalCluster', 'lkc-1'],
+    ['unsecuredLoginExtension_traceId', '7'],
+  ])
+  expect(Buffer.from(oauthBearer('t', parseExtensions(options)).first()).toString()).toBe(
+    'n,,\x01auth=Bearer t\x01logicalCluster=lkc-1\x01traceId=7\x01\x01',
+  )
+})
+
+test.each([
+  ['extension_auth', 'Bearer other', 'reserved name'],
+  ['extension_pool_id', 'a', 'letters only'],
+  ['extension_pool', 'a\x01b=c', 'printable ASCII'],
+  ['extension_pool', '', 'printable ASCII'],
+])('OAUTHBEARER refuses %s=%j', (option, value, reason) => {
+  expect(() => parseExtensions(new Map([[option, value]]))).toThrow(reason)
 })

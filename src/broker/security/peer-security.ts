@@ -8,7 +8,7 @@ import { tlsNet } from '../../host/tls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { loginTokens, type NewToken } from '../../security/login-tokens.ts'
 import type { SaslMechanism } from '../../security/sasl/mechanism.ts'
-import { oauthBearer } from '../../security/sasl/oauthbearer.ts'
+import { oauthBearer, parseExtensions } from '../../security/sasl/oauthbearer.ts'
 import { plain } from '../../security/sasl/plain.ts'
 import { newNonce, scram } from '../../security/sasl/scram.ts'
 import { authenticate } from '../../wire/authenticate.ts'
@@ -82,7 +82,8 @@ export class PeerSecurity {
         this.#tokens = { login, newToken }
       }
       const { newToken } = this.#tokens
-      return async () => oauthBearer(await newToken())
+      const extensions = parseExtensions(options)
+      return async () => oauthBearer(await newToken(), extensions)
     }
     const [username, password] = [options.get('username'), options.get('password')]
     if (username === undefined || password === undefined) {

@@ -15,11 +15,33 @@ import {
 const acknowledgement = 0x01
 const separator = '\x01'
 
-export function oauthBearer(token: string): SaslMechanism {
+export type Extensions = readonly (readonly [name: string, value: string])[]
+
+/**
+ * The SASL extensions among the options of `sasl.jaas.config` (KIP-342). Confluent Cloud selects
+ * the cluster and the identity pool by them. Throws INVALID_CONFIG for one that can't be sent.
+ */
+export function parseExtensions(options: ReadonlyMap<string, string>): Extensions {
+  return [...options].flatMap(([option, value]) => {
+    const name = /^(?:extension|unsecuredLoginExtension)_(.*)$/.exec(option)?.[1]
+    if (name === undefined) return []
+    const invalid = (why: string) =>
+      new KafkaError('INVALID_CONFIG', `${option} in sasl.jaas.config ${why}`)
+    if (name === 'auth') throw invalid('uses a reserved name')
+    if (!/^[A-Za-z]+$/.test(name)) throw invalid('must have a name of letters only')
+    if (!/^[\x20-\x7e\t\r\n]+$/.test(value)) throw invalid('must have a value of printable ASCII')
+    return [[name, value] as const]
+  })
+}
+
+export function oauthBearer(token: string, extensions: Extensions = []): SaslMechanism {
+  const pairs = [['auth', `Bearer ${token}`], ...extensions].map(
+    ([name, value]) => `${name}=${value}${separator}`,
+  )
   let refusal: string | null = null
   return {
     name: 'OAUTHBEARER',
-    first: () => Buffer.from(`n,,${separator}auth=Bearer ${token}${separator}${separator}`),
+    first: () => Buffer.from(`n,,${separator}${pairs.join('')}${separator}`),
     next(challenge) {
       if (refusal !== null) throw new KafkaError('SASL_AUTHENTICATION_FAILED', refusal)
       if (challenge.length === 0) return null

@@ -18,7 +18,7 @@ import {
 } from '../../../../security/key-stores/key-stores.ts'
 import { loginTokens, type NewToken } from '../../../../security/login-tokens.ts'
 import type { Credentials, SaslMechanism } from '../../../../security/sasl/mechanism.ts'
-import { oauthBearer } from '../../../../security/sasl/oauthbearer.ts'
+import { oauthBearer, parseExtensions } from '../../../../security/sasl/oauthbearer.ts'
 import { plain } from '../../../../security/sasl/plain.ts'
 import { newNonce, scram } from '../../../../security/sasl/scram.ts'
 import type { SslConfigs, SslName } from '../../../../security/ssl-configs.ts'
@@ -93,8 +93,10 @@ function loginOf(
       return () => scram(name, credentials, newNonce(systemHost.random))
     }
     case 'OAUTHBEARER': {
-      const newToken = tokensOf(configs, optionsOf(jaas, [loginModules.OAUTHBEARER]).options)
-      return async () => oauthBearer(await newToken())
+      const { options } = optionsOf(jaas, [loginModules.OAUTHBEARER])
+      const newToken = tokensOf(configs, options)
+      const extensions = translateErrors(configError, () => parseExtensions(options))
+      return async () => oauthBearer(await newToken(), extensions)
     }
     default:
       throw configError(
