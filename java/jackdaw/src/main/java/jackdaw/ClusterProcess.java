@@ -46,8 +46,6 @@ final class ClusterProcess implements AutoCloseable {
     pending.put(INTRODUCTION_ID, firstLine);
     errorReader = startDaemon("jackdaw-stderr", this::readErrors);
     startDaemon("jackdaw-stdout", this::readResponses);
-    // Preloading starts after the launch, so that the two don't compete for CPU time.
-    ClientPreloader.startOnce();
     try {
       introduction = await(firstLine);
     } catch (JackdawException e) {
