@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Lints and builds the jars, installs them into an empty local repository, and runs the library's
 # tests and the Spring Boot example against them, without Node.js on the PATH.
-# "check.sh all" adds Spring Boot 3 with JUnit 5, and the Gradle example, which requires gradle.
+# "check.sh all" runs all tests on Spring Boot 3 with JUnit 5 too, not only those of @EmbeddedKafka,
+# and adds the Gradle example, which requires gradle.
 set -euo pipefail
 cd "$(dirname "$0")"
 work=$(mktemp -d)
@@ -36,5 +37,7 @@ maven -f tests test
 if [ "${1:-}" = all ]; then
   maven -f tests -Pboot3 test
   gradle --no-daemon --console=plain "$repository" -p "$work/my projects/junit" test
+else
+  maven -f tests -Pboot3 -Dtest=ZooKeeperBrokerTest test
 fi
 echo "the Java checks took $SECONDS s"

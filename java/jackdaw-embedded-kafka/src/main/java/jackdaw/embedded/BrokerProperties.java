@@ -32,7 +32,8 @@ final class BrokerProperties {
 
   BrokerProperties(Map<String, String> properties) {
     settings = new LinkedHashMap<>(properties);
-    settings.keySet().removeAll(MANAGED);
+    settings.keySet().removeIf(key -> MANAGED.contains(key) || key.startsWith("zookeeper."));
+    final String firstPort = settings.remove(EmbeddedCluster.FIRST_PORT_PROPERTY);
 
     Map<String, String> protocols = new LinkedHashMap<>();
     for (String entry : split(properties.get("listener.security.protocol.map"))) {
@@ -54,6 +55,9 @@ final class BrokerProperties {
         port =
             port != 0 ? port : Integer.parseInt(listener.substring(listener.lastIndexOf(':') + 1));
       }
+    }
+    if (port == 0 && firstPort != null) {
+      port = Integer.parseInt(firstPort);
     }
   }
 

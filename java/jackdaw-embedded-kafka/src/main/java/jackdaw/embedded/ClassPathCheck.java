@@ -8,6 +8,7 @@ import org.junit.platform.launcher.LauncherSessionListener;
 public final class ClassPathCheck implements LauncherSessionListener {
   @Override
   public void launcherSessionOpened(LauncherSession session) {
+    VersionCheck.ensureSupported();
     for (String location : List.of("org.apache.kafka.common.test", "kafka.testkit")) {
       if (!isReplaced(location + ".KafkaClusterTestKit")) {
         throw new IllegalStateException(

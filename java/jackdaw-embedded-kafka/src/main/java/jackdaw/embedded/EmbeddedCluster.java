@@ -8,6 +8,9 @@ import java.util.Properties;
 
 /** The cluster behind Spring's {@code EmbeddedKafkaKraftBroker}. */
 public abstract class EmbeddedCluster implements AutoCloseable {
+  /** A broker property with the port to use unless {@code listeners} names one. */
+  public static final String FIRST_PORT_PROPERTY = "jackdaw.embedded.first.port";
+
   private static final System.Logger LOGGER = System.getLogger(EmbeddedCluster.class.getName());
 
   private final int brokers;
