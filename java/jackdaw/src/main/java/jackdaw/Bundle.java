@@ -40,28 +40,31 @@ final class Bundle {
 
   /** Returns the directory of the unpacked bundle, or null if it isn't on the class path. */
   static Path unpack(String name) {
-    Path cache = findCache();
     try (InputStream index = open(name, "index")) {
       return index == null
           ? null
-          : new Bundle(name, new String(index.readAllBytes(), UTF_8)).unpackInto(cache);
+          : new Bundle(name, new String(index.readAllBytes(), UTF_8)).unpackAnywhere();
     } catch (IOException e) {
       throw new JackdawException(
-          "Can't unpack Jackdaw into %s (%s). Set XDG_CACHE_HOME to a writable directory."
-              .formatted(cache, e),
+          "Can't unpack Jackdaw into %s or the temporary directory (%s)."
+                  .formatted(Caches.findUsual(), e)
+              + " Set XDG_CACHE_HOME to a writable directory.",
           e);
     }
   }
 
-  private static Path findCache() {
-    String configured = System.getenv("XDG_CACHE_HOME");
-    boolean isSet = configured != null && !configured.isEmpty();
-    String localAppData = System.getenv("LOCALAPPDATA");
-    if (!isSet && localAppData != null && File.separatorChar == '\\') {
-      return Path.of(localAppData, "jackdaw", "cache");
+  /** A container that runs with an arbitrary user ID has no home directory to write to. */
+  private Path unpackAnywhere() throws IOException {
+    Path usual = Caches.findUsual();
+    // For a user that the system doesn't know, Java reports "?" as the home directory.
+    if (usual.isAbsolute()) {
+      try {
+        return unpackInto(usual);
+      } catch (IOException e) {
+        // If the temporary directory fails too, the error names both.
+      }
     }
-    Path base = isSet ? Path.of(configured) : Path.of(System.getProperty("user.home"), ".cache");
-    return base.resolve("jackdaw").toAbsolutePath();
+    return unpackInto(Caches.createTemporary());
   }
 
   private static InputStream open(String name, String path) {

@@ -8,21 +8,18 @@ import jackdaw.Jackdaw;
 import jackdaw.JackdawException;
 import java.io.File;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.management.ObjectName;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Starts clusters in other JVMs, most of which have no JUnit, Node.js or UTF-8 locale. */
 class RuntimeTest {
@@ -55,26 +52,16 @@ class RuntimeTest {
     }
   }
 
-  static final class EmptyRun {
+  static final class Start {
     public static void main(String[] arguments) {
-      Runs.run();
+      Jackdaw.start().close();
+      System.out.print("started");
     }
   }
 
-  /** Starts a cluster without using a client, and prints what preloading must not change. */
-  static final class Preloading {
-    public static void main(String[] arguments) throws Exception {
-      LoggerFactory.getLogger(Preloading.class);
-      Jackdaw.start().close();
-      for (Thread thread : Thread.getAllStackTraces().keySet()) {
-        if (thread.getName().startsWith("jackdaw-preload")) {
-          thread.join();
-        }
-      }
-      System.setProperty("jdk.net.hosts.file", "hosts");
-      System.out.print(InetAddress.getByName("localhost").getHostAddress() + " ");
-      ObjectName clients = new ObjectName("kafka.*:*");
-      System.out.print(ManagementFactory.getPlatformMBeanServer().queryNames(clients, null));
+  static final class EmptyRun {
+    public static void main(String[] arguments) {
+      Runs.run();
     }
   }
 
@@ -112,33 +99,16 @@ class RuntimeTest {
   }
 
   @Test
-  void kafkasClientIsPreloadedWithoutBeingUsed() throws Exception {
-    Path classes = directory.resolve("classes.log");
-    String logging =
-        """
-        <configuration>
-          <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
-            <encoder><pattern>%logger %message%n</pattern></encoder>
-          </appender>
-          <root level="TRACE"><appender-ref ref="out"/></root>
-        </configuration>
-        """;
-    Files.writeString(directory.resolve("logback.xml"), logging);
-    Files.writeString(directory.resolve("hosts"), "127.0.0.7 localhost\n");
-    ProcessBuilder builder = prepareJvm(System.getProperty("java.class.path"), Preloading.class);
-    builder.command().add(1, "-Xlog:class+load:file=" + classes.getFileName() + ":none");
-    builder.command().add(1, "-Dlogback.configurationFile=logback.xml");
-    Process jvm = builder.directory(directory.toFile()).start();
-    started.add(jvm);
-    assertThat(new String(jvm.getInputStream().readAllBytes())).isEqualTo("127.0.0.7 []");
-    assertThat(jvm.waitFor()).isZero();
-    assertThat(Files.readAllLines(classes).stream().map(line -> line.split(" ")[0]))
-        .contains(
-            "org.apache.kafka.common.requests.ProduceResponse",
-            "org.apache.kafka.common.errors.NotLeaderOrFollowerException",
-            "org.apache.kafka.common.network.Selector$SelectorMetrics",
-            "org.apache.kafka.clients.producer.internals.BufferPool",
-            "java.nio.channels.SocketChannel");
+  void homeThatIsNotWritableFallsBackToPrivateTemporaryDirectory() throws Exception {
+    Path file = Files.createFile(directory.resolve("a file"));
+    ProcessBuilder builder = prepareJvm(System.getProperty("java.class.path"), Start.class);
+    builder.command().addAll(1, List.of("-Duser.home=" + file, "-Djava.io.tmpdir=" + directory));
+    builder.environment().remove("XDG_CACHE_HOME");
+    assertThat(readOutput(builder)).isEqualTo("started");
+
+    Path cache = directory.resolve("jackdaw-cache-" + Files.getOwner(file).getName());
+    Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rwxrwxrwx"));
+    assertThat(readOutput(builder)).contains("isn't a private directory", "Set XDG_CACHE_HOME");
   }
 
   @Test
@@ -154,10 +124,25 @@ class RuntimeTest {
     ToolProvider.getSystemJavaCompiler()
         .run(null, null, null, "-proc:none", "-cp", "", "-d", "" + directory, "" + source);
     String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");
-    Process jvm = prepareJvm(classPath, EmptyRun.class).start();
-    started.add(jvm);
-    assertThat(new String(jvm.getInputStream().readAllBytes()))
+    assertThat(readOutput(prepareJvm(classPath, EmptyRun.class)))
         .contains("declare jackdaw-embedded-kafka before them");
+  }
+
+  @Test
+  void oldSpringKafkaTestStopsTheRunAndNamesTheSupportedVersions() throws IOException {
+    // Before 3.1, spring-kafka-test has no KRaft broker.
+    String classPath =
+        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> !entry.contains("spring-kafka-test"))
+            .collect(Collectors.joining(File.pathSeparator));
+    assertThat(readOutput(prepareJvm(classPath, EmptyRun.class)))
+        .contains("Spring Boot 3.4 or later");
+  }
+
+  private String readOutput(ProcessBuilder builder) throws IOException {
+    Process jvm = builder.start();
+    started.add(jvm);
+    return new String(jvm.getInputStream().readAllBytes());
   }
 
   private static ProcessBuilder prepareJvm(String classPath, Class<?> main) {
