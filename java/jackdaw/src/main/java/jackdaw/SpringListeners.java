@@ -24,7 +24,8 @@ import org.springframework.kafka.listener.MessageListenerContainer;
  * that they create.
  */
 final class SpringListeners {
-  private static final String TIMEOUT_PROPERTY = "jackdaw.listener-timeout-ms";
+  static final String TIMEOUT_PROPERTY = "jackdaw.listener-timeout-ms";
+
   private static final long DEFAULT_TIMEOUT_MS = 10_000;
   private static final long POLL_MS = 5;
 
@@ -39,8 +40,7 @@ final class SpringListeners {
   /** Returns whether any of the listeners belongs to a share group. */
   static boolean awaitReady(ApplicationContext application, Jackdaw kafka, boolean isRolledBack) {
     Set<MessageListenerContainer> containers = findContainers(application);
-    long timeoutMs =
-        application.getEnvironment().getProperty(TIMEOUT_PROPERTY, Long.class, DEFAULT_TIMEOUT_MS);
+    long timeoutMs = findTimeoutMs(application);
     long deadline = System.nanoTime() + Duration.ofMillis(timeoutMs).toNanos();
     try (LazyAdmin admin = new LazyAdmin(kafka, deadline)) {
       ConsumerGroups groups = new ConsumerGroups(admin);
@@ -62,6 +62,12 @@ final class SpringListeners {
     }
     return containers.stream()
         .anyMatch(container -> container.isRunning() && SpringConsumer.isShare(container));
+  }
+
+  static long findTimeoutMs(ApplicationContext application) {
+    return application
+        .getEnvironment()
+        .getProperty(TIMEOUT_PROPERTY, Long.class, DEFAULT_TIMEOUT_MS);
   }
 
   /** Returns the containers that aren't ready at the deadline. */

@@ -16,6 +16,10 @@ final class SpringSupport {
           "org.springframework.kafka.listener.MessageListenerContainer",
           SpringSupport.class.getClassLoader());
 
+  private static final boolean HAS_STREAMS =
+      ClassUtils.isPresent(
+          "org.apache.kafka.streams.KafkaStreams", SpringSupport.class.getClassLoader());
+
   private SpringSupport() {}
 
   static SharedCluster findCluster(ExtensionContext context) {
@@ -35,11 +39,14 @@ final class SpringSupport {
 
   /** Returns whether the application has share consumers. */
   static boolean awaitListeners(ExtensionContext context, boolean isRolledBack) {
-    return HAS_SPRING_KAFKA
-        && SpringListeners.awaitReady(
-            SpringExtension.getApplicationContext(context),
-            findCluster(context).kafka,
-            isRolledBack);
+    if (!HAS_SPRING_KAFKA) {
+      return false;
+    }
+    ApplicationContext application = SpringExtension.getApplicationContext(context);
+    if (HAS_STREAMS) {
+      SpringStreams.awaitRunning(application);
+    }
+    return SpringListeners.awaitReady(application, findCluster(context).kafka, isRolledBack);
   }
 
   /** Closes the context of a test class, and removes it from Spring's cache. */
