@@ -3,14 +3,19 @@ package jackdaw;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A record that was read from a topic. */
 public final class KafkaRecord {
+  private record Header(String name, String text, Object encoded) {}
+
   private final Map<String, Object> fields;
 
   KafkaRecord(Map<String, Object> fields) {
@@ -57,17 +62,47 @@ public final class KafkaRecord {
     return decode(fields.get("valueBytes"), value());
   }
 
-  /** Returns the headers as text. If a name repeats, the last value wins. */
+  /** Returns the headers as text, in their stored order. If a name repeats, the last value wins. */
   public Map<String, String> headers() {
     Map<String, String> headers = new LinkedHashMap<>();
-    Json.asObject(fields.get("headers")).forEach((name, text) -> headers.put(name, (String) text));
+    listHeaders().forEach(header -> headers.put(header.name(), header.text()));
     return Collections.unmodifiableMap(headers);
   }
 
   /** Returns the last value of a header as it is stored, or null. */
   public byte[] headerBytes(String name) {
-    Map<String, Object> binary = Json.asObject(fields.getOrDefault("headerBytes", Map.of()));
-    return decode(binary.get(name), headers().get(name));
+    List<byte[]> values = headerValueBytes(name);
+    return values.isEmpty() ? null : values.get(values.size() - 1);
+  }
+
+  /** Returns all values of a header as text, in their stored order. */
+  public List<String> headerValues(String name) {
+    return streamHeaders(name).map(Header::text).toList();
+  }
+
+  /** Returns all values of a header as they are stored. */
+  public List<byte[]> headerValueBytes(String name) {
+    return streamHeaders(name).map(header -> decode(header.encoded(), header.text())).toList();
+  }
+
+  private Stream<Header> streamHeaders(String name) {
+    return listHeaders().stream().filter(header -> header.name().equals(name));
+  }
+
+  /** Jackdaw only sends the list if names repeat or the object has changed their order. */
+  private List<Header> listHeaders() {
+    List<Header> headers = new ArrayList<>();
+    if (fields.containsKey("headerList")) {
+      for (Map<String, Object> header : Json.asObjects(fields.get("headerList"))) {
+        String name = (String) header.get("key");
+        headers.add(new Header(name, (String) header.get("value"), header.get("valueBytes")));
+      }
+    } else {
+      Map<String, Object> binary = Json.asObject(fields.getOrDefault("headerBytes", Map.of()));
+      Json.asObject(fields.get("headers"))
+          .forEach((name, text) -> headers.add(new Header(name, (String) text, binary.get(name))));
+    }
+    return headers;
   }
 
   /** Returns the name and version of the value's schema, such as {@code Order v1}. */

@@ -3,9 +3,9 @@ package jackdaw;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** A record to produce, such as {@code NewRecord.of("paid").key("order-7")}. Immutable. */
 public final class NewRecord {
@@ -62,13 +62,30 @@ public final class NewRecord {
     return with("timestamp", timestamp.toEpochMilli());
   }
 
+  /** Text differs from its bytes, as it does in {@link #toString}. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof NewRecord that && toJson().equals(that.toJson());
+  }
+
+  @Override
+  public int hashCode() {
+    return toJson().hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return "NewRecord" + Json.format(headers.isEmpty() ? fields : toJson());
+  }
+
   Map<String, Object> toJson() {
     return with("headers", headers).fields;
   }
 
   private NewRecord with(String name, Object value) {
-    Map<String, Object> extended = new HashMap<>(fields);
-    extended.put(name, value);
+    Map<String, Object> extended = new TreeMap<>(fields);
+    // A null key or value is the same as none.
+    extended.compute(name, (key, previous) -> value);
     return new NewRecord(extended, headers);
   }
 

@@ -1,8 +1,8 @@
 package jackdaw;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** A topic to create, such as {@code Topic.named("orders").partitions(3)}. Immutable. */
 public final class Topic {
@@ -35,9 +35,24 @@ public final class Topic {
 
   /** Adds a topic setting, such as {@code cleanup.policy}. */
   public Topic config(String key, Object value) {
-    Map<String, String> extended = new HashMap<>(config);
+    Map<String, String> extended = new TreeMap<>(config);
     extended.put(key, value.toString());
     return new Topic(name, partitions, replicas, extended);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Topic that && name.equals(that.name) && toJson().equals(that.toJson());
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(name, toJson());
+  }
+
+  @Override
+  public String toString() {
+    return "Topic[" + name + " " + Json.format(toJson()) + "]";
   }
 
   String name() {
