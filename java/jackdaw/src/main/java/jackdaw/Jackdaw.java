@@ -258,7 +258,7 @@ public final class Jackdaw implements AutoCloseable {
     call("resume", Map.of("brokers", List.of(id)));
   }
 
-  /** Saves topics, records, configs and offsets for {@link #rollback}, replacing what was saved. */
+  /** Saves the state for {@link #revert} and {@link #rollback}, replacing what was saved. */
   public void checkpoint() {
     Runnable hook = beforeCheckpoint;
     if (hook != null && !isExisting()) {
@@ -268,7 +268,17 @@ public final class Jackdaw implements AutoCloseable {
   }
 
   /**
-   * Ends all faults, restarts stopped brokers and restores the checkpoint. Clients stay connected.
+   * Ends all faults, restarts stopped brokers and undoes everything since the checkpoint, without
+   * moving offsets back. Topics created since then are emptied. Any client can stay connected.
+   */
+  public void revert() {
+    call("recover");
+    call("revert");
+  }
+
+  /**
+   * Ends all faults, restarts stopped brokers and restores the checkpoint, including its offsets.
+   * Clients stay connected, but not all of them handle that as Kafka's Java client does.
    */
   public void rollback() {
     call("recover");

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Gives each test of a JUnit class a Kafka cluster in a clean state. The cluster is injected into
  * parameters and unassigned fields of type {@link Jackdaw}.
  *
- * <p>Classes with the same options share a cluster, which is rolled back between tests. Tests that
- * run in parallel get separate clusters. Whatever a {@code @BeforeAll} method does to the cluster
- * is kept for all tests of its class, which then take turns.
+ * <p>Classes with the same options share a cluster, which is {@link #reset} between tests. Tests
+ * that run in parallel get separate clusters. Whatever a {@code @BeforeAll} method does to the
+ * cluster is kept for all tests of its class, which then take turns.
  *
  * <p>In a Spring test, each application context has its own cluster, and the {@code spring.kafka}
  * properties point to it. Tests that share a context take turns.
@@ -45,4 +45,7 @@ public @interface JackdawTest {
 
   /** Whether to add {@code SASL_SSL} listeners. Spring's clients then use them. */
   boolean secure() default false;
+
+  /** How to restore the clean state between tests. */
+  Reset reset() default Reset.ROLLBACK;
 }

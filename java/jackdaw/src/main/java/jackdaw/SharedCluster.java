@@ -62,8 +62,8 @@ final class SharedCluster implements AutoCloseable {
   }
 
   /**
-   * Waits for the previous test to end, and restores the baseline. Rolling back now instead of
-   * after that test also removes the records that its clients sent late.
+   * Waits for the previous test to end, and restores the baseline. Doing so now instead of after
+   * that test also removes the records that its clients sent late.
    *
    * @param replaceable whether the cluster can be discarded if the test takes its own checkpoint
    */
@@ -76,8 +76,8 @@ final class SharedCluster implements AutoCloseable {
         saveBaseline();
         if (hasShareConsumers && !kafka.isExisting()) {
           // A share group gets its start offsets at its first fetch, which no client can observe.
-          // A rollback sets them for all the topics that its members subscribe to.
-          kafka.rollback();
+          // Either reset sets them for all the topics that its members subscribe to.
+          reset();
           saveBaseline();
         }
       } else if (kafka.isExisting()) {
@@ -85,8 +85,8 @@ final class SharedCluster implements AutoCloseable {
         hideEarlierRecords();
       } else {
         // The clients may need a topic that the previous test has deleted.
-        kafka.rollback();
-        clients.awaitReady(true);
+        reset();
+        clients.awaitReady(options.reset() == Reset.ROLLBACK);
       }
       kafka.awaitedTopic = null;
       kafka.beforeCheckpoint = replaceable ? () -> pristine = false : this::refuseCheckpoint;
@@ -115,6 +115,14 @@ final class SharedCluster implements AutoCloseable {
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  private void reset() {
+    if (options.reset() == Reset.REVERT) {
+      kafka.revert();
+    } else {
+      kafka.rollback();
     }
   }
 

@@ -46,6 +46,8 @@ class ClusterTest {
           NewRecord.of(text).header("a", "1").header("b", (String) null).partition(1),
           NewRecord.of(bytes)
               .key(bytes)
+              .header("c", "text")
+              .header("7", "x")
               .header("c", bytes)
               .timestamp(Instant.ofEpochMilli(5))
               .partition(1),
@@ -57,6 +59,9 @@ class ClusterTest {
       assertThat(records.get(1).keyBytes()).isEqualTo(bytes);
       assertThat(records.get(1).valueBytes()).isEqualTo(bytes);
       assertThat(records.get(1).headerBytes("c")).isEqualTo(bytes);
+      assertThat(records.get(1).headers().keySet()).containsExactly("c", "7");
+      assertThat(records.get(1).headerValues("c")).hasSize(2).startsWith("text");
+      assertThat(records.get(1).headerValueBytes("c").get(1)).isEqualTo(bytes);
       assertThat(records.get(0).headerBytes("a")).containsExactly('1');
       assertThat(records.get(0).headerBytes("b")).isNull();
       assertThat(records.get(1).timestamp()).isEqualTo(Instant.ofEpochMilli(5));
@@ -65,6 +70,23 @@ class ClusterTest {
           .isInstanceOfSatisfying(
               JackdawException.class, e -> assertThat(e.code()).contains("TOPIC_ALREADY_EXISTS"));
     }
+  }
+
+  @Test
+  void recordsAndTopicsAreValues() {
+    NewRecord order = NewRecord.of("7").key("anna").header("trace", "1");
+    assertThat(order)
+        .isEqualTo(NewRecord.of("7").header("trace", "1").key("anna"))
+        .hasSameHashCodeAs(NewRecord.of("7").header("trace", "1").key("anna"))
+        .isNotEqualTo(order.header("trace", "1"));
+    assertThat(order.toString()).contains("anna", "7", "trace");
+    Topic orders = Topic.named("orders").partitions(3);
+    assertThat(orders)
+        .isEqualTo(Topic.named("orders").partitions(3))
+        .hasSameHashCodeAs(Topic.named("orders").partitions(3))
+        .isNotEqualTo(Topic.named("other").partitions(3))
+        .isNotEqualTo(orders.config("retention.ms", 1));
+    assertThat(orders.toString()).contains("orders", "3");
   }
 
   @Test
@@ -86,6 +108,23 @@ class ClusterTest {
       kafka.produce("orders", "next");
       assertThat(listValues(kafka.records("orders", 2, Runs.TIMEOUT)))
           .containsExactly("seed", "next");
+    }
+  }
+
+  @Test
+  void revertUndoesRecordsFaultsAndCrashesButKeepsOffsets() {
+    try (Jackdaw kafka = Jackdaw.start()) {
+      kafka.produce("orders", "seed");
+      kafka.checkpoint();
+      kafka.produce("orders", "undone");
+      kafka.killBroker(1);
+
+      kafka.revert();
+
+      kafka.produce("orders", "next");
+      List<KafkaRecord> records = kafka.records("orders");
+      assertThat(listValues(records)).containsExactly("seed", "next");
+      assertThat(records.get(1).offset()).isGreaterThan(1);
     }
   }
 

@@ -12,13 +12,17 @@ import jackdaw.ActiveFault;
 import jackdaw.Jackdaw;
 import jackdaw.JackdawTest;
 import jackdaw.RequestFault;
+import jackdaw.Reset;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -445,6 +450,33 @@ class SpringListenersTest {
     }
   }
 
+  @DirtiesContext
+  @JackdawTest(topics = "orders", reset = Reset.REVERT)
+  @SpringJUnitConfig(Reverted.Listener.class)
+  static class Reverted {
+    static class Listener extends Orders {
+      final BlockingQueue<ConsumerRecord<String, String>> received = new LinkedBlockingQueue<>();
+
+      @Bean
+      MessageListenerContainer container() {
+        var container = listen(new ContainerProperties("orders"), Map.of());
+        container.setupMessageListener((MessageListener<String, String>) received::add);
+        return container;
+      }
+    }
+
+    @RepeatedTest(3)
+    void test(Jackdaw kafka, @Autowired Listener listener, RepetitionInfo repetition)
+        throws InterruptedException {
+      int number = repetition.getCurrentRepetition();
+      kafka.produce("orders", "order " + number);
+      var order = listener.received.poll(Runs.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      assertThat(order.value()).isEqualTo("order " + number);
+      assertThat(order.offset()).isGreaterThanOrEqualTo(number - 1);
+      assertThat(kafka.records("orders")).hasSize(1);
+    }
+  }
+
   @TestPropertySource(properties = "jackdaw.listener-timeout-ms=50")
   @SpringJUnitConfig(NeverAssigned.Listener.class)
   static class NeverAssigned extends Sample {
@@ -534,6 +566,11 @@ class SpringListenersTest {
       })
   void listenerIsReadyWhateverThePreviousTestLeft(Class<?> sample) {
     assertPassesWithoutWarnings(sample, 2);
+  }
+
+  @Test
+  void listenerGetsTheRecordsOfEachTestAtGrowingOffsetsWithRevert() {
+    assertPassesWithoutWarnings(Reverted.class, 3);
   }
 
   @Test

@@ -1,0 +1,7 @@
+package tests.boot4;
+
+import jackdaw.JackdawTest;
+import jackdaw.Reset;
+
+@JackdawTest(topics = "orders", reset = Reset.REVERT)
+class RevertedShareListenerTest extends ShareListenerTest {}
