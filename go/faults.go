@@ -41,13 +41,15 @@ type NetworkFault struct {
 	Duration time.Duration
 }
 
-// Fault is an injected fault. It lasts until [Fault.End] or [Kafka.Rollback].
+// Fault is an injected fault. It lasts until [Fault.End], [Kafka.Revert] or
+// [Kafka.Rollback].
 type Fault struct {
 	process *process
 	id      int
 }
 
 // FailRequests fails, delays or holds requests, to test how a client retries.
+// Without a Topic or ClientID, it also hits [Kafka.Produce] and [Kafka.Records].
 func (k *Kafka) FailRequests(t testing.TB, fault RequestFault) *Fault {
 	t.Helper()
 	options := object{"api": fault.API}
@@ -89,7 +91,7 @@ func (k *Kafka) FailNetwork(t testing.TB, fault NetworkFault) *Fault {
 func (k *Kafka) inject(t testing.TB, options object) *Fault {
 	t.Helper()
 	var response struct{ Failure int }
-	check(t, k.process.call("fail", options, &response))
+	k.check(t, k.process.call("fail", options, &response))
 	return &Fault{process: k.process, id: response.Failure}
 }
 
@@ -148,7 +150,7 @@ func (k *Kafka) ResumeBroker(t testing.TB, id int) {
 
 func (k *Kafka) controlBroker(t testing.TB, command string, id int) {
 	t.Helper()
-	check(t, k.process.call(command, object{"brokers": []int{id}}, nil))
+	k.check(t, k.process.call(command, object{"brokers": []int{id}}, nil))
 }
 
 func setUnlessZero[T comparable](options object, name string, value T) {

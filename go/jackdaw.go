@@ -12,6 +12,7 @@
 //
 // Methods take the test that calls them, so subtests can share a cluster. They
 // end that test if they fail, so call them from the test's own goroutine.
+// If the test fails for any reason, it logs the findings of "jackdaw why".
 //
 // If JACKDAW_EXISTING_CLUSTER is set, the tests use the cluster at that address
 // instead. Nothing is deleted there, and tests that need control over the
@@ -24,7 +25,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"testing"
 )
 
@@ -48,8 +49,8 @@ type Kafka struct {
 
 	registryURL string
 	process     *process
-	// awaited is the topic of the last read that timed out.
-	awaited atomic.Pointer[string]
+	// tests has a *watchedTest for each running test that has used the cluster.
+	tests sync.Map
 }
 
 // Login has what a client needs for the SASL_SSL listeners.
@@ -117,18 +118,14 @@ func Start(t testing.TB, options ...Option) *Kafka {
 	t.Helper()
 	kafka, err := New(options...)
 	check(t, err)
-	t.Cleanup(func() {
-		t.Helper()
-		defer kafka.Close()
-		if t.Failed() && kafka.process.isRunning() {
-			t.Log(kafka.describeFailure())
-		}
-	})
+	t.Cleanup(kafka.Close)
+	kafka.watch(t)
 	return kafka
 }
 
-// New starts a cluster outside a test, for example in TestMain. The cluster
-// ends with [Kafka.Close], or with this process at the latest.
+// New starts a cluster outside a test, for example in TestMain, where
+// [Kafka.Setup] prepares it. The cluster ends with [Kafka.Close], or with this
+// process at the latest.
 func New(options ...Option) (*Kafka, error) {
 	wanted := settings{brokers: 1}
 	for _, option := range options {
@@ -164,7 +161,7 @@ func New(options ...Option) (*Kafka, error) {
 	if len(kafka.Brokers) < wanted.brokers {
 		err = fmt.Errorf("%w: the test requires %d brokers", ErrExistingCluster, wanted.brokers)
 	} else if len(wanted.topics) > 0 {
-		err = kafka.createTopics(wanted.topics)
+		err = kafka.Setup().CreateTopics(wanted.topics...)
 	}
 	if err != nil {
 		kafka.Close()
@@ -188,58 +185,49 @@ func (k *Kafka) IsExisting() bool {
 // cluster, it skips the test unless SCHEMA_REGISTRY_URL is set.
 func (k *Kafka) SchemaRegistryURL(t testing.TB) string {
 	t.Helper()
+	k.watch(t)
 	if k.registryURL == "" {
 		check(t, fmt.Errorf("%w: the test also requires SCHEMA_REGISTRY_URL", ErrExistingCluster))
 	}
 	return k.registryURL
 }
 
-// Checkpoint saves topics, records, configs and offsets for [Kafka.Rollback].
-// It replaces the previous checkpoint.
+// Checkpoint saves topics, records, configs and offsets for [Kafka.Revert] and
+// [Kafka.Rollback]. It replaces the previous checkpoint.
 func (k *Kafka) Checkpoint(t testing.TB) {
 	t.Helper()
-	check(t, k.process.call("checkpoint", nil, nil))
+	k.check(t, k.Setup().Checkpoint())
+}
+
+// Revert ends all faults, restarts stopped brokers and undoes everything since
+// the checkpoint, without moving offsets back. Topics created since then are
+// emptied. Any client can stay connected.
+func (k *Kafka) Revert(t testing.TB) {
+	t.Helper()
+	k.reset(t, "revert")
 }
 
 // Rollback ends all faults, restarts stopped brokers and restores the
-// checkpoint. Clients stay connected, but close Sarama and kafka-go consumers
-// first, because they don't rewind and would skip records.
+// checkpoint, including its offsets. Close your consumers first, or use
+// [Kafka.Revert]: Sarama and kafka-go would skip records, and franz-go would
+// report lost ones.
 func (k *Kafka) Rollback(t testing.TB) {
 	t.Helper()
-	check(t, k.process.call("recover", nil, nil))
-	check(t, k.process.call("rollback", nil, nil))
+	k.reset(t, "rollback")
 }
 
-// Why returns the output of "jackdaw why", which diagnoses why records aren't
-// arriving. With an empty name, it checks the whole cluster.
-func (k *Kafka) Why(t testing.TB, topicOrGroup string) string {
+func (k *Kafka) reset(t testing.TB, command string) {
 	t.Helper()
-	findings, err := k.diagnose(topicOrGroup)
+	// A test that defers this call would otherwise be diagnosed without its records.
+	k.logFailure(t, k.watch(t))
+	check(t, k.process.call("recover", nil, nil))
+	check(t, k.process.call(command, nil, nil))
+}
+
+func (k *Kafka) check(t testing.TB, err error) {
+	t.Helper()
+	k.watch(t)
 	check(t, err)
-	return findings
-}
-
-func (k *Kafka) diagnose(topicOrGroup string) (string, error) {
-	arguments := []string{"why", "--home=" + k.Home}
-	if k.IsExisting() {
-		arguments[1] = "--bootstrap-server=" + k.BootstrapServers
-	}
-	if topicOrGroup != "" {
-		arguments = append(arguments, "--", topicOrGroup)
-	}
-	return k.process.capture(arguments)
-}
-
-func (k *Kafka) describeFailure() string {
-	topic := ""
-	if awaited := k.awaited.Load(); awaited != nil {
-		topic = *awaited
-	}
-	findings, err := k.diagnose(topic)
-	if err != nil {
-		findings = err.Error()
-	}
-	return strings.TrimSpace("jackdaw why "+topic) + ":\n" + findings
 }
 
 func check(t testing.TB, err error) {

@@ -3,6 +3,7 @@ package jackdaw_test
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -25,6 +26,7 @@ type recorder struct {
 }
 
 func (r *recorder) Cleanup(cleanup func()) { r.cleanups = append(r.cleanups, cleanup) }
+func (r *recorder) Name() string           { return r.TB.Name() + "/recorded" }
 func (r *recorder) Failed() bool           { return r.failure != "" }
 func (r *recorder) Log(args ...any)        { r.log += fmt.Sprint(args...) }
 
@@ -38,7 +40,7 @@ func (r *recorder) Skipf(format string, args ...any) {
 	runtime.Goexit()
 }
 
-func record(t *testing.T, test func(testing.TB)) *recorder {
+func record(t testing.TB, test func(testing.TB)) *recorder {
 	r := &recorder{TB: t}
 	done := make(chan struct{})
 	go func() {
@@ -187,6 +189,47 @@ func TestFailedTestIsDiagnosedAndCleanedUp(t *testing.T) {
 	expectText(t, record(t, func(t testing.TB) { kafka.Checkpoint(t) }).failure, "is closed")
 }
 
+func TestPreparedClusterIsRevertedAndDiagnosesEachFailedTest(t *testing.T) {
+	t.Parallel()
+	kafka, err := jackdaw.New()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer kafka.Close()
+	setup := kafka.Setup()
+	if err := errors.Join(
+		setup.CreateTopics(jackdaw.Topic{Name: "orders"}),
+		setup.Produce("orders", jackdaw.Text("", "seed")),
+		setup.Checkpoint(),
+	); err != nil {
+		t.Fatal(err)
+	}
+
+	var subtest *recorder
+	parent := record(t, func(t testing.TB) {
+		kafka.WhyOnFailure(t)
+		subtest = record(t, func(t testing.TB) {
+			defer kafka.Revert(t)
+			kafka.Produce(t, "orders", jackdaw.Text("", "undone"))
+			kafka.Records(t, "orders", jackdaw.Count(3), jackdaw.Timeout(0))
+		})
+		t.Fatalf("a subtest has failed")
+	})
+	expectText(t, subtest.log, "jackdaw why orders:\n")
+	if strings.Count(subtest.log+parent.log, "jackdaw why orders:") != 1 || parent.log != "" {
+		t.Errorf("got %q and %q, want only the subtest's findings", subtest.log, parent.log)
+	}
+
+	kafka.KillBroker(t, 1)
+	kafka.Revert(t)
+	kafka.Produce(t, "orders", jackdaw.Text("", "next"))
+	records := kafka.Records(t, "orders")
+	expectValues(t, records, "seed", "next")
+	if last := records[len(records)-1]; last.Offset < 2 {
+		t.Errorf("got %v, want an offset after that of the reverted record", last)
+	}
+}
+
 func TestFailedStartSaysWhy(t *testing.T) {
 	for _, test := range []struct {
 		name string
@@ -220,6 +263,7 @@ func TestExistingClusterIsLeftAlone(t *testing.T) {
 	expectValues(t, kafka.Records(t, "orders"), "new")
 	for reason, test := range map[string]func(testing.TB){
 		`"rollback" requires`: kafka.Rollback,
+		`"revert" requires`:   kafka.Revert,
 		`"kill" requires`:     func(t testing.TB) { kafka.KillBroker(t, 1) },
 		"SCHEMA_REGISTRY_URL": func(t testing.TB) { kafka.SchemaRegistryURL(t) },
 		"3 brokers":           func(t testing.TB) { jackdaw.Start(t, jackdaw.WithBrokers(3)) },

@@ -48,6 +48,23 @@ func (r NewRecord) InPartition(partition int) NewRecord {
 	return r
 }
 
+func (r NewRecord) encode() object {
+	headers := []object{}
+	for _, header := range r.Headers {
+		headers = append(headers, object{"key": header.Key, "value": encodeBytes(header.Value)})
+	}
+	fields := object{
+		"key":       encodeBytes(r.Key),
+		"value":     encodeBytes(r.Value),
+		"headers":   headers,
+		"partition": r.partition,
+	}
+	if !r.Timestamp.IsZero() {
+		fields["timestamp"] = r.Timestamp.UnixMilli()
+	}
+	return fields
+}
+
 // Record is a record that was read from a topic.
 type Record struct {
 	Topic     string
@@ -91,38 +108,13 @@ func CommittedOnly() ReadOption {
 // CreateTopics creates topics.
 func (k *Kafka) CreateTopics(t testing.TB, topics ...Topic) {
 	t.Helper()
-	check(t, k.createTopics(topics))
-}
-
-func (k *Kafka) createTopics(topics []Topic) error {
-	byName := object{}
-	for _, topic := range topics {
-		byName[topic.Name] = topic
-	}
-	return k.process.call("createTopics", object{"topics": byName}, nil)
+	k.check(t, k.Setup().CreateTopics(topics...))
 }
 
 // Produce writes records, and waits until all in-sync replicas have them.
 func (k *Kafka) Produce(t testing.TB, topic string, records ...NewRecord) {
 	t.Helper()
-	encoded := []object{}
-	for _, record := range records {
-		headers := []object{}
-		for _, header := range record.Headers {
-			headers = append(headers, object{"key": header.Key, "value": encodeBytes(header.Value)})
-		}
-		fields := object{
-			"key":       encodeBytes(record.Key),
-			"value":     encodeBytes(record.Value),
-			"headers":   headers,
-			"partition": record.partition,
-		}
-		if !record.Timestamp.IsZero() {
-			fields["timestamp"] = record.Timestamp.UnixMilli()
-		}
-		encoded = append(encoded, fields)
-	}
-	check(t, k.process.call("produce", object{"topic": topic, "records": encoded}, nil))
+	k.check(t, k.Setup().Produce(topic, records...))
 }
 
 // Records reads a topic from the beginning, sorted by partition and offset.
@@ -150,9 +142,9 @@ func (k *Kafka) Records(t testing.TB, topic string, options ...ReadOption) []Rec
 	err := k.process.call("records", request, &response)
 	var failure *commandError
 	if errors.As(err, &failure) && failure.Code == "REQUEST_TIMED_OUT" {
-		k.awaited.Store(&topic)
+		k.watch(t).awaited.Store(&topic)
 	}
-	check(t, err)
+	k.check(t, err)
 
 	var records []Record
 	for _, read := range response.Records {
