@@ -37,6 +37,51 @@ def test_each_test_begins_with_a_clean_state(pytester: pytest.Pytester) -> None:
     assert result.stderr.str() == ""
 
 
+def test_revert_keeps_offsets_growing(pytester: pytest.Pytester) -> None:
+    pytester.makeconftest("""
+        import pytest
+
+        @pytest.fixture
+        def kafka_reset():
+            return "revert"
+    """)
+    pytester.makepyfile(
+        CLEAN
+        + """
+    def test_offsets(kafka):
+        kafka.produce("orders", "last")
+        assert [record.offset >= 3 for record in kafka.records("orders")] == [True]
+    """
+    )
+    pytester.runpytest_subprocess().assert_outcomes(passed=8)
+
+
+def test_no_test_runs_after_a_refused_revert(pytester: pytest.Pytester) -> None:
+    pytester.makepyfile("""
+        import subprocess, sys
+        import pytest
+
+        @pytest.fixture
+        def kafka_reset():
+            return "revert"
+
+        @pytest.fixture(scope="module")
+        def seeds(kafka_cluster):
+            kafka_cluster.produce("seeds", "anna")
+
+        def test_deleting(kafka, seeds):
+            delete = ["topics", "--delete", "--topic", "seeds"]
+            at = ["--bootstrap-server", kafka.bootstrap_servers]
+            subprocess.run([sys.executable, "-m", "jackdaw_kafka", *delete, *at], check=True)
+
+        def test_next(kafka):
+            pass
+    """)
+    result = pytester.runpytest_subprocess()
+    result.assert_outcomes(passed=1, errors=2)
+    assert "ERROR at setup of test_next" in result.stdout.str()
+
+
 def test_each_worker_of_xdist_has_a_cluster(pytester: pytest.Pytester) -> None:
     pytest.importorskip("xdist")
     pytester.makepyfile(CLEAN)

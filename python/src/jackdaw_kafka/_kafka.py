@@ -65,7 +65,7 @@ class Login:
 
 
 class Failure:
-    """An injected fault. It ends with `end()`, with its `with` block, or with a rollback."""
+    """An injected fault. It ends with `end()`, its `with` block, a revert or a rollback."""
 
     def __init__(self, process: ClusterProcess, number: int) -> None:
         self._process = process
@@ -303,15 +303,30 @@ class Kafka:
         self._paused.discard(broker)
 
     def checkpoint(self) -> None:
-        """Save topics, records, configurations and offsets for `rollback`."""
+        """Save topics, records, configurations and offsets for `revert` and `rollback`."""
         __tracebackhide__ = True
         self._process.call("checkpoint")
 
+    def revert(self) -> None:
+        """Undo everything since the checkpoint, without moving offsets back.
+
+        Topics created since then are emptied, and any client can stay connected. All injected
+        faults are cleared, and stopped brokers are started.
+        """
+        __tracebackhide__ = True
+        self._recover()
+        self._process.call("revert")
+
     def rollback(self) -> None:
-        """Return to the checkpoint, as often as needed. Clients stay connected.
+        """Return to the checkpoint and its offsets, as often as needed. Clients stay connected.
 
         All injected faults are cleared, and stopped brokers are started.
         """
+        __tracebackhide__ = True
+        self._recover()
+        self._process.call("rollback")
+
+    def _recover(self) -> None:
         __tracebackhide__ = True
         if self._has_failures:
             for broker in sorted(self._paused):
@@ -319,7 +334,6 @@ class Kafka:
             self._process.call("start")
             self._process.call("endFailures")
             self._has_failures = False
-        self._process.call("rollback")
 
     def close(self) -> None:
         """End the cluster and delete its files."""
@@ -381,6 +395,7 @@ class AsyncKafka:
     pause_broker = _asynchronous(Kafka.pause_broker)
     resume_broker = _asynchronous(Kafka.resume_broker)
     checkpoint = _asynchronous(Kafka.checkpoint)
+    revert = _asynchronous(Kafka.revert)
     rollback = _asynchronous(Kafka.rollback)
 
 

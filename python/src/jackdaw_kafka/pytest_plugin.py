@@ -9,6 +9,7 @@ if TYPE_CHECKING:
     from . import Kafka
 
 _has_changed = pytest.StashKey[bool]()
+_unreverted = pytest.StashKey[object]()
 
 
 @pytest.fixture(scope="session")
@@ -28,13 +29,31 @@ def kafka_cluster(kafka_options: dict[str, Any]) -> "Iterator[Kafka]":
 
 
 @pytest.fixture
-def kafka(kafka_cluster: "Kafka", pytestconfig: pytest.Config) -> "Iterator[Kafka]":
+def kafka_reset() -> str:
+    """Override this to return "revert", which undoes a test without moving offsets back."""
+    return "rollback"
+
+
+@pytest.fixture
+def kafka(
+    kafka_cluster: "Kafka", kafka_reset: str, pytestconfig: pytest.Config
+) -> "Iterator[Kafka]":
     """A Kafka cluster. What a test does to it is undone after the test."""
-    if pytestconfig.stash[_has_changed]:
+    if kafka_reset not in ("revert", "rollback"):
+        raise ValueError(f'kafka_reset must return "revert" or "rollback", not {kafka_reset!r}')
+    reset = kafka_cluster.revert if kafka_reset == "revert" else kafka_cluster.rollback
+    stash = pytestconfig.stash
+    # No test may start from what a refused revert has left, or save that as the checkpoint.
+    if stash.get(_unreverted, None) is kafka_cluster:
+        reset()
+        stash[_unreverted] = None
+    if stash[_has_changed]:
         kafka_cluster.checkpoint()
-        pytestconfig.stash[_has_changed] = False
+        stash[_has_changed] = False
     yield kafka_cluster
-    kafka_cluster.rollback()
+    stash[_unreverted] = kafka_cluster if kafka_reset == "revert" else None
+    reset()
+    stash[_unreverted] = None
 
 
 def pytest_configure(config: pytest.Config) -> None:
