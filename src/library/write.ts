@@ -11,6 +11,8 @@ export async function writeTopic(
   const partitions = new Set(
     records.flatMap((record) => (typeof record === 'string' ? [] : (record.partition ?? []))),
   )
+  // As in librdkafka, -1 leaves the choice to the partitioner.
+  partitions.delete(-1)
   const encoded = { topic, records: encodeRecords(records), partitions }
   await writeRecords(options, [encoded], { lingerMs: 0 })
 }

@@ -397,3 +397,9 @@ const impossible = [
   { failure: { cutOff: 7 }, why: 'there is no broker 7' },
   { failure: { slowMs: 0 }, why: 'a network fault needs a cut or a delay' },
 ]
+
+test('the partition -1 leaves the choice to the partitioner', async () => {
+  await using kafka = await startKafka()
+  await kafka.produce('any', { value: 'a', partition: -1 })
+  expect(await kafka.records('any')).toMatchObject([{ partition: 0, value: 'a' }])
+})
