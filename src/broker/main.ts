@@ -1,12 +1,12 @@
 /** The broker's process: its arguments, properties file, signals and status file. */
 
-import { resolve, sep } from 'node:path'
+import { dirname, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
 import { parseProperties } from '../base/properties.ts'
 import { systemClock } from '../host/clock.ts'
 import { systemDisk } from '../host/disk.ts'
 import { systemNet } from '../host/net.ts'
-import { receiveSignals, systemProcesses } from '../host/processes.ts'
+import { canPollProcesses, receiveSignals, systemProcesses } from '../host/processes.ts'
 import { systemRandom } from '../host/random.ts'
 import { watchTerminal } from '../host/stdio.ts'
 import { allowThreads } from '../host/threads.ts'
@@ -23,7 +23,8 @@ import { BrokerNode } from './node.ts'
 import { PeerProcesses } from './peer-processes.ts'
 import { formatNewNode, type NewNode, type NewQuorum } from './quorum/format.ts'
 import type { RegistryPort } from './registry-port.ts'
-import { type BrokerProcess, formatStatus } from './status-file.ts'
+import { type BrokerProcess, pauseMarkerPath } from './status-file.ts'
+import { Tenancy } from './tenancy.ts'
 
 const host = { clock: systemClock, random: systemRandom, net: systemNet }
 
@@ -67,11 +68,15 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
     const loggers = new Loggers(output, own(properties, 'jackdaw.log.level'))
     return await serve(properties, loggers, options)
   } catch (error) {
-    // "jackdaw start" finds this line in the log and prints it.
-    process.stderr.write(`jackdaw broker: ${(error as Error).message}\n`)
+    reportFailure(error as Error)
     if (args.includes('--debug')) process.stderr.write(`${(error as Error).stack}\n`)
     return 1
   }
+}
+
+/** "jackdaw start" finds this line in the log and prints it. */
+function reportFailure(error: Error): void {
+  process.stderr.write(`jackdaw broker: ${error.message}\n`)
 }
 
 async function serve(
@@ -89,21 +94,30 @@ async function serve(
     : {}
   const isPaused = statusFile === null ? undefined : pausedPeers(statusFile)
   const isTemporary = temporaryHome !== undefined && storesOnlyIn(temporaryHome, properties)
-  const disk = isTemporary ? withoutSyncs(systemDisk) : systemDisk
+  const tenancy = new Tenancy({
+    disk: isTemporary ? withoutSyncs(systemDisk) : systemDisk,
+    statusFile,
+    home: own(properties, 'jackdaw.registry.home'),
+    logger,
+    onRestore: () => registry?.restoreFile(),
+    onEvicted(error) {
+      reportFailure(error)
+      process.exit(1)
+    },
+  })
+  let registry: RegistryPort | null = null
+  const { disk } = tenancy
   const node = await BrokerNode.open({ host: { ...host, disk, isPaused }, loggers, properties })
+  const directories = tenancy.begin(dirname(node.logs.metadataLog().directory))
+  const identity = systemProcesses.identity(process.pid)
   let state: BrokerProcess['state'] = 'starting'
   const writeStatus = (next: BrokerProcess['state']) => {
     state = next
     if (statusFile === null) return
-    const identity = systemProcesses.identity(process.pid)
     const ofProcess = { pid: process.pid, identity, state, startedAt, file: statusFile }
-    const status = { ...node.status(), ...ofProcess, ...starter }
-    // Not synced: the file counts only while this process runs.
-    systemDisk.writeFile(`${statusFile}.tmp`, Buffer.from(formatStatus(status)))
-    systemDisk.rename(`${statusFile}.tmp`, statusFile)
+    tenancy.writeStatus({ ...node.status(), ...ofProcess, ...starter, directories })
   }
   writeStatus('starting')
-  let registry: RegistryPort | null = null
   // Before it has a leader, a broker has no open port, and between two attempts no connection.
   const mayEnd = systemClock.schedule(Number.POSITIVE_INFINITY, () => {}, { keepAlive: true })
   try {
@@ -134,7 +148,7 @@ async function serve(
     return 0
   } finally {
     mayEnd()
-    if (statusFile !== null) systemDisk.remove(statusFile)
+    tenancy.end()
   }
 }
 
@@ -166,10 +180,11 @@ async function holdRegistryPort(
   })
 }
 
-/** Undefined if the machine does not tell which processes are suspended. */
-function pausedPeers(statusFile: string): ((nodeId: number) => boolean) | undefined {
-  if (systemProcesses.isPaused(process.pid) === null) return undefined
-  const peers = new PeerProcesses({ disk: systemDisk, processes: systemProcesses, statusFile })
+function pausedPeers(statusFile: string): (nodeId: number) => boolean {
+  const usesMarkers = !canPollProcesses()
+  if (usesMarkers) process.on('SIGCONT', () => systemDisk.remove(pauseMarkerPath(statusFile)))
+  const processes = systemProcesses
+  const peers = new PeerProcesses({ disk: systemDisk, processes, statusFile, usesMarkers })
   return (nodeId) => peers.isPaused(nodeId)
 }
 

@@ -1,14 +1,17 @@
 /** The processes of the other brokers of a local cluster, found through their status files. */
 import { dirname, join } from 'node:path'
 import type { Disk } from '../host/disk.ts'
+import { readText } from '../host/lock-mark.ts'
 import { isAlive, type Processes } from '../host/processes.ts'
-import { type BrokerProcess, parseStatus } from './status-file.ts'
+import { type BrokerProcess, parseStatus, pauseMarkerPath } from './status-file.ts'
 
 export interface PeerProcessesOptions {
   readonly disk: Pick<Disk, 'stat' | 'readFile'>
   readonly processes: Pick<Processes, 'identity' | 'isPaused'>
   /** The status file of this broker. Those of the others are beside it. */
   readonly statusFile: string
+  /** Whether to rely on the marker of `jackdaw pause`, because asking the system is too slow. */
+  readonly usesMarkers?: boolean
 }
 
 export class PeerProcesses {
@@ -21,7 +24,11 @@ export class PeerProcesses {
 
   /** Whether the process of this node is suspended. False if it is unknown. */
   isPaused(nodeId: number): boolean {
-    const { processes } = this.#options
+    const { processes, disk, usesMarkers } = this.#options
+    if (usesMarkers) {
+      const marker = pauseMarkerPath(this.#statusPath(nodeId))
+      return disk.stat(marker) !== null && Number(readText(marker)) === this.#read(nodeId)?.pid
+    }
     const known = this.#known.get(nodeId) ?? this.#read(nodeId)
     if (known === null) return false
     const isPaused = processes.isPaused(known.pid)
@@ -29,9 +36,13 @@ export class PeerProcesses {
     return isPaused === true && isAlive(processes, known)
   }
 
+  #statusPath(nodeId: number): string {
+    return join(dirname(this.#options.statusFile), `${nodeId}.json`)
+  }
+
   #read(nodeId: number): BrokerProcess | null {
-    const { disk, statusFile } = this.#options
-    const path = join(dirname(statusFile), `${nodeId}.json`)
+    const { disk } = this.#options
+    const path = this.#statusPath(nodeId)
     if (disk.stat(path) === null) return null
     let text: string
     try {

@@ -83,6 +83,13 @@ export class RegistryPort {
     }
   }
 
+  /** Writes the file again if it was deleted. */
+  restoreFile(): void {
+    const { disk, file } = this.#options
+    const address = this.#server?.address
+    if (address && 'port' in address && disk.stat(file) === null) this.#noteHolder(address.port)
+  }
+
   #noteHolder(port: number): void {
     const { disk, processes, file, host } = this.#options
     const { pid } = process

@@ -27,6 +27,13 @@ export interface BrokerProcess {
   /** Absent if the broker has no authorizer. */
   readonly authorizer?: { readonly superUsers: string[]; readonly allowsWithoutAcl: boolean }
   readonly dataDirectory: string
+  /**
+   * The directories that the broker can't outlive: the locked one with its metadata log, then that
+   * of its cluster. Absent in files of earlier releases.
+   */
+  readonly directories?: readonly { readonly path: string; readonly inode: number | null }[]
+  /** Only the lock on `dataDirectory` names this process, so the other fields are empty. */
+  readonly hasNoStatusFile?: true
   readonly startedAt: number
   /** The path of this file. Absent in files of earlier releases. */
   readonly file?: string
@@ -39,6 +46,13 @@ export interface BrokerProcess {
  * waiting.
  */
 export const openingPartitions = 'opening partitions'
+
+/**
+ * Where the system doesn't tell which processes are suspended, `jackdaw pause` writes the broker's
+ * process id to this file. The broker removes it when it resumes.
+ */
+export const pauseMarkerPath = (statusFile: string): string =>
+  statusFile.replace(/(\.json)?$/, '.paused')
 
 export const formatStatus = (status: BrokerProcess): string => `${JSON.stringify(status)}\n`
 

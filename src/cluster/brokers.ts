@@ -3,15 +3,19 @@
  * outlives its starter.
  */
 
+import { dirname } from 'node:path'
 import { hostAndPort } from '../broker/network/listener-addresses.ts'
-import { type BrokerProcess, parseStatus } from '../broker/status-file.ts'
+import { type BrokerProcess, parseStatus, pauseMarkerPath } from '../broker/status-file.ts'
 import { type Clock, pollUntil } from '../host/clock.ts'
 import type { Disk } from '../host/disk.ts'
 import { isSameFile } from '../host/files.ts'
 import type { Ports } from '../host/ports.ts'
 import { isAlive, type Processes } from '../host/processes.ts'
 import type { Random } from '../host/random.ts'
-import { type Home, statusFilePath, supervisorPath } from './home.ts'
+import { isSocketMissing } from '../host/socket-files.ts'
+import { checkBroker, findByLock, isConfirmed, isDisplaced, isRenewing } from './broker-identity.ts'
+import { dataPath, type Home, statusFilePath, supervisorPath } from './home.ts'
+import { awaitPreviousBrokers } from './previous-brokers.ts'
 
 export interface ClusterHost {
   readonly clock: Clock
@@ -38,6 +42,9 @@ export class ClusterError extends Error {
 /** The pause between two checks of another process. */
 export const pollMs = 2
 const stopTimeoutMs = 60_000
+/** A broker looks for its run files every second. */
+const restoreTimeoutMs = 5000
+const restorePollMs = 20
 
 /** The brokers of this home, by id. */
 export function brokerIds({ disk }: Pick<ClusterHost, 'disk'>, home: Pick<Home, 'root'>): number[] {
@@ -52,9 +59,31 @@ export function brokerIds({ disk }: Pick<ClusterHost, 'disk'>, home: Pick<Home, 
 export function statusOf(host: ClusterHost, home: Home): BrokerStatus[] {
   return brokerIds(host, home).map((id) => {
     const brokerProcess = runningProcess(host, home, id)
-    const isPaused = brokerProcess !== null && host.processes.isPaused(brokerProcess.pid) === true
+    const isPaused = brokerProcess !== null && isBrokerPaused(host, home, brokerProcess)
     return { id, state: isPaused ? 'paused' : (brokerProcess?.state ?? 'stopped'), brokerProcess }
   })
+}
+
+/** Like `statusOf`, but gives brokers time to restore a deleted status file or socket. */
+export async function settledStatusOf(host: ClusterHost, home: Home): Promise<BrokerStatus[]> {
+  let brokers: BrokerStatus[] = []
+  const isSettled = () => {
+    brokers = statusOf(host, home)
+    return !brokers.some(lacksRunFiles)
+  }
+  await pollUntil(host.clock, isSettled, { timeoutMs: restoreTimeoutMs, intervalMs: restorePollMs })
+  return brokers
+}
+
+function lacksRunFiles({ state, brokerProcess }: BrokerStatus): boolean {
+  if (brokerProcess === null || state === 'paused') return false
+  const { hasNoStatusFile = false, socket } = brokerProcess
+  return hasNoStatusFile || (state === 'running' && Boolean(socket) && isSocketMissing(socket))
+}
+
+export function isBrokerPaused(host: ClusterHost, home: Home, { id, pid }: BrokerProcess): boolean {
+  const marker = pauseMarkerPath(statusFilePath(home, id))
+  return host.processes.isPaused(pid) ?? Number(textOf(host, marker)) === pid
 }
 
 /** Compose files give unrelated clusters the same ID, so a broker's address must match too. */
@@ -78,28 +107,46 @@ export function answeringBrokers(host: ClusterHost, home: Home): BrokerProcess[]
   )
 }
 
-/** The status file of a running broker. The file of a killed broker is ignored. */
+/**
+ * The status file of a running broker, or else what its lock tells. Ignores the file of a killed
+ * broker, and one that came with a copy or a backup.
+ */
 export function runningProcess(host: ClusterHost, home: Home, id: number): BrokerProcess | null {
   const path = statusFilePath(home, id)
   const text = textOf(host, path)
-  const brokerProcess = text === null ? null : parseStatus(text)
-  return brokerProcess !== null &&
-    lives(host, brokerProcess) &&
-    !isCopied(host, path, brokerProcess)
-    ? brokerProcess
-    : null
+  const recorded = text === null ? null : parseStatus(text)
+  const isCurrent =
+    recorded !== null &&
+    checkBroker(host, recorded) !== 'ended' &&
+    !isDisplaced(recorded) &&
+    !isCopied(host, path, recorded)
+  return isCurrent ? recorded : findByLock(id, dataPath(home, id))
 }
 
 /** The home was copied while its broker ran. That broker serves the other home. */
-const isCopied = (
-  { disk }: Pick<ClusterHost, 'disk'>,
-  path: string,
-  { file }: BrokerProcess,
-): boolean =>
-  file !== undefined && file !== path && disk.stat(file) !== null && !isSameFile(file, path)
+function isCopied({ disk }: ClusterHost, path: string, { file }: BrokerProcess): boolean {
+  if (file === undefined || file === path) return false
+  return disk.stat(dirname(dirname(file))) !== null && !isSameFile(dirname(file), dirname(path))
+}
 
-const lives = ({ processes }: ClusterHost, brokerProcess: BrokerProcess): boolean =>
-  isAlive(processes, brokerProcess)
+/** Returns false if the broker has ended. Never signals a process that may be another program. */
+export async function signalBroker(
+  host: ClusterHost,
+  broker: BrokerProcess,
+  ...signals: NodeJS.Signals[]
+): Promise<boolean> {
+  const { id, pid } = broker
+  if (!isConfirmed(host, broker) && !(await isRenewing(host, broker))) {
+    if (checkBroker(host, broker) === 'ended') return false
+    throw new ClusterError(
+      `can't confirm that process ${pid} is broker ${id}, so it was left alone\n` +
+        `Repeat the command in a shell that can run ps, or check the process and run "kill ${pid}".`,
+    )
+  }
+  const reached = []
+  for (const signal of signals) reached.push(await host.processes.signal(pid, signal))
+  return reached[0]!
+}
 
 /** Null if the file does not exist. It may disappear at any time. */
 function textOf({ disk }: ClusterHost, path: string): string | null {
@@ -128,17 +175,26 @@ export async function stopBrokers(
   // Otherwise the supervisor would take the end for a crash.
   for (const id of ids) leaveAlone(host, home, id)
   const running = ids.flatMap((id) => runningProcess(host, home, id) ?? [])
-  const reached = await Promise.all(running.map(({ pid }) => host.processes.signal(pid, signal)))
-  const stopping = running.filter((_, index) => reached[index])
   // A paused process gets the signal only after it continues.
-  for (const { pid } of stopping) await host.processes.signal(pid, 'SIGCONT')
+  const reached = await Promise.all(
+    running.map((broker) => signalBroker(host, broker, signal, 'SIGCONT')),
+  )
+  const stopping = running.filter((_, index) => reached[index])
+  for (const { id } of stopping) host.disk.remove(pauseMarkerPath(statusFilePath(home, id)))
   let left = stopping
+  const isLeft = (broker: BrokerProcess) => {
+    const liveness = checkBroker(host, broker)
+    // Without `ps`, a zombie looks like any process, but it has given up its files.
+    if (liveness === 'unknown') return runningProcess(host, home, broker.id)?.pid === broker.pid
+    return liveness === 'alive'
+  }
   const haveEnded = () => {
-    left = left.filter((brokerProcess) => lives(host, brokerProcess))
+    left = left.filter(isLeft)
     return left.length === 0
   }
   if (!(await pollUntil(host.clock, haveEnded, { timeoutMs: stopTimeoutMs, intervalMs: pollMs })))
     throw new ClusterError(stillThere(left))
+  await awaitPreviousBrokers(host, home, ids)
   return stopping.map(({ id }) => id)
 }
 

@@ -6,6 +6,7 @@ import {
   brokerIds,
   ClusterError,
   type ClusterHost,
+  settledStatusOf,
   statusOf,
 } from './brokers.ts'
 import { assertNotGone } from './graduation.ts'
@@ -50,7 +51,9 @@ export async function findOrStartLocal(options: LocalOptions): Promise<Address[]
 async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]> {
   const { host, autoStart, onStarting, advice = usualAdvice, isForPerson = false } = options
   const count = chooseBrokerCount(options.brokers)
-  let answering = answeringBrokers(host, home)
+  let answering = (await settledStatusOf(host, home)).flatMap(({ state, brokerProcess }) =>
+    state === 'running' ? brokerProcess! : [],
+  )
   // Another command may still be starting the other brokers, and holds the lock meanwhile.
   if (answering.length > 0 && answering.length < count) {
     answering = await withHome(host, home, () => answeringBrokers(host, home))

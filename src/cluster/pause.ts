@@ -1,14 +1,17 @@
 /** Pauses brokers and lets them continue. */
+import { pauseMarkerPath } from '../broker/status-file.ts'
 import { pause } from '../host/clock.ts'
-import { isAlive, nullDevice } from '../host/processes.ts'
+import { canPollProcesses, isAlive, nullDevice, type RecordedProcess } from '../host/processes.ts'
 import {
   type BrokerProcess,
   ClusterError,
   type ClusterHost,
+  isBrokerPaused,
   pollMs,
   runningProcess,
+  signalBroker,
 } from './brokers.ts'
-import type { Home } from './home.ts'
+import { type Home, statusFilePath } from './home.ts'
 import { bundle } from './start.ts'
 
 /**
@@ -22,25 +25,25 @@ export async function pauseOrResume(
 ): Promise<boolean> {
   const brokerProcess = runningProcess(host, home, id)
   if (brokerProcess === null) throw new ClusterError(`broker ${id} is not running`)
-  const { processes, clock } = host
+  const { processes, clock, disk } = host
   const wanted = signal === 'SIGSTOP'
-  const wasSo = processes.isPaused(brokerProcess.pid) === wanted
-  await processes.signal(brokerProcess.pid, signal)
+  const wasSo = isBrokerPaused(host, home, brokerProcess) === wanted
+  await signalBroker(host, brokerProcess, signal)
+  // After the signal, or a broker that has just resumed could remove the new marker.
+  if (!canPollProcesses() && disk.stat(home.run) !== null) {
+    const marker = pauseMarkerPath(statusFilePath(home, id))
+    if (wanted) disk.writeFile(marker, Buffer.from(`${brokerProcess.pid}\n`))
+    else disk.remove(marker)
+  }
   while (processes.isPaused(brokerProcess.pid) === !wanted && isAlive(processes, brokerProcess))
     await pause(clock, pollMs)
   if (wanted && !wasSo) await startWatcher(host, brokerProcess)
   return !wasSo
 }
 
-/** The recorded id and identity of a process. */
-interface Recorded {
-  readonly pid: number
-  readonly identity: string | null
-}
-
 export interface Watched {
-  readonly broker: Recorded
-  readonly starter: Recorded
+  readonly broker: RecordedProcess
+  readonly starter: RecordedProcess
 }
 
 const watchEveryMs = 200

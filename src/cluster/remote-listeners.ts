@@ -11,6 +11,7 @@ import {
   type ClusterHost,
   pollMs,
   runningProcess,
+  signalBroker,
 } from './brokers.ts'
 import type { Graduation, NodeListener } from './graduation.ts'
 import { graduationPath, type Home, logPath, ownerOnly, remoteAccessPath } from './home.ts'
@@ -99,7 +100,7 @@ async function reloadAll(host: ClusterHost, home: Home): Promise<void> {
 async function reload(host: ClusterHost, home: Home, before: BrokerProcess): Promise<void> {
   const { id, pid } = before
   if (before.remote === undefined) throw earlierRelease(id)
-  await host.processes.signal(pid, 'SIGHUP')
+  await signalBroker(host, before, 'SIGHUP')
   const reloadsBefore = before.remote.reloads
   const isDone = () => {
     const now = runningProcess(host, home, id)

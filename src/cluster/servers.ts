@@ -1,7 +1,7 @@
 /** Servers that were started from a folder that looks like Kafka's distribution. */
 import { join } from 'node:path'
 import { type BrokerProcess, parseStatus } from '../broker/status-file.ts'
-import { isAlive } from '../host/processes.ts'
+import { checkBroker } from './broker-identity.ts'
 import type { ClusterHost } from './brokers.ts'
 
 const statusFolder = (folder: string): string => join(folder, 'run')
@@ -17,6 +17,6 @@ export function runningServers(
   if (disk.stat(path) === null) return []
   return disk.names(path).flatMap((name) => {
     const status = parseStatus(Buffer.from(disk.readFile(join(path, name))).toString())
-    return status !== null && isAlive(processes, status) ? [status] : []
+    return status !== null && checkBroker({ processes }, status) !== 'ended' ? [status] : []
   })
 }

@@ -23,6 +23,7 @@ import {
   leaveAlone,
   pollMs,
   runningProcess,
+  settledStatusOf,
 } from './brokers.ts'
 import { assertNotGone, assertNotMoving } from './graduation.ts'
 import {
@@ -40,6 +41,7 @@ import {
   temporaryRoot,
 } from './home.ts'
 import { type Preparation, prepare, withFolders } from './prepare.ts'
+import { awaitPreviousBrokers, noteBroker } from './previous-brokers.ts'
 import { plannedRegistryUrl } from './registry.ts'
 import type { BrokerFailure } from './start-failure.ts'
 
@@ -97,6 +99,10 @@ export function startBrokers(
     assertNotGone(host, home)
     const existing = start.prefersExisting ? brokerIds(host, home) : []
     const { all, ids } = existing.length > 0 ? { all: existing, ids: existing } : start
+    if (!isUnknown) {
+      await awaitPreviousBrokers(host, home, all)
+      await settledStatusOf(host, home)
+    }
     if (port !== undefined) assertNoneRuns(host, home)
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
     const waiting: WaitingProcesses = new Map()
@@ -301,6 +307,12 @@ async function startBroker(
   },
 ): Promise<BrokerProcess> {
   const there = runningProcess(host, home, id)
+  if (there?.hasNoStatusFile) {
+    throw new ClusterError(
+      `${there.dataDirectory} is in use by process ${there.pid}, which has no status file in ` +
+        `${home.run}\nRun "jackdaw stop ${id}" first.`,
+    )
+  }
   if (there !== null && there.state !== 'stopping' && restart && !isSupervised(host, home, id)) {
     throw new ClusterError(
       `broker ${id} is already running without a supervisor\n` +
@@ -328,6 +340,7 @@ async function startBroker(
     child.send(`${JSON.stringify(order)}\n`)
   }
   const broker = await waitUntilRunning(host, home, { id, child, logStart })
+  if (!attached?.removesHome) noteBroker(host, home, broker)
   const warning =
     /"(unknown configuration: .*?|ignored configs: [^"]*\((?:every client|every listener) .*?)"/g
   for (const [, message] of logSince(host, home, { id, logStart }).matchAll(warning)) {

@@ -8,6 +8,7 @@ import type { DetachedProcess } from '../host/processes.ts'
 import { type ClusterHost, pollMs, runningProcess } from './brokers.ts'
 import { type Home, supervisorPath } from './home.ts'
 import { withFolders } from './prepare.ts'
+import { noteBroker } from './previous-brokers.ts'
 import { restartAfter } from './restart-policy.ts'
 import { brokerCommand } from './start.ts'
 
@@ -72,7 +73,10 @@ async function waitUntilRunning(
   })
   while (!ended) {
     const brokerProcess = runningProcess(host, home, id)
-    if (brokerProcess?.pid === child.pid && brokerProcess.state === 'running') return true
+    if (brokerProcess?.pid === child.pid && brokerProcess.state === 'running') {
+      noteBroker(host, home, brokerProcess)
+      return true
+    }
     await pause(host.clock, pollMs)
   }
   return false

@@ -1,32 +1,38 @@
 /**
- * Locks a directory for one process. On Windows, it opens `.lock` exclusively. Elsewhere Node can't
- * lock a file as Kafka does, so three signs replace the file lock:
+ * Locks a directory for one process, with the kernel's own lock wherever Node.js can reach one:
  *
- * - An abstract unix socket, named after the directory's inode (Linux). The kernel gives it to one
- *   process of a network namespace, and frees it when that process ends.
- * - `.lock`, which names the holder. A killed process leaves it behind. On the same machine the
- *   process id and start time tell whether the holder lives.
- * - The holder renews `.lock` every second. A process in another container, or on another machine
- *   that shares the file system, cannot look for the holder's process. It waits to see whether the
- *   file still changes.
+ * - Windows: `.lock`, opened exclusively.
+ * - macOS: `.lock`, opened with O_EXLOCK.
+ * - Linux: an abstract unix socket, named after the directory's inode. Apache Kafka is recognized
+ *   by its entry in /proc/locks.
  *
- * A holder that is suspended for longer than the others wait (SIGSTOP, a sleeping machine) may lose
- * the directory. Its next renewal notices that, and `onLost` is called.
+ * Other containers, other machines and earlier releases don't see those locks. So on POSIX systems,
+ * `.lock` also names the holder, which renews it every second. A process that can't look for the
+ * holder waits to see whether the file still changes. A holder that is suspended for longer than
+ * that may lose the directory.
  *
- * A running Apache Kafka is recognized by its file lock, if the system lists file locks.
+ * The lock is on the directory, not on its path. It's lost if the path leads somewhere else.
  */
 
 import fs from 'node:fs'
 import net from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
+import { takeFileLock } from './file-lock.ts'
+import { checkMark } from './lock-holder.ts'
+import { findOwnPlace, formatMark, lockFileName, parseMark, readText } from './lock-mark.ts'
+import { PinnedFile } from './pinned-file.ts'
 import { isWindows } from './platform.ts'
-import { isAlive, startOf, systemProcesses } from './processes.ts'
+import { exists, systemProcesses } from './processes.ts'
 import { lockFile } from './windows/lock.ts'
 
 export interface DirectoryLock {
   /** Removes the file, too, as after a clean stop. */
   release(): void
+  /** Why the lock is lost, or null. Absent if it can't be lost. */
+  verify?(): Error | null
+  /** The lock is also lost if this file is replaced, as when the directory is emptied. */
+  pin?(name: string): void
 }
 
 /** Another process has locked the directory. */
@@ -43,8 +49,18 @@ export class DirectoryLocked extends Error {
   }
 }
 
+/** The path no longer leads to the directory that this process has locked. */
+export class DirectoryReplaced extends Error {
+  override name = 'DirectoryReplaced'
+  readonly code = 'ESTALE'
+
+  constructor(directory: string) {
+    super(`${directory} was deleted, moved or replaced while it was in use`)
+  }
+}
+
 export interface LockOptions {
-  /** Called once if another process has taken over the directory. */
+  /** Called once if the directory was replaced, or if another process has taken it over. */
   readonly onLost?: (error: Error) => void
   /** Processes in the same place see each other's ids and abstract sockets. */
   readonly place?: string
@@ -53,147 +69,198 @@ export interface LockOptions {
   readonly patienceMs?: number
 }
 
-const fileName = '.lock'
 const held = new Set<string>()
 /** Two processes that replace the same dead holder both write their marks within this time. */
 const settleMs = 200
+/** A process that probes the kernel's lock holds it for a moment. */
+const lockAttemptsMax = 20
+const lockRetryMs = 5
 
 export const lockDirectory = isWindows ? lockExclusively : lockWithMark
 
+/** Windows refuses to move or delete a directory while this file is open. */
 function lockExclusively(directory: string, _options?: LockOptions): DirectoryLock {
-  const release = lockFile(join(directory, fileName))
+  const release = lockFile(join(directory, lockFileName))
   if (release === null) throw new DirectoryLocked(directory, null)
   return { release }
 }
 
-function lockWithMark(
-  directory: string,
-  { onLost, place = ownPlace(), renewalMs = 1000, patienceMs = 4000 }: LockOptions = {},
-): DirectoryLock {
-  const path = join(directory, fileName)
-  const { dev, ino } = fs.statSync(directory)
-  const name = `${dev}-${ino}`
-  if (held.has(name)) throw new DirectoryLocked(directory, process.pid)
-  const socket = takeSocket(name)
-  if (socket === 'taken') throw new DirectoryLocked(directory, pidOf(readText(path)))
-  const mark = new Mark(path, { place, inode: ino })
-  try {
-    take(directory, mark, patienceMs)
-  } catch (error) {
-    socket?.close()
-    throw error
-  }
-  held.add(name)
-  const renewal = setInterval(() => {
-    if (mark.renew()) return
-    clearInterval(renewal)
-    onLost?.(new DirectoryLocked(directory, pidOf(readText(path))))
-  }, renewalMs)
-  renewal.unref()
-  return {
-    release() {
-      if (!held.delete(name)) return
-      clearInterval(renewal)
-      if (mark.isInPlace()) fs.rmSync(path, { force: true })
-      socket?.close()
-    },
-  }
+function lockWithMark(directory: string, options: LockOptions = {}): DirectoryLock {
+  return new MarkedLock(directory, options)
 }
 
-/** Writes our mark, unless another process holds the directory. Throws DirectoryLocked. */
-function take(directory: string, mark: Mark, patienceMs: number): void {
-  const { path, place } = mark
-  const before = readText(path)
-  const theirs = readMark(before)
-  const isForeign = theirs !== null && theirs.place !== null && theirs.place !== place
-  if (isForeign && changesWithin(path, before, patienceMs)) {
-    throw new DirectoryLocked(directory, theirs.pid, theirs.host)
-  }
-  // The directory is a copy, and so is the mark of the process that holds the original.
-  const isCopied = theirs?.place === place && theirs.inode !== mark.inode
-  const holder = isForeign || isCopied ? null : livingHolder(path, before)
-  const other = holder ?? fileLockHolder(path)
-  if (other !== null) throw new DirectoryLocked(directory, other)
-  if (!mark.write({ isNew: !fs.existsSync(path) })) return take(directory, mark, patienceMs)
-  if (!isForeign) return
-  // If another process replaces the same dead holder, the last one to write gets the directory.
-  sleep(settleMs)
-  if (!mark.isInPlace()) throw new DirectoryLocked(directory, pidOf(readText(path)))
-}
-
-/**
- *   4711@193750                                   process id and start time
- *   1f0c…/pid:[4026531836]/net:[4026531840] 1835045 ann   place, inode of the directory, and host
- *   000000000017                                  renewals
- */
-class Mark {
-  readonly path: string
-  readonly place: string
-  readonly inode: number
-  readonly #owner: string
+class MarkedLock implements DirectoryLock {
+  readonly #directory: string
+  readonly #path: string
+  readonly #name: string
+  readonly #owner: { identity: string; place: string; inode: number }
+  readonly #host = hostname()
+  readonly #onLost: LockOptions['onLost']
+  readonly #pins: PinnedFile[] = []
+  readonly #socket: net.Server | null
+  readonly #renewal: NodeJS.Timeout
+  #fileLock: PinnedFile | null = null
   #renewals = 0
+  #written = ''
+  #loss: Error | null = null
+  #isReleased = false
 
-  constructor(path: string, { place, inode }: { place: string; inode: number }) {
-    this.path = path
-    this.place = place
-    this.inode = inode
+  constructor(
+    directory: string,
+    { onLost, place = findOwnPlace(), renewalMs = 1000, patienceMs = 4000 }: LockOptions,
+  ) {
+    const { dev, ino } = fs.statSync(directory)
+    this.#directory = directory
+    this.#path = join(directory, lockFileName)
+    this.#name = `${dev}-${ino}`
+    this.#onLost = onLost
+    if (held.has(this.#name)) throw new DirectoryLocked(directory, process.pid)
     const identity = systemProcesses.identity(process.pid) ?? String(process.pid)
-    this.#owner = `${identity}\n${place} ${inode} ${hostname()}\n`
-  }
-
-  get #text(): string {
-    return `${this.#owner}${String(this.#renewals).padStart(12, '0')}\n`
-  }
-
-  /** Returns false if another process has created the file meanwhile. */
-  write({ isNew }: { isNew: boolean }): boolean {
+    this.#owner = { identity, place, inode: ino }
+    const socket = takeSocket(this.#name)
+    if (socket === 'taken') throw this.#describeHolder()
+    this.#socket = socket
     try {
-      fs.writeFileSync(this.path, this.#text, { flag: isNew ? 'wx' : 'w' })
-      return true
+      this.#pins.push(new PinnedFile(directory))
+      if (!this.#lockFile()) throw this.#describeHolder()
+      this.#take(patienceMs)
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false
+      this.#close()
+      throw error
+    }
+    held.add(this.#name)
+    this.#renewal = setInterval(() => this.#renew(), renewalMs).unref()
+  }
+
+  release(): void {
+    if (this.#isReleased) return
+    this.#isReleased = true
+    held.delete(this.#name)
+    clearInterval(this.#renewal)
+    if (this.#pins[0]!.isInPlace() && readText(this.#path) === this.#written) {
+      fs.rmSync(this.#path, { force: true })
+    }
+    this.#close()
+  }
+
+  pin(name: string): void {
+    this.#pins.push(new PinnedFile(join(this.#directory, name)))
+  }
+
+  verify(): Error | null {
+    if (this.#loss !== null || this.#isReleased) return this.#loss
+    const loss = this.#findLoss()
+    if (loss !== null) this.#lose(loss)
+    return loss
+  }
+
+  #findLoss(): Error | null {
+    if (!this.#pins.every((pin) => pin.isInPlace())) return new DirectoryReplaced(this.#directory)
+    const text = readText(this.#path)
+    if (text === '' || text === this.#written) return null
+    // An earlier mark of this process comes from a backup that was copied over the directory.
+    const isOwn = parseMark(text)?.identity === this.#owner.identity
+    return isOwn ? new DirectoryReplaced(this.#directory) : this.#describeHolder()
+  }
+
+  #lose(loss: Error): void {
+    this.#loss = loss
+    clearInterval(this.#renewal)
+    this.#onLost?.(loss)
+  }
+
+  #renew(): void {
+    if (this.verify() !== null) return
+    if (this.#fileLock?.isInPlace() === false && !this.#lockFile()) {
+      this.#lose(this.#describeHolder())
+      return
+    }
+    this.#renewals++
+    try {
+      // In place, because a full disk must not leave an empty file.
+      this.#write(fs.existsSync(this.#path) ? 'r+' : 'wx')
+    } catch {
+      // The log reports a disk that fails.
+    }
+  }
+
+  /** Returns false if another process holds the kernel's lock on the file. */
+  #lockFile(): boolean {
+    for (let attempt = 1; ; attempt++) {
+      const descriptor = takeFileLock(this.#path)
+      if (descriptor === 'held') {
+        if (attempt >= lockAttemptsMax) return false
+        sleep(lockRetryMs)
+        continue
+      }
+      this.#fileLock?.close()
+      this.#fileLock = descriptor === 'unknown' ? null : new PinnedFile(this.#path, descriptor)
+      // The previous holder may have removed the file between our open and our lock.
+      if (this.#fileLock?.isInPlace() !== false) return true
+    }
+  }
+
+  /** Writes our mark, unless a process that the kernel's lock doesn't cover holds the directory. */
+  #take(patienceMs: number): void {
+    const path = this.#path
+    const { place, inode } = this.#owner
+    const before = readText(path)
+    const found = parseMark(before)
+    // We have the lock that it held, whatever this machine was called then.
+    const theirs = found?.hasFileLock && this.#fileLock !== null ? null : found
+    const isForeign = theirs !== null && theirs.place !== null && theirs.place !== place
+    if (isForeign && changesWithin(path, before, patienceMs)) {
+      throw new DirectoryLocked(this.#directory, theirs.pid, theirs.host)
+    }
+    // The directory is a copy, and so is the mark of the process that holds the original.
+    const isCopied = theirs !== null && theirs.place !== null && theirs.inode !== inode
+    if (theirs !== null && theirs.pid !== process.pid && !isCopied) {
+      const liveness = checkMark(path, theirs)
+      const isHeld = isForeign ? liveness === 'alive' : liveness !== 'ended'
+      if (isHeld) throw new DirectoryLocked(this.#directory, theirs.pid)
+    }
+    const kafka = findPosixLockHolder(path)
+    if (kafka !== null) throw new DirectoryLocked(this.#directory, kafka)
+    try {
+      this.#write(fs.existsSync(path) ? 'w' : 'wx')
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+      this.#take(patienceMs)
+      return
+    }
+    if (!isForeign) return
+    // If another process replaces the same dead holder, the last one to write gets the directory.
+    sleep(settleMs)
+    if (readText(path) !== this.#written) throw this.#describeHolder()
+  }
+
+  #write(flag: 'w' | 'wx' | 'r+'): void {
+    const text = formatMark(
+      { ...this.#owner, hasFileLock: this.#fileLock !== null },
+      { host: this.#host, renewals: this.#renewals },
+    )
+    try {
+      fs.writeFileSync(this.#path, text, { flag })
+      this.#written = text
+    } catch (error) {
+      // A network file system can report an error for a write that has arrived.
+      if (readText(this.#path) === text) this.#written = text
       throw error
     }
   }
 
-  isInPlace(): boolean {
-    return readText(this.path).startsWith(this.#owner)
+  #describeHolder(): DirectoryLocked {
+    const mark = parseMark(readText(this.#path))
+    // Apache Kafka leaves the mark of a killed broker in the file.
+    const isStale = mark?.hasFileLock === true && !exists(mark.pid)
+    return new DirectoryLocked(this.#directory, isStale ? null : (mark?.pid ?? null))
   }
 
-  /** Returns false if another process has the directory now. */
-  renew(): boolean {
-    const there = readText(this.path)
-    // The file is gone. Write it again, unless the whole directory is gone.
-    if (there === '') return !fs.existsSync(join(this.path, '..')) || this.#rewrite('w')
-    if (!there.startsWith(this.#owner)) return false
-    this.#renewals++
-    return this.#rewrite('r+')
+  #close(): void {
+    for (const pin of this.#pins) pin.close()
+    this.#fileLock?.close()
+    this.#socket?.close()
   }
-
-  /**
-   * Written in place, because a full disk must not leave an empty file. Errors are ignored: the log
-   * reports a disk that fails.
-   */
-  #rewrite(flag: 'r+' | 'w'): boolean {
-    try {
-      fs.writeFileSync(this.path, this.#text, { flag })
-    } catch {}
-    return true
-  }
-}
-
-interface TheirMark {
-  readonly pid: number | null
-  /** Null in the files of earlier releases. */
-  readonly place: string | null
-  readonly inode: number
-  readonly host: string | null
-}
-
-function readMark(text: string): TheirMark | null {
-  if (text === '') return null
-  const [, place = '', inode, host = ''] = /^.*\n(\S+) (\d+) (.*)\n/.exec(text) ?? []
-  return { pid: pidOf(text), place: place || null, inode: Number(inode), host: host || null }
 }
 
 /** Blocks the whole process, because nothing can start before the answer. */
@@ -211,16 +278,6 @@ function sleep(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 }
 
-function ownPlace(): string {
-  try {
-    const boot = fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
-    const spaces = ['pid', 'net'].map((name) => fs.readlinkSync(`/proc/self/ns/${name}`))
-    return [boot, ...spaces].join('/')
-  } catch {
-    return hostname().replaceAll(/\s/g, '-')
-  }
-}
-
 /** Null if the system has no abstract sockets. */
 function takeSocket(name: string): net.Server | 'taken' | null {
   if (process.platform !== 'linux') return null
@@ -233,24 +290,8 @@ function takeSocket(name: string): net.Server | 'taken' | null {
   return server
 }
 
-function livingHolder(path: string, text: string): number | null {
-  const pid = pidOf(text)
-  if (pid === null || pid === process.pid) return null
-  const identity = text.split('\n')[0]!.trim()
-  if (!isAlive(systemProcesses, { pid, identity })) return null
-  // Without a start time only the id is known, and another program may have the same id now.
-  const startedAt = identity.includes('@') ? null : startOf(pid)
-  const writtenAt = fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
-  return startedAt !== null && startedAt > writtenAt ? null : pid
-}
-
-function pidOf(text: string): number | null {
-  const pid = Number.parseInt(text, 10)
-  return Number.isInteger(pid) && pid > 0 ? pid : null
-}
-
 /** `12: POSIX  ADVISORY  WRITE 4711 08:01:1835045 0 EOF` */
-function fileLockHolder(path: string): number | null {
+function findPosixLockHolder(path: string): number | null {
   const stat = fs.statSync(path, { throwIfNoEntry: false })
   // Reading /proc/locks waits for every CPU to pause, which takes 5 to 20 ms.
   if (stat === undefined) return null
@@ -259,12 +300,4 @@ function fileLockHolder(path: string): number | null {
     if (access === 'WRITE' && file.endsWith(`:${stat.ino}`)) return Number(pid)
   }
   return null
-}
-
-function readText(path: string): string {
-  try {
-    return fs.readFileSync(path, 'latin1')
-  } catch {
-    return ''
-  }
 }

@@ -80,8 +80,8 @@ export interface Disk {
   space(path: string): { totalBytes: bigint; usableBytes: bigint }
   /**
    * Locks the directory until `release` or the end of the process. Throws DirectoryLocked with the
-   * holder's process id. `onLost` is called if another process takes over the directory because
-   * this one was suspended for too long.
+   * holder's process id. `onLost` is called if the directory is deleted, moved or replaced, or if
+   * another process takes it over because this one was suspended for too long.
    */
   lock(directory: string, onLost?: (error: Error) => void): DirectoryLock
 }

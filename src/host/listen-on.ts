@@ -1,5 +1,6 @@
 /** The port of a verb that serves HTTP. */
 import { UserError } from '../base/user-error.ts'
+import { isPortReserved, refuseShadowing } from './shadowed-port.ts'
 
 /** Listens on the first port that is free. */
 export async function listenOn<T>(
@@ -8,14 +9,15 @@ export async function listenOn<T>(
 ): Promise<T> {
   const [port = 0, ...others] = ports
   try {
+    await refuseShadowing(address, port)
     return await listen(port)
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
-    if (code === 'EADDRINUSE' && others.length > 0) {
-      return listenOn({ address, ports: others }, listen)
+    if (code === 'EADDRINUSE' || isPortReserved(error)) {
+      if (others.length > 0) return listenOn({ address, ports: others }, listen)
+      const reason = code === 'EADDRINUSE' ? 'in use' : 'reserved by Windows'
+      throw new UserError(`port ${port} is ${reason}\nUse --port 0 to pick a free port.`)
     }
-    if (code === 'EADDRINUSE')
-      throw new UserError(`port ${port} is in use\nUse --port 0 to pick a free port.`)
     if (code === 'EADDRNOTAVAIL')
       throw new UserError(`${address} is not an address of this machine`)
     throw error

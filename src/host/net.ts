@@ -1,10 +1,11 @@
-import { chmodSync } from 'node:fs'
 import net from 'node:net'
 import { CorkedWriter, writeNow } from './corked-writer.ts'
 import { openFilesFault } from './open-files.ts'
 import { isWindows } from './platform.ts'
 import type { PortHolder } from './ports.ts'
 import { receiveFor, receivingInstead } from './receive-buffers.ts'
+import { refuseShadowing } from './shadowed-port.ts'
+import { correctRefusal, SocketFile } from './socket-files.ts'
 
 /** The path of a control socket (a unix socket, or a named pipe on Windows), or a host and port. */
 export type Address =
@@ -100,9 +101,11 @@ function connect(address: Address, events: SocketEvents): Promise<Socket> {
     return connectToPipe(address).then((raw) => attach(raw, () => events))
   return new Promise((resolve, reject) => {
     const raw = net.connect({ ...address, onread: receiveFor(() => events) })
-    raw.once('error', reject)
+    const fail = (error: Error) =>
+      reject('path' in address ? correctRefusal(error, address.path) : error)
+    raw.once('error', fail)
     raw.once('connect', () => {
-      raw.off('error', reject)
+      raw.off('error', fail)
       resolve(attach(raw, () => events))
     })
   })
@@ -143,6 +146,7 @@ export async function listenRaw(
   accept: (raw: net.Socket) => void,
   options: net.ServerOpts = {},
 ): Promise<ServerSocket> {
+  if ('port' in address) await refuseShadowing(address.host, address.port)
   // A client may send its requests, shut down its side, and then read the responses.
   let refused = (_reason: string): void => {}
   const server = net.createServer({ ...options, allowHalfOpen: true }, (raw) => {
@@ -161,7 +165,7 @@ export async function listenRaw(
     // A worker of node:cluster would otherwise share its primary's listener.
     server.listen({ ...address, exclusive: true })
   })
-  if ('path' in address) chmodSync(address.path, 0o600)
+  const file = 'path' in address ? new SocketFile(server, address.path) : null
   const bound = server.address()
   const actual =
     'path' in address || typeof bound !== 'object' || bound === null
@@ -174,7 +178,7 @@ export async function listenRaw(
     onRefused: (listener) => {
       refused = listener
     },
-    close: () => new Promise((resolve) => server.close(() => resolve())),
+    close: () => new Promise((resolve) => (file ?? server).close(() => resolve())),
   }
 }
 

@@ -5,6 +5,7 @@ import { createSocket } from 'node:dgram'
 import fs from 'node:fs'
 import net from 'node:net'
 import { isWindows } from './platform.ts'
+import { wouldShadow } from './shadowed-port.ts'
 import { findListener } from './windows/ports.ts'
 
 export interface PortHolder {
@@ -50,11 +51,10 @@ export async function claimPort(port: number): Promise<boolean> {
 }
 
 async function isFree(port: number): Promise<boolean> {
-  for (const host of loopbackHosts) if (!(await canListen(host, port))) return false
-  // macOS and Windows allow a second listener on loopback beside one on all addresses, and give the
-  // clients to the second one.
-  if (isWindows) return findListener(port) === null
-  return process.platform === 'linux' || listenerFromLsof(port) === null
+  for (const host of loopbackHosts) {
+    if ((await wouldShadow(host, port)) || !(await canListen(host, port))) return false
+  }
+  return true
 }
 
 function canListen(host: string, port: number): Promise<boolean> {

@@ -164,58 +164,90 @@ function holdOpen(child: ChildProcess): void {
   ;(child.stdin as Socket).unref()
 }
 
-/** Whether the process that was recorded with this identity still runs. */
-export function isAlive(
+/** `unknown`: a process has the id, but nothing tells whether it's the recorded one. */
+export type Liveness = 'alive' | 'ended' | 'unknown'
+
+export interface RecordedProcess {
+  readonly pid: number
+  readonly identity: string | null
+}
+
+export function checkProcess(
   { identity }: Pick<Processes, 'identity'>,
-  recorded: { readonly pid: number; readonly identity: string | null },
-): boolean {
+  recorded: RecordedProcess,
+): Liveness {
   const now = identity(recorded.pid)
-  if (now === null || recorded.identity === null) return false
-  // Earlier releases recorded only the id on systems without /proc.
-  return now === recorded.identity || now.startsWith(`${recorded.identity}@`)
+  if (now === null || recorded.identity === null) return 'ended'
+  // Either side may have been unable to run `ps`.
+  if (!recorded.identity.includes('@')) return 'unknown'
+  if (now === recorded.identity) return 'alive'
+  // On Windows, the recorded process would still hold its lock.
+  return now.includes('@') || isWindows ? 'ended' : 'unknown'
+}
+
+/** Whether the recorded process may still run. That isn't enough to send it a signal. */
+export const isAlive = (
+  processes: Pick<Processes, 'identity'>,
+  recorded: RecordedProcess,
+): boolean => checkProcess(processes, recorded) !== 'ended'
+
+/** Also true for a zombie. */
+export function exists(pid: number): boolean {
+  try {
+    process.kill(pid, 0)
+    return true
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM'
+  }
 }
 
 /**
  * The id and the start time: in clock ticks since the start of the machine on Linux, otherwise in
- * milliseconds since the epoch.
+ * milliseconds since the epoch. Only the id if the system doesn't tell.
  */
 function identity(pid: number): string | null {
-  try {
-    process.kill(pid, 0)
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return null
-  }
-  const stat = statOf(pid)
-  if (stat === null) {
-    const startedAt = startOf(pid)
-    return startedAt === null ? `${pid}` : `${pid}@${startedAt}`
-  }
-  return stat.state === 'Z' ? null : `${pid}@${stat.startTime}`
+  if (!exists(pid)) return null
+  const found = statOf(pid) ?? askPs(pid, identityMaxAgeMs)
+  if (found === null) return exists(pid) ? `${pid}` : null
+  return found.state === 'Z' ? null : `${pid}@${found.startTime}`
 }
 
-const starts = new Map<number, { startedAt: number | null; askedAt: number }>()
-/** No system reuses a process id within this time. */
-const rememberedMs = 1000
+interface PsAnswer {
+  readonly state: string
+  readonly startTime: number
+}
 
-/** The start time from `ps` in milliseconds since the epoch. Null if `ps` does not tell. */
-export function startOf(pid: number): number | null {
-  const known = starts.get(pid)
-  const now = performance.now()
-  if (known !== undefined && now - known.askedAt < rememberedMs) return known.startedAt
-  const { stdout } = spawnSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
+const psAnswers = new Map<number, { answer: PsAnswer | null; askedAt: number }>()
+/** No system reuses a process id within this time. */
+const identityMaxAgeMs = 1000
+const stateMaxAgeMs = 100
+
+/** Null if `ps` doesn't tell. It's setuid on macOS, so sandboxes refuse to run it. */
+function askPs(pid: number, maxAgeMs: number): PsAnswer | null {
+  const known = psAnswers.get(pid)
+  if (known !== undefined && performance.now() - known.askedAt < maxAgeMs) return known.answer
+  const { stdout } = spawnSync('ps', ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)], {
     encoding: 'utf8',
     env: { ...process.env, LC_ALL: 'C', TZ: 'UTC' },
   })
-  const time = Date.parse(`${(stdout ?? '').trim()} UTC`)
-  const startedAt = Number.isNaN(time) ? null : time
-  starts.set(pid, { startedAt, askedAt: now })
-  return startedAt
+  const [, state, started] = /^\s*(\S)\S*\s+(.*\d)/.exec(stdout ?? '') ?? []
+  const startTime = Date.parse(`${started} UTC`)
+  const answer = state === undefined || Number.isNaN(startTime) ? null : { state, startTime }
+  psAnswers.set(pid, { answer, askedAt: performance.now() })
+  return answer
 }
 
+/** The start time from `ps` in milliseconds since the epoch. Null if `ps` does not tell. */
+export const startOf = (pid: number): number | null =>
+  askPs(pid, identityMaxAgeMs)?.startTime ?? null
+
 function isPaused(pid: number): boolean | null {
-  const stat = statOf(pid)
-  return stat && stat.state === 'T'
+  const found = statOf(pid) ?? (exists(pid) ? askPs(pid, stateMaxAgeMs) : null)
+  return found && found.state === 'T'
 }
+
+/** Whether `Processes.isPaused` works without starting a program, so that a broker can poll it. */
+export const canPollProcesses = (): boolean => isWindows || statOf(process.pid) !== null
 
 /** Null on systems without /proc. */
 export function statOf(pid: number): { state: string; group: number; startTime: string } | null {
@@ -243,6 +275,7 @@ function signalOverPipe(pid: number, name: NodeJS.Signals): boolean | Promise<bo
 }
 
 function signal(pid: number, name: NodeJS.Signals | 0): boolean {
+  psAnswers.delete(pid)
   try {
     process.kill(pid, name)
     return true

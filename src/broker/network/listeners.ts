@@ -9,6 +9,7 @@ import type { Disk } from '../../host/disk.ts'
 import type { Address, Net } from '../../host/net.ts'
 import { missingAddressCodes } from '../../host/ports.ts'
 import type { Random } from '../../host/random.ts'
+import { isPortReserved } from '../../host/shadowed-port.ts'
 import type { Endpoint } from '../../metadata/image.ts'
 import type { BrokerConfigs, Properties } from '../../protocol/configs/effective.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -31,7 +32,7 @@ import {
   parseListeners,
   unixListener,
 } from './listener-addresses.ts'
-import { portTakenText } from './port-taken.ts'
+import { portReservedText, portTakenText } from './port-taken.ts'
 import { protocolOf, type SecurityProtocol } from './security-protocols.ts'
 import { Server } from './server.ts'
 
@@ -361,11 +362,6 @@ export class Listeners {
   async close(): Promise<void> {
     this.#isClosed = true
     await Promise.all(this.#listeners.map(closeServers))
-    for (const { servers } of this.#listeners) {
-      for (const { address } of servers) {
-        if ('path' in address) this.#options.disk.remove(address.path)
-      }
-    }
   }
 
   /** Removes a socket that a dead process has left, but never one that a process listens on. */
@@ -418,7 +414,7 @@ export class Listeners {
         this.#listeners = [...this.#listeners, { ...what, configured, protocol, fixed, servers }]
         return
       } catch (cause) {
-        if (isTaken(cause) && each !== ports.at(-1)) continue
+        if ((isTaken(cause) || isPortReserved(cause)) && each !== ports.at(-1)) continue
         throw await this.#bindFault({ host, port: each }, cause)
       }
     }
@@ -451,6 +447,9 @@ export class Listeners {
   ): Promise<KafkaError> {
     const { net, properties } = this.#options
     const isLocalCluster = own(properties, 'jackdaw.card.file') !== null
+    if (isPortReserved(cause)) {
+      return new KafkaError('INVALID_CONFIG', portReservedText(port, { isLocalCluster }), { cause })
+    }
     const text = isTaken(cause)
       ? portTakenText(port, (await net.portHolder?.(port)) ?? null, { isLocalCluster })
       : `listeners: cannot listen on ${host}:${port}: ${(cause as Error).message}`

@@ -8,11 +8,19 @@ export function portTakenText(
 ): string {
   const home = holder === null ? null : homeOf(holder)
   const stop = home === null ? 'stop that process' : `run "jackdaw stop --home ${home}"`
-  const move = isLocalCluster
+  return `port ${port} is in use by ${nameOf(holder, home)}: ${stop}, or ${adviseMove(isLocalCluster)}`
+}
+
+export const portReservedText = (
+  port: number,
+  { isLocalCluster }: { isLocalCluster: boolean },
+): string =>
+  `port ${port} is reserved by Windows, usually for Hyper-V, WSL or Docker: ${adviseMove(isLocalCluster)}`
+
+const adviseMove = (isLocalCluster: boolean): string =>
+  isLocalCluster
     ? 'move this cluster to another port with "jackdaw start --port NUMBER"'
     : 'set another port in listeners'
-  return `port ${port} is in use by ${nameOf(holder, home)}: ${stop}, or ${move}`
-}
 
 function nameOf(holder: PortHolder | null, home: string | null): string {
   if (holder === null) return 'another process'

@@ -1,5 +1,5 @@
 import { replacesListeners } from '../../cluster/addresses.ts'
-import { brokerIds, ClusterError, statusOf } from '../../cluster/brokers.ts'
+import { brokerIds, ClusterError, settledStatusOf } from '../../cluster/brokers.ts'
 import { securityPath } from '../../cluster/home.ts'
 import { isPort, portMax, portNote } from '../../cluster/ports.ts'
 import { brokersMax } from '../../cluster/properties.ts'
@@ -41,7 +41,7 @@ export async function start(
       ? null
       : (await import('../../operations/apply/apply.ts')).applyLater({ host }, apply)
   const before = new Set(
-    statusOf(host, home)
+    (await settledStatusOf(host, home))
       .filter(({ state }) => state === 'running')
       .map(({ id }) => id),
   )

@@ -142,11 +142,13 @@ export class LogDirectory {
 
   /** Writes the ids of the cluster and the node into a new directory. */
   claim({ clusterId, nodeId }: { clusterId: string; nodeId: number }): void {
-    if (this.#identity !== null && this.#identity.directoryId !== '') return
-    const { disk, clock, random } = this.context
-    this.#identity = { clusterId, nodeId, directoryId: uuidFrom(random) }
-    const text = formatMetaProperties(this.#identity, new Date(clock.now()))
-    disk.replaceFile(`${this.path}/${metaPropertiesFile}`, Buffer.from(text))
+    if (this.#identity === null || this.#identity.directoryId === '') {
+      const { disk, clock, random } = this.context
+      this.#identity = { clusterId, nodeId, directoryId: uuidFrom(random) }
+      const text = formatMetaProperties(this.#identity, new Date(clock.now()))
+      disk.replaceFile(`${this.path}/${metaPropertiesFile}`, Buffer.from(text))
+    }
+    this.#lock?.pin?.(metaPropertiesFile)
   }
 
   /**

@@ -1,6 +1,7 @@
 import { brokerIds, ClusterError, stopBrokers } from '../../../cluster/brokers.ts'
-import { madeTopicsPath, propertiesPath, socketPath } from '../../../cluster/home.ts'
+import { dataPath, madeTopicsPath, propertiesPath, socketPath } from '../../../cluster/home.ts'
 import { withHome } from '../../../cluster/start.ts'
+import { DirectoryLocked } from '../../../host/directory-lock.ts'
 import { confirm } from '../../output/confirm.ts'
 import type { Context } from '../../run/context.ts'
 import { isForPerson } from '../../run/machine.ts'
@@ -27,6 +28,7 @@ export async function reset(
   await withHome(host, home, async () => {
     const ids = brokerIds(host, home)
     await stopBrokers(host, home, ids)
+    for (const id of ids) assertUnused(host, dataPath(home, id))
     // Deletes only files that Jackdaw has created, because the user may have added others.
     for (const name of ['data', 'logs', 'history', 'checkpoints', 'security', 'graduation']) {
       host.disk.removeTree(`${home.root}/${name}`)
@@ -40,6 +42,18 @@ export async function reset(
     }
   })
   machine.stdout.write(`removed the cluster in ${home.root}\n`)
+}
+
+/** Apache Kafka, or a broker in another container, can't be stopped from here. */
+function assertUnused({ disk }: Context['host'], directory: string): void {
+  if (disk.stat(`${directory}/.lock`) === null) return
+  try {
+    disk.lock(directory).release()
+  } catch (error) {
+    if (error instanceof DirectoryLocked) {
+      throw new ClusterError(`${error.message}; nothing was removed\nStop that process first.`)
+    }
+  }
 }
 
 async function confirmReset(machine: Context['machine'], root: string): Promise<boolean> {

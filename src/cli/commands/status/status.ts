@@ -1,7 +1,7 @@
 import { sep } from 'node:path'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { addressIn } from '../../../cluster/addresses.ts'
-import { type BrokerStatus, statusOf } from '../../../cluster/brokers.ts'
+import { type BrokerStatus, settledStatusOf } from '../../../cluster/brokers.ts'
 import { addressesOf, graduationNote, readGraduation } from '../../../cluster/graduation.ts'
 import { dataPath, type Home, propertiesPath } from '../../../cluster/home.ts'
 import { runningRegistry } from '../../../cluster/registry.ts'
@@ -48,7 +48,7 @@ async function look(
   { json = false, watch = false }: StatusOptions,
   drawn = inTurn,
 ): Promise<number> {
-  const brokers = statusOf(host, home)
+  const brokers = await settledStatusOf(host, home)
   const answers = await askCluster(brokers, { checksAddresses: true })
   const notes = answers?.addressNotes ?? []
   const health = healthOf(brokers, answers, fullDisks(host.disk, brokers))

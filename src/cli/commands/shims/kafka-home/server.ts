@@ -3,7 +3,7 @@
  */
 import { join, resolve } from 'node:path'
 import { thisCommand } from '../../../../base/shell-word.ts'
-import { ClusterError } from '../../../../cluster/brokers.ts'
+import { ClusterError, signalBroker } from '../../../../cluster/brokers.ts'
 import { runBroker } from '../../../../cluster/run-broker.ts'
 import { runningServers, serverStatusPath } from '../../../../cluster/servers.ts'
 import { readableLog, readyText } from '../../../local/broker-output.ts'
@@ -99,7 +99,7 @@ export async function stopServers(
       (role === undefined || each.roles.includes(role)) &&
       (id === undefined || String(each.id) === id),
   )
-  for (const { pid } of servers) await host.processes.signal(pid, 'SIGTERM')
+  for (const server of servers) await signalBroker(host, server, 'SIGTERM')
   if (servers.length > 0) return 0
   machine.stdout.write('No kafka server to stop\n')
   return 1

@@ -1,0 +1,53 @@
+/** Finds the process of this machine that has locked a directory, without disturbing it. */
+import fs from 'node:fs'
+import { join } from 'node:path'
+import { probeFileLock } from './file-lock.ts'
+import { findOwnPlace, lockFileName, type Mark, parseMark, readText } from './lock-mark.ts'
+import { checkProcess, exists, type Liveness, startOf, systemProcesses } from './processes.ts'
+
+export interface LockHolder {
+  readonly pid: number
+  readonly identity: string
+  readonly liveness: Liveness
+  /** Changes with each renewal. */
+  readonly text: string
+}
+
+/**
+ * Null if `.lock` names no process, is a copy, or was written in another container. Always null on
+ * Windows, where nobody else can read the file.
+ */
+export function findLockHolder(directory: string): LockHolder | null {
+  const path = join(directory, lockFileName)
+  if (!fs.existsSync(path)) return null
+  const text = readText(path)
+  const mark = parseMark(text)
+  if (mark === null || (mark.place !== null && mark.inode !== findInode(directory))) return null
+  const { pid, identity, place, hasFileLock } = mark
+  if (!exists(pid)) return { pid, identity, text, liveness: 'ended' }
+  const lock = hasFileLock ? probeFileLock(path) : 'unknown'
+  if (lock === 'free') return { pid, identity, text, liveness: 'ended' }
+  if (lock === 'held') return { pid, identity, text, liveness: 'alive' }
+  const liveness = checkMark(path, mark)
+  const isHere = liveness === 'alive' || place === null || place === findOwnPlace()
+  return isHere ? { pid, identity, text, liveness } : null
+}
+
+/** What the process table says about the process that wrote this file. */
+export function checkMark(path: string, mark: Mark): Liveness {
+  const liveness = checkProcess(systemProcesses, mark)
+  if (liveness !== 'unknown') return liveness
+  // A process can't have written the file before it started.
+  const startedAt = startOf(mark.pid)
+  const writtenAt = fs.statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0
+  return startedAt !== null && startedAt > writtenAt ? 'ended' : 'unknown'
+}
+
+/** Null if nothing has this path. */
+export function findInode(path: string): number | null {
+  try {
+    return fs.statSync(path).ino
+  } catch {
+    return null
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * The content of `.lock`. Other containers and earlier releases read it, so the format is fixed.
+ *
+ *   4711@193750                                           process id and start time
+ *   1f0c…/pid:[4026531836]/net:[4026531840] 1835045 ann   place, inode of the directory, and host
+ *   000000000017                                          renewals
+ *
+ * The host ends in ` (flock)` if the process also holds the kernel's lock on the file.
+ */
+import fs from 'node:fs'
+import { hostname } from 'node:os'
+
+export const lockFileName = '.lock'
+const fileLockSuffix = ' (flock)'
+
+export interface Mark {
+  readonly pid: number
+  readonly identity: string
+  /** Processes in the same place see each other's ids. Null in the files of earlier releases. */
+  readonly place: string | null
+  readonly inode: number
+  readonly host: string | null
+  readonly hasFileLock: boolean
+}
+
+export function formatMark(
+  { identity, place, inode, hasFileLock }: Omit<Mark, 'pid' | 'host'>,
+  { host, renewals }: { host: string; renewals: number },
+): string {
+  const where = `${place} ${inode} ${host}${hasFileLock ? fileLockSuffix : ''}`
+  return `${identity}\n${where}\n${String(renewals).padStart(12, '0')}\n`
+}
+
+/** Null if the text names no process. Apache Kafka leaves the file empty. */
+export function parseMark(text: string): Mark | null {
+  const pid = Number.parseInt(text, 10)
+  if (!(pid > 0)) return null
+  const [, place = null, inode, host = ''] = /^.*\n(\S+) (\d+) (.*)\n/.exec(text) ?? []
+  return {
+    pid,
+    identity: text.split('\n')[0]!.trim(),
+    place,
+    inode: Number(inode),
+    host: host.replace(fileLockSuffix, '') || null,
+    hasFileLock: host.endsWith(fileLockSuffix),
+  }
+}
+
+export function findOwnPlace(): string {
+  try {
+    const boot = fs.readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
+    const spaces = ['pid', 'net'].map((name) => fs.readlinkSync(`/proc/self/ns/${name}`))
+    return [boot, ...spaces].join('/')
+  } catch {
+    return hostname().replaceAll(/\s/g, '-')
+  }
+}
+
+/** Empty if the file can't be read. */
+export function readText(path: string): string {
+  try {
+    return fs.readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}

@@ -1,0 +1,29 @@
+/**
+ * Runs the real build on Jackdaw's macOS code paths. On Linux, `as-darwin.cjs` changes what Node.js
+ * reports, and `bsd-calls.c` what the kernel does. On a Mac, nothing is simulated.
+ */
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import type { Session } from '../e2e/session.ts'
+import { which } from '../support/project.ts'
+
+export const isSimulated = process.platform === 'linux'
+export const canRunAsMacOs = isSimulated ? which('cc') !== null : process.platform === 'darwin'
+
+/** Returns the assignment that puts a command into a sandbox, where `ps` and `lsof` can't run. */
+export function runAsMacOs({ folder, env }: Session): { sandbox: string } {
+  const blocked = join(folder, 'sandbox')
+  mkdirSync(blocked)
+  for (const name of ['ps', 'lsof']) {
+    writeFileSync(join(blocked, name), '#!/bin/sh\nexit 126\n', { mode: 0o755 })
+  }
+  if (isSimulated) {
+    const library = join(folder, 'bsd-calls.so')
+    const source = join(import.meta.dirname, 'bsd-calls.c')
+    execFileSync('cc', ['-shared', '-fPIC', '-o', library, source])
+    env.LD_PRELOAD = library
+    env.NODE_OPTIONS = `--require "${join(import.meta.dirname, 'as-darwin.cjs')}"`
+  }
+  return { sandbox: `PATH="${blocked}${delimiter}$PATH"` }
+}
