@@ -186,10 +186,10 @@ test('the offsets and errors of a deleted topic are forgotten', () => {
   const { timeline, connect, describe, listSteps } = newBroker()
   connect().answer(metadata, {}, { topics: [{ name: 'orders', ...hidden }] })
   connect().fetch(0, 10)
-  timeline.forgetOffsets(['other'])
+  timeline.forgetTopics(['other'])
   expect(listSteps()).toHaveLength(1)
   expect(describe().refusals).toHaveLength(1)
-  timeline.forgetOffsets(['orders'])
+  timeline.forgetTopics(['orders'])
   expect(listSteps()).toEqual([])
   expect(describe().refusals).toEqual([])
 })
@@ -198,4 +198,15 @@ test('only the unix socket serves the timeline', () => {
   const { key } = describeTimeline.api
   expect(servedOn('broker', { isSocket: true }).has(key)).toBe(true)
   expect(servedOn('broker', { isSocket: false }).has(key)).toBe(false)
+})
+
+test('deleting topics frees their entries while their connection stays open', () => {
+  const { timeline, connect, describe, listSteps } = newBroker()
+  const longLived = connect()
+  for (let partition = 0; partition < 10_000; partition++) longLived.fetch(0, 1, partition)
+  timeline.forgetTopics(['orders'])
+  connect().fetch(0, 10)
+  longLived.fetch(0, 5)
+  expect(describe().connections.map(({ isComplete }) => isComplete)).toEqual([true, true])
+  expect(listSteps()).toHaveLength(2)
 })

@@ -17,7 +17,7 @@ export default handler(completeRollback, async (broker, request) => {
       rollback.complete()
       checkpoints.reverted?.forget(checkpoints.folder?.latest?.takenAt ?? -1n)
     }
-    broker.timeline.forgetOffsets(null)
+    broker.timeline.forgetOffsets()
     await groups.restoreOffsets(request.groups, timeoutMs)
     if (!isRevert) rollback.oldCommits.endRollback(request.groups)
     await restoreShareGroups(broker, request)

@@ -22,7 +22,7 @@ export interface MetadataUsers {
   readonly logs: Pick<LogManager, 'settings' | 'removeFromCheckpoints'>
   readonly replication: Pick<Replication, 'featuresChanged'>
   readonly configWarnings: ConfigWarnings
-  readonly timeline: Pick<ClientTimeline, 'forgetOffsets'>
+  readonly timeline: Pick<ClientTimeline, 'forgetTopics'>
 }
 
 export function applyChanges(
@@ -41,7 +41,7 @@ export function applyChanges(
   }
   if (deleted.length > 0) {
     groups.onTopicsDeleted(deleted)
-    users.timeline.forgetOffsets(deleted)
+    users.timeline.forgetTopics(deleted)
     shareStates.topicsDeleted()
   }
   const brokerChanged = delta.configs.has(resourceTypes.broker) || delta.features

@@ -47,7 +47,7 @@ export class ClientConnection {
   transactionTimeoutMs = -1
   isReadCommitted = false
   readonly memberships: Membership[] = []
-  readonly activities: Activity[] = []
+  activities: Activity[] = []
   /** Indexes of `activities`. Fetch and Produce have their own, so that they build no keys. */
   readonly fetches: ByPartition = new Map()
   readonly produces: ByPartition = new Map()
@@ -61,6 +61,19 @@ export class ClientConnection {
 
   get hasWorked(): boolean {
     return this.activities.length > 0 || this.memberships.length > 0
+  }
+
+  /** Returns the activities that it has removed. */
+  removeActivities(topics: ReadonlySet<string>): Activity[] {
+    const isRemoved = ({ key }: Activity) => topics.has(key.topic)
+    const removed = this.activities.filter(isRemoved)
+    this.activities = this.activities.filter((activity) => !isRemoved(activity))
+    for (const { key } of removed) {
+      this.fetches.delete(key.topic)
+      this.produces.delete(key.topic)
+    }
+    for (const [id, activity] of this.others) if (isRemoved(activity)) this.others.delete(id)
+    return removed
   }
 
   /** Records a join or heartbeat. Returns the membership, for the caller to add its settings. */

@@ -148,19 +148,22 @@ export class ClientTimeline {
   }
 
   /**
-   * Forgets the offsets in these topics, or in all. After a rollback or a deletion, the same
-   * offsets mean other records, and reading them again would look like a retry loop. A deleted
-   * topic's errors go too, since they say nothing about a new topic with its name.
+   * After a rollback, the same offsets mean other records, and reading them again would look like a
+   * retry loop.
    */
-  forgetOffsets(topics: readonly string[] | null): void {
-    const names = topics && new Set(topics)
-    if (names !== null) this.refusals.forgetTopics(names)
+  forgetOffsets(): void {
     for (const { activities } of this.connections) {
-      for (const activity of activities) {
-        if (names?.has(activity.key.topic) === false) continue
-        this.#stepCount -= activity.steps.length
-        activity.steps = []
-      }
+      for (const activity of activities) activity.steps = []
+    }
+    this.#stepCount = 0
+  }
+
+  /** Frees the entries of deleted topics, which say nothing about new topics with their names. */
+  forgetTopics(topics: readonly string[]): void {
+    const names = new Set(topics)
+    this.refusals.forgetTopics(names)
+    for (const connection of this.connections) {
+      this.#release(connection.removeActivities(names))
     }
   }
 
@@ -211,7 +214,11 @@ export class ClientTimeline {
   }
 
   #evict(): void {
-    for (const { steps } of this.#closed.shift()!.activities) {
+    this.#release(this.#closed.shift()!.activities)
+  }
+
+  #release(activities: readonly Activity[]): void {
+    for (const { steps } of activities) {
       this.#activityCount--
       this.#stepCount -= steps.length
     }

@@ -196,7 +196,7 @@ function findAborts(
   { now, asked }: Facts,
   clients: Clients | null,
 ): Finding[] {
-  // Writes to a deleted topic, and those that were rolled back, have no steps.
+  // Writes that were rolled back have no steps.
   const writes =
     clients?.list('produce').filter(({ topic, steps }) => topic === name && steps.length > 0) ?? []
   const writers = new Set(writes.map(({ connection }) => connection.transactionalId))
