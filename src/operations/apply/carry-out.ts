@@ -3,6 +3,7 @@
 import { listPartitionReassignments, movePartitions } from '../../client/admin/cluster.ts'
 import { incrementalAlterConfigs } from '../../client/admin/configs.ts'
 import { describeTopics } from '../../client/admin/describe-topics.ts'
+import { splitIfTooLarge } from '../../client/admin/split-batches.ts'
 import {
   type CreatedTopic,
   createPartitions,
@@ -39,14 +40,9 @@ export async function execute(
 ): Promise<void> {
   const again = changes.flatMap((each) => (each.kind === 'recreate' ? [each.topic] : []))
   const fresh = changes.flatMap((each) => (each.kind === 'create' ? [each.topic] : []))
-  if (again.length > 0) {
-    ensureAll(
-      await deleteTopics(
-        cluster,
-        again.map(({ name }) => name),
-      ),
-    )
-  }
+  const remove = async (names: readonly string[]) =>
+    ensureAll(await splitIfTooLarge(names, (some) => deleteTopics(cluster, some)))
+  await remove(again.map(({ name }) => name))
   const created = await create(cluster, [...fresh, ...again], again)
   for (const result of created.values()) {
     if (result.ok && result.value.topicId !== null) onCreated(result.value.topicId)
@@ -54,12 +50,11 @@ export async function execute(
   ensureAll(created)
 
   const more = morePartitions(changes)
-  if (more.size > 0) ensureAll(await createPartitions(cluster, more))
-  const configs = configChanges(changes)
-  if (configs.size > 0) {
-    const results = await incrementalAlterConfigs(cluster, configs)
-    ensureAll(new Map([...results].map(([{ name }, result]) => [name, result])))
-  }
+  ensureAll(await splitIfTooLarge([...more], (some) => createPartitions(cluster, new Map(some))))
+  const configured = await splitIfTooLarge([...configChanges(changes)], (some) =>
+    incrementalAlterConfigs(cluster, new Map(some)),
+  )
+  ensureAll(new Map([...configured].map(([{ name }, result]) => [name, result])))
   const counts = new Map([
     ...[...created].map(([name, result]) => [name, orThrow(result).partitions ?? 1] as const),
     ...[...more].map(([name, { count }]) => [name, count] as const),
@@ -74,8 +69,7 @@ export async function execute(
   )
   await produce(cluster, [...fresh, ...again, ...seeded])
 
-  const removed = changes.flatMap((each) => (each.kind === 'delete' ? [each.name] : []))
-  if (removed.length > 0) ensureAll(await deleteTopics(cluster, removed))
+  await remove(changes.flatMap((each) => (each.kind === 'delete' ? [each.name] : [])))
 }
 
 function ensureAll(results: ReadonlyMap<string, Result<unknown>>): void {
@@ -97,9 +91,8 @@ async function create(
   if (topics.length === 0) return results
   let left = topics
   const createRest = async () => {
-    for (const [name, result] of await createTopics(cluster, left.map(newTopic))) {
-      results.set(name, result)
-    }
+    const created = await splitIfTooLarge(left.map(newTopic), (some) => createTopics(cluster, some))
+    for (const [name, result] of created) results.set(name, result)
     left = deleted.filter(({ name }) => {
       const result = results.get(name)!
       return !result.ok && result.error.error === 'TOPIC_ALREADY_EXISTS'

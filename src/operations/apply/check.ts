@@ -2,6 +2,7 @@
 
 import { type ConfigChange, incrementalAlterConfigs } from '../../client/admin/configs.ts'
 import type { Resource } from '../../client/admin/resources.ts'
+import { splitIfTooLarge } from '../../client/admin/split-batches.ts'
 import {
   type CreatedTopic,
   createPartitions,
@@ -37,16 +38,17 @@ export async function judge(cluster: Cluster, changes: readonly Change[]): Promi
     }),
   )
   const topics = [...asked].map(([name, topic]) => ({ ...newTopic(topic), name }))
-  if (topics.length > 0) {
-    for (const [name, result] of await createTopics(cluster, topics, { validateOnly })) {
-      const topic = asked.get(name)!
-      if (!result.ok) refuse(topic, result.error)
-      else {
-        created.set(topic.name, result.value)
-        const { partitions } = result.value
-        if (topic.partitions === null && partitions !== null) {
-          faults.push(...recordFaults(topic, partitions))
-        }
+  const checked = await splitIfTooLarge(topics, (some) =>
+    createTopics(cluster, some, { validateOnly }),
+  )
+  for (const [name, result] of checked) {
+    const topic = asked.get(name)!
+    if (!result.ok) refuse(topic, result.error)
+    else {
+      created.set(topic.name, result.value)
+      const { partitions } = result.value
+      if (topic.partitions === null && partitions !== null) {
+        faults.push(...recordFaults(topic, partitions))
       }
     }
   }
@@ -54,18 +56,17 @@ export async function judge(cluster: Cluster, changes: readonly Change[]): Promi
   const byName = new Map(
     changes.flatMap((each) => (each.kind === 'change' ? [[each.topic.name, each.topic]] : [])),
   )
-  const more = morePartitions(changes)
-  if (more.size > 0) {
-    for (const [name, result] of await createPartitions(cluster, more, { validateOnly })) {
-      if (!result.ok) refuse(byName.get(name)!, result.error)
-    }
+  const extended = await splitIfTooLarge([...morePartitions(changes)], (some) =>
+    createPartitions(cluster, new Map(some), { validateOnly }),
+  )
+  for (const [name, result] of extended) {
+    if (!result.ok) refuse(byName.get(name)!, result.error)
   }
-  const configs = configChanges(changes)
-  if (configs.size > 0) {
-    const results = await incrementalAlterConfigs(cluster, configs, { validateOnly })
-    for (const [{ name }, result] of results) {
-      if (!result.ok) refuse(byName.get(name)!, result.error)
-    }
+  const configured = await splitIfTooLarge([...configChanges(changes)], (some) =>
+    incrementalAlterConfigs(cluster, new Map(some), { validateOnly }),
+  )
+  for (const [{ name }, result] of configured) {
+    if (!result.ok) refuse(byName.get(name)!, result.error)
   }
   return { faults, created }
 }
