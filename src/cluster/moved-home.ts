@@ -3,10 +3,12 @@
  * by absolute paths, which then belong to another home or do not exist. A broker that starts with
  * them would find no topics, or those of the other home.
  */
+
 import { decodeProperties, parseProperties } from '../base/properties.ts'
 import type { ClusterHost } from './brokers.ts'
 import { dataPath, type Home, propertiesPath } from './home.ts'
 import { withProperty } from './properties.ts'
+import { assertUsablePath, isUsablePath } from './usable-path.ts'
 
 const pathProperties = [
   'log.dirs',
@@ -23,12 +25,15 @@ export function followMove({ disk }: Pick<ClusterHost, 'disk'>, home: Home, id: 
   const path = propertiesPath(home, id)
   const before = decodeProperties(disk.readFile(path), path)
   const properties = parseProperties(before)
+  // A home with a comma in its path can't be recognized among the split directories.
+  if (properties.get('log.dirs')?.includes(dataPath(home, id)) && !isUsablePath(home.root)) return
   const old = formerRoot(properties, id)
   if (old === null || old === home.root) return
   const hasData = disk.stat(`${dataPath(home, id)}/meta.properties`) !== null
   const isMoved = disk.stat(dataPath({ root: old }, id)) === null
   const isCopied = disk.stat(propertiesPath({ root: old }, id)) !== null
   if (!hasData || !(isMoved || isCopied)) return
+  assertUsablePath(home)
   let text = before
   for (const name of pathProperties) {
     const value = properties.get(name)

@@ -1,4 +1,5 @@
 /** Prepares a home for a start: its directories, properties files, ports and certificates. */
+
 import { join } from 'node:path'
 import { uuidFrom } from '../base/uuid.ts'
 import type { NewQuorum } from '../broker/quorum/format.ts'
@@ -12,6 +13,7 @@ import { followMove } from './moved-home.ts'
 import { choosePort, chooseRegistryPort } from './ports.ts'
 import { type LocalBroker, propertiesText } from './properties.ts'
 import { changeRegistry } from './registry.ts'
+import { assertUsablePath } from './usable-path.ts'
 import { votersWanted } from './voters.ts'
 
 export interface Preparation {
@@ -50,8 +52,9 @@ export async function prepare(
     )
   }
   const { disk } = host
-  const usable = withFolders(host, home)
   const missing = all.filter((id) => disk.stat(propertiesPath(home, id)) === null)
+  if (missing.length > 0) assertUsablePath(home)
+  const usable = withFolders(host, home)
   for (const id of all) {
     // A running broker keeps its port and its directories.
     if (missing.includes(id) || runningProcess(host, home, id) !== null) continue

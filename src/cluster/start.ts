@@ -44,6 +44,7 @@ import { type Preparation, prepare, withFolders } from './prepare.ts'
 import { awaitPreviousBrokers, noteBroker } from './previous-brokers.ts'
 import { plannedRegistryUrl } from './registry.ts'
 import type { BrokerFailure } from './start-failure.ts'
+import { assertUsablePath, isUsablePath } from './usable-path.ts'
 
 export interface Start extends Preparation {
   readonly ids: readonly number[]
@@ -213,6 +214,7 @@ export async function withHome<T>(
   home: Home,
   run: () => Promise<T> | T,
 ): Promise<T> {
+  if (!isUsablePath(home.root) && brokerIds(host, home).length === 0) assertUsablePath(home)
   if (home.root === temporaryRoot()) makePrivateFolder(home.root)
   host.disk.makeDirectory(home.root)
   const deadline = host.clock.monotonic() + lockTimeoutMs

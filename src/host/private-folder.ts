@@ -51,7 +51,8 @@ function makeOwnerOnlyFolder(path: string): void {
 export function makeTemporaryFolder(prefix: string, bytesMax = Number.POSITIVE_INFINITY): string {
   const random = 'XXXXXX'
   const usual = join(tmpdir(), prefix)
-  const fits = Buffer.byteLength(usual + random) <= bytesMax
+  // A comma would split the path in log.dirs.
+  const fits = Buffer.byteLength(usual + random) <= bytesMax && !usual.includes(',')
   const path = fits ? usual : join(sharedTemporaryFolder(), prefix)
   try {
     return mkdtempSync(path)

@@ -12,7 +12,8 @@ import type { Settings } from './settings.ts'
 
 export const controllerListener = 'CONTROLLER'
 
-const placeholder = '{id}'
+/** Only the last `{id}` counts, because the name of a directory may contain one too. */
+const placeholder = /\{id\}(?!.*\{id\})/s
 
 /** The unix socket of a node's controller listener; null if the quorum uses TCP. */
 export function controllerSocket(properties: Properties, nodeId: number): string | null {
