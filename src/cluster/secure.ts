@@ -62,8 +62,9 @@ export async function secureBrokers(
 }
 
 /**
- * Replaces a certificate that ends soon, or that lacks a name by which clients reach the broker.
- * The authority stays, so clients notice nothing. A certificate of another authority is the user's.
+ * Replaces a certificate that ends soon, isn't valid yet, or lacks a name by which clients reach
+ * the broker. The authority stays, so clients notice nothing. A certificate of another authority is
+ * the user's.
  */
 export function renewCertificate(host: SecureHost, home: Home, id: number): void {
   const { disk } = host
@@ -74,7 +75,9 @@ export function renewCertificate(host: SecureHost, home: Home, id: number): void
   const endsSoon = Date.parse(certificate.validTo) - host.clock.now() < renewalMs
   const isNamed = (each: string) =>
     (isAddress(each) ? certificate.checkIP(each) : certificate.checkHost(each)) !== undefined
-  if (endsSoon || !hostsOf(host, home, id).every(isNamed)) writeCertificate(host, home, id)
+  const isFromFuture = Date.parse(certificate.validFrom) > host.clock.now()
+  if (endsSoon || isFromFuture || !hostsOf(host, home, id).every(isNamed))
+    writeCertificate(host, home, id)
 }
 
 /**

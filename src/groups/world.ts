@@ -72,3 +72,10 @@ export interface Topics {
  * before it knows its member id.
  */
 export const newMemberJoinTimeoutMs = 5 * 60 * 1000
+
+/**
+ * Whether an interval that began at `since` is still running. A start in the future means that the
+ * clock was set back, or that another coordinator's was ahead, so it must not delay anything.
+ */
+export const isWithin = ({ now }: World, since: number, intervalMs: number): boolean =>
+  since <= now && now - since < intervalMs

@@ -315,7 +315,9 @@ export class PartitionLog {
   tick(now: number): void {
     if (this.#closed || this.offline) return
     const { lastFlushMs, flushedTo } = this.#flushing
-    if (flushedTo < this.#offsets.logEndOffset && now - lastFlushMs >= this.#config.flushMs) {
+    // The clock may have been set back since the last flush.
+    const isDue = Math.abs(now - lastFlushMs) >= this.#config.flushMs
+    if (flushedTo < this.#offsets.logEndOffset && isDue) {
       // A failure takes the directory offline and reaches those who wait for a flush. Nobody waits
       // here.
       this.#flushing.flushInBackground().catch(() => {})

@@ -6,7 +6,7 @@ export type Role = 'offline' | 'leading' | 'following'
 export interface Follower {
   logEndOffset: bigint
   logStartOffset: bigint
-  /** When the follower last had the whole log of the leader, in ms since the epoch, or `never`. */
+  /** When the follower last had the whole log of the leader, on the monotonic clock, or `never`. */
   caughtUpAt: number
   /** The leader's log end offset when it received the follower's last fetch. */
   lastFetchLeaderEnd: bigint

@@ -64,7 +64,10 @@ function describe(step: Step, requestId: RequestId<'describe'>): void {
 function abortIfTimedOut(step: Step): void {
   const { metadata } = step.transaction
   if (metadata?.state !== 'Ongoing') return
-  if (metadata.startedAt + metadata.timeoutMs < step.world.now) fenceAndAbort(step, metadata)
+  const { now } = step.world
+  // After the clock was set back, the timeout starts again instead of waiting for it to catch up.
+  if (metadata.startedAt > now) persist(step, { ...metadata, startedAt: now, updatedAt: now })
+  else if (metadata.startedAt + metadata.timeoutMs < now) fenceAndAbort(step, metadata)
 }
 
 function deleteIfExpired(step: Step): void {

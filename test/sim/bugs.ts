@@ -155,8 +155,8 @@ export const bugs: readonly Bug[] = [
     name: 'a change of min.insync.replicas does not reach the leader',
     sim: 'brokers',
     file: 'src/broker/replication/replicas.ts',
-    from: "hosted.step({ kind: 'configured', minInSync: wanted }, clock.now())",
-    to: "if (wanted < 0) hosted.step({ kind: 'configured', minInSync: wanted }, clock.now())",
+    from: "hosted.step({ kind: 'configured', minInSync: wanted }, clock.monotonic())",
+    to: "if (wanted < 0) hosted.step({ kind: 'configured', minInSync: wanted }, clock.monotonic())",
   },
   {
     name: 'a coordinator takes a commit of an old generation',

@@ -212,6 +212,19 @@ describe('timeouts', () => {
     },
   )
 
+  test('a transaction still times out after the clock was set back', () => {
+    const harness = new TransactionHarness()
+    harness.init(null, 1000)
+    harness.add(100n, 0)
+    harness.now -= 600_000
+    harness.play({ kind: 'check-timeout' })
+    expect(harness.metadata.state).toBe('Ongoing')
+    harness.reload()
+    harness.now += 1001
+    harness.play({ kind: 'check-timeout' })
+    expect(harness.markers).toMatchObject({ commit: false })
+  })
+
   test('before transaction.version 2, a producer whose transaction timed out stays fenced', () => {
     const harness = new TransactionHarness()
     harness.transactionVersion = 1

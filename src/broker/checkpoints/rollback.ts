@@ -113,7 +113,7 @@ export class Rollback {
     const { folder, logs, clock, logger } = this.#options
     const [from, to] = [log.logEndOffset, saved.logEndOffset]
     logger.info({ log: log.name, from, to }, 'rolling back')
-    hosted.rollBack((old) => logs.restore(old, folder!.log(saved)), clock.now())
+    hosted.rollBack((old) => logs.restore(old, folder!.log(saved)), clock.monotonic())
     this.oldPositions.rolledBack(hosted)
   }
 

@@ -58,14 +58,14 @@ export interface FetchingClient {
 export class FetchSessions {
   readonly #slots: number
   readonly #random: { number(): number }
-  readonly #clock: Pick<Clock, 'now' | 'monotonic'>
+  readonly #clock: Pick<Clock, 'monotonic'>
   /** Ordered by the last use: the first session has been idle for longest. */
   readonly #sessions = new Map<number, Session>()
 
   constructor(options: {
     slots: number
     random: { number(): number }
-    clock: Pick<Clock, 'now' | 'monotonic'>
+    clock: Pick<Clock, 'monotonic'>
   }) {
     this.#slots = options.slots
     this.#random = options.random
@@ -105,7 +105,7 @@ export class FetchSessions {
     session.lastUsedAt = this.#clock.monotonic()
     const follower = client.follower === null ? null : session.follower
     if (client.follower !== null) {
-      follower?.fetched(client.follower, session.targets.values(), this.#clock.now())
+      follower?.fetched(client.follower, session.targets.values(), this.#clock.monotonic())
     }
     const targets = follower?.due ?? [...session.targets.values()]
     return { error: 'NONE', sessionId, targets, incremental: true, session, follower }
@@ -132,7 +132,7 @@ export class FetchSessions {
     const times = { createdAt: now, lastUsedAt: now }
     const follower =
       client.follower === null ? null : new FollowerPartitions(client.follower, targets.values())
-    if (client.follower !== null) follower?.fetched(client.follower, [], this.#clock.now())
+    if (client.follower !== null) follower?.fetched(client.follower, [], this.#clock.monotonic())
     const session = { id: this.#freshId(), byId, follower, ...times, epoch: 1, targets }
     this.#sessions.set(session.id, session)
     return session

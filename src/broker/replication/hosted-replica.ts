@@ -71,7 +71,10 @@ export class HostedReplica {
     return log
   }
 
-  /** Runs one step of the partition core. The caller carries out the returned effects. */
+  /**
+   * Runs one step of the partition core. The caller carries out the returned effects. `now` is on
+   * the monotonic clock, so that setting the time neither hides a dead follower nor evicts one.
+   */
   step(event: PartitionEvent, now: number): PartitionEffect[] {
     const followerStart = this.#followerStart(event)
     const effects = step(this.state, event, now)

@@ -106,7 +106,7 @@ export class InSyncProposals {
       'the controller did not accept the in-sync set',
     )
     if (outcome === 'refused') {
-      perform(hosted, hosted.step({ kind: 'proposal-refused', partitionEpoch }, clock.now()))
+      perform(hosted, hosted.step({ kind: 'proposal-refused', partitionEpoch }, clock.monotonic()))
     }
     return outcome === 'unknown'
   }

@@ -217,7 +217,7 @@ export class ReplicaFetcher {
     const { log } = hosted
     this.#backoff.reset(log.name)
     const { throttle } = this.#options
-    const now = this.#options.clock.now()
+    const now = this.#options.clock.monotonic()
     try {
       if (throttle.appliesTo(log.topic, log.partition))
         throttle.record(fetched.records?.length ?? 0)
@@ -270,7 +270,7 @@ export class ReplicaFetcher {
       'the leader has deleted the next records; the replica starts again',
     )
     hosted.restartAt(leaderStart)
-    hosted.step({ kind: 'truncated', logEndOffset: leaderStart }, this.#options.clock.now())
+    hosted.step({ kind: 'truncated', logEndOffset: leaderStart }, this.#options.clock.monotonic())
   }
 
   #truncate(hosted: HostedReplica, offset: bigint): void {
@@ -283,7 +283,7 @@ export class ReplicaFetcher {
       return this.#failed(hosted, cause.error)
     }
     const { logEndOffset } = hosted.log
-    hosted.step({ kind: 'truncated', logEndOffset }, this.#options.clock.now())
+    hosted.step({ kind: 'truncated', logEndOffset }, this.#options.clock.monotonic())
   }
 
   async #leaderOffset({ log, state }: HostedReplica, timestamp: bigint): Promise<bigint> {

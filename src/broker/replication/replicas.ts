@@ -142,13 +142,13 @@ export class Replicas {
   /** Notes the offsets of a follower's fetch. They may advance the high watermark. */
   followerFetched(hosted: HostedReplica, by: FollowerFetch): void {
     const eligible = this.#isEligible(by.replicaId, by.brokerEpoch)
-    const now = this.#options.clock.now()
+    const now = this.#options.clock.monotonic()
     this.#perform(hosted, hosted.step({ kind: 'fetched', by, eligible }, now))
   }
 
   /** Brokers have started, stopped or been fenced. Leaders may wait for other followers now. */
   brokersChanged(): void {
-    const now = this.#options.clock.now()
+    const now = this.#options.clock.monotonic()
     for (const hosted of this.all()) {
       if (!hosted.leading) continue
       this.#perform(
@@ -183,7 +183,7 @@ export class Replicas {
 
   #appended(hosted: HostedReplica): void {
     const { logEndOffset } = hosted.log
-    const now = this.#options.clock.now()
+    const now = this.#options.clock.monotonic()
     this.#perform(hosted, hosted.step({ kind: 'appended', logEndOffset }, now))
   }
 
@@ -278,7 +278,7 @@ export class Replicas {
       if (hosted === undefined) continue
       hosted.log.config = config
       const wanted = minInSync(settings.minInSyncReplicas(name), hosted.state.replicas.length)
-      hosted.step({ kind: 'configured', minInSync: wanted }, clock.now())
+      hosted.step({ kind: 'configured', minInSync: wanted }, clock.monotonic())
     }
   }
 
@@ -308,7 +308,7 @@ export class Replicas {
       lagTimeMaxMs: Number(settings.get('replica.lag.time.max.ms')),
     }
     const { logEndOffset } = hosted.log
-    const effects = hosted.step({ kind: 'assigned', assignment, logEndOffset }, clock.now())
+    const effects = hosted.step({ kind: 'assigned', assignment, logEndOffset }, clock.monotonic())
     this.#perform(hosted, effects)
     this.#options.onAssigned(hosted)
   }

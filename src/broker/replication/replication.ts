@@ -61,7 +61,7 @@ export class Replication {
     const lagTimeMaxMs = Number(settings.get('replica.lag.time.max.ms'))
     const check = () => {
       for (const hosted of this.#options.hosted()) {
-        this.perform(hosted, hosted.step({ kind: 'check-in-sync' }, clock.now()))
+        this.perform(hosted, hosted.step({ kind: 'check-in-sync' }, clock.monotonic()))
       }
       this.#cancelCheck = clock.schedule(lagTimeMaxMs / 2, check)
     }

@@ -2,7 +2,7 @@
 
 import { addToHistory, type Step } from '../effects.ts'
 import type { AssignmentSummary, TopicShare } from '../history-events.ts'
-import type { Topics } from '../world.ts'
+import { isWithin, type Topics } from '../world.ts'
 import { type Assignor, type MemberSpec, type PartitionSet, sizeOf } from './assign/assignor.ts'
 import { assignRange } from './assign/range.ts'
 import { assignUniform } from './assign/uniform.ts'
@@ -39,7 +39,9 @@ export function assignorOf(group: ConsumerGroup, configured: readonly string[]):
  */
 export function mayAssign({ world }: Step, group: ConsumerGroup): boolean {
   const { assignmentIntervalMs } = world.config.consumer(group.id)
-  return group.epoch > group.targetEpoch && world.now - group.targetSince >= assignmentIntervalMs
+  return (
+    group.epoch > group.targetEpoch && !isWithin(world, group.targetSince, assignmentIntervalMs)
+  )
 }
 
 export function assign(step: Step, group: ConsumerGroup): void {

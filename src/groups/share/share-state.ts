@@ -2,9 +2,11 @@
  * Which partitions have share state. Share coordinators keep the state itself. The broker calls
  * them and reports the results.
  */
+
 import { groupBy } from '../../base/group-by.ts'
 import { reply, type Step } from '../effects.ts'
 import type { GroupRequest } from '../events.ts'
+import { isWithin } from '../world.ts'
 import type { Initialization, SharePartition } from './events.ts'
 import { persistShareState } from './persist.ts'
 import type { SharedTopic, SharedTopics, ShareGroup } from './state.ts'
@@ -16,14 +18,15 @@ export function initializeSubscribed(
   group: ShareGroup,
   topicNames: readonly string[],
 ): Initialization | null {
-  const { topics, config, now } = step.world
+  const { topics, config } = step.world
   const missing = new Map<string, SharedTopic>()
   for (const name of topicNames) {
     const topic = topics.byName(name)
     if (topic === undefined) continue
     const call = group.calls.get(topic.id)
     const isWaiting =
-      call !== undefined && now - call.since < config.groupShareInitializeRetryIntervalMs
+      call !== undefined &&
+      isWithin(step.world, call.since, config.groupShareInitializeRetryIntervalMs)
     const known = group.initialized.get(topic.id)?.partitions ?? new Set()
     // The call under way may set offsets. Other partitions follow when it has ended.
     if (isWaiting && group.initializing.has(topic.id)) continue

@@ -5,7 +5,7 @@ import { samePartitions } from '../consumer/partitions.ts'
 import { hashOfTopics } from '../consumer/subscriptions.ts'
 import { addToHistory, type Step } from '../effects.ts'
 import type { AssignmentSummary } from '../history-events.ts'
-import type { Topics } from '../world.ts'
+import { isWithin, type Topics } from '../world.ts'
 import { assignSimple } from './assign.ts'
 import {
   persistShareAssignment,
@@ -72,9 +72,10 @@ function hasNewPartitions(group: ShareGroup): boolean {
  * after each other share one (KIP-1263).
  */
 export function assignIfDue(step: Step, group: ShareGroup): void {
-  const { topics, config, now } = step.world
+  const { topics, config } = step.world
   const { assignmentIntervalMs } = config.share(group.id)
-  if (group.epoch === group.targetEpoch || now - group.targetSince < assignmentIntervalMs) return
+  if (group.epoch === group.targetEpoch) return
+  if (isWithin(step.world, group.targetSince, assignmentIntervalMs)) return
   const assignment = assignSimple({
     members: new Map(
       [...group.members.values()].map((member) => [

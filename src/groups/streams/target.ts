@@ -1,7 +1,9 @@
 /** The target assignment of a streams group, which is computed for all members at once. */
+
 import { addToHistory, arm, persist, type Step } from '../effects.ts'
 import type { AssignmentSummary } from '../history-events.ts'
 import type { Topics } from '../world.ts'
+import { isWithin } from '../world.ts'
 import { assignTasks } from './assign.ts'
 import { partitionsOfTasks } from './partitions.ts'
 import { listedTasks } from './persist.ts'
@@ -31,10 +33,9 @@ export function initialDelayEnded(step: Step, group: StreamsGroup): void {
 export function assignIfDue(step: Step, group: StreamsGroup): Status | null {
   if (group.epoch <= group.targetEpoch) return null
   if (group.awaitsMembers) return delayed('initial rebalance delay')
-  const { config, now } = step.world
-  // The clock of another coordinator may have been ahead.
-  const ageMs = Math.abs(now - group.targetSince)
-  if (ageMs < config.streams(group.id).assignmentIntervalMs) return delayed('assignment interval')
+  const { assignmentIntervalMs } = step.world.config.streams(group.id)
+  if (isWithin(step.world, group.targetSince, assignmentIntervalMs))
+    return delayed('assignment interval')
   assign(step, group)
   return null
 }

@@ -17,7 +17,8 @@ export class GuessLimit {
 
   /** A blocked client must not learn whether its guess was right. */
   isBlocked(client: string): boolean {
-    if (this.#now() - this.#windowStart > windowMs) {
+    // The clock may have been set back.
+    if (Math.abs(this.#now() - this.#windowStart) > windowMs) {
       this.#guesses.clear()
       this.#windowStart = this.#now()
     }

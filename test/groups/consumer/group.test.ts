@@ -502,3 +502,18 @@ test('a simple group that becomes a consumer group keeps its offsets', () => {
   expect(committed(harness)).toBe(3)
   expect(harness.replayed().classic).toBeNull()
 })
+
+test('a member that joins after the clock was set back gets partitions, also after a failover', () => {
+  const harness = new GroupHarness({
+    consumer: () => ({
+      sessionTimeoutMs: 45_000,
+      heartbeatIntervalMs: 5000,
+      assignmentIntervalMs: 1000,
+    }),
+  })
+  new ConsumerClient(harness, 'a').join()
+  harness.now -= 600_000
+  harness.failover()
+  new ConsumerClient(harness, 'b').join()
+  expect(describe(harness)).toMatchObject({ epoch: 3, targetEpoch: 3 })
+})

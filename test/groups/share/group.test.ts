@@ -242,3 +242,18 @@ describe('a heartbeat is refused', () => {
     expect(outcome).toMatchObject({ error: 'GROUP_ID_NOT_FOUND', message })
   })
 })
+
+test('a member that joins after the clock was set back gets partitions at once', () => {
+  const { harness } = started()
+  const share = () => ({ ...defaults.share('g'), assignmentIntervalMs: 1000 })
+  harness.config = { ...defaults, share }
+  harness.now -= 600_000
+  expect(held(joinShare(harness, 'b'))!.t).toBeDefined()
+})
+
+test('an unanswered initialization is repeated after the clock was set back', () => {
+  const harness = new GroupHarness()
+  const { memberEpoch } = joinShare(harness, 'a')
+  harness.now -= 600_000
+  expect(shareHeartbeat(harness, { memberId: 'a', memberEpoch }).initialize).toBeTruthy()
+})

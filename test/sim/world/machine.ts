@@ -26,6 +26,8 @@ export class Machine implements Clock {
   #busyUntil = 0
   /** How late the next timer runs. */
   latenessMs = () => 0
+  /** How far the wall clock has been set forward. */
+  clockOffsetMs = 0
   #isPaused = false
   #missed: (() => void)[] = []
 
@@ -40,7 +42,7 @@ export class Machine implements Clock {
   }
 
   now(): number {
-    return Math.floor(1_800_000_000_000 + this.monotonic())
+    return Math.floor(1_800_000_000_000 + this.clockOffsetMs + this.monotonic())
   }
 
   monotonic(): number {
