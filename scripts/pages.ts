@@ -8,6 +8,7 @@ import { adoptGivenUp } from '../src/protocol/apis/adopt-given-up.ts'
 import { alterFaults } from '../src/protocol/apis/alter-faults.ts'
 import { completeRollback } from '../src/protocol/apis/complete-rollback.ts'
 import { describeDeliveries } from '../src/protocol/apis/describe-deliveries.ts'
+import { describeExpiry } from '../src/protocol/apis/describe-expiry.ts'
 import { describeHistory } from '../src/protocol/apis/describe-history.ts'
 import { describeReverts } from '../src/protocol/apis/describe-reverts.ts'
 import { describeTimeline } from '../src/protocol/apis/describe-timeline.ts'
@@ -83,6 +84,7 @@ const ownApis: readonly (readonly [AnyApi, string])[] = [
     describeTimeline,
     '[The client timeline](../guides/troubleshooting.md#what-did-the-consumers-do)',
   ],
+  [describeExpiry, '[Expiry after a break](../guides/local-cluster.md#after-a-break)'],
 ]
 
 function range({ versions: [lowest, highest], stable }: AnyApi): string {

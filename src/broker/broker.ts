@@ -8,6 +8,8 @@ import type { ClusterAuthorizer } from './authorization/cluster-authorizer.ts'
 import type { Checkpoints } from './checkpoints/checkpoints.ts'
 import type { Rollback } from './checkpoints/rollback.ts'
 import type { Settings } from './configs/settings.ts'
+import type { DeletionFile } from './expiry/deletion-file.ts'
+import type { ExpiryGuard } from './expiry/expiry-guard.ts'
 import type { Faults } from './faults/faults.ts'
 import type { FaultyNet } from './faults/faulty-net.ts'
 import type { FetchSessions } from './fetching/fetch-sessions.ts'
@@ -59,6 +61,9 @@ export interface Broker {
   readonly pacesBacklogs: boolean
   readonly faults: Faults
   readonly timeline: ClientTimeline
+  readonly expiry: ExpiryGuard
+  /** Null outside a local cluster. */
+  readonly deletions: DeletionFile | null
   /** Null: every client has full access. */
   readonly authorizer: ClusterAuthorizer | null
   readonly quotas: ClientQuotas

@@ -13,9 +13,10 @@ import type { Disk } from '../host/disk.ts'
 import type { Net } from '../host/net.ts'
 import type { Random } from '../host/random.ts'
 import { LogManager } from '../log/log-manager.ts'
-import { type BrokerImage, emptyImage, type MetadataImage } from '../metadata/image.ts'
+import { type BrokerImage, configsOf, emptyImage, type MetadataImage } from '../metadata/image.ts'
 import { compressionOf } from '../protocol/batch/compression/codecs.ts'
 import type { BrokerConfigs, Properties } from '../protocol/configs/effective.ts'
+import { keepBeforeConfig } from '../protocol/configs/keep-before.ts'
 import { resourceTypes } from '../protocol/configs/resource-types.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import type { Requester } from '../protocol/principal.ts'
@@ -32,6 +33,8 @@ import { controllerListener, quorumConfig } from './configs/quorum-configs.ts'
 import { readRemoteAccess } from './configs/remote-access.ts'
 import { Settings } from './configs/settings.ts'
 import { coordinatorJournal } from './coordinators/journal.ts'
+import { DeletionFile } from './expiry/deletion-file.ts'
+import { ExpiryGuard } from './expiry/expiry-guard.ts'
 import { Faults } from './faults/faults.ts'
 import { FaultyNet } from './faults/faulty-net.ts'
 import { FetchSessions } from './fetching/fetch-sessions.ts'
@@ -121,6 +124,8 @@ export class BrokerNode implements Broker {
   readonly pacesBacklogs: boolean
   readonly faults = new Faults()
   readonly timeline: ClientTimeline
+  readonly expiry: ExpiryGuard
+  readonly deletions: DeletionFile | null
   readonly authorizer: ClusterAuthorizer | null
   readonly quotas: ClientQuotas
   readonly network: FaultyNet
@@ -269,7 +274,17 @@ export class BrokerNode implements Broker {
       historyPath === null
         ? null
         : { path: givenUpPath(historyPath), disk: host.disk, logger: loggers.get('shares') }
+    const files = { disk, logger: loggers.get('logs') }
+    this.expiry = new ExpiryGuard({
+      ...files,
+      clock,
+      path: historyPath && `${historyPath}.last-run`,
+      keepBefore: () => configsOf(image(), 'broker', '').get(keepBeforeConfig),
+    })
+    this.deletions =
+      historyPath === null ? null : new DeletionFile({ ...files, path: `${historyPath}.deleted` })
     this.groups = new GroupCoordinator({
+      keeps: this.expiry.keeps,
       journal: coordinatorJournal(this, {
         topic: offsetsTopic,
         baseSequence: 0,
@@ -365,7 +380,8 @@ export class BrokerNode implements Broker {
   async start(): Promise<void> {
     const { host, loggers, properties } = this.#options
     const log = this.logs.metadataLog()
-    await this.#listeners.bind({ hasMetadata: log.logEndOffset > 0n })
+    const hasMetadata = log.logEndOffset > 0n
+    await this.#listeners.bind({ hasMetadata })
     const root = dirname(log.directory)
     // A failure takes the log directory offline. Otherwise the stop would mark it as clean.
     const { handleDiskError: failed } = log.store.context
@@ -404,7 +420,11 @@ export class BrokerNode implements Broker {
     await this.#openLogs()
     await quorum.join(() => {
       applyAll(this, this.image)
-      this.logs.startMaintenance()
+      this.expiry.start({ isRestart: hasMetadata })
+      this.logs.startMaintenance({
+        keeps: this.expiry.keeps,
+        onDeleted: (deletion) => this.deletions?.append(deletion),
+      })
       void this.#updateListeners()
       quorum.onCommitted((delta) => {
         applyChanges(this, this.image, delta)
@@ -498,7 +518,9 @@ export class BrokerNode implements Broker {
     await this.#quorum?.close()
     this.#peers.close()
     const brokerEpoch = this.#quorum?.brokerEpoch ?? -1n
+    this.expiry.close()
     await this.logs.close({ brokerEpoch })
+    this.deletions?.close()
   }
 
   /** Opens new listeners before their endpoints are registered. */

@@ -24,7 +24,7 @@ export interface LocalOptions {
   /** Called before a start, which takes a moment. */
   readonly onStarting: (message: string) => void
   /** Called after an existing cluster was started. */
-  readonly onRestarted?: (brokers: readonly BrokerProcess[]) => Promise<void>
+  readonly onRestarted?: (brokers: readonly BrokerProcess[], home: Home) => Promise<void>
   /** Whether to say why a new cluster has another port than the usual one. */
   readonly isForPerson?: boolean
   /** What the user can do if no broker runs and none may be started. */
@@ -83,7 +83,7 @@ async function findOrStart(home: Home, options: LocalOptions): Promise<Address[]
     onChanged: onStarting,
     onWarning: onStarting,
   })
-  if (known.length > 0) await options.onRestarted?.(brokerProcesses)
+  if (known.length > 0) await options.onRestarted?.(brokerProcesses, home)
   return brokerProcesses.map(({ socket }) => ({ path: socket }))
 }
 

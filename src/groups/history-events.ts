@@ -35,6 +35,11 @@ export type HistoryEvent =
   /** This broker has become the coordinator and found this assignment in the log. */
   | ({ readonly kind: 'taken-over' } & AssignmentSummary)
   | { readonly kind: 'emptied'; readonly generation: number }
+  | {
+      readonly kind: 'offsets-expired'
+      readonly topics: readonly string[]
+      readonly reason: string
+    }
 
 export const memberIdentity = ({
   id: memberId,

@@ -21,6 +21,8 @@ export interface CoordinatorConfig {
   /** `max.message.bytes` of the coordinator's topic, which refuses larger records. */
   readonly recordMaxBytes: number
   readonly offsetsRetentionMs: number
+  /** Whether an offset stays although its retention, which began at this time, is over. */
+  readonly keeps?: ((since: number, retentionMs: number) => boolean) | undefined
   readonly groupConsumerMaxSize: number
   /** Names of server-side assignors. The first one is the default. */
   readonly groupConsumerAssignors: readonly string[]

@@ -1,4 +1,5 @@
 /** All partitions of a broker, in its log directories. */
+
 import { dirname, resolve } from 'node:path'
 import { zeroUuid } from '../base/uuid.ts'
 import { type Clock, takeInSlices } from '../host/clock.ts'
@@ -17,6 +18,7 @@ import type { LogConfig } from './log-config.ts'
 import { Maintenance } from './maintenance.ts'
 import { openMetadataLog } from './metadata-log.ts'
 import type { PartitionLog } from './partition-log.ts'
+import type { RetentionHooks } from './retention.ts'
 import { fillLog, hasOnlyGrown, type SavedLog } from './saved-log.ts'
 import { OpenFiles } from './segments/open-files.ts'
 
@@ -168,8 +170,8 @@ export class LogManager {
    * Starts retention, compaction and the expiry of producer ids. Call this when all dynamic
    * configurations are known: those of the properties file may keep less.
    */
-  startMaintenance(): void {
-    this.#maintenance.start()
+  startMaintenance(hooks: RetentionHooks = {}): void {
+    this.#maintenance.start(hooks)
   }
 
   *#openAll({ config }: LoadOptions): Generator<void> {

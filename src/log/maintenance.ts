@@ -6,7 +6,13 @@ import { Cleaner } from './cleaner/cleaner.ts'
 import type { Logger } from './context.ts'
 import { type LogDirectory, startToWrite } from './directories/log-directory.ts'
 import type { PartitionLog } from './partition-log.ts'
-import { advanceLogStart, removeBelow, removeInOrder, segmentsBelowStart } from './retention.ts'
+import {
+  advanceLogStart,
+  type RetentionHooks,
+  removeBelow,
+  removeInOrder,
+  segmentsBelowStart,
+} from './retention.ts'
 
 export interface MaintenanceOptions {
   readonly clock: Clock
@@ -50,6 +56,7 @@ export class Maintenance {
   /** The logs that may still have segments below their start. */
   readonly #pendingRemovals = new Map<PartitionLog, PendingRemoval>()
   #cancelRemoval: Cancel | null = null
+  #hooks: RetentionHooks = {}
   #closed = false
 
   constructor(options: MaintenanceOptions) {
@@ -59,7 +66,8 @@ export class Maintenance {
     this.#cleaner = new Cleaner({ ...options, logger: options.cleanerLogger, applyRetention })
   }
 
-  start(): void {
+  start(hooks: RetentionHooks): void {
+    this.#hooks = hooks
     const { settings, clock } = this.#options
     const initialMs = Number(settings().get('log.initial.task.delay.ms'))
     // Kafka declares some of these as long, some as int.
@@ -151,7 +159,7 @@ export class Maintenance {
   *#advanceLogStart(log: PartitionLog, now: number): Generator<void> {
     const { logger } = this.#options
     try {
-      const steps = advanceLogStart(log, now, logger)
+      const steps = advanceLogStart(log, { ...this.#hooks, now, logger })
       while (!this.#closed && canApplyRetention(log) && !steps.next().done) yield
     } catch (error) {
       logger.error({ log: log.name, error }, 'retention failed')

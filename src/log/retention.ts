@@ -12,21 +12,65 @@ import type { Segment } from './segments/segment.ts'
 
 type ShouldRemove = (segment: Segment, next: Segment | undefined) => boolean
 
+/** Whether data from this time stays although it's past its retention. */
+type Keeps = (timestamp: number, retentionMs: number) => boolean
+
+export interface RetentionDeletion {
+  readonly topicId: string
+  readonly partition: number
+  readonly from: number
+  /** Exclusive. */
+  readonly to: number
+  readonly at: number
+  /** The topic config that was exceeded. */
+  readonly config: string
+}
+
+export interface RetentionHooks {
+  readonly keeps?: Keeps
+  readonly onDeleted?: (deletion: RetentionDeletion) => void
+}
+
+type RetentionRun = RetentionHooks & { readonly now: number; readonly logger: Logger }
+
 /**
  * Moves the log start after the segments that may be removed. If that is all of them, a new segment
  * is created first. The broker can do other work between the steps.
  */
-export function* advanceLogStart(log: PartitionLog, now: number, logger: Logger): Generator<void> {
+export function* advanceLogStart(log: PartitionLog, run: RetentionRun): Generator<void> {
+  const { now, logger, keeps } = run
   const { cleanupPolicies, retentionMs, retentionBytes } = log.config
   // Without the policy `delete` only compaction removes records.
   if (!cleanupPolicies.includes('delete')) return
   yield* readSizesAndTimes(log, now)
   if (retentionBytes >= 0) {
-    advanceWhile(log, beyondSize(log, retentionBytes), 'retention.bytes is exceeded', logger)
+    advanceWhile(log, beyondSize(log, retentionBytes), 'retention.bytes', run)
   }
   if (retentionMs < 0) return
-  advanceWhile(log, olderThan(now - retentionMs), 'retention.ms is exceeded', logger)
+  const isExpired = (segment: Segment) =>
+    segment.largestTimestamp() < now - retentionMs && !keeps?.(findOldestTime(segment), retentionMs)
+  advanceWhile(log, isExpired, 'retention.ms', run)
   warnOfFutureTimes(log, now, logger)
+}
+
+/** The offset after the first segments that are past `retention.ms` and pass `isCounted`. */
+export function findExpiredEnd(log: PartitionLog, now: number, isCounted: Keeps): bigint {
+  const { cleanupPolicies, retentionMs } = log.config
+  if (!cleanupPolicies.includes('delete') || retentionMs < 0 || log.offline)
+    return log.logStartOffset
+  const staying = segmentsAboveStart(log).find(
+    (segment) =>
+      segment.size === 0 ||
+      segment.largestTimestamp() >= now - retentionMs ||
+      !isCounted(findOldestTime(segment), retentionMs),
+  )
+  return staying?.baseOffset ?? log.logEndOffset
+}
+
+/** A segment is kept for its first record, even if newer ones have been appended. */
+function findOldestTime(segment: Segment): number {
+  const first = Number(segment.firstTimestamp())
+  return first < 0 ? segment.largestTimestamp() : first
 }
 
 /**
@@ -119,25 +163,24 @@ function beyondSize(log: PartitionLog, retentionBytes: number): ShouldRemove {
   }
 }
 
-function olderThan(timeMs: number): ShouldRemove {
-  return (segment) => segment.largestTimestamp() < timeMs
-}
-
 function advanceWhile(
   log: PartitionLog,
   shouldRemove: ShouldRemove,
-  reason: string,
-  logger: Logger,
+  config: string,
+  { now, logger, onDeleted }: RetentionRun,
 ): void {
   const { segments } = log.store
   const last = removableSegments(log, segmentsAboveStart(log), shouldRemove).at(-1)
   if (last === undefined) return
   if (last === segments.active) log.roll()
+  const from = Number(log.logStartOffset)
   log.advanceLogStartOffset(segments.after(last)!.baseOffset)
+  const to = Number(log.logStartOffset)
   logger.info(
-    { log: log.name },
-    `${log.name} now begins at offset ${log.logStartOffset}: ${reason}`,
+    { log: log.name, deletedFrom: from },
+    `${log.name} now begins at offset ${to}: ${config} is exceeded`,
   )
+  onDeleted?.({ topicId: log.topicId, partition: log.partition, from, to, at: now, config })
 }
 
 function segmentsAboveStart(log: PartitionLog): Segment[] {

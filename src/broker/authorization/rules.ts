@@ -42,6 +42,7 @@ import { describeCluster } from '../../protocol/apis/describe-cluster.ts'
 import { describeConfigs } from '../../protocol/apis/describe-configs.ts'
 import { describeDelegationToken } from '../../protocol/apis/describe-delegation-token.ts'
 import { describeDeliveries } from '../../protocol/apis/describe-deliveries.ts'
+import { describeExpiry } from '../../protocol/apis/describe-expiry.ts'
 import { describeGroups } from '../../protocol/apis/describe-groups.ts'
 import { describeHistory } from '../../protocol/apis/describe-history.ts'
 import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
@@ -199,6 +200,7 @@ export const rules: ReadonlyMap<number, AnyRule> = new Map([
   entry(prepareRevert, onlyOwner),
   entry(revertLogs, onlyOwner),
   entry(describeReverts, onlyOwner),
+  entry(describeExpiry, onlyOwner),
 
   // Records
   entry(produce, mayProduce),

@@ -13,8 +13,12 @@ import { shareGroupConfig, within } from './share-config.ts'
 
 const minuteMs = 60_000
 
-export function coordinatorConfig(settings: Settings): CoordinatorConfig {
+export function coordinatorConfig(
+  settings: Settings,
+  keeps?: CoordinatorConfig['keeps'],
+): CoordinatorConfig {
   return {
+    keeps,
     get groupMinSessionTimeoutMs() {
       return settings.get('group.min.session.timeout.ms')
     },

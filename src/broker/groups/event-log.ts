@@ -40,6 +40,8 @@ function describeEvent(group: string, event: HistoryEvent): string {
       return `group ${group} has assigned its partitions: ${assignmentText(event)}`
     case 'taken-over':
       return `this broker coordinates group ${group} now: ${assignmentText(event)}`
+    case 'offsets-expired':
+      return `committed offsets of group ${group} expired: ${event.reason}`
     case 'emptied':
       return `group ${group} has no members, generation ${event.generation}`
   }

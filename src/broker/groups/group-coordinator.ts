@@ -7,7 +7,8 @@ import { uuidBytes, uuidFrom } from '../../base/uuid.ts'
 import type { GroupSummary } from '../../groups/describe.ts'
 import type { OutcomeOf, RequestEvent, SavedOffset } from '../../groups/events.ts'
 import { refuse } from '../../groups/refuse.ts'
-import { type Clock, pause } from '../../host/clock.ts'
+import type { CoordinatorConfig } from '../../groups/world.ts'
+import { type Clock, pollUntil } from '../../host/clock.ts'
 import type { Random } from '../../host/random.ts'
 import type { MetadataDelta } from '../../metadata/delta.ts'
 import type { MetadataImage } from '../../metadata/image.ts'
@@ -21,7 +22,7 @@ import { offsetsTopic } from '../metadata/internal-topics.ts'
 import type { HostedReplica } from '../replication/hosted-replica.ts'
 import { ClusterTopics } from './cluster-topics.ts'
 import { coordinatorConfig } from './config.ts'
-import { History, type Noted } from './history.ts'
+import { type ExpiredGroup, History, type Noted } from './history.ts'
 import type { HistoryFile } from './history-file.ts'
 import { MemberConnections, type MemberOrigin } from './member-connections.ts'
 import { OffsetHistory, type PartitionOffset } from './offset-history.ts'
@@ -42,9 +43,11 @@ export interface GroupCoordinatorOptions {
   readonly historyFile?: HistoryFile | null
   /** Whether the session of a member on this machine ends soon after its program has. */
   readonly endsSessions?: boolean
+  readonly keeps?: CoordinatorConfig['keeps']
 }
 
 const loadingPollMs = 5
+const loadingPatienceMs = 1500
 
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
@@ -126,7 +129,7 @@ export class GroupCoordinator {
       journal,
       clock,
       logger,
-      config: coordinatorConfig(settings),
+      config: coordinatorConfig(settings, this.#options.keeps),
       topics: this.#topics,
       history: this.#history,
     })
@@ -162,6 +165,16 @@ export class GroupCoordinator {
     return this.#history.of(groupId)
   }
 
+  /** `jackdaw start` asks for these while the groups may still be loading. */
+  async listExpiring(isCounted: Parameters<Shard['listExpiring']>[0]): Promise<string[]> {
+    await this.#waitUntilLoaded(loadingPatienceMs)
+    return [...this.#shards.values()].flatMap((shard) => shard.listExpiring(isCounted))
+  }
+
+  listExpired(): ExpiredGroup[] {
+    return this.#history.listExpired()
+  }
+
   /**
    * Called after each change of the metadata. Null: anything may have changed. Groups notice new
    * topics, partitions, racks and ACLs with their next heartbeat.
@@ -184,13 +197,8 @@ export class GroupCoordinator {
     saved: readonly { readonly groupId: string; readonly offsets: readonly SavedOffset[] }[],
     withinMs: number,
   ): Promise<void> {
-    const { clock } = this.#options
-    const deadline = clock.monotonic() + withinMs
-    const isLoading = () => [...this.#shards.values()].some(({ isActive }) => !isActive)
-    while (isLoading()) {
-      if (clock.monotonic() >= deadline) throw new KafkaError('COORDINATOR_LOAD_IN_PROGRESS')
-      await pause(clock, loadingPollMs)
-    }
+    if (!(await this.#waitUntilLoaded(withinMs)))
+      throw new KafkaError('COORDINATOR_LOAD_IN_PROGRESS')
     const restored = [...this.#shards].map(([partition, shard]) => {
       const own = saved.filter(({ groupId }) => this.partitionOf(groupId) === partition)
       return shard.restoreOffsets(new Map(own.map(({ groupId, offsets }) => [groupId, offsets])))
@@ -209,6 +217,11 @@ export class GroupCoordinator {
     await Promise.all([...this.#shards.values()].map((each) => each.settled()))
     for (const partition of [...this.#shards.keys()]) this.unload(partition)
     this.#historyFile?.close()
+  }
+
+  #waitUntilLoaded(timeoutMs: number): Promise<boolean> {
+    const isLoaded = () => [...this.#shards.values()].every(({ isActive }) => isActive)
+    return pollUntil(this.#options.clock, isLoaded, { timeoutMs, intervalMs: loadingPollMs })
   }
 
   *#committed(): Iterable<readonly [groupId: string, offset: PartitionOffset]> {

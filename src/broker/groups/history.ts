@@ -17,6 +17,8 @@ type Kept =
 
 export type Noted = Kept & { readonly at: number }
 
+export type ExpiredGroup = { group: string; topics: string[]; at: number; reason: string }
+
 interface Remembered {
   readonly notes: Noted[]
   /** Null: no assignment is known yet. */
@@ -47,6 +49,16 @@ export class History {
   of(groupId: string): readonly Noted[] {
     this.#read()
     return this.#groups.get(groupId)?.notes ?? []
+  }
+
+  /** The last expiry of each group's offsets, also for groups that no longer exist. */
+  listExpired(): ExpiredGroup[] {
+    this.#read()
+    return [...this.#groups].flatMap(([group, { notes }]) => {
+      const note = notes.findLast(({ kind }) => kind === 'offsets-expired')
+      if (note?.kind !== 'offsets-expired') return []
+      return { group, topics: [...note.topics], at: note.at, reason: note.reason }
+    })
   }
 
   /** The file also has the events since the start, so it replaces those in memory. */

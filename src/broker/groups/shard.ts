@@ -1,4 +1,5 @@
 /** The groups of one partition of __consumer_offsets that this broker leads. */
+
 import { unreachable } from '../../base/assert.ts'
 import { applyTransactionEnd } from '../../groups/apply.ts'
 import { type GroupSummary, summaryOf } from '../../groups/describe.ts'
@@ -17,6 +18,7 @@ import {
   loadedHandlers,
 } from '../../groups/lazy-types.ts'
 import { hasOffsetsOf } from '../../groups/offsets/deleted-topics.ts'
+import { findExpiredOffsets } from '../../groups/offsets/expire.ts'
 import { decodeRecord, encodeRecord, type GroupRecord, groupIdOf } from '../../groups/records.ts'
 import { refuse } from '../../groups/refuse.ts'
 import { completeReplay, replay } from '../../groups/replay.ts'
@@ -143,6 +145,19 @@ export class Shard {
         this.#handle(groupId, { kind: 'transaction-ended', ...ended }),
       )
     return error
+  }
+
+  /** The groups with an offset that is past its retention and that `isCounted` accepts. */
+  listExpiring(isCounted: (since: number, retentionMs: number) => boolean): string[] {
+    const { clock, config } = this.#options
+    const world = { now: clock.now(), config }
+    return [...this.#groups.values()]
+      .filter((group) =>
+        findExpiredOffsets(group, world).some(({ since, retentionMs }) =>
+          isCounted(since, retentionMs),
+        ),
+      )
+      .map(({ id }) => id)
   }
 
   cleanUp(): void {

@@ -18,6 +18,7 @@ import { deliveryHandlers } from './deliveries.ts'
 import describeClientQuotas from './describe-client-quotas.ts'
 import describeCluster from './describe-cluster.ts'
 import describeConfigs from './describe-configs.ts'
+import describeExpiry from './describe-expiry.ts'
 import describeGroups from './describe-groups.ts'
 import describeHistory from './describe-history.ts'
 import describeLogDirs from './describe-log-dirs.ts'
@@ -107,6 +108,7 @@ export const handlers: readonly Handler[] = [
   alterFaults,
   describeHistory,
   describeTimeline,
+  describeExpiry,
   ...deliveryHandlers,
   saveCheckpoint,
   prepareRollback,
@@ -143,6 +145,7 @@ const ownKeys = [
   alterFaults,
   describeHistory,
   describeTimeline,
+  describeExpiry,
   saveCheckpoint,
   prepareRollback,
   completeRollback,

@@ -184,8 +184,8 @@ async function findLocalAddresses(
     autoStart: mayStart(options, machine),
     brokers,
     onStarting: (message) => machine.stderr.write(`jackdaw: ${message}\n`),
-    onRestarted: async (brokers) =>
-      (await import('../local/old-records.ts')).warnOfOldRecords({ machine }, brokers),
+    onRestarted: async (brokers, home) =>
+      (await import('../local/expiring-data.ts')).warnOfExpiringData({ machine, home }, brokers),
     isForPerson: isForPerson(machine),
   })
 }

@@ -98,8 +98,8 @@ export async function start(
     await offerMoreBrokers(context, topics.brokersNeeded)
   for (const line of (await topics?.apply(home, brokerProcesses)) ?? [])
     machine.stdout.write(`${line}\n`)
-  if (known.length > 0 && before.size === 0) {
-    await (await import('./old-records.ts')).warnOfOldRecords({ machine }, brokerProcesses)
+  if (known.length > 0) {
+    await (await import('./expiring-data.ts')).warnOfExpiringData(context, brokerProcesses)
   }
 }
 

@@ -3,6 +3,8 @@ import { countText, timeText } from '../../base/format.ts'
 /** The most likely cause comes first. */
 export const kinds = [
   'unreachable',
+  'other-build',
+  'expiring',
   'advertised-address',
   'missing',
   // A failed disk leaves its partitions without a leader.
@@ -28,6 +30,7 @@ export const kinds = [
   'throttled',
   'too-slow',
   'deleted',
+  'expired',
   'unsubscribed',
   'behind',
   'not-written',

@@ -2,11 +2,13 @@
  * Turns the observations of `jackdaw why` into findings. It's a pure function, so recorded
  * observations test it.
  */
+
 import { plural, rateText } from '../../base/format.ts'
 import { nearest } from '../../base/nearest.ts'
 import { coordinatorPartition } from '../../protocol/names.ts'
 import { type Finding, type Kind, kinds } from './cause.ts'
 import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
+import { findExpiry } from './expiry-causes.ts'
 import { type Facts, isConsoleGroup } from './facts.ts'
 import { buildGroupCase } from './group-case.ts'
 import { findGroupCauses } from './group-causes.ts'
@@ -41,6 +43,7 @@ export function diagnose(facts: Facts): Diagnosis {
     ...findMissing(facts, clients),
     ...facts.topics.flatMap((topic) => findTopicCauses(topic, facts, clients)),
     ...findFullDisks(facts),
+    ...findExpiry(facts),
     ...refusals,
     ...facts.silentGroups.map((group) => describeSilentGroup(group, facts)),
     ...facts.groups.flatMap((group) => {
@@ -177,6 +180,8 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
         (isNotProduced(kind) ||
           /^NOT_(ENOUGH|LEADER)|^LEADER_NOT/.test(findRefusal(symptom)?.error ?? ''))
       )
+    case 'expired':
+      return isAskedMissing(symptom)
     case 'disk-full':
       return isNotProduced(kind) || findRefusal(symptom)?.error === 'KAFKA_STORAGE_ERROR'
     case 'no-partition':

@@ -5,6 +5,7 @@
 
 import type { BrokerTimeline } from '../../client/admin/timeline.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
+import type { Expiry } from '../expiry.ts'
 import type { MemberEvent } from '../groups/churn.ts'
 import type { DeadLetterTopic } from '../groups/dead-letters.ts'
 import type { Reverted } from '../lag/reverted.ts'
@@ -37,6 +38,8 @@ export interface Facts {
   /** One for each broker that responded. Null if the cluster serves none. */
   readonly timelines: readonly BrokerTimeline[] | null
   readonly quotas: readonly Quota[]
+  /** Only local brokers report it. */
+  readonly expiry?: Expiry
 }
 
 export interface BrokerFacts {

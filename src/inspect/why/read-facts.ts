@@ -15,6 +15,7 @@ import { describeProducers, listTransactions } from '../../client/admin/transact
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { readExpiry } from '../expiry.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
 import { readReverted } from '../lag/reverted.ts'
 import type { LogOffsets } from '../watch/group-samples.ts'
@@ -154,7 +155,7 @@ export async function readFacts(
   // A broker that hangs lets each of them wait for its timeout.
   // The timeline is read after the offsets, so that it covers every commit that those include.
   const isNarrow = isTopic || isGroup
-  const [found, listeners, brokers, topics] = await Promise.all([
+  const [found, listeners, brokers, topics, expiry] = await Promise.all([
     hasTimeline
       ? describeTimelines(cluster, {
           topics: isNarrow
@@ -173,6 +174,7 @@ export async function readFacts(
       ),
     ),
     topicFacts(cluster, relevant, offsets),
+    hasTimeline ? readExpiry(cluster) : null,
   ])
   const isThrottled = found?.timelines.some(({ refusals }) =>
     refusals.some(({ throttledMs }) => throttledMs > 0),
@@ -193,6 +195,7 @@ export async function readFacts(
     silentGroups: measured.silent,
     ...(errors.length > 0 && { mayLackGroups: true }),
     timelines: found?.timelines ?? null,
+    ...(expiry !== null && { expiry }),
     quotas: isThrottled ? await readQuotas(cluster) : [],
   }
 }

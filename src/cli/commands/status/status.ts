@@ -1,7 +1,7 @@
 import { sep } from 'node:path'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { addressIn } from '../../../cluster/addresses.ts'
-import { type BrokerStatus, settledStatusOf } from '../../../cluster/brokers.ts'
+import { answeringBrokers, type BrokerStatus, settledStatusOf } from '../../../cluster/brokers.ts'
 import { addressesOf, graduationNote, readGraduation } from '../../../cluster/graduation.ts'
 import { dataPath, type Home, propertiesPath } from '../../../cluster/home.ts'
 import { runningRegistry } from '../../../cluster/registry.ts'
@@ -9,6 +9,7 @@ import { pause } from '../../../host/clock.ts'
 import type { Disk } from '../../../host/disk.ts'
 import { askCluster, type BrokerHealth, type Health, healthOf } from '../../../inspect/health.ts'
 import { isInternalTopic } from '../../../inspect/watch/topic-samples.ts'
+import { describeExpiringData } from '../../local/expiring-data.ts'
 import { fittingColumns } from '../../output/columns.ts'
 import { inTurn, redrawn } from '../../output/screen.ts'
 import { tableWidth } from '../../output/table.ts'
@@ -49,8 +50,14 @@ async function look(
   drawn = inTurn,
 ): Promise<number> {
   const brokers = await settledStatusOf(host, home)
-  const answers = await askCluster(brokers, { checksAddresses: true })
-  const notes = answers?.addressNotes ?? []
+  const [answers, expiring] = await Promise.all([
+    askCluster(brokers, { checksAddresses: true }),
+    // A paused or stopping broker would delay the status by a timeout.
+    brokers.every(({ state }) => state === 'running' || state === 'stopped')
+      ? describeExpiringData({ machine, home }, answeringBrokers(host, home))
+      : null,
+  ])
+  const notes = [...(answers?.addressNotes ?? []), ...(expiring === null ? [] : [expiring])]
   const health = healthOf(brokers, answers, fullDisks(host.disk, brokers))
   const views = brokers.map((broker) => view(host, home, broker))
   const registry = runningRegistry(host, home)

@@ -190,6 +190,11 @@ async function consume({
     else if (ending.kind === 'failed' && isOwnCommand && bounds === null) {
       for (const text of await listHeldBack(consumer)) warn(text)
     }
+    if (isOwnCommand && server.kind !== 'given' && code === 0 && !hasRecords()) {
+      const { describeDeleted, readExpiry } = await import('../../../inspect/expiry.ts')
+      const deleted = (await readExpiry(cluster)).records.find((found) => found.topic === topic)
+      if (deleted !== undefined) warn(`retention ${describeDeleted(deleted)}`)
+    }
   } finally {
     progress?.clear()
     untold()

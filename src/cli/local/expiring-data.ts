@@ -1,0 +1,40 @@
+import { plainWord } from '../../base/shell-word.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { Cluster } from '../../client/cluster.ts'
+import type { BrokerProcess } from '../../cluster/brokers.ts'
+import { findHome, type Home } from '../../cluster/home.ts'
+import { describeDue, readExpiry } from '../../inspect/expiry.ts'
+import type { Machine } from '../run/machine.ts'
+
+type Local = { readonly machine: Machine; readonly home: Home }
+
+const timeoutMs = 2000
+
+/** Names what only the grace period after a break still keeps. Null if there is nothing. */
+export async function describeExpiringData(
+  { machine, home }: Local,
+  brokers: readonly BrokerProcess[],
+): Promise<string | null> {
+  if (brokers.length === 0) return null
+  const bootstrap = brokers.map(({ socket }) => ({ path: socket }))
+  const cluster = new Cluster({ bootstrap, defaultApiTimeoutMs: timeoutMs })
+  try {
+    const { due } = await readExpiry(cluster)
+    if (due === null) return null
+    const where = findHome(undefined, machine.env).root === home.root ? [] : ['--home', home.root]
+    const words = [...due.keepArguments, ...where].map(plainWord).join(' ')
+    const command = `${machine.commands.of('configs')} ${words}`
+    return `${describeDue(due)}. To keep everything, run: ${command}`
+  } finally {
+    cluster.close()
+  }
+}
+
+export async function warnOfExpiringData(
+  local: Local,
+  brokers: readonly BrokerProcess[],
+): Promise<void> {
+  const text = await describeExpiringData(local, brokers)
+  if (text === null) return
+  local.machine.stderr.write(`jackdaw: ${terminalText(text).replace(' run: ', ' run:\n  ')}\n`)
+}

@@ -1,0 +1,8 @@
+/** A cluster-wide dynamic config. Data from before this time never expires by age. */
+export const keepBeforeConfig = 'jackdaw.keep.before'
+
+/** The arguments of `configs` that keep all existing records and offsets. */
+export const formatKeepArguments = (now: number): string[] => [
+  ...['--alter', '--entity-type', 'brokers', '--entity-default'],
+  ...['--add-config', `${keepBeforeConfig}=${new Date(now).toISOString()}`],
+]
