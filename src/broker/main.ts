@@ -15,6 +15,7 @@ import { syncsAtOnce } from '../log/flushing/flush-rounds.ts'
 import { scramCredentials } from '../metadata/scram.ts'
 import type { Properties } from '../protocol/configs/effective.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import { readBuild } from './build.ts'
 import { own } from './configs/jackdaw-configs.ts'
 import { lookUpVariables, textOf } from './configs/properties-file.ts'
 import { fileLogger, type Logger, type LogOutput } from './logger.ts'
@@ -89,6 +90,7 @@ async function serve(
   await receiveSignals()
   const statusFile = own(properties, 'jackdaw.card.file')
   const startedAt = systemClock.now()
+  const build = readBuild(systemDisk)
   const starter = isAttached
     ? { starter: { pid: process.ppid, identity: systemProcesses.identity(process.ppid) } }
     : {}
@@ -114,7 +116,7 @@ async function serve(
   const writeStatus = (next: BrokerProcess['state']) => {
     state = next
     if (statusFile === null) return
-    const ofProcess = { pid: process.pid, identity, state, startedAt, file: statusFile }
+    const ofProcess = { pid: process.pid, identity, state, startedAt, build, file: statusFile }
     tenancy.writeStatus({ ...node.status(), ...ofProcess, ...starter, directories })
   }
   writeStatus('starting')

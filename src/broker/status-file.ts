@@ -1,3 +1,5 @@
+import type { Build } from './build.ts'
+
 /** A running broker, as it describes itself in its status file so that other processes find it. */
 export interface BrokerProcess {
   readonly id: number
@@ -35,6 +37,8 @@ export interface BrokerProcess {
   /** Only the lock on `dataDirectory` names this process, so the other fields are empty. */
   readonly hasNoStatusFile?: true
   readonly startedAt: number
+  /** Absent in files of earlier releases. Null if the broker runs from the sources. */
+  readonly build?: Build | null
   /** The path of this file. Absent in files of earlier releases. */
   readonly file?: string
   /** The process with which the broker ends. Absent if it outlives its starter. */

@@ -1,6 +1,7 @@
 import { replacesListeners } from '../../cluster/addresses.ts'
 import { brokerIds, ClusterError, settledStatusOf } from '../../cluster/brokers.ts'
 import { securityPath } from '../../cluster/home.ts'
+import { listRestartAdvice } from '../../cluster/other-builds.ts'
 import { isPort, portMax, portNote } from '../../cluster/ports.ts'
 import { brokersMax } from '../../cluster/properties.ts'
 import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
@@ -78,6 +79,7 @@ export async function start(
     const isHolder = brokerProcess.pid === schemas?.pid
     machine.stdout.write(`${line}${isHolder ? `; schemas on ${schemas.url}` : ''}\n`)
   }
+  if (before.size > 0) for (const advice of listRestartAdvice(host, home)) warn(advice)
   const planned = schemas === null ? plannedRegistryUrl(host, home) : null
   if (planned !== null) {
     warn(

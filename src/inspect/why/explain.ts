@@ -78,7 +78,7 @@ export function possibilities(topic: string | null, options: ConnectOptions): An
 }
 
 /** These verbs do not take the address of a cluster. */
-const localVerbs = ['start', 'resume', 'doctor', 'clusters']
+const localVerbs = ['start', 'restart', 'resume', 'doctor', 'clusters']
 
 /** A command for the same cluster, ready to paste. */
 export function commandText(words: readonly string[], options: ConnectOptions): string {

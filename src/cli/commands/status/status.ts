@@ -4,6 +4,7 @@ import { addressIn } from '../../../cluster/addresses.ts'
 import { answeringBrokers, type BrokerStatus, settledStatusOf } from '../../../cluster/brokers.ts'
 import { addressesOf, graduationNote, readGraduation } from '../../../cluster/graduation.ts'
 import { dataPath, type Home, propertiesPath } from '../../../cluster/home.ts'
+import { listRestartAdvice } from '../../../cluster/other-builds.ts'
 import { runningRegistry } from '../../../cluster/registry.ts'
 import { pause } from '../../../host/clock.ts'
 import type { Disk } from '../../../host/disk.ts'
@@ -57,7 +58,11 @@ async function look(
       ? describeExpiringData({ machine, home }, answeringBrokers(host, home))
       : null,
   ])
-  const notes = [...(answers?.addressNotes ?? []), ...(expiring === null ? [] : [expiring])]
+  const notes = [
+    ...listRestartAdvice(host, home),
+    ...(answers?.addressNotes ?? []),
+    ...(expiring === null ? [] : [expiring]),
+  ]
   const health = healthOf(brokers, answers, fullDisks(host.disk, brokers))
   const views = brokers.map((broker) => view(host, home, broker))
   const registry = runningRegistry(host, home)

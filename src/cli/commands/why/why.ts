@@ -2,6 +2,7 @@
 
 import { terminalText } from '../../../base/terminal-text.ts'
 import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
+import { describeOtherBuilds } from '../../../cluster/other-builds.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import type { Answer, ShownFinding } from '../../../inspect/why/cause.ts'
 import { commandText, explain, possibilities } from '../../../inspect/why/explain.ts'
@@ -19,7 +20,9 @@ export async function why(
   { json = false, ...options }: ConnectOptions & { readonly json?: boolean },
 ): Promise<number> {
   const { machine } = context
-  const { causes, notes, news, limits, possible } = await examine(context, asked ?? null, options)
+  const answer = await examine(context, asked ?? null, options)
+  const { causes, news, limits, possible } = answer
+  const notes = [...findOtherBuilds(context, options), ...answer.notes]
   if (json) {
     const name = ({ kind, ...finding }: ShownFinding) => ({ cause: kind, ...finding })
     const findings = { causes: causes.map(name), notes: notes.map(name) }
@@ -44,6 +47,19 @@ export async function why(
   }
   machine.stdout.write(`${lines.join('\n')}\n`)
   return causes.length === 0 ? 0 : 1
+}
+
+function findOtherBuilds({ host, home }: Context, options: ConnectOptions): ShownFinding[] {
+  if (options.bootstrapServer !== undefined || options.cluster !== undefined) return []
+  return describeOtherBuilds(host, home).map((text) => ({
+    kind: 'other-build',
+    topic: null,
+    group: null,
+    text: `The local cluster needs a restart: ${text}.`,
+    evidence: [],
+    candidates: [],
+    command: commandText(['restart'], options),
+  }))
 }
 
 async function examine(
