@@ -8,7 +8,7 @@ import { systemDisk } from '../host/disk.ts'
 import { systemNet } from '../host/net.ts'
 import { canPollProcesses, receiveSignals, systemProcesses } from '../host/processes.ts'
 import { systemRandom } from '../host/random.ts'
-import { watchTerminal } from '../host/stdio.ts'
+import { standardOutput, watchTerminal } from '../host/stdio.ts'
 import { allowThreads } from '../host/threads.ts'
 import { withoutSyncs } from '../host/unsynced-disk.ts'
 import { syncsAtOnce } from '../log/flushing/flush-rounds.ts'
@@ -18,6 +18,7 @@ import { KafkaError } from '../protocol/errors.ts'
 import { readBuild } from './build.ts'
 import { own } from './configs/jackdaw-configs.ts'
 import { lookUpVariables, textOf } from './configs/properties-file.ts'
+import { withRotation } from './log-rotation.ts'
 import { fileLogger, type Logger, type LogOutput } from './logger.ts'
 import { Loggers } from './loggers.ts'
 import { BrokerNode } from './node.ts'
@@ -65,7 +66,9 @@ export async function run(args: readonly string[], options: RunOptions = {}): Pr
     }
     const properties = await withLogins(await lookUpVariables(readProperties(args), process.env))
     const nodeId = Number(properties.get('node.id') ?? properties.get('broker.id') ?? 1)
-    const output = fileLogger({ nodeId, clock: systemClock, output: options.log })
+    const logFile = own(properties, 'jackdaw.log.file')
+    const rotated = logFile === null ? undefined : withRotation(standardOutput, systemDisk, logFile)
+    const output = fileLogger({ nodeId, clock: systemClock, output: options.log ?? rotated })
     const loggers = new Loggers(output, own(properties, 'jackdaw.log.level'))
     return await serve(properties, loggers, options)
   } catch (error) {

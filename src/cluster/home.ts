@@ -5,7 +5,7 @@
  *
  *   <root>/broker-1.properties     the broker's configuration; written once, then the user's
  *   <root>/data/1/                 its log directory
- *   <root>/logs/broker-1.log       its log messages
+ *   <root>/logs/broker-1.log       its log messages; the older ones are in broker-1.log.1
  *   <root>/history/1.jsonl         the timeline of the groups that it coordinated
  *   <root>/security/               certificates and passwords, which only the owner can read
  *   <root>/checkpoints/1/          what `jackdaw rollback` brings back
@@ -100,6 +100,7 @@ export const dataPath = (home: Pick<Home, 'root'>, id: number): string =>
   join(home.root, 'data', String(id))
 export const logPath = (home: Home, id: number): string =>
   join(home.root, 'logs', `broker-${id}.log`)
+export const olderLogPath = (home: Home, id: number): string => `${logPath(home, id)}.1`
 /** Outside of the data directory, whose format is Kafka's. */
 export const historyPath = (home: Home, id: number): string =>
   join(home.root, 'history', `${id}.jsonl`)

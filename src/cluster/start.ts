@@ -5,6 +5,7 @@
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { readLog, rotateLog } from '../broker/log-rotation.ts'
 import type { AttachedStart } from '../broker/main.ts'
 import type { NewQuorum } from '../broker/quorum/format.ts'
 import { openingPartitions } from '../broker/status-file.ts'
@@ -275,6 +276,7 @@ export function brokerArguments(
     `jackdaw.socket=${socketPath(home, id)}`,
     `jackdaw.card.file=${statusFilePath(home, id)}`,
     `jackdaw.history.file=${historyPath(home, id)}`,
+    `jackdaw.log.file=${logPath(home, id)}`,
     'jackdaw.end.sessions=true',
     `jackdaw.checkpoint.folder=${checkpointPath(home, id)}`,
     `jackdaw.registry.file=${registryPath(home)}`,
@@ -324,6 +326,7 @@ async function startBroker(
   if (there?.state === 'running') return there
   // A stopping broker cannot be used. Wait for its end, and start a new one.
   if (there?.state === 'stopping') await waitForEnd(host, home, id)
+  if (there?.state !== 'starting') rotateLog(host.disk, logPath(home, id))
   const logStart = host.disk.stat(logPath(home, id))?.size ?? 0
   if (there?.state === 'starting')
     return waitUntilRunning(host, home, { id, child: null, logStart })
@@ -408,8 +411,7 @@ function logSince(
   home: Home,
   { id, logStart }: { id: number; logStart: number },
 ): string {
-  const path = logPath(home, id)
-  return disk.stat(path) === null ? '' : Buffer.from(disk.readFile(path)).toString('utf8', logStart)
+  return readLog(disk, logPath(home, id), logStart).toString()
 }
 
 /** The reason that the broker gave at its end. Ignores the messages of earlier starts. */

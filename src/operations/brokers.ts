@@ -23,6 +23,7 @@ import {
   checkpointPath,
   dataPath,
   logPath,
+  olderLogPath,
   ownerOnly,
   propertiesPath,
   socketPath,
@@ -146,6 +147,7 @@ export async function removeBroker(
   host.disk.remove(propertiesPath(home, id))
   host.disk.remove(socketPath(home, id))
   host.disk.remove(logPath(home, id))
+  host.disk.remove(olderLogPath(home, id))
   host.disk.removeTree(dataPath(home, id))
   host.disk.removeTree(checkpointPath(home, id))
 }

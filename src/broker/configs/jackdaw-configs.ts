@@ -49,6 +49,8 @@ export const ownConfigs = table({
   'jackdaw.registry.program': string(null, readOnly),
   /** The home of the local cluster, in which this program finds the brokers. */
   'jackdaw.registry.home': string(null, readOnly),
+  /** Path of the file that standard output goes to. The broker rotates it. */
+  'jackdaw.log.file': string(null, readOnly),
   /** debug, info, warn or error. */
   'jackdaw.log.level': string('info', readOnly),
 })

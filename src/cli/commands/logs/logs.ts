@@ -1,5 +1,5 @@
 import { brokerIds, ClusterError } from '../../../cluster/brokers.ts'
-import { logPath } from '../../../cluster/home.ts'
+import { logPath, olderLogPath } from '../../../cluster/home.ts'
 import { pause } from '../../../host/clock.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { inOrder, type LogLine, LogReader } from '../../local/log-lines.ts'
@@ -37,17 +37,24 @@ export async function logs(
   const { stdout } = machine
   const files = ids.map((id) => ({
     path: logPath(home, id),
-    position: 0,
+    olderPath: olderLogPath(home, id),
+    position: -1,
     reader: new LogReader(colour),
   }))
   const isText = text || (stdout.isTerminal && !json)
   const copyAll = () => {
     const lines: LogLine[] = []
     for (const file of files) {
-      file.position = copyFrom(file.path, file.position, (bytes) => {
+      const take = (bytes: Uint8Array) => {
         if (isText) lines.push(...file.reader.read(bytes))
         else stdout.write(bytes)
-      })
+      }
+      // At first, and after a rotation, the next lines are in the older file.
+      if (file.position < 0 || (host.disk.stat(file.path)?.size ?? 0) < file.position) {
+        copyFrom(file.olderPath, Math.max(0, file.position), take)
+        file.position = 0
+      }
+      file.position = copyFrom(file.path, file.position, take)
     }
     return lines
   }
@@ -71,9 +78,8 @@ export async function logs(
 
   function copyFrom(path: string, from: number, take: (bytes: Uint8Array) => void): number {
     const size = host.disk.stat(path)?.size ?? 0
-    // The file has been replaced, so it is read from the start.
-    let position = size < from ? 0 : from
-    if (size === position) return position
+    let position = from
+    if (size <= position) return position
     const file = host.disk.open(path, 'read')
     try {
       const chunk = Buffer.alloc(chunkBytes)
