@@ -126,11 +126,42 @@ function save(stage) {
       fs.mkdirSync(compiledFolder, { recursive: true })
       const bytes = Buffer.concat([compiled.script.createCachedData(), Buffer.of(stage)])
       replaceFile(compiledPath(name), bytes)
+      removeUnusedOnce()
     }
   } catch {
     // The folder may be read-only, or the disk may be full.
     unsaved.clear()
   }
+}
+
+const runtimesMax = 3
+const partialFileAgeMaxMs = 3_600_000
+let hasRemovedUnused = false
+
+/**
+ * Removes the code of other builds, of all but the latest runtimes, and what killed processes left.
+ * The folder only grows when code is saved, so that's when to look.
+ */
+function removeUnusedOnce() {
+  if (hasRemovedUnused) return
+  hasRemovedUnused = true
+  const remove = (name) => fs.rmSync(join(compiledFolder, name), { force: true })
+  const readTime = (name) =>
+    fs.statSync(join(compiledFolder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0
+  const others = new Map()
+  for (const name of fs.readdirSync(compiledFolder)) {
+    const [, itsRuntime] = name.split(`-${build}-`)
+    if (itsRuntime === undefined) remove(name)
+    else if (/-\d+\.\d+$/.test(name)) {
+      if (Math.abs(Date.now() - readTime(name)) > partialFileAgeMaxMs) remove(name)
+    } else if (itsRuntime !== runtime)
+      others.set(itsRuntime, [...(others.get(itsRuntime) ?? []), name])
+  }
+  if (others.size < runtimesMax) return
+  const byAge = [...others.values()]
+    .map((names) => ({ names, savedAt: Math.max(...names.map(readTime)) }))
+    .sort((a, b) => b.savedAt - a.savedAt)
+  for (const { names } of byAge.slice(runtimesMax - 1)) names.forEach(remove)
 }
 
 /** The owner of the package could not remove what root saves here, so npm and builds would fail. */

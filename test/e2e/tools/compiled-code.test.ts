@@ -9,6 +9,7 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -85,6 +86,22 @@ test('another release of Node.js with the same V8 saves compiled code of its own
   writeFileSync(preload, "Object.defineProperty(process, 'version', { value: 'v20.99.0' })")
   expect(await version('--require', preload)).toBe(first)
   expect(saved()).toHaveLength(2 * before.length)
+})
+
+test('saving removes the code of other builds and old runtimes, and abandoned partial files', async () => {
+  await version()
+  const own = readdirSync(compiled)
+  const withRuntime = (release: string) => own[0]!.replace(process.version, release)
+  const kept = [withRuntime('v18.4.0'), withRuntime('v18.3.0')]
+  const otherBuild = own[0]!.replace(/-[0-9a-f]{16}-/, '-0123456789abcdef-')
+  const unused = [withRuntime('v18.2.0'), withRuntime('v18.1.0'), otherBuild, `${own[0]}.123`]
+  for (const [index, name] of [...kept, ...unused].entries()) {
+    writeFileSync(join(compiled, name), '')
+    utimesSync(join(compiled, name), 1000 - index, 1000 - index)
+  }
+  rmSync(join(compiled, own[0]!))
+  await version()
+  expect(readdirSync(compiled).sort()).toEqual([...own, ...kept].sort())
 })
 
 test('a command replaces saved code that V8 refuses', async () => {
