@@ -1,9 +1,8 @@
 /**
- * A cluster of three brokers: its start, its cost when it is idle, and the time until 1,000
- * partitions with three replicas have leaders and in-sync sets again after the active controller
- * was killed.
+ * A cluster of three brokers: its start, and the time until 1,000 partitions with three replicas
+ * have leaders and in-sync sets again after the active controller was killed.
  *
- *   npm run bench -- cluster              KILLS=3 IDLE_S=20 as the environment;
+ *   npm run bench -- cluster              KILLS=3 as the environment;
  *                                       ALONE=1: without Apache Kafka
  */
 import { activeController } from '../src/client/admin/cluster.ts'
@@ -13,19 +12,16 @@ import type { Cluster } from '../src/client/cluster.ts'
 import { inSync } from '../test/chaos/chaos.ts'
 import type { Kind } from '../test/support/launch-node.ts'
 import { kinds } from './support/contestants.ts'
-import { cpuSeconds } from './support/measure.ts'
 import { print, row } from './support/table.ts'
 import { type Contestant, ids, startThree, withAdmin } from './support/three-brokers.ts'
 
 const kills = Number(process.env.KILLS ?? 3)
-const idleMs = Number(process.env.IDLE_S ?? 20) * 1000
 const topics = Array.from({ length: 10 }, (_, index) => `spread-${index}`)
 
 const clusters = new Map<Kind, Contestant>()
 try {
   for (const kind of kinds) clusters.set(kind, await startThree(kind))
   row('start of three that were killed, until each answers, s', await ofEach(startSeconds), 2)
-  row(`CPU of three idle brokers, ${idleMs / 1000} s, % of a core`, await ofEach(idle), 2)
   const job = '1,000 partitions settle when the active controller is killed, ms'
   row(job, await ofEach(settling), 0)
 } finally {
@@ -38,14 +34,6 @@ async function startSeconds({ kill, start }: Contestant): Promise<number> {
   const began = performance.now()
   await start(...ids)
   return (performance.now() - began) / 1000
-}
-
-async function idle(cluster: Contestant): Promise<number> {
-  await withAdmin(cluster, inSync)
-  const pids = await cluster.pids()
-  const before = cpuOf(pids)
-  await new Promise((resolve) => setTimeout(resolve, idleMs))
-  return ((cpuOf(pids) - before) * 1000 * 100) / idleMs
 }
 
 async function settling(cluster: Contestant): Promise<number[]> {
@@ -86,8 +74,4 @@ async function ofEach<T>(job: (of: Contestant) => Promise<T>): Promise<Record<st
   const found: Record<string, T> = {}
   for (const [kind, cluster] of clusters) found[kind] = await job(cluster)
   return found
-}
-
-function cpuOf(pids: readonly number[]): number {
-  return pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0)
 }

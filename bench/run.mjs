@@ -14,7 +14,7 @@ const all = readdirSync(join(root, 'bench'))
   .map((file) => file.replace('.ts', ''))
 const onThePage = [
   ...['brokers', 'throughput', 'start', 'backlog', 'pipes', 'log', 'tls', 'many-topics'],
-  ...['copies', 'failover', 'private-clusters', 'schemas'],
+  ...['copies', 'failover', 'idle', 'private-clusters', 'schemas'],
 ]
 
 const { values, positionals } = parseArgs({

@@ -1,6 +1,6 @@
 /** Measures one command in a pipeline: the time from launch to end, and its peak memory. */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { createConnection } from 'node:net'
 import type { Command } from '../../test/support/processes.ts'
 import { waitForCalm } from './machine.ts'
@@ -74,6 +74,20 @@ export function cpuSeconds(pid: number): number {
       .replace(/^.*\) /, '')
       .split(' ')
     return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
+  } catch {
+    return Number.NaN
+  }
+}
+
+/** How often the threads of a process have slept and been woken. NaN if the machine does not tell. */
+export function countWakeUps(pid: number): number {
+  try {
+    return readdirSync(`/proc/${pid}/task`)
+      .map((thread) => readFileSync(`/proc/${pid}/task/${thread}/status`, 'utf8'))
+      .reduce(
+        (sum, status) => sum + Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(status)![1]),
+        0,
+      )
   } catch {
     return Number.NaN
   }

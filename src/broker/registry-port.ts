@@ -54,7 +54,10 @@ export class RegistryPort {
     const server = await this.#listen()
     if (this.#isClosed) await server?.close()
     else if (server !== null) this.#server = server
-    else this.#stopLooking = this.#options.clock.schedule(lookMs, () => void this.#look())
+    else
+      this.#stopLooking = this.#options.clock.schedule(lookMs, () => void this.#look(), {
+        mayRunEarly: true,
+      })
   }
 
   /** Null if another process has the port. */

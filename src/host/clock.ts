@@ -7,12 +7,22 @@ export interface Clock {
   now(): number
   /** Milliseconds on a clock that never goes back. Only differences have a meaning. */
   monotonic(): number
-  /**
-   * Runs once, after `delayMs` at the earliest. A pending timer does not keep the process alive,
-   * unless `keepAlive` is set.
-   */
-  schedule(delayMs: number, run: () => void, options?: { keepAlive?: boolean }): Cancel
+  /** Runs once, after `delayMs` at the earliest, unless `mayRunEarly` is set. */
+  schedule(delayMs: number, run: () => void, options?: TimerOptions): Cancel
 }
+
+export interface TimerOptions {
+  /** Whether the pending timer keeps the process alive. */
+  readonly keepAlive?: boolean
+  /**
+   * For periodic work: the timer may run up to `beatMs` early, so that it shares a wake-up with
+   * others. It never runs later because of this, and doesn't keep the process alive.
+   */
+  readonly mayRunEarly?: boolean
+}
+
+/** The interval of a local cluster's heartbeats and fetches, which therefore stays as it is. */
+export const beatMs = 500
 
 /** Resolves after `delayMs`. The process stays alive until then. */
 export function pause(clock: Clock, delayMs: number): Promise<void> {
@@ -64,9 +74,47 @@ export const systemClock: Clock = {
     const [seconds, nanoseconds] = process.hrtime()
     return seconds * 1000 + nanoseconds / 1e6
   },
-  schedule(delayMs, run, { keepAlive = false } = {}) {
+  schedule(delayMs, run, { keepAlive = false, mayRunEarly = false } = {}) {
+    const cancel = mayRunEarly ? scheduleOnBeat(delayMs, run) : null
+    if (cancel !== null) return cancel
     const timer = setTimeout(run, Math.min(Math.max(delayMs, 0), delayMsMax))
     if (!keepAlive) timer.unref()
     return () => clearTimeout(timer)
   },
+}
+
+/**
+ * The timers that wait for each beat. Processes share the monotonic clock, so the brokers of one
+ * machine have the same beats, and most of their messages arrive while they're awake anyway.
+ */
+const beats = new Map<number, { readonly runs: Set<() => void>; readonly cancel: Cancel }>()
+let lastBeat = 0
+
+/** Null if there is no beat within the delay. */
+function scheduleOnBeat(delayMs: number, run: () => void): Cancel | null {
+  // Node's timers may fire a fraction of a millisecond early.
+  const now = Math.max(systemClock.monotonic(), lastBeat)
+  const at = Math.floor((now + delayMs) / beatMs) * beatMs
+  if (at <= now) return null
+  let beat = beats.get(at)
+  if (beat === undefined) {
+    const runs = new Set<() => void>()
+    const cancel = systemClock.schedule(Math.ceil(at - systemClock.monotonic()), () => {
+      beats.delete(at)
+      lastBeat = Math.max(lastBeat, at)
+      for (const due of runs) due()
+    })
+    beat = { runs, cancel }
+    beats.set(at, beat)
+  }
+  const { runs, cancel } = beat
+  // The same function may be scheduled twice.
+  const own = () => run()
+  runs.add(own)
+  return () => {
+    runs.delete(own)
+    if (runs.size > 0 || beats.get(at) !== beat) return
+    cancel()
+    beats.delete(at)
+  }
 }

@@ -220,10 +220,14 @@ export class Maintenance {
 
   #schedule(task: Task, delayMs: number): void {
     if (this.#closed) return
-    const cancel = this.#options.clock.schedule(delayMs, () => {
-      task.run()
-      this.#schedule(task, task.intervalMs())
-    })
+    const cancel = this.#options.clock.schedule(
+      delayMs,
+      () => {
+        task.run()
+        this.#schedule(task, task.intervalMs())
+      },
+      { mayRunEarly: true },
+    )
     this.#timers.set(task, cancel)
   }
 

@@ -225,6 +225,13 @@ export function answerReadyFetches(step: Step): void {
   armFetchWait(step, leading)
 }
 
+/** Answers all waiting fetches together, so that an idle leader wakes once for all followers. */
+export function endFetchWait(step: Step): void {
+  const leading = step.node.leading!
+  for (const fetch of leading.waitingFetches.splice(0)) answerFetch(step, fetch)
+  armFetchWait(step, leading)
+}
+
 function hasNews({ node }: Step, { fetchOffset, highWatermark }: WaitingFetch): boolean {
   return fetchOffset < node.log.endOffset || highWatermark < node.highWatermark
 }

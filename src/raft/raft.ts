@@ -26,6 +26,7 @@ import {
   advanceHighWatermark,
   answerReadyFetches,
   checkQuorum,
+  endFetchWait,
   handleBeginEpochResponse,
   handleFetchRequest,
   handleSnapshotRequest,
@@ -189,7 +190,7 @@ function handleTimeout(step: Step, timer: Timer): void {
     case 'begin-epoch':
       return sendBeginEpoch(step)
     case 'fetch-wait':
-      return answerReadyFetches(step)
+      return endFetchWait(step)
     case 'change':
       return handleChangeTimeout(step)
   }

@@ -71,7 +71,13 @@ async function readOrWait(fetch: FetchCall): Promise<FetchResult> {
   let result = first
   const onChange = (listener: () => void) => follower?.onChange(listener) ?? onAny(hosted, listener)
   await longPoll(
-    { broker, onChange, maxWaitMs: request.maxWaitMs, disconnected: call.disconnected },
+    {
+      broker,
+      onChange,
+      maxWaitMs: request.maxWaitMs,
+      mayRunEarly: followerOf(request, call) !== null,
+      disconnected: call.disconnected,
+    },
     () => {
       result = readAll(fetch, { isWaiting: true })
       return isEnough(result) || errorCount(result) > errorCount(first)
@@ -283,6 +289,8 @@ interface LongPoll {
   /** Calls the listener whenever one of the partitions changes, until it is removed. */
   readonly onChange: (listener: () => void) => () => void
   readonly maxWaitMs: number
+  /** A follower fetches again at once, so it doesn't notice. */
+  readonly mayRunEarly: boolean
   readonly disconnected: AbortSignal
 }
 
@@ -291,7 +299,7 @@ interface LongPoll {
  * over, calls it for the last time.
  */
 function longPoll(
-  { broker, onChange, maxWaitMs, disconnected }: LongPoll,
+  { broker, onChange, maxWaitMs, mayRunEarly, disconnected }: LongPoll,
   read: () => boolean,
 ): Promise<void> {
   return new Promise((resolve) => {
@@ -318,7 +326,7 @@ function longPoll(
       })
     }
     const removeListener = onChange(changed)
-    const cancel = broker.clock.schedule(maxWaitMs, readLast)
+    const cancel = broker.clock.schedule(maxWaitMs, readLast, { mayRunEarly })
     disconnected.addEventListener('abort', readLast)
     if (disconnected.aborted) readLast()
   })

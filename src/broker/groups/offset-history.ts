@@ -58,12 +58,16 @@ export class OffsetHistory {
 
   #schedule(): void {
     const { clock } = this.#options
-    this.#cancel = clock.schedule(sampleIntervalMs, () => {
-      const now = clock.now()
-      this.#committed.add(now, this.#options.committed())
-      this.#highWatermarks.add(now, highWatermarks(this.#options.hosted()))
-      this.#schedule()
-    })
+    this.#cancel = clock.schedule(
+      sampleIntervalMs,
+      () => {
+        const now = clock.now()
+        this.#committed.add(now, this.#options.committed())
+        this.#highWatermarks.add(now, highWatermarks(this.#options.hosted()))
+        this.#schedule()
+      },
+      { mayRunEarly: true },
+    )
   }
 }
 

@@ -256,7 +256,9 @@ export class BrokerLifecycle {
   #scheduleHeartbeat(): void {
     if (this.#stopped || this.#phase !== 'running') return
     const { clock, heartbeatIntervalMs } = this.#options
-    this.#cancelHeartbeat = clock.schedule(heartbeatIntervalMs(), () => this.#sendHeartbeat())
+    this.#cancelHeartbeat = clock.schedule(heartbeatIntervalMs(), () => this.#sendHeartbeat(), {
+      mayRunEarly: true,
+    })
   }
 
   #sendHeartbeat(): void {

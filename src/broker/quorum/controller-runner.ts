@@ -153,7 +153,9 @@ export class ControllerRunner {
   #scheduleSweep(delayMs: number): void {
     this.#cancelSweep()
     const { clock } = this.#options
-    this.#cancelSweep = clock.schedule(delayMs, () => void this.#step({ kind: 'sweep' }))
+    this.#cancelSweep = clock.schedule(delayMs, () => void this.#step({ kind: 'sweep' }), {
+      mayRunEarly: true,
+    })
   }
 
   #scheduleIdle(previousEnd: bigint): void {

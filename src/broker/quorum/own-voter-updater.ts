@@ -100,7 +100,9 @@ export class OwnVoterUpdater {
   #schedule(delayMs = this.#options.intervalMs()): void {
     this.#cancel()
     if (this.#closed) return
-    this.#cancel = this.#options.clock.schedule(delayMs, () => void this.#check())
+    this.#cancel = this.#options.clock.schedule(delayMs, () => void this.#check(), {
+      mayRunEarly: true,
+    })
   }
 
   async #check(): Promise<void> {

@@ -3,7 +3,7 @@
  * sessions time out. The system knows the state of a process for certain. So a busy process never
  * counts as suspended, and these short intervals cause no false alarm.
  */
-import type { Cancel, Clock } from '../../host/clock.ts'
+import { beatMs, type Cancel, type Clock } from '../../host/clock.ts'
 
 export interface PausedPeersOptions {
   readonly clock: Clock
@@ -14,7 +14,10 @@ export interface PausedPeersOptions {
   readonly onResumed: (nodeId: number) => void
 }
 
-const intervalMs = 150
+/** Every third look shares its wake-up with the heartbeats. */
+const intervalMs = Math.ceil(beatMs / 3)
+/** A suspension is confirmed by a second look, at most 300 ms after it began. */
+const confirmationMs = 300 - intervalMs
 
 export class PausedPeers {
   readonly #options: PausedPeersOptions
@@ -22,6 +25,7 @@ export class PausedPeers {
   #suspected = new Set<number>()
   readonly #paused = new Set<number>()
   #cancel: Cancel = () => {}
+  #isClosed = false
 
   constructor(options: PausedPeersOptions) {
     this.#options = options
@@ -29,14 +33,20 @@ export class PausedPeers {
   }
 
   close(): void {
+    this.#isClosed = true
     this.#cancel()
   }
 
   #schedule(): void {
-    this.#cancel = this.#options.clock.schedule(intervalMs, () => {
-      this.#schedule()
+    const { clock } = this.#options
+    const isConfirming = [...this.#suspected].some((id) => !this.#paused.has(id))
+    const look = () => {
       this.#look()
-    })
+      if (!this.#isClosed) this.#schedule()
+    }
+    this.#cancel = isConfirming
+      ? clock.schedule(confirmationMs, look)
+      : clock.schedule(intervalMs, look, { mayRunEarly: true })
   }
 
   #look(): void {

@@ -184,8 +184,10 @@ export class RaftRunner {
         this.#timers.get(effect.timer)?.()
         this.#timers.set(
           effect.timer,
-          clock.schedule(effect.at - clock.monotonic(), () =>
-            this.handle({ kind: 'timeout', timer: effect.timer }),
+          clock.schedule(
+            effect.at - clock.monotonic(),
+            () => this.handle({ kind: 'timeout', timer: effect.timer }),
+            { mayRunEarly: effect.timer === 'fetch-wait' || effect.timer === 'begin-epoch' },
           ),
         )
         return

@@ -1,0 +1,28 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { beatMs, systemClock } from '../../src/host/clock.ts'
+
+afterEach(() => vi.useRealTimers())
+
+test('periodic timers share wake-ups, keep their rate, and are never late', () => {
+  vi.useFakeTimers()
+  const wakeUps = new Set<number>()
+  const gaps: number[] = []
+  const cancels = new Map<number, () => void>()
+  const repeat = (id: number) => {
+    const since = systemClock.monotonic()
+    const run = () => {
+      wakeUps.add(systemClock.monotonic())
+      gaps.push(systemClock.monotonic() - since)
+      repeat(id)
+    }
+    cancels.set(id, systemClock.schedule(beatMs, run, { mayRunEarly: true }))
+  }
+  for (const id of [1, 2, 3]) {
+    repeat(id)
+    vi.advanceTimersByTime(70)
+  }
+  vi.advanceTimersByTime(10 * beatMs)
+  expect([wakeUps.size, gaps.length, Math.max(...gaps)]).toEqual([10, 30, beatMs])
+  for (const cancel of cancels.values()) cancel()
+  expect(vi.getTimerCount()).toBe(0)
+})
