@@ -2,9 +2,11 @@
  * A cluster that Jackdaw didn't start, for running the same tests against Apache Kafka. Nothing is
  * ever deleted there. Instead of rolling back, reads skip the records of earlier tests.
  */
+
 import { describeCluster } from '../client/admin/cluster.ts'
 import { describeTopics, type TopicDescription } from '../client/admin/describe-topics.ts'
 import { listOffsets } from '../client/admin/offsets.ts'
+import { splitIfTooLarge } from '../client/admin/split-batches.ts'
 import { createTopics, listTopics, type NewTopic } from '../client/admin/topics.ts'
 import { addressText, parseBootstrap } from '../client/bootstrap.ts'
 import { Cluster } from '../client/cluster.ts'
@@ -62,7 +64,7 @@ export class ExistingKafka {
   createTopics(topics: NonNullable<KafkaOptions['topics']>): Promise<void> {
     const wanted = listNewTopics(topics)
     return this.#withCluster(async (cluster) => {
-      const results = await createTopics(cluster, wanted)
+      const results = await splitIfTooLarge(wanted, (some) => createTopics(cluster, some))
       for (const topic of wanted) {
         const result = results.get(topic.name)!
         if (result.ok || result.error.error !== 'TOPIC_ALREADY_EXISTS') orThrow(result)

@@ -1,8 +1,10 @@
 /** `startKafka`: a cluster for the tests of a Node project. */
+
 import { uuidFrom } from '../base/uuid.ts'
 import { rollBack, takeCheckpoint } from '../client/admin/checkpoints.ts'
 import type { FaultChanges } from '../client/admin/faults.ts'
 import { setPasswordOver } from '../client/admin/scram.ts'
+import { splitIfTooLarge } from '../client/admin/split-batches.ts'
 import { createTopics } from '../client/admin/topics.ts'
 import { parseBootstrap } from '../client/bootstrap.ts'
 import { Cluster } from '../client/cluster.ts'
@@ -71,7 +73,9 @@ export class AttachedKafka implements Kafka {
   async #createTopics(topics: NonNullable<KafkaOptions['topics']>): Promise<void> {
     const cluster = new Cluster(this.#connecting)
     try {
-      const created = await createTopics(cluster, listNewTopics(topics))
+      const created = await splitIfTooLarge(listNewTopics(topics), (some) =>
+        createTopics(cluster, some),
+      )
       for (const result of created.values()) orThrow(result)
     } finally {
       cluster.close()
