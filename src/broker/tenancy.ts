@@ -81,10 +81,13 @@ export class Tenancy {
   }
 
   #scheduleCheck(isRestoring = false): void {
-    this.#cancel = systemClock.schedule(isRestoring ? restoreDelayMs : checkIntervalMs, () => {
+    const check = () => {
       this.#verify()
       this.#scheduleCheck(this.#check(isRestoring))
-    })
+    }
+    this.#cancel = isRestoring
+      ? systemClock.schedule(restoreDelayMs, check)
+      : systemClock.schedule(checkIntervalMs, check, { mayRunEarly: true })
   }
 
   /** Returns whether files are missing that the next check should restore. */
