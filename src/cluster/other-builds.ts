@@ -22,10 +22,10 @@ export function describeOtherBuilds(host: ClusterHost, home: Home): string[] {
 
 function findReason(
   { disk }: ClusterHost,
-  { build }: BrokerProcess,
+  { build, hasNoStatusFile }: BrokerProcess,
   own: Build | null,
 ): string | null {
-  if (build === null) return null
+  if (build === null || hasNoStatusFile) return null
   if (build !== undefined && readBuild(disk, build.directory)?.id !== build.id) {
     const what = own?.id === build.id ? 'an installation' : 'another build'
     return `from ${what} of Jackdaw whose files are gone, so some requests may fail`

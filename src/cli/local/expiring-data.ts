@@ -15,8 +15,8 @@ export async function describeExpiringData(
   { machine, home }: Local,
   brokers: readonly BrokerProcess[],
 ): Promise<string | null> {
-  if (brokers.length === 0) return null
-  const bootstrap = brokers.map(({ socket }) => ({ path: socket }))
+  const bootstrap = brokers.flatMap(({ socket }) => (socket === '' ? [] : { path: socket }))
+  if (bootstrap.length === 0) return null
   const cluster = new Cluster({ bootstrap, defaultApiTimeoutMs: timeoutMs })
   try {
     const { due } = await readExpiry(cluster)
