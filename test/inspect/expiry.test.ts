@@ -9,6 +9,7 @@ function report(ranges: readonly number[][]) {
   const deletedRecords = dueRecords.map((range) => ({ ...range, at: 1, config: 'retention.ms' }))
   return {
     throttleTimeMs: 0,
+    errorCode: 0,
     now: 2,
     graceLeftMs: 1,
     dueRecords,

@@ -11,6 +11,7 @@ export default handler(describeExpiry, async (broker) => {
   const byId = new Map(logs.map((log) => [`${log.topicId} ${log.partition}`, log]))
   return {
     throttleTimeMs: 0,
+    errorCode: 0,
     now,
     graceLeftMs,
     dueRecords: (graceLeftMs > 0 ? logs : []).flatMap((log) => {

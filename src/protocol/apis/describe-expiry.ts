@@ -1,4 +1,4 @@
-import { api, array, float64, int32, string, structs } from '../schema.ts'
+import { api, array, float64, int16, int32, string, structs } from '../schema.ts'
 
 const range = { topic: string, partition: int32, from: float64, to: float64 }
 
@@ -14,6 +14,7 @@ export const describeExpiry = api({
   request: {},
   response: {
     throttleTimeMs: int32,
+    errorCode: int16,
     now: float64,
     graceLeftMs: float64,
     dueRecords: structs(range),
