@@ -252,7 +252,8 @@ export const canPollProcesses = (): boolean => isWindows || statOf(process.pid) 
 /** Null on systems without /proc. */
 export function statOf(pid: number): { state: string; group: number; startTime: string } | null {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1')
+    // Idle brokers poll this, and Node reads UTF-8 without allocating a buffer.
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
     // The name is in brackets and may contain blanks. The start time is the 20th field after it.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     return { state: fields[0]!, group: Number(fields[2]), startTime: fields[19]! }
