@@ -10,6 +10,7 @@ import { BatchWriter } from '../protocol/batch/writer.ts'
 import { appendCleaned, discard, swap } from './cleaner/swap.ts'
 import { cleanedSuffix } from './directories/names.ts'
 import type { PartitionLog } from './partition-log.ts'
+import { ProducerState } from './producers/producer-state.ts'
 import * as fields from './segments/batch-fields.ts'
 import type { BatchScan } from './segments/batch-scan.ts'
 import { checkBatch, checkEnd } from './segments/damage.ts'
@@ -17,14 +18,17 @@ import type { Segment } from './segments/segment.ts'
 
 export type OffsetRange = { readonly from: bigint; readonly to: bigint }
 
-/** The producers with batches before the range, and whether each has a transaction open there. */
+/** The producers that wrote before the range, and whether each has a transaction open there. */
 export type EarlierProducers = ReadonlyMap<bigint, boolean>
 
 /** What remains of the batches in the range, by their last offset. The others are removed. */
 type Remains = Map<bigint, Uint8Array | 'whole'>
 
 export function findEarlierProducers(log: PartitionLog, from: bigint): EarlierProducers {
-  const producers = new Map<bigint, boolean>()
+  // Recovery starts from a snapshot, which also has producers whose batches are gone.
+  const snapshot = new ProducerState()
+  log.store.snapshots.restore(snapshot, from)
+  const producers = new Map(snapshot.active().map(({ producerId }) => [producerId, false]))
   for (const { bytes, at } of scanBatches(log, { from: 0n, to: from })) {
     const producerId = fields.producerIdOf(bytes, at)
     if (producerId < 0n) continue

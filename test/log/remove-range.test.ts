@@ -115,3 +115,26 @@ test('removing a range leaves the other records, offsets and producers as they w
   })
   await fc.assert(property, { seed: 1, numRuns: 200 })
 })
+
+test('a producer that only a snapshot knows continues its sequence after a crash', async () => {
+  let { disk, logs } = await world(new SimDisk())
+  const model = new Model(logs.create('t', 0, topicId, defaults))
+  const write = () => model.write([{ producer: 1, ending: null }])
+  const revertTo = (from: bigint) =>
+    removeRange(model.log, { from, to: from + 2n }, findEarlierProducers(model.log, from))
+  const restart = async () => {
+    ;({ disk, logs } = await world(disk.afterKill()))
+    model.log = logs.get('t', 0)!
+  }
+  write()
+  model.log.roll()
+  revertTo(0n)
+  await logs.close({ brokerEpoch: 1n })
+  await restart()
+  write()
+  revertTo(2n)
+  await restart()
+  write()
+  expect(model.log.logEndOffset).toBe(6n)
+  await logs.close({ brokerEpoch: 1n })
+})
