@@ -2,7 +2,14 @@
  * The records of a partition outside of its log, as whole batches. A checkpoint saves them, and a
  * rollback makes a log what it was.
  */
-import { baseOffsetOf, batches, sizeOf } from '../protocol/batch/layout.ts'
+import {
+  baseOffsetOf,
+  batches,
+  countOf,
+  isControl,
+  magicOf,
+  sizeOf,
+} from '../protocol/batch/layout.ts'
 import type { PartitionLog } from './partition-log.ts'
 import { lastOffsetOf } from './segments/batch-fields.ts'
 
@@ -50,16 +57,32 @@ export function hasOnlyGrown(log: PartitionLog, saved: Outline): boolean {
 
 /**
  * Whether the log still has every saved record. Unlike `hasOnlyGrown`, this allows for deleted
- * records before the log start that are still in the first segment.
+ * records before the log start that are still in the first segment, and for a compaction that has
+ * only removed empty batches or markers.
  */
-export function hasSavedRecords(log: PartitionLog, saved: Outline): boolean {
+export function hasSavedRecords(log: PartitionLog, saved: SavedLog): boolean {
   const { logStartOffset, logEndOffset, sizeBytes, leaderEpoch } = saved
   return (
     log.logStartOffset <= logStartOffset &&
     log.logEndOffset >= logEndOffset &&
     log.epochs.epochAt(logEndOffset - 1n) === leaderEpoch &&
-    bytesBelow(log, logEndOffset) - bytesBelow(log, logStartOffset) === sizeBytes
+    (bytesBelow(log, logEndOffset) - bytesBelow(log, logStartOffset) === sizeBytes ||
+      countRecords(savedBatches(log, logEndOffset), saved) ===
+        countRecords([saved.batches()], saved))
   )
+}
+
+function countRecords(pieces: Iterable<Uint8Array>, { logStartOffset }: Outline): number {
+  let count = 0
+  for (const bytes of pieces) {
+    for (const at of batches(bytes)) {
+      if (lastOffsetOf(bytes, at) < logStartOffset) continue
+      // A message of magic 0 or 1 has no count, so only its size can show that it is unchanged.
+      if (magicOf(bytes, at) < 2) count += sizeOf(bytes, at)
+      else if (!isControl(bytes, at)) count += countOf(bytes, at)
+    }
+  }
+  return count
 }
 
 function bytesBelow({ store: { segments }, logEndOffset }: PartitionLog, offset: bigint): number {
