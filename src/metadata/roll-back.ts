@@ -54,9 +54,16 @@ export function rollBack(step: Step, request: Request): Response {
 /** Topics that were created since the checkpoint stay, and so do their configs. */
 function revert(step: Step, request: Request): void {
   const { metadata } = request
-  const missing = metadata.topics.filter(({ name }) => !step.image.topicsByName.has(name))
-  for (const topic of missing) check(step, topic, request)
-  for (const topic of missing) createAgain(step, topic, request)
+  const { topicsByName } = step.image
+  // A deleted topic may have been created again with fewer partitions.
+  const incomplete = metadata.topics.filter(
+    ({ name, partitions }) => (topicsByName.get(name)?.partitions.length ?? 0) < partitions.length,
+  )
+  for (const topic of incomplete) check(step, topic, request)
+  for (const topic of incomplete) {
+    if (topicsByName.has(topic.name)) addMissingPartitions(step, topic, request)
+    else createAgain(step, topic, request)
+  }
   resetConfigs(step, metadata)
   resetQuotas(step, metadata)
 }
@@ -108,11 +115,20 @@ function removeOthers(step: Step, { topics }: Saved): void {
   }
 }
 
-function createAgain(step: Step, { name, partitions }: SavedTopic, request: Request): void {
+function createAgain(step: Step, topic: SavedTopic, request: Request): void {
+  const { name } = topic
+  addRecord(step, record('topic', 0, { name, topicId: restoredTopicId(request.rollbackId, name) }))
+  addMissingPartitions(step, topic, request)
+}
+
+function addMissingPartitions(
+  step: Step,
+  { name, partitions }: SavedTopic,
+  request: Request,
+): void {
   const { image } = step
-  const topicId = restoredTopicId(request.rollbackId, name)
-  addRecord(step, record('topic', 0, { name, topicId }))
-  for (const [partitionId, { replicas }] of partitions.entries()) {
+  const { id: topicId, partitions: present } = image.topicsByName.get(name)!
+  for (const [partitionId, { replicas }] of [...partitions.entries()].slice(present.length)) {
     const known = replicas.filter((id) => image.brokers.has(id))
     const isr = usable(step, replicas, request)
     // Clients that do not know topic ids ignore a leader epoch that goes back. This one is above

@@ -193,3 +193,16 @@ test('nothing is rolled back if a partition would have no leader', () => {
   })
   expect(records).toEqual([])
 })
+
+test('a revert adds the partitions that a topic lost by being created again', () => {
+  const cluster = new Cluster().brokers(1)
+  cluster.create('t', { numPartitions: 3 })
+  const rollBack = checkpoint(cluster)
+  remove(cluster, 't')
+  cluster.create('t', { numPartitions: 1 })
+  const { id } = cluster.image.topicsByName.get('t')!
+  expect(rollBack({}, { isRevert: true }).error).toBe('NONE')
+  const topic = cluster.image.topicsByName.get('t')!
+  expect([topic.id, topic.partitions.map(({ leader }) => leader)]).toEqual([id, [1, 1, 1]])
+  expect(cluster.records(() => rollBack({}, { isRevert: true }))).toEqual([])
+})
