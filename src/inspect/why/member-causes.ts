@@ -190,6 +190,9 @@ export function findNoMember(group: GroupCase): Finding[] {
     (other) =>
       other.id !== id && other.members > 0 && other.topics.some((name) => topics.includes(name)),
   )
+  const behind = topics.filter((name) =>
+    detail.partitions.some((at) => at.topic === name && at.lag),
+  )
   const last = lastDeparture(group.events)
   // A group that has ever had a member has a protocol type.
   const mayBeManual = clients === null && group.hasNeverJoined
@@ -199,7 +202,7 @@ export function findNoMember(group: GroupCase): Finding[] {
       kind: 'no-member',
       text: `Group ${id} has no active members.`,
       evidence: [
-        ...(lag === 0n ? [] : [`${waitText(lag, ` in ${topics.join(', ')}`)}.`]),
+        ...(lag === 0n ? [] : [`${waitText(lag, ` in ${behind.join(', ')}`)}.`]),
         ...(last === undefined
           ? []
           : [

@@ -151,7 +151,7 @@ test('a group moves to the end if it has members or had no lag, and otherwise go
   const why = await run(
     'jackdaw why behind; jackdaw why seeded 0:4 2>&1; jackdaw why seeded 0:5; true',
   )
-  expect(why).toContain('3 records')
+  expect(why).toContain('3 records in seeded are waiting')
   expect(why).toContain('seeded 0:4 was removed when the cluster was reverted')
   expect(why).toContain("behind hasn't consumed it yet: 2 records are ahead of it")
   expect(why).not.toMatch(/deleted|retention/)
