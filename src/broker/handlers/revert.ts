@@ -29,6 +29,7 @@ export const revertHandlers = [
 
   handler(describeReverts, ({ checkpoints, image }) => ({
     throttleTimeMs: 0,
+    errorCode: 0,
     ranges: (checkpoints.reverted?.list() ?? []).flatMap(({ topicId, partition, from, to }) => {
       const topic = image.topicsById.get(topicId)?.name
       return topic === undefined ? [] : { topic, partition, from, to }
