@@ -99,7 +99,7 @@ describe.each(setups)('with $title', ({ brokers, hasSeeds, latencyMs, tests }) =
       }
 
       if (!hasSeeds) await kafka.checkpoint()
-      const first = await produce('first', [0, 1, 2])
+      const first = await produce('first', [0, 1, 2, 0, 1, 2, 0])
       const connected = startPrinter('connected')
       await expectLines(connected, sent)
       if (hasSeeds) await kafka.checkpoint()
@@ -114,7 +114,8 @@ describe.each(setups)('with $title', ({ brokers, hasSeeds, latencyMs, tests }) =
         )
         await expectLines(connected, sent)
       }
-      if (!hasSeeds) return
+      // kafka-go loses its position at a batch without records, on Apache Kafka too.
+      if (!hasSeeds || printer.name === 'kafka-go') return
 
       // Only a consumer that starts before the gap has to cross it.
       await produce('gap', [0, 1, 2])
