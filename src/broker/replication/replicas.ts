@@ -64,6 +64,7 @@ export interface TopicPartition {
 
 export class Replicas {
   readonly #options: ReplicasOptions
+  readonly #codecFaults = new Set<string>()
   readonly #hosted = new Map<string, HostedReplica[]>()
   readonly #creation: SlicedWork
 
@@ -131,12 +132,22 @@ export class Replicas {
     const now = this.#options.clock.now()
     const { leaderEpoch } = hosted.state
     const appended = hosted.log.appendAsLeader(records, { leaderEpoch, origin, now, ...versions })
-    if (!appended.ok) return { ...appended, logStartOffset: hosted.log.logStartOffset }
+    if (!appended.ok) {
+      if (appended.error === 'UNSUPPORTED_COMPRESSION_TYPE') this.#reportCodec(appended.message)
+      return { ...appended, logStartOffset: hosted.log.logStartOffset }
+    }
     // If `flush.messages` demands a flush, the records count only after it.
     if (appended.flushed === null) this.#appended(hosted)
     else
       void hosted.waitForFlush(appended.flushed).then(() => this.#appended(hosted), hosted.notify)
     return { ok: true, hosted, appended }
+  }
+
+  /** The response has no room for the reason, such as a library that can't be loaded. */
+  #reportCodec(reason: string | null): void {
+    if (reason === null || this.#codecFaults.has(reason)) return
+    this.#codecFaults.add(reason)
+    this.#options.logger.warn({ reason }, 'rejected records because of their compression')
   }
 
   /** Notes the offsets of a follower's fetch. They may advance the high watermark. */

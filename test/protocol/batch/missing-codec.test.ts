@@ -6,6 +6,7 @@ beforeAll(() => {
   vi.resetModules()
   vi.doMock('../../../src/base/lazy.ts', () => ({
     lazily: (name: string) => {
+      if (name === 'node:zlib') return {}
       throw new Error(`Cannot find native binding of ${name}\nRequire stack: …`)
     },
   }))

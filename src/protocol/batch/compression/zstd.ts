@@ -1,5 +1,5 @@
-import { lazily } from '../../../base/lazy.ts'
 import { type Codec, loadLibrary, messageOf, tooLarge, unreadable } from './codec.ts'
+import { loadZstd, type ZstdLibrary } from './zstd-libraries.ts'
 
 /**
  * Zstandard frames (RFC 8878), with or without the size of their content. Java writes them without
@@ -13,63 +13,50 @@ import { type Codec, loadLibrary, messageOf, tooLarge, unreadable } from './code
  *   block header:  size (21 bits) | raw, repeated byte, compressed (2 bits) | last (1 bit)
  *
  * No block decompresses to more than the window or 128 KiB, so the headers give the maximum size of
- * the result. The library has no limit of its own, and gets the frames only after that check. It is
- * also used on versions of Node with zstd (from 22.15 on), because one codec is easier to test than
- * two.
+ * the result. The library has no limit of its own, and gets the frames only after that check.
  */
 const magic = 0xfd2fb528
 const skippableMagic = 0x184d2a50
 const blockBytesMax = 128 * 1024
 const levelDefault = 3
 
-type Library = {
-  Encoder: new (
-    level: number,
-  ) => { encode(bytes: Uint8Array): Promise<Buffer>; encodeSync(bytes: Uint8Array): Buffer }
-  Decoder: new () => { decodeSync(bytes: Uint8Array): Buffer }
-}
+let library: ZstdLibrary | undefined
 
-let library: Library | undefined
-let decoder: InstanceType<Library['Decoder']> | undefined
-const encoders = new Map<number, InstanceType<Library['Encoder']>>()
-
-function loaded(): Library {
-  library ??= loadLibrary('zstd', () => lazily('@toondepauw/node-zstd') as Library)
+function loaded(): ZstdLibrary {
+  library ??= loadLibrary('zstd', loadZstd)
   return library
 }
 
 export const zstd: Codec = {
-  compress: (bytes, level = levelDefault) => encoderFor(level).encodeSync(bytes),
-  compressInBackground: (bytes, level = levelDefault) => encoderFor(level).encode(bytes),
+  compress: (bytes, level = levelDefault) => loaded().compress(bytes, level),
+  compressInBackground: (bytes, level = levelDefault) =>
+    loaded().compressInBackground(bytes, level),
   decompress: (bytes, sizeMax) => {
-    if (contentSizeMax(bytes) > sizeMax) throw tooLarge('zstd', sizeMax)
-    decoder ??= new (loaded().Decoder)()
+    const frames = splitFrames(bytes, sizeMax)
+    const { decompress } = loaded()
     try {
-      return decoder.decodeSync(bytes)
+      return decompress(bytes, frames)
     } catch (error) {
       throw unreadable('zstd', messageOf(error), error)
     }
   },
 }
 
-function encoderFor(level: number) {
-  let encoder = encoders.get(level)
-  if (encoder === undefined) {
-    encoder = new (loaded().Encoder)(level)
-    encoders.set(level, encoder)
-  }
-  return encoder
-}
-
-function contentSizeMax(bytes: Uint8Array): number {
+/** Leaves out skippable frames. Throws if the content could be larger than `sizeMax`. */
+function splitFrames(bytes: Uint8Array, sizeMax: number): Uint8Array[] {
+  const frames: Uint8Array[] = []
   let total = 0
   let at = 0
   while (at < bytes.length) {
-    const frame = measure(bytes, at)
-    total += frame.contentSizeMax
-    at = frame.end
+    const { end, contentSizeMax } = measure(bytes, at)
+    if (littleEndian(bytes, at, 4) === magic) frames.push(bytes.subarray(at, end))
+    total += contentSizeMax
+    at = end
   }
-  return total
+  if (total > sizeMax) throw tooLarge('zstd', sizeMax)
+  // Some versions of node:zlib would return the content so far.
+  if (at > bytes.length) throw unreadable('zstd', 'the frame is cut off')
+  return frames
 }
 
 function measure(bytes: Uint8Array, start: number): { end: number; contentSizeMax: number } {

@@ -1,0 +1,86 @@
+/** The two implementations of zstd: the addon, and `node:zlib` from Node.js 22.15 on. */
+import { lazily } from '../../../base/lazy.ts'
+
+export interface ZstdLibrary {
+  compress(bytes: Uint8Array, level: number): Uint8Array
+  compressInBackground(bytes: Uint8Array, level: number): Promise<Uint8Array>
+  /** `frames` are the parts of `bytes` that have content. */
+  decompress(bytes: Uint8Array, frames: readonly Uint8Array[]): Uint8Array
+}
+
+interface Addon {
+  Encoder: new (
+    level: number,
+  ) => { encode(bytes: Uint8Array): Promise<Buffer>; encodeSync(bytes: Uint8Array): Buffer }
+  Decoder: new () => { decodeSync(bytes: Uint8Array): Buffer }
+}
+
+interface ZlibOptions {
+  readonly params: { readonly [parameter: number]: number }
+}
+
+interface Zlib {
+  constants: { ZSTD_c_compressionLevel: number }
+  zstdCompress(
+    bytes: Uint8Array,
+    options: ZlibOptions,
+    done: (error: Error | null, compressed: Buffer) => void,
+  ): void
+  zstdCompressSync(bytes: Uint8Array, options: ZlibOptions): Buffer
+  zstdDecompressSync(bytes: Uint8Array): Buffer
+}
+
+/**
+ * Prefers the addon, which keeps its contexts between calls. It doesn't load on Windows for ARM64,
+ * or without the Visual C++ runtime. Throws the addon's error if there is neither.
+ */
+export function loadZstd(): ZstdLibrary {
+  try {
+    return loadAddon()
+  } catch (error) {
+    const builtIn = loadBuiltIn()
+    if (builtIn === null) throw error
+    return builtIn
+  }
+}
+
+function loadAddon(): ZstdLibrary {
+  const { Encoder, Decoder } = lazily('@toondepauw/node-zstd') as Addon
+  const encoders = new Map<number, InstanceType<Addon['Encoder']>>()
+  let decoder: InstanceType<Addon['Decoder']> | undefined
+  function getEncoder(level: number) {
+    if (!encoders.has(level)) encoders.set(level, new Encoder(level))
+    return encoders.get(level)!
+  }
+  return {
+    compress: (bytes, level) => getEncoder(level).encodeSync(bytes),
+    compressInBackground: (bytes, level) => getEncoder(level).encode(bytes),
+    decompress(bytes) {
+      decoder ??= new Decoder()
+      return decoder.decodeSync(bytes)
+    },
+  }
+}
+
+function loadBuiltIn(): ZstdLibrary | null {
+  const zlib = lazily('node:zlib') as Zlib
+  if (!('zstdCompressSync' in zlib)) return null
+  const withLevel = (level: number) => ({
+    params: { [zlib.constants.ZSTD_c_compressionLevel]: level },
+  })
+  return {
+    compress: (bytes, level) => zlib.zstdCompressSync(bytes, withLevel(level)),
+    compressInBackground: (bytes, level) =>
+      new Promise((resolve, reject) => {
+        zlib.zstdCompress(bytes, withLevel(level), (error, compressed) => {
+          if (error === null) resolve(compressed)
+          else reject(error)
+        })
+      }),
+    // Node.js stops after the first frame.
+    decompress(_bytes, frames) {
+      const contents = frames.map((frame) => zlib.zstdDecompressSync(frame))
+      return contents.length === 1 ? contents[0]! : Buffer.concat(contents)
+    },
+  }
+}

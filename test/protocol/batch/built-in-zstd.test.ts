@@ -1,0 +1,56 @@
+/** zstd on a machine where its addon doesn't load. */
+import zlib from 'node:zlib'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
+import type { Codec } from '../../../src/protocol/batch/compression/codec.ts'
+import { zstd as addon } from '../../../src/protocol/batch/compression/zstd.ts'
+
+const content = Buffer.from('records '.repeat(50_000))
+const sizeMax = 1 << 24
+
+/** Before Node.js 22.15, the addon stands in. Like node:zlib, it reads only the first frame. */
+const standIn = {
+  constants: { ZSTD_c_compressionLevel: 100 },
+  zstdCompressSync: (bytes: Uint8Array) => addon.compress(bytes),
+  zstdCompress: (bytes: Uint8Array, _: object, done: (error: null, result: Uint8Array) => void) =>
+    done(null, addon.compress(bytes)),
+  zstdDecompressSync: (bytes: Uint8Array) =>
+    addon.decompress(bytes, sizeMax).subarray(0, content.length),
+}
+
+describe('without the addon', () => {
+  let builtIn: Codec
+  // Test files share modules. So load these again, and discard them afterwards.
+  beforeAll(async () => {
+    vi.resetModules()
+    vi.doMock('../../../src/base/lazy.ts', () => ({
+      lazily(name: string) {
+        if (name !== 'node:zlib') throw new Error(`Cannot find native binding of ${name}`)
+        return 'zstdCompressSync' in zlib ? zlib : standIn
+      },
+    }))
+    builtIn = (await import('../../../src/protocol/batch/compression/zstd.ts')).zstd
+  })
+  afterAll(() => {
+    vi.doUnmock('../../../src/base/lazy.ts')
+    vi.resetModules()
+  })
+
+  test('the addon reads what node:zlib writes', async () => {
+    const written = [builtIn.compress(content, 1), await builtIn.compressInBackground!(content)]
+    for (const bytes of written) expect(content.equals(addon.decompress(bytes, sizeMax))).toBe(true)
+  })
+
+  test('node:zlib reads every frame, and passes over skippable ones', () => {
+    const frame = addon.compress(content)
+    const bytes = Buffer.concat([frame, Buffer.from('502a4d180100000000', 'hex'), frame])
+    expect(Buffer.concat([content, content]).equals(builtIn.decompress(bytes, sizeMax))).toBe(true)
+  })
+
+  test.each([
+    { error: 'INVALID_RECORD', end: -1, limit: sizeMax, why: 'it is cut off' },
+    { error: 'MESSAGE_TOO_LARGE', end: undefined, limit: 1000, why: 'it exceeds the limit' },
+  ])('a frame gets $error if $why', ({ error, end, limit }) => {
+    const bytes = addon.compress(content).subarray(0, end)
+    expect(() => builtIn.decompress(bytes, limit)).toThrow(expect.objectContaining({ error }))
+  })
+})
