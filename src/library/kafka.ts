@@ -12,6 +12,7 @@ import { orThrow } from '../client/result.ts'
 import { AttachedCluster } from '../cluster/attached.ts'
 import { ClusterError, statusOf } from '../cluster/brokers.ts'
 import { clusterHost } from '../cluster/system-host.ts'
+import { requireNodeJs } from '../host/runtime.ts'
 import { listNewTopics } from './new-topics.ts'
 import type { ReadRecord } from './read.ts'
 import type {
@@ -27,6 +28,7 @@ import type {
 } from './types.ts'
 
 export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
+  requireNodeJs()
   const { brokers = 1, topics, config = {}, secure } = options
   const overrides = Object.entries(config).map(([name, value]) => `${name}=${value}`)
   const cluster = await AttachedCluster.start(clusterHost, { brokers, overrides, secure })

@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { commandNames } from '../../compat/command-names.ts'
 import { systemClock } from '../../host/clock.ts'
+import { requireNodeJs } from '../../host/runtime.ts'
 import {
   type Output,
   readAnswer,
@@ -78,6 +79,12 @@ export async function runToEnd(
  * `name` is the name of the tool. A script that starts it under another name sets JACKDAW_COMMAND.
  */
 export function systemMachine(name: string): Machine {
+  try {
+    requireNodeJs()
+  } catch (error) {
+    standardError.write(`${(error as Error).message}\n`)
+    process.exit(1)
+  }
   releaseClosedTerminalAtExit()
   const called = process.env.JACKDAW_COMMAND ?? basename(process.argv[1] ?? '')
   return {
