@@ -13,7 +13,10 @@ export const canRunShellScripts = !isWindows
 /** The extension of Apache Kafka's scripts on this system. */
 export const scriptExtension = isWindows ? '.bat' : '.sh'
 
-/** A script that runs `words` with its own arguments. `variables` have plain values. */
+/**
+ * A script that runs `words`, which begin with the path of Node.js, with its own arguments. A shell
+ * script falls back to the PATH if an upgrade has removed it. `variables` have plain values.
+ */
 export const createLauncherScript = isWindows ? createBatchFile : createShellScript
 
 const listAssignments = (variables: Variables): string[] =>
@@ -25,9 +28,11 @@ function createShellScript(
   variables: Variables,
 ): LauncherScript {
   const exports = listAssignments(variables).map((assignment) => `export ${assignment}\n`)
+  const [node, ...rest] = words.map(plainWord)
+  const findNode = `jackdaw_node=${node}\n[ -x "$jackdaw_node" ] || jackdaw_node=node\n`
   return {
     fileName: name,
-    text: `#!/bin/sh\n${exports.join('')}exec ${words.map(plainWord).join(' ')} "$@"\n`,
+    text: `#!/bin/sh\n${exports.join('')}${findNode}exec "$jackdaw_node" ${rest.join(' ')} "$@"\n`,
   }
 }
 

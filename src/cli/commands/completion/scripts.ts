@@ -38,7 +38,12 @@ _jackdaw() {
   COMPREPLY=()
   while IFS=$'\\t' read -r candidate _; do
     if [[ $candidate == :file ]]; then
-      compopt -o default
+      # Bash 3.2, which macOS ships, has no compopt.
+      compopt -o default 2> /dev/null && return
+      while IFS= read -r candidate; do
+        [[ -d $candidate ]] && candidate+=/
+        COMPREPLY+=("$(printf %q "$candidate")")
+      done < <(compgen -f -- "$tail")
       return
     fi
     COMPREPLY+=("\${candidate#"\${word%"$tail"}"}")
@@ -64,6 +69,7 @@ _jackdaw() {
   done
   _describe jackdaw found
 }
+(( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i }
 compdef _jackdaw ${names}
 `,
   fish: (ask, names) => `# jackdaw completion fish | source
