@@ -8,6 +8,8 @@ type SystemError = Error & {
   port?: number
   path?: string
   hostname?: string
+  /** A named pipe exists, but can't be written to. */
+  isDenied?: boolean
 }
 
 /** Explains why a connection failed, and what to check. Null for other errors. */
@@ -36,6 +38,9 @@ function reasonOfAll(errors: readonly SystemError[]): string | null {
 function reason(error: SystemError, where = placeOf(error)): string | null {
   switch (error.code) {
     case 'ECONNREFUSED':
+      if (error.isDenied) {
+        return `can't write to ${where}: if the broker runs elevated, use an elevated terminal, or stop it there and start it from this one`
+      }
       return `nothing is listening on ${where}: is the broker running, and is the port correct?`
     case 'ENOENT':
       return `there is no socket ${where}: is the broker running?`

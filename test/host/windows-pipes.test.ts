@@ -4,8 +4,9 @@ import fs from 'node:fs'
 import net from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { connectToPipe, listenOnPipe } from '../../src/host/windows/pipes.ts'
+import { reasonOf } from '../../src/wire/reasons.ts'
 
 async function listen() {
   const directory = fs.mkdtempSync(join(tmpdir(), 'pipes-'))
@@ -57,6 +58,18 @@ test("a client sends only its nonce to a server that took over a dead broker's p
   await expect(connectToPipe(path, system)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
   expect(Buffer.concat(await received)).toHaveLength(32)
 })
+
+test.each(['EPERM', 'EPIPE'])(
+  '%s on a pipe suggests that the broker runs elevated',
+  async (code) => {
+    const { path, system } = await listen()
+    const connect = vi
+      .spyOn(net, 'connect')
+      .mockImplementation(() => new net.Socket().destroy(Object.assign(new Error(code), { code })))
+    onTestFinished(() => connect.mockRestore())
+    expect(await connectToPipe(path, system).catch(reasonOf)).toContain('runs elevated')
+  },
+)
 
 test("a second listener is refused while the first one runs, and replaces a dead one's listing", async () => {
   const { path, system, server, echo } = await listen()

@@ -41,6 +41,11 @@ interface Listing {
 
 const nonceBytes = 32
 const proofBytes = 32
+/**
+ * The pipe of an elevated process is read-only for others. libuv then opens it for reading, and the
+ * first write fails (open_named_pipe in src/win/pipe.c).
+ */
+const deniedCodes = ['EPERM', 'EACCES', 'EPIPE']
 const resumePollMs = 100
 /** Only for servers. A client has its own timeouts, and may wait for a paused broker. */
 const handshakeTimeoutMs = 60_000
@@ -95,17 +100,20 @@ export async function listenOnPipe(
 /** Rejects with ECONNREFUSED unless a process of this user listens at the path. */
 export async function connectToPipe(path: string, system = windowsPipes()): Promise<net.Socket> {
   let socket: net.Socket | undefined
+  let isDenied = false
   try {
     const { name, secret, pid } = readListing(path, system)
     // A pipe has a backlog of four. Each further attempt would block a thread until the listener
     // resumes (pipe_connect_thread_proc in libuv's src/win/pipe.c).
     while (system.isPaused(pid)) await delay(resumePollMs)
-    socket = net.connect(name).on('error', () => {})
+    socket = net.connect(name).on('error', ({ code = '' }: NodeJS.ErrnoException) => {
+      isDenied = deniedCodes.includes(code)
+    })
     await authenticateServer(socket, secret)
     return socket.resume()
   } catch (cause) {
     socket?.destroy()
-    throw socketError('connect', 'ECONNREFUSED', path, cause)
+    throw Object.assign(socketError('connect', 'ECONNREFUSED', path, cause), { isDenied })
   }
 }
 
