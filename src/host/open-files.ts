@@ -1,7 +1,9 @@
 /** How many files a process may have open. Connections count as files. */
+import { spawnSync } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import type net from 'node:net'
 import { nodeInternals } from './node-internals.ts'
+import { isWindows } from './platform.ts'
 
 /** The part of the open files that is kept for the logs, and its minimum. */
 const logsShare = 0.1
@@ -22,8 +24,14 @@ function readLimit(): number {
     const limits = readFileSync('/proc/self/limits', 'utf8')
     return Number(/^Max open files\s+(\d+)/m.exec(limits)?.[1] ?? Number.POSITIVE_INFINITY)
   } catch {
-    return Number.POSITIVE_INFINITY
+    return isWindows ? Number.POSITIVE_INFINITY : askShell()
   }
+}
+
+/** Node.js has no getrlimit, but a shell inherits the limit. */
+function askShell(): number {
+  const { stdout } = spawnSync('/bin/sh', ['-c', 'ulimit -n'], { encoding: 'utf8' })
+  return Number.parseInt(stdout, 10) || Number.POSITIVE_INFINITY
 }
 
 /**
@@ -42,7 +50,7 @@ export function openFilesFault(socket: net.Socket, max = openFilesMax()): string
   )
 }
 
-/** Undefined if no descriptor is free. Only Linux reports a limit, so this file exists. */
+/** Undefined if no descriptor is free. Windows reports no limit, so this file exists. */
 function findFreeDescriptor(): number | undefined {
   try {
     const fd = openSync('/dev/null', 'r')

@@ -1,10 +1,12 @@
+import fs from 'node:fs'
 import type { WASI } from 'node:wasi'
+import { isMacOs } from './platform.ts'
 
 // TypeScript declares it only for browsers.
 declare const WebAssembly: { Memory: new (options: { initial: number }) => { buffer: ArrayBuffer } }
 
-/** The time between two checks. One takes a tenth of a millisecond. */
-const lookEveryMs = 500
+/** A check takes a tenth of a millisecond. On macOS, the next one returns its result. */
+const lookEveryMs = isMacOs ? 250 : 500
 
 /**
  * Calls `gone` when the other side of our output pipe or socket is closed. Without this, a process
@@ -13,12 +15,31 @@ const lookEveryMs = 500
 export function watchReader(descriptor: number, gone: () => void): void {
   let look: (() => boolean) | null = null
   const timer = setInterval(async () => {
-    look ??= await createReaderCheck(descriptor)
+    look ??= isMacOs ? createWriteCheck(descriptor) : await createReaderCheck(descriptor)
     if (look()) return
     clearInterval(timer)
     gone()
   }, lookEveryMs)
   timer.unref()
+}
+
+/**
+ * On macOS, libuv reports a hang-up only to readers. But an empty write fails once the reader is
+ * gone (pipe_write in XNU's bsd/kern/sys_pipe.c). It's done in the background, because it can wait
+ * behind another write.
+ */
+function createWriteCheck(descriptor: number): () => boolean {
+  let hasReader = true
+  let isWriting = false
+  return () => {
+    if (isWriting || !hasReader) return hasReader
+    isWriting = true
+    fs.write(descriptor, Buffer.alloc(0), (error) => {
+      isWriting = false
+      hasReader = error?.code !== 'EPIPE'
+    })
+    return true
+  }
 }
 
 // The layout of poll_oneoff's arguments: https://github.com/WebAssembly/WASI, preview 1.

@@ -26,7 +26,7 @@ test('Node.js still reveals the descriptor of a socket', async () => {
 test.each([
   { max: 52, isRefused: true, why: 'the last 50 files are reserved' },
   { max: 100_000, isRefused: false, why: 'plenty of files are left' },
-  { max: Number.POSITIVE_INFINITY, isRefused: false, why: 'the limit is unknown, as on macOS' },
+  { max: Number.POSITIVE_INFINITY, isRefused: false, why: 'the limit is unknown, as on Windows' },
 ])('with a limit of $max, refusing a connection is $isRefused: $why', async (row) => {
   const socket = await accept()
   expect(openFilesFault(socket, row.max) !== null).toBe(row.isRefused)
