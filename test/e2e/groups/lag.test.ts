@@ -13,8 +13,8 @@ import { openMetricsFaults } from '../../cli/tools/consumer-groups/open-metrics.
 import { startApacheKafka } from '../../support/apache-cluster.ts'
 import { apache, runApacheTool } from '../../support/apache-tools.ts'
 import { startJackdaw } from '../../support/jackdaw-cluster.ts'
-import { which } from '../../support/project.ts'
 import { retryUntil } from '../../support/retry-until.ts'
+import { hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
 type Server = { bootstrap: string; socket?: string; stop(): Promise<void> }
@@ -289,7 +289,7 @@ describe.each(servers)('with %s', (name, isThere, startServer) => {
     })
 
     test('--watch refreshes a terminal in place, and keeps within its height and width', async (ctx) => {
-      if (which('script') === null) return ctx.skip('no script on the PATH (util-linux)')
+      if (!hasTerminals) return ctx.skip('requires the script of util-linux')
       const [rows, columns] = [8, 70]
       const watch = `consumer-groups --bootstrap-server ${server!.bootstrap} --describe --group ${group} --watch --interval 50ms`
       const terminal = session.start(

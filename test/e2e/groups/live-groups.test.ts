@@ -1,7 +1,7 @@
 /** Groups that have members: refused resets, fenced members, and commits at Ctrl-C. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { end, type Running } from '../../support/processes.ts'
-import { which } from '../../support/project.ts'
+import { hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -85,7 +85,7 @@ test('a reset with --wait names the members immediately, and is refused after --
 test('at a terminal, a refused reset names the members and their hosts, and what to do', {
   timeout: 120_000,
 }, async (ctx) => {
-  if (which('script') === null) return ctx.skip('no script on the PATH (util-linux)')
+  if (!hasTerminals) return ctx.skip('requires the script of util-linux')
   const consumer = await reading('shown', { 'client.id': 'first' })
   const { stdout } = await session.sh(`script -qec "${reset('shown', '')}" /dev/null < /dev/null`)
   const lines = stdout.replaceAll('\r', '').split('\n')

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { end } from '../../support/processes.ts'
-import { which } from '../../support/project.ts'
+import { hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -47,7 +47,7 @@ describe('a consumer that waits for records', () => {
   )
 })
 
-describe.skipIf(which('script') === null)('at a terminal', () => {
+describe.skipIf(!hasTerminals)('at a terminal', () => {
   const typed = (line: string) => session.sh(`script -qec '${line}' /dev/null`)
 
   test('delete-records names a partition that its topic does not have', async () => {

@@ -1,5 +1,5 @@
 /** Commands finish their work even if nobody reads their output, as Kafka's tools do. */
-import { writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { newSession, type Session } from '../session.ts'
@@ -15,11 +15,12 @@ afterAll(() => session.end())
 
 const lines = 2000
 
-test.each([
+test.for([
   { what: 'its error messages', from: '2> >(head -n 1 > /dev/null)' },
   { what: 'its error messages because the disk is full', from: '2> /dev/full' },
   { what: 'its output', from: '2>&1 | head -n 1 > /dev/null' },
-])('console-producer sends the whole input if nobody reads $what', async ({ from }) => {
+])('console-producer sends the whole input if nobody reads $what', async ({ from }, { skip }) => {
+  if (from.includes('/dev/full') && !existsSync('/dev/full')) return skip('requires /dev/full')
   const { sh, folder } = session
   await sh('topics --create --topic compacted --config cleanup.policy=compact')
   // The broker refuses records without a key, which causes error messages.
