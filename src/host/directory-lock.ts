@@ -219,7 +219,7 @@ class MarkedLock implements DirectoryLock {
       const isHeld = isForeign ? liveness === 'alive' : liveness !== 'ended'
       if (isHeld) throw new DirectoryLocked(this.#directory, theirs.pid)
     }
-    const kafka = findPosixLockHolder(path)
+    const kafka = this.#fileLock === null ? findPosixLockHolder(path) : null
     if (kafka !== null) throw new DirectoryLocked(this.#directory, kafka)
     try {
       this.#write(fs.existsSync(path) ? 'w' : 'wx')

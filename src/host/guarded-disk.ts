@@ -6,7 +6,7 @@ import type { Disk, File } from './disk.ts'
 /** A check costs more than most operations, so those in quick succession share one. */
 const pathCheckMaxAgeMs = 1
 /** A write to an open file can't spoil another directory. */
-const writeCheckMaxAgeMs = 100
+export const writeCheckMaxAgeMs = 100
 
 export interface GuardedDisk extends Disk {
   /** Checks the locks now, for a change that doesn't go through this disk. */

@@ -2,7 +2,6 @@
 const childProcess = require('node:child_process')
 const fs = require('node:fs')
 const Module = require('node:module')
-const os = require('node:os')
 
 let platform = 'darwin'
 Object.defineProperty(process, 'platform', { get: () => platform })
@@ -24,9 +23,6 @@ for (const name of ['readFileSync', 'readdirSync', 'readlinkSync']) {
   fs[name] = (path, ...rest) =>
     original(/^\/proc(\/|$)/.test(`${path}`) ? '/no-proc' : path, ...rest)
 }
-
-// The host name of a Mac can follow the network.
-if (process.env.MAC_HOSTNAME) os.hostname = () => process.env.MAC_HOSTNAME
 
 const { spawnSync } = childProcess
 childProcess.spawnSync = (file, args, ...rest) =>

@@ -4,14 +4,22 @@
  */
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
+import { writeCheckMaxAgeMs } from '../../../src/host/guarded-disk.ts'
 import { checkProcess, systemProcesses } from '../../../src/host/processes.ts'
+import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
+import type { Connection } from '../../../src/wire/connection.ts'
 import { canRunAsMacOs, runAsMacOs } from '../../macos/simulation.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import { gone } from '../../support/jackdaw-cluster.ts'
+import { connect } from '../../support/one-broker.ts'
+import { sendBatches } from '../../support/send-batches.ts'
 import { newSession, type Session } from '../session.ts'
 
 const seeds = Number(process.env.JACKDAW_LIFECYCLE_SEEDS ?? 1)
+/** How long a running broker may take to notice that its directory was replaced. */
+const graceMs = 2000
 const actions = ['stop', 'kill', 'pause', 'delete', 'move', 'restore', 'clean'] as const
 
 /** What a cluster directory must contain, and which process was last started in it. */
@@ -24,7 +32,7 @@ interface Directory {
 interface Broker {
   readonly pid: number
   readonly identity: string | null
-  readonly address: string
+  readonly connection: Connection
   isPaused: boolean
 }
 
@@ -67,7 +75,13 @@ class Scenario {
       expect(pid, this.#explain('a second broker took the directory')).toBe(directory.broker.pid)
       directory.broker.isPaused = false
     } else {
-      directory.broker = { pid, address, identity: systemProcesses.identity(pid), isPaused: false }
+      const connection = await connect(address)
+      directory.broker = {
+        pid,
+        identity: systemProcesses.identity(pid),
+        connection,
+        isPaused: false,
+      }
       this.#brokers.push(directory.broker)
     }
     const record = `record-${this.#history.length}`
@@ -116,26 +130,30 @@ class Scenario {
     } else {
       rmSync(path, { recursive: true, force: true, maxRetries: 3 })
     }
+    const replacedAt = performance.now()
     if (action === 'restore')
       await this.#run('cp -Rp backup home 2> /dev/null || test -d home/data')
     this.#current = { path, records: action === 'restore' ? [...this.#saved] : [], broker: null }
     if (!runs(broker)) return
-    // Only `ps` can confirm a paused broker whose lock is deleted. A moved one is left for `stop`.
-    if (broker.isPaused && action !== 'move') await this.#resumeWithRequest(broker)
+    if (action !== 'move') await this.#produceUntilRefused(broker, replacedAt)
     else if (broker.isPaused) await this.#stop(previous)
     await gone(broker.pid)
   }
 
-  /** A broker that resumes finds the request before any of its timers fires. */
-  async #resumeWithRequest({ pid, address }: Broker): Promise<void> {
-    const limits = 'max.block.ms=700 request.timeout.ms=700 delivery.timeout.ms=1500'
-    const options = limits.replaceAll(/\S+/g, '--producer-property $&')
-    const producer = this.#session.start(
-      `(echo lost; sleep 0.5; kill -CONT ${pid}) |
-        console-producer --bootstrap-server ${address} --topic t --sync ${options}`,
-    )
-    const { code } = await producer.finished
-    expect(code, this.#explain('a record was acknowledged into deleted files')).not.toBe(0)
+  /** A paused broker finds the first request as it resumes, before any of its timers fires. */
+  async #produceUntilRefused({ pid, connection, isPaused }: Broker, since: number): Promise<void> {
+    const batch = encodeBatch({}, [
+      { key: null, value: Buffer.from('lost'), timestamp: BigInt(Date.now()) },
+    ])
+    // A broker relies on its last check for a moment, also across a pause.
+    if (isPaused) await setTimeout(2 * writeCheckMaxAgeMs)
+    for (let mustResume = isPaused; ; mustResume = false) {
+      const mayBeLost = !isPaused && performance.now() - since < graceMs
+      const sent = sendBatches(connection, 't', batch).catch(() => [])
+      if (mustResume) setImmediate(() => process.kill(pid, 'SIGCONT'))
+      if ((await sent)[0]?.errorCode !== 0) return
+      expect(mayBeLost, this.#explain('a record was acknowledged into deleted files')).toBe(true)
+    }
   }
 
   async finish(): Promise<void> {
@@ -151,6 +169,7 @@ class Scenario {
 
   killAll(): void {
     for (const { pid } of this.#brokers.filter(runs)) process.kill(pid, 'SIGKILL')
+    for (const { connection } of this.#brokers) connection.close()
   }
 }
 

@@ -1,0 +1,42 @@
+# Runs on a Mac what .ci/run runs in a simulation of macOS.
+name: macOS
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: macos-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        node-version: [20, 24]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node-version }}
+      - name: Run the README's demo
+        run: npm ci && npm run build && npm run demo
+      - name: Run local clusters
+        if: ${{ !cancelled() }}
+        run: npx vitest run test/e2e/cluster/{macos,random-lifecycle,replaced-directories}.test.ts
+      - name: Run the quick tests
+        if: ${{ !cancelled() }}
+        run: npm test
+      - name: Measure the first start and a clean stop, which wait for F_FULLFSYNC
+        if: ${{ !cancelled() }}
+        env:
+          JACKDAW_HOME: ${{ runner.temp }}/cluster
+        run: |
+          rm -rf dist/compiled
+          time bin/jackdaw topics --create --topic orders --partitions 100
+          seq 10000 | sed 's/.*/&:&/' | bin/jackdaw console-producer --topic orders --property parse.key=true --property key.separator=:
+          time bin/jackdaw stop
