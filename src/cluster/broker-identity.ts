@@ -16,15 +16,24 @@ interface Host {
 const renewalWaitMs = 2500
 const renewalPollMs = 50
 
+const findHolder = ({ directories, dataDirectory }: BrokerProcess): LockHolder | null =>
+  findLockHolder(directories?.[0]?.path ?? dataDirectory ?? '')
+
 function findOwnLock(broker: BrokerProcess): LockHolder | null {
-  const holder = findLockHolder(broker.directories?.[0]?.path ?? broker.dataDirectory ?? '')
+  const holder = findHolder(broker)
   return holder?.identity === broker.identity ? holder : null
 }
 
-export const checkBroker = (
+export function checkBroker(
   { processes }: Pick<Host, 'processes'>,
   broker: BrokerProcess,
-): Liveness => findOwnLock(broker)?.liveness ?? checkProcess(processes, broker)
+): Liveness {
+  const holder = findHolder(broker)
+  if (holder?.identity === broker.identity) return holder.liveness
+  const liveness = checkProcess(processes, broker)
+  const hasSuccessor = holder !== null && holder.pid !== broker.pid && !isDisplaced(broker)
+  return liveness === 'unknown' && hasSuccessor ? 'ended' : liveness
+}
 
 /** Its directory was deleted, moved or replaced. It exits as soon as it gets to run. */
 export const isDisplaced = ({ directories = [] }: BrokerProcess): boolean =>

@@ -113,14 +113,19 @@ export function answeringBrokers(host: ClusterHost, home: Home): BrokerProcess[]
  */
 export function runningProcess(host: ClusterHost, home: Home, id: number): BrokerProcess | null {
   const path = statusFilePath(home, id)
-  const text = textOf(host, path)
-  const recorded = text === null ? null : parseStatus(text)
+  const recorded = readStatus(host, home, id)
   const isCurrent =
     recorded !== null &&
     checkBroker(host, recorded) !== 'ended' &&
     !isDisplaced(recorded) &&
     !isCopied(host, path, recorded)
   return isCurrent ? recorded : findByLock(id, dataPath(home, id))
+}
+
+/** The status file as it is, whether its broker runs or not. */
+export function readStatus(host: ClusterHost, home: Home, id: number): BrokerProcess | null {
+  const text = textOf(host, statusFilePath(home, id))
+  return text === null ? null : parseStatus(text)
 }
 
 /** The home was copied while its broker ran. That broker serves the other home. */

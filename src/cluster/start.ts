@@ -23,6 +23,7 @@ import {
   isSupervised,
   leaveAlone,
   pollMs,
+  readStatus,
   runningProcess,
   settledStatusOf,
 } from './brokers.ts'
@@ -332,6 +333,7 @@ async function startBroker(
     return waitUntilRunning(host, home, { id, child: null, logStart })
   // A supervisor that waits before its next attempt must not start the broker, too.
   leaveAlone(host, home, id)
+  const previous = readStatus(host, home, id)
   let child: DetachedProcess
   if (attached === undefined) {
     const commandOf = restart ? supervisorCommand : brokerCommand
@@ -344,7 +346,7 @@ async function startBroker(
     const order: AttachedStart = { args, format: newQuorum && node && { node, quorum: newQuorum } }
     child.send(`${JSON.stringify(order)}\n`)
   }
-  const broker = await waitUntilRunning(host, home, { id, child, logStart })
+  const broker = await waitUntilRunning(host, home, { id, child, logStart, previous })
   if (!attached?.removesHome) noteBroker(host, home, broker)
   const warning =
     /"(unknown configuration: .*?|ignored configs: [^"]*\((?:every client|every listener) .*?)"/g
@@ -362,7 +364,17 @@ async function waitForEnd(host: ClusterHost, home: Home, id: number): Promise<vo
 async function waitUntilRunning(
   host: ClusterHost,
   home: Home,
-  { id, child, logStart }: { id: number; child: DetachedProcess | null; logStart: number },
+  {
+    id,
+    child,
+    logStart,
+    previous,
+  }: {
+    id: number
+    child: DetachedProcess | null
+    logStart: number
+    previous?: BrokerProcess | null
+  },
 ): Promise<BrokerProcess> {
   let ended = false
   child?.ended.then(() => {
@@ -373,7 +385,10 @@ async function waitUntilRunning(
   // Polling would take CPU time from the brokers. A slow start needs the checks below.
   if (child?.ready) await waitAtMost(host, child.ready, readyWaitMs)
   for (;;) {
-    const brokerProcess = runningProcess(host, home, id)
+    const found = runningProcess(host, home, id)
+    // For a moment, the new broker holds the lock on a file that still names the previous one.
+    const isPrevious = found?.pid === previous?.pid && found?.startedAt === previous?.startedAt
+    const brokerProcess = isPrevious ? null : found
     if (brokerProcess?.state === 'running') return brokerProcess
     // Another process started this broker. It has failed if its status file is gone.
     if (brokerProcess === null && (ended || child === null)) {

@@ -67,6 +67,9 @@ describe.skipIf(!canRunAsMacOs)('on macOS', () => {
     await session.until('jackdaw status --json', (text) => text.includes('"running"'))
     expect((await session.sh(`${sandbox} jackdaw kill 1 --hard`)).stdout).toBe('broker 1 killed\n')
     expect([await findState(''), await findState(sandbox)]).toEqual(['stopped', 'stopped'])
+    const started = await session.sh(`${sandbox} jackdaw start`)
+    expect(started.stdout).toContain(`(process ${(await findBroker()).pid})`)
+    await session.sh('jackdaw kill 1 --hard')
   })
 
   test('a program that got the id of a killed broker is never signalled', async () => {
@@ -78,7 +81,7 @@ describe.skipIf(!canRunAsMacOs)('on macOS', () => {
       const text = readFileSync(path, 'utf8')
       writeFileSync(
         path,
-        text.replaceAll(new RegExp(`\\b${pid}(?=[@,])`, 'g'), `${other.child.pid}`),
+        text.replaceAll(new RegExp(`\\b${pid}(?=[@,"\n])`, 'g'), `${other.child.pid}`),
       )
     }
     expect((await sh(`${sandbox} jackdaw stop`)).stdout).toContain('no broker is running')
