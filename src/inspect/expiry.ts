@@ -40,10 +40,14 @@ export interface Expiry {
 }
 
 const nothing: Expiry = { due: null, records: [], offsets: [] }
-const patienceMs = 3000
+/** Long enough to hear from the other brokers if one hangs. */
+const defaultPatienceMs = 8000
 
 /** Only local brokers report it. It only adds explanations, so a failure yields nothing. */
-export async function readExpiry(cluster: Cluster): Promise<Expiry> {
+export async function readExpiry(
+  cluster: Cluster,
+  patienceMs = defaultPatienceMs,
+): Promise<Expiry> {
   const outcome = await within(cluster.settings.host.clock, patienceMs, requestExpiry(cluster))
   return outcome.ended ? outcome.value : nothing
 }

@@ -47,7 +47,7 @@ export interface GroupCoordinatorOptions {
 }
 
 const loadingPollMs = 5
-const loadingPatienceMs = 1500
+const loadingPatienceMs = 4000
 
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions

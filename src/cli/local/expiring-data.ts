@@ -8,18 +8,17 @@ import type { Machine } from '../run/machine.ts'
 
 type Local = { readonly machine: Machine; readonly home: Home }
 
-const timeoutMs = 2000
-
 /** Names what only the grace period after a break still keeps. Null if there is nothing. */
 export async function describeExpiringData(
   { machine, home }: Local,
   brokers: readonly BrokerProcess[],
+  patienceMs?: number,
 ): Promise<string | null> {
   const bootstrap = brokers.flatMap(({ socket }) => (socket === '' ? [] : { path: socket }))
   if (bootstrap.length === 0) return null
-  const cluster = new Cluster({ bootstrap, defaultApiTimeoutMs: timeoutMs })
+  const cluster = new Cluster({ bootstrap })
   try {
-    const { due } = await readExpiry(cluster)
+    const { due } = await readExpiry(cluster, patienceMs)
     if (due === null) return null
     const where = findHome(undefined, machine.env).root === home.root ? [] : ['--home', home.root]
     const words = [...due.keepArguments, ...where].map(plainWord).join(' ')

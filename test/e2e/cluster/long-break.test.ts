@@ -63,7 +63,7 @@ test('after a long sleep, data expires only after a warning, and the tools expla
   const { sh, until, setClocks } = await startCluster()
   setClocks(fortnightMs)
   await until('jackdaw logs', (log) => /"warn".*To keep everything, run: jackdaw configs/.test(log))
-  expect((await sh('jackdaw status')).stdout).toMatch(/note: records of topic orders .* billing/)
+  await until('jackdaw status', (status) => /note: records of topic orders .* billing/.test(status))
   expect((await sh('jackdaw why')).stdout).toContain('jackdaw.keep.before=')
   setClocks(fortnightMs + 300_000, afterGraceMs)
   await until(

@@ -42,6 +42,7 @@ export async function status(context: Context, options: StatusOptions): Promise<
   return exitCodeOf[signal as Signal]
 }
 
+const expiryPatienceMs = 2000
 const watchMs = 1000
 const pollMs = 50
 
@@ -55,7 +56,7 @@ async function look(
     askCluster(brokers, { checksAddresses: true }),
     // A paused or stopping broker would delay the status by a timeout.
     brokers.every(({ state }) => state === 'running' || state === 'stopped')
-      ? describeExpiringData({ machine, home }, answeringBrokers(host, home))
+      ? describeExpiringData({ machine, home }, answeringBrokers(host, home), expiryPatienceMs)
       : null,
   ])
   const notes = [
