@@ -5,7 +5,7 @@
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { writeCheckMaxAgeMs } from '../../../src/host/guarded-disk.ts'
 import { checkProcess, systemProcesses } from '../../../src/host/processes.ts'
 import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
@@ -38,6 +38,10 @@ interface Broker {
 
 const runs = (broker: Broker | null): broker is Broker =>
   broker !== null && checkProcess(systemProcesses, broker) !== 'ended'
+
+/** A running broker may create a file during the removal, which Node's own retries don't see. */
+const removeTree = (path: string): Promise<void> =>
+  vi.waitFor(() => rmSync(path, { recursive: true, force: true }), 30_000)
 
 class Scenario {
   readonly #session: Session
@@ -102,7 +106,7 @@ class Scenario {
     const { broker, path } = this.#current
     this.#history.push(`# ${action}`)
     if (action === 'stop') return this.#stop(this.#current)
-    if (action === 'clean') return rmSync(join(path, 'run'), { recursive: true, force: true })
+    if (action === 'clean') return removeTree(join(path, 'run'))
     if (action === 'delete' || action === 'move' || action === 'restore') {
       return this.#replace(action)
     }
@@ -128,7 +132,7 @@ class Scenario {
       previous.path = `${path}-${this.#moved.push(previous)}`
       renameSync(path, previous.path)
     } else {
-      rmSync(path, { recursive: true, force: true, maxRetries: 3 })
+      await removeTree(path)
     }
     const replacedAt = performance.now()
     if (action === 'restore')
