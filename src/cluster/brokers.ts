@@ -114,12 +114,12 @@ export function answeringBrokers(host: ClusterHost, home: Home): BrokerProcess[]
 export function runningProcess(host: ClusterHost, home: Home, id: number): BrokerProcess | null {
   const path = statusFilePath(home, id)
   const recorded = readStatus(host, home, id)
-  const isCurrent =
-    recorded !== null &&
-    checkBroker(host, recorded) !== 'ended' &&
-    !isDisplaced(recorded) &&
-    !isCopied(host, path, recorded)
-  return isCurrent ? recorded : findByLock(id, dataPath(home, id))
+  const isServing =
+    recorded !== null && checkBroker(host, recorded) !== 'ended' && !isDisplaced(recorded)
+  if (isServing && !isCopied(host, path, recorded)) return recorded
+  const holder = findByLock(id, dataPath(home, id))
+  // A symbolic link in the copy may lead to the log directory of the original.
+  return isServing && holder?.pid === recorded.pid ? null : holder
 }
 
 /** The status file as it is, whether its broker runs or not. */

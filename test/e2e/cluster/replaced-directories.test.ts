@@ -83,3 +83,11 @@ test('only a replaced log directory goes offline, and nothing is written to it',
   expect((await sh('jackdaw stop')).stdout).toBe('broker 1 stopped\n')
   expect(await listFiles('second')).toBe(restored)
 })
+
+test('a copy that links to the data of the original leaves its broker alone', async () => {
+  const { sh, folder } = session
+  await sh(`mkdir -p home disk; ln -s ${folder}/disk home/data; jackdaw start; cp -RP home copy`)
+  const { pid } = await findBroker()
+  expect((await sh('jackdaw stop --home copy')).stdout).toContain('no broker is running')
+  expect((await findBroker()).pid).toBe(pid)
+})
