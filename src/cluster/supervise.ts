@@ -3,9 +3,11 @@
  * does so while `<run>/<id>.supervisor` names this process. `stop` and `kill` remove that file
  * before they end the broker, so that the supervisor does not take the end for a crash.
  */
+import { join } from 'node:path'
 import { pause, pollUntil } from '../host/clock.ts'
+import { type PinnedFile, pinPath } from '../host/pinned-file.ts'
 import type { DetachedProcess } from '../host/processes.ts'
-import { type ClusterHost, pollMs, runningProcess } from './brokers.ts'
+import { type BrokerProcess, type ClusterHost, pollMs, runningProcess } from './brokers.ts'
 import { type Home, supervisorPath } from './home.ts'
 import { withFolders } from './prepare.ts'
 import { noteBroker } from './previous-brokers.ts'
@@ -20,7 +22,7 @@ export interface Supervised {
   readonly say: (line: string) => void
 }
 
-/** Runs until the broker ends without a crash. */
+/** Runs until the broker ends without a crash, or its log directory is replaced. */
 export async function supervise(
   host: ClusterHost,
   home: Home,
@@ -31,7 +33,10 @@ export async function supervise(
   const usable = withFolders(host, home)
   const path = supervisorPath(home, id)
   const mark = `${pid} ${processes.identity(pid)}\n`
-  const isWanted = () => disk.stat(path) !== null && textOf(host, path) === mark
+  const isNamed = () => disk.stat(path) !== null && textOf(host, path) === mark
+  let pin: PinnedFile | null = null
+  // A restart would create an empty cluster, or open a backup that is still being copied.
+  const isWanted = () => isNamed() && pin?.isInPlace() !== false
   disk.replaceFile(path, Buffer.from(mark))
   let failures = 0
   try {
@@ -39,7 +44,9 @@ export async function supervise(
       const startedAt = clock.monotonic()
       const command = brokerCommand(host, usable, id, overrides)
       const child = await processes.startDetached({ ...command, keepAlive: true })
-      const hasRun = await waitUntilRunning(host, usable, id, child)
+      const broker = await waitUntilRunning(host, usable, id, child)
+      const hasRun = broker !== null
+      if (hasRun) pin ??= pinLogDirectory(broker)
       const { code, signal } = await child.ended
       const ranMs = clock.monotonic() - startedAt
       const restart = restartAfter({ code, isWanted: isWanted(), hasRun, ranMs, failures })
@@ -54,19 +61,29 @@ export async function supervise(
       if (!isWanted() || runningProcess(host, home, id) !== null) return
     }
   } finally {
-    if (isWanted()) disk.remove(path)
+    if (isNamed()) disk.remove(path)
+    pin?.close()
+  }
+}
+
+/** Pins a file in it, so that emptying the directory counts too. */
+function pinLogDirectory({ directories, dataDirectory }: BrokerProcess): PinnedFile | null {
+  try {
+    return pinPath(join(directories?.[0]?.path ?? dataDirectory, 'meta.properties'))
+  } catch {
+    return null
   }
 }
 
 const patienceMs = 50
 
-/** Whether the broker answers clients before it ends. */
+/** Null if the broker ends before it answers clients. */
 async function waitUntilRunning(
   host: ClusterHost,
   home: Home,
   id: number,
   child: DetachedProcess,
-): Promise<boolean> {
+): Promise<BrokerProcess | null> {
   let ended = false
   void child.ended.then(() => {
     ended = true
@@ -75,11 +92,11 @@ async function waitUntilRunning(
     const brokerProcess = runningProcess(host, home, id)
     if (brokerProcess?.pid === child.pid && brokerProcess.state === 'running') {
       noteBroker(host, home, brokerProcess)
-      return true
+      return brokerProcess
     }
     await pause(host.clock, pollMs)
   }
-  return false
+  return null
 }
 
 const textOf = ({ disk }: ClusterHost, path: string): string =>

@@ -91,3 +91,12 @@ test('a copy that links to the data of the original leaves its broker alone', as
   expect((await sh('jackdaw stop --home copy')).stdout).toContain('no broker is running')
   expect((await findBroker()).pid).toBe(pid)
 })
+
+test('a supervisor starts no empty cluster in place of a moved log directory', async () => {
+  const { sh, home } = session
+  await sh('jackdaw start --restart')
+  const supervisor = Number.parseInt(readFileSync(join(home, 'run/1.supervisor'), 'utf8'), 10)
+  await sh('mv home/data/1 moved')
+  await gone(supervisor)
+  expect(existsSync(join(home, 'data/1'))).toBe(false)
+})
