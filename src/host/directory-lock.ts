@@ -33,6 +33,8 @@ export interface DirectoryLock {
   verify?(): Error | null
   /** The lock is also lost if this file is replaced, as when the directory is emptied. */
   pin?(name: string): void
+  /** The lock is also lost if this file appears, until this is called with null. */
+  forbid?(name: string | null): void
 }
 
 /** Another process has locked the directory. */
@@ -100,6 +102,7 @@ class MarkedLock implements DirectoryLock {
   readonly #socket: net.Server | null
   readonly #renewal: NodeJS.Timeout
   #fileLock: PinnedFile | null = null
+  #forbidden: string | null = null
   #renewals = 0
   #written = ''
   #loss: Error | null = null
@@ -147,6 +150,10 @@ class MarkedLock implements DirectoryLock {
     this.#pins.push(new PinnedFile(join(this.#directory, name)))
   }
 
+  forbid(name: string | null): void {
+    this.#forbidden = name === null ? null : join(this.#directory, name)
+  }
+
   verify(): Error | null {
     if (this.#loss !== null || this.#isReleased) return this.#loss
     const loss = this.#findLoss()
@@ -155,7 +162,10 @@ class MarkedLock implements DirectoryLock {
   }
 
   #findLoss(): Error | null {
-    if (!this.#pins.every((pin) => pin.isInPlace())) return new DirectoryReplaced(this.#directory)
+    const isReplaced =
+      !this.#pins.every((pin) => pin.isInPlace()) ||
+      (this.#forbidden !== null && fs.existsSync(this.#forbidden))
+    if (isReplaced) return new DirectoryReplaced(this.#directory)
     const text = readText(this.#path)
     if (text === '' || text === this.#written) return null
     // An earlier mark of this process comes from a backup that was copied over the directory.

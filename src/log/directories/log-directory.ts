@@ -162,10 +162,13 @@ export class LogDirectory {
       this.checkpoints[name] = this.#readCheckpoint(name)
       this.#files.remember(name, this.checkpoints[name])
     }
-    if (this.stoppedAtEpoch === null) return
-    this.closedLogs = ClosedLogs.read(disk, this.path, this.stoppedAtEpoch)
-    disk.remove(`${this.path}/${cleanShutdownFile}`)
-    disk.syncDirectory(this.path)
+    if (this.stoppedAtEpoch !== null) {
+      this.closedLogs = ClosedLogs.read(disk, this.path, this.stoppedAtEpoch)
+      disk.remove(`${this.path}/${cleanShutdownFile}`)
+      disk.syncDirectory(this.path)
+    }
+    // It only comes back with a backup that is copied over the directory file by file.
+    this.#lock?.forbid?.(cleanShutdownFile)
   }
 
   /** Replaces the file if its content has changed. */
@@ -300,6 +303,8 @@ export class LogDirectory {
     if (!this.online) return
     try {
       const text = formatCleanShutdown(brokerEpoch)
+      this.#lock?.verify?.()
+      this.#lock?.forbid?.(null)
       this.context.disk.replaceFile(`${this.path}/${cleanShutdownFile}`, Buffer.from(text))
     } catch (error) {
       this.context.handleDiskError(error)

@@ -39,6 +39,15 @@ test.each([
   expect((await sh('jackdaw consume t --to end --output plain')).stdout).toBe('saved\n')
 })
 
+test('a broker exits when a backup is copied over its directory file by file', async () => {
+  const { sh } = session
+  await sh('jackdaw produce t saved; jackdaw stop; cp -Rp home backup; jackdaw produce t later')
+  const { pid } = await findBroker()
+  await sh(`jackdaw pause 1; cp -Rp backup/data/1/. home/data/1; kill -CONT ${pid}`)
+  await gone(pid)
+  expect((await sh('jackdaw consume t --to end --output plain')).stdout).toBe('saved\n')
+})
+
 test('a new cluster in a deleted directory gets the port of the paused previous broker', async () => {
   const { sh } = session
   await sh('jackdaw start')
