@@ -13,6 +13,7 @@
 import { uuidBytes, uuidText } from '../base/uuid.ts'
 import { xxh3 } from '../base/xxh3.ts'
 import type { rollBackMetadata } from '../protocol/apis/roll-back-metadata.ts'
+import { keepBeforeConfig } from '../protocol/configs/keep-before.ts'
 import { resourceTypes } from '../protocol/configs/resource-types.ts'
 import { isInternalTopic } from '../protocol/names.ts'
 import type { RequestOf, SentResponseOf } from '../protocol/schema.ts'
@@ -192,6 +193,8 @@ function resetResource(
   const wanted = new Map<string, string | null>()
   for (const [key, value] of saved) if (current.get(key) !== value) wanted.set(key, value)
   for (const key of current.keys()) if (!saved.has(key)) wanted.set(key, null)
+  // Without this setting, the restored records would expire.
+  wanted.delete(keepBeforeConfig)
   if (wanted.size === 0) return
   // Without a check: some changes are only allowed in small steps, and nothing may fail any more.
   const made = configChanges(step, kind, name, wanted, { isRestored: true })

@@ -1,4 +1,4 @@
-import { clusterWide, long, table } from '../configs.ts'
+import { clusterWide, long, string, table } from '../configs.ts'
 import { groupsConfigs } from './broker-groups.ts'
 import { logConfigs } from './broker-log.ts'
 import { networkConfigs } from './broker-network.ts'
@@ -6,6 +6,7 @@ import { quorumConfigs } from './broker-quorum.ts'
 import { remoteConfigs } from './broker-remote.ts'
 import { serverConfigs } from './broker-server.ts'
 import { transactionsConfigs } from './broker-transactions.ts'
+import { keepBeforeConfig } from './keep-before.ts'
 import { atLeast } from './validators.ts'
 
 /**
@@ -17,6 +18,9 @@ export const throttleConfigs = table({
   'leader.replication.throttled.rate': long(undefined, clusterWide, atLeast(0)),
   'replica.alter.log.dirs.io.max.bytes.per.second': long(undefined, clusterWide, atLeast(0)),
 })
+
+/** Kafka doesn't declare it, so its value would be hidden like a secret. */
+export const keepBefore = table({ [keepBeforeConfig]: string(null, clusterWide) })[keepBeforeConfig]
 
 /** All configurations of a broker or controller. */
 export const brokerConfigs = {

@@ -10,7 +10,7 @@ import {
   own,
   parseConfig,
 } from '../configs.ts'
-import { brokerConfigs } from './broker.ts'
+import { brokerConfigs, keepBefore } from './broker.ts'
 import {
   type BrokerConfigs,
   brokerConfig,
@@ -161,6 +161,7 @@ function describeDerived(
 }
 
 function brokerEntry(name: string, text: string | null, synonyms: ConfigSynonym[]): ConfigEntry {
+  if (name === keepBefore.name) return entryOf(name, keepBefore, text, false, synonyms)
   const config = brokerConfig(name)
   const declared = declaredConfig(name)
   const readOnly = declared === undefined || declared.updateMode === 'read-only'

@@ -59,6 +59,19 @@ test('after a long stop, a start warns, and its one command keeps records and of
   expect((await sh('consumer-groups --describe --group billing')).stdout).toMatch(/orders +0 +2 +3/)
 }, 120_000)
 
+test.each(['rollback', 'revert'])('%s leaves the time to keep alone', async (command) => {
+  const { sh } = await startCluster()
+  const setting = 'jackdaw.keep.before=2026-01-02T03:04:05.000Z'
+  const configs = 'jackdaw configs --entity-type brokers --entity-default'
+  const ran = await sh(
+    `jackdaw checkpoint && ${configs} --alter --add-config ${setting},num.io.threads=9 && jackdaw ${command}`,
+  )
+  expect(ran.code, ran.stderr).toBe(0)
+  const { stdout } = await sh(`${configs} --describe`)
+  expect(stdout).toContain(`${setting} sensitive=false`)
+  expect(stdout).not.toContain('num.io.threads')
+})
+
 test('after a long sleep, data expires only after a warning, and the tools explain it', async () => {
   const { sh, until, setClocks } = await startCluster()
   setClocks(fortnightMs)
