@@ -156,7 +156,7 @@ test.each([
   [{ command: 'hits', failure: 70 }, 'there is no failure 70'],
   [
     { command: 'reset' },
-    'unknown command "reset"; expected one of checkpoint, rollback, createTopics',
+    'unknown command "reset"; expected one of checkpoint, revert, rollback, createTopics',
   ],
 ])('%j gets a reason', async (request, reason) => {
   const { error } = await ask(request)
