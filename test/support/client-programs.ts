@@ -313,3 +313,6 @@ function ready(command: Command): Available<Command> {
 function lacking(reason: string): { ok: false; reason: string } {
   return { ok: false, reason }
 }
+
+/** The limit for a test that may be the first to download and build its client. */
+export const buildAndRunMs = 900_000

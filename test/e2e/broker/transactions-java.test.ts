@@ -2,7 +2,7 @@
  * Java producers of three generations: before KIP-890, with its verification, and with its epochs.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { clients, otherProgram } from '../../support/client-programs.ts'
+import { buildAndRunMs, clients, otherProgram } from '../../support/client-programs.ts'
 import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
 import { run } from '../../support/processes.ts'
 
@@ -20,7 +20,7 @@ describe.each([1, 3])('%i brokers', (brokers) => {
   })
   afterAll(() => jackdaw?.stop())
 
-  test.for(java)('$name', { timeout: 240_000 }, async (client, ctx) => {
+  test.for(java)('$name', { timeout: buildAndRunMs }, async (client, ctx) => {
     const prepared = client.prepare()
     if (!prepared.ok) {
       console.warn(`skipped: ${client.name}: ${prepared.reason}`)

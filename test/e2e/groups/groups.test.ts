@@ -9,7 +9,7 @@ import { electLeaders } from '../../../src/client/admin/elect-leaders.ts'
 import { groupEvents } from '../../../src/client/admin/history.ts'
 import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
-import { clients } from '../../support/client-programs.ts'
+import { buildAndRunMs, clients } from '../../support/client-programs.ts'
 import {
   churn,
   hasMember,
@@ -125,13 +125,13 @@ describe.each(clusters)(
       await jackdaw!.start()
     }
 
-    test.for(cases)('$name, $protocol', { timeout: 600_000 }, async (each, ctx) => {
+    test.for(cases)('$name, $protocol', { timeout: buildAndRunMs }, async (each, ctx) => {
       await play(each, moves, ctx)
     })
 
     test.for(rolled)(
       '$name moves from the classic to the consumer protocol and back',
-      { timeout: 600_000 },
+      { timeout: buildAndRunMs },
       async (each, ctx) => {
         const name = await play(each, rollingMoves, ctx, { members: 3, env: rollingEnv })
         if (name === undefined) return

@@ -3,7 +3,7 @@
  * socket where they can.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { clients, failures, runClient } from '../../support/client-programs.ts'
+import { buildAndRunMs, clients, failures, runClient } from '../../support/client-programs.ts'
 import { type Jackdaw, startJackdaw } from '../../support/jackdaw-cluster.ts'
 
 let jackdaw: Jackdaw | undefined
@@ -20,7 +20,7 @@ const cases = clients.flatMap((client) => [
 describe('clients', () => {
   test.for(cases)(
     '$client.name works over $over',
-    { timeout: 240_000 },
+    { timeout: buildAndRunMs },
     async ({ client, over }, ctx) => {
       const prepared = client.prepare()
       if (!prepared.ok) {

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startKafka } from '../../../src/library/kafka.ts'
 import type { Kafka } from '../../../src/library/types.ts'
-import { schemaClients, schemaSteps } from '../../support/client-programs.ts'
+import { buildAndRunMs, schemaClients, schemaSteps } from '../../support/client-programs.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
 import { end, type Running, run, start } from '../../support/processes.ts'
 
@@ -23,7 +23,7 @@ afterAll(async () => {
 
 test.for(schemaClients)(
   '$name works with two registries at the same time',
-  { timeout: 240_000 },
+  { timeout: buildAndRunMs },
   async ({ name, prepare }, ctx) => {
     const prepared = prepare()
     if (!prepared.ok) {

@@ -16,7 +16,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { parseProperties } from '../../../src/base/properties.ts'
 import { unsecuredToken } from '../../../src/security/unsecured-tokens.ts'
-import { clients, otherProgram, pythonWith } from '../../support/client-programs.ts'
+import { buildAndRunMs, clients, otherProgram, pythonWith } from '../../support/client-programs.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
 import { type Command, freePorts, run, runChecked } from '../../support/processes.ts'
 import { type Available, projectRoot, which } from '../../support/project.ts'
@@ -304,7 +304,7 @@ func main() {
 `
 
 describe('a client logs in with what client-config printed', () => {
-  test.for(programs)('$client', { timeout: 300_000 }, async (program, ctx) => {
+  test.for(programs)('$client', { timeout: buildAndRunMs }, async (program, ctx) => {
     const { client, file, change, command } = program
     const text = await configFor(client)
     for (const mechanism of mechanisms) {
