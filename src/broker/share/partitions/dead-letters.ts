@@ -78,14 +78,15 @@ export async function writeDeadLetters(
       await retry(broker, source, () => append(broker, topic, log.partition, kept))
     }
     for (const batch of splitBySize(letters, messageBytesMax)) {
-      await send(batch).catch((error) => {
+      const sendWithout = (parts: Partial<NewRecord>, text: string) => (error: KafkaError) => {
         if (error.error !== 'MESSAGE_TOO_LARGE') throw error
-        broker.logger.warn(
-          facts,
-          'a record is too large for the dead-letter topic; writing only its headers',
-        )
-        return send(batch.map((letter) => ({ ...letter, key: null, value: null })))
-      })
+        broker.logger.warn(facts, `a record is too large for the dead-letter topic; ${text}`)
+        return send(batch.map((letter) => ({ ...letter, ...parts })))
+      }
+      // The key goes last, because a compacted topic takes no letter without one.
+      await send(batch)
+        .catch(sendWithout({ value: null }, 'leaving out its value'))
+        .catch(sendWithout({ key: null, value: null }, 'writing only its headers'))
     }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
