@@ -5,3 +5,10 @@ export const journalConfigs = {
   'retention.ms': '-1',
   'retention.bytes': '-1',
 }
+
+/** Records which dead letters `jackdaw redrive` has sent back. */
+export const redriveJournalTopic = '_jackdaw_redrives'
+
+/** Journals refer to topic IDs, which mean nothing in another cluster. */
+export const isJournal = (topic: string): boolean =>
+  topic === journalTopic || topic === redriveJournalTopic

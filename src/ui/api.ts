@@ -3,6 +3,7 @@
  * them. `wire.ts` encodes them as JSON.
  */
 
+import type { Origin } from '../inspect/messages/dead-letter-formats.ts'
 import type { Match } from '../inspect/messages/match.ts'
 import type {
   MessageQuery,
@@ -181,6 +182,8 @@ export interface FullRecord extends MessageView {
   readonly formats: { readonly key: string | null; readonly value: string | null }
   /** Why a part that names a schema is not decoded. */
   readonly problem: string | null
+  /** Where a dead letter came from. */
+  readonly origin: Origin | null
 }
 
 /** Text, or bytes in hexadecimal digits. */

@@ -22,6 +22,7 @@ import { graduateCommand } from '../commands/graduate/declaration.ts'
 import { lagCommand } from '../commands/lag/declaration.ts'
 import { logsCommand } from '../commands/logs/declaration.ts'
 import { produceCommand } from '../commands/produce/declaration.ts'
+import { redriveCommand } from '../commands/redrive/declaration.ts'
 import { registryCommand, serveSchemasCommand } from '../commands/registry/declaration.ts'
 import { resetCommand } from '../commands/reset/declaration.ts'
 import { runCommand } from '../commands/run/declaration.ts'
@@ -59,6 +60,7 @@ const declared: readonly (Command | Shorthand)[] = [
   produceCommand,
   consumeCommand,
   findCommand,
+  redriveCommand,
   schemasCommand,
   applyCommand,
   exportCommand,

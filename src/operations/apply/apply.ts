@@ -13,7 +13,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { withOwnRegistry } from '../../registry/server/own-registry.ts'
-import { journalTopic } from '../journal-topic.ts'
+import { isJournal } from '../journal-topic.ts'
 import { execute } from './carry-out.ts'
 import { judge } from './check.ts'
 import { encodeRecords, type PartSchemas } from './encode-records.ts'
@@ -160,7 +160,7 @@ export async function planApply(
     !removable.includes(name) &&
     !name.startsWith('__') &&
     name !== schemaTopicName &&
-    name !== journalTopic
+    !isJournal(name)
   return {
     kept: prune ? listed.filter(isOther).map(nameOf) : [],
     lines: [

@@ -10,7 +10,7 @@ import { orThrow } from '../../client/result.ts'
 import type { Clock } from '../../host/clock.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import { type EffectiveConfigs, parseLimit, parsePolicies } from '../effective-settings.ts'
-import { journalTopic } from '../journal-topic.ts'
+import { isJournal } from '../journal-topic.ts'
 import { ensureJournalsComplete, ensureNoRollback } from './continuity.ts'
 import { backwards, type Journals, type Link, linkTopics, presentOffsets } from './journal.ts'
 import { ensureKeys } from './keyless-records.ts'
@@ -63,9 +63,7 @@ export async function allTopics({
   cluster,
 }: Side): Promise<{ origins: TopicDescription[]; skipped: string[] }> {
   const names = (await listTopics(cluster))
-    .filter(
-      ({ name, isInternal }) => !isInternal && name !== journalTopic && name !== schemaTopicName,
-    )
+    .filter(({ name, isInternal }) => !isInternal && !isJournal(name) && name !== schemaTopicName)
     .map(({ name }) => name)
   const isSkipped = (name: string) => /^(__|_confluent)/.test(name)
   const described = await describeTopics(

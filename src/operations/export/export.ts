@@ -16,7 +16,7 @@ import {
   readQuotas,
   withoutUsual,
 } from '../cluster-settings.ts'
-import { journalTopic } from '../journal-topic.ts'
+import { isJournal } from '../journal-topic.ts'
 import type { TopicSchemas } from './export-schemas.ts'
 
 export interface ExportedTopics {
@@ -40,7 +40,7 @@ export async function exportCluster(
   const names = listed
     .filter(({ name, isInternal }) => !isInternal && !name.startsWith('__'))
     .map(({ name }) => name)
-    .filter((name) => name !== schemaTopicName && name !== journalTopic)
+    .filter((name) => name !== schemaTopicName && !isJournal(name))
     .sort()
   const now = await readTopics(cluster, names)
   const hasOwnSchemas = listed.some(({ name }) => name === schemaTopicName)

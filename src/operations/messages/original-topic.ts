@@ -1,32 +1,13 @@
 /** Finds the topic from which a dead letter came. */
 
+import { findHeaderText, parseFailure } from '../../inspect/messages/dead-letter-formats.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
-import { deadLetterHeaders } from '../../protocol/dead-letters.ts'
 
-/** The headers in which libraries put the name of that topic. */
-const originHeaders = [
-  // Spring Kafka: DeadLetterPublishingRecoverer, and topics for retries.
-  'kafka_dlt-original-topic',
-  'kafka_original-topic',
-  // The broker, for share groups.
-  deadLetterHeaders.topic,
-  // Kafka Connect, with errors.deadletterqueue.context.headers.enable.
-  '__connect.errors.topic',
-  // Kafka Streams (KIP-1034).
-  '__streams.errors.topic',
-  // Spring Cloud Stream, and many applications.
-  'x-original-topic',
-] as const
-
-/** The value of the given header, or of the first known header. Null if there is none. */
+/** The value of the first of the given headers, or by default of a framework's header. */
 export function originalTopic(
   headers: readonly Header[],
-  names: readonly string[] = originHeaders,
+  names?: readonly string[],
 ): string | null {
-  for (const name of names) {
-    const header = headers.findLast(({ key }) => key.toLowerCase() === name.toLowerCase())
-    if (header?.value != null && header.value.length > 0)
-      return Buffer.from(header.value).toString()
-  }
-  return null
+  if (names === undefined) return parseFailure(headers)?.origin?.topic ?? null
+  return names.map((name) => findHeaderText(headers, name)).find((text) => text !== null) ?? null
 }

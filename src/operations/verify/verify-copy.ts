@@ -12,7 +12,7 @@ import { schemaTopicName } from '../../protocol/names.ts'
 import type { CopyRequest } from '../copy/copy.ts'
 import { isShared, withReadOnlyRegistry } from '../copy/registries.ts'
 import type { Side, Sides } from '../copy/sides.ts'
-import { journalTopic } from '../journal-topic.ts'
+import { isJournal } from '../journal-topic.ts'
 import { compareAcls } from './acls.ts'
 import {
   compareGroupConfigs,
@@ -141,7 +141,7 @@ async function orDifference<T>(
 async function listUserTopics({ cluster }: Side): Promise<TopicPair[]> {
   return (await listTopics(cluster))
     .filter(({ name, isInternal }) => !isInternal && !/^(__|_confluent)/.test(name))
-    .filter(({ name }) => name !== journalTopic && name !== schemaTopicName)
+    .filter(({ name }) => !isJournal(name) && name !== schemaTopicName)
     .map(({ name }) => ({ topic: name, name }))
     .sort((a, b) => (a.name < b.name ? -1 : 1))
 }

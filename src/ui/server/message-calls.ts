@@ -4,6 +4,7 @@ import { isFormatName } from '../../base/format-names.ts'
 import { OutputBuffer } from '../../base/output-buffer.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { csvHead, csvRow } from '../../inspect/messages/csv.ts'
+import { parseFailure } from '../../inspect/messages/dead-letter-formats.ts'
 import { matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
 import { decodedView, messageView } from '../../inspect/messages/message-view.ts'
 import { readDecoded, readRecords } from '../../inspect/messages/records-at.ts'
@@ -78,7 +79,14 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder): CallTabl
     },
     resend: {
       isChange: true,
-      run: (request: ResendRequest, { signal }) => resendMessages(cluster, request, { signal }),
+      run: async (request: ResendRequest, { signal }) => {
+        const { topic, records, ...copyOptions } = request
+        if (records === undefined || Object.keys(copyOptions).length > 0) {
+          return resendMessages(cluster, request, { signal })
+        }
+        const { sendBack } = await import('../../operations/redrive/send-back.ts')
+        return sendBack(cluster, { topic, records }, signal)
+      },
     },
   }
 }
@@ -231,6 +239,7 @@ async function readFullRecord(
   const { key, value } = decodedView(message, decoded, recordBytesMax)
   return {
     ...messageView(message, recordBytesMax),
+    origin: parseFailure(message.headers)?.origin ?? null,
     layouts: { key: layoutOf(key), value: layoutOf(value) },
     schemas: { key: decoded.keySchema ?? null, value: decoded.schema ?? null },
     formats: { key: decoded.keyFormat ?? null, value: decoded.valueFormat ?? null },

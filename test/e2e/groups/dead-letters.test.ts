@@ -131,6 +131,20 @@ test('a compacted topic gets the dead letters that have a key, and why reports h
   expect(await findCause('keys')).toBeUndefined()
 })
 
+test('a record that is too large for a compacted topic leaves a dead letter with its key', async () => {
+  await run(`topics --create --topic large &&
+    printf 'k:%05000d\\n' 1 | console-producer --topic large --reader-property parse.key=true --reader-property key.separator=: &&
+    topics --create --topic dlq.large --config errors.deadletterqueue.group.enable=true --config cleanup.policy=compact --config max.message.bytes=2000 &&
+    ${configure('large', 'errors.deadletterqueue.topic.name=dlq.large,errors.deadletterqueue.copy.record.enable=true')} &&
+    ${work('large', 'reject', 1, 'large')}`)
+  await awaitNoLag('large')
+  const letters = parseLines(await run('jackdaw consume dlq.large --to end --output jsonl'))
+  expect(letters).toMatchObject([{ key: 'k', value: null }])
+  expect(await run('jackdaw redrive dlq.large --execute')).toBe('Sent 1 record to large.\n')
+  const line = 'console-consumer --topic large --from-beginning --max-messages 2'
+  expect(await run(line)).toBe(`${'1'.padStart(5000, '0')}\n`.repeat(2))
+})
+
 test('why ignores the dead letter of a deleted topic that had the same name', async () => {
   await run(`topics --delete --topic mixed && topics --create --topic mixed &&
     seq 2 | jackdaw produce mixed && ${work('keys', 'accept', 2, 'mixed')}`)

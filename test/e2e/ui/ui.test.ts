@@ -234,6 +234,27 @@ describe.skipIf(!hasBrowser)(
       expect((await session.sh('get-offsets --topic letters')).stdout).toBe('letters:0:3\n')
     })
 
+    test('a user sends a dead letter back, once, and opens its original', async () => {
+      await session.sh('topics --create --topic jobs && topics --create --topic jobs-dlt')
+      await produce('jobs', ['first', 'second'])
+      const origin = { topic: 'jobs', partition: '0', offset: '1' }
+      const headers = Object.entries(origin).map(([name, text]) => [`dead-letter-${name}`, text])
+      await produce('jobs-dlt', [
+        JSON.stringify({ key: 'k', value: 'failed', headers: Object.fromEntries(headers) }),
+      ])
+      for (const outcome of ['1 record sent to jobs', 'had been sent back earlier']) {
+        await open('/topics/jobs-dlt')
+        await rows('Records in jobs-dlt').getByRole('checkbox').check()
+        await page.getByRole('button', { name: 'Resend 1 record' }).click()
+        await page.getByRole('dialog').getByRole('button', { name: 'Send' }).click()
+        await page.getByRole('dialog').getByText(outcome).waitFor()
+      }
+      await open('/topics/jobs-dlt?open=0-0')
+      await page.getByRole('link', { name: 'jobs 0:1' }).click()
+      await page.getByRole('complementary', { name: 'Record' }).getByText('second').waitFor()
+      await session.sh('topics --delete --topic "jobs.*|_jackdaw_redrives"')
+    })
+
     test('a user previews a reset of offsets, and then executes it', async () => {
       await open('/groups/billing')
       await page.getByRole('button', { name: 'Reset offsets' }).click()

@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { bytesText, plural } from '../../../base/format.ts'
+import type { Origin } from '../../../inspect/messages/dead-letter-formats.ts'
 import type { HeaderView, PartView } from '../../../inspect/messages/types.ts'
 import { noPassage, passageText } from '../../../inspect/why/passage-text.ts'
 import type { Passage } from '../../../inspect/why/passages.ts'
@@ -87,7 +88,19 @@ export function RecordPanel({
 
 function Parts({
   topic,
-  record: { partition, offset, timestamp, key, value, headers, layouts, schemas, formats, problem },
+  record: {
+    partition,
+    offset,
+    timestamp,
+    key,
+    value,
+    headers,
+    layouts,
+    schemas,
+    formats,
+    problem,
+    origin,
+  },
 }: {
   topic: string
   record: FullRecord
@@ -101,6 +114,7 @@ function Parts({
           ['Offset', String(offset)],
         ]}
       />
+      {origin !== null && <OriginLink origin={origin} />}
       {problem !== null && <p class="problems">{plain(problem)}.</p>}
       <PartSection
         title="Key"
@@ -122,6 +136,19 @@ function Parts({
       </section>
       <Passages place={{ topic, partition, offset }} />
     </div>
+  )
+}
+
+function OriginLink({ origin: { topic, partition, offset } }: { origin: Origin }) {
+  const isExact = partition !== null && offset !== null
+  return (
+    <p>
+      Original {isExact ? 'record' : 'topic'}:{' '}
+      <a href={addressOf(['topics', topic], { open: isExact ? `${partition}-${offset}` : null })}>
+        <bdi>{plain(topic)}</bdi>
+        {isExact && ` ${partition}:${offset}`}
+      </a>
+    </p>
   )
 }
 

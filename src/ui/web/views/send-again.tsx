@@ -41,7 +41,7 @@ export function SendAgain({
     >
       <Field
         label="Target topic"
-        hint="Keys, values and headers are unchanged. If you leave the topic empty, each record returns to the original topic named in its dead-letter headers (Spring Kafka or Kafka Connect)."
+        hint="Leave this empty to send dead letters back to their original topic and partition, once, and without the failure headers. If you name a topic, it gets an exact copy."
       >
         <input
           list="topics"

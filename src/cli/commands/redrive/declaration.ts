@@ -1,0 +1,63 @@
+import type { Command } from '../../options/command.ts'
+import { connectOptions, jsonOptions, timeRangeOptions } from '../../options/shared-options.ts'
+
+export const redriveCommand: Command = {
+  name: 'redrive',
+  group: 'Data',
+  summary: 'Send dead letters back to their original topics',
+  details: [
+    'Without --execute, it only shows why the records failed and what would be sent. Each dead letter',
+    'is sent once, but consumers with isolation.level=read_uncommitted can also see an aborted attempt.',
+    "The exit code is 1 if a selected record can't be sent.",
+  ],
+  arguments: [{ syntax: '<topic>', description: 'Dead-letter topic', completes: 'topic' }],
+  options: [
+    { flags: '--execute', description: 'Send the records' },
+    {
+      flags: '--reason <text>',
+      description: 'Only records whose exception or error message contains this text',
+    },
+    {
+      flags: '--where <condition>',
+      description: 'Only records that meet this condition',
+      repeatable: true,
+    },
+    ...timeRangeOptions,
+    {
+      flags: '--send-to <topic>',
+      description: 'Send all records to this topic, whatever their headers say',
+      completes: 'topic',
+    },
+    {
+      flags: '--topic-header <name>',
+      description: "Header that names each record's original topic",
+      conflicts: ['--send-to'],
+    },
+    {
+      flags: '--max-attempts <count>',
+      description: 'Skip records that have already been sent back this many times',
+      default: '3',
+    },
+    { flags: '--rate <records>', description: 'Send at most this many records per second' },
+    {
+      flags: '--no-transactions',
+      description:
+        'Write without transactions, for a cluster that rejects them. A failure can then cause duplicates.',
+    },
+    ...jsonOptions,
+  ],
+  shared: connectOptions,
+  examples: [
+    { does: 'See why records failed', command: 'jackdaw redrive orders-dlt' },
+    {
+      does: 'Send back those that timed out, 50 per second',
+      command: 'jackdaw redrive orders-dlt --reason Timeout --rate 50 --execute',
+    },
+    {
+      does: 'Send back dead letters that your own code wrote',
+      command: 'jackdaw redrive failed --topic-header source-topic --execute',
+    },
+  ],
+  run: async (context, values) =>
+    (await import('./redrive.ts')).runRedrive(context, values.topic, values),
+}

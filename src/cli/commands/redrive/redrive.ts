@@ -1,0 +1,101 @@
+/** `jackdaw redrive`: sends dead letters back to their original topics. */
+
+import { refused } from '../../../compat/tool-error.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { defaultMaxAttempts, redrive, type Selection } from '../../../operations/redrive/redrive.ts'
+import { findReaders } from '../../../operations/redrive/targets.ts'
+import { ConditionError, parseWhere } from '../../../record-json/where.ts'
+import { withNamedCluster, withReadOnlyCluster } from '../../connect/cluster.ts'
+import { openDecoder } from '../../connect/record-decoder.ts'
+import { TerminalReporter } from '../../output/terminal-reporter.ts'
+import type { Context } from '../../run/context.ts'
+import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
+import { momentOf } from '../../time/moment.ts'
+import { formatJson, formatText } from './report.ts'
+
+type RedriveOptions = ConnectOptions & {
+  readonly execute?: boolean
+  readonly reason?: string
+  readonly where?: readonly string[]
+  readonly from?: string
+  readonly to?: string
+  readonly sendTo?: string
+  readonly topicHeader?: string
+  readonly maxAttempts?: string
+  readonly rate?: string
+  readonly transactions?: boolean
+  readonly json?: boolean
+}
+
+export async function runRedrive(
+  { machine }: Context,
+  topic: string,
+  options: RedriveOptions,
+): Promise<number> {
+  const reporter = new TerminalReporter(machine, 'jackdaw redrive')
+  const now = machine.clock.now()
+  const { execute = false, reason, from, to, sendTo, topicHeader } = options
+  // An unset shell variable must not select everything.
+  if (reason?.trim() === '') throw refused("--reason can't be empty")
+  const request = {
+    ...{ topic, reason, sendTo, topicHeader },
+    from: from === undefined ? undefined : momentOf(from, 'from', now),
+    to: to === undefined ? undefined : momentOf(to, 'to', now),
+    matches: await parseConditions(options, machine, reporter),
+    maxAttempts: parseCount(options.maxAttempts, '--max-attempts') ?? defaultMaxAttempts,
+    rate: parseCount(options.rate, '--rate'),
+    isDryRun: !execute,
+    isTransactional: options.transactions !== false,
+  }
+  return (execute ? withNamedCluster : withReadOnlyCluster)(machine, options, async (cluster) => {
+    const stop = new AbortController()
+    let signal: Signal | null = null
+    machine.onSignal((received) => {
+      signal = received
+      stop.abort()
+    })
+    const { summary, error } = await redrive(cluster, request, { reporter, signal: stop.signal })
+    const problem = error ?? (signal === null ? null : 'interrupted')
+    const isPreview = !execute && problem === null
+    const report = {
+      request,
+      summary,
+      error: problem,
+      readers: isPreview ? await findReaders(cluster, [...summary.sent.keys()]) : null,
+      needsAllowWrites: false,
+      now: machine.clock.now(),
+    }
+    // The counts of an incomplete dry run would mislead.
+    if (options.json) machine.stdout.write(formatJson(report))
+    else if (execute || isPreview) machine.stdout.write(formatText(report))
+    if (problem !== null) reporter.warn(problem, 'Run the same command again to continue.')
+    if (signal !== null) return exitCodeOf[signal]
+    return problem === null && summary.refusals.length === 0 ? 0 : 1
+  })
+}
+
+function parseCount(text: string | undefined, option: string): number | undefined {
+  if (text === undefined) return undefined
+  if (/^[1-9]\d{0,8}$/.test(text)) return Number(text)
+  throw refused(`${option} must be a positive whole number, not "${text}"`)
+}
+
+async function parseConditions(
+  options: RedriveOptions,
+  machine: Machine,
+  reporter: TerminalReporter,
+): Promise<Selection['matches']> {
+  const conditions = (options.where ?? []).map((text) => {
+    try {
+      return parseWhere(text, { now: machine.clock.now(), name: '--where' })
+    } catch (error) {
+      throw error instanceof ConditionError ? refused(error.message) : error
+    }
+  })
+  if (conditions.length === 0) return undefined
+  const decoder = await openDecoder(options, machine, (reason) => reporter.warn(reason))
+  return async (record) => {
+    const decoded = await decoder.decode(record)
+    return conditions.every((condition) => condition(decoded))
+  }
+}

@@ -1,0 +1,123 @@
+/** The output of `jackdaw redrive`. */
+
+import { durationText } from '../../../base/duration.ts'
+import { exactText, plural, unknown } from '../../../base/format.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import type { RedriveRequest } from '../../../operations/redrive/redrive.ts'
+import {
+  describeMissingHeaders,
+  describeRefusal,
+  type Summary,
+} from '../../../operations/redrive/summary.ts'
+import type { Readers } from '../../../operations/redrive/targets.ts'
+import { columns } from '../../output/columns.ts'
+import { jsonLine } from '../../output/json.ts'
+
+type Report = {
+  readonly request: RedriveRequest
+  readonly summary: Summary
+  readonly error: string | null
+  /** Only a complete dry run looks for them. */
+  readonly readers: Readers | null
+  readonly needsAllowWrites: boolean
+  readonly now: number
+}
+
+const groupsShownMax = 10
+
+const joinWords = (words: Iterable<string>): string => new Intl.ListFormat('en-GB').format(words)
+const formatLines = (lines: readonly (string | false)[]): string =>
+  lines.map((line) => (line === false ? '' : `${terminalText(line)}\n`)).join('')
+const countSent = ({ sent }: Summary): number => [...sent.values()].reduce((a, b) => a + b, 0)
+
+const findOtherGroups = ({ readers, summary }: Report, topic: string) =>
+  readers?.groupsByTopic.get(topic)?.filter((group) => !summary.failedGroups.has(group))
+
+export function formatJson(report: Report): string {
+  const { request, summary, error } = report
+  const { total, sentEarlier, skipped, withoutHeaders, reasons, refusals } = summary
+  return jsonLine({
+    version: 1,
+    topic: request.topic,
+    dryRun: request.isDryRun,
+    frameworks: [...summary.frameworks],
+    ...{ total, sentEarlier, skipped, withoutHeaders, reasons },
+    targets: [...summary.sent].map(([topic, count]) => ({
+      topic,
+      count,
+      otherGroups: findOtherGroups(report, topic),
+    })),
+    refused: refusals,
+    error,
+  })
+}
+
+export const formatText = (report: Report): string =>
+  report.request.isDryRun ? formatPreview(report) : formatOutcome(report)
+
+function formatOutcome({ request, summary }: Report): string {
+  const { sent, skipped, sentEarlier } = summary
+  const parts = [...sent].map(([topic, count]) => `${plural(count, 'record')} to ${topic}`)
+  const sentences = [
+    parts.length === 0 ? 'Nothing was sent.' : `Sent ${joinWords(parts)}.`,
+    parts.length === 0 && sentEarlier > 0 && `${describeEarlier(sentEarlier)}.`,
+    skipped > 0 &&
+      `Skipped ${exactText(skipped)} that ${skipped === 1 ? 'has' : 'have'} already come back ` +
+        `${plural(request.maxAttempts, 'time')} (--max-attempts).`,
+  ]
+  return formatLines([sentences.filter(Boolean).join(' '), ...listProblems(summary)])
+}
+
+function formatPreview(report: Report): string {
+  const { request, summary, readers, needsAllowWrites, now } = report
+  const { total, frameworks, sentEarlier, reasons, skipped } = summary
+  const writers = frameworks.size === 0 ? '' : ` from ${joinWords(frameworks)}`
+  const earlier = sentEarlier === 0 ? '' : `; ${describeEarlier(sentEarlier)}`
+  const rows = reasons.map(({ count, target, reason, newest }) => [
+    exactText(count),
+    terminalText(target ?? unknown),
+    terminalText(reason || unknown),
+    newest < 0 ? unknown : `${durationText(Math.max(now - newest, 0))} ago`,
+  ])
+  const count = countSent(summary)
+  const flags = needsAllowWrites ? '--allow-writes --execute' : '--execute'
+  const next =
+    count === 0
+      ? 'There is nothing to send'
+      : `Nothing was sent. Add ${flags} to send ${plural(count, 'record')}`
+  return (
+    formatLines([`${request.topic} has ${plural(total, 'dead letter')}${writers}${earlier}.`]) +
+    (rows.length === 0
+      ? ''
+      : columns([['COUNT', 'TO', 'REASON', 'NEWEST'], ...rows], (column) => column === 0)) +
+    formatLines([
+      ...[...summary.sent.keys()].map((topic) => describeReaders(report, topic)),
+      readers?.isComplete === false &&
+        "Some groups couldn't be checked, and may get these records too.",
+      ...listProblems(summary),
+      `${next}${skipped === 0 ? '' : `; ${exactText(skipped)} would be skipped`}.`,
+    ])
+  )
+}
+
+const describeEarlier = (count: number): string =>
+  `${exactText(count)} ${count === 1 ? 'was' : 'were'} sent back earlier`
+
+function describeReaders(report: Report, topic: string): string | false {
+  const groups = findOtherGroups(report, topic) ?? []
+  if (groups.length === 0) return false
+  const hidden = groups.length - groupsShownMax
+  const names = hidden > 0 ? [...groups.slice(0, groupsShownMax), `${hidden} more`] : groups
+  // Most frameworks don't say which group failed.
+  const also = report.summary.failedGroups.size > 0 ? 'also ' : ''
+  return `${topic} is ${also}read by ${joinWords(names)}, which will get these records again.`
+}
+
+function listProblems({ refusals, withoutHeaders }: Summary): (string | false)[] {
+  return [
+    withoutHeaders > 0 && describeMissingHeaders(withoutHeaders),
+    ...refusals.map(describeRefusal),
+    refusals.some(({ kind }) => kind === 'no-origin') &&
+      'Use --topic-header NAME or --send-to TOPIC to say where they belong.',
+  ]
+}

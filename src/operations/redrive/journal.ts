@@ -1,0 +1,149 @@
+/**
+ * Which dead letters were sent back. A committed offset couldn't say that, because a filter leaves
+ * gaps. The format is in docs/internals/formats.md.
+ */
+
+import { UserError } from '../../base/user-error.ts'
+import { describeCluster } from '../../client/admin/cluster.ts'
+import { describeTopics } from '../../client/admin/describe-topics.ts'
+import { createTopics } from '../../client/admin/topics.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import { orThrow } from '../../client/result.ts'
+import { pause } from '../../host/clock.ts'
+import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import { readOffsets } from '../copy/plan.ts'
+import { readRange } from '../copy/read-range.ts'
+import { redriveJournalTopic as topic } from '../journal-topic.ts'
+import { readTopicRules } from './targets.ts'
+
+/** Each record of the journal has one bit for each offset of a block. */
+const blockOffsets = 4096n
+const blockBytes = Number(blockOffsets) / 8
+const replicasMax = 3
+const checkMs = 50
+const journalPartition = { topic, partitions: [0] }
+
+type Place = { readonly partition: number; readonly offset: bigint }
+
+export class RedriveJournal {
+  readonly #prefix: string
+  /** By the key of their record. */
+  readonly #blocks = new Map<string, Buffer>()
+
+  /** `identity` is the dead-letter topic's name and ID, so a recreated topic starts afresh. */
+  constructor(identity: string) {
+    this.#prefix = `${identity}/`
+  }
+
+  has(place: Place): boolean {
+    const bit = Number(place.offset % blockOffsets)
+    return ((this.#blocks.get(this.#keyOf(place))?.[bit >> 3] ?? 0) & (1 << (bit & 7))) !== 0
+  }
+
+  /** Marks the letters as sent, and returns the records that say so. */
+  add(places: readonly Place[]): { key: Buffer; value: Buffer }[] {
+    const changed = new Set<string>()
+    for (const place of places) {
+      const key = this.#keyOf(place)
+      const bit = Number(place.offset % blockOffsets)
+      this.#ensureBlock(key)[bit >> 3]! |= 1 << (bit & 7)
+      changed.add(key)
+    }
+    return [...changed].map((key) => ({
+      key: Buffer.from(key),
+      value: Buffer.from(JSON.stringify({ sent: this.#blocks.get(key)!.toString('base64') })),
+    }))
+  }
+
+  /**
+   * An open transaction hides all later records, including committed ones. Returns false if one is
+   * still open when `keepsWaiting` gives up.
+   */
+  async load(cluster: Cluster, keepsWaiting: (waitedMs: number) => boolean): Promise<boolean> {
+    if (!(await hasJournal(cluster))) return true
+    const { clock } = cluster.settings.host
+    const readEnd = async (level: 'read_committed' | 'read_uncommitted') =>
+      (await readOffsets(cluster, journalPartition, 'latest', level)).get(0)!
+    const written = await readEnd('read_uncommitted')
+    const startedAt = clock.monotonic()
+    let end = await readEnd('read_committed')
+    while (end < written && keepsWaiting(clock.monotonic() - startedAt)) {
+      await pause(clock, checkMs)
+      end = await readEnd('read_committed')
+    }
+    await readRange(cluster, { topic, partition: 0, start: 0n, end }, ({ cursor }, offset) => {
+      const key = Buffer.from(recordKey(cursor) ?? []).toString()
+      if (key.startsWith(this.#prefix)) this.#apply(key, recordValue(cursor), offset)
+      return true
+    })
+    return end >= written
+  }
+
+  #apply(key: string, value: Uint8Array | null, offset: bigint): void {
+    if (value === null) return void this.#blocks.delete(key)
+    const bits = decodeBlock(value)
+    if (bits?.length !== blockBytes) {
+      throw new UserError(
+        `offset ${offset} of ${topic} was not written by this release of jackdaw redrive, so ` +
+          "it's unknown which dead letters were sent back",
+      )
+    }
+    // Runs without transactions don't fence each other, so a record may lack an earlier one's bits.
+    const block = this.#ensureBlock(key)
+    for (let index = 0; index < blockBytes; index++) block[index]! |= bits[index]!
+  }
+
+  #keyOf({ partition, offset }: Place): string {
+    return `${this.#prefix}${partition}/${offset - (offset % blockOffsets)}`
+  }
+
+  #ensureBlock(key: string): Buffer {
+    if (!this.#blocks.has(key)) this.#blocks.set(key, Buffer.alloc(blockBytes))
+    return this.#blocks.get(key)!
+  }
+}
+
+function decodeBlock(value: Uint8Array): Buffer | null {
+  try {
+    return Buffer.from(JSON.parse(Buffer.from(value).toString()).sent, 'base64')
+  } catch {
+    return null
+  }
+}
+
+async function hasJournal(cluster: Cluster): Promise<boolean> {
+  const found = (await describeTopics(cluster, [topic])).get(topic)!
+  if (found.ok || found.error.error === 'UNKNOWN_TOPIC_OR_PARTITION') return found.ok
+  throw new KafkaError(
+    found.error.error,
+    `can't read ${topic}, which records the dead letters that were sent back: ${found.error.message}`,
+  )
+}
+
+/** Creates the topic if it's missing, and checks that it keeps its records. */
+export async function prepareJournal(cluster: Cluster): Promise<void> {
+  if (!(await hasJournal(cluster))) {
+    const replicationFactor = Math.min(replicasMax, (await describeCluster(cluster)).nodes.length)
+    const configs = { 'cleanup.policy': 'compact' }
+    const wanted = { name: topic, partitions: 1, replicationFactor, configs }
+    const created = (await createTopics(cluster, [wanted])).get(topic)!
+    if (!created.ok && created.error.error !== 'TOPIC_ALREADY_EXISTS') {
+      throw new UserError(
+        `can't create ${topic}, which records the dead letters that were sent back: ` +
+          `${created.error.message}\nCreate it with one partition and cleanup.policy=compact.`,
+      )
+    }
+  }
+  // Brokers learn of a new topic after the controller has answered.
+  const { expires } = await cluster.retrying({ callName: 'describeTopics' }, async (attempt) => {
+    attempt.begin()
+    orThrow((await describeTopics(cluster, [topic])).get(topic)!)
+    return readTopicRules(cluster, topic)
+  })
+  if (!expires) return
+  throw new UserError(
+    `retention would delete the records of ${topic}, and dead letters would then be sent again\n` +
+      'Set cleanup.policy=compact for that topic.',
+  )
+}

@@ -1,0 +1,254 @@
+/** Sends dead letters back to their topics, each at most once. */
+
+import { plural } from '../../base/format.ts'
+import { UserError } from '../../base/user-error.ts'
+import { describeTopics } from '../../client/admin/describe-topics.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import type { PartitionRange } from '../../client/read-range.ts'
+import { orThrow } from '../../client/result.ts'
+import { pause } from '../../host/clock.ts'
+import type { Positions } from '../../inspect/messages/types.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { RecordView } from '../../record-json/record-view.ts'
+import { offsetsIn } from '../copy/ranges.ts'
+import { isFenced } from '../copy/step-writer.ts'
+import { redriveJournalTopic } from '../journal-topic.ts'
+import type { Reporter } from '../reporter.ts'
+import { encodeKey } from './current-values.ts'
+import { prepareJournal, RedriveJournal } from './journal.ts'
+import {
+  chunkRecordsMax,
+  completeLetters,
+  findRanges,
+  type Letter,
+  readLetters,
+  viewLetter,
+} from './letters.ts'
+import { findTargetName, Router, type Routing } from './router.ts'
+import { Summary } from './summary.ts'
+import { RedriveWriter, transactionTimeoutMs } from './writer.ts'
+
+export const defaultMaxAttempts = 3
+
+/** A dead letter is selected if it meets all conditions. */
+export type Selection = {
+  readonly records?: Positions | undefined
+  /** A text in the exception's class or message, in any case. */
+  readonly reason?: string | undefined
+  /** The dead letter's timestamp, in milliseconds. `to` is exclusive. */
+  readonly from?: number | undefined
+  readonly to?: number | undefined
+  readonly matches?: ((record: RecordView) => Promise<boolean>) | undefined
+}
+
+export type RedriveRequest = Routing &
+  Selection & {
+    readonly topic: string
+    readonly isDryRun: boolean
+    readonly isTransactional: boolean
+    /** Records per second. */
+    readonly rate?: number | undefined
+  }
+
+export type RedriveOptions = {
+  /** Stops the run after the current transaction. */
+  readonly signal?: AbortSignal | undefined
+  readonly reporter?: Pick<Reporter, 'warn' | 'progress'>
+}
+
+export type RedriveResult = {
+  readonly summary: Summary
+  /** What ended the run early. The summary has the records that were sent until then. */
+  readonly error: string | null
+}
+
+/** Brokers look for expired transactions only every ten seconds. */
+const journalWaitMsMax = 3 * transactionTimeoutMs
+/** A running redrive commits sooner than this. */
+const journalBlockedMs = 2000
+/** With a rate, a transaction has the records of this much time. */
+const paceMs = 200
+
+export function redrive(
+  cluster: Cluster,
+  request: RedriveRequest,
+  options: RedriveOptions = {},
+): Promise<RedriveResult> {
+  return new Redrive(cluster, request, options).run()
+}
+
+class Redrive {
+  readonly #cluster: Cluster
+  readonly #request: RedriveRequest
+  readonly #options: RedriveOptions
+  readonly #summary = new Summary()
+  readonly #router: Router
+  readonly #writer: RedriveWriter | null
+  readonly #chosen: ReadonlySet<string> | undefined
+  /** Fixed at the start, because the topic grows if the consumer is still failing. */
+  #ranges: readonly PartitionRange[] = []
+  #journal!: RedriveJournal
+  /** When the rate allows the next transaction, on the monotonic clock. */
+  #dueAt = 0
+
+  constructor(cluster: Cluster, request: RedriveRequest, options: RedriveOptions) {
+    this.#cluster = cluster
+    this.#request = request
+    this.#options = options
+    this.#router = new Router(cluster, request, (target) => this.#collectKeys(target))
+    const { topic, isDryRun, isTransactional, records } = request
+    this.#writer = isDryRun ? null : new RedriveWriter(cluster, topic, isTransactional)
+    this.#chosen = records && new Set(records.map(formatPlace))
+  }
+
+  async run(): Promise<RedriveResult> {
+    const summary = this.#summary
+    try {
+      await this.#prepare()
+      await readLetters(this.#cluster, this.#ranges, (letters) => this.#handle(letters))
+      return { summary, error: null }
+    } catch (error) {
+      if (isFenced(error)) {
+        const cause = `another redrive of ${this.#request.topic} has taken over`
+        return { summary, error: `${cause}, or the transaction has timed out` }
+      }
+      const isForeseen = error instanceof KafkaError || error instanceof UserError
+      if (!isForeseen || summary.total === 0) throw error
+      return { summary, error: error.message }
+    } finally {
+      this.#options.reporter?.progress(null)
+      await this.#writer?.close()
+    }
+  }
+
+  async #prepare(): Promise<void> {
+    const cluster = this.#cluster
+    const { topic, records, isDryRun } = this.#request
+    const { reporter } = this.#options
+    this.#ranges = await findRanges(cluster, topic, records)
+    const { topicId } = orThrow((await describeTopics(cluster, [topic])).get(topic)!)
+    if (topicId === null) {
+      reporter?.warn(
+        `this cluster has no topic IDs, so if ${topic} was recreated, its new dead letters can ` +
+          'be mistaken for ones that were sent back',
+      )
+    }
+    this.#journal = new RedriveJournal(`${topic}/${topicId ?? ''}`)
+    if (this.#writer !== null) {
+      await prepareJournal(cluster)
+      await this.#writer.fence()
+    }
+    const isComplete = await this.#journal.load(cluster, (waitedMs) => {
+      if (waitedMs > journalBlockedMs) reporter?.progress('Waiting for another redrive to commit')
+      return !this.#isStopped && waitedMs < (isDryRun ? journalBlockedMs : journalWaitMsMax)
+    })
+    if (isComplete || this.#isStopped) return
+    const problem = `a transaction in ${redriveJournalTopic} is still open`
+    if (!isDryRun) throw new UserError(`${problem}\nTry again when it has ended.`)
+    reporter?.warn(`${problem}, so more dead letters may have been sent back than is shown`)
+  }
+
+  async #handle(chunk: readonly Letter[]): Promise<boolean> {
+    const summary = this.#summary
+    const { rate } = this.#request
+    for (const letter of chunk) {
+      if (!this.#isChosen(letter)) continue
+      summary.total++
+      if (letter.failure !== null) summary.frameworks.add(letter.failure.format.framework)
+      if (this.#journal.has(letter)) summary.sentEarlier++
+    }
+    const letters = await this.#select(chunk)
+    const isPaced = rate !== undefined && this.#writer !== null
+    const step = isPaced ? Math.ceil((rate * paceMs) / 1000) : chunkRecordsMax
+    for (let start = 0; start < letters.length; start += step) {
+      await this.#awaitTurn()
+      if (this.#isStopped) return false
+      const some = letters.slice(start, start + step)
+      const startedAt = this.#clock.monotonic()
+      const count = await this.#send(some)
+      if (isPaced) this.#dueAt = startedAt + (count * 1000) / rate
+      this.#showProgress(some.at(-1)!)
+    }
+    if (letters.length === 0) this.#showProgress(chunk.at(-1)!)
+    return !this.#isStopped
+  }
+
+  async #send(letters: readonly Letter[]): Promise<number> {
+    const routes = await this.#router.route(letters)
+    const shipments = routes.filter((route) => typeof route === 'object' && 'record' in route)
+    if (shipments.length > 0) await this.#writer?.commit(shipments, this.#journal)
+    for (const [index, letter] of letters.entries()) {
+      this.#summary.add(letter, findTargetName(letter, this.#request), routes[index]!)
+    }
+    return shipments.length
+  }
+
+  /** The selected letters that haven't been sent back. */
+  async #select(chunk: readonly Letter[]): Promise<Letter[]> {
+    const {
+      from = Number.NEGATIVE_INFINITY,
+      to = Number.POSITIVE_INFINITY,
+      matches,
+    } = this.#request
+    const reason = this.#request.reason?.toLowerCase()
+    const hasReason = ({ failure }: Letter) =>
+      reason === undefined ||
+      (failure !== null &&
+        `${failure.exception}: ${failure.message}`.toLowerCase().includes(reason))
+    const candidates = chunk.filter(
+      (letter) =>
+        this.#isChosen(letter) &&
+        !this.#journal.has(letter) &&
+        letter.timestamp >= from &&
+        letter.timestamp < to &&
+        hasReason(letter),
+    )
+    const letters = await completeLetters(this.#cluster, candidates)
+    if (matches === undefined) return letters
+    const selected: Letter[] = []
+    for (const letter of letters) if (await matches(viewLetter(letter))) selected.push(letter)
+    return selected
+  }
+
+  async #collectKeys(target: string): Promise<Set<string>> {
+    this.#options.reporter?.progress(`Checking the keys of ${target}, which is compacted`)
+    const keys = new Set<string>()
+    await readLetters(this.#cluster, this.#ranges, async (chunk) => {
+      const letters = chunk.filter((letter) => findTargetName(letter, this.#request) === target)
+      for (const { key } of await this.#select(letters)) if (key !== null) keys.add(encodeKey(key))
+      return true
+    })
+    return keys
+  }
+
+  /** Waits between transactions, never inside one. */
+  async #awaitTurn(): Promise<void> {
+    while (!this.#isStopped && this.#clock.monotonic() < this.#dueAt) {
+      await pause(this.#clock, Math.min(paceMs, this.#dueAt - this.#clock.monotonic()))
+    }
+  }
+
+  #showProgress({ partition, offset }: Letter): void {
+    const read = this.#ranges
+      .filter((range) => range.partition <= partition)
+      .map((range) => (range.partition < partition ? range : { ...range, end: offset + 1n }))
+    const percent = (100n * offsetsIn(read)) / offsetsIn(this.#ranges)
+    const sent = [...this.#summary.sent.values()].reduce((sum, count) => sum + count, 0)
+    const outcome = this.#writer === null ? '' : `, sent ${plural(sent, 'record')}`
+    this.#options.reporter?.progress(`Read ${percent} % of ${this.#request.topic}${outcome}`)
+  }
+
+  #isChosen(letter: Letter): boolean {
+    return this.#chosen?.has(formatPlace(letter)) ?? true
+  }
+
+  get #isStopped(): boolean {
+    return this.#options.signal?.aborted === true
+  }
+
+  get #clock() {
+    return this.#cluster.settings.host.clock
+  }
+}
+
+const formatPlace = ({ partition, offset }: Positions[number]): string => `${partition}:${offset}`

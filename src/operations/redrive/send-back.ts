@@ -1,0 +1,35 @@
+/** Sends back the dead letters that a user has selected in the web UI. */
+
+import { plural } from '../../base/format.ts'
+import type { Cluster } from '../../client/cluster.ts'
+import type { Positions, ResendResult } from '../../inspect/messages/types.ts'
+import { defaultMaxAttempts as maxAttempts, redrive } from './redrive.ts'
+import { describeMissingHeaders, describeRefusal } from './summary.ts'
+
+export async function sendBack(
+  cluster: Cluster,
+  { topic, records }: { readonly topic: string; readonly records: Positions },
+  signal?: AbortSignal,
+): Promise<ResendResult> {
+  const request = { topic, records, maxAttempts, isDryRun: false, isTransactional: true }
+  const { summary, error } = await redrive(cluster, request, { signal })
+  const { sentEarlier, skipped, withoutHeaders, total } = summary
+  const isComplete = error === null && signal?.aborted !== true
+  const skip = (count: number, why: string) =>
+    count === 0 ? [] : [`Skipped ${plural(count, 'record')} that had ${why}.`]
+  return {
+    sent: [...summary.sent].map(([target, count]) => ({ topic: target, count })),
+    problems: [
+      ...skip(sentEarlier, 'been sent back earlier'),
+      ...skip(skipped, `already come back ${maxAttempts} times`),
+      ...summary.refusals.map(describeRefusal),
+      ...(withoutHeaders === 0 ? [] : [describeMissingHeaders(withoutHeaders)]),
+    ],
+    withoutTarget: 0,
+    missing: isComplete ? records.length - total : 0,
+    error,
+    uncertain: 0,
+    // The journal keeps a second attempt from repeating the first.
+    left: isComplete ? null : { topic, records },
+  }
+}

@@ -1,0 +1,317 @@
+/** `jackdaw redrive` with made-up letters. interop/redrive.test.ts has the real frameworks. */
+import { randomBytes } from 'node:crypto'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { alterGroupOffsets } from '../../../src/client/admin/group-offsets.ts'
+import { deleteRecords } from '../../../src/client/admin/offsets.ts'
+import { deleteTopics } from '../../../src/client/admin/topics.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { type OutgoingRecord, writeRecords } from '../../../src/client/write-records.ts'
+import { redrive as runEngine } from '../../../src/operations/redrive/redrive.ts'
+import { sendBack } from '../../../src/operations/redrive/send-back.ts'
+import type { Header } from '../../../src/protocol/batch/headers.ts'
+import { createTopic, readCommitted, springHeaders, toHeaders } from '../../support/dead-letters.ts'
+import { newSession, type Session } from '../session.ts'
+
+let session: Session
+let cluster: Cluster
+
+beforeAll(async () => {
+  session = newSession()
+  expect(await session.sh('jackdaw start --no-registry')).toMatchObject({ code: 0 })
+  const address = (await session.status()).brokers[0]!.address!
+  cluster = new Cluster({ bootstrap: parseBootstrap(address) })
+})
+
+afterAll(() => {
+  cluster?.close()
+  return session?.end()
+})
+
+const record = (key: string | null, value: string | null, headers: Header[] = []) => ({
+  partition: 0,
+  key: key === null ? null : Buffer.from(key, 'latin1'),
+  value: value === null ? null : Buffer.from(value, 'latin1'),
+  headers,
+})
+const write = (topic: string, records: OutgoingRecord[]) =>
+  writeRecords(cluster, [{ topic, records }])
+const redrive = (words: string) => session.sh(`jackdaw redrive ${words}`)
+const readValues = async (topic: string) =>
+  (await readCommitted(cluster, topic)).map(({ value }) => value)
+const request = { maxAttempts: 3, isDryRun: false, isTransactional: true }
+
+/** Creates `topic` and `topic-dlt`. */
+async function prepare(topic: string, letters: OutgoingRecord[], configs = {}): Promise<void> {
+  await createTopic(cluster, topic, configs)
+  await createTopic(cluster, `${topic}-dlt`)
+  await write(`${topic}-dlt`, letters)
+}
+
+test('a dry run groups by reason, and a filtered and an unfiltered run send each record once', async () => {
+  const origin = { topic: 'orders', partition: 2 }
+  const own = [...toHeaders({ trace: 'a' }), { key: 'trace', value: null }]
+  const parseError = springHeaders(origin, { cause: 'a.ParseException' })
+  await prepare('orders', [
+    { ...record('k', '\xff\x00', [...own, ...springHeaders(origin)]), timestamp: Date.now() - 6e4 },
+    record(null, '', parseError),
+    record('', null, springHeaders(origin)),
+    record('k', 'loops', [...toHeaders({ 'jackdaw.redrive.count': 3 }), ...springHeaders(origin)]),
+  ])
+  for (const group of ['billing', 'audit', 'analytics']) {
+    await alterGroupOffsets(cluster, group, [{ ...origin, offset: 0n }])
+  }
+  const dry = await redrive('orders-dlt')
+  expect(dry.stdout.replaceAll(/\S+( \d+s)? ago/g, 'TIME')).toBe(
+    `orders-dlt has 4 dead letters from Spring Kafka.
+COUNT  TO      REASON                           NEWEST
+    3  orders  SocketTimeoutException: no luck  TIME
+    1  orders  ParseException: no luck          TIME
+orders is also read by analytics and audit, which will get these records again.
+Nothing was sent. Add --execute to send 3 records; 1 would be skipped.
+`,
+  )
+  expect((await session.sh('topics --list')).stdout).not.toContain('_jackdaw_redrives')
+  const startedAt = Date.now()
+  expect(await redrive('orders-dlt --reason timeout --rate 50 --execute')).toEqual({
+    code: 0,
+    stdout:
+      'Sent 2 records to orders. Skipped 1 that has already come back 3 times (--max-attempts).\n',
+    stderr: '',
+  })
+  expect(JSON.parse((await redrive('orders-dlt --execute --json')).stdout)).toMatchObject({
+    ...{ total: 4, sentEarlier: 2, skipped: 1 },
+    targets: [{ topic: 'orders', count: 1 }],
+  })
+  await redrive('orders-dlt --execute --max-attempts 4 --no-transactions')
+  expect((await redrive('orders-dlt --execute')).stdout).toBe(
+    'Nothing was sent. 4 were sent back earlier.\n',
+  )
+  const ours = (offset: number, count = 1) => [
+    `jackdaw.redrive.source=orders-dlt:0:${offset}`,
+    `jackdaw.redrive.count=${count}`,
+  ]
+  const returned = await readCommitted(cluster, 'orders')
+  expect(returned).toMatchObject([
+    { partition: 2, key: 'k', value: '\xff\x00', headers: ['trace=a', 'trace=null', ...ours(0)] },
+    { partition: 2, key: '', value: null, headers: ours(2) },
+    { partition: 2, key: null, value: '', headers: ours(1) },
+    { partition: 2, key: 'k', value: 'loops', headers: ours(3, 4) },
+  ])
+  expect(returned[0]!.at).toBeGreaterThanOrEqual(startedAt)
+})
+
+test('a recreated dead-letter topic starts afresh', async () => {
+  const letter = (value: string) => record('k', value, springHeaders({ topic: 'again' }))
+  await prepare('again', [letter('old')])
+  await redrive('again-dlt --execute')
+  await deleteTopics(cluster, ['again-dlt'])
+  await createTopic(cluster, 'again-dlt')
+  await write('again-dlt', [letter('new')])
+  await redrive('again-dlt --execute')
+  expect(await readValues('again')).toEqual(['old', 'new'])
+})
+
+test('conditions and times select letters, and a header or a topic can name the target', async () => {
+  const letter = (id: number, timestamp: number) => ({
+    ...record('k', `{"id":${id}}`, toHeaders({ from: 'own', 'x-original-url': 'u' })),
+    timestamp,
+  })
+  const now = Date.now()
+  await prepare('own', [letter(1, now - 7.2e6), letter(2, now), letter(3, now), letter(4, now)])
+  const bare = await redrive('own-dlt --execute')
+  expect(bare.code).toBe(1)
+  expect(bare.stdout).toContain("4 records can't be sent (0:0, 0:1, 0:2, …): no header names")
+  await redrive(
+    `own-dlt --topic-header from --from 1h --where '$.id != 2' --where 'offset<3' --execute`,
+  )
+  await redrive('own-dlt --send-to own --to 1h --execute')
+  expect(await readCommitted(cluster, 'own')).toMatchObject([
+    { value: '{"id":3}', headers: ['x-original-url=u', expect.anything(), expect.anything()] },
+    { value: '{"id":1}', headers: expect.arrayContaining(['from=own']) },
+  ])
+})
+
+test('letters without a usable target are reported, the others are sent, and the exit code is 1', async () => {
+  await createTopic(cluster, 'app-x-repartition')
+  const to = (topic: string, value = 'v', partition = 0) =>
+    record('k', value, springHeaders({ topic, partition }))
+  const large = randomBytes(3000).toString('latin1')
+  const fitting = ['a', 'b', 'c'].map((letter) => letter.repeat(900))
+  await prepare(
+    'small',
+    [
+      ...['absent', '__consumer_offsets', 'small-dlt', '\x1b[2J'].map((topic) => to(topic)),
+      record('k', 'v', toHeaders({ '__streams.errors.topic': 'app-x-repartition' })),
+      ...[large, ...fitting, 'z'.repeat(5000)].map((value) => to('small', value)),
+      to('small', 'partition is gone', 7),
+    ],
+    { 'max.message.bytes': '2000' },
+  )
+  const { code, stdout } = await redrive('small-dlt --execute')
+  expect(stdout).toBe(`Sent 5 records to small.
+1 record can't be sent (0:0): topic absent does not exist.
+1 record can't be sent (0:1): __consumer_offsets is an internal topic.
+1 record can't be sent (0:2): small-dlt is the dead-letter topic itself.
+1 record can't be sent (0:3): the target isn't a valid topic name.
+1 record can't be sent (0:4): app-x-repartition is an internal topic of Kafka Streams.
+1 record can't be sent (0:5): the record exceeds max.message.bytes of small.
+`)
+  expect(code).toBe(1)
+  expect((await readValues('small')).sort()).toEqual([
+    ...fitting,
+    'partition is gone',
+    'z'.repeat(5000),
+  ])
+  expect((await redrive('small-dlt')).stdout).not.toContain('\x1b')
+  expect((await session.sh('topics --list')).stdout).not.toContain('absent')
+  await redrive('small-dlt --where offset=4 --send-to app-x-repartition --execute')
+  expect(await readValues('app-x-repartition')).toEqual(['v'])
+})
+
+test('a compacted target only gets records whose key has no newer value', async () => {
+  const at = (offset: number) => springHeaders({ topic: 'state', offset })
+  const somewhere = toHeaders({ 'x-original-topic': 'state' })
+  const letters: [key: string | null, value: string, headers: Header[], why: string][] = [
+    ['a', 'a1', at(0), 'refused: a2 is newer'],
+    ['b', 'b1', at(1), 'sent: still current'],
+    ['c', 'c1', at(2), 'refused: a tombstone is newer'],
+    ['gone', 'g1', at(3), 'refused: compaction has removed the key'],
+    [null, 'n1', at(3), 'refused: no key'],
+    ['a', 'a0', somewhere, 'refused: the order is unknown'],
+    ['new', 'x1', somewhere, 'sent: the key has no value'],
+    ['new', 'x2', somewhere, 'sent: x1 came from an earlier letter'],
+    ['late', 'l1', at(5), 'refused: l2 arrives during the run'],
+  ]
+  await prepare(
+    'state',
+    letters.map(([key, value, headers]) => ({
+      ...record(key, value, headers),
+      partition: key === 'late' ? 1 : 0,
+    })),
+    { 'cleanup.policy': 'compact' },
+  )
+  const state = ['a1', 'b1', 'c1', 'a2'].map((value) => record(value[0]!, value))
+  await write('state', [...state, record('c', null), record('late', 'l1')])
+  let hasSent = false
+  const progress = (line: string | null) => {
+    hasSent ||= line?.includes('sent') === true
+  }
+  const matches = async () => {
+    if (hasSent) await write('state', [record('late', 'l2')])
+    return true
+  }
+  const { summary } = await runEngine(
+    cluster,
+    { ...request, topic: 'state-dlt', matches },
+    { reporter: { progress, warn: expect.unreachable } },
+  )
+  expect(summary.refusals).toMatchObject([
+    { kind: 'newer-value', count: 5 },
+    { kind: 'no-key', count: 1 },
+  ])
+  const returned = (await readCommitted(cluster, 'state')).filter(({ headers }) => headers.length)
+  expect(returned.map(({ value }) => value).sort()).toEqual(
+    letters.flatMap(([, value, , why]) => (why.startsWith('sent') ? value : [])),
+  )
+})
+
+test("a share group's letter is completed from its original, unless that is gone or replaced", async () => {
+  const pointTo = (offset: number) =>
+    toHeaders({
+      '__dlq.errors.topic': 'jobs',
+      '__dlq.errors.partition': 0,
+      '__dlq.errors.offset': offset,
+    })
+  await prepare('jobs', [])
+  const values = ['j0', 'j1', 'j2', 'j3', 'j4']
+  await write(
+    'jobs',
+    values.map((value) => record('k', value, toHeaders({ trace: value }))),
+  )
+  await deleteRecords(cluster, [{ topic: 'jobs', partition: 0, beforeOffset: 2n }])
+  await write('jobs-dlt', [
+    record('k', null, pointTo(0)),
+    record('k', 'j1', pointTo(1)),
+    record(null, null, pointTo(2)),
+    record('k', null, pointTo(3)),
+    { ...record(null, null, pointTo(4)), timestamp: Date.now() - 6e4 },
+  ])
+  expect((await redrive('jobs-dlt --where value=j3 --execute')).stdout).toBe(
+    'Sent 1 record to jobs.\n',
+  )
+  expect((await redrive('jobs-dlt --execute')).stdout).toBe(`Sent 2 records to jobs.
+The original headers of 1 record are lost, because only the dead letter is left.
+2 records can't be sent (0:0, 0:4): the value wasn't copied, and jobs no longer has the original.
+`)
+  const returned = (await readCommitted(cluster, 'jobs')).slice(3)
+  expect(returned.map(({ key, value, headers }) => [key, value, ...headers.slice(0, -2)])).toEqual([
+    ['k', 'j3', 'trace=j3'],
+    ['k', 'j1'],
+    ['k', 'j2', 'trace=j2'],
+  ])
+})
+
+test('a run stops at the end offsets that it took at the start', async () => {
+  const letter = (value: string) => record('k', value, springHeaders({ topic: 'growing' }))
+  await prepare('growing', [letter('first')])
+  const matches = async () => {
+    await write('growing-dlt', [letter('later'), { ...letter('later'), partition: 2 }])
+    return true
+  }
+  await runEngine(cluster, { ...request, topic: 'growing-dlt', matches })
+  expect(await readValues('growing')).toEqual(['first'])
+})
+
+test.each([0, 1])(
+  'a run that another one overtakes after %i records sends no more',
+  async (count) => {
+    const topic = `overtaken-${count}`
+    const letter = (partition: number) => ({
+      ...record('k', `v${partition}`, springHeaders({ topic })),
+      partition,
+    })
+    await prepare(topic, [letter(0), letter(1)])
+    const dlt = { ...request, topic: `${topic}-dlt` }
+    const { error } = await runEngine(cluster, {
+      ...dlt,
+      async matches({ partition }) {
+        if (partition === count) await runEngine(cluster, dlt)
+        return true
+      },
+    })
+    expect(error).toContain('another redrive')
+    expect(await readValues(topic)).toEqual(['v0', 'v1'])
+  },
+)
+
+test('the web UI and the command share what they have sent', async () => {
+  const letters = ['a', 'b', 'c'].map((value) => record('k', value, springHeaders({ topic: 'ui' })))
+  await prepare('ui', letters)
+  const select = (...offsets: bigint[]) =>
+    sendBack(cluster, {
+      topic: 'ui-dlt',
+      records: offsets.map((offset) => ({ partition: 0, offset })),
+    })
+  expect(await select(2n, 0n, 9000n)).toMatchObject({
+    sent: [{ count: 2 }],
+    missing: 1,
+    left: null,
+  })
+  await redrive('ui-dlt --execute')
+  expect(await select(1n)).toMatchObject({
+    sent: [],
+    problems: ['Skipped 1 record that had been sent back earlier.'],
+  })
+  expect(await readValues('ui')).toEqual(['a', 'c', 'b'])
+})
+
+test('a journal that retention can delete is refused', async () => {
+  await prepare('risky', [record('k', 'v', springHeaders({ topic: 'risky' }))])
+  await redrive('risky-dlt --reason none --execute')
+  await session.sh('configs --alter --topic _jackdaw_redrives --add-config cleanup.policy=delete')
+  const { code, stderr } = await redrive('risky-dlt --execute')
+  expect(stderr).toContain('retention would delete the records of _jackdaw_redrives')
+  expect(code).toBe(1)
+  expect(await readValues('risky')).toEqual([])
+})
