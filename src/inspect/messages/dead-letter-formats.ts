@@ -16,8 +16,11 @@ export type DeadLetterFormat = {
   readonly added: RegExp
   /** If the origin is repeated, the first one is the topic that the application subscribes to. */
   readonly usesFirstOrigin?: true
-  /** The dead letter lacks the original's headers, and possibly its key and value. */
-  readonly isPartial?: true
+  /**
+   * Set if the original record should be read. `needed`: the dead letter lacks its headers, and
+   * possibly its key and value. `preferred`: the application may have changed the headers.
+   */
+  readonly original?: 'needed' | 'preferred'
 }
 
 const originHeaders = (prefix: string) => ({
@@ -53,7 +56,7 @@ export const deadLetterFormats: readonly DeadLetterFormat[] = [
     exceptions: [],
     messages: [deadLetterHeaders.message],
     added: /^__dlq\.errors\./i,
-    isPartial: true,
+    original: 'needed',
   },
   {
     framework: 'Kafka Connect',
@@ -68,7 +71,7 @@ export const deadLetterFormats: readonly DeadLetterFormat[] = [
     exceptions: ['__streams.errors.exception'],
     messages: ['__streams.errors.message'],
     added: /^__streams\.errors\./i,
-    isPartial: true,
+    original: 'preferred',
   },
   // The remaining prefixes also occur in users' headers, so only whole names count.
   {

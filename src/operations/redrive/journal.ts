@@ -61,7 +61,6 @@ export class RedriveJournal {
    * still open when `keepsWaiting` gives up.
    */
   async load(cluster: Cluster, keepsWaiting: (waitedMs: number) => boolean): Promise<boolean> {
-    if (!(await hasJournal(cluster))) return true
     const { clock } = cluster.settings.host
     const readEnd = async (level: 'read_committed' | 'read_uncommitted') =>
       (await readOffsets(cluster, journalPartition, 'latest', level)).get(0)!
@@ -112,7 +111,7 @@ function decodeBlock(value: Uint8Array): Buffer | null {
   }
 }
 
-async function hasJournal(cluster: Cluster): Promise<boolean> {
+export async function hasJournal(cluster: Cluster): Promise<boolean> {
   const found = (await describeTopics(cluster, [topic])).get(topic)!
   if (found.ok || found.error.error === 'UNKNOWN_TOPIC_OR_PARTITION') return found.ok
   throw new KafkaError(

@@ -149,7 +149,7 @@ export const measureContent = ({ key, value, headers }: Content): number =>
 
 /** Gives partial letters the key, value and headers of their originals. */
 export async function completeLetters(cluster: Cluster, letters: Letter[]): Promise<Letter[]> {
-  const partial = letters.filter(({ failure }) => failure?.format.isPartial && failure.origin)
+  const partial = letters.filter(({ failure }) => failure?.format.original && failure.origin)
   if (partial.length === 0) return letters
   const completed = new Map<Letter, Letter>()
   for (const [topic, some] of groupBy(partial, ({ failure }) => failure!.origin!.topic)) {
@@ -195,8 +195,10 @@ async function readOriginals(
 }
 
 function completeLetter(letter: Letter, original: Original | undefined): Letter {
-  // A null value may stand for one that wasn't copied, so it must not become a tombstone.
   if (original === undefined || !isOriginalOf(letter, original)) {
+    const hasCopy = letter.key !== null || letter.value !== null
+    if (hasCopy && letter.failure!.format.original === 'preferred') return letter
+    // A null value may stand for one that wasn't copied, so it must not become a tombstone.
     return { ...letter, lacks: letter.value === null ? 'record' : 'headers' }
   }
   const added = letter.headers.filter(({ key }) => letter.failure!.format.added.test(key))

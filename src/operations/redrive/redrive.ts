@@ -15,7 +15,7 @@ import { isFenced } from '../copy/step-writer.ts'
 import { redriveJournalTopic } from '../journal-topic.ts'
 import type { Reporter } from '../reporter.ts'
 import { encodeKey } from './current-values.ts'
-import { prepareJournal, RedriveJournal } from './journal.ts'
+import { hasJournal, prepareJournal, RedriveJournal } from './journal.ts'
 import {
   chunkRecordsMax,
   completeLetters,
@@ -123,7 +123,7 @@ class Redrive {
 
   async #prepare(): Promise<void> {
     const cluster = this.#cluster
-    const { topic, records, isDryRun } = this.#request
+    const { topic, records } = this.#request
     const { reporter } = this.#options
     this.#ranges = await findRanges(cluster, topic, records)
     const { topicId } = orThrow((await describeTopics(cluster, [topic])).get(topic)!)
@@ -137,8 +137,24 @@ class Redrive {
     if (this.#writer !== null) {
       await prepareJournal(cluster)
       await this.#writer.fence()
+      return this.#loadJournal()
     }
-    const isComplete = await this.#journal.load(cluster, (waitedMs) => {
+    try {
+      if (await hasJournal(cluster)) await this.#loadJournal()
+    } catch (error) {
+      if (!(error instanceof KafkaError) || error.error !== 'TOPIC_AUTHORIZATION_FAILED')
+        throw error
+      reporter?.warn(
+        `not authorized to read ${redriveJournalTopic}, so the counts include any dead letters ` +
+          'that were sent back earlier',
+      )
+    }
+  }
+
+  async #loadJournal(): Promise<void> {
+    const { isDryRun } = this.#request
+    const { reporter } = this.#options
+    const isComplete = await this.#journal.load(this.#cluster, (waitedMs) => {
       if (waitedMs > journalBlockedMs) reporter?.progress('Waiting for another redrive to commit')
       return !this.#isStopped && waitedMs < (isDryRun ? journalBlockedMs : journalWaitMsMax)
     })

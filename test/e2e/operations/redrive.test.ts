@@ -1,6 +1,6 @@
 /** `jackdaw redrive` with made-up letters. interop/redrive.test.ts has the real frameworks. */
 import { randomBytes } from 'node:crypto'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { alterGroupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { deleteRecords } from '../../../src/client/admin/offsets.ts'
 import { deleteTopics } from '../../../src/client/admin/topics.ts'
@@ -250,6 +250,44 @@ The original headers of 1 record are lost, because only the dead letter is left.
     ['k', 'j1'],
     ['k', 'j2', 'trace=j2'],
   ])
+})
+
+test('a letter of Kafka Streams has the headers of its original, or its own if that is gone', async () => {
+  const pointTo = (offset: number) =>
+    toHeaders({
+      changed: 1,
+      '__streams.errors.topic': 'flow',
+      '__streams.errors.partition': 0,
+      '__streams.errors.offset': offset,
+    })
+  await prepare('flow', [
+    record('k', 'v', pointTo(0)),
+    record('k', null, pointTo(5)),
+    record(null, null, pointTo(6)),
+  ])
+  await write('flow', [record('k', 'v', toHeaders({ type: 'a' }))])
+  expect(await redrive('flow-dlt --execute')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining("1 record can't be sent (0:2)"),
+  })
+  const returned = (await readCommitted(cluster, 'flow')).slice(1)
+  expect(returned.map(({ value, headers }) => [value, ...headers.slice(0, -2)])).toEqual([
+    ['v', 'type=a'],
+    [null, 'changed=1'],
+  ])
+})
+
+test('a user without permissions on the journal gets a dry run with a warning, and sends nothing', async () => {
+  await prepare('denied', [record('k', 'v', springHeaders({ topic: 'denied' }))])
+  await session.sh('jackdaw redrive denied-dlt --reason none --execute')
+  await session.sh(
+    'jackdaw fail Fetch TOPIC_AUTHORIZATION_FAILED --topic _jackdaw_redrives --times 1000',
+  )
+  onTestFinished(async () => void (await session.sh('jackdaw fail --end')))
+  const dry = await redrive('denied-dlt')
+  expect(dry).toMatchObject({ code: 0, stderr: expect.stringContaining('not authorized to read') })
+  expect(await redrive('denied-dlt --execute')).toMatchObject({ code: 1 })
+  expect(await readValues('denied')).toEqual([])
 })
 
 test('a run stops at the end offsets that it took at the start', async () => {
