@@ -1,9 +1,8 @@
 /** Describes the service's client, and names the likely cause of a finding in its terms. */
+import { type ByFamily, type Family, findFamily, remedies } from '../client/libraries.ts'
 import type { DrillId } from './drill-ids.ts'
 import type { Problem } from './report.ts'
 import type { Connection } from './service-timeline.ts'
-
-type Family = 'librdkafka' | 'java' | 'streams' | 'kafkajs' | 'franz-go' | 'sarama' | 'other'
 
 export interface ClientProfile {
   readonly family: Family
@@ -13,22 +12,9 @@ export interface ClientProfile {
   readonly producer: Pick<Connection, 'acks' | 'isIdempotent' | 'transactionalId'> | null
 }
 
-const families: readonly [Family, RegExp][] = [
-  ['streams', /-StreamThread-\d/],
-  ['librdkafka', /rdkafka|confluent-kafka/i],
-  ['java', /apache-kafka-java/],
-  ['kafkajs', /kafkajs/i],
-  ['franz-go', /\bkgo\b|franz/],
-  ['sarama', /sarama/i],
-]
-
 export function profileClient(connections: readonly Connection[]): ClientProfile {
   const working = connections.filter(({ activities }) => activities.length > 0)
-  const texts = working.map(
-    ({ library, libraryVersion, clientId }) => `${library} ${libraryVersion} ${clientId}`,
-  )
-  const family =
-    families.find(([, pattern]) => texts.some((text) => pattern.test(text)))?.[0] ?? 'other'
+  const family = findFamily(working)
   const { library = '', libraryVersion = '' } =
     working.find((connection) => connection.library) ?? {}
   const version = /(?:rdkafka-|^v?)(\d+\.\d+)(?!.*rdkafka)/.exec(libraryVersion)?.[1] ?? ''
@@ -62,7 +48,7 @@ export function describeClient({ library, producer }: ClientProfile): string {
 
 interface Cause {
   readonly text: string
-  readonly fixes: { readonly [family in Family]?: string } & { readonly other: string }
+  readonly fixes: ByFamily
 }
 
 const causes = {
@@ -113,12 +99,7 @@ const causes = {
   },
   acks: {
     text: "the producer doesn't wait for the replicas",
-    fixes: {
-      kafkajs: 'Pass acks: -1 to send().',
-      'franz-go': 'Use RequiredAcks(AllISRAcks()).',
-      sarama: 'Set Producer.RequiredAcks to WaitForAll.',
-      other: 'Set acks=all.',
-    },
+    fixes: remedies.waitForReplicas,
   },
   ignoredError: {
     text: 'a failed write is ignored, and its input is committed anyway',
@@ -140,21 +121,11 @@ const causes = {
   },
   latest: {
     text: 'the consumer starts at the end of a partition that has no committed offset',
-    fixes: {
-      kafkajs: 'Subscribe with fromBeginning: true.',
-      'franz-go': 'Use ConsumeResetOffset(NewOffset().AtStart()).',
-      sarama: 'Set Consumer.Offsets.Initial to OffsetOldest.',
-      other: 'Set auto.offset.reset=earliest.',
-    },
+    fixes: remedies.startAtEarliest,
   },
   noIdempotence: {
     text: 'the producer retries without idempotence',
-    fixes: {
-      kafkajs: 'Create the producer with idempotent: true and maxInFlightRequests: 1.',
-      'franz-go': 'Remove DisableIdempotentWrite.',
-      sarama: 'Set Producer.Idempotent and Net.MaxOpenRequests = 1.',
-      other: 'Set enable.idempotence=true.',
-    },
+    fixes: remedies.enableIdempotence,
   },
   concurrency: {
     text: "a key's records are processed or retried concurrently",

@@ -42,6 +42,7 @@ export default handler(fetch, async (broker, request, call) => {
     replicaId === null ? null : { replicaId, replicaEpoch, isAllowed: mayFollow(call) }
   const plan = broker.fetchSessions.plan(request, { byId: call.apiVersion >= idsSince, follower })
   if (plan.error !== 'NONE') return { errorCode: code(plan.error), sessionId: 0, responses: [] }
+  if (follower === null) broker.timeline.recordFetchLimits(call, request)
   const result = await readPartitions({ broker, request, call, ...plan })
   if (call.disconnected.aborted) broker.fetchSessions.abandon(plan)
   const news = newsIn(call, plan, result)

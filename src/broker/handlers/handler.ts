@@ -60,4 +60,6 @@ export function handler<Req extends Shape, Res extends Shape>(
 /** Thrown to close the client's connection, for a request that breaks the protocol. */
 export class CloseConnection extends Error {
   override name = 'CloseConnection'
+  /** The topic that the failed request was about, for the client timeline. */
+  topic = ''
 }

@@ -11,6 +11,7 @@ import { isInternalTopic } from '../../protocol/names.ts'
 import type { RequestOf, SentResponseOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
 import type { AppendOutcome, TopicPartition } from '../replication/replicas.ts'
+import { findTopicName } from '../timeline/find-refusals.ts'
 import { type Call, CloseConnection, handler } from './handler.ts'
 import { currentLeader, nodeEndpoints } from './leader-hints.ts'
 import { requestedTopic } from './requested-topic.ts'
@@ -63,7 +64,7 @@ export default handler(produce, (broker, request, call) => {
  * replicas are pending. They may be many megabytes.
  */
 const responder = (broker: Broker, acks: number, call: Call) => (settled: SettledResponse[]) => {
-  if (acks === 0) return noResponse(settled)
+  if (acks === 0) return noResponse(broker, settled)
   const responses = call.apiVersion >= leaderSince ? withLeaders(broker, call, settled) : settled
   return { responses, nodeEndpoints: nodeEndpoints(broker, call, leadersIn(responses)) }
 }
@@ -79,11 +80,15 @@ const settle = (
   )
 
 /** With acks=0 there is no response. Closing the connection is the only way to show an error. */
-function noResponse(responses: readonly SettledResponse[]): null {
-  const parts = responses.flatMap(({ partitionResponses }) => partitionResponses)
-  const failedPartition = parts.find(({ errorCode }) => errorCode !== 0)
-  if (failedPartition === undefined) return null
-  throw new CloseConnection(`Produce with acks=0 failed: ${errorName(failedPartition.errorCode)}`)
+function noResponse(broker: Broker, responses: readonly SettledResponse[]): null {
+  for (const response of responses) {
+    const failed = response.partitionResponses.find(({ errorCode }) => errorCode !== 0)
+    if (failed === undefined) continue
+    const error = new CloseConnection(`Produce with acks=0 failed: ${errorName(failed.errorCode)}`)
+    error.topic = findTopicName(response, broker.image)
+    throw error
+  }
+  return null
 }
 
 /** Appends before it returns, so that the order of requests is the order in the log. */

@@ -421,7 +421,7 @@ export class ServerConnection implements SocketEvents {
       log.add('warn', 'connection closed', { client, reason })
       const isLogin = this.#session?.isLoggedIn === false || Boolean(this.#session?.refusal)
       const kind = isTls ? 'TLS_HANDSHAKE_FAILED' : isLogin ? 'LOGIN_FAILED' : 'CONNECTION_CLOSED'
-      this.#recordRefusal(kind, reason)
+      this.#recordRefusal(kind, reason, error instanceof CloseConnection ? error.topic : '')
     } else {
       const reason = 'a request failed with an unexpected error'
       log.add('error', 'connection closed', { client, error, reason })
@@ -430,11 +430,11 @@ export class ServerConnection implements SocketEvents {
     this.#socket.end()
   }
 
-  #recordRefusal(error: ConnectionError, reason: string): void {
+  #recordRefusal(error: ConnectionError, reason: string, topic = ''): void {
     this.#enterTimeline()
     const { timeline } = this.#options.broker
     const connection = timeline.find({ disconnected: this.#disconnected.signal })
-    if (connection) timeline.recordRefusal(connection, { api: 'Connection', error, reason })
+    if (connection) timeline.recordRefusal(connection, { api: 'Connection', error, reason, topic })
   }
 }
 

@@ -46,6 +46,9 @@ export class ClientConnection {
   transactionalId: string | null = null
   transactionTimeoutMs = -1
   isReadCommitted = false
+  fetchMinBytes = 0
+  fetchMaxWaitMs = 0
+  fetchedCodec = 0
   readonly memberships: Membership[] = []
   activities: Activity[] = []
   /** Indexes of `activities`. Fetch and Produce have their own, so that they build no keys. */

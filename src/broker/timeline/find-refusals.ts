@@ -16,6 +16,7 @@ type Topics = Pick<MetadataImage, 'topicsById'>
 /** The fields that Kafka's responses have in common, at any depth. */
 type Part = {
   readonly errorCode?: number
+  readonly errorMessage?: string | null | undefined
   readonly partitionErrorCode?: number
   readonly throttleTimeMs?: number
   readonly name?: string | null | undefined
@@ -58,6 +59,10 @@ const memberIdRequired = code('MEMBER_ID_REQUIRED')
 /** An error for many topics at once must not evict the errors of other clients. */
 const refusalsMax = 20
 
+/** Errors whose name says little, and whose message is the same at each attempt. */
+const explainedErrors =
+  /^(GROUP_ID_NOT_FOUND|INVALID_REQUEST|INVALID_REGULAR_EXPRESSION|STREAMS_INVALID_TOPOLOGY)/
+
 /** One refusal for each error, topic and group. */
 export function findRefusals(
   { api, request, response }: Answered,
@@ -79,7 +84,9 @@ export function findRefusals(
       const refused = { api: api.name, error: errorName(errorCode), topic, group }
       found.set(`${errorCode} ${topic} ${group}`, {
         ...refused,
-        reason: listAssignors(api, request),
+        reason: explainedErrors.test(refused.error)
+          ? (part.errorMessage ?? '')
+          : listAssignors(api, request),
       })
     }
     if (depth === depthMax) return

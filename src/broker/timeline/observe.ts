@@ -129,6 +129,12 @@ function recordResumes(
   }
 }
 
+/** The statuses of KIP-1071 that leave a member without tasks until somebody acts, by code. */
+const blockingStatuses: Readonly<Record<number, string>> = {
+  1: 'MISSING_SOURCE_TOPICS',
+  2: 'INCORRECTLY_PARTITIONED_TOPICS',
+}
+
 const recorders = new Map([
   on(apiVersions, ({ connection }, { clientSoftwareName, clientSoftwareVersion }) => {
     connection.library = clip(clientSoftwareName)
@@ -158,7 +164,15 @@ const recorders = new Map([
   }),
   on(consumerGroupHeartbeat, recordHeartbeat),
   on(shareGroupHeartbeat, recordHeartbeat),
-  on(streamsGroupHeartbeat, recordHeartbeat),
+  on(streamsGroupHeartbeat, (observed, request, response) => {
+    recordHeartbeat(observed, request, response)
+    for (const { statusCode, statusDetail: reason } of response.status ?? []) {
+      const error = blockingStatuses[statusCode]
+      if (error === undefined) continue
+      const refused = { api: streamsGroupHeartbeat.name, error, reason, group: request.groupId }
+      observed.broker.timeline.recordRefusal(observed.connection, refused)
+    }
+  }),
   on(offsetCommit, (...answered) => recordCommits('commit', ...answered)),
   on(txnOffsetCommit, (...answered) => recordCommits('commit-in-transaction', ...answered)),
   // A consumer names its partitions. Tools ask for all of a group's offsets.

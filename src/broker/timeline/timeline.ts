@@ -8,6 +8,7 @@ import { int32At } from '../../base/bytes.ts'
 import type { Clock } from '../../host/clock.ts'
 import {
   batchLengthAt,
+  codecIdOf,
   headerSize,
   lastOffsetOf,
   producerIdAt,
@@ -92,6 +93,14 @@ export class ClientTimeline {
     this.refusals.add(connection, refused, this.#clock.now(), ++this.sequence)
   }
 
+  /** Called before a consumer's Fetch request waits, which it may do for a long time. */
+  recordFetchLimits(call: Caller, limits: { minBytes: number; maxWaitMs: number }): void {
+    const connection = this.find(call)
+    if (connection === undefined) return
+    connection.fetchMinBytes = limits.minBytes
+    connection.fetchMaxWaitMs = limits.maxWaitMs
+  }
+
   /** Called with the partitions that a consumer's Fetch response is built from. */
   recordFetch(call: Caller, isReadCommitted: boolean, fetched: readonly FetchedPartition[]): void {
     const connection = this.find(call)
@@ -106,6 +115,7 @@ export class ClientTimeline {
       activity.lastAt = at
       const from = Number(fetchOffset)
       const to = findEndOffset(outcome.records) ?? from
+      if (to > from) connection.fetchedCodec = codecIdOf(outcome.records, 0)
       if (to > from || from !== activity.position) this.#addStep(activity, from, to, at)
     }
   }

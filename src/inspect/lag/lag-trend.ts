@@ -52,8 +52,10 @@ export class LagTrend {
     const coveredMs = Math.min(rateWindowMs, at - (this.#firstAt ?? at))
     const noiseShare = commitIntervalMs / Math.max(commitIntervalMs, coveredMs)
     const isNoise = Math.abs(read - written) <= Math.max(written * noiseShare, noiseMinPerSecond)
-    if (sampled.trend === 'steady' && isNoise) return sampled
-    return computePace({ unread: BigInt(lag), produced: written, consumed: read })
+    const pace = computePace({ unread: BigInt(lag), produced: written, consumed: read })
+    // A difference within the noise gives a direction only if the samples show the same one.
+    const isUnconfirmed = isNoise && lag > 0 && pace.trend !== sampled.trend
+    return isUnconfirmed ? { trend: 'steady', drainedInMs: null } : pace
   }
 
   #compareSamples(written: number | null): Pace {

@@ -39,6 +39,24 @@ export const kinds = [
 
 export type Kind = (typeof kinds)[number]
 
+/**
+ * How far records get. The first three are a producer's, and the others a group's. A stage is an
+ * observation, so it holds whatever the reason is.
+ */
+export type Stage =
+  | 'not-sent'
+  | 'write-rejected'
+  | 'aborted'
+  | 'no-leader'
+  | 'not-readable'
+  | 'no-member'
+  | 'no-owner'
+  | 'requests-fail'
+  | 'not-fetched'
+  | 'not-committed'
+  | 'behind'
+  | 'keeping-up'
+
 /** An explanation that the evidence allows but doesn't prove. */
 export interface Candidate {
   readonly text: string
@@ -50,6 +68,10 @@ export interface Finding {
   readonly kind: Kind
   readonly topic: string | null
   readonly group: string | null
+  /** Absent if the finding isn't about waiting records or a producer's writes. */
+  readonly stage?: Stage
+  /** All topics that it affects, if there may be several. */
+  readonly topics?: readonly string[]
   /** States only what the evidence establishes. */
   readonly text: string
   /** What was seen. */
@@ -62,7 +84,7 @@ export interface Finding {
   readonly isNote?: boolean
 }
 
-export type ShownFinding = Omit<Finding, 'command' | 'candidates' | 'isNote'> & {
+export type ShownFinding = Omit<Finding, 'command' | 'candidates' | 'isNote' | 'topics'> & {
   readonly candidates: readonly Candidate[]
   /** Ready to paste. */
   readonly command: string

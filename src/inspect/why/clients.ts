@@ -100,7 +100,8 @@ export class Clients {
     const [latest] = all
     const joined = all.find(({ rebalanceTimeoutMs }) => rebalanceTimeoutMs >= 0)
     if (latest === undefined || joined === undefined) return latest
-    return { ...joined, connection: latest.connection, heardAt: latest.heardAt }
+    const joinedAt = Math.min(...all.map((membership) => membership.joinedAt))
+    return { ...joined, connection: latest.connection, heardAt: latest.heardAt, joinedAt }
   }
 
   /** The ids of the clients that have joined the group, or tried to. */
@@ -186,6 +187,12 @@ export function describeClient(
   const { clientId, library, libraryVersion } = client
   return `${clientId || 'a client'}${library ? ` (${`${library} ${libraryVersion}`.trim()})` : ''}`
 }
+
+const codecs = [null, 'gzip', 'Snappy', 'LZ4', 'Zstandard']
+
+/** The codec of the last batch that it fetched. Null if that wasn't compressed. */
+export const describeCodec = ({ fetchedCodec }: Connection): string | null =>
+  codecs[fetchedCodec] ?? null
 
 /** When the record at this offset was appended. −∞ if that was before the first point. */
 export function findAppendTime(ends: readonly Point[], offset: number): number {

@@ -4,23 +4,32 @@
  */
 
 import { plural, rateText } from '../../base/format.ts'
+import { groupBy } from '../../base/group-by.ts'
 import { nearest } from '../../base/nearest.ts'
 import { coordinatorPartition } from '../../protocol/names.ts'
 import { type Finding, type Kind, kinds } from './cause.ts'
 import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
 import { findExpiry } from './expiry-causes.ts'
-import { type Facts, isConsoleGroup } from './facts.ts'
+import type { Facts } from './facts.ts'
 import { buildGroupCase } from './group-case.ts'
-import { findGroupCauses } from './group-causes.ts'
+import { diagnoseGroup, type GroupDiagnosis } from './group-causes.ts'
 import { findListenerCauses } from './listener-causes.ts'
+import { listEarlierGroups } from './offset-causes.ts'
 import {
   findRefusals,
   isConnectionRefusal,
   isJoinRefusal,
+  isMembershipError,
   isProducerRefusal,
   type RefusalFinding,
 } from './refusal-causes.ts'
-import { findFullDisks, findSilence, findTopicCauses } from './topic-causes.ts'
+import {
+  findFullDisks,
+  findReplicaCauses,
+  findSilence,
+  findTopicCauses,
+  isWrittenTo,
+} from './topic-causes.ts'
 
 export interface Diagnosis {
   /** The most likely one comes first. */
@@ -38,20 +47,30 @@ export function diagnose(facts: Facts): Diagnosis {
   const clients = facts.timelines === null ? null : new Clients(facts.timelines)
   const allRefusals = clients === null ? [] : findRefusals(facts, clients)
   const refusals = allRefusals.filter(({ refusal }) => concernsAsked(refusal, facts, clients!))
+  const cases = facts.groups.map((group) => buildGroupCase(group, facts, clients))
+  // A program that has a new group ID for each run leaves empty groups behind.
+  const abandoned = new Set(cases.flatMap(listEarlierGroups))
+  const groups = cases
+    .filter(
+      ({ id, group }) =>
+        !abandoned.has(id) || group.members > 0 || id === facts.asked || (group.lag ?? 0n) > 0n,
+    )
+    .map((group) =>
+      diagnoseGroup(
+        group,
+        refusals.some(({ refusal, isNote }) => !isNote && blocksGroup(refusal, group, clients!)),
+      ),
+    )
   const found = [
     ...findListenerCauses(facts.listeners, clients),
     ...findMissing(facts, clients),
-    ...facts.topics.flatMap((topic) => findTopicCauses(topic, facts, clients)),
+    ...findReplicaCauses(facts),
+    ...mergeTopics(facts.topics.flatMap((topic) => findTopicCauses(topic, facts, clients))),
     ...findFullDisks(facts),
     ...findExpiry(facts),
     ...refusals,
     ...facts.silentGroups.map((group) => describeSilentGroup(group, facts)),
-    ...facts.groups.flatMap((group) => {
-      const isBlocked = refusals.some(
-        ({ refusal, isNote }) => !isNote && blocksGroup(refusal, group, clients!),
-      )
-      return findGroupCauses(buildGroupCase(group, facts, clients), isBlocked)
-    }),
+    ...groups.flatMap(({ findings }) => findings),
     ...findSilence(facts, clients),
   ]
   const causes = found.filter(({ isNote }) => !isNote)
@@ -60,7 +79,7 @@ export function diagnose(facts: Facts): Diagnosis {
     .filter(
       (finding) => !causes.some((cause) => cause !== finding && explains(cause, finding, clients)),
     )
-    .map((finding) => addLockedOutClient(finding, strangers))
+    .map((finding) => addLockedOutClient(finding, strangers, clients))
     .sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind))
   // An idle topic is worth a note only if nothing else is.
   const isIdle = ({ kind }: Finding) => kind === 'not-written'
@@ -70,7 +89,7 @@ export function diagnose(facts: Facts): Diagnosis {
   return {
     causes: findings.filter(({ isNote }) => !isNote),
     notes,
-    news: summarize(facts, findings, clients),
+    news: summarize(facts, findings, groups, clients),
     limits: [
       ...listLimits(facts),
       ...(facts.mayLackGroups
@@ -78,6 +97,18 @@ export function diagnose(facts: Facts): Diagnosis {
         : []),
     ],
   }
+}
+
+/** A producer's transactions are one cause in all the topics that it writes to. */
+function mergeTopics(findings: readonly Finding[]): Finding[] {
+  const keyOf = ({ kind, isNote, command, topic }: Finding) =>
+    [kind, isNote, ...(command.includes('list') ? [topic] : command)].join('\n')
+  return [...groupBy(findings, keyOf).values()].map(([first, ...others]) => {
+    if (others.length === 0) return first!
+    const topics = others.map(({ topic }) => topic!)
+    const evidence = [...first!.evidence, `It also affects ${topics.join(', ')}.`]
+    return { ...first!, topics: [first!.topic!, ...topics], evidence }
+  })
 }
 
 function concernsAsked(
@@ -113,6 +144,7 @@ function blocksGroup(
   { group, detail }: Facts['groups'][number],
   clients: Clients,
 ): boolean {
+  if (isMembershipError(refusal)) return false
   if (refusal.group === group.id) {
     // A client that can't join, or isn't a member, doesn't hold up the members.
     const isMember = detail.members.some(({ clientId }) => clientId === refusal.clientId)
@@ -135,7 +167,16 @@ const findRefusal = (finding: Finding): Refusal | undefined =>
 /** Whether `symptom` follows from `cause`, and so would only distract. */
 function explains(cause: Finding, symptom: Finding, clients: Clients | null): boolean {
   const { kind } = symptom
-  const isSameTopic = cause.topic !== null && cause.topic === symptom.topic
+  const isSameTopic =
+    symptom.topic !== null && (cause.topics ?? [cause.topic]).includes(symptom.topic)
+  const error = findRefusal(symptom)
+  if (error !== undefined && findRefusal(cause) === undefined) {
+    const isSameGroup = cause.group !== null && cause.group === error.group
+    if (isMembershipError(error))
+      return isSameGroup && ['poll-timeout', 'rebalances', 'fails-on-record'].includes(cause.kind)
+    if (error.error === 'OFFSET_OUT_OF_RANGE')
+      return cause.kind === 'deleted' || cause.kind === 'offset-out-of-range'
+  }
   const refusal = findRefusal(cause)
   if (refusal !== undefined && cause.kind !== 'throttled') {
     if (isAskedMissing(symptom)) return true
@@ -162,7 +203,7 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
       isOfGroup &&
       (kind === 'no-partition'
         ? refusal.api === 'Metadata' && cause.kind === 'refused'
-        : kind === 'no-member' && symptom.group === refusal.group)
+        : kind === 'no-member' && symptom.group === refusal.group && !isMembershipError(refusal))
     )
   }
   switch (cause.kind) {
@@ -175,6 +216,13 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
       )
     case 'no-leader':
     case 'too-few-in-sync':
+      // With several topics, the user has asked about more than one group's coordinator.
+      if (kind === 'no-coordinator')
+        return (
+          cause.kind === 'no-leader' &&
+          cause.topic === null &&
+          cause.topics!.includes('__consumer_offsets')
+        )
       return (
         isSameTopic &&
         (isNotProduced(kind) ||
@@ -197,25 +245,52 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
  * A client that is rejected before it names a topic or group may be the one that is missing. The
  * broker can't know, so both facts are reported together, with the link as a candidate.
  */
-function addLockedOutClient(finding: Finding, strangers: readonly RefusalFinding[]): Finding {
+function addLockedOutClient(
+  finding: Finding,
+  strangers: readonly RefusalFinding[],
+  clients: Clients | null,
+): Finding {
+  const hasWritten = ({ clientId }: Refusal) =>
+    clients!
+      .list('produce')
+      .some(({ topic, connection }) => topic === finding.topic && connection.clientId === clientId)
   const { kind } = finding
   const lacksConsumer = isNotConsumed(kind) || isAskedMissing(finding)
   if ((!lacksConsumer && !isNotProduced(kind)) || (finding.isNote && lacksConsumer)) return finding
-  const stranger = strangers.find(({ refusal, kind }) => {
-    if (kind !== 'refused') return false
+  if (finding.stage === 'no-owner') return finding
+  const readsOtherTopics = ({ group }: Refusal) =>
+    clients!.memberships.some(
+      (member) =>
+        member.group === group &&
+        member.topics.length > 0 &&
+        !member.topics.includes(finding.topic ?? ''),
+    )
+  const possible = strangers.filter(({ refusal, kind }) => {
+    // A request that names another topic belongs to that topic.
+    if (kind !== 'refused' || refusal.topic !== '') return false
     if (isConnectionRefusal(refusal)) return lacksConsumer ? !isProducerRefusal(refusal) : true
     return lacksConsumer
-      ? finding.kind === 'no-group' && isJoinRefusal(refusal) && refusal.group !== ''
-      : isProducerRefusal(refusal) && refusal.topic === ''
+      ? finding.kind === 'no-group' &&
+          isJoinRefusal(refusal) &&
+          refusal.group !== '' &&
+          !readsOtherTopics(refusal)
+      : isProducerRefusal(refusal) && (!finding.isNote || hasWritten(refusal))
   })
+  const stranger = possible.find(({ refusal }) => hasWritten(refusal)) ?? possible[0]
   if (stranger === undefined) return finding
   const role = lacksConsumer ? 'consumer' : 'producer'
   const { clientId, clientHost } = stranger.refusal
   return {
     ...finding,
     kind: 'refused',
-    text: stranger.text,
-    evidence: [...stranger.evidence.slice(0, 1), finding.text],
+    text: `${finding.text} ${stranger.text}`,
+    evidence: [
+      ...stranger.evidence.slice(0, 1),
+      ...possible
+        .filter((other) => other !== stranger)
+        .slice(0, 2)
+        .map(({ text }) => `Another client: ${text}`),
+    ],
     candidates: [
       {
         text: `The rejected client is the ${role} that you're missing.`,
@@ -321,36 +396,40 @@ function describeSilentGroup(group: string, { topics, brokers, timelines }: Fact
   }
 }
 
-/** Notes that leave open whether records are being consumed. */
-const doubts: readonly Kind[] = [
-  'no-coordinator',
-  'stuck',
-  'no-commits',
-  'rebalances',
-  'no-member',
-  'no-partition',
-  'no-group',
-  'refused',
-  'missing',
-  'poll-timeout',
+/** Notes that are compatible with records being consumed. Any other one leaves that open. */
+const harmless: readonly Kind[] = [
+  'not-written',
+  'behind',
+  'expiring',
+  'expired',
+  'advertised-address',
+  'too-few-in-sync',
+  'aborted',
+  'open-transaction',
 ]
 
+/** "No problems found" needs proof for every group, and each of its clauses has its own. */
 function summarize(
-  { asked, topics, groups }: Facts,
+  facts: Facts,
   findings: readonly Finding[],
+  diagnoses: readonly GroupDiagnosis[],
   clients: Clients | null,
 ): string {
-  // Records are waiting, and nothing shows progress, for example right after a broker's restart.
-  const isUnproven = ({ group, partitions }: Facts['groups'][number]) =>
-    (group.lag ?? 0n) > 0n &&
-    (clients === null
-      ? partitions.every(({ commits }) => commits.length < 2)
-      : !clients.isComplete ||
-        (group.type !== 'share' &&
-          !isConsoleGroup(group.id) &&
-          clients.listCommits(group.id).length === 0))
-  if (groups.some(isUnproven) || findings.some(({ kind }) => doubts.includes(kind)))
-    return 'No definite problem found.'
+  const { asked, topics, groups, timelines, brokers, mayLackGroups } = facts
+  const isHeld =
+    findings.some(({ kind }) => kind === 'open-transaction') &&
+    diagnoses.some(({ accounts }) => accounts.some(({ stage }) => stage === 'not-readable'))
+  const isUnseen =
+    mayLackGroups ||
+    (timelines !== null && timelines.length < brokers.filter(({ isRunning }) => isRunning).length)
+  const isProven =
+    !isHeld &&
+    !isUnseen &&
+    diagnoses.every(
+      ({ isProven, accounts }) => isProven && (asked === null || accounts.length > 0),
+    ) &&
+    findings.every(({ kind }) => harmless.includes(kind))
+  if (!isProven) return 'No definite problem found.'
   const shown = topics.filter(({ isInternal }) => !isInternal)
   if (asked === null) {
     return `No problems found in ${plural(shown.length, 'topic')} and ${plural(groups.length, 'group')}.`
@@ -366,7 +445,7 @@ function summarize(
   const markers = hasMarker
     ? " The lag that Kafka's tools show is only transaction markers or aborted records."
     : ''
-  if (findings.some(({ kind }) => kind === 'not-written')) {
+  if (!shown.every((topic) => isWrittenTo(topic, facts, clients))) {
     const isDone = groups.every(({ group }) => group.lag === 0n)
     return `No problems found: ${groupIds} ${groups.length === 1 ? 'is' : 'are'} ${isDone ? 'caught up on' : 'consuming'} ${topicNames}.${markers}`
   }

@@ -24,12 +24,13 @@ export async function explain(
     kind,
     topic,
     group,
+    stage,
     text,
     evidence,
     candidates = [],
     command,
   }: Finding): ShownFinding => ({
-    ...{ kind, topic, group, text, evidence, candidates },
+    ...{ kind, topic, group, ...(stage && { stage }), text, evidence, candidates },
     command: commandText(command, options),
   })
   return {

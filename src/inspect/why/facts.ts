@@ -5,6 +5,7 @@
 
 import type { BrokerTimeline } from '../../client/admin/timeline.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
+import type { Acl } from '../../protocol/acls.ts'
 import type { Expiry } from '../expiry.ts'
 import type { MemberEvent } from '../groups/churn.ts'
 import type { DeadLetterTopic } from '../groups/dead-letters.ts'
@@ -38,6 +39,8 @@ export interface Facts {
   /** One for each broker that responded. Null if the cluster serves none. */
   readonly timelines: readonly BrokerTimeline[] | null
   readonly quotas: readonly Quota[]
+  /** Only read if a client was denied something. */
+  readonly acls?: readonly Acl[]
   /** Only local brokers report it. */
   readonly expiry?: Expiry
 }
@@ -70,6 +73,8 @@ export interface TopicFacts {
   /** `max.message.bytes` */
   readonly bytesMax: number | null
   readonly isCompacted: boolean
+  /** `retention.ms` */
+  readonly retentionMs?: number
   readonly transactions: readonly OpenTransaction[]
   /** Whether the topic has records, and all of them belong to aborted transactions. */
   readonly hasOnlyAborted: boolean
@@ -80,6 +85,7 @@ export interface PartitionFacts {
   readonly leader: number | null
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
+  readonly start?: bigint | null
   readonly end: bigint | null
   /** The end for `read_committed`. An open transaction holds it back. */
   readonly stable: bigint | null
@@ -104,6 +110,10 @@ export interface GroupFacts {
   readonly detail: GroupDetail
   /** Only for a share group that has one. */
   readonly deadLetterTopic?: DeadLetterTopic
+  /** How many records that topic has ever had. Null if a partition is unavailable. */
+  readonly deadLetterCount?: number | null
+  /** A share group's `share.auto.offset.reset`, if it can be read. */
+  readonly shareOffsetReset?: string
   readonly partitions: readonly WatchedPartition[]
   /** When `why` first looked at the group. */
   readonly watchedSince: number

@@ -1,5 +1,7 @@
 /** A group's evidence, arranged by partition, for the functions that look for causes in it. */
+import { type Family, findFamily } from '../../client/libraries.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import { lastDeparture } from '../groups/churn.ts'
 import { countOffsets } from '../lag/compute.ts'
 import { countReverted } from '../lag/reverted.ts'
 import type { GroupPartitionView } from '../types.ts'
@@ -116,6 +118,29 @@ const isOtherConnectionOfMember = (clientId: string, group: string, clients: Cli
       member.connection.clientId === clientId &&
       isOpen(member.connection),
   )
+
+/** The library of the group's client with this id, or of its clients in general. */
+export function findGroupFamily({ id, clients }: GroupCase, clientId?: string | null): Family {
+  const connections = [
+    ...(clients?.memberships.filter(({ group }) => group === id) ?? []),
+    ...(clients?.list('resume').filter(({ name }) => name === id) ?? []),
+  ].map(({ connection }) => connection)
+  return findFamily(connections.filter((known) => clientId == null || known.clientId === clientId))
+}
+
+/** What the members subscribe to, or what the last one did. Empty without a timeline. */
+export function listSubscriptions({
+  id,
+  clients,
+  detail,
+  events,
+}: Pick<GroupCase, 'id' | 'clients' | 'detail' | 'events'>): string[] {
+  const ids =
+    detail.members.length > 0
+      ? detail.members.map((member) => member.id)
+      : [lastDeparture(events)?.memberId]
+  return [...new Set(ids.flatMap((member) => clients?.findMembership(id, member)?.topics ?? []))]
+}
 
 /** When the group's partitions were last assigned, at or before this time. −∞ if unknown. */
 export const findAssignmentTime = ({ events }: GroupFacts, before: number): number =>

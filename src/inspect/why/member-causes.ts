@@ -1,10 +1,26 @@
 /** Causes in a group's membership: members that are missing, idle, or keep leaving. */
 import { nearest } from '../../base/nearest.ts'
+import {
+  findFamily,
+  pickFor,
+  remedies,
+  sendsPollInterval,
+  settingNames,
+} from '../../client/libraries.ts'
+import { keyOf } from '../../client/topic-partition.ts'
 import { isDeparture, lastDeparture, type MemberEvent } from '../groups/churn.ts'
 import type { GroupView } from '../types.ts'
 import { type Candidate, type Finding, secondsText, timesText, waitText } from './cause.ts'
-import { describeClient, isOpen, type Membership } from './clients.ts'
-import { type GroupCase, sumWaiting } from './group-case.ts'
+import {
+  describeClient,
+  describeCodec,
+  findAppendTime,
+  isOpen,
+  type Membership,
+} from './clients.ts'
+import { selectCandidates } from './explanation.ts'
+import { findGroupFamily, type GroupCase, listSubscriptions, sumWaiting } from './group-case.ts'
+import { describeErrors } from './stages.ts'
 import { churnText, namesOf } from './why-lag.ts'
 
 /** A program that exits closes its connections within this time after it leaves. */
@@ -32,6 +48,17 @@ function listLiveDepartures({ id, events, clients, facts: { now } }: GroupCase):
 const saysPollTimeout = ({ reason }: MemberEvent): boolean =>
   /poll[ .](timeout|interval)/i.test(reason ?? '')
 
+/** aiokafka has a poll interval, but doesn't tell the broker. Some libraries have none. */
+function mayHaveMissedPoll({
+  membership: { connection, rebalanceTimeoutMs },
+  stayedMs,
+}: Departure) {
+  const family = findFamily([connection])
+  if (family === 'aiokafka') return true
+  const mayHaveInterval = sendsPollInterval(family) || family === 'other'
+  return mayHaveInterval && rebalanceTimeoutMs > 0 && stayedMs >= rebalanceTimeoutMs
+}
+
 /** A consumer leaves its group when the application doesn't poll for `max.poll.interval.ms`. */
 export function findPollTimeouts(group: GroupCase): Finding[] {
   const { id, about, detail, evidence, facts } = group
@@ -40,29 +67,35 @@ export function findPollTimeouts(group: GroupCase): Finding[] {
       saysPollTimeout(left) ||
       (left.kind === 'left' &&
         /^(not provided|it left|a static member left temporarily)?$/.test(left.reason ?? '') &&
-        left.membership.rebalanceTimeoutMs > 0 &&
-        left.stayedMs >= left.membership.rebalanceTimeoutMs),
+        mayHaveMissedPoll(left)),
   )
   const last = timeouts.at(-1)
   if (last === undefined) return []
   const { connection, rebalanceTimeoutMs } = last.membership
   const recent = timeouts.filter(
-    ({ at }) => at > last.at - Math.max(recentMs, 4 * rebalanceTimeoutMs),
+    ({ at, membership }) =>
+      membership.connection.clientId === connection.clientId &&
+      at > last.at - Math.max(recentMs, 4 * rebalanceTimeoutMs),
   )
   const isGone =
-    !connection.memberships.some(({ heardAt }) => heardAt > last.at) && isOpen(connection)
+    !connection.memberships.some(({ heardAt }) => heardAt > last.at) &&
+    isOpen(connection) &&
+    !detail.members.some(({ clientId }) => clientId === connection.clientId)
   const isRepeating = recent.length > 1 && facts.now - last.at < 2 * last.stayedMs + rebalanceMs
   const isCause = isRepeating || (isGone && detail.members.length === 0 && sumWaiting(evidence) > 0)
   const isCertain = saysPollTimeout(last)
   if (!isCause && (!isCertain || facts.now - last.at > recentMs)) return []
   const who = describeClient(connection)
-  const limit = `max.poll.interval.ms${rebalanceTimeoutMs < 0 ? '' : ` (${secondsText(rebalanceTimeoutMs)})`}`
-  const hasCommitted = evidence.some(({ commits }) =>
-    commits.some(({ at }) => at > recent[0]!.at - recent[0]!.stayedMs),
-  )
+  const family = findFamily([connection])
+  const isLimitKnown = sendsPollInterval(family) && rebalanceTimeoutMs >= 0
+  const limit = `${pickFor(family, settingNames.pollInterval)}${isLimitKnown ? ` (${secondsText(rebalanceTimeoutMs)})` : ''}`
+  const remedy = pickFor(family, remedies.pollInTime)
+  const hasCommitted = group
+    .clients!.listCommits(id)
+    .some(({ lastAt }) => lastAt > recent[0]!.at - recent[0]!.stayedMs)
   const slow: Candidate = {
     text: `Processing takes longer than ${limit}, or hangs, so the client leaves the group.`,
-    check: "The client's log mentions the poll interval. Raise it, or lower max.poll.records.",
+    check: `The client's log mentions the poll interval. ${remedy}`,
   }
   const unsubscribes: Candidate = {
     text: 'The application unsubscribes.',
@@ -74,10 +107,7 @@ export function findPollTimeouts(group: GroupCase): Finding[] {
       kind: 'poll-timeout',
       text: isCertain
         ? `A member of group ${id} left because it didn't poll within ${limit}.`
-        : `A member of group ${id} ${isRepeating ? 'keeps leaving' : 'left'} while its process is still running, each time after more than ${limit}.`.replace(
-            isRepeating ? '' : ' each time',
-            '',
-          ),
+        : `A member of group ${id} ${isRepeating ? 'keeps leaving' : 'left'} without closing its connection${isLimitKnown ? `, after more than ${limit} in the group` : ''}.`,
       evidence: [
         `${who} left ${timesText(recent.length)}, ${recent
           .slice(-3)
@@ -88,9 +118,7 @@ export function findPollTimeouts(group: GroupCase): Finding[] {
         ...(hasCommitted
           ? []
           : [`The group committed nothing in that time. ${waitText(sumWaiting(evidence))}.`]),
-        ...(isCertain
-          ? ['Speed up the handler, lower max.poll.records, or raise max.poll.interval.ms.']
-          : []),
+        ...(isCertain ? [remedy] : []),
       ],
       candidates: isCertain ? [] : [slow, unsubscribes],
       command: group.showHistory,
@@ -115,12 +143,12 @@ export function findMissedHeartbeats(group: GroupCase): Finding[] {
       kind: 'rebalances',
       text: `The broker keeps removing members from group ${id} because they miss their heartbeats.`,
       evidence: [
-        `${describeClient(last.membership.connection)} was still connected when it was removed: ${last.reason}. This happened ${timesText(removals.length)}, most recently ${secondsText(facts.now - last.at)} ago.`,
+        `${describeClient(last.membership.connection)} was still connected when it was removed: ${last.reason}. This happened to the group's members ${timesText(removals.length)}, most recently ${secondsText(facts.now - last.at)} ago.`,
       ],
       candidates: [
         {
-          text: 'The handler takes longer than the session timeout and blocks heartbeats, as in KafkaJS.',
-          check: 'Time the handler. Raise the session timeout, or send heartbeats while it runs.',
+          text: 'The handler takes longer than the session timeout and blocks heartbeats, as it can in KafkaJS and aiokafka.',
+          check: `Time the handler. Raise ${pickFor(findFamily([last.membership.connection]), settingNames.sessionTimeout)}, or let heartbeats through while it runs.`,
         },
         {
           text: 'The whole process stalls, in a debugger, a GC pause or a blocked event loop.',
@@ -135,17 +163,76 @@ export function findMissedHeartbeats(group: GroupCase): Finding[] {
 export const isRebalancing = ({ state }: GroupView): boolean =>
   ['PreparingRebalance', 'CompletingRebalance', 'Assigning'].includes(state)
 
+/** A job that runs now and then empties its group each time, having committed what was there. */
+function runsInBatches({ events, evidence, facts: { now } }: GroupCase): boolean {
+  const ends = events.filter(({ kind }) => kind === 'emptied').slice(-3)
+  if (ends.length < 2 || events.some(({ kind, at }) => kind === 'timed-out' && at >= ends[0]!.at))
+    return false
+  const periodMs = (ends.at(-1)!.at - ends[0]!.at) / (ends.length - 1)
+  if (periodMs < rebalanceMs || now - ends.at(-1)!.at > 2 * periodMs) return false
+  const [before, last] = ends.slice(-2) as [MemberEvent, MemberEvent]
+  return (
+    evidence.some(({ commits }) => commits.some(({ at }) => at > before.at)) &&
+    evidence.every(
+      ({ ends: appends, nextOffset, waiting }) =>
+        waiting === 0 || findAppendTime(appends, nextOffset) > (before.at + last.at) / 2,
+    )
+  )
+}
+
+/** A cooperative assignor takes a second round after each change of members. */
+const loopRoundsMin = 4
+
+/** Rebalances that no change of members accounts for. */
+function findRejoinLoop(group: GroupCase): Finding[] {
+  const { id, about, events, facts } = group
+  const recent = events.filter(({ at }) => at > facts.now - recentMs)
+  const changed = recent.findLastIndex((event) => event.kind === 'joined' || isDeparture(event))
+  const since = recent.slice(changed + 1)
+  const rounds = since.filter(({ kind }) => kind === 'assigned')
+  if (rounds.length <= loopRoundsMin) return []
+  const [first, last] = [rounds[0]!, rounds.at(-1)!]
+  const cycleMs = (last.at - first.at) / (rounds.length - 1)
+  if (last.at - first.at < rebalanceMs || facts.now - last.at > Math.max(rebalanceMs, 3 * cycleMs))
+    return []
+  const reason = since.findLast(({ kind }) => kind === 'rebalance-began')?.reason
+  const family = findGroupFamily(group)
+  return [
+    {
+      ...about,
+      kind: 'rebalances',
+      text: `Group ${id} rebalanced ${rounds.length} times in the last ${secondsText(facts.now - first.at)}, although its members stayed the same.`,
+      evidence: reason ? [`The last reason was: ${reason}.`] : [],
+      candidates: [
+        {
+          text: 'The application keeps ending its session and joining again.',
+          check: pickFor(family, remedies.stayInGroup),
+        },
+        {
+          text: 'Its subscription keeps changing, or the topics that match its pattern do.',
+          check: 'The timeline shows the reason for each rebalance.',
+        },
+      ],
+      command: group.showHistory,
+    },
+  ]
+}
+
 export function findRebalances(group: GroupCase): Finding[] {
   const { id, about, detail, events, clients, facts } = group
   const { churn } = detail
   const command = group.showHistory
   if (churn !== null) {
     const { removedBecause } = churn
-    const evidence =
-      removedBecause === null ? [] : [`The broker removed a member: ${removedBecause}.`]
+    const evidence = [
+      ...(removedBecause === null ? [] : [`The broker removed a member: ${removedBecause}.`]),
+      ...describeErrors(group),
+    ]
     const text = `Group ${id}${churnText(churn).slice('It'.length)}`
-    return [{ ...about, kind: 'rebalances', text, evidence, command }]
+    return [{ ...about, kind: 'rebalances', text, evidence, command, isNote: runsInBatches(group) }]
   }
+  const loop = findRejoinLoop(group)
+  if (loop.length > 0) return loop
   if (!isRebalancing(group.group) || detail.members.length === 0) return []
   const settled = events.findLastIndex(({ kind }) => kind === 'assigned' || kind === 'emptied')
   const began = events.slice(settled + 1).find(({ kind }) => kind === 'rebalance-began')
@@ -163,7 +250,7 @@ export function findRebalances(group: GroupCase): Finding[] {
         refusal.times.filter((at) => at > since).length > 1,
     )
     return isTold
-      ? `${describeClient(connection)} is sending heartbeats, but hasn't rejoined, which it does when the application polls.`
+      ? `${describeClient(connection)} is sending heartbeats, but hasn't rejoined. Its handler or a rebalance callback may be busy.`
       : []
   })
   return [
@@ -171,7 +258,7 @@ export function findRebalances(group: GroupCase): Finding[] {
       ...about,
       kind: 'rebalances',
       text: `Group ${id} has been rebalancing for ${began ? '' : 'at least '}${secondsText(facts.now - since)}.`,
-      evidence: [...late, 'Consumption resumes once every member has rejoined or timed out.'],
+      evidence: [...late, 'The rebalance ends once every member has rejoined or timed out.'],
       command,
       isNote: facts.now - since < rebalanceMs,
     },
@@ -183,6 +270,10 @@ export function findNoMember(group: GroupCase): Finding[] {
   if (detail.members.length > 0 || group.manualClients.length > 0) return []
   const lag = group.group.lag ?? 0n
   if (lag === 0n && facts.asked === null) return []
+  const missing = findMissingSubscriptions(group)
+  if (missing.length > 0) return missing
+  const isBatchJob = runsInBatches(group)
+  const exit = observeLastMember(group)
   // Without a timeline, only a moving offset reveals a consumer that uses assign().
   if (clients === null && evidence.some(({ commits }) => commits.length > 1)) return []
   const { topics } = group.group
@@ -200,6 +291,7 @@ export function findNoMember(group: GroupCase): Finding[] {
     {
       ...about,
       kind: 'no-member',
+      stage: 'no-member',
       text: `Group ${id} has no active members.`,
       evidence: [
         ...(lag === 0n ? [] : [`${waitText(lag, ` in ${behind.join(', ')}`)}.`]),
@@ -208,6 +300,9 @@ export function findNoMember(group: GroupCase): Finding[] {
           : [
               `The last member, ${last.name}, ${last.kind === 'left' ? 'left' : 'was removed'} ${secondsText(facts.now - last.at)} ago.`,
             ]),
+        ...exit.evidence,
+        ...describeErrors(group),
+        ...(isBatchJob ? ['It has come and gone before, like a job that runs periodically.'] : []),
         ...(others.length === 0
           ? []
           : [
@@ -217,8 +312,81 @@ export function findNoMember(group: GroupCase): Finding[] {
           ? ["It has never had one. A consumer that uses assign() doesn't appear as a member."]
           : []),
       ],
+      candidates: isBatchJob ? [] : exit.candidates,
       command: group.showHistory,
-      isNote: mayBeManual && lag === 0n,
+      isNote: isBatchJob || (mayBeManual && lag === 0n),
+    },
+  ]
+}
+
+/** What the last member fetched and didn't commit. The group may have no offsets to show it. */
+function observeLastMember(group: GroupCase): { evidence: string[]; candidates: Candidate[] } {
+  const { id, clients, events, evidence: partitions } = group
+  const last = lastDeparture(events)
+  const membership = clients?.findMembership(id, last?.memberId)
+  if (last === undefined || membership === undefined) return { evidence: [], candidates: [] }
+  const resumed = clients!.list('resume').filter(({ name }) => name === id)
+  const [unfinished] = [...new Map(resumed.map((at) => [keyOf(at), at])).values()].flatMap((at) => {
+    const known = partitions.find((partition) => keyOf(partition) === keyOf(at))
+    const next = known?.committed == null ? 0 : known.nextOffset
+    return clients!.listFetchers(id, at).flatMap(({ isCertain, connection, steps }) => {
+      const own = steps.filter(
+        ({ from, to, firstAt }) =>
+          to > Math.max(from, next) && firstAt >= membership.joinedAt && firstAt <= last.at,
+      )
+      const isOwn = isCertain && connection.clientId === membership.connection.clientId
+      return isOwn && own.length > 0
+        ? { at, connection, from: Math.max(next, own[0]!.from), to: own.at(-1)!.to - 1 }
+        : []
+    })
+  })
+  if (unfinished === undefined) return { evidence: [], candidates: [] }
+  const { at, connection, from, to } = unfinished
+  const codec = describeCodec(connection)
+  const signs = { isCompressed: codec !== null, hasCommitted: clients!.listCommits(id).length > 0 }
+  return {
+    evidence: [
+      `It had fetched offsets ${from} to ${to} of ${namesOf([at])}, which the group hasn't committed.`,
+    ],
+    candidates: selectCandidates(signs, [
+      {
+        requires: ['isCompressed'],
+        text: `The client can't decompress ${codec}, which the last batch that it fetched uses.`,
+        check: 'Its log names the codec. Some libraries need an extra package for it.',
+      },
+      {
+        text: `It failed on the record at offset ${from} or a later one.`,
+        check: 'Its log ends with an error from the handler or the deserializer.',
+      },
+      {
+        refutedBy: ['hasCommitted'],
+        text: 'It never commits, or exits before its first commit.',
+        check: pickFor(findFamily([membership.connection]), remedies.commit),
+      },
+      { text: 'It was stopped before it had finished.', check: 'Start it again.' },
+    ]),
+  }
+}
+
+function findMissingSubscriptions(group: GroupCase): Finding[] {
+  const { id, about, detail, facts } = group
+  const missing = listSubscriptions(group).filter(
+    (topic) => !facts.topicNames.includes(topic) && !topic.startsWith('^'),
+  )
+  if (missing.length === 0) return []
+  const similar = nearest(missing[0]!, facts.topicNames)
+  const isEmpty = detail.members.length === 0
+  const who = isEmpty
+    ? `Group ${id} has no active members. Its last one subscribed`
+    : `Group ${id} subscribes`
+  return [
+    {
+      ...about,
+      kind: 'no-partition',
+      ...(isEmpty && { stage: 'no-member' }),
+      text: `${who} to ${missing.join(', ')}, which ${missing.length === 1 ? "doesn't" : "don't"} exist${similar === null ? '.' : `; did you mean ${similar}?`}`,
+      evidence: describeErrors(group),
+      command: ['topics', '--list'],
     },
   ]
 }
@@ -250,32 +418,11 @@ export function findDisconnected({
   ]
 }
 
-export function findIdleMembers({
-  id,
-  about,
-  group,
-  detail,
-  facts,
-  clients,
-  events,
-  showHistory,
-}: GroupCase): Finding[] {
+export function findIdleMembers(groupCase: GroupCase): Finding[] {
+  const { id, about, group, detail, facts, clients, events, showHistory } = groupCase
   const { members } = detail
-  const missing = [
-    ...new Set(members.flatMap((member) => clients?.findMembership(id, member.id)?.topics ?? [])),
-  ].filter((topic) => !facts.topicNames.includes(topic))
-  if (missing.length > 0) {
-    const similar = nearest(missing[0]!, facts.topicNames)
-    return [
-      {
-        ...about,
-        kind: 'no-partition',
-        text: `Group ${id} subscribes to ${missing.join(', ')}, which ${missing.length === 1 ? "doesn't" : "don't"} exist${similar === null ? '.' : `; did you mean ${similar}?`}`,
-        evidence: [],
-        command: ['topics', '--list'],
-      },
-    ]
-  }
+  const missing = members.length === 0 ? [] : findMissingSubscriptions(groupCase)
+  if (missing.length > 0) return missing
   const idle = members.filter(({ assigned }) => assigned.length === 0)
   const busy = members.filter(({ assigned }) => assigned.length > 0)
   // Incremental protocols take a heartbeat or a second round to give a new member its partitions.
@@ -312,7 +459,7 @@ export function findIdleMembers({
     {
       ...about,
       kind: 'no-partition',
-      text: `No partitions are assigned to ${idle.map(({ clientId }) => clientId).join(', ')}: other members of group ${id} own them all.`,
+      text: `No partitions are assigned to ${idle.map(({ clientId }) => clientId).join(', ')}: only other members of group ${id} have any.`,
       evidence: busy.map(
         ({ clientId, host, assigned }) => `${clientId} on ${host} owns ${namesOf(assigned)}.`,
       ),

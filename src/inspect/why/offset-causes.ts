@@ -1,9 +1,10 @@
 /** Checks a group's offsets against the log and against its current assignment. */
 import { groupBy } from '../../base/group-by.ts'
+import { pickFor, remedies } from '../../client/libraries.ts'
 import type { GroupView } from '../types.ts'
-import { type Finding, recordsText, waitText } from './cause.ts'
-import { describeClient } from './clients.ts'
-import { countRecords, type GroupCase, type PartitionCase } from './group-case.ts'
+import { type Finding, recordsText, secondsText, waitText } from './cause.ts'
+import { describeClient, isOpen } from './clients.ts'
+import { countRecords, findGroupFamily, type GroupCase, type PartitionCase } from './group-case.ts'
 import { namesOf } from './why-lag.ts'
 
 export const isPastEnd = ({ committed, end }: PartitionCase): boolean =>
@@ -52,7 +53,53 @@ export function findOutOfRange(group: GroupCase): Finding[] {
       command: resetToEarliest(group.group, topic),
     })
   }
-  return findings
+  return findings.length > 0 ? findings : findJumps(group)
+}
+
+const jumpMs = 5 * 60_000
+
+/** After a reset, the offsets look healthy again, and only the fetches show what was skipped. */
+function findJumps({ id, about, evidence, clients, facts }: GroupCase): Finding[] {
+  const jumps = evidence.flatMap((at) => {
+    const steps = at.fetchers.flatMap((fetcher) => fetcher.steps)
+    const resumes = (clients?.list('resume', at) ?? []).flatMap(({ name, steps }) =>
+      name === id ? steps : [],
+    )
+    const [resume] = resumes.sort((a, b) => a.firstAt - b.firstAt)
+    let reached = resume?.from ?? -1
+    return steps
+      .sort((a, b) => a.firstAt - b.firstAt)
+      .flatMap(({ from, to, firstAt }) => {
+        const skipped = reached
+        reached = Math.max(reached, to)
+        const isReset = clients!.refusals.some(
+          (refusal) =>
+            refusal.error === 'OFFSET_OUT_OF_RANGE' &&
+            refusal.topic === at.topic &&
+            refusal.firstAt <= firstAt &&
+            at.fetchers.some(({ connection }) => connection.clientId === refusal.clientId),
+        )
+        const isLost = skipped >= 0 && from > skipped && skipped < (at.start ?? 0n)
+        return isLost && isReset && facts.now - firstAt < jumpMs
+          ? { at, skipped, from, firstAt }
+          : []
+      })
+  })
+  const last = jumps.sort((a, b) => a.firstAt - b.firstAt).at(-1)
+  if (last === undefined) return []
+  const { at, skipped, from, firstAt } = last
+  return [
+    {
+      ...about,
+      kind: 'deleted',
+      text: `Group ${id} skipped offsets ${skipped} to ${from - 1} of ${namesOf([at])}, ${secondsText(facts.now - firstAt)} ago.`,
+      evidence: [
+        `Its consumer got OFFSET_OUT_OF_RANGE and continued at offset ${from}. The log now starts at ${at.start}.`,
+        "Deleted records can't be recovered. If retention deleted them, increase retention.ms or retention.bytes.",
+      ],
+      command: ['configs', '--describe', '--entity-type', 'topics', '--entity-name', at.topic],
+    },
+  ]
 }
 
 /** What the consumer did about it shows its `auto.offset.reset`. */
@@ -68,7 +115,7 @@ function describeReset({ clients }: GroupCase, at: PartitionCase): string[] {
   const who = describeClient(refusal.connection ?? refusal)
   return [
     next === undefined
-      ? `${who} got OFFSET_OUT_OF_RANGE and hasn't fetched from the partition since, as with auto.offset.reset=error or none.`
+      ? `${who} got OFFSET_OUT_OF_RANGE and hasn't fetched from the partition since. It may be configured not to reset its offset.`
       : `${who} got OFFSET_OUT_OF_RANGE and continued at offset ${next.from}.`,
   ]
 }
@@ -97,7 +144,8 @@ export function findUnsubscribed({
         ...about,
         topic,
         kind: 'unsubscribed',
-        text: `Group ${id} has offsets for ${topic}, but no member subscribes to it.`,
+        stage: 'no-owner',
+        text: `Group ${id} has offsets for ${topic}, but ${subscribed.length === 0 ? 'none of its partitions is assigned to a member' : 'no member subscribes to it'}.`,
         evidence: [
           `Its members consume ${read.join(', ')}. ${waitText(lag, ` in ${topic}`)}, which counts as lag.`,
           `If the group no longer needs ${topic}, delete those offsets:`,
@@ -130,6 +178,27 @@ function findFirstFetch({ id, clients, facts }: GroupCase, at: PartitionCase): n
   return offsets.length === 0 ? 0 : Math.min(...offsets)
 }
 
+/** The groups that a member's client ID has used and abandoned, if there is a series of them. */
+export function listEarlierGroups({ id, clients, detail, readsSince }: GroupCase): string[] {
+  const own = detail.members.flatMap((member) => clients?.findMembership(id, member.id) ?? [])
+  const others = (clients?.memberships ?? []).filter(
+    ({ group, connection, topics }) =>
+      group !== id &&
+      own.some(
+        (member) =>
+          // The Java client's default ID contains the group's.
+          member.connection.clientId.replace(id, '') === connection.clientId.replace(group, '') &&
+          member.topics.some((topic) => topics.includes(topic)),
+      ),
+  )
+  const earlier = [...groupBy(others, ({ group }) => group)].flatMap(([group, members]) =>
+    members.every(({ connection, heardAt }) => !isOpen(connection) && heardAt < (readsSince ?? 0))
+      ? group
+      : [],
+  )
+  return earlier.length > 1 ? earlier : []
+}
+
 /** For how long a skip is worth a note, once the group gets newer records. */
 const startNoteMs = 2 * 60_000
 
@@ -152,16 +221,29 @@ export function findStartAtEnd(group: GroupCase): Finding[] {
   if (hasRecords && (facts.asked === null || isOld)) return []
   const count = skips.reduce((sum, skip) => sum + skip.count, 0)
   const first = skips[0]!
+  const remedy = pickFor(findGroupFamily(group, first.clientId), remedies.startAtEarliest)
+  const earlier = listEarlierGroups(group)
+  // Compaction and transaction markers leave offsets without a record.
+  const isExact = skips.every(
+    (at) =>
+      !facts.topics.some(({ name, isCompacted }) => name === at.topic && isCompacted) &&
+      !group.clients!.list('produce', at).some(({ connection }) => connection.transactionalId),
+  )
   return [
     {
       ...about,
       kind: 'started-at-end',
-      text: `Group ${id} started ${hasRecords ? 'in the middle' : 'at the end'} of ${namesOf(skips)} and skipped the ${recordsText(count)} already there.`,
+      text: `Group ${id} started ${hasRecords ? 'in the middle' : 'at the end'} of ${namesOf(skips)} and skipped ${isExact ? 'the' : 'up to'} ${recordsText(count)} already there.`,
       evidence: [
         `It had no committed offset, and its first fetch from ${first.topic} ${first.partition} was at offset ${first.firstFetch}.${hasRecords ? ' It has been getting newer records since.' : ''}`,
-        'A group without committed offsets starts at the end by default (auto.offset.reset=latest). To consume the earlier records, stop its members and run:',
+        earlier.length > 0
+          ? `Clients like this one were in ${earlier.length} other groups before, such as ${earlier.at(-1)}. If each run has a new group ID, use a fixed one, or start at the beginning. ${remedy}`
+          : `A new group can start at the beginning instead. ${remedy} For this one to consume the earlier records, stop its members and run:`,
       ],
-      command: resetToEarliest(group.group, first.topic),
+      command:
+        earlier.length > 0
+          ? ['consumer-groups', '--list']
+          : resetToEarliest(group.group, first.topic),
       isNote: hasRecords,
     },
   ]

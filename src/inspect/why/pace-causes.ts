@@ -2,24 +2,18 @@
  * Compares how fast a group consumes with how fast records are produced. Lag rises between any two
  * commits, so it's measured only at the moments when a member commits.
  */
-import { plural, rateText } from '../../base/format.ts'
+import { countText, plural, rateText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
+import { findFamily, pickFor, settingNames } from '../../client/libraries.ts'
 import { type Finding, secondsText, waitText } from './cause.ts'
-import {
-  findAssignmentTime,
-  findOffset,
-  type GroupCase,
-  type PartitionCase,
-  sumWaiting,
-} from './group-case.ts'
+import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
+import { findEnd, findPosition, lagMinSeconds, measureGrowth } from './progress.ts'
 
 const windowMs = 30_000
 const spanMinMs = 8000
 /** A member is too slow if it consumes less than this share of what is produced. */
 const slowShare = 0.9
 const slowWatchedShare = 0.6
-/** Lag that is worth fewer seconds of production is just records in flight. */
-const lagMinSeconds = 3
 /** A backlog that takes less time to consume isn't worth mentioning. */
 const backlogMinSeconds = 10
 const hotShare = 0.8
@@ -33,16 +27,6 @@ type Pace = Rates & {
   /** At the last commit. */
   readonly lag: number
   readonly isFallingBehind: boolean
-}
-
-const findEnd = ({ ends, end }: PartitionCase, at: number): number =>
-  findOffset(ends, at) ?? Number(end)
-
-function findPosition({ commits, fetchers, end, lag }: PartitionCase, at: number): number {
-  const [first] = commits
-  if (first === undefined) return Number(end) - Number(lag)
-  if (first.at <= at) return findOffset(commits, at)!
-  return Math.min(first.offset, ...fetchers.flatMap(({ steps }) => steps[0]?.from ?? []))
 }
 
 function measureRates(partitions: readonly PartitionCase[], from: number, to: number): Rates {
@@ -115,15 +99,18 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
       {
         ...about,
         kind: 'too-slow',
-        text: `${isWhole ? `Group ${id}` : `In group ${id}, ${names}`} is consuming ${rateText(read)}, but producers are writing ${rateText(written)}.`,
+        stage: 'behind',
+        text: `${isWhole ? `Group ${id}` : `In group ${id}, ${names}`} is consuming ${rateText(read)}, but producers are writing ${rateText(written)}${isWhole ? '' : ' to its partitions'}.`,
         evidence: [
-          `The lag has grown from commit to commit for ${secondsText(slow[0]!.to - slow[0]!.from)}. ${waitText(waiting)}.`,
+          `The lag has grown over the last ${secondsText(slow[0]!.to - slow[0]!.from)}. ${waitText(waiting)}.`,
           adviseOnPace(group, known, slow[0]!),
         ],
         command,
       },
     ]
   }
+  const growing = findGrowth(group, known)
+  if (growing.length > 0) return growing
   if (!paces.some(({ lag, read }) => lag > Math.max(1, read) * backlogMinSeconds)) return []
   const { read, written } = sumRates(paces)
   const rates = `${rateText(read)} consumed, ${rateText(written)} produced`
@@ -131,6 +118,7 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
     {
       ...about,
       kind: 'behind',
+      stage: 'behind',
       text:
         read * slowShare > written
           ? `Group ${id} is catching up: ${rates}. Estimated time remaining: ${secondsText((1000 * waiting) / (read - written))}.`
@@ -142,11 +130,37 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
   ]
 }
 
+/** Unlike the rates, this doesn't need a member to keep its partitions. */
+export function findGrowth(group: GroupCase, partitions: readonly PartitionCase[]): Finding[] {
+  const { id, about } = group
+  const growth = measureGrowth(group, partitions)
+  const waiting = sumWaiting(partitions)
+  if (growth?.direction !== 'growing' || waiting <= growth.from) return []
+  return [
+    {
+      ...about,
+      kind: 'too-slow',
+      stage: 'behind',
+      text: `Group ${id} is committing records more slowly than they arrive.`,
+      evidence: [
+        `Its lag has grown from about ${countText(growth.from)} to ${countText(waiting)} in ${secondsText(growth.overMs)}.`,
+      ],
+      command: ['consumer-groups', '--describe', '--group', id, '--watch'],
+    },
+  ]
+}
+
 function adviseOnPace(
-  { detail }: GroupCase,
+  group: GroupCase,
   partitions: readonly PartitionCase[],
-  { from, to }: Pace,
+  { from, to, partitions: [owned] }: Pace,
 ): string {
+  const { detail } = group
+  const limits = owned!.fetchers.at(-1)?.connection
+  if (limits !== undefined && limits.fetchMinBytes > 1 && limits.fetchMaxWaitMs >= spanMinMs / 2) {
+    const names = pickFor(findFamily([limits]), settingNames.fetchLimits)
+    return `Its fetches may wait up to ${secondsText(limits.fetchMaxWaitMs)} for more data. Try lowering ${names}.`
+  }
   const rates = partitions.map((at) => ({ at, written: measureRates([at], from, to).written }))
   const { at, written } = rates.reduce((a, b) => (b.written > a.written ? b : a))
   const siblings = rates.filter((rate) => rate.at.topic === at.topic)
@@ -157,5 +171,5 @@ function adviseOnPace(
   const members = Math.max(1, detail.members.length)
   return members < partitions.length
     ? `Adding consumers would help: it has ${plural(members, 'member')} for ${plural(partitions.length, 'partition')}.`
-    : "Adding consumers won't help, because every partition already has its own. Add partitions or speed up processing."
+    : "Adding consumers won't help, because it has at least as many members as partitions. Add partitions or speed up processing."
 }

@@ -1,6 +1,7 @@
 /** Asks a cluster for everything that can explain why no records arrive. */
 
 import { nearest } from '../../base/nearest.ts'
+import { describeAcls } from '../../client/admin/acls.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
@@ -14,12 +15,14 @@ import { listTopics } from '../../client/admin/topics.ts'
 import { describeProducers, listTransactions } from '../../client/admin/transactions.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import { everyAcl } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { readExpiry } from '../expiry.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
 import { readReverted } from '../lag/reverted.ts'
 import type { LogOffsets } from '../watch/group-samples.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
+import { Clients } from './clients.ts'
 import {
   type BrokerFacts,
   type Facts,
@@ -29,6 +32,7 @@ import {
   type Quota,
   type TopicFacts,
 } from './facts.ts'
+import { listSubscriptions } from './group-case.ts'
 import { measureGroups } from './measure-groups.ts'
 
 const timeoutMs = 4000
@@ -116,6 +120,16 @@ export async function readFacts(
   }
   const counts = new Map(described.map(({ name, partitions }) => [name, partitions.length]))
   const countPartitions = (topic: string) => counts.get(topic) ?? 0
+  const countWritten = async (topic: string) => {
+    const all = Array.from({ length: countPartitions(topic) }, (_, partition) => ({
+      topic,
+      partition,
+    }))
+    const ends = [...(await offsets(all, 'latest')).values()]
+    return ends.length < all.length
+      ? null
+      : ends.reduce((sum, { offset }) => sum + Number(offset), 0)
+  }
   const isTopic = asked !== null && names.includes(asked)
   const isGroup = asked !== null && listings.some(({ groupId }) => groupId === asked)
   const wantedGroups = listings.filter(
@@ -147,7 +161,8 @@ export async function readFacts(
     countPartitions,
     readLogs,
   })
-  const ofGroups = new Set(groups.flatMap(({ group }) => group.topics))
+  const subscribed = hasTimeline && isGroup ? await readSubscriptions(cluster, groups) : []
+  const ofGroups = new Set([...groups.flatMap(({ group }) => group.topics), ...subscribed])
   const relevant = described.filter(
     ({ name, isInternal }) =>
       isInternal || asked === null || name === asked || (isGroup && ofGroups.has(name)),
@@ -179,6 +194,9 @@ export async function readFacts(
   const isThrottled = found?.timelines.some(({ refusals }) =>
     refusals.some(({ throttledMs }) => throttledMs > 0),
   )
+  const isDenied = found?.timelines.some(({ refusals }) =>
+    refusals.some(({ error }) => error.endsWith('AUTHORIZATION_FAILED')),
+  )
   return {
     now: clock.now(),
     asked,
@@ -190,20 +208,55 @@ export async function readFacts(
     listeners,
     topicNames: names,
     topics,
-    groups: await Promise.all(groups.map((group) => withDeadLetterTopic(cluster, group))),
+    groups: await Promise.all(
+      groups.map((group) => withShareConfigs(cluster, group, countWritten)),
+    ),
     otherGroups: others.groups.map(({ group }) => group),
     silentGroups: measured.silent,
     ...(errors.length > 0 && { mayLackGroups: true }),
     timelines: found?.timelines ?? null,
     ...(expiry !== null && { expiry }),
     quotas: isThrottled ? await readQuotas(cluster) : [],
+    ...(isDenied && { acls: await orEmpty(() => describeAcls(cluster, everyAcl)) }),
   }
 }
 
-async function withDeadLetterTopic(cluster: Cluster, facts: GroupFacts): Promise<GroupFacts> {
-  if (facts.group.type !== 'share') return facts
-  const deadLetterTopic = await readDeadLetterTopic(cluster, facts.group.id)
-  return deadLetterTopic === null ? facts : { ...facts, deadLetterTopic }
+/** A group without offsets or an assignment has no topics, but its members have asked for some. */
+async function readSubscriptions(
+  cluster: Cluster,
+  groups: readonly GroupFacts[],
+): Promise<string[]> {
+  const clients = new Clients((await describeTimelines(cluster, { topics: [] }))?.timelines ?? [])
+  return groups.flatMap((group) => listSubscriptions({ ...group, id: group.group.id, clients }))
+}
+
+async function withShareConfigs(
+  cluster: Cluster,
+  facts: GroupFacts,
+  countWritten: (topic: string) => Promise<number | null>,
+): Promise<GroupFacts> {
+  const { type, id } = facts.group
+  if (type !== 'share') return facts
+  const names = ['share.auto.offset.reset']
+  const [deadLetterTopic, [configs]] = await Promise.all([
+    readDeadLetterTopic(cluster, id),
+    orEmpty(async () => [
+      ...(
+        await describeConfigs(cluster, [{ type: 'group', name: id }], { timeoutMs, names })
+      ).values(),
+    ]),
+  ])
+  const shareOffsetReset = configs?.ok
+    ? configs.value.find(({ name }) => name === names[0])?.value
+    : null
+  return {
+    ...facts,
+    ...(deadLetterTopic !== null && {
+      deadLetterTopic,
+      deadLetterCount: await countWritten(deadLetterTopic.name),
+    }),
+    ...(shareOffsetReset && { shareOffsetReset }),
+  }
 }
 
 type Offsets = (
@@ -251,6 +304,7 @@ async function topicFacts(
       inSyncMin: Number(config('min.insync.replicas') ?? 1),
       bytesMax: bytesMax === undefined ? null : Number(bytesMax),
       isCompacted: config('cleanup.policy')?.includes('compact') ?? false,
+      retentionMs: Number(config('retention.ms') ?? -1),
       hasOnlyAborted: logs.length > 0 && logs.every((log) => aborted.has(keyOf(log))),
       transactions: transactions.filter(({ topic }) => topic === name),
       partitions: described.map(({ partition, leader, replicas, isr }) => {
@@ -261,6 +315,7 @@ async function topicFacts(
           leader,
           replicas,
           isr,
+          start: starts.get(key)?.offset ?? null,
           end: ends.get(key)?.offset ?? null,
           stable: stable.get(key)?.offset ?? null,
           writtenAt: time < 0n ? null : Number(time),
@@ -297,7 +352,7 @@ async function readConfigs(
   topics: readonly TopicDescription[],
 ): Promise<Map<string, Map<string, string | null>>> {
   const resources = topics.map(({ name }) => ({ type: 'topic' as const, name }))
-  const names = ['min.insync.replicas', 'max.message.bytes', 'cleanup.policy']
+  const names = ['min.insync.replicas', 'max.message.bytes', 'cleanup.policy', 'retention.ms']
   const found = await describeConfigs(cluster, resources, { timeoutMs, names })
   return new Map(
     [...found].flatMap(([{ name }, result]) =>

@@ -1,9 +1,13 @@
 /** Explains the errors that brokers have sent to clients, unless those have succeeded since. */
 import { bytesText, plural, timeText } from '../../base/format.ts'
 import { nearest } from '../../base/nearest.ts'
+import { findFamily, pickFor, remedies, settingNames } from '../../client/libraries.ts'
+import { isDeparture } from '../groups/churn.ts'
+import { explainDenial } from './acl-causes.ts'
 import { alterTopic, type Candidate, type Finding, secondsText, timesText } from './cause.ts'
-import { type Clients, describeClient, type Refusal } from './clients.ts'
+import { type Clients, describeClient, isOpen, type Refusal } from './clients.ts'
 import type { Facts, Quota } from './facts.ts'
+import { routineErrors } from './stages.ts'
 
 export type RefusalFinding = Finding & { readonly refusal: Refusal }
 
@@ -16,6 +20,8 @@ type Explained = {
   readonly isFinal?: boolean
   /** The cluster has changed, so the same request wouldn't fail for this reason now. */
   readonly isResolved?: boolean
+  /** Nothing shows that the error holds anything up. */
+  readonly isNote?: boolean
 }
 
 const recentMs = 5 * 60_000
@@ -23,7 +29,9 @@ const recentMs = 5 * 60_000
 const ongoingMs = 60_000
 const throttledMinMs = 1000
 /** An error that clients retry, such as for a new leader, is a cause only if it persists. */
-const persistent = { count: 5, forMs: 10_000, agoMs: 5000 }
+const persistent = { count: 3, forMs: 10_000, agoMs: 5000 }
+/** An error between successes is worth a note from this many on. */
+const recurringCount = 5
 
 export const isConnectionRefusal = ({ api }: Refusal): boolean => api === 'Connection'
 export const isProducerRefusal = ({ api, error, reason }: Refusal): boolean =>
@@ -36,7 +44,13 @@ const isMove = ({ error }: Refusal): boolean =>
   /^(NOT_LEADER_OR_FOLLOWER|NOT_COORDINATOR|FENCED_LEADER_EPOCH)$/.test(error)
 const isCommitRefusal = ({ api }: Refusal): boolean => api.endsWith('OffsetCommit')
 
-/** The requests that move records. Errors of admin requests are reported by their tools. */
+/** The client's membership has ended, which is usually the result of something else. */
+export const isMembershipError = ({ error }: Refusal): boolean =>
+  /^(UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|(FENCED|STALE)_MEMBER_EPOCH|REBALANCE_IN_PROGRESS)$/.test(
+    error,
+  )
+
+/** The requests that move records. */
 const isOfDataPath = (refusal: Refusal): boolean =>
   isConnectionRefusal(refusal) ||
   isProducerRefusal(refusal) ||
@@ -50,7 +64,13 @@ const isOfDataPath = (refusal: Refusal): boolean =>
 export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
   const findings = new Map<string, RefusalFinding>()
   for (const refusal of clients.refusals) {
-    if (refusal.lastAt < facts.now - recentMs || !isOfDataPath(refusal)) continue
+    if (refusal.lastAt < facts.now - recentMs) continue
+    // Our own tools report their errors themselves.
+    if (
+      !isOfDataPath(refusal) &&
+      (refusal.error === 'NONE' || refusal.connection?.isUnixSocket !== false)
+    )
+      continue
     const finding =
       refusal.error === 'NONE'
         ? describeThrottling(refusal, facts)
@@ -62,7 +82,9 @@ export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
 }
 
 function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Finding | null {
-  const explained = explain(refusal, facts, clients)
+  const explained = isOfDataPath(refusal)
+    ? explain(refusal, facts, clients)
+    : explainUnknown(refusal, facts, clients)
   if (explained === null) return null
   const hasSucceeded = hasSucceededSince(refusal, clients)
   if (hasSucceeded && !explained.isFinal) return null
@@ -76,18 +98,19 @@ function describeRefusal(refusal: Refusal, facts: Facts, clients: Clients): Find
   const isOver = explained.isResolved || (isOld && (isConnection || hasSucceeded || isReplaced))
   return {
     kind: 'refused',
+    stage: isProducerRefusal(refusal) ? 'write-rejected' : 'requests-fail',
     topic: refusal.topic || null,
     group: refusal.group || null,
-    text: `The broker ${isOld || isOver ? 'rejected' : 'is rejecting'} ${isConnection ? 'connections' : 'requests'} from ${clientId || `a client on ${clientHost}`}: ${explained.why}.`,
+    text: `The broker ${isOld || isOver || explained.isNote ? 'rejected' : 'is rejecting'} ${isConnection && !isProducerRefusal(refusal) ? 'connections' : 'requests'} from ${clientId || `a client on ${clientHost}`}: ${explained.why}.`,
     evidence: [
       isConnection
         ? `It closed ${plural(count, 'connection')} from ${clientHost}${library} on listener ${listener}, ${ago}.`
-        : `${plural(count, `${api} request`)} from ${clientHost}${library} failed with ${error}, ${ago}.`,
+        : `${plural(count, `${api} request`)} from ${clientHost}${library} ${/_TOPICS$/.test(error) ? 'got the status' : 'failed with'} ${error}, ${ago}.`,
       ...(explained.evidence ?? []),
     ],
     candidates: explained.candidates ?? [],
     command: explained.command,
-    isNote: isOver,
+    isNote: isOver || explained.isNote === true,
   }
 }
 
@@ -133,7 +156,9 @@ const findActivityKind = (refusal: Refusal): string =>
       ? 'commit'
       : refusal.api === 'Fetch'
         ? 'fetch'
-        : ''
+        : refusal.api === 'OffsetFetch'
+          ? 'resume'
+          : ''
 
 function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | null {
   const { api, topic, group, principal, error, reason } = refusal
@@ -149,7 +174,7 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
   ]
   const members = ['consumer-groups', '--describe', '--group', group, '--members']
   const brokerConfigs = ['configs', '--describe', '--all', '--entity-type', 'brokers']
-  const allow = (...what: string[]) => ['acls', '--add', '--allow-principal', principal, ...what]
+  const family = findFamily(refusal.connection === undefined ? [] : [refusal.connection])
   switch (error) {
     case 'LOGIN_FAILED':
     case 'TLS_HANDSHAKE_FAILED':
@@ -158,23 +183,36 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
         evidence: ["To test the client's settings, pass them to this command:"],
         command: ['doctor', '--command-config', 'client.properties'],
       }
-    case 'CONNECTION_CLOSED':
+    case 'CONNECTION_CLOSED': {
+      const hidden = /^Produce with acks=0 failed: (\w+)$/.exec(reason)?.[1]
+      const inner =
+        hidden && topic
+          ? explain({ ...refusal, api: 'Produce', error: hidden }, facts, clients)
+          : null
+      if (inner) {
+        const remedy = pickFor(family, remedies.waitForReplicas)
+        const evidence = [
+          ...(inner.evidence ?? []),
+          `With acks=0, the producer never sees the error, ${hidden}. ${remedy}`,
+        ]
+        return { ...inner, evidence, isFinal: true }
+      }
       // Without a client id, it never sent a valid request, like a port scanner or a health check.
       return refusal.clientId === ''
         ? null
         : { why: reason, command: ['logs'], isFinal: isProducerRefusal(refusal) }
+    }
     case 'TOPIC_AUTHORIZATION_FAILED': {
       const operation = isProducerRefusal(refusal)
-        ? 'write'
-        : /Fetch$|Commit$/.test(api) && api !== 'OffsetFetch'
-          ? 'read'
-          : 'describe'
+        ? 'WRITE'
+        : /Fetch$|Commit$|Acknowledge$/.test(api) && api !== 'OffsetFetch'
+          ? 'READ'
+          : 'DESCRIBE'
       return {
-        why: `${principal} isn't authorized to ${operation === 'write' ? 'write to' : operation} ${topic || 'a topic'}`,
-        command:
-          topic === ''
-            ? ['acls', '--list', '--principal', principal]
-            : allow('--operation', operation, '--topic', topic),
+        why: `${principal} isn't authorized to ${operation === 'WRITE' ? 'write to' : operation === 'READ' ? 'read' : facts.topicNames.includes(topic) ? 'describe' : 'describe or create'} ${topic || 'a topic'}`,
+        ...(topic === ''
+          ? { command: ['acls', '--list', '--principal', principal] }
+          : explainDenial(refusal, { type: 'TOPIC', name: topic, operation }, facts.acls)),
       }
     }
     case 'GROUP_AUTHORIZATION_FAILED': {
@@ -183,7 +221,7 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
       const action = isLookup ? 'access' : isCommitRefusal(refusal) ? 'commit offsets for' : 'join'
       return {
         why: `${principal} isn't authorized to ${action} group ${group}`,
-        command: allow('--operation', 'read', '--group', group),
+        ...explainDenial(refusal, { type: 'GROUP', name: group, operation: 'READ' }, facts.acls),
       }
     }
     case 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED':
@@ -197,7 +235,7 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
       return {
         why: `it has no assignor or protocol in common with the members of group ${group}`,
         evidence: [
-          `It offers ${reason || 'another protocol'}${assignor ? `, and the group uses ${assignor}` : ''}. To switch, first deploy all members with both in partition.assignment.strategy, or stop them all.`,
+          `It offers ${reason || 'another protocol'}${assignor ? `, and the group uses ${assignor}` : ''}. To switch, first deploy all members with both in ${pickFor(family, settingNames.assignors)}, or stop them all.`,
         ],
         command: members,
       }
@@ -209,12 +247,12 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
       }
     case 'INVALID_SESSION_TIMEOUT':
       return {
-        why: 'its session.timeout.ms is outside group.min.session.timeout.ms and group.max.session.timeout.ms',
+        why: `its ${pickFor(family, settingNames.sessionTimeout)} is outside group.min.session.timeout.ms and group.max.session.timeout.ms`,
         command: brokerConfigs,
       }
     case 'INVALID_TRANSACTION_TIMEOUT':
       return {
-        why: 'its transaction.timeout.ms is above transaction.max.timeout.ms',
+        why: "its transaction timeout is outside the broker's limit, transaction.max.timeout.ms",
         command: brokerConfigs,
       }
     case 'GROUP_MAX_SIZE_REACHED':
@@ -289,8 +327,15 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
     case 'UNSUPPORTED_COMPRESSION_TYPE':
     case 'INVALID_REQUIRED_ACKS':
       return api === 'Produce'
-        ? { why: `its records are invalid for ${topic}`, command: describe, isFinal: true }
-        : null
+        ? {
+            why:
+              error === 'INVALID_REQUIRED_ACKS'
+                ? 'its acks setting is invalid'
+                : `its records are invalid for ${topic}`,
+            command: describe,
+            isFinal: true,
+          }
+        : explainUnknown(refusal, facts, clients)
     case 'INVALID_TOPIC_EXCEPTION':
       return {
         why: `${topic} isn't a topic name that clients can use`,
@@ -299,16 +344,33 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
     case 'INVALID_PRODUCER_EPOCH':
     case 'PRODUCER_FENCED':
       return explainFencing(refusal, clients)
-    // These are symptoms of causes that the other checks name.
-    case 'REBALANCE_IN_PROGRESS':
-    case 'OFFSET_OUT_OF_RANGE':
+    case 'MISSING_SOURCE_TOPICS':
+    case 'INCORRECTLY_PARTITIONED_TOPICS':
+      return {
+        why:
+          error === 'MISSING_SOURCE_TOPICS'
+            ? 'a source topic of its topology is missing'
+            : "the partition counts of its topology's topics don't fit together",
+        evidence: [reason],
+        command: ['topics', '--describe'],
+      }
+    case 'GROUP_ID_NOT_FOUND': {
+      const type = facts.groups.find((known) => known.group.id === group)?.group.type
+      if (!type || !api.endsWith('GroupHeartbeat') || api.toLowerCase().startsWith(type))
+        return explainUnknown(refusal, facts, clients)
+      return {
+        why: `${group} is a ${type} group, which it can't join with ${api}`,
+        evidence: ['All types of groups share one namespace. Give the client another group ID.'],
+        command: ['groups', '--list'],
+      }
+    }
     case 'UNKNOWN_TOPIC_OR_PARTITION':
-    case 'UNKNOWN_TOPIC_ID':
-    case 'UNSTABLE_OFFSET_COMMIT':
-    case 'CONCURRENT_TRANSACTIONS':
-      return null
+      // A topic that doesn't exist has a finding of its own.
+      return facts.topicNames.includes(topic) && isPersistent(refusal, facts, clients)
+        ? explainUnknown(refusal, facts, clients)
+        : null
     default:
-      return explainPersistent(refusal, facts)
+      return explainUnknown(refusal, facts, clients)
   }
 }
 
@@ -349,27 +411,139 @@ function explainFencing({ connection, firstAt }: Refusal, clients: Clients): Exp
   }
 }
 
-function explainPersistent(refusal: Refusal, { now }: Facts): Explained | null {
-  const { api, error, group, times, lastAt } = refusal
-  // Each move of a leader brings a short burst of the same error.
-  const since =
-    times.findLast((at, index) => at - (times[index - 1] ?? at) > ongoingMs / 2) ?? refusal.firstAt
-  const isPersistent =
-    times.length >= persistent.count &&
+/** The occurrences since the last long break. Each move of a leader brings a burst of its own. */
+function findRun({ times, firstAt, lastAt }: Refusal, now: number) {
+  const start = times.findLastIndex((at, index) => at - (times[index - 1] ?? at) > 1.5 * ongoingMs)
+  const run = times.slice(Math.max(0, start))
+  const gapMs = (lastAt - run[0]!) / Math.max(1, run.length - 1)
+  const since = start < 0 ? firstAt : run[0]!
+  const isOngoing =
+    run.length >= persistent.count &&
     lastAt - since >= persistent.forMs &&
-    now - lastAt <= persistent.agoMs &&
-    now - times.at(-persistent.count)! <= ongoingMs / 2
-  if (!isPersistent) return null
-  if (isCommitRefusal(refusal) && error === 'UNKNOWN_MEMBER_ID') {
+    now - lastAt <= Math.max(persistent.agoMs, 2 * gapMs)
+  return { run, isOngoing }
+}
+
+/** The client keeps getting the error, and hasn't succeeded in between. */
+function isPersistent(refusal: Refusal, { now }: Facts, clients: Clients): boolean {
+  const { run, isOngoing } = findRun(refusal, now)
+  if (!isOngoing) return false
+  const lastAt = Math.min(refusal.lastAt - persistent.forMs, run.at(-persistent.count)!)
+  return !hasSucceededSince({ ...refusal, lastAt }, clients)
+}
+
+/** Any error is reported if it persists, recurs, or was the last thing that a client got. */
+function explainUnknown(refusal: Refusal, facts: Facts, clients: Clients): Explained | null {
+  const { api, error, group, topic, reason, count } = refusal
+  const command = group
+    ? ['why', group, '--timeline']
+    : topic
+      ? ['topics', '--describe', '--topic', topic]
+      : ['logs']
+  const evidence = reason && api !== 'JoinGroup' ? [reason] : []
+  const requests = `its ${api} requests${topic && ` for ${topic}`}`
+  if (isOfDataPath(refusal) && isPersistent(refusal, facts, clients)) {
+    // Each heartbeat gets this until its member rejoins, which the group's findings cover.
+    if (error === 'REBALANCE_IN_PROGRESS' && !isCommitRefusal(refusal)) return null
+    const known =
+      error === 'UNSTABLE_OFFSET_COMMIT'
+        ? explainPendingOffsets(refusal, clients)
+        : error === 'UNKNOWN_MEMBER_ID'
+          ? explainUnknownMember(refusal, facts, clients)
+          : null
+    return known ?? { why: `${requests} keep failing with ${error}`, evidence, command }
+  }
+  if (
+    routineErrors.test(error) ||
+    (/^(UNKNOWN_TOPIC_|GROUP_ID_NOT)/.test(error) && !isJoinRefusal(refusal))
+  )
+    return null
+  const { run, isOngoing } = findRun(refusal, facts.now)
+  const isRecurring = isOngoing && run.length >= recurringCount
+  const mayBeFatal =
+    isOfDataPath(refusal) && !isMembershipError(refusal) && error !== 'OFFSET_OUT_OF_RANGE'
+  if (!isRecurring && !mayBeFatal) return null
+  const why =
+    count === 1 ? `one of ${requests} failed with ${error}` : `${requests} failed with ${error}`
+  return { why, evidence, command, isNote: true, isFinal: isRecurring }
+}
+
+function explainPendingOffsets({ group }: Refusal, clients: Clients): Explained {
+  const commit = clients
+    .list('commit-in-transaction')
+    .filter(({ name }) => name === group)
+    .sort((a, b) => b.lastAt - a.lastAt)[0]
+  const ids = new Set(
+    clients.connections.flatMap(({ clientId, transactionalId }) =>
+      clientId === commit?.connection.clientId ? (transactionalId ?? []) : [],
+    ),
+  )
+  const id = commit?.connection.transactionalId ?? (ids.size === 1 ? [...ids][0] : undefined)
+  return {
+    why: `an open transaction holds the offsets of group ${group}, so it can't learn where to start`,
+    evidence: [
+      `${id === undefined ? 'A producer' : `Producer ${id}`} sent offsets to a transaction and hasn't ended it. The broker aborts it after its timeout.`,
+    ],
+    command:
+      id === undefined
+        ? ['transactions', 'list']
+        : ['transactions', 'forceTerminateTransaction', '--transactionalId', id],
+  }
+}
+
+function explainUnknownMember(refusal: Refusal, facts: Facts, clients: Clients): Explained | null {
+  const { group, clientId, connection } = refusal
+  const command = ['why', group, '--timeline']
+  const known = facts.groups.find((candidate) => candidate.group.id === group)
+  const removal = known?.events.findLast((event) => {
+    const member = isDeparture(event) ? clients.findMembership(group, event.memberId) : undefined
+    // Clients may share an ID, so it must be this connection or the only client with that ID.
+    return (
+      member?.connection.clientId === clientId &&
+      (member.connection === connection ||
+        !known.detail.members.some((other) => other.clientId === clientId))
+    )
+  })
+  if (removal === undefined) {
+    if (!isCommitRefusal(refusal)) return null
     return {
       why: `it commits offsets for group ${group} without being a member`,
-      evidence: [
-        "A consumer that uses assign() can't share its group.id with consumers that subscribe.",
+      candidates: [
+        {
+          text: 'It assigns itself partitions, and shares its group ID with consumers that subscribe.',
+          check: 'Give it a group ID of its own.',
+        },
       ],
       command: ['consumer-groups', '--describe', '--group', group, '--members'],
     }
   }
-  return { why: `its ${api} requests keep failing with ${error}`, command: ['status'] }
+  const isFetching = clients
+    .list('fetch')
+    .some(
+      (fetch) =>
+        fetch.connection.clientId === clientId &&
+        isOpen(fetch.connection) &&
+        fetch.connection.openedAt < removal.at &&
+        fetch.lastAt > Math.max(removal.at, facts.now - persistent.forMs),
+    )
+  const family = findFamily(connection === undefined ? [] : [connection])
+  return {
+    why: `it is no longer a member of group ${group}, and hasn't rejoined`,
+    evidence: [
+      `It ${removal.kind === 'left' ? 'left' : 'was removed'} ${secondsText(facts.now - removal.at)} ago${removal.reason ? `: ${removal.reason}` : ''}.`,
+      ...(isFetching ? ["It's still fetching, so records may be processed twice."] : []),
+    ],
+    candidates: [
+      {
+        text: 'The application keeps the client from rejoining.',
+        check:
+          family === 'franz-go'
+            ? remedies.stayInGroup[family]
+            : 'A thread dump shows whether its handler or a rebalance callback is blocked.',
+      },
+    ],
+    command,
+  }
 }
 
 function describeUnknownTopic(refusal: Refusal, { topicNames, now }: Facts): Finding | null {

@@ -1,8 +1,11 @@
 /** Finds a group that fetches the same records again and again. */
+import { groupBy } from '../../base/group-by.ts'
+import { pickFor, remedies } from '../../client/libraries.ts'
 import { isDeparture } from '../groups/churn.ts'
-import { type Candidate, type Finding, secondsText, timesText, waitText } from './cause.ts'
-import { describeClient, type Fetcher, type Step } from './clients.ts'
-import { type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
+import { type Finding, secondsText, timesText, waitText } from './cause.ts'
+import { describeClient, describeCodec, type Fetcher, isOpen, type Step } from './clients.ts'
+import { selectCandidates } from './explanation.ts'
+import { findGroupFamily, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
 import { namesOf } from './why-lag.ts'
 
 /** A rebalance or a restart explains a second delivery. */
@@ -14,16 +17,22 @@ const backMs = 30_000
 /** A consumer that resumes from its committed offset fetches within this time. */
 const resumeMs = 3000
 
+/** A handler with a few retries and a short back-off is done within this time. */
+const retryingMs = 8000
+
 type Delivery = Step & { readonly fetcher: Fetcher }
 
 type Loop = {
   readonly at: PartitionCase
   readonly attempts: readonly Delivery[]
-  /** How often a member left between the attempts. 0: it seeks back without leaving. */
+  /** How often the clients that made the attempts have left. 0: they seek back instead. */
   readonly departures: number
+  /** The most attempts after which the group has got past an earlier record. */
+  readonly survived: number
 }
 
-function findLoop({ id, events, clients, facts }: GroupCase, at: PartitionCase): Loop | null {
+function findLoop(group: GroupCase, at: PartitionCase): Loop | null {
+  const { id, events, clients, facts } = group
   if (at.waiting === 0) return null
   const deliveries = at.fetchers
     .flatMap((fetcher) => fetcher.steps.map((step) => ({ ...step, fetcher })))
@@ -58,57 +67,132 @@ function findLoop({ id, events, clients, facts }: GroupCase, at: PartitionCase):
       ),
   )
   const since = events.filter((event) => event.at > firstAt)
-  const departures = since.filter(isDeparture)
+  const clientIds = new Set(attempts.map(({ fetcher }) => fetcher.connection.clientId))
+  const departures = since.filter(
+    (event) =>
+      isDeparture(event) &&
+      clientIds.has(
+        clients!.findMembership(id, event.memberId)?.connection.clientId ?? event.name ?? '',
+      ),
+  )
   // In a rolling restart, the members that replace the old ones stay.
   const hasReplacementLeft = departures.some(({ memberId }) =>
     since.some((event) => event.kind === 'joined' && event.memberId === memberId),
   )
-  if (seeks.length < attemptsMin - 1 && !hasReplacementLeft) return null
-  return { at, attempts, departures: departures.length }
+  const isSeeking = seeks.length >= attemptsMin - 1
+  if (!isSeeking && (!hasReplacementLeft || hasSurvivor(group, attempts))) return null
+  const passed = deliveries.filter(({ from }) => from < offset)
+  const counts = [...groupBy(passed, ({ from }) => from).values()].map(({ length }) => length)
+  return {
+    at,
+    attempts: isSeeking ? attempts.filter(isOfLastClient) : attempts,
+    departures: isSeeking && hasSurvivor(group, attempts) ? 0 : departures.length,
+    survived: isSeeking ? Math.max(0, ...counts) : 0,
+  }
+}
+
+const isOfLastClient = ({ fetcher }: Delivery, _: number, all: readonly Delivery[]): boolean =>
+  fetcher.connection.clientId === all.at(-1)!.fetcher.connection.clientId
+
+/**
+ * A member that has fetched the records twice and is still there wasn't brought down by them. Other
+ * members' rebalances make it fetch them again.
+ */
+function hasSurvivor({ id, detail, clients }: GroupCase, attempts: readonly Delivery[]): boolean {
+  return [...groupBy(attempts, ({ fetcher }) => fetcher)].some(
+    ([{ connection }, own]) =>
+      own.length > 1 &&
+      isOpen(connection) &&
+      detail.members.some(
+        (member) =>
+          member.clientId === connection.clientId &&
+          (clients!.findMembership(id, member.id)?.joinedAt ?? Infinity) <= own[0]!.firstAt,
+      ),
+  )
 }
 
 export function findRetryLoops(group: GroupCase): Finding[] {
   const { id, about, evidence, facts } = group
+  const isRoutine = ({ attempts, departures, survived }: Loop) =>
+    departures === 0 &&
+    (attempts.length <= survived + 1 || facts.now - attempts[0]!.firstAt < retryingMs)
   const loops = evidence
     .flatMap((at) => findLoop(group, at) ?? [])
-    .sort((a, b) => b.attempts.length - a.attempts.length)
+    .sort(
+      (a, b) =>
+        Number(isRoutine(a)) - Number(isRoutine(b)) || b.attempts.length - a.attempts.length,
+    )
   if (loops.length === 0) return []
-  const { at, attempts, departures } = loops[0]!
+  const { at, attempts, departures, survived } = loops[0]!
+  const isNote = isRoutine(loops[0]!)
   const { fetcher, to, from } = attempts.at(-1)!
+  const { connection } = fetcher
   const offset = Math.max(from, at.nextOffset)
-  const hasEverCommitted = evidence.some(({ committed }) => committed !== null)
-  const candidates: Candidate[] = [
+  const names = new Set(attempts.map((attempt) => attempt.fetcher.connection.clientId))
+  const who =
+    names.size === 1
+      ? describeClient(connection)
+      : `${names.size} clients, most recently ${describeClient(connection)},`
+  const signs = {
+    hasLeft: departures > 0,
+    hasCommitted: evidence.some(({ committed }) => committed !== null),
+    commitsElsewhere: evidence.some(
+      (other) =>
+        other !== at && (other.commits.at(-1)?.at ?? 0) > (attempts[1] ?? attempts[0]!).firstAt,
+    ),
+    isCompressed: describeCodec(connection) !== null,
+  }
+  const candidates = selectCandidates(signs, [
     {
-      text: `The handler fails on the record at offset ${offset}${departures > 0 && to > offset + 1 ? ', or on a later one before it commits' : ''}.`,
+      text: `The handler or the deserializer fails on the record at offset ${offset}${to > offset + 1 ? ', or on a later one before it commits' : ''}.`,
       check:
         "The consumer's log shows the same error each time. The command below prints the record.",
     },
     {
+      refutedBy: ['commitsElsewhere'],
       text: 'The handler fails on every record, for example because a database is down.',
       check: "The error in its log has nothing to do with the record's content.",
     },
-  ]
-  if (!hasEverCommitted && departures > 0) {
-    candidates.push({
-      text: 'The consumer never commits, so it starts over whenever it is restarted.',
-      check: 'Its log shows no error, and enable.auto.commit is false.',
-    })
-  }
+    {
+      requires: ['isCompressed'],
+      text: `The client can't decompress ${describeCodec(connection)}.`,
+      check: 'Its log names the codec. Some libraries need an extra package for it.',
+    },
+    {
+      refutedBy: ['hasCommitted'],
+      text: 'The consumer never commits, so it starts over each time.',
+      check: pickFor(findGroupFamily(group, connection.clientId), remedies.commit),
+    },
+    {
+      refutedBy: ['hasLeft'],
+      text: 'The application seeks back, or the client discards what it has fetched.',
+      check:
+        'Look for a seek, for pausing and resuming, or for a fetch size below that of the batch.',
+    },
+  ])
+  const place = `offset ${offset} of ${at.topic} ${at.partition}`
   return [
     {
       ...about,
       kind: 'fails-on-record',
-      text: `Group ${id} is stuck at offset ${offset} of ${at.topic} ${at.partition}: it keeps fetching the same records without committing them.`,
+      stage: 'not-committed',
+      text: isNote
+        ? `Group ${id} has fetched ${place} repeatedly, and hasn't committed it yet.`
+        : `Group ${id} is stuck at ${place}: it keeps fetching the same records without committing them.`,
       evidence: [
-        `${describeClient(fetcher.connection)} fetched offset ${from} ${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}${departures > 0 ? ` and left the group ${timesText(departures)}` : ' without leaving the group'}. ${waitText(sumWaiting(evidence))}.`,
+        `${who} fetched offset ${from} ${attempts.length > 9 ? 'a total of ' : ''}${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}${departures > 0 ? ` and left the group ${timesText(departures)}` : ' without leaving the group'}. ${waitText(sumWaiting(evidence))}.`,
+        ...(survived >= attemptsMin
+          ? [`It has got past an earlier record after fetching it ${timesText(survived)}.`]
+          : []),
         ...(loops.length > 1
           ? [
-              `It also keeps refetching ${namesOf(loops.slice(1).map((loop) => loop.at))}, so the record may be there.`,
+              `The group also keeps refetching ${namesOf(loops.slice(1).map((loop) => loop.at))}, so the record may be there.`,
             ]
           : []),
       ],
-      candidates,
+      candidates: isNote ? [] : candidates,
       command: printRecord(at, offset),
+      isNote,
     },
   ]
 }

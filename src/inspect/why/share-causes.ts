@@ -1,8 +1,10 @@
 /** The causes that only a share group has: records that come back, are held, or were given up. */
 import { plural } from '../../base/format.ts'
+import { keyOf } from '../../client/topic-partition.ts'
 import { reasonText, workerText } from '../groups/deliveries.ts'
 import type { GroupPartitionView } from '../types.ts'
-import { type Candidate, type Finding, recordsText, secondsText, waitText } from './cause.ts'
+import { type Finding, recordsText, secondsText, timesText, waitText } from './cause.ts'
+import { selectCandidates } from './explanation.ts'
 import { countRecords, type GroupCase } from './group-case.ts'
 import { resetToEarliest } from './offset-causes.ts'
 import { type LagReason, lagReasons } from './why-lag.ts'
@@ -15,20 +17,36 @@ const failingCount = 3
 const firstFetchMs = 2000
 const backlogMs = 10_000
 
-const handlerCandidates: readonly Candidate[] = [
-  {
-    text: 'The handler fails and releases the records.',
-    check: 'Their delivery counts rise, and its log shows errors.',
-  },
-  {
-    text: 'The handler hangs or is slow.',
-    check: 'The same member holds the records until their locks expire.',
-  },
-]
+function listCandidates({ detail: { deliveries } }: Pick<GroupCase, 'detail'>) {
+  const signs = {
+    isIdle: deliveries?.isKnown === true && deliveries.inFlight.length === 0,
+    isFirstDelivery:
+      deliveries?.isKnown === true &&
+      deliveries.inFlight.every(({ deliveryCount }) => deliveryCount <= 1),
+  }
+  return selectCandidates(signs, [
+    {
+      refutedBy: ['isIdle', 'isFirstDelivery'],
+      text: 'The handler fails and releases the records.',
+      check: 'Their delivery counts rise, and its log shows errors.',
+    },
+    {
+      refutedBy: ['isIdle'],
+      text: "The handler hangs, doesn't acknowledge, or takes longer than the lock lasts.",
+      check:
+        'The same member holds the records until their locks expire. Compare the time for a whole batch with share.record.lock.duration.ms.',
+    },
+    {
+      requires: ['isIdle'],
+      text: "The members aren't polling, or each poll fails.",
+      check: 'Their logs or a thread dump show why.',
+    },
+  ])
+}
 
 export function findShareCauses(group: GroupCase): Finding[] {
   const findings = findDeliveryCauses(group)
-  const isExplained = findings.some(({ kind }) => kind === 'fails-on-record')
+  const isExplained = findings.some(({ kind, isNote }) => kind === 'fails-on-record' && !isNote)
   return [
     ...findings,
     ...checkDeadLetterTopic(group),
@@ -37,8 +55,64 @@ export function findShareCauses(group: GroupCase): Finding[] {
   ]
 }
 
-function checkDeadLetterTopic({ id, about, deadLetterTopic }: GroupCase): Finding[] {
-  if (deadLetterTopic?.fault == null) return []
+/** Writing a dead letter takes a moment. */
+const deadLetterMs = 5000
+
+/** The topic has had fewer records than the group has archived, whoever else writes to it. */
+function findMissingDeadLetters(group: GroupCase): Finding[] {
+  const { id, about, detail, deadLetterTopic, deadLetterCount } = group
+  if (
+    deadLetterTopic === undefined ||
+    deadLetterCount === undefined ||
+    detail.deliveries === undefined
+  )
+    return []
+  const { name } = deadLetterTopic
+  const finding = { ...about, kind: 'no-dead-letters' } as const
+  if (deadLetterCount === null) {
+    const text = `A partition of ${name}, the dead-letter topic of group ${id}, is unavailable.`
+    const evidence = ['Records that are archived in the meantime may get no dead letter.']
+    return [{ ...finding, text, evidence, command: ['why', name] }]
+  }
+  const { givenUp, givenUpCount } = detail.deliveries
+  const fresh = givenUp.reduce(
+    (sum, { agoMs, count }) => sum + (agoMs < deadLetterMs ? count : 0),
+    0,
+  )
+  const missing = givenUpCount - fresh - deadLetterCount
+  if (missing <= 0) return []
+  const mayBePending = countPending(group) > 0
+  return [
+    {
+      ...finding,
+      text: `At least ${recordsText(missing)} that group ${id} has archived ${missing === 1 ? 'has' : 'have'} no dead letter in ${name}${mayBePending ? ' yet' : ''}.`,
+      evidence: [
+        mayBePending
+          ? 'Pending dead letters are written when a member next fetches. Until then, their records count as lag.'
+          : "The broker drops a dead letter that it can't write, and writes none for records that were archived before the topic was configured.",
+      ],
+      command: ['share-groups', 'archived', id],
+      isNote: mayBePending || (givenUp[0]?.agoMs ?? Infinity) > recentMs,
+    },
+  ]
+}
+
+/** Archived records that a group without members hasn't moved past. */
+const countPending = ({ detail, evidence }: GroupCase): number =>
+  detail.members.length > 0
+    ? 0
+    : (detail.deliveries?.givenUp ?? [])
+        .filter((range) =>
+          evidence.some(
+            (at) =>
+              keyOf(at) === keyOf(range) && at.waiting > 0 && range.offset >= (at.committed ?? 0n),
+          ),
+        )
+        .reduce((sum, { count }) => sum + count, 0)
+
+function checkDeadLetterTopic(group: GroupCase): Finding[] {
+  const { id, about, deadLetterTopic } = group
+  if (deadLetterTopic?.fault == null) return findMissingDeadLetters(group)
   const { name, fault, fix } = deadLetterTopic
   return [
     {
@@ -67,17 +141,28 @@ function findDeliveryCauses({
   const isHeld = asked !== null || partitions.some(({ isAtLimit }) => isAtLimit)
   const isFailing =
     (inFlight[0]?.deliveryCount ?? 0) >= Math.min(failingCount, deliveryCountMax ?? 0)
-  const evidence = lagReasons(group, detail)
-    .filter(({ kind }) => (kind === 'held' && isHeld) || (kind === 'redelivered' && isFailing))
-    .map(({ text }) => text)
-  if (evidence.length > 0 && group.members > 0) {
+  const reasons = lagReasons(group, detail)
+  const isLong = isHeld && reasons.some(({ kind }) => kind === 'held')
+  if ((isLong || isFailing) && inFlight.length > 0 && group.members > 0) {
+    const { deliveryCount, lockLeftMs } = inFlight[0]!
+    // Work that is within its first lock is what a queue is for.
+    const isNote = deliveryCount <= 1 && !(isLong && partitions.some(({ isAtLimit }) => isAtLimit))
     causes.push({
       ...about,
       kind: 'fails-on-record',
-      text: `Group ${group.id} can't finish processing some records.`,
-      evidence,
-      candidates: handlerCandidates,
+      stage: 'not-committed',
+      text: `Group ${group.id} has records that were delivered ${timesText(deliveryCount)} and aren't acknowledged${isNote ? ' yet' : ''}.`,
+      evidence: [
+        ...reasons
+          .filter(({ kind }) => kind === 'held' || kind === 'redelivered')
+          .map(({ text }) => text),
+        ...(isNote && lockLeftMs !== null
+          ? [`The lock lasts for another ${secondsText(lockLeftMs)}.`]
+          : []),
+      ],
+      candidates: isNote ? [] : listCandidates({ detail }),
       command: ['share-groups', 'deliveries', group.id],
+      isNote,
     })
   }
   const [last] = givenUp
@@ -107,14 +192,20 @@ function findSharePace({ id, about, group, detail, showHistory }: GroupCase): Fi
   const name = (text: string) => `Group ${id}${text.slice('It'.length)}`
   const command = ['lag', id, '--watch']
   const waiting = detail.partitions.find(({ lag }) => (lag ?? 0n) > 0n)
+  const { inFlight = [], acquiredCount = 0, isKnown = false } = detail.deliveries ?? {}
+  // Between two long jobs, the rates say nothing.
+  if (isKnown && (group.lag ?? 0n) <= acquiredCount) return []
   if (waiting !== undefined && listTexts('stuck').length > 0) {
+    if (inFlight.some(({ deliveryCount, heldMs }) => deliveryCount <= 1 && heldMs !== null))
+      return []
     return [
       {
         ...about,
         kind: 'stuck',
-        text: `Group ${id} isn't acknowledging records in ${waiting.topic} ${waiting.partition}.`,
+        stage: isKnown && inFlight.length === 0 ? 'not-fetched' : 'not-committed',
+        text: `Group ${id} hasn't acknowledged any records in ${waiting.topic} ${waiting.partition} recently.`,
         evidence: [`${waitText(waiting.lag!)}.`, ...(detail.deliveries?.missing ?? [])],
-        candidates: handlerCandidates,
+        candidates: listCandidates({ detail }),
         command: detail.deliveries?.isKnown ? ['share-groups', 'deliveries', id] : showHistory,
       },
     ]
@@ -126,6 +217,7 @@ function findSharePace({ id, about, group, detail, showHistory }: GroupCase): Fi
       {
         ...about,
         kind: isNote ? 'behind' : 'too-slow',
+        stage: 'behind',
         text: name(slow),
         evidence: advice,
         command,
@@ -136,7 +228,17 @@ function findSharePace({ id, about, group, detail, showHistory }: GroupCase): Fi
   const [catchesUp] = listTexts('catches-up')
   if (catchesUp === undefined || (group.drainedInMs ?? Infinity) <= backlogMs) return []
   const evidence = ['New records are delivered after the backlog.']
-  return [{ ...about, kind: 'behind', text: name(catchesUp), evidence, command, isNote: true }]
+  return [
+    {
+      ...about,
+      kind: 'behind',
+      stage: 'behind',
+      text: name(catchesUp),
+      evidence,
+      command,
+      isNote: true,
+    },
+  ]
 }
 
 /** A new share group at the end of older records has either consumed them or skipped them. */
@@ -148,7 +250,9 @@ function findShareStart({
   facts,
   isNew,
   readsSince,
+  shareOffsetReset = 'latest',
 }: GroupCase): Finding[] {
+  if (shareOffsetReset !== 'latest') return []
   const filled = evidence.filter((at) => countRecords(at, at.end ?? 0n) > 0n)
   const isOlder = ({ topic, partition }: GroupPartitionView) => {
     const log = facts.topics
@@ -163,9 +267,9 @@ function findShareStart({
     {
       ...about,
       kind: 'started-at-end',
-      text: `Nothing has been produced since group ${id} started. If it started at the end, it skipped the ${recordsText(count)} already there.`,
+      text: `Group ${id} has nothing left to consume, but it may have skipped the ${recordsText(count)} that ${count === 1n ? 'was' : 'were'} there when it started.`,
       evidence: [
-        'A new share group starts at the end (share.auto.offset.reset=latest). To consume the earlier records, stop its members and run:',
+        'By default, a new share group starts at the end (share.auto.offset.reset=latest). To consume the earlier records, stop its members and run:',
       ],
       command: resetToEarliest(group, filled[0]!.topic),
       isNote: true,

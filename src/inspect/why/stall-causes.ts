@@ -3,67 +3,38 @@
  * handler, so a hang and a consumer that commits rarely look alike. The group's own rhythm of
  * commits decides how long is too long.
  */
+import { bytesText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
+import {
+  type Family,
+  pickFor,
+  remedies,
+  sendsPollInterval,
+  settingNames,
+} from '../../client/libraries.ts'
 import { type Candidate, type Finding, secondsText, waitText } from './cause.ts'
 import { describeClient, findAppendTime, isOpen } from './clients.ts'
+import { selectCandidates } from './explanation.ts'
 import {
   findAssignmentTime,
+  findGroupFamily,
   findOffset,
   type GroupCase,
   type PartitionCase,
   sumWaiting,
 } from './group-case.ts'
+import { inFlightMs, measureRhythm, noticeMs, stallMinMs, stallUnknownMs } from './progress.ts'
 import { printRecord } from './retry-causes.ts'
+import { type Account, listOwnFetches } from './stages.ts'
 import { namesOf } from './why-lag.ts'
 
-/** Two periods of the default auto-commit. A shorter wait isn't worth mentioning. */
-const noticeMs = 10_000
-/** The shortest stall that is a cause, however often the group usually commits. */
-const stallMinMs = 20_000
-/** Applies until the commit interval is known. Some consumers commit only once a minute. */
-const stallUnknownMs = 75_000
+const defaultPollIntervalMs = 5 * 60_000
 /** Without a timeline: the default `max.poll.interval.ms`, compared with the record's timestamp. */
-const stallRemoteMs = 5 * 60_000
+const stallRemoteMs = defaultPollIntervalMs
 /** Consumers fetch and send heartbeats more often than this. */
 const silentMs = 10_000
-/** Records that are younger than this at a commit aren't a backlog. */
-const inFlightMs = 2000
-const rhythmCommits = 10
-const establishedCommits = 3
-
-type Rhythm = {
-  /** The longest that a record has waited for its commit. */
-  readonly waitedMs: number
-  /** The stall from which on the group is behaving unlike itself. */
-  readonly limitMs: number
-}
-
-/** Null if the timeline has too few of the group's commits. */
-function measureRhythm(group: GroupCase): Rhythm | null {
-  const startedAt = Math.max(group.readsSince ?? 0, group.clients!.since)
-  const intervals = group.evidence.flatMap(({ commits, ends, memberId, fetchers }) =>
-    commits
-      .map(({ at }, index) => {
-        const before = commits[index - 1]
-        const fetchedAt = memberId === null ? (fetchers[0]?.firstAt ?? 0) : 0
-        const from = before?.at ?? Math.min(at, Math.max(startedAt, fetchedAt))
-        // While no record is waiting, or nobody owns the partition, there is nothing to commit.
-        const appendedAt = findAppendTime(ends, before?.offset ?? ends[0]?.offset ?? 0)
-        const waitedMs = at - Math.max(from, appendedAt, findAssignmentTime(group, at))
-        return { gapMs: at - Math.max(from, Math.min(at, startedAt)), waitedMs }
-      })
-      .slice(-rhythmCommits),
-  )
-  const gapMs = intervals.reduce((most, interval) => Math.max(most, interval.gapMs), 0)
-  const waitedMs = intervals.reduce((most, interval) => Math.max(most, interval.waitedMs), 0)
-  const countMax = group.evidence.reduce((most, { commits }) => Math.max(most, commits.length), 0)
-  // A timer often fires once right at the start, which says nothing about its period.
-  if (countMax === 0 || (countMax === 1 && gapMs < inFlightMs)) return null
-  const minMs = countMax >= establishedCommits ? stallMinMs : 2 * stallMinMs
-  // A long gap may be a timer's period, or just an idle topic.
-  const timerMs = Math.min(stallUnknownMs, 2 * gapMs)
-  return { waitedMs, limitMs: Math.max(minMs, 2 * waitedMs + noticeMs / 2, timerMs) }
-}
+/** A fetch that may wait this long for more data delays records noticeably. */
+const longWaitMs = 5000
 
 /** A consumer may work through one partition's backlog before it turns to the next. */
 function findLastBacklogCommit(partitions: readonly PartitionCase[]): number {
@@ -76,9 +47,9 @@ function findLastBacklogCommit(partitions: readonly PartitionCase[]): number {
   return Math.max(0, ...times)
 }
 
-type Stall = PartitionCase & { readonly forMs: number }
+type Stall = Account & { readonly forMs: number }
 
-function listStalls(group: GroupCase, partitions: readonly PartitionCase[]): Stall[] {
+function listStalls(group: GroupCase, partitions: readonly Account[]): Stall[] {
   const { clients, facts, watchedSince } = group
   const knownSince = Math.max(clients?.since ?? watchedSince, findAssignmentTime(group, facts.now))
   return [...groupBy(partitions, ({ owner }) => owner).values()].flatMap((owned) => {
@@ -117,176 +88,244 @@ function awaitsFullBatch({ commits, waiting }: PartitionCase): boolean {
 }
 
 /** `partitions` are the owned ones whose lag nothing else explains. */
-export function findStalls(group: GroupCase, partitions: readonly PartitionCase[]): Finding[] {
+export function findStalls(group: GroupCase, partitions: readonly Account[]): Finding[] {
   const { id, about, clients, facts } = group
-  const stalls = listStalls(group, partitions).sort((a, b) => b.forMs - a.forMs)
-  if (stalls.length === 0) return []
-  const first = stalls[0]!
+  const all = listStalls(group, partitions).sort((a, b) => b.forMs - a.forMs)
+  if (all.length === 0) return []
+  const first = all[0]!
+  const isUnfetched = first.stage === 'not-fetched'
+  const stalls = all.filter(({ stage }) => (stage === 'not-fetched') === isUnfetched)
   const rhythm = clients === null ? null : measureRhythm(group)
   if (rhythm !== null && first.forMs < 1.5 * rhythm.waitedMs) return []
-  const isBatching = stalls.every(awaitsFullBatch)
+  const family = findGroupFamily(group, first.clientId)
+  const client = observeClient(group, first, family)
+  const isBatching = !isUnfetched && stalls.every(awaitsFullBatch)
+  // Kafka Streams fetches nothing while it restores its state.
+  const hasNeverAsked = client.signs.hasNeverFetched && family !== 'streams'
+  const limitMs = Math.max(
+    rhythm?.limitMs ?? (hasNeverAsked ? stallMinMs : stallUnknownMs),
+    client.allowedMs,
+  )
   const isCause =
     clients === null
       ? facts.now - (first.oldestAt ?? facts.now) > stallRemoteMs && first.committed !== null
-      : first.forMs >= (rhythm?.limitMs ?? stallUnknownMs) && !isBatching
+      : first.forMs >= limitMs && !isBatching
   const hasNoOffsets = group.evidence.every(({ committed }) => committed === null)
   const isOneBehind =
     !isBatching &&
+    !isUnfetched &&
     partitions.every(({ waiting }) => waiting <= 1) &&
     stalls.every(({ committed }) => committed !== null)
   const time = `${clients === null ? 'at least ' : ''}${secondsText(first.forMs)}`
-  const client = observeClient(group, first)
+  const place = `offset ${first.nextOffset} of ${first.topic} ${first.partition}`
+  const signs = {
+    ...client.signs,
+    ...{ hasNoOffsets, isOneBehind, isBatching, isUnfetched },
+    lacksOffset: first.committed === null,
+    isRemote: clients === null,
+    hasRhythm: rhythm !== null,
+    isStreams: family === 'streams',
+  }
   return [
     {
       ...about,
-      kind: hasNoOffsets ? 'no-commits' : 'stuck',
-      text: hasNoOffsets
-        ? `Group ${id} has committed nothing, although it has had records to consume for ${time}.`
-        : isOneBehind
-          ? `Group ${id} has stayed exactly one record behind in ${namesOf(stalls)} for ${time}.`
-          : `Group ${id} hasn't committed past offset ${first.nextOffset} of ${first.topic} ${first.partition} for ${time}.`,
+      kind: hasNoOffsets && !isUnfetched ? 'no-commits' : 'stuck',
+      stage: isUnfetched ? 'not-fetched' : 'not-committed',
+      text: isUnfetched
+        ? `Group ${id} hasn't received ${place} for ${time}, although ${first.clientId} owns the partition.`
+        : hasNoOffsets
+          ? `Group ${id} has committed nothing, although it has had records to consume for ${time}.`
+          : isOneBehind
+            ? `Group ${id} has stayed exactly one record behind in ${namesOf(stalls)} for ${time}.`
+            : `Group ${id} hasn't committed past ${place} for ${time}.`,
       evidence: [
-        `${waitText(sumWaiting(stalls), ` in ${namesOf(stalls)}`)} for a commit.${rhythm === null ? '' : ` Earlier commits came within ${secondsText(rhythm.waitedMs)}.`}`,
+        `${waitText(sumWaiting(stalls), ` in ${namesOf(stalls)}`)}${isUnfetched ? '' : ' for a commit'}.${rhythm === null ? '' : ` Earlier commits came within ${secondsText(rhythm.waitedMs)}.`}`,
         ...client.evidence,
       ],
-      candidates: listCandidates(first, {
-        hasNoOffsets,
-        isOneBehind,
-        isBatching,
-        ...client,
-        isRemote: clients === null,
-        hasRhythm: rhythm !== null,
-        // Such as a member that a new coordinator knows only from the log.
-        isUnheard:
-          clients !== null &&
-          first.memberId !== null &&
-          !clients.findMembership(id, first.memberId),
-      }),
-      command: hasNoOffsets ? group.showHistory : printRecord(first, first.nextOffset),
+      candidates: listCandidates(first, family, signs),
+      command:
+        hasNoOffsets || isUnfetched ? group.showHistory : printRecord(first, first.nextOffset),
       isNote: !isCause,
     },
   ]
 }
 
-type ClientState = {
-  readonly evidence: readonly string[]
-  /** Its heartbeats have stopped. */
-  readonly isSilent: boolean
-  /** The application is known to call `poll`. */
-  readonly isPolling: boolean
-  /** Whether the client is known to still be fetching from the partition. */
-  readonly isFetching: boolean
-  /** It still sends heartbeats, but no fetches. */
-  readonly hasStoppedFetching: boolean
-}
-
-function observeClient({ id, clients, facts: { now } }: GroupCase, at: PartitionCase): ClientState {
-  const unknown = {
-    evidence: [],
-    isSilent: false,
-    isPolling: false,
-    isFetching: false,
-    hasStoppedFetching: false,
-  }
+/** Each sentence and sign comes from the owner's own connections. */
+function observeClient(group: GroupCase, at: Account, family: Family) {
+  const { id, clients, evidence: partitions } = group
+  const { now } = group.facts
   const membership = clients?.findMembership(id, at.memberId)
-  if (membership !== undefined && now - membership.heardAt > silentMs) {
-    const who = describeClient(membership.connection)
-    const state = isOpen(membership.connection) ? 'is still connected' : 'has disconnected'
-    const evidence = [
-      `${who} ${state}, and sent its last heartbeat ${secondsText(now - membership.heardAt)} ago.`,
-    ]
-    return { ...unknown, evidence, isSilent: true }
-  }
+  const isSilent = membership !== undefined && now - membership.heardAt > silentMs
   const open = at.fetchers.filter(({ connection }) => isOpen(connection))
-  if (open.length !== 1 || !open[0]!.isCertain) return unknown
-  const { connection, lastAt, steps } = open[0]!
-  const who = describeClient(connection)
-  const reached = steps.length === 0 ? '' : ` up to offset ${steps.at(-1)!.to - 1}`
-  if (now - lastAt > silentMs) {
-    const evidence = [
-      `${who} fetched${reached}, and has sent no fetch for ${secondsText(now - lastAt)}.`,
-    ]
-    return { ...unknown, evidence, hasStoppedFetching: true }
-  }
+  const fetch = !isSilent && open.length === 1 && open[0]!.isCertain ? open[0] : undefined
+  const limits =
+    fetch?.connection ??
+    clients?.connections.find(
+      (known) => known.clientId === at.clientId && isOpen(known) && known.fetchMaxWaitMs > 0,
+    )
+  const waitMs = limits?.fetchMaxWaitMs ?? 0
+  const isUnfetched = at.stage === 'not-fetched'
+  const awaitsBytes = isUnfetched && waitMs >= longWaitMs && limits!.fetchMinBytes > 1
+  const isFetching = fetch !== undefined && now - fetch.lastAt <= silentMs + waitMs
   // The Java client fetches only in poll(). Others fetch ahead in the background.
-  const isPolling = connection.library === 'apache-kafka-java'
-  const meaning = isPolling
-    ? 'so the application is calling poll()'
-    : 'but some libraries do that in the background even if the handler hangs'
-  return {
-    ...unknown,
-    isPolling,
-    isFetching: true,
-    evidence: [`${who} has fetched${reached} and is still fetching, ${meaning}.`],
+  const isPolling =
+    isFetching && now - fetch.lastAt <= silentMs && (family === 'java' || family === 'streams')
+  const hasNeverFetched =
+    isUnfetched &&
+    !awaitsBytes &&
+    !listOwnFetches(group, at).some(({ connection }) => isOpen(connection))
+  const commitsElsewhere = partitions.some(
+    ({ owner, commits }) => owner === at.owner && (commits.at(-1)?.at ?? 0) > now - noticeMs,
+  )
+  const pollMs = sendsPollInterval(family) && !isSilent ? (membership?.rebalanceTimeoutMs ?? 0) : 0
+  // An application that has raised the interval expects its work to take that long.
+  const allowedMs =
+    pollMs > defaultPollIntervalMs && !isPolling && !hasNeverFetched && !commitsElsewhere
+      ? pollMs
+      : 0
+  const evidence: string[] = []
+  if (isSilent) {
+    const state = isOpen(membership.connection) ? 'is still connected' : 'has disconnected'
+    evidence.push(
+      `${describeClient(membership.connection)} ${state}, and sent its last heartbeat ${secondsText(now - membership.heardAt)} ago.`,
+    )
+  } else if (awaitsBytes) {
+    evidence.push(
+      `Fetch requests from ${describeClient(limits!)} ask the broker to wait up to ${secondsText(waitMs)} for ${bytesText(limits!.fetchMinBytes)}.`,
+    )
+  } else if (hasNeverFetched) {
+    evidence.push(
+      `${at.clientId} has no connection that has fetched from the partition${at.committed === null ? ', and the group has no committed offset there' : ''}.`,
+    )
+  } else if (fetch !== undefined) {
+    const who = describeClient(fetch.connection)
+    const last = fetch.steps.findLast(({ from, to }) => to > from)
+    const reached =
+      last === undefined ? 'has received no records' : `has fetched up to offset ${last.to - 1}`
+    evidence.push(
+      isFetching
+        ? `${who} ${reached} and is still fetching, ${isPolling ? 'so the application is calling poll()' : 'but some libraries do that in the background even if the handler hangs'}.`
+        : `${who} ${reached}, and has sent no fetch for ${secondsText(now - fetch.lastAt)} for this partition.`,
+    )
   }
+  if (commitsElsewhere) evidence.push(`${at.clientId} is committing in other partitions.`)
+  if (allowedMs > 0) {
+    evidence.push(
+      `Its ${pickFor(family, settingNames.pollInterval)} allows ${secondsText(pollMs)} between polls.`,
+    )
+  }
+  const joinedAt = membership?.joinedAt ?? 0
+  const signs = {
+    ...{ isSilent, isPolling, isFetching, awaitsBytes, hasNeverFetched, commitsElsewhere },
+    hasStoppedFetching: fetch !== undefined && !isFetching,
+    // Such as a member that a new coordinator knows only from the log.
+    mayBeGone: isSilent || (clients !== null && at.memberId !== null && membership === undefined),
+    hasCommitted: partitions.some(
+      ({ owner, commits }) =>
+        owner === at.owner &&
+        commits.slice(clients === null ? 1 : 0).some(({ at }) => at > joinedAt),
+    ),
+  }
+  return { evidence, signs, allowedMs }
 }
 
-type Signs = ClientState &
-  Readonly<
-    Record<
-      'hasNoOffsets' | 'isOneBehind' | 'isBatching' | 'isRemote' | 'hasRhythm' | 'isUnheard',
-      boolean
-    >
+type Signs = ReturnType<typeof observeClient>['signs'] &
+  Record<
+    | 'hasNoOffsets'
+    | 'lacksOffset'
+    | 'isOneBehind'
+    | 'isBatching'
+    | 'isUnfetched'
+    | 'isRemote'
+    | 'hasRhythm'
+    | 'isStreams',
+    boolean
   >
 
-function listCandidates({ nextOffset }: PartitionCase, signs: Signs): Candidate[] {
-  const {
-    hasNoOffsets,
-    isOneBehind,
-    isBatching,
-    isRemote,
-    hasRhythm,
-    isSilent,
-    isPolling,
-    isFetching,
-    hasStoppedFetching,
-  } = signs
-  const table: readonly (readonly [applies: boolean, text: string, check: string])[] = [
-    [
-      isSilent || signs.isUnheard,
-      'The process is suspended, blocked or gone.',
-      'Check whether it runs. The broker removes it after session.timeout.ms.',
-    ],
-    [
-      isOneBehind,
-      'It commits the offset of the last record it processed, instead of that offset plus one.',
-      'It processes that record again after each restart.',
-    ],
-    [
-      !hasRhythm && !isOneBehind && !hasStoppedFetching && !isSilent,
-      'It processes the records but never commits.',
-      'Look for enable.auto.commit=false without a commit call.',
-    ],
-    [
-      (!hasRhythm || isBatching) && !isSilent && !hasStoppedFetching,
-      'It commits rarely, on a timer or after a number of records.',
-      'Check auto.commit.interval.ms. If so, the offset moves with its next commit.',
-    ],
-    [
-      isRemote && hasNoOffsets,
-      'It started at the end and skipped these records.',
-      'auto.offset.reset is latest, which is the default.',
-    ],
-    [
-      !isPolling,
-      `The handler hangs or is very slow, at offset ${nextOffset} or shortly after.`,
-      'Its log stops at that record, and a thread dump shows where.',
-    ],
-    [
-      !hasStoppedFetching && !isSilent && !hasNoOffsets,
-      'The handler fails and retries, or skips the commit after an error.',
-      "The consumer's log shows the errors.",
-    ],
-    [
-      isPolling,
-      'It hands records to worker threads, and those are stuck.',
-      'A thread dump shows where.',
-    ],
-    [
-      !isSilent && !isFetching,
-      'The application has paused the partition.',
-      'Look for pause() without resume().',
-    ],
-  ]
-  return table.flatMap(([applies, text, check]) => (applies ? { text, check } : []))
+function listCandidates({ nextOffset }: PartitionCase, family: Family, signs: Signs): Candidate[] {
+  const commitsRarely = {
+    text: 'It commits rarely, on a timer or after a number of records.',
+    check: `Check ${pickFor(family, settingNames.commitInterval)}. If so, the offset moves with its next commit.`,
+  }
+  return selectCandidates(signs, [
+    {
+      requires: ['mayBeGone'],
+      text: 'The process is suspended, blocked or gone.',
+      check: `Check whether it runs. The broker removes it after ${pickFor(family, settingNames.sessionTimeout)}.`,
+    },
+    {
+      requires: ['awaitsBytes'],
+      text: 'The broker is holding its fetch until enough data has arrived.',
+      check: `Lower ${pickFor(family, settingNames.fetchLimits)}.`,
+    },
+    {
+      requires: ['hasNeverFetched', 'isStreams'],
+      text: 'The task is still restoring its state, or is waiting for a lock on its state directory.',
+      check: "The application's log shows the state of its tasks.",
+    },
+    {
+      requires: ['hasNeverFetched', 'lacksOffset'],
+      refutedBy: ['isSilent'],
+      text: "It has no offset to start from, and isn't allowed to choose one.",
+      check: `Look for ${pickFor(family, settingNames.noOffsetReset)}. ${pickFor(family, remedies.startAtEarliest)}`,
+    },
+    {
+      requires: ['hasNeverFetched'],
+      refutedBy: ['isSilent', 'commitsElsewhere'],
+      text: "It's blocked in a rebalance callback, or hasn't polled since it joined.",
+      check: 'A thread dump shows where.',
+    },
+    {
+      requires: ['isOneBehind'],
+      text: 'It commits the offset of the last record it processed, instead of that offset plus one.',
+      check: 'It processes that record again after each restart.',
+    },
+    {
+      refutedBy: ['hasCommitted', 'isOneBehind', 'hasStoppedFetching', 'isSilent', 'isUnfetched'],
+      text: 'It processes the records but never commits.',
+      check: pickFor(family, remedies.commit),
+    },
+    {
+      ...commitsRarely,
+      refutedBy: ['hasRhythm', 'isBatching', 'isSilent', 'hasStoppedFetching', 'isUnfetched'],
+    },
+    { ...commitsRarely, requires: ['isBatching'], refutedBy: ['isSilent', 'hasStoppedFetching'] },
+    {
+      requires: ['isRemote', 'hasNoOffsets'],
+      text: 'It started at the end and skipped these records.',
+      check: 'Most libraries do that by default if the group has no committed offset.',
+    },
+    {
+      refutedBy: ['isPolling', 'hasNeverFetched', 'awaitsBytes', 'isUnfetched'],
+      text: `The handler hangs or is very slow, at offset ${nextOffset} or shortly after.`,
+      check: 'Its log stops at that record, and a thread dump shows where.',
+    },
+    {
+      requires: ['isUnfetched'],
+      refutedBy: ['isPolling', 'hasNeverFetched', 'awaitsBytes', 'commitsElsewhere'],
+      text: 'The handler hangs on an earlier record, or the application has stopped polling.',
+      check: 'A thread dump shows where.',
+    },
+    {
+      refutedBy: ['isSilent', 'isUnfetched', 'isFetching'],
+      text: `It can't deserialize or decompress the record at offset ${nextOffset} or one shortly after.`,
+      check: "The consumer's log shows the same error at each poll.",
+    },
+    {
+      refutedBy: ['hasStoppedFetching', 'isSilent', 'hasNoOffsets', 'isUnfetched'],
+      text: 'The handler fails and retries, or skips the commit after an error.',
+      check: "The consumer's log shows the errors.",
+    },
+    {
+      requires: ['isPolling'],
+      refutedBy: ['isUnfetched'],
+      text: 'It hands records to worker threads, and those are stuck.',
+      check: 'A thread dump shows where.',
+    },
+    {
+      refutedBy: ['isSilent', 'isFetching', 'awaitsBytes'],
+      text: "The application has paused the partition, or doesn't read from it.",
+      check: 'Look for a pause without a resume.',
+    },
+  ])
 }

@@ -1,8 +1,11 @@
 /** Causes in a topic's replicas, transactions and producers. */
+import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
+import { nearest } from '../../base/nearest.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
-import { alterTopic, type Finding, secondsText, waitText } from './cause.ts'
+import { alterTopic, type Finding, recordsText, secondsText, waitText } from './cause.ts'
 import { type Clients, describeClient, findAppendTime, isOpen } from './clients.ts'
+import { selectCandidates } from './explanation.ts'
 import type { Facts, OpenTransaction, PartitionFacts, TopicFacts } from './facts.ts'
 import { namesOf } from './why-lag.ts'
 
@@ -20,66 +23,74 @@ export function findTopicCauses(
   facts: Facts,
   clients: Clients | null,
 ): Finding[] {
-  return [
-    ...findReplicaCauses(topic, facts),
-    ...findOpenTransactions(topic, facts, clients),
-    ...findAborts(topic, facts, clients),
-  ]
+  return [...findOpenTransactions(topic, facts, clients), ...findAborts(topic, facts, clients)]
 }
 
-function findReplicaCauses(
-  { name, partitions, inSyncMin }: TopicFacts,
-  { brokers, timelines }: Facts,
-): Finding[] {
-  const about = { topic: name, group: null }
-  const describe = (some: readonly PartitionFacts[]) =>
-    `${namesOf(some.map(({ partition }) => ({ topic: name, partition })))} ${some.length === 1 ? 'has' : 'have'}`
+type Replicated = PartitionFacts & { readonly topic: string; readonly inSyncMin: number }
+
+/** One finding for each kind of damage, however many topics the brokers had. */
+export function findReplicaCauses({ brokers, timelines, topics }: Facts): Finding[] {
+  const partitions = topics.flatMap(({ name: topic, inSyncMin, partitions }) =>
+    partitions.map((partition): Replicated => ({ ...partition, topic, inSyncMin })),
+  )
   const isDown = (id: number) => !brokers.some((broker) => broker.id === id && broker.isRunning)
-  const listDown = (some: readonly PartitionFacts[]) =>
-    [...new Set(some.flatMap(({ replicas }) => replicas.filter(isDown)))].sort((a, b) => a - b)
-  const suggestFix = (down: readonly number[]) =>
-    down.length > 0 ? ['start', ...down.map(String)] : ['topics', '--describe', '--topic', name]
-  const describeDown = (down: readonly number[]) =>
-    down.length === 0
-      ? []
-      : [
-          `Broker ${down.join(' and ')}, which ${down.length === 1 ? 'has' : 'have'} a replica, ${down.length === 1 ? 'is' : 'are'} not running.`,
-        ]
+  const describe = (some: readonly Replicated[], what: string, evidence: string[] = []) => {
+    const names = [...new Set(some.map(({ topic }) => topic))]
+    const down = [...new Set(some.flatMap(({ replicas }) => replicas.filter(isDown)))].sort(
+      (a, b) => a - b,
+    )
+    const isOne = down.length === 1
+    return {
+      topic: names.length === 1 ? names[0]! : null,
+      topics: names,
+      group: null,
+      text: `${namesOf(some)} ${some.length === 1 ? 'has' : 'have'} ${what}`,
+      evidence: [
+        ...evidence,
+        ...(names.length > 1
+          ? [`That is ${plural(some.length, 'partition')} in ${names.length} topics.`]
+          : []),
+        ...(down.length === 0
+          ? []
+          : [
+              `Broker ${down.join(' and ')}, which ${isOne ? 'has' : 'have'} a replica, ${isOne ? 'is' : 'are'} not running.`,
+            ]),
+      ],
+      command:
+        down.length > 0
+          ? ['start', ...down.map(String)]
+          : ['topics', '--describe', '--topic', names[0]!],
+    }
+  }
   const findings: Finding[] = []
   const leaderless = partitions.filter(({ leader }) => leader === null)
   if (leaderless.length > 0) {
-    const down = listDown(leaderless)
-    findings.push({
-      ...about,
-      kind: 'no-leader',
-      text: `${describe(leaderless)} no leader, so clients can't produce or consume there.`,
-      evidence: describeDown(down),
-      command: suggestFix(down),
-    })
+    const what = "no leader, so clients can't produce or consume there."
+    findings.push({ kind: 'no-leader', stage: 'no-leader', ...describe(leaderless, what) })
   }
-  const belowMin = partitions.filter(({ leader, isr }) => leader !== null && isr.length < inSyncMin)
+  const belowMin = partitions.filter(
+    ({ leader, isr, inSyncMin }) => leader !== null && isr.length < inSyncMin,
+  )
   // Brokers cap min.insync.replicas at the replication factor.
   const few = belowMin.filter(({ isr, replicas }) => isr.length < replicas.length)
   if (few.length > 0) {
-    const { isr, replicas } = few[0]!
-    const down = listDown(few)
+    const { isr, replicas, inSyncMin } = few[0]!
     findings.push({
-      ...about,
       kind: 'too-few-in-sync',
-      text: `${describe(few)} too few in-sync replicas, so writes with acks=all are rejected.`,
-      evidence: [
-        `${isr.length} of ${replicas.length} replicas ${isr.length === 1 ? 'is' : 'are'} in sync, and min.insync.replicas is ${inSyncMin}.`,
-        ...describeDown(down),
-      ],
-      command: suggestFix(down),
+      stage: 'write-rejected',
+      ...describe(few, 'too few in-sync replicas, so writes with acks=all are rejected.', [
+        `${few.length > 1 ? `In ${namesOf(few.slice(0, 1))}, ` : ''}${isr.length} of ${replicas.length} replicas ${isr.length === 1 ? 'is' : 'are'} in sync, and min.insync.replicas is ${inSyncMin}.`,
+        "Consumers don't get records that are written with acks=1 in the meantime, either.",
+      ]),
     })
   } else if (belowMin.length > 0 && timelines === null) {
+    const { topic, replicas } = belowMin[0]!
     findings.push({
-      ...about,
       kind: 'too-few-in-sync',
-      text: `${describe(belowMin)} fewer replicas than min.insync.replicas, which is ${inSyncMin}.`,
-      evidence: ['Kafka 4 accepts writes with acks=all anyway, but older versions may not.'],
-      command: alterTopic(name, `min.insync.replicas=${belowMin[0]!.replicas.length}`),
+      ...describe(belowMin, 'fewer replicas than min.insync.replicas.', [
+        'Kafka 4 accepts writes with acks=all anyway, but older versions may not.',
+      ]),
+      command: alterTopic(topic, `min.insync.replicas=${replicas.length}`),
       isNote: true,
     })
   }
@@ -159,7 +170,8 @@ function findOpenTransactions(
       topic: name,
       group: null,
       kind: 'open-transaction',
-      text: `An open transaction from ${transactionalId ?? `a producer (id ${producerId})`} is blocking read_committed consumers on ${namesOf(long)}.`,
+      stage: 'not-readable',
+      text: `An open transaction from ${transactionalId ?? `a producer (id ${producerId})`} ${isNote ? 'would block' : 'is blocking'} read_committed consumers on ${namesOf(long.filter((other) => other.producerId === producerId))}.`,
       evidence: [
         `${waitText(end - firstOffset)} in ${name} ${partition}, starting at offset ${firstOffset}. The transaction has been open for at least ${secondsText(now - since)}, and the producer last wrote there ${secondsText(now - writtenAt)} ago.`,
         ...(isGone
@@ -233,6 +245,7 @@ function findAborts(
       topic: name,
       group: null,
       kind: 'aborted',
+      stage: 'aborted',
       text:
         run === undefined
           ? `All records in ${name} belong to aborted transactions, so read_committed consumers get none of them.`
@@ -268,11 +281,88 @@ export const findFullDisks = ({ brokers }: Facts): Finding[] =>
       command: ['log-dirs', '--describe', '--broker-list', String(id)],
     }))
 
-/** Reports that nobody produces or consumes, which only matters to someone who passes a name. */
-export function findSilence(
-  { asked, topics, groups, silentGroups, mayLackGroups, now }: Facts,
+const listAppends = (name: string, clients: Clients | null) =>
+  clients?.list('produce').filter(({ topic }) => topic === name) ?? []
+
+const hasAppends = (name: string, clients: Clients | null): boolean =>
+  listAppends(name, clients).length > 0
+
+/** Producers choose the timestamps, so the append's time is better evidence. 0 if unknown. */
+function findLastWrite({ name, partitions }: TopicFacts, clients: Clients | null): number {
+  const appends = listAppends(name, clients).map(({ lastAt }) => lastAt)
+  return Math.max(
+    0,
+    ...(appends.length > 0 ? appends : partitions.map(({ writtenAt }) => writtenAt ?? 0)),
+  )
+}
+
+export const isWrittenTo = (topic: TopicFacts, { now }: Facts, clients: Clients | null): boolean =>
+  Math.abs(now - findLastWrite(topic, clients)) < quietMs
+
+/** A log whose records are all gone. Null if a group has committed an offset in it. */
+function describeEmptied(
+  topic: TopicFacts,
+  { groups, now }: Facts,
   clients: Clients | null,
-): Finding[] {
+): Finding | null {
+  const { name, partitions, retentionMs = -1 } = topic
+  const offsets = groups.flatMap(({ detail }) =>
+    detail.partitions.filter((at) => at.topic === name),
+  )
+  const fetches = clients?.list('fetch').filter((fetch) => fetch.topic === name) ?? []
+  const isFetched = fetches.some(({ steps }) => steps.some(({ from, to }) => to > from))
+  if (partitions.some(({ end }) => end === null) || isFetched) return null
+  // Some libraries commit the position at which they start.
+  const appends = listAppends(name, clients)
+  if (appends.length === 0 && offsets.some(({ committed }) => committed !== null)) return null
+  const count = partitions.reduce((sum, { end }) => sum + end!, 0n)
+  const agoMs = now - findLastWrite(topic, clients)
+  const isUnread =
+    appends.length > 0 &&
+    clients!.isComplete &&
+    partitions.every(
+      ({ partition, end }) =>
+        end === 0n || clients!.traceEnd({ topic: name, partition })[0]?.offset === 0,
+    )
+  const signs = { isEarly: appends.length > 0 && agoMs < retentionMs, isUnlimited: retentionMs < 0 }
+  return {
+    kind: 'deleted',
+    topic: name,
+    group: null,
+    text: `${name} is empty: ${count === 1n ? 'its only record was' : `all of its ${recordsText(count)} were`} deleted${isUnread ? ' before any consumer fetched one' : ''}.`,
+    evidence: [
+      ...(appends.length > 0 ? [`The last write was ${secondsText(agoMs)} ago.`] : []),
+      ...(retentionMs < 0
+        ? []
+        : [
+            `Its retention.ms is ${secondsText(retentionMs)}, counted from the records' timestamps.`,
+          ]),
+    ],
+    candidates: selectCandidates(signs, [
+      {
+        requires: ['isEarly'],
+        text: 'Retention deleted them because their timestamps were old, for example in seconds instead of milliseconds.',
+        check:
+          'Check the timestamps that the producer sets, or set message.timestamp.type=LogAppendTime.',
+      },
+      {
+        refutedBy: ['isEarly', 'isUnlimited'],
+        text: 'They were older than retention.ms.',
+        check: 'Increase it.',
+      },
+      {
+        text: 'Somebody deleted them, or retention.bytes did.',
+        check: "The broker's log shows each deletion.",
+      },
+    ]),
+    command: ['configs', '--describe', '--entity-type', 'topics', '--entity-name', name],
+    isNote: !isUnread,
+  }
+}
+
+/** Reports that nobody produces or consumes, which only matters to someone who passes a name. */
+export function findSilence(facts: Facts, clients: Clients | null): Finding[] {
+  const { asked, topics, groups, silentGroups, mayLackGroups, now } = facts
   if (asked === null) return []
   const shown = topics.filter(({ isInternal, name }) => !isInternal || name === asked)
   const isEmpty = ({ partitions }: TopicFacts) => partitions.every(({ end }) => end === 0n)
@@ -285,25 +375,60 @@ export function findSilence(
       if (name !== asked && !shown.every(isEmpty)) return []
       const text = `No records have ever been produced to ${name}.`
       const evidence = ['The producer may be using a different topic or cluster.']
-      return [{ ...about, kind: 'never-written', text, evidence, command: ['top'] }]
+      const similar = nearest(
+        name,
+        facts.topicNames.filter((other) => other !== name),
+      )
+      const candidates = selectCandidates({ hasSimilar: similar !== null }, [
+        {
+          text: "The producer isn't running, or exits before it has flushed its records.",
+          check: 'It must wait for each send, or flush before it exits.',
+        },
+        {
+          text: 'The producer fails before it sends, for example on its own size limit, a serializer or a partition number.',
+          check: "Check the result of each send. A broker doesn't see these errors.",
+        },
+        {
+          requires: ['hasSimilar'],
+          text: `It writes to ${similar} instead.`,
+          check: 'Compare the names.',
+        },
+      ])
+      return [
+        {
+          ...about,
+          kind: 'never-written',
+          stage: 'not-sent',
+          text,
+          evidence,
+          candidates,
+          command: ['top'],
+        },
+      ]
     }
-    // Producers choose the timestamps, so the time of the append is the better evidence.
-    const appends =
-      clients
-        ?.list('produce')
-        .flatMap((produce) => (produce.topic === name ? produce.lastAt : [])) ?? []
-    const newest = Math.max(
-      ...(appends.length > 0 ? appends : partitions.map(({ writtenAt }) => writtenAt ?? 0)),
-    )
+    const newest = findLastWrite(topic, clients)
+    if (partitions.every(({ start, end }) => start === end)) {
+      const emptied = describeEmptied(topic, facts, clients)
+      if (emptied !== null) return [emptied]
+    }
     if (newest === 0 || newest > now - quietMs) return []
     return [
       {
         ...about,
         kind: 'not-written',
-        text: `Nothing is being produced to ${name}: the newest record is ${secondsText(now - newest)} old.`,
-        evidence: [
-          'By default, a consumer without a committed offset starts at the end and skips older records.',
-        ],
+        stage: 'not-sent',
+        text: hasAppends(name, clients)
+          ? `Nothing is being produced to ${name}: the last write was ${secondsText(now - newest)} ago.`
+          : clients === null
+            ? `The newest record in ${name} has a timestamp from ${secondsText(now - newest)} ago.`
+            : `Nothing is being produced to ${name}: the newest record is ${secondsText(now - newest)} old.`,
+        evidence: groups.some(({ detail }) =>
+          detail.partitions.some(({ committed }) => committed !== null),
+        )
+          ? []
+          : [
+              'In most libraries, a consumer without a committed offset starts at the end and skips older records.',
+            ],
         command: ['find', name, '--limit', '1'],
         isNote: true,
       },
@@ -317,9 +442,16 @@ export function findSilence(
     const readers = [
       ...new Set(listReaders(asked, clients).map(({ connection }) => describeClient(connection))),
     ]
+    const subscribers = (clients?.memberships ?? []).filter(
+      (member) =>
+        member.topics.includes(asked) &&
+        isOpen(member.connection) &&
+        member.heardAt > now - quietMs,
+    )
     const mayBeUnseen = clients === null || (!clients.isComplete && readers.length === 0)
     findings.push({
       kind: 'no-group',
+      stage: subscribers.length > 0 ? 'no-owner' : 'no-member',
       topic: asked,
       group: null,
       text: `No consumer group is consuming ${asked}.`,
@@ -328,9 +460,16 @@ export function findSilence(
           ? "A consumer that uses assign() and doesn't commit can't be seen from here."
           : readers.length === 0
             ? 'No client is fetching from it either.'
-            : `${readers.join(', ')} ${readers.length === 1 ? 'is' : 'are'} fetching from it without a group.`,
+            : `${readers.join(', ')} ${readers.length === 1 ? 'is' : 'are'} fetching from it, but no group has offsets or an assignment for it.`,
+        ...new Set(
+          subscribers.map(
+            ({ connection, group }) =>
+              `${describeClient(connection)} subscribes to it in group ${group}, but none of its partitions is assigned. The members of a group may need to have the same subscription.`,
+          ),
+        ),
       ],
-      command: ['consumer-groups', '--list'],
+      command:
+        subscribers.length > 0 ? ['why', subscribers[0]!.group] : ['consumer-groups', '--list'],
       isNote: mayBeUnseen || readers.length > 0,
     })
   }

@@ -9,6 +9,7 @@ import {
   optional,
   string,
   structs,
+  tagged,
 } from '../schema.ts'
 
 /**
@@ -103,14 +104,19 @@ export const describeTimeline = api({
           to: float64,
         }),
       }),
+      /** From the last Fetch request, even if it hasn't been answered yet. 0 if there was none. */
+      fetchMinBytes: tagged(0, 0, int32),
+      fetchMaxWaitMs: tagged(1, 0, int32),
+      /** The codec of the last batch that it fetched, as in a batch's attributes. */
+      fetchedCodec: tagged(2, 0, int16),
     }),
     /** Errors and throttling, counted across a client's connections. */
     refusals: structs({
       /** `Connection` if the broker closed the connection. */
       api: string,
-      /** Kafka's name for the error, `NONE` for throttling, or one of `ConnectionError`. */
+      /** The error or Streams status, `NONE` for throttling, or a `ConnectionError`. */
       error: string,
-      /** Why the connection was closed, or the assignors of a rejected member. */
+      /** Why the connection was closed, a rejected member's assignors, or the error's message. */
       reason: string,
       topic: string,
       group: string,
