@@ -290,6 +290,21 @@ test('a user without permissions on the journal gets a dry run with a warning, a
   expect(await readValues('denied')).toEqual([])
 })
 
+test('records are aborted if the journal rejects their note, and the next run sends them', async () => {
+  await prepare('atomic', [record('k', 'v', springHeaders({ topic: 'atomic' }))])
+  await redrive('atomic-dlt --reason none --execute')
+  await session.sh(
+    'jackdaw fail Produce TOPIC_AUTHORIZATION_FAILED --topic _jackdaw_redrives --times 1',
+  )
+  expect(await redrive('atomic-dlt --execute')).toMatchObject({
+    code: 1,
+    stdout: 'Nothing was sent.\n',
+  })
+  expect(await readValues('atomic')).toEqual([])
+  await redrive('atomic-dlt --execute')
+  expect(await readValues('atomic')).toEqual(['v'])
+})
+
 test('a run stops at the end offsets that it took at the start', async () => {
   const letter = (value: string) => record('k', value, springHeaders({ topic: 'growing' }))
   await prepare('growing', [letter('first')])
