@@ -77,7 +77,7 @@ export async function createBundler() {
     write: false,
   })
   const packages = await Promise.all(
-    bundledPackages.map(async (name) => [`package-${name}.cjs`, await packageText(name)]),
+    bundledPackages.map(async (name) => [`package-${basename(name)}.cjs`, await packageText(name)]),
   )
   let compiled = new Map()
   const planFiles = createPlanner()

@@ -4,4 +4,4 @@
 export const nativePackages = ['@node-rs/crc32', 'snappy', 'lz4-napi', '@toondepauw/node-zstd']
 
 /** Each of these becomes a file of dist/, because archives and wheels install only native ones. */
-export const bundledPackages = ['re2js', 'string-width']
+export const bundledPackages = ['@aws-sdk/credential-providers', 're2js', 'string-width']

@@ -5,7 +5,7 @@
  * commands themselves, so compiled code needs no more trust than they do.
  */
 const fs = require('node:fs')
-const { join } = require('node:path')
+const { basename, join } = require('node:path')
 const { pathToFileURL } = require('node:url')
 const { cachedDataVersionTag } = require('node:v8')
 const { Script } = require('node:vm')
@@ -63,7 +63,7 @@ const seldomUsed = ['node:child_process', 'node:crypto', 'node:dgram', 'node:dns
 const bundledPackages = ['PACKAGES']
 
 const requirePackage = (name) =>
-  require(bundledPackages.includes(name) ? `./package-${name}.cjs` : name)
+  require(bundledPackages.includes(name) ? `./package-${basename(name)}.cjs` : name)
 
 /** Loads a seldom used part when a function of it is called. */
 function requireOrDefer(name) {
