@@ -1,4 +1,5 @@
 /** Reads a small text over HTTP. */
+import type { TlsOptions } from './tls.ts'
 
 export interface TextRequest {
   readonly headers: Readonly<Record<string, string>>
@@ -36,3 +37,21 @@ export const fetchText: FetchText = async (url, request) => {
   }
   return text + decoder.decode()
 }
+
+/** Like `fetchText`, with other certificates than the system's, which `fetch` can't be given. */
+export const fetchTextWithTls =
+  (tls: TlsOptions): FetchText =>
+  async (url, request) => {
+    const { readBody, requestHttp } = await import('./http.ts')
+    const response = await requestHttp(url, {
+      method: request === undefined ? 'GET' : 'POST',
+      headers: { ...request?.headers, 'content-type': 'application/x-www-form-urlencoded' },
+      body: String(request?.body ?? ''),
+      timeoutMs,
+      tls,
+    })
+    const text = await readBody(response, charactersMax)
+    if (response.statusCode !== 200) throw new HttpStatusError(url, response.statusCode ?? 0)
+    if (text === null) throw new Error(`${url} returned more than 1 MiB`)
+    return text
+  }

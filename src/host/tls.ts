@@ -34,6 +34,8 @@ export type TlsContext = {
 export type TlsOptions = TlsContext & {
   /** Whether the certificate must name the host. */
   readonly checksHost: boolean
+  /** False accepts any certificate. */
+  readonly checksCertificate?: boolean
 }
 
 /** All supported versions, as both Java and Node name them. */
@@ -67,7 +69,7 @@ export function ensureUsable(context: TlsContext): void {
   tls.createSecureContext(contextOptions(context))
 }
 
-export function tlsNet({ checksHost, ...options }: TlsOptions): Net {
+export function tlsNet({ checksHost, checksCertificate = true, ...options }: TlsOptions): Net {
   const context = tls.createSecureContext(contextOptions(options))
   const connect = (address: Address, events: SocketEvents): Promise<Socket> =>
     new Promise((resolve, reject) => {
@@ -75,6 +77,7 @@ export function tlsNet({ checksHost, ...options }: TlsOptions): Net {
         ...address,
         secureContext: context,
         ...('host' in address && isIP(address.host) === 0 ? { servername: address.host } : {}),
+        ...(checksCertificate ? {} : { rejectUnauthorized: false }),
         ...(checksHost ? {} : { checkServerIdentity: () => undefined }),
       })
       let isConnected = false

@@ -4,7 +4,7 @@
  * (KIP-768). Without it, the client makes unsecured tokens for development.
  */
 import { fileURLToPath } from 'node:url'
-import { type FetchText, HttpStatusError } from '../host/fetch-text.ts'
+import { type FetchText, HttpStatusError, type TextRequest } from '../host/fetch-text.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { parseJwt, timeOf } from './jwt.ts'
 import type { ReadFile } from './key-stores/key-stores.ts'
@@ -39,7 +39,10 @@ export type NewToken = () => string | Promise<string>
 export function loginTokens(options: LoginTokenOptions): NewToken {
   const { configs, jaasOptions, now, readFile } = options
   const url = configs.get(endpoint)
-  if (url !== null && /^https?:/.test(url)) return fetchedTokens(url, options)
+  if (url !== null && /^https?:/.test(url)) {
+    const request = requestOf(options)
+    return fetchedTokens(url, { ...options, createRequest: () => request })
+  }
   if (url !== null && !url.startsWith('file:')) {
     throw invalid(`${endpoint} does not begin with file:, http: or https:`)
   }
@@ -61,20 +64,34 @@ interface Fetched {
 }
 
 /** As in Kafka, a token is replaced after this part of its life. */
-const renewalShare = 0.8
+export const renewalShare = 0.8
+
+export const assertionType = 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer'
+
+export interface FetchOptions extends Pick<LoginTokenOptions, 'now' | 'fetchText'> {
+  readonly createRequest: () => TextRequest
+  /** Whether a token that isn't a JWT is accepted. */
+  readonly allowsOpaque?: boolean
+}
 
 /** Connections share a token until it is time for the next one. */
-function fetchedTokens(url: string, options: LoginTokenOptions): NewToken {
-  const { now, fetchText } = options
-  const request = requestOf(options)
+export function fetchedTokens(url: string, options: FetchOptions): NewToken {
+  const { now, fetchText, createRequest, allowsOpaque = false } = options
+  // Errors quote the URL.
+  if (/^\w+:\/\/[^/]*@/.test(url)) throw invalid("the token endpoint's URL must not have a login")
+  if (!/^https?:/.test(url)) throw invalid(`${url} does not begin with http: or https:`)
   let known: Fetched | null = null
   let fetching: Promise<string> | null = null
 
   const fetchToken = async (): Promise<string> => {
     const fetchedAt = now()
     try {
-      const token = tokenIn(await fetchText(url, request), url)
-      const expiresAt = timeOf(parseJwt(token)?.claims.exp) ?? fetchedAt
+      const { token, lifetimeMs } = tokenIn(
+        await fetchText(url, createRequest()),
+        url,
+        allowsOpaque,
+      )
+      const expiresAt = timeOf(parseJwt(token)?.claims.exp) ?? fetchedAt + lifetimeMs
       known = { token, expiresAt, renewAt: fetchedAt + (expiresAt - fetchedAt) * renewalShare }
       return token
     } catch (error) {
@@ -105,23 +122,33 @@ function requestOf({ configs, jaasOptions, encodesHeader = false }: LoginTokenOp
   }
   const scope = either(scopeConfig, 'scope')
   const pair = credentials.map((each) => (encodesHeader ? encodeURIComponent(each!) : each))
-  const basic = Buffer.from(pair.join(':')).toString('base64')
+  return tokenRequest({ scope }, pair.join(':'))
+}
+
+/** The grant is `client_credentials` unless the fields name another. `login` is `ID:SECRET`. */
+export function tokenRequest(
+  fields: Readonly<Record<string, string | null | undefined>>,
+  login?: string,
+): TextRequest {
   const body = new URLSearchParams({ grant_type: 'client_credentials' })
-  if (scope !== null) body.set('scope', scope)
-  return { headers: { accept: 'application/json', authorization: `Basic ${basic}` }, body }
+  for (const [name, value] of Object.entries(fields)) if (value != null) body.set(name, value)
+  const basic = login && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }
+  return { headers: { accept: 'application/json', ...basic }, body }
 }
 
 /** Like Kafka's clients, takes the id token if there is no access token. */
-function tokenIn(text: string, url: string): string {
-  let answer: { access_token?: unknown; id_token?: unknown } | null = null
+function tokenIn(text: string, url: string, allowsOpaque: boolean) {
+  let answer: { access_token?: unknown; id_token?: unknown; expires_in?: unknown } | null = null
   try {
     answer = JSON.parse(text)
   } catch {
     // The text may be a page for people. It is not part of the message, because it may be a token.
   }
   const token = answer?.access_token ?? answer?.id_token
-  if (typeof token === 'string' && parseJwt(token) !== null) return token
-  throw refused(`the response from ${url} contains no JSON Web Token`)
+  if (typeof token === 'string' && (allowsOpaque ? /^[!-~]+$/.test(token) : parseJwt(token))) {
+    return { token, lifetimeMs: (Number(answer?.expires_in) || 0) * 1000 }
+  }
+  throw refused(`the response from ${url} contains no ${allowsOpaque ? 'token' : 'JSON Web Token'}`)
 }
 
 /** Request Timeout and Too Many Requests: the next attempt may succeed. */

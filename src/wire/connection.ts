@@ -79,6 +79,8 @@ export class Connection {
    * it does if the client should have logged in.
    */
   isRefused = false
+  /** Sees each response before its caller does. */
+  onResponse: ((api: AnyApi, response: unknown) => void) | null = null
   readonly #options: ConnectionOptions
   readonly #text: string
   readonly #frames: FrameReader
@@ -313,8 +315,10 @@ export class Connection {
   }
 
   #take(frame: Uint8Array): void {
+    const api = this.#pending.nextApi
     const answer = this.#pending.answer(frame)
     if (!(answer instanceof Uint8Array)) {
+      this.onResponse?.(api!, answer)
       this.#hasAnswered = true
       this.#noteThrottle(answer as { throttleTimeMs?: number })
     }

@@ -32,6 +32,11 @@ export class Pending {
     return this.#waiting.length
   }
 
+  /** The API of the response that arrives next. */
+  get nextApi(): AnyApi | undefined {
+    return this.#waiting[0]?.request.api
+  }
+
   add(request: PendingRequest): void {
     const cancelTimer = this.#clock.schedule(request.timeoutMs, () => this.#late(request), {
       keepAlive: true,

@@ -26,6 +26,7 @@ export type ApacheOptions = {
   format?: readonly string[]
   /** Java's flags for the brokers. */
   java?: readonly string[]
+  env?: Readonly<Record<string, string>>
 }
 
 /**
@@ -73,7 +74,10 @@ export async function startApacheKafka(options: ApacheOptions = {}): Promise<Apa
   const brokerPort = (id: number) => ports[id - 1]!
   const controllerPort = (id: number) => ports[nodes + id - 1]!
   const voters = ids.map((id) => `${id}@127.0.0.1:${controllerPort(id)}`).join(',')
-  const java = (...args: string[]) => apacheJava(release, args, options.java)
+  const java = (...args: string[]) => {
+    const command = apacheJava(release, args, options.java)
+    return { ...command, env: { ...options.env, ...command.env } }
+  }
 
   const settings = (id: number): Record<string, string | number> => ({
     'process.roles': 'broker,controller',

@@ -49,6 +49,7 @@ export async function openAdmin(
     return new Cluster({
       ...(await clusterOptions(configs, {
         bootstrap: addresses,
+        machine,
         contact: adminContact(tool, machine, configs.get('client.id') || 'adminclient-1'),
       })),
       defaultApiTimeoutMs: configs.get('default.api.timeout.ms'),

@@ -45,7 +45,7 @@ function decodePercents(text: string): string {
   }
 }
 
-/** Adds the credentials and certificates of the settings. `warn` hears of those without effect. */
+/** Adds the credentials and certificates of the settings. `warn` hears of disabled checks. */
 export async function secureServers(
   servers: readonly RegistryServer[],
   settings: Settings,
@@ -54,19 +54,27 @@ export async function secureServers(
   const read = (name: string) => settings.get(prefix + name) ?? settings.get(name)
   const login = read('basic.auth.user.info')
   const token = read('bearer.auth.token')
-  const supported = [
-    ['basic.auth.credentials.source', /^(URL|USER_INFO)$/, 'basic.auth.user.info'],
-    ['bearer.auth.credentials.source', /^STATIC_TOKEN$/, 'bearer.auth.token'],
-  ] as const
-  for (const [name, values, instead] of supported) {
-    const value = read(name)?.trim()
-    if (value && !values.test(value))
-      warn(`${name}=${value} is not supported; set ${instead} instead`)
-  }
+  const hasMore = [...settings.keys()].some((name) =>
+    /^(schema\.registry\.)?(bearer\.auth\.(?!token$)|basic\.auth\.credentials\.source$)/.test(name),
+  )
+  const getHeaders = hasMore
+    ? (await import('./registry-login.ts')).createLoginHeaders(read)
+    : undefined
   const tls = servers.some(({ url }) => url.startsWith('https:'))
     ? await readTls(settings)
     : undefined
-  return servers.map((server) => ({ ...server, login: login ?? server.login, token, tls }))
+  if (tls?.checksHost === false) {
+    warn(
+      `the registry's host name is not verified, because ${prefix}ssl.endpoint.identification.algorithm is empty`,
+    )
+  }
+  return servers.map((server) => ({
+    ...server,
+    login: login ?? server.login,
+    token,
+    getHeaders,
+    tls,
+  }))
 }
 
 async function readTls(settings: Settings): Promise<TlsOptions | undefined> {

@@ -15,13 +15,26 @@ const refusals: readonly ErrorName[] = [
   'TOPIC_AUTHORIZATION_FAILED',
 ]
 
+/** Under AWS IAM, Kafka's ACLs have no effect. */
+const awsIdentity = Symbol('AWS identity')
+
+/** A user's name, or null if only the broker knows it. */
+export type Writer = string | typeof awsIdentity | null
+
 /** The reason, and the command that allows the user to write. Null for other errors. */
 export function writeRefusal(
   error: unknown,
-  { topic, user }: { topic: string; user: string | null },
+  { topic, user }: { topic: string; user: Writer },
   { commands }: Pick<Machine, 'commands'>,
 ): { reason: string; remedy: string } | null {
   if (!(error instanceof KafkaError) || !refusals.includes(error.error)) return null
+  if (user === awsIdentity) {
+    return {
+      reason: `this AWS identity is not authorized to write to ${topic}`,
+      remedy:
+        'its IAM policy must allow kafka-cluster:DescribeTopic and kafka-cluster:WriteData on the topic, and kafka-cluster:WriteDataIdempotently on the cluster',
+    }
+  }
   const principal = user === null ? 'User:NAME' : plainWord(`User:${user}`)
   const acls = `${commands.of('acls')} --add --allow-principal ${principal} --operation Write --topic ${plainWord(topic)}`
   return {
@@ -30,13 +43,14 @@ export function writeRefusal(
   }
 }
 
-/**
- * The user name in a login with a password. Null for other logins, because only the broker knows
- * their user names.
- */
-export function userOf(configs: ProducerConfigs): string | null {
-  const login = configs.get('sasl.jaas.config')
-  const isSasl = /^sasl_/i.test(configs.get('security.protocol'))
-  if (!isSasl || login === null) return null
-  return parseJaas(String(login)).options.get('username') ?? null
+export function userOf({ properties }: Pick<ProducerConfigs, 'properties'>): Writer {
+  const read = (name: string) => properties.get(name)?.trim() ?? ''
+  if (!/^sasl_/i.test(read('security.protocol'))) return null
+  const handler = read('sasl.login.callback.handler.class')
+  if (read('sasl.mechanism') === 'AWS_MSK_IAM' || handler.startsWith('software.amazon.')) {
+    return awsIdentity
+  }
+  const login = read('sasl.jaas.config')
+  const name = login === '' ? undefined : parseJaas(login).options.get('username')
+  return name ?? properties.get('sasl.username') ?? null
 }

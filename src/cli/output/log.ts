@@ -31,6 +31,19 @@ export function report(
   stderr.write(`jackdaw ${verb}: ${message}${reason}\n`)
 }
 
+const warnings = new WeakMap<object, Set<string>>()
+
+/** For a warning that each of a command's clients would repeat. */
+export function warnOnce(
+  machine: Pick<Machine, 'stderr' | 'clock' | 'verb'>,
+  message: string,
+  logger: string,
+): void {
+  const given = warnings.get(machine.stderr) ?? new Set()
+  if (!given.has(message)) report(machine, 'WARN', message, { logger })
+  warnings.set(machine.stderr, given.add(message))
+}
+
 const handlers = 'org.apache.kafka.clients.admin.internals.'
 
 /** An error that Kafka's admin client logs about an unexpected response. */

@@ -15,6 +15,8 @@ export interface RegistryServer {
   readonly login?: string | undefined
   /** A bearer token. It takes precedence over the login. */
   readonly token?: string | undefined
+  /** Headers that take precedence over both, such as a token that has to be fetched. */
+  readonly getHeaders?: (() => Promise<Record<string, string>>) | undefined
   readonly tls?: TlsOptions | undefined
 }
 
@@ -241,7 +243,7 @@ export class SchemaRegistry {
   }
 
   async #sendTo<T>(
-    { url, login, token, tls }: RegistryServer,
+    { url, login, token, getHeaders, tls }: RegistryServer,
     { method, path, text }: { method: string; path: string; text: string },
     isExpected: (answer: unknown) => answer is T,
   ): Promise<T> {
@@ -255,6 +257,7 @@ export class SchemaRegistry {
           authorization: `Basic ${Buffer.from(login).toString('base64')}`,
         }),
         ...(token !== undefined && { authorization: `Bearer ${token}` }),
+        ...(await getHeaders?.()),
       },
       tls,
       body: text,
@@ -267,7 +270,10 @@ export class SchemaRegistry {
       const message = terminalText(answer.message.slice(0, messageMax))
       throw new RegistryError(`the registry rejected the request: ${message}`, answer.error_code)
     }
-    throw new RegistryError(strangeAnswer(url, status, (login ?? token) !== undefined), null)
+    throw new RegistryError(
+      strangeAnswer(url, status, (login ?? token ?? getHeaders) !== undefined),
+      null,
+    )
   }
 }
 

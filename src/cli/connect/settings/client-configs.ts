@@ -7,6 +7,7 @@ import {
   parseConfig,
   type ValueOfConfig,
 } from '../../../protocol/configs.ts'
+import { librdkafkaMarks } from './file.ts'
 
 /** The configurations that all clients share. */
 export type CommonConfigs = typeof commonClientConfigs & {
@@ -49,13 +50,14 @@ export class ClientConfigs<C extends Configs> {
 
   /**
    * Unknown names. Names under `config.providers.` are chosen by the user, and serializers have
-   * settings for their schema registry, so both are not reported.
+   * settings for their schema registry, so both are not reported. Nor are librdkafka's logins.
    */
   unknown(): string[] {
     return [...this.properties.keys()].filter(
       (name) =>
         !Object.hasOwn(this.#table, name) &&
-        !/^(config\.providers|schema\.registry|basic\.auth)\./.test(name),
+        !/^(config\.providers|schema\.registry|(basic|bearer)\.auth)\./.test(name) &&
+        !librdkafkaMarks.test(name),
     )
   }
 
@@ -75,13 +77,17 @@ export class ClientConfigs<C extends Configs> {
   }
 }
 
+/** The login code implements the classes of these packages, or refuses them with a way out. */
+const knownClasses =
+  /^(org\.apache\.kafka|software\.amazon\.msk|io\.strimzi\.kafka|com\.google\.cloud\.hosted)\./
+
 /**
  * Jackdaw cannot load Java classes. It reports the error of a Java client that does not find the
  * class.
  */
 function ensureKnownClass({ name, type }: Config, value: ConfigValue): void {
   const isOfSecurity = type === 'class' && /^s(as|s)l\./.test(name)
-  if (!isOfSecurity || value === null || String(value).startsWith('org.apache.kafka.')) return
+  if (!isOfSecurity || value === null || knownClasses.test(String(value))) return
   throw configError(
     `Invalid value ${value} for configuration ${name}: Class ${value} could not be found.`,
   )

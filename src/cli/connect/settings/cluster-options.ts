@@ -1,19 +1,30 @@
 import type { ClientOptions } from '../../../client/settings.ts'
-import { javaError } from '../../../compat/exceptions.ts'
+import { configError, javaError } from '../../../compat/exceptions.ts'
 import type { ToolError } from '../../../compat/tool-error.ts'
 import type { Address } from '../../../host/net.ts'
+import { warnOnce } from '../../output/log.ts'
 import type { Contact } from '../../output/warnings.ts'
+import { isForPerson, type Machine } from '../../run/machine.ts'
 import type { ClientConfigs, CommonConfigs } from './client-configs.ts'
+import type { LoginFlags } from './login-flags.ts'
 import type { Protection } from './security/protection.ts'
+
+type ConnectContext = {
+  readonly bootstrap: readonly Address[]
+  readonly contact: Contact
+  /** Receives warnings about the security settings. */
+  readonly machine?: Machine
+  readonly login?: LoginFlags | undefined
+}
 
 /** Translates connection configurations into the options of our client. */
 export async function clusterOptions(
   configs: ClientConfigs<CommonConfigs>,
-  { bootstrap, contact }: { bootstrap: readonly Address[]; contact: Contact },
+  { bootstrap, contact, ...context }: ConnectContext,
 ): Promise<ClientOptions> {
   ensureReporters(configs.get('metric.reporters'))
   return {
-    ...(await loadProtection(configs)),
+    ...(await loadProtection(configs, { contact, ...context })),
     bootstrap,
     ...contact,
     clientId: configs.get('client.id'),
@@ -44,12 +55,31 @@ export function classMissing(name: string): ToolError {
 }
 
 /** TLS and SASL are loaded only if they are used. */
-async function loadProtection(configs: ClientConfigs<CommonConfigs>): Promise<Protection> {
+async function loadProtection(
+  configs: ClientConfigs<CommonConfigs>,
+  { contact, machine, login: flags = {} }: Omit<ConnectContext, 'bootstrap'>,
+): Promise<Protection> {
   const protocol = configs.get('security.protocol').toUpperCase()
+  const [isTls, isSasl] = [protocol.endsWith('SSL'), protocol.startsWith('SASL')]
+  if (!isSasl && Object.values(flags).some(Boolean)) {
+    throw configError(`a login needs security.protocol=SASL_SSL, not ${protocol}`)
+  }
+  const logger = 'org.apache.kafka.common.network.ChannelBuilders'
+  const unused = [...configs.properties.keys()].filter(
+    (name) => (!isSasl && logins.test(name)) || (!isTls && certificates.test(name)),
+  )
+  if (unused.length > 0 && machine !== undefined && isForPerson(machine)) {
+    const text = `ignoring ${unused.join(', ')}, because security.protocol is ${protocol}`
+    warnOnce(machine, text, logger)
+  }
   if (protocol === 'PLAINTEXT') return {}
   const { protectionOf } = await import('./security/protection.ts')
-  return protectionOf(configs, {
-    isTls: protocol.endsWith('SSL'),
-    isSasl: protocol.startsWith('SASL'),
-  })
+  const warn = (text: string) => contact.warn?.(text, undefined)
+  const { login, warnings, ...protection } = protectionOf(configs, { isTls, isSasl, flags, warn })
+  if (machine !== undefined) for (const text of warnings) warnOnce(machine, text, logger)
+  await login?.prepare?.()
+  return protection
 }
+
+const logins = /^sasl\.(jaas\.config|username|oauthbearer\.token\.endpoint\.url)$/
+const certificates = /^ssl\..*\.(location|pem|certificates|chain)$/

@@ -6,15 +6,35 @@ import { isNamedPipe, readBinaryFile, readTextFile } from '../../../host/files.t
 /** A pipe such as `<(…)` can be read only once, but the registry's client needs the file too. */
 const piped = new Map<string, Uint8Array>()
 
+/** Settings that show that a file was written for librdkafka or kcat. */
+export const librdkafkaMarks =
+  /^(metadata\.broker\.list|sasl\.(mechanisms|username|password|oauthbearer\.(method|extensions|grant\.type|client\.(id|secret)))|(ssl|https)\.(ca|certificate|key)\.(location|pem)|enable\.ssl\.certificate\.verification)$/
+
 /**
- * Reads a .properties file that the command line names. Throws Java's exception if it cannot be
+ * Reads a client's settings from a file that the command line names: a .properties file, or one of
+ * kcat's, in which a backslash is an ordinary character. Throws Java's exception if it cannot be
  * read.
  */
-export function readProperties(path: string): Map<string, string> {
+export const readProperties = (path: string): Map<string, string> =>
+  readSettings(path, (text) => {
+    const lines = text.split('\n').flatMap((line) => {
+      const [, name, value] = /^([^#=]+?)(?:\s+=\s*|=)(.*)$/.exec(line.trim()) ?? []
+      return name === undefined ? [] : [[name, value!] as const]
+    })
+    const has = (names: RegExp) => lines.some(([name]) => names.test(name))
+    const isLiteral = has(librdkafkaMarks) && !has(/^(sasl\.jaas\.config|ssl\.truststore\.)/)
+    return isLiteral ? new Map(lines) : parseProperties(text)
+  })
+
+/** Reads a file in Java's format, whatever its names are. */
+export const readJavaProperties = (path: string): Map<string, string> =>
+  readSettings(path, parseProperties)
+
+function readSettings(path: string, parse: typeof parseProperties): Map<string, string> {
   const bytes = piped.get(path) ?? readNamed(path, readBinaryFile)
   if (/^\/(dev\/(fd\/|stdin)|proc\/)/.test(path) || isNamedPipe(path)) piped.set(path, bytes)
   try {
-    return parseProperties(decodeProperties(bytes, path))
+    return parse(decodeProperties(bytes, path))
   } catch (cause) {
     throw illegalArgument(cause instanceof Error ? cause.message : String(cause))
   }

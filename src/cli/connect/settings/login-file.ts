@@ -18,7 +18,8 @@ export function withClientLogin(
   { env }: Pick<Machine, 'env'>,
 ): ReadonlyMap<string, string> {
   const isSasl = /^sasl_/i.test(properties.get('security.protocol') ?? '')
-  if (!isSasl || properties.has('sasl.jaas.config')) return properties
+  const logins = ['sasl.jaas.config', 'sasl.username', 'sasl.oauthbearer.method']
+  if (!isSasl || logins.some((name) => properties.has(name))) return properties
   const path = loginFileIn(env.KAFKA_OPTS ?? '')
   const entry = path === null ? undefined : clientSection(path)?.[0]
   return entry === undefined

@@ -6,7 +6,7 @@ import { KafkaError } from '../../../protocol/errors.ts'
 import { resolveVariables as resolve } from '../../../security/config-providers.ts'
 import { report } from '../../output/log.ts'
 import type { Machine } from '../../run/machine.ts'
-import { readProperties } from './file.ts'
+import { readJavaProperties } from './file.ts'
 
 export type ProviderContext = Pick<Machine, 'env' | 'stderr' | 'clock' | 'verb'>
 
@@ -18,7 +18,7 @@ export function resolveVariables(
   try {
     return resolve(properties, {
       env: context.env,
-      readProperties,
+      readProperties: readJavaProperties,
       pattern: javaPattern,
       report(level, message, { logger, error, missingClass }) {
         const cause =

@@ -3,7 +3,7 @@ import { javaText } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
-import { writeRefusal } from '../../connect/write-refusal.ts'
+import { type Writer, writeRefusal } from '../../connect/write-refusal.ts'
 import { clientTopicsRefusedEvent, logEvent } from '../../output/log.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
 
@@ -23,7 +23,7 @@ export type FailureStyle = {
   /** The client id in Kafka's log. */
   readonly clientId: string
   /** The user who writes, if the name is known. */
-  readonly user?: string | null
+  readonly user?: Writer
   /** What the numbers in messages count. A JSON record can have several lines. */
   readonly unit?: 'line' | 'record'
 }

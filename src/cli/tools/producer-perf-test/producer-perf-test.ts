@@ -7,7 +7,7 @@ import { KafkaError } from '../../../protocol/errors.ts'
 import { openTopic } from '../../connect/missing-topics.ts'
 import { openProducer } from '../../connect/producer.ts'
 import { findServer, type Server } from '../../connect/server.ts'
-import { writeRefusal } from '../../connect/write-refusal.ts'
+import { userOf, type Writer, writeRefusal } from '../../connect/write-refusal.ts'
 import { parseCommand, serverMissing } from '../../options/argparse.ts'
 import { askedHelp } from '../../options/help.ts'
 import type { Options } from '../../options/options.ts'
@@ -71,7 +71,7 @@ async function measure(options: Options, server: Server, machine: Machine): Prom
   const id = properties.get('transactional.id')
   const clientName = properties.get('client.id')!
   const clientId = `${clientName}${id === undefined ? '' : `, transactionalId=${id}`}`
-  const test = new PerfTest({
+  const parts: Parts = {
     options,
     payloads,
     count,
@@ -80,13 +80,16 @@ async function measure(options: Options, server: Server, machine: Machine): Prom
     machine,
     clientName,
     clientId,
-  })
+    user: null,
+  }
+  const test = new PerfTest(parts)
   const at = { tool: declaration.name, server, options, machine }
   const events = {
     onDelivered: (delivery: Delivery) => test.delivered(delivery),
     onFailure: (failure: DeliveryFailure) => test.failed(failure),
   }
-  const { producer } = await openProducer(at, properties, events)
+  const { producer, configs } = await openProducer(at, properties, events)
+  parts.user = userOf(configs)
   test.beginsAt(clock.monotonic())
   return test.play(producer)
 }
@@ -99,6 +102,8 @@ type Parts = {
   form: Form
   machine: Machine
   clientName: string
+  /** Known once the producer is open. */
+  user: Writer
   /** The client id in Kafka's log. */
   clientId: string
 }
@@ -223,7 +228,7 @@ class PerfTest {
   #tell(topic: string, error: KafkaError): void {
     const { machine } = this.#parts
     const isRead = isForPerson(machine)
-    const refusal = isRead ? writeRefusal(error, { topic, user: null }, machine) : null
+    const refusal = isRead ? writeRefusal(error, { topic, user: this.#parts.user }, machine) : null
     if (refusal === null) machine.stderr.write(`${isRead ? error.message : javaText(error)}\n`)
     // For a person, once is enough.
     else if (this.#failed === 1) machine.stderr.write(`${refusal.reason}\n${refusal.remedy}\n`)

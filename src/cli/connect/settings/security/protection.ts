@@ -3,46 +3,95 @@
  * 651).
  */
 import { type ClientOptions, systemHost } from '../../../../client/settings.ts'
-import { configError, illegalArgument, javaError, javaText } from '../../../../compat/exceptions.ts'
-import type { ToolError } from '../../../../compat/tool-error.ts'
-import { fetchText } from '../../../../host/fetch-text.ts'
+import { configError, illegalArgument, javaError } from '../../../../compat/exceptions.ts'
 import { readBinaryFile } from '../../../../host/files.ts'
 import { tlsNet } from '../../../../host/tls.ts'
+import { commonClientConfigs } from '../../../../protocol/configs/client.ts'
 import { KafkaError } from '../../../../protocol/errors.ts'
-import { type JaasEntry, loginModules, parseJaas } from '../../../../security/jaas.ts'
 import { algorithmFault, versionsOf } from '../../../../security/java-security.ts'
 import {
   authoritiesOf,
   identityOf,
   trustFault,
 } from '../../../../security/key-stores/key-stores.ts'
-import { loginTokens, type NewToken } from '../../../../security/login-tokens.ts'
-import type { Credentials, SaslMechanism } from '../../../../security/sasl/mechanism.ts'
-import { oauthBearer, parseExtensions } from '../../../../security/sasl/oauthbearer.ts'
-import { plain } from '../../../../security/sasl/plain.ts'
-import { newNonce, scram } from '../../../../security/sasl/scram.ts'
 import type { SslConfigs, SslName } from '../../../../security/ssl-configs.ts'
+import { TokenFailure } from '../../../../security/token-failure.ts'
 import { authenticate } from '../../../../wire/authenticate.ts'
+import type { Connection } from '../../../../wire/connection.ts'
 import type { ClientConfigs, CommonConfigs } from '../client-configs.ts'
 import { readNamed } from '../file.ts'
+import type { LoginFlags } from '../login-flags.ts'
+import { GivenSettings, translateErrors } from './given-settings.ts'
+import { librdkafkaNames, translateLibrdkafka } from './librdkafka.ts'
+import { type Login, notCreated } from './login.ts'
+import { selectLogin } from './select-login.ts'
 
 export type Protection = Pick<ClientOptions, 'host' | 'authenticate'>
 
-export function protectionOf(
-  configs: ClientConfigs<CommonConfigs>,
-  { isTls, isSasl }: { isTls: boolean; isSasl: boolean },
-): Protection {
-  return { ...(isTls ? throughTls(configs) : {}), ...(isSasl ? asSomebody(configs) : {}) }
+export type ProtectionOptions = {
+  readonly isTls: boolean
+  readonly isSasl: boolean
+  readonly flags?: LoginFlags | undefined
+  /** Hears of permissions that the cluster has denied. */
+  readonly warn?: (text: string) => void
 }
 
-function throughTls(given: ClientConfigs<CommonConfigs>): Protection {
+/**
+ * Settings that neither select an identity nor weaken a check: timing, a broker's validation of
+ * tokens, and Kerberos, which is refused as a mechanism.
+ */
+const withoutEffect =
+  /^sasl\.(kerberos\.|login\.(refresh|retry|connect|read)\.|oauthbearer\.(jwks\.|expected\.|allow\.|clock\.|(scope|sub)\.claim\.|header\.))|^ssl\.(key|trust)store\.password$/
+
+/** Kafka's own classes, which do what happens here anyway. */
+const defaultClasses = {
+  'sasl.login.class': /\.(DefaultLogin|OAuthBearerRefreshingLogin)$/,
+  'sasl.client.callback.handler.class': /\.(OAuthBearer)?SaslClientCallbackHandler$/,
+  'sasl.login.callback.handler.class': /\.AbstractLogin\$DefaultLoginCallbackHandler$/,
+  'sasl.oauthbearer.jwt.validator.class': /\.ClientJwtValidator$/,
+  'ssl.engine.factory.class': /\.DefaultSslEngineFactory$/,
+}
+
+/** Throws for a security setting that another client would apply, and this one wouldn't. */
+export function protectionOf(
+  { properties }: Pick<ClientConfigs<CommonConfigs>, 'properties'>,
+  { isTls, isSasl, flags = {}, warn = () => {} }: ProtectionOptions,
+): Protection & { readonly login: Login | null; readonly warnings: readonly string[] } {
+  const settings = new GivenSettings(translateLibrdkafka(properties, { isTls, isSasl }))
+  const warnings: string[] = []
+  const tls = isTls ? throughTls(settings, warnings) : {}
+  const login = isSasl ? selectLogin(settings, flags, { warnings, warn }) : null
+  settings.takeAll(withoutEffect)
+  if (isSasl) settings.jaas.options.takeAll(/^(serviceName|debug)$/)
+  for (const [name, classes] of Object.entries(defaultClasses)) settings.acceptClass(name, classes)
+  const isInUse = (name: string) =>
+    (isTls && /^(enable\.)?ssl\./.test(name)) || (isSasl && /^(enable\.)?sasl\./.test(name))
+  const isKnown = (name: string) =>
+    Object.hasOwn(commonClientConfigs, name) || librdkafkaNames.test(name)
+  settings.refuseUnread((name) => isInUse(name) && isKnown(name))
+  // Kafka's tools accept a file with such names too, for example a broker's.
+  const unknown = settings.unread().filter((name) => isInUse(name) && !isKnown(name))
+  if (unknown.length > 0) warnings.push(`ignoring unknown security settings: ${unknown.join(', ')}`)
+  return { ...tls, ...(login !== null && { authenticate: logInWith(login) }), login, warnings }
+}
+
+function throughTls(given: GivenSettings, warnings: string[]): Protection {
   const configs: SslConfigs = { get: (name: SslName) => given.get(name) as never }
+  const [chain, key] = ['certificate.chain', 'key'].map((part) =>
+    given.peek(`ssl.keystore.${part}`),
+  )
+  if ((chain === undefined) !== (key === undefined)) {
+    throw configError(
+      'a client certificate and its key must be set together: ssl.keystore.certificate.chain and ssl.keystore.key, or ssl.certificate.location and ssl.key.location',
+    )
+  }
   const fault = algorithmFault(configs)
   if (fault !== null) throw notCreated(javaError(fault.exception, fault.message))
   const readFile = (path: string) => readNamed(path, readBinaryFile)
   const authorities = translateErrors(configError, () => authoritiesOf(configs, readFile))
   const trustsNobody = trustFault(authorities, configs.get('ssl.truststore.location'))
   if (trustsNobody !== null) throw configError(trustsNobody)
+  const verification = 'enable.ssl.certificate.verification'
   const options = {
     authorities,
     identity: translateErrors(
@@ -50,11 +99,19 @@ function throughTls(given: ClientConfigs<CommonConfigs>): Protection {
       () => identityOf(configs, readFile),
     ),
     checksHost: (configs.get('ssl.endpoint.identification.algorithm') ?? '') !== '',
+    checksCertificate: !/^(false|f|0)$/i.test(given.take(verification)?.trim() ?? ''),
     cipherSuites: configs.get('ssl.cipher.suites'),
     versions: translateErrors(
       (message) => notCreated(illegalArgument(message)),
       () => versionsOf(configs.get('ssl.enabled.protocols')),
     ),
+  }
+  if (!options.checksCertificate) {
+    warnings.push(`the brokers' certificates are not verified, because ${verification} is false`)
+  } else if (!options.checksHost) {
+    warnings.push(
+      "the brokers' host names are not verified, because ssl.endpoint.identification.algorithm turns the check off",
+    )
   }
   try {
     return { host: { ...systemHost, net: tlsNet(options) } }
@@ -63,96 +120,21 @@ function throughTls(given: ClientConfigs<CommonConfigs>): Protection {
   }
 }
 
-function asSomebody(configs: ClientConfigs<CommonConfigs>): Protection {
-  const newLogin = loginOf(configs)
-  return { authenticate: async (connection) => authenticate(connection, await newLogin()) }
-}
-
-const scramModule = loginModules['SCRAM-SHA-512']
-const passwordModules: readonly string[] = [loginModules.PLAIN, scramModule]
-
-/** Reports a wrong configuration now instead of at the first connection. */
-function loginOf(
-  configs: ClientConfigs<CommonConfigs>,
-): () => SaslMechanism | Promise<SaslMechanism> {
-  const name = configs.get('sasl.mechanism')
-  const jaas = configs.get('sasl.jaas.config')
-  if (jaas === null || jaas === undefined) {
-    throw illegalArgument(
-      "Could not find a 'KafkaClient' entry in the JAAS configuration: set sasl.jaas.config.",
-    )
-  }
-  switch (name) {
-    case 'PLAIN': {
-      const credentials = credentialsOf(jaas)
-      return () => plain(credentials)
+function logInWith(login: Login): (connection: Connection) => Promise<number> {
+  const loggedIn = new WeakSet<Connection>()
+  return async (connection) => {
+    try {
+      const lifetimeMs = await authenticate(connection, await login.createMechanism(connection))
+      loggedIn.add(connection)
+      return lifetimeMs
+    } catch (error) {
+      if (!(error instanceof KafkaError) || error instanceof TokenFailure) throw error
+      const isRefusal = error.error === 'SASL_AUTHENTICATION_FAILED'
+      const refusal = (isRefusal ? login.explainRefusal?.(error, connection) : null) ?? error
+      if (!loggedIn.has(connection) || refusal.fate !== 'final') throw refusal
+      // Only a new connection accepts renewed credentials with another principal, or a second
+      // login within a second.
+      throw new KafkaError('NETWORK_EXCEPTION', `re-authentication failed: ${refusal.message}`)
     }
-    case 'SCRAM-SHA-256':
-    case 'SCRAM-SHA-512': {
-      const credentials = credentialsOf(jaas)
-      return () => scram(name, credentials, newNonce(systemHost.random))
-    }
-    case 'OAUTHBEARER': {
-      const { options } = optionsOf(jaas, [loginModules.OAUTHBEARER])
-      const newToken = tokensOf(configs, options)
-      const extensions = translateErrors(configError, () => parseExtensions(options))
-      return async () => oauthBearer(await newToken(), extensions)
-    }
-    default:
-      throw configError(
-        `sasl.mechanism=${name} is not possible with these tools; they support PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER`,
-      )
-  }
-}
-
-function tokensOf(
-  configs: ClientConfigs<CommonConfigs>,
-  jaasOptions: ReadonlyMap<string, string>,
-): NewToken {
-  return translateErrors(configError, () =>
-    loginTokens({
-      configs,
-      jaasOptions,
-      encodesHeader: configs.get('sasl.oauthbearer.header.urlencode'),
-      now: () => systemHost.clock.now(),
-      readFile: (path) => readNamed(path, readBinaryFile),
-      fetchText,
-    }),
-  )
-}
-
-function optionsOf(jaas: string, modules: readonly string[]): JaasEntry {
-  const entry = translateErrors(illegalArgument, () => parseJaas(jaas))
-  if (modules.includes(entry.loginModule)) return entry
-  const why = `No LoginModule found for ${entry.loginModule}`
-  throw notCreated(javaError('javax.security.auth.login.LoginException', why))
-}
-
-function credentialsOf(jaas: string): Credentials {
-  const { loginModule, options } = optionsOf(jaas, passwordModules)
-  const value = (name: string): string => {
-    const found = options.get(name)
-    if (found === undefined) throw illegalArgument(`sasl.jaas.config has no ${name}`)
-    return found
-  }
-  const isToken = loginModule === scramModule && options.get('tokenauth')?.toLowerCase() === 'true'
-  return { username: value('username'), password: value('password'), isToken }
-}
-
-/** The exception of Kafka's clients if their network layer cannot be created. */
-export function notCreated(cause: ToolError): ToolError {
-  const kafkaException = 'org.apache.kafka.common.KafkaException'
-  return javaError(kafkaException, 'Failed to create new NetworkClient', {
-    cause: javaError(kafkaException, javaText(cause), { cause }),
-  })
-}
-
-/** Turns the error of a shared function into the exception that Kafka's clients throw. */
-function translateErrors<T>(exception: (message: string) => ToolError, run: () => T): T {
-  try {
-    return run()
-  } catch (error) {
-    if (!(error instanceof KafkaError)) throw error
-    throw exception(error.message)
   }
 }

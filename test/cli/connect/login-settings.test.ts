@@ -1,0 +1,149 @@
+/** No security setting is ignored: it's applied, refused by name, or named in a warning. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { secureServers } from '../../../src/cli/connect/registry-settings.ts'
+import { readJavaProperties, readProperties } from '../../../src/cli/connect/settings/file.ts'
+import type { LoginFlags } from '../../../src/cli/connect/settings/login-flags.ts'
+import { protectionOf } from '../../../src/cli/connect/settings/security/protection.ts'
+import { KafkaError } from '../../../src/protocol/errors.ts'
+import { SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
+import { parseRegion, presignConnect } from '../../../src/security/sasl/aws-iam.ts'
+import type { Connection } from '../../../src/wire/connection.ts'
+import { serveForms } from '../../support/login-services.ts'
+
+type Settings = Record<string, string>
+
+const security = 'org.apache.kafka.common.security'
+const jaas = (mechanism: string, module: string) => (options: string) => ({
+  'sasl.mechanism': mechanism,
+  'sasl.jaas.config': `${module} required ${options};`,
+})
+const plain = jaas('PLAIN', `${security}.plain.PlainLoginModule`)
+const oauth = jaas('OAUTHBEARER', `${security}.oauthbearer.OAuthBearerLoginModule`)
+const iam = jaas('AWS_MSK_IAM', 'software.amazon.msk.auth.iam.IAMLoginModule')
+const ann = plain('username="ann" password="hunter2"')
+const handler = 'sasl.login.callback.handler.class'
+
+const protect = (settings: Settings, flags: LoginFlags = {}) =>
+  protectionOf(
+    { properties: new Map(Object.entries(settings)) },
+    { isTls: true, isSasl: true, flags },
+  )
+
+test.each<[name: string, settings: Settings, flags?: LoginFlags]>([
+  ['impersonate', plain('username="ann" password="hunter2" impersonate="bob"')],
+  ['tokenauth', plain('username="ann" password="hunter2" tokenauth="true"')],
+  ['awsMskRegionProvider', iam('awsMskRegionProvider="com.example.Mine"')],
+  ['awsAddDefaultProviders', iam('awsAddDefaultProviders="false"')],
+  ['awsRoleExternalId', iam('awsRoleExternalId="hunter2"')],
+  ['awsRoleSecretAccessKey', iam('awsRoleArn="a" awsRoleSecretAccessKey="hunter2"')],
+  ['awsProfileName and awsRoleArn', iam('awsProfileName="a" awsRoleArn="b"')],
+  ['clientSecret', oauth('unsecuredLoginStringClaim_sub="a" clientSecret="hunter2"')],
+  ['clientSecret', oauth('clientSecret="hunter2"'), { tokenCommand: 'true' }],
+  ['ssl.crl.location', { ...ann, 'ssl.crl.location': 'crl.pem' }],
+  ['ssl.keystore.key', { ...ann, 'ssl.keystore.key': 'hunter2' }],
+  ['sasl.username', { ...ann, 'sasl.username': 'bob' }],
+  ['sasl.mechanisms', { ...ann, 'sasl.mechanisms': 'SCRAM-SHA-256' }],
+  ['assertion.file', { ...ann, 'sasl.oauthbearer.assertion.file': 'a' }],
+  [handler, { ...ann, [handler]: 'org.apache.kafka.Other' }],
+  ['--token-command', ann, { tokenCommand: 'true' }],
+  ['--aws-profile', ann, { awsProfile: 'shop' }],
+  ['kafka-delegation-tokens.sh', { 'sasl.mechanism': 'GSSAPI' }],
+  [
+    '--password-command "gcloud auth print-access-token"',
+    { ...oauth(''), [handler]: 'com.google.cloud.hosted.kafka.auth.GcpLoginCallbackHandler' },
+  ],
+])('a refusal names %s, and no secret', (name, settings, flags) => {
+  expect(() => protect(settings, flags)).toThrow(name)
+  expect(() => protect(settings, flags)).not.toThrow('hunter2')
+})
+
+test.each<[Settings, RegExp[]]>([
+  [{ 'sasl.kerberos.service.name': 'kafka', 'sasl.username': 'ann' }, []],
+  [{ 'ssl.endpoint.identification.algorithm': '' }, [/host names are not verified/]],
+  [{ 'ssl.endpoint.identification.algorithm': 'none' }, [/host names are not verified/]],
+  [{ 'enable.ssl.certificate.verification': 'false' }, [/certificates are not verified/]],
+  [{ 'ssl.client.auth': 'required' }, [/unknown security settings: ssl\.client\.auth/]],
+  [{ 'sasl.password.command': 'false' }, [/unknown security settings: sasl\.password\.command/]],
+])('%j is accepted with the warnings %s', (settings, warnings) => {
+  expect(protect({ ...ann, ...settings }).warnings).toEqual(
+    warnings.map((text) => expect.stringMatching(text)),
+  )
+})
+
+test("a backslash is literal in kcat's format, but not in a config provider's file", () => {
+  const folder = mkdtempSync(join(tmpdir(), 'jackdaw-kcat-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'kcat.conf')
+  writeFileSync(file, '# a=b\r\nsasl.password=a\\tb=\r\n')
+  expect([...readProperties(file)]).toEqual([['sasl.password', 'a\\tb=']])
+  expect([...readJavaProperties(file)]).toEqual([['sasl.password', 'a\tb=']])
+})
+
+test("a signature equals that of AWS's Python signer", () => {
+  const query = presignConnect('b-1.demo.abc123.c2.kafka.eu-west-1.amazonaws.com', {
+    credentials: {
+      accessKeyId: 'ASIABOB',
+      secretAccessKey: 'secret-ASIABOB',
+      sessionToken: 'tok/en+=',
+    },
+    region: 'eu-west-1',
+    now: Date.parse('2026-12-27T09:48:32Z'),
+  })
+  expect(query.at(-1)![1]).toBe('d45a15f4110d42aa0243c2b98b28ee7d291357b1a3a9f16daa77c2f2361fba35')
+})
+
+test.each([
+  ['b-1.us-east-1.abc.c2.kafka.eu-west-1.amazonaws.com', 'eu-west-1'],
+  ['boot-a.c1.kafka-serverless.us-gov-west-1.amazonaws.com', 'us-gov-west-1'],
+  ['b-1.a.c2.kafka.cn-north-1.amazonaws.com.cn', 'cn-north-1'],
+  ['kafka.eu-west-1.example.com', null],
+])('the region of %s is %s', (host, region) => {
+  expect(parseRegion(host)).toBe(region)
+})
+
+test.each([
+  ['Too many connects', 'refresh'],
+  ['Session too short', 'refresh'],
+  ['Access denied', 'final'],
+])('after MSK says "%s", the fate of a login is %s', (text, fate) => {
+  const connection = { address: { host: 'b.kafka.eu-west-1.amazonaws.com' } } as Connection
+  const refusal = new KafkaError('SASL_AUTHENTICATION_FAILED', `[id]: ${text}`)
+  expect(protect(iam('')).login!.explainRefusal!(refusal, connection).fate).toBe(fate)
+})
+
+test("the registry gets one OAuth token for all requests, with Confluent's headers", async () => {
+  const seen: unknown[] = []
+  const { url, close } = await serveForms((form, { url: path, headers }) => {
+    const ids = [headers['target-sr-cluster'], headers['confluent-identity-pool-id']]
+    seen.push([headers.authorization, ...(path === '/token' ? [String(form)] : ids)])
+    return [200, path === '/token' ? '{"access_token":"t0ken","expires_in":3600}' : '[]']
+  })
+  onTestFinished(close)
+  const open = async (source: string) => {
+    const settings = Object.entries({
+      'credentials.source': source,
+      'issuer.endpoint.url': `${url}/token`,
+      'client.id': 'a',
+      'client.secret': 'b',
+      scope: 'schemas',
+      'logical.cluster': 'lsrc-1',
+      'identity.pool.id': 'pool-1',
+    }).map(([name, value]) => [`bearer.auth.${name}`, value] as const)
+    return new SchemaRegistry(await secureServers([{ url }], new Map(settings), () => {}))
+  }
+  const registry = await open('OAUTHBEARER')
+  await registry.listSubjects()
+  await registry.listSubjects()
+  await expect((await open('CUSTOM')).listSubjects()).rejects.toThrow(
+    'source=CUSTOM is not supported',
+  )
+  const request = ['Bearer t0ken', 'lsrc-1', 'pool-1']
+  expect(seen).toEqual([
+    ['Basic YTpi', 'grant_type=client_credentials&scope=schemas'],
+    request,
+    request,
+  ])
+})
