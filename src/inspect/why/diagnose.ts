@@ -135,7 +135,11 @@ function concernsAsked(
       topics.map(({ name }) => name),
     ) !== null
   // Some libraries don't join their group until they can see a topic.
-  const isWaitingToJoin = groups.length === 0 && isOfGroup && !isProducerRefusal(refusal)
+  const hasTriedToJoin = clients.refusals.some(
+    (other) => other.group === asked && other.api === 'JoinGroup',
+  )
+  const isWaitingToJoin =
+    groups.length === 0 && !hasTriedToJoin && isOfGroup && !isProducerRefusal(refusal)
   return isTypo || isWaitingToJoin
 }
 
@@ -268,6 +272,9 @@ function addLockedOutClient(
   const possible = strangers.filter(({ refusal, kind }) => {
     // A request that names another topic belongs to that topic.
     if (kind !== 'refused' || refusal.topic !== '') return false
+    const id = refusal.connection?.transactionalId
+    if (id && clients!.list('produce').some(({ connection }) => connection.transactionalId === id))
+      return false
     if (isConnectionRefusal(refusal)) return lacksConsumer ? !isProducerRefusal(refusal) : true
     return lacksConsumer
       ? finding.kind === 'no-group' &&
@@ -428,7 +435,7 @@ function summarize(
     diagnoses.every(
       ({ isProven, accounts }) => isProven && (asked === null || accounts.length > 0),
     ) &&
-    findings.every(({ kind }) => harmless.includes(kind))
+    findings.every(({ kind, stage }) => harmless.includes(kind) && stage !== 'not-fetched')
   if (!isProven) return 'No definite problem found.'
   const shown = topics.filter(({ isInternal }) => !isInternal)
   if (asked === null) {

@@ -44,7 +44,8 @@ export function buildGroupCase(
   const { id, type } = group.group
   const watched = new Map(group.partitions.map((partition) => [keyOf(partition), partition]))
   const manualClients = new Set<string>()
-  const evidence = group.detail.partitions.map((view): PartitionCase => {
+  const views = [...group.detail.partitions, ...listAbandoned(group, facts, clients)]
+  const evidence = views.map((view): PartitionCase => {
     const {
       commits = [],
       ends = [],
@@ -86,6 +87,44 @@ export function buildGroupCase(
     manualClients: [...manualClients],
     showHistory: clients === null ? showMembers : ['why', id, '--timeline'],
   }
+}
+
+/** A group that has never committed has no partitions once its members have left. */
+function listAbandoned(
+  group: GroupFacts,
+  { asked, topics }: Facts,
+  clients: Clients | null,
+): GroupPartitionView[] {
+  const { id, members, type } = group.group
+  if (asked !== id || members > 0 || type === 'share' || group.detail.partitions.length > 0)
+    return []
+  const subscribed = listSubscriptions({ ...group, id, clients })
+  const unknown = {
+    committed: null,
+    timeLagMs: null,
+    written: null,
+    read: null,
+    trend: null,
+    drainedInMs: null,
+  }
+  return topics
+    .filter(({ name }) => subscribed.includes(name))
+    .flatMap(({ name: topic, partitions }) =>
+      partitions.flatMap(({ partition, start = null, end }) =>
+        start === null || end === null
+          ? []
+          : {
+              ...unknown,
+              topic,
+              partition,
+              start,
+              end,
+              lag: end - start,
+              memberId: null,
+              clientId: null,
+            },
+      ),
+    )
 }
 
 /** A consumer that uses `assign()` doesn't join, but looks up offsets, commits and fetches. */

@@ -26,7 +26,7 @@ import { findGrowth, findPace } from './pace-causes.ts'
 import { findRetryLoops } from './retry-causes.ts'
 import { findShareCauses } from './share-causes.ts'
 import { type Account, accountFor, describeErrors, describeStage, isProven } from './stages.ts'
-import { findStalls } from './stall-causes.ts'
+import { findFetchDelay, findStalls } from './stall-causes.ts'
 import { lagReasons } from './why-lag.ts'
 
 export interface GroupDiagnosis {
@@ -106,6 +106,7 @@ const consumerChecks: readonly Check[] = [
     refutedBy: ['blocked', 'disruption', 'subscriptions', 'stall'],
     find: (group, partitions) => findPace(group, listConsumed(group, partitions)),
   },
+  { refutedBy: ['blocked', 'disruption', 'stall'], find: findFetchDelay },
 ]
 
 const shareChecks: readonly Check[] = [

@@ -172,6 +172,7 @@ function runsInBatches({ events, evidence, facts: { now } }: GroupCase): boolean
   if (periodMs < rebalanceMs || now - ends.at(-1)!.at > 2 * periodMs) return false
   const [before, last] = ends.slice(-2) as [MemberEvent, MemberEvent]
   return (
+    evidence.some(({ commits }) => commits.some(({ at }) => at <= before.at)) &&
     evidence.some(({ commits }) => commits.some(({ at }) => at > before.at)) &&
     evidence.every(
       ({ ends: appends, nextOffset, waiting }) =>
@@ -268,7 +269,7 @@ export function findRebalances(group: GroupCase): Finding[] {
 export function findNoMember(group: GroupCase): Finding[] {
   const { id, about, detail, evidence, facts, clients } = group
   if (detail.members.length > 0 || group.manualClients.length > 0) return []
-  const lag = group.group.lag ?? 0n
+  const lag = evidence.reduce((sum, at) => sum + (at.lag ?? 0n), 0n)
   if (lag === 0n && facts.asked === null) return []
   const missing = findMissingSubscriptions(group)
   if (missing.length > 0) return missing
@@ -281,9 +282,7 @@ export function findNoMember(group: GroupCase): Finding[] {
     (other) =>
       other.id !== id && other.members > 0 && other.topics.some((name) => topics.includes(name)),
   )
-  const behind = topics.filter((name) =>
-    detail.partitions.some((at) => at.topic === name && at.lag),
-  )
+  const behind = [...new Set(evidence.flatMap((at) => (at.lag ? at.topic : [])))]
   const last = lastDeparture(group.events)
   // A group that has ever had a member has a protocol type.
   const mayBeManual = clients === null && group.hasNeverJoined
@@ -343,16 +342,25 @@ function observeLastMember(group: GroupCase): { evidence: string[]; candidates: 
   if (unfinished === undefined) return { evidence: [], candidates: [] }
   const { at, connection, from, to } = unfinished
   const codec = describeCodec(connection)
-  const signs = { isCompressed: codec !== null, hasCommitted: clients!.listCommits(id).length > 0 }
+  const signs = {
+    isCompressed: codec !== null,
+    hasCommitted: clients!.listCommits(id).length > 0,
+    wasRemoved: last.kind === 'timed-out' && isOpen(membership.connection),
+  }
   return {
     evidence: [
-      `It had fetched offsets ${from} to ${to} of ${namesOf([at])}, which the group hasn't committed.`,
+      `It had fetched ${from === to ? `offset ${from}` : `offsets ${from} to ${to}`} of ${namesOf([at])}, which the group hasn't committed.`,
     ],
     candidates: selectCandidates(signs, [
       {
         requires: ['isCompressed'],
         text: `The client can't decompress ${codec}, which the last batch that it fetched uses.`,
         check: 'Its log names the codec. Some libraries need an extra package for it.',
+      },
+      {
+        requires: ['wasRemoved'],
+        text: 'Its handler blocks the client, or the process is suspended.',
+        check: "It's still connected. A thread dump shows what it's doing.",
       },
       {
         text: `It failed on the record at offset ${from} or a later one.`,

@@ -60,18 +60,36 @@ const jumpMs = 5 * 60_000
 
 /** After a reset, the offsets look healthy again, and only the fetches show what was skipped. */
 function findJumps({ id, about, evidence, clients, facts }: GroupCase): Finding[] {
+  const clientIds = new Set(
+    evidence.flatMap(({ fetchers }) => fetchers.map(({ connection }) => connection.clientId)),
+  )
   const jumps = evidence.flatMap((at) => {
-    const steps = at.fetchers.flatMap((fetcher) => fetcher.steps)
+    // Any fetch by one of the group's client IDs may be the group's.
+    const steps = (clients?.list('fetch', at) ?? []).flatMap((fetch) =>
+      clientIds.has(fetch.connection.clientId) ? fetch.steps : [],
+    )
     const resumes = (clients?.list('resume', at) ?? []).flatMap(({ name, steps }) =>
       name === id ? steps : [],
     )
     const [resume] = resumes.sort((a, b) => a.firstAt - b.firstAt)
-    let reached = resume?.from ?? -1
+    const replicas = facts.topics
+      .find(({ name }) => name === at.topic)
+      ?.partitions.find(({ partition }) => partition === at.partition)?.replicas
+    if (resume === undefined || !clients!.covers(replicas ?? [], resume.firstAt)) return []
+    let reached = resume.from
     return steps
+      .filter(({ firstAt }) => firstAt >= resume.firstAt)
       .sort((a, b) => a.firstAt - b.firstAt)
       .flatMap(({ from, to, firstAt }) => {
         const skipped = reached
+        const isOwn = () =>
+          at.fetchers.some((fetcher) =>
+            fetcher.steps.some((step) => step.firstAt === firstAt && step.from === from),
+          )
         reached = Math.max(reached, to)
+        // A single offset may be a transaction marker.
+        if (skipped < 0 || from <= skipped + 1 || facts.now - firstAt > jumpMs || !isOwn())
+          return []
         const isReset = clients!.refusals.some(
           (refusal) =>
             refusal.error === 'OFFSET_OUT_OF_RANGE' &&
@@ -79,20 +97,34 @@ function findJumps({ id, about, evidence, clients, facts }: GroupCase): Finding[
             refusal.firstAt <= firstAt &&
             at.fetchers.some(({ connection }) => connection.clientId === refusal.clientId),
         )
-        const isLost = skipped >= 0 && from > skipped && skipped < (at.start ?? 0n)
-        return isLost && isReset && facts.now - firstAt < jumpMs
-          ? { at, skipped, from, firstAt }
-          : []
+        return { at, skipped, from, firstAt, isLost: isReset && skipped < (at.start ?? 0n) }
       })
   })
   const last = jumps.sort((a, b) => a.firstAt - b.firstAt).at(-1)
   if (last === undefined) return []
-  const { at, skipped, from, firstAt } = last
+  const { at, skipped, from, firstAt, isLost } = last
+  const text = `Group ${id} skipped offsets ${skipped} to ${from - 1} of ${namesOf([at])}, ${secondsText(facts.now - firstAt)} ago.`
+  if (!isLost) {
+    const evidence = [
+      `Its next fetch was at offset ${from}. A seek, an offset reset or a commit of too high an offset does that.`,
+    ]
+    return [
+      {
+        ...about,
+        kind: 'started-at-end',
+        stage: 'not-fetched',
+        text,
+        evidence,
+        command: ['why', id, '--timeline'],
+        isNote: true,
+      },
+    ]
+  }
   return [
     {
       ...about,
       kind: 'deleted',
-      text: `Group ${id} skipped offsets ${skipped} to ${from - 1} of ${namesOf([at])}, ${secondsText(facts.now - firstAt)} ago.`,
+      text,
       evidence: [
         `Its consumer got OFFSET_OUT_OF_RANGE and continued at offset ${from}. The log now starts at ${at.start}.`,
         "Deleted records can't be recovered. If retention deleted them, increase retention.ms or retention.bytes.",
@@ -200,7 +232,7 @@ export function listEarlierGroups({ id, clients, detail, readsSince }: GroupCase
 }
 
 /** For how long a skip is worth a note, once the group gets newer records. */
-const startNoteMs = 2 * 60_000
+export const startNoteMs = 15 * 60_000
 
 export function findStartAtEnd(group: GroupCase): Finding[] {
   const { id, about, evidence, facts } = group

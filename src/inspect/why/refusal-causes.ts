@@ -64,7 +64,8 @@ const isOfDataPath = (refusal: Refusal): boolean =>
 export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
   const findings = new Map<string, RefusalFinding>()
   for (const refusal of clients.refusals) {
-    if (refusal.lastAt < facts.now - recentMs) continue
+    // An error from ApiVersions is part of the version negotiation.
+    if (refusal.lastAt < facts.now - recentMs || refusal.api === 'ApiVersions') continue
     // Our own tools report their errors themselves.
     if (
       !isOfDataPath(refusal) &&
@@ -75,8 +76,9 @@ export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
       refusal.error === 'NONE'
         ? describeThrottling(refusal, facts)
         : (describeUnknownTopic(refusal, facts) ?? describeRefusal(refusal, facts, clients))
-    if (finding !== null && !findings.has(finding.text))
-      findings.set(finding.text, { ...finding, refusal })
+    if (finding === null) continue
+    const key = `${finding.text}\n${refusal.group}\n${refusal.connection?.transactionalId}`
+    if (!findings.has(key)) findings.set(key, { ...finding, refusal })
   }
   return [...findings.values()]
 }
@@ -124,6 +126,9 @@ function hasSucceededSince(refusal: Refusal, clients: Clients): boolean {
     if (connection.host !== clientHost || connection.listener !== listener) return false
     // A failed handshake has no client id.
     if (connection.clientId !== clientId && (clientId !== '' || !isConnectionRefusal(refusal)))
+      return false
+    const transactionalId = refusal.connection?.transactionalId
+    if (transactionalId && (connection.transactionalId ?? transactionalId) !== transactionalId)
       return false
     // After a move, the client retries at another broker, where it may have a connection already.
     const isRetry =

@@ -80,13 +80,15 @@ function findLoop(group: GroupCase, at: PartitionCase): Loop | null {
     since.some((event) => event.kind === 'joined' && event.memberId === memberId),
   )
   const isSeeking = seeks.length >= attemptsMin - 1
-  if (!isSeeking && (!hasReplacementLeft || hasSurvivor(group, attempts))) return null
+  const survivorSince = findSurvivorSince(group, attempts)
+  if (!isSeeking && (!hasReplacementLeft || survivorSince < Infinity)) return null
   const passed = deliveries.filter(({ from }) => from < offset)
   const counts = [...groupBy(passed, ({ from }) => from).values()].map(({ length }) => length)
   return {
     at,
     attempts: isSeeking ? attempts.filter(isOfLastClient) : attempts,
-    departures: isSeeking && hasSurvivor(group, attempts) ? 0 : departures.length,
+    // Whoever left while it was a member only shares its client ID.
+    departures: departures.filter((event) => event.at <= survivorSince).length,
     survived: isSeeking ? Math.max(0, ...counts) : 0,
   }
 }
@@ -96,19 +98,21 @@ const isOfLastClient = ({ fetcher }: Delivery, _: number, all: readonly Delivery
 
 /**
  * A member that has fetched the records twice and is still there wasn't brought down by them. Other
- * members' rebalances make it fetch them again.
+ * members' rebalances make it fetch them again. Returns when it joined, or ∞ if there is none.
  */
-function hasSurvivor({ id, detail, clients }: GroupCase, attempts: readonly Delivery[]): boolean {
-  return [...groupBy(attempts, ({ fetcher }) => fetcher)].some(
-    ([{ connection }, own]) =>
-      own.length > 1 &&
-      isOpen(connection) &&
-      detail.members.some(
-        (member) =>
-          member.clientId === connection.clientId &&
-          (clients!.findMembership(id, member.id)?.joinedAt ?? Infinity) <= own[0]!.firstAt,
-      ),
+function findSurvivorSince(
+  { id, detail, clients }: GroupCase,
+  attempts: readonly Delivery[],
+): number {
+  const times = [...groupBy(attempts, ({ fetcher }) => fetcher)].flatMap(([{ connection }, own]) =>
+    own.length < 2 || !isOpen(connection)
+      ? []
+      : detail.members
+          .filter(({ clientId }) => clientId === connection.clientId)
+          .map((member) => clients!.findMembership(id, member.id)?.joinedAt ?? Infinity)
+          .filter((joinedAt) => joinedAt <= own[0]!.firstAt),
   )
+  return Math.min(...times)
 }
 
 export function findRetryLoops(group: GroupCase): Finding[] {
@@ -170,6 +174,8 @@ export function findRetryLoops(group: GroupCase): Finding[] {
         'Look for a seek, for pausing and resuming, or for a fetch size below that of the batch.',
     },
   ])
+  // The timeline merges the oldest steps of a busy connection.
+  const isFolded = attempts.some((attempt) => attempt.fetcher.steps.some(({ count }) => count > 1))
   const place = `offset ${offset} of ${at.topic} ${at.partition}`
   return [
     {
@@ -180,7 +186,7 @@ export function findRetryLoops(group: GroupCase): Finding[] {
         ? `Group ${id} has fetched ${place} repeatedly, and hasn't committed it yet.`
         : `Group ${id} is stuck at ${place}: it keeps fetching the same records without committing them.`,
       evidence: [
-        `${who} fetched offset ${from} ${attempts.length > 9 ? 'a total of ' : ''}${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}${departures > 0 ? ` and left the group ${timesText(departures)}` : ' without leaving the group'}. ${waitText(sumWaiting(evidence))}.`,
+        `${who} fetched offset ${from} ${isFolded ? 'at least ' : attempts.length > 9 ? 'a total of ' : ''}${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}${departures > 0 ? ` and left the group ${timesText(departures)}` : ' without leaving the group'}. ${waitText(sumWaiting(evidence))}.`,
         ...(survived >= attemptsMin
           ? [`It has got past an earlier record after fetching it ${timesText(survived)}.`]
           : []),

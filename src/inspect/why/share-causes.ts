@@ -5,8 +5,8 @@ import { reasonText, workerText } from '../groups/deliveries.ts'
 import type { GroupPartitionView } from '../types.ts'
 import { type Finding, recordsText, secondsText, timesText, waitText } from './cause.ts'
 import { selectCandidates } from './explanation.ts'
-import { countRecords, type GroupCase } from './group-case.ts'
-import { resetToEarliest } from './offset-causes.ts'
+import { countRecords, findOffset, type GroupCase, type PartitionCase } from './group-case.ts'
+import { resetToEarliest, startNoteMs } from './offset-causes.ts'
 import { type LagReason, lagReasons } from './why-lag.ts'
 
 /** If somebody asks for everything, older given-up records do not matter. */
@@ -250,6 +250,7 @@ function findShareStart({
   facts,
   isNew,
   readsSince,
+  clients,
   shareOffsetReset = 'latest',
 }: GroupCase): Finding[] {
   if (shareOffsetReset !== 'latest') return []
@@ -260,14 +261,19 @@ function findShareStart({
       ?.partitions.find((known) => known.partition === partition)
     return (log?.writtenAt ?? Infinity) < readsSince! + firstFetchMs
   }
-  const isAtEnd = isNew && group.lag === 0n && group.members > 0 && filled.length > 0
-  if (facts.asked === null || !isAtEnd || !filled.every(isOlder)) return []
-  const count = filled.reduce((sum, at) => sum + countRecords(at, at.end!), 0n)
+  if (facts.asked === null || !isNew || group.members === 0) return []
+  const isAtEnd = group.lag === 0n && filled.every(isOlder)
+  // Once newer records arrive, only the timeline knows what was there at the start.
+  const findStart = (at: PartitionCase) =>
+    isAtEnd ? at.end! : BigInt(findOffset(at.ends, readsSince!) ?? 0)
+  const count = filled.reduce((sum, at) => sum + countRecords(at, findStart(at)), 0n)
+  const isRecent = clients !== null && facts.now - readsSince! < startNoteMs
+  if (count <= 0n || (!isAtEnd && !isRecent)) return []
   return [
     {
       ...about,
       kind: 'started-at-end',
-      text: `Group ${id} has nothing left to consume, but it may have skipped the ${recordsText(count)} that ${count === 1n ? 'was' : 'were'} there when it started.`,
+      text: `Group ${id} may have skipped the ${recordsText(count)} that ${count === 1n ? 'was' : 'were'} there when it started.`,
       evidence: [
         'By default, a new share group starts at the end (share.auto.offset.reset=latest). To consume the earlier records, stop its members and run:',
       ],

@@ -150,6 +150,43 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
   ]
 }
 
+/** Records that the broker held back for a consumer that wants large responses. */
+export function findFetchDelay(group: GroupCase, partitions: readonly Account[]): Finding[] {
+  const { id, about, facts, showHistory } = group
+  for (const at of partitions) {
+    for (const { connection, steps } of at.fetchers) {
+      const { fetchMinBytes, fetchMaxWaitMs } = connection
+      if (!isOpen(connection) || !(fetchMinBytes > 1 && fetchMaxWaitMs >= longWaitMs)) continue
+      const delays = steps
+        .filter(
+          ({ from, to, firstAt }) =>
+            to > from && firstAt > facts.now - stallMinMs - 2 * fetchMaxWaitMs,
+        )
+        .map(
+          ({ from, firstAt }) =>
+            firstAt - Math.max(connection.openedAt, findAppendTime(at.ends, from)),
+        )
+      const delayMs = Math.max(0, ...delays)
+      if (delayMs < inFlightMs) continue
+      return [
+        {
+          ...about,
+          kind: 'behind',
+          stage: 'not-fetched',
+          text: `Group ${id} received records of ${namesOf([at])} about ${secondsText(delayMs)} after they were available.`,
+          evidence: [
+            `Fetch requests from ${describeClient(connection)} ask the broker to wait up to ${secondsText(fetchMaxWaitMs)} for ${bytesText(fetchMinBytes)}.`,
+            `If that is too long, lower ${pickFor(findGroupFamily(group, connection.clientId), settingNames.fetchLimits)}.`,
+          ],
+          command: showHistory,
+          isNote: true,
+        },
+      ]
+    }
+  }
+  return []
+}
+
 /** Each sentence and sign comes from the owner's own connections. */
 function observeClient(group: GroupCase, at: Account, family: Family) {
   const { id, clients, evidence: partitions } = group
@@ -214,9 +251,17 @@ function observeClient(group: GroupCase, at: Account, family: Family) {
       `Its ${pickFor(family, settingNames.pollInterval)} allows ${secondsText(pollMs)} between polls.`,
     )
   }
+  const recommits = (clients?.listCommits(id, at) ?? []).some(
+    ({ kind, lastAt, steps }) =>
+      kind === 'commit' &&
+      lastAt > now - noticeMs &&
+      lastAt > (steps.at(-1)?.lastAt ?? now) + inFlightMs,
+  )
+  if (recommits) evidence.push(`The group keeps committing the same offset, ${at.committed}.`)
   const joinedAt = membership?.joinedAt ?? 0
   const signs = {
     ...{ isSilent, isPolling, isFetching, awaitsBytes, hasNeverFetched, commitsElsewhere },
+    recommits,
     hasStoppedFetching: fetch !== undefined && !isFetching,
     // Such as a member that a new coordinator knows only from the log.
     mayBeGone: isSilent || (clients !== null && at.memberId !== null && membership === undefined),
@@ -281,13 +326,26 @@ function listCandidates({ nextOffset }: PartitionCase, family: Family, signs: Si
       check: 'It processes that record again after each restart.',
     },
     {
+      requires: ['recommits', 'isFetching'],
+      refutedBy: ['isOneBehind', 'isUnfetched'],
+      text: "The offset that it commits isn't being updated, or belongs to another partition.",
+      check: 'Its log shows that it processes later records.',
+    },
+    {
       refutedBy: ['hasCommitted', 'isOneBehind', 'hasStoppedFetching', 'isSilent', 'isUnfetched'],
       text: 'It processes the records but never commits.',
       check: pickFor(family, remedies.commit),
     },
     {
       ...commitsRarely,
-      refutedBy: ['hasRhythm', 'isBatching', 'isSilent', 'hasStoppedFetching', 'isUnfetched'],
+      refutedBy: [
+        'hasRhythm',
+        'recommits',
+        'isBatching',
+        'isSilent',
+        'hasStoppedFetching',
+        'isUnfetched',
+      ],
     },
     { ...commitsRarely, requires: ['isBatching'], refutedBy: ['isSilent', 'hasStoppedFetching'] },
     {

@@ -296,6 +296,17 @@ function findLastWrite({ name, partitions }: TopicFacts, clients: Clients | null
   )
 }
 
+/** A producer that writes rarely hasn't stopped. */
+function isUsualPause(name: string, pauseMs: number, clients: Clients): boolean {
+  const times = listAppends(name, clients)
+    .flatMap(({ steps }) => steps.map(({ lastAt }) => lastAt))
+    .sort((a, b) => a - b)
+  return (
+    pauseMs < 2 * quietMs ||
+    times.some((at, index) => pauseMs < 2 * (at - (times[index - 1] ?? at)))
+  )
+}
+
 export const isWrittenTo = (topic: TopicFacts, { now }: Facts, clients: Clients | null): boolean =>
   Math.abs(now - findLastWrite(topic, clients)) < quietMs
 
@@ -418,7 +429,9 @@ export function findSilence(facts: Facts, clients: Clients | null): Finding[] {
         kind: 'not-written',
         stage: 'not-sent',
         text: hasAppends(name, clients)
-          ? `Nothing is being produced to ${name}: the last write was ${secondsText(now - newest)} ago.`
+          ? isUsualPause(name, now - newest, clients!)
+            ? `Nothing has been produced to ${name} for ${secondsText(now - newest)}.`
+            : `Nothing is being produced to ${name}: the last write was ${secondsText(now - newest)} ago.`
           : clients === null
             ? `The newest record in ${name} has a timestamp from ${secondsText(now - newest)} ago.`
             : `Nothing is being produced to ${name}: the newest record is ${secondsText(now - newest)} old.`,

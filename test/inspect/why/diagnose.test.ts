@@ -3,6 +3,13 @@ import type { Deliveries } from '../../../src/inspect/groups/deliveries.ts'
 import type { GroupPartitionView, MemberView } from '../../../src/inspect/types.ts'
 import { diagnose } from '../../../src/inspect/why/diagnose.ts'
 import type { Facts, GroupFacts, TopicFacts } from '../../../src/inspect/why/facts.ts'
+import {
+  aclOperations,
+  aclPermissions,
+  aclResourceTypes,
+  patternTypes,
+} from '../../../src/protocol/acls.ts'
+import { describeFinding } from '../../situations/judge.ts'
 
 const now = 10_000_000
 
@@ -537,4 +544,200 @@ test('a missing group names the client that is waiting to join it', () => {
   })
   const [cause] = findCauses(facts({ asked: 'audit', groups: [], ...withTimeline([], [waiting]) }))
   expect(cause!.evidence[0]).toMatch(/^worker-1 .* hasn't joined it/)
+})
+
+const worker = (activities: object[], more: object = {}, topics = ['orders']) =>
+  connection('worker-1', {
+    memberships: [
+      {
+        group: 'billing',
+        memberId: 'worker-1',
+        topics,
+        joinedAt: now - 600_000,
+        heardAt: now - 1000,
+      },
+    ],
+    activities,
+    ...more,
+  })
+
+const resumed = activity('resume', 'billing', [600, 40, 40])
+
+function withUnowned(): GroupFacts {
+  const { detail, ...rest } = group()
+  const added = {
+    ...detail.partitions[0]!,
+    partition: 1,
+    committed: null,
+    lag: 100n,
+    memberId: null,
+    clientId: null,
+  }
+  return { ...rest, detail: { ...detail, partitions: [...detail.partitions, added] } }
+}
+
+const failing = (error: string, more: object = {}) => {
+  const times = [40, 28, 16, 4].map((seconds) => now - seconds * 1000)
+  return refusal(error, { times, firstAt: times[0], lastAt: times.at(-1), ...more })
+}
+const ofGroup = (api: string) => ({ api, topic: '', group: 'billing', clientId: 'worker-1' })
+
+const denied = (permission: 'DENY' | 'ALLOW', host: string): Partial<Facts> => ({
+  ...withTimeline([refusal('TOPIC_AUTHORIZATION_FAILED')]),
+  acls: [
+    {
+      ...{
+        resourceType: aclResourceTypes.TOPIC,
+        resourceName: 'orders',
+        patternType: patternTypes.LITERAL,
+      },
+      ...{
+        principal: 'User:anna',
+        host,
+        operation: aclOperations.WRITE,
+        permissionType: aclPermissions[permission],
+      },
+    },
+  ],
+})
+
+const rejoins = [50, 40, 30, 20, 10, 2].map((seconds) => ({
+  at: now - seconds * 1000,
+  kind: 'assigned',
+  name: null,
+}))
+
+test.each<[string, Partial<Facts>, string | undefined, RegExp, RegExp?]>([
+  [
+    'a partition that was added',
+    { groups: [withUnowned()] },
+    'no-owner',
+    /^100 records in orders 1 .*were added/s,
+  ],
+  [
+    'an owner that has never fetched',
+    { ...uncommitted('billing'), ...withTimeline([], [worker([])]) },
+    'not-fetched',
+    /no offset to start from/,
+    /handler|never commits/,
+  ],
+  [
+    'an owner whose fetch waits for a megabyte',
+    {
+      ...stalled,
+      ...withTimeline([], [worker([resumed], { fetchMinBytes: 1 << 20, fetchMaxWaitMs: 900_000 })]),
+    },
+    'not-fetched',
+    /fetch\.wait\.max\.ms/,
+    /handler/,
+  ],
+  [
+    'Sarama without commits',
+    {
+      ...uncommitted('billing'),
+      ...withTimeline(
+        [],
+        [
+          worker(
+            [
+              activity('resume', 'billing', [600, -1, -1]),
+              activity('fetch', '', [599, 0, 100], [1, 100, 100]),
+            ],
+            { library: 'sarama' },
+          ),
+        ],
+      ),
+    },
+    'not-committed',
+    /MarkMessage/,
+    /enable\.auto\.commit/,
+  ],
+  [
+    'offsets in an open transaction',
+    { ...stalled, ...withTimeline([failing('UNSTABLE_OFFSET_COMMIT', ofGroup('OffsetFetch'))]) },
+    'requests-fail',
+    /open transaction holds the offsets/,
+  ],
+  [
+    'an error that no rule knows',
+    withTimeline([failing('POLICY_VIOLATION')]),
+    'write-rejected',
+    /keep failing with POLICY_VIOLATION/,
+  ],
+  [
+    'a share consumer with the ID of a consumer group',
+    withTimeline([failing('GROUP_ID_NOT_FOUND', ofGroup('ShareGroupHeartbeat'))]),
+    'requests-fail',
+    /billing is a classic group/,
+  ],
+  [
+    'rebalances with the same members',
+    { groups: [group({ more: { events: rejoins } })] },
+    undefined,
+    /rebalanced 6 times/,
+  ],
+  [
+    'a DENY for a range',
+    denied('DENY', '10.0.0.8/29'),
+    'write-rejected',
+    /DENY .* 10\.0\.0\.8\/29/,
+    /--add/,
+  ],
+  [
+    'an ALLOW for other hosts',
+    denied('ALLOW', '10.0.1.0/24'),
+    'write-rejected',
+    /--allow-host 10\.0\.0\.8 /,
+  ],
+  [
+    'records that were deleted unread',
+    {
+      topics: [topic({ start: 100n }, { retentionMs: 3_600_000 })],
+      ...withTimeline(
+        [],
+        [connection('shop', { activities: [activity('produce', '', [30, 0, 100])] })],
+      ),
+    },
+    undefined,
+    /100 records were deleted before .*in seconds/s,
+  ],
+  [
+    'archived records without a dead letter',
+    {
+      groups: [
+        {
+          ...shareGroup(givenUp(20_000)),
+          deadLetterTopic: { name: 'dlq', fault: null, fix: [] },
+          deadLetterCount: 0,
+        },
+      ],
+    },
+    undefined,
+    /1 record .* has no dead letter in dlq/,
+  ],
+])('the stage and the explanations for %s', (_, given, stage, says, neverSays) => {
+  const [first] = findCauses(facts(given))
+  expect(first!.stage).toBe(stage)
+  expect(describeFinding(first!)).toMatch(says)
+  if (neverSays) expect(describeFinding(first!)).not.toMatch(neverSays)
+})
+
+test('a broker that is down is one finding, however many topics it had', () => {
+  const topics = ['a', 'b', 'c', 'd'].map((name) =>
+    topic({ leader: null, replicas: [2] }, { name }),
+  )
+  expect(findCauses(facts({ asked: null, topics, groups: [] }))).toMatchObject([
+    { kind: 'no-leader', topic: null, command: ['start', '2'] },
+  ])
+})
+
+test("a share group that starts at the earliest offset isn't said to have skipped records", () => {
+  const listNotes = (shareOffsetReset: string) => {
+    const groups = [
+      { ...shareGroup({}, { more: { isNew: true, readsSince: now - 500 } }), shareOffsetReset },
+    ]
+    return diagnose(facts({ groups })).notes.map(({ kind }) => kind)
+  }
+  expect(listNotes('latest')).toEqual(['started-at-end'])
+  expect(listNotes('earliest')).toEqual([])
 })
