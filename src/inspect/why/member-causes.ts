@@ -20,6 +20,7 @@ import {
 } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
 import { findGroupFamily, type GroupCase, listSubscriptions, sumWaiting } from './group-case.ts'
+import { countPending } from './share-causes.ts'
 import { describeErrors } from './stages.ts'
 import { churnText, namesOf } from './why-lag.ts'
 
@@ -269,7 +270,10 @@ export function findRebalances(group: GroupCase): Finding[] {
 export function findNoMember(group: GroupCase): Finding[] {
   const { id, about, detail, evidence, facts, clients } = group
   if (detail.members.length > 0 || group.manualClients.length > 0) return []
-  const lag = evidence.reduce((sum, at) => sum + (at.lag ?? 0n), 0n)
+  // Archived records that await their dead letter aren't waiting for a consumer.
+  const pending = BigInt(countPending(group))
+  const total = evidence.reduce((sum, at) => sum + (at.lag ?? 0n), 0n)
+  const lag = total > pending ? total - pending : 0n
   if (lag === 0n && facts.asked === null) return []
   const missing = findMissingSubscriptions(group)
   if (missing.length > 0) return missing

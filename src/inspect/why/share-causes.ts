@@ -98,8 +98,15 @@ function findMissingDeadLetters(group: GroupCase): Finding[] {
 }
 
 /** Archived records that a group without members hasn't moved past. */
-const countPending = ({ detail, evidence }: GroupCase): number =>
-  detail.members.length > 0
+export const countPending = ({
+  detail,
+  evidence,
+  deadLetterTopic,
+  deadLetterCount,
+}: GroupCase): number =>
+  detail.members.length > 0 ||
+  deadLetterTopic === undefined ||
+  (deadLetterCount ?? 0) >= (detail.deliveries?.givenUpCount ?? 0)
     ? 0
     : (detail.deliveries?.givenUp ?? [])
         .filter((range) =>

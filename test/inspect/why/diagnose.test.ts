@@ -722,6 +722,20 @@ test.each<[string, Partial<Facts>, string | undefined, RegExp, RegExp?]>([
   if (neverSays) expect(describeFinding(first!)).not.toMatch(neverSays)
 })
 
+test("records whose dead letters are pending aren't said to be waiting", () => {
+  const archived = shareGroup(givenUp(20_000), {
+    members: [],
+    partition: { committed: 40n, lag: 1n },
+  })
+  const deadLetterTopic = { name: 'dlq', fault: null, fix: [] }
+  const { causes, notes } = diagnose(
+    facts({ groups: [{ ...archived, deadLetterTopic, deadLetterCount: 0 }] }),
+  )
+  const text = [...causes, ...notes].map(describeFinding).join('\n')
+  expect(text).toMatch(/Pending dead letters/)
+  expect(text).not.toMatch(/waiting/)
+})
+
 test('a broker that is down is one finding, however many topics it had', () => {
   const topics = ['a', 'b', 'c', 'd'].map((name) =>
     topic({ leader: null, replicas: [2] }, { name }),
