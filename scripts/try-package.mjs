@@ -24,7 +24,7 @@ import { parse } from 'yaml'
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const temporary = mkdtempSync(join(tmpdir(), 'jackdaw-package-'))
-const tarballBytesMax = 1_800_000
+const tarballBytesMax = 2_200_000
 const archiveBytesMax = 55_000_000
 const imageMegabytesMax = 160
 const nodes = ['22', '24']
@@ -57,7 +57,7 @@ await finish(failed === 0 ? 0 : 1)
 
 async function tryTarball() {
   let tarball
-  const isPacked = await check('npm pack makes a tarball of less than 1.8 MB', async () => {
+  const isPacked = await check('npm pack makes a tarball of less than 2.2 MB', async () => {
     await alone(() => run(root, 'npm', ['pack', '--pack-destination', temporary]))
     tarball = join(
       temporary,

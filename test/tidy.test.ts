@@ -327,7 +327,8 @@ describe('code that few need does not load at a start', () => {
     {
       start: 'a tool',
       paths: [...tools.map((name) => `src/cli/tools/${name}/${name}.ts`), ...inCli('main')],
-      unwanted: /^src\/(schemas|registry|broker\/node)|records\/registry|streams|^(?!src\/|node:)/,
+      unwanted:
+        /^src\/(schemas|registry|broker\/node)|records\/registry|streams|settings\/security|aws-|^(?!src\/|node:)/,
     },
   ])('$start', ({ paths, unwanted }) => {
     const loaded = loadedBy(paths)

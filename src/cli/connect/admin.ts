@@ -50,6 +50,7 @@ export async function openAdmin(
       ...(await clusterOptions(configs, {
         bootstrap: addresses,
         machine,
+        server,
         contact: adminContact(tool, machine, configs.get('client.id') || 'adminclient-1'),
       })),
       defaultApiTimeoutMs: configs.get('default.api.timeout.ms'),

@@ -49,7 +49,7 @@ export async function openConsumer(
   if (wanted.groupId !== null) ensureMember(configs)
   await warnOfIgnoredConfigs(configs, 'consumer.ConsumerConfig', machine)
   const contact = contactSettings(tool, machine)
-  const connecting = await clusterOptions(configs, { bootstrap, contact, machine }).catch(
+  const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwConsumerConstruction,
   )
   const defaultApiTimeoutMs = configs.get('default.api.timeout.ms')

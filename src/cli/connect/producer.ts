@@ -38,7 +38,7 @@ export async function openProducer(
   await warnOfIgnoredConfigs(configs, 'producer.ProducerConfig', machine)
   const bootstrap = await findAddresses(server, options, machine).catch(throwProducerConstruction)
   const contact = contactSettings(tool, machine)
-  const connecting = await clusterOptions(configs, { bootstrap, contact, machine }).catch(
+  const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwProducerConstruction,
   )
   const producer = new Producer(new Cluster(connecting), {

@@ -7,6 +7,7 @@ import type { Options } from '../options/options.ts'
 import { logEvent } from '../output/log.ts'
 import { isForPerson, type Machine } from '../run/machine.ts'
 import { parseAddresses } from './addresses.ts'
+import type { LoginFlags } from './settings/login-flags.ts'
 
 /**
  * The cluster that a tool connects to: the one of --bootstrap-server or --cluster, or else the
@@ -19,6 +20,7 @@ export type Server =
       readonly viaControllers?: true
       /** The client configurations that are saved with the name of the cluster. */
       readonly settings?: ReadonlyMap<string, string>
+      readonly login?: LoginFlags | undefined
     }
   | {
       readonly kind: 'local'

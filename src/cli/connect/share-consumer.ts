@@ -57,7 +57,7 @@ export async function openShareConsumer(
   const wanted = shareOptions(configs)
   await warnOfIgnoredConfigs(configs, 'consumer.ShareConsumerConfig', machine)
   const contact = contactSettings(tool, machine)
-  const connecting = await clusterOptions(configs, { bootstrap, contact, machine }).catch(
+  const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwConsumerConstruction,
   )
   if (topic.trim() === '') {

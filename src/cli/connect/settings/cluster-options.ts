@@ -5,8 +5,8 @@ import type { Address } from '../../../host/net.ts'
 import { warnOnce } from '../../output/log.ts'
 import type { Contact } from '../../output/warnings.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
+import type { Server } from '../server.ts'
 import type { ClientConfigs, CommonConfigs } from './client-configs.ts'
-import type { LoginFlags } from './login-flags.ts'
 import type { Protection } from './security/protection.ts'
 
 type ConnectContext = {
@@ -14,7 +14,7 @@ type ConnectContext = {
   readonly contact: Contact
   /** Receives warnings about the security settings. */
   readonly machine?: Machine
-  readonly login?: LoginFlags | undefined
+  readonly server?: Server
 }
 
 /** Translates connection configurations into the options of our client. */
@@ -57,8 +57,9 @@ export function classMissing(name: string): ToolError {
 /** TLS and SASL are loaded only if they are used. */
 async function loadProtection(
   configs: ClientConfigs<CommonConfigs>,
-  { contact, machine, login: flags = {} }: Omit<ConnectContext, 'bootstrap'>,
+  { contact, machine, server }: Omit<ConnectContext, 'bootstrap'>,
 ): Promise<Protection> {
+  const flags = (server?.kind === 'given' && server.login) || {}
   const protocol = configs.get('security.protocol').toUpperCase()
   const [isTls, isSasl] = [protocol.endsWith('SSL'), protocol.startsWith('SASL')]
   if (!isSasl && Object.values(flags).some(Boolean)) {
