@@ -122,6 +122,10 @@ export const timesText = (count: number): string =>
       ? 'twice'
       : `${numberWords[count - 3] ?? countText(count)} times`
 
+/** The broker sees only that the connections have closed, which a thread's end also causes. */
+export const removalText = (reason: string): string =>
+  reason === 'its process exited' ? 'it closed its connections without leaving' : reason
+
 export const alterTopic = (name: string, config: string): string[] => [
   ...['configs', '--alter', '--entity-type', 'topics', '--entity-name', name],
   ...['--add-config', config],

@@ -10,7 +10,14 @@ import {
 import { keyOf } from '../../client/topic-partition.ts'
 import { isDeparture, lastDeparture, type MemberEvent } from '../groups/churn.ts'
 import type { GroupView } from '../types.ts'
-import { type Candidate, type Finding, secondsText, timesText, waitText } from './cause.ts'
+import {
+  type Candidate,
+  type Finding,
+  removalText,
+  secondsText,
+  timesText,
+  waitText,
+} from './cause.ts'
 import {
   describeClient,
   describeCodec,
@@ -227,7 +234,9 @@ export function findRebalances(group: GroupCase): Finding[] {
   if (churn !== null) {
     const { removedBecause } = churn
     const evidence = [
-      ...(removedBecause === null ? [] : [`The broker removed a member: ${removedBecause}.`]),
+      ...(removedBecause === null
+        ? []
+        : [`The broker removed a member: ${removalText(removedBecause)}.`]),
       ...describeErrors(group),
     ]
     const text = `Group ${id}${churnText(churn).slice('It'.length)}`

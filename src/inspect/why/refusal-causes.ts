@@ -4,7 +4,14 @@ import { nearest } from '../../base/nearest.ts'
 import { findFamily, pickFor, remedies, settingNames } from '../../client/libraries.ts'
 import { isDeparture } from '../groups/churn.ts'
 import { explainDenial } from './acl-causes.ts'
-import { alterTopic, type Candidate, type Finding, secondsText, timesText } from './cause.ts'
+import {
+  alterTopic,
+  type Candidate,
+  type Finding,
+  removalText,
+  secondsText,
+  timesText,
+} from './cause.ts'
 import { type Clients, describeClient, isOpen, type Refusal } from './clients.ts'
 import type { Facts, Quota } from './facts.ts'
 import { routineErrors } from './stages.ts'
@@ -535,7 +542,7 @@ function explainUnknownMember(refusal: Refusal, facts: Facts, clients: Clients):
   return {
     why: `it is no longer a member of group ${group}, and hasn't rejoined`,
     evidence: [
-      `It ${removal.kind === 'left' ? 'left' : 'was removed'} ${secondsText(facts.now - removal.at)} ago${removal.reason ? `: ${removal.reason}` : ''}.`,
+      `It ${removal.kind === 'left' ? 'left' : 'was removed'} ${secondsText(facts.now - removal.at)} ago${removal.reason ? `: ${removalText(removal.reason)}` : ''}.`,
       ...(isFetching ? ["It's still fetching, so records may be processed twice."] : []),
     ],
     candidates: [

@@ -310,39 +310,34 @@ function isUsualPause(name: string, pauseMs: number, clients: Clients): boolean 
 export const isWrittenTo = (topic: TopicFacts, { now }: Facts, clients: Clients | null): boolean =>
   Math.abs(now - findLastWrite(topic, clients)) < quietMs
 
-/** A log whose records are all gone. Null if a group has committed an offset in it. */
+/** A log whose records are all gone. Null if somebody fetched one, or if that is unknown. */
 function describeEmptied(
   topic: TopicFacts,
-  { groups, now }: Facts,
+  { now }: Facts,
   clients: Clients | null,
 ): Finding | null {
   const { name, partitions, retentionMs = -1 } = topic
-  const offsets = groups.flatMap(({ detail }) =>
-    detail.partitions.filter((at) => at.topic === name),
-  )
   const fetches = clients?.list('fetch').filter((fetch) => fetch.topic === name) ?? []
   const isFetched = fetches.some(({ steps }) => steps.some(({ from, to }) => to > from))
   if (partitions.some(({ end }) => end === null) || isFetched) return null
-  // Some libraries commit the position at which they start.
-  const appends = listAppends(name, clients)
-  if (appends.length === 0 && offsets.some(({ committed }) => committed !== null)) return null
+  // A revert also empties a log, and leaves the writes before it without steps.
+  if (!listAppends(name, clients).some(({ steps }) => steps.length > 0)) return null
   const count = partitions.reduce((sum, { end }) => sum + end!, 0n)
   const agoMs = now - findLastWrite(topic, clients)
   const isUnread =
-    appends.length > 0 &&
     clients!.isComplete &&
     partitions.every(
       ({ partition, end }) =>
         end === 0n || clients!.traceEnd({ topic: name, partition })[0]?.offset === 0,
     )
-  const signs = { isEarly: appends.length > 0 && agoMs < retentionMs, isUnlimited: retentionMs < 0 }
+  const signs = { isEarly: agoMs < retentionMs, isUnlimited: retentionMs < 0 }
   return {
     kind: 'deleted',
     topic: name,
     group: null,
     text: `${name} is empty: ${count === 1n ? 'its only record was' : `all of its ${recordsText(count)} were`} deleted${isUnread ? ' before any consumer fetched one' : ''}.`,
     evidence: [
-      ...(appends.length > 0 ? [`The last write was ${secondsText(agoMs)} ago.`] : []),
+      `The last write was ${secondsText(agoMs)} ago.`,
       ...(retentionMs < 0
         ? []
         : [
