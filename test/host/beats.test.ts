@@ -1,9 +1,11 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { beatMs, systemClock } from '../../src/host/clock.ts'
 
 afterEach(() => vi.useRealTimers())
 
-test('periodic timers share wake-ups, keep their rate, and are never late', () => {
+test('periodic timers share wake-ups, keep their rate, and are never late', async () => {
+  // Other test files share the loaded module, which remembers the last beat of the real clock.
+  vi.resetModules()
+  const { beatMs, systemClock } = await import('../../src/host/clock.ts')
   vi.useFakeTimers()
   const wakeUps = new Set<number>()
   const gaps: number[] = []
