@@ -98,10 +98,10 @@ const noOptions = new Options(new Map(), [])
 
 /** Opens a client for a cluster profile. */
 export function connect(
-  { addresses, settings }: Pick<NamedCluster, 'addresses' | 'settings'>,
+  { addresses, settings, login }: Pick<NamedCluster, 'addresses' | 'settings' | 'login'>,
   machine: Machine,
 ): Promise<Cluster> {
-  const server = { kind: 'given', text: addresses, settings } as const
+  const server = { kind: 'given', text: addresses, settings, login } as const
   return openAdmin(noOptions, { tool: 'jackdaw', server, machine })
 }
 
@@ -123,13 +123,13 @@ export async function tryCluster(
 }
 
 async function ask(
-  { name, addresses, settings }: NamedCluster,
+  { name, addresses, settings, login }: NamedCluster,
   machine: Machine,
   timeoutMs: number,
 ): Promise<ClusterDescription> {
   ensureLogin(settings, name)
   const once = new Map([...settings, ['retries', '0']])
-  const client = await connect({ addresses, settings: once }, silent(machine))
+  const client = await connect({ addresses, settings: once, login }, silent(machine))
   try {
     return await describeCluster(client, { timeoutMs })
   } finally {

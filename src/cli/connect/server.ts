@@ -85,8 +85,8 @@ async function findNamedServer(name: string, options: Options, machine: Machine)
     throw refused(`--cluster ${name} cannot be used with --${other}`)
   }
   const { clusterNamed } = await import('./settings/named-clusters.ts')
-  const { addresses, settings } = clusterNamed(name, machine)
-  return { kind: 'given', text: addresses, settings }
+  const { addresses, settings, login } = clusterNamed(name, machine)
+  return { kind: 'given', text: addresses, settings, login }
 }
 
 /** Adds the configurations that are saved with the cluster. Explicit ones take precedence. */

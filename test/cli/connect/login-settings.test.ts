@@ -114,6 +114,24 @@ test.each([
   expect(protect(iam('')).login!.explainRefusal!(refusal, connection).fate).toBe(fate)
 })
 
+test('a password command runs once, and again when its password stops working', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'jackdaw-command-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const file = join(folder, 'password')
+  const login = protect(plain('username="ann"'), { passwordCommand: `cat ${file}` }).login!
+  const connection = {} as Connection
+  const logInAfterChange = async (password: string) => {
+    writeFileSync(file, password)
+    const mechanism = await login.createMechanism(connection)
+    return { mechanism, sent: Buffer.from(mechanism.first()).toString().split('\0')[2] }
+  }
+  const refuse = () =>
+    login.explainRefusal!(new KafkaError('SASL_AUTHENTICATION_FAILED'), connection).fate
+  ;(await logInAfterChange('one')).mechanism.next(new Uint8Array())
+  expect([(await logInAfterChange('two')).sent, refuse()]).toEqual(['one', 'refresh'])
+  expect([(await logInAfterChange('two')).sent, refuse()]).toEqual(['two', 'final'])
+})
+
 test("the registry gets one OAuth token for all requests, with Confluent's headers", async () => {
   const seen: unknown[] = []
   const { url, close } = await serveForms((form, { url: path, headers }) => {

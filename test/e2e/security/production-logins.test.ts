@@ -15,7 +15,13 @@ import { issue } from '../../support/certificates.ts'
 import { pythonWith } from '../../support/client-programs.ts'
 import { jackdawCommand, noCluster } from '../../support/jackdaw-cluster.ts'
 import { quickStart, scratchFlag } from '../../support/java-process.ts'
-import { offlineAws, type Service, startProvider, startSts } from '../../support/login-services.ts'
+import {
+  issueToken,
+  offlineAws,
+  type Service,
+  startProvider,
+  startSts,
+} from '../../support/login-services.ts'
 import { type Command, end, run, runChecked, start } from '../../support/processes.ts'
 import { projectRoot } from '../../support/project.ts'
 import { until } from '../../support/until.ts'
@@ -336,6 +342,79 @@ describe.skipIf(!vendorJars.ok)(`logins to Apache Kafka${missing}`, () => {
     const { code, output, seen } = await observe(jackdaw('topics', ...args))
     expect([code, output]).toEqual([1, expect.stringMatching(message)])
     expect(seen.filter((line) => line.startsWith('principal'))).toEqual([])
+  })
+
+  async function addProfile(listener: string, text: string, ...flags: string[]) {
+    const add = ['add', 'prod', kafka.listeners[listener]!, '--replace']
+    const file = writeConfig(`ssl.ca.location={ca}\n${text}`)
+    await runChecked(jackdaw('clusters', ...add, '--config', file, ...flags))
+    expect(readFileSync(join(folder, 'jackdaw', 'clusters.json'), 'utf8')).not.toMatch(
+      /secret-|eyJ/,
+    )
+  }
+
+  test.each([
+    ['--aws-profile', 'IAM', '', () => 'shop', 'AKIDSHOP'],
+    [
+      '--password-command',
+      'JWT',
+      'sasl.username=key\nsasl.password=secret-old',
+      () => `cat ${write('password', 'secret-key\n')}`,
+      'key',
+    ],
+    ['--token-command', 'JWT', '', () => `cat ${write('token', issueToken('eve'))}`, 'eve'],
+  ])(
+    'a profile with %s logs in and stores no secret',
+    async (flag, listener, text, value, user) => {
+      await addProfile(listener, text, flag, value())
+      for (const command of [['topics', '--list'], ['produce', `by-${user}`], ['lag']]) {
+        const { code, output, seen } = await observe(
+          jackdaw(...command, '--cluster', 'prod'),
+          'a\n',
+        )
+        expect([code, seen], output).toEqual([0, expect.arrayContaining([`principal ${user}`])])
+      }
+    },
+  )
+
+  test.each([
+    ['echo secret-key; exit 3', '--password-command exited with code 3'],
+    ['true', '--password-command printed nothing'],
+    ['echo secret-key; echo more', 'must print only the secret'],
+    ['echo secret-wrong', 'Invalid username or password'],
+  ])('the password command "%s" fails without showing a secret', async (script, message) => {
+    await addProfile(
+      'JWT',
+      'sasl.username=key',
+      '--password-command',
+      `sh ${write('command', script)}`,
+    )
+    const { code, output } = await observe(
+      jackdaw('topics', '--list', '--debug', '--cluster', 'prod'),
+    )
+    expect([code, output]).toEqual([1, expect.stringContaining(message)])
+  })
+
+  test('a file cannot supply a command', async () => {
+    const names = ['login', 'passwordCommand', 'password-command', 'login.passwordCommand']
+    const text = names.map((name) => `${name}={"passwordCommand":"echo ran >&2"}`).join('\n')
+    await addProfile(
+      'JWT',
+      `security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.username=key\n${text}`,
+    )
+    const { output } = await observe(jackdaw('topics', '--list', '--cluster', 'prod'))
+    expect(output).toContain('has no password')
+    expect(output).not.toMatch(/^ran$/m)
+  })
+
+  test('doctor logs in with a file of kcat', async () => {
+    const file = writeConfig(
+      `${kcat}\nsasl.mechanisms=PLAIN\nsasl.username=key\nsasl.password=secret-key`,
+    )
+    const { output } = await observe(
+      jackdaw('doctor', kafka.listeners.JWT!, '--command-config', file),
+    )
+    expect(output).toContain('authentication of key succeeded')
   })
 
   test('a file that turns certificate checks off connects with a warning', async () => {

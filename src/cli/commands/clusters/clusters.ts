@@ -14,6 +14,7 @@ import { parseAddresses } from '../../connect/addresses.ts'
 import { tryCluster } from '../../connect/cluster.ts'
 import { ClientConfigs } from '../../connect/settings/client-configs.ts'
 import { parsePairs, readProperties } from '../../connect/settings/file.ts'
+import type { LoginFlags } from '../../connect/settings/login-flags.ts'
 import {
   clustersFile,
   ensureLogin,
@@ -26,6 +27,7 @@ import { resolveVariables } from '../../connect/settings/providers.ts'
 import { columns } from '../../output/columns.ts'
 import type { Context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
+import { applyLogin, selectLoginFlag } from './login.ts'
 
 /** How long a cluster may take to answer. All clusters are asked at the same time. */
 const answerLimitMs = 3000
@@ -89,7 +91,7 @@ async function tryToReach(cluster: NamedCluster, machine: Machine): Promise<Trie
   }
 }
 
-export type AddOptions = {
+export type AddOptions = LoginFlags & {
   readonly config?: string
   readonly property?: readonly string[]
   readonly replace?: boolean
@@ -99,7 +101,7 @@ export function addCluster(
   machine: Machine,
   name: string,
   addresses: string | undefined,
-  { config, property = [], replace = false }: AddOptions,
+  { config, property = [], replace = false, ...flags }: AddOptions,
 ): void {
   const { env, stdout } = machine
   if (!/^\w[\w.-]*$/.test(name)) {
@@ -118,15 +120,19 @@ export function addCluster(
     ...(config === undefined ? [] : readProperties(config)),
     ...parsePairs(property),
   ])
-  const address = addresses ?? settings.get('bootstrap.servers')
+  const address =
+    addresses ?? settings.get('bootstrap.servers') ?? settings.get('metadata.broker.list')
   if (address === undefined) {
     throw refused('no address specified\nPass HOST:PORT, or a file that sets bootstrap.servers.')
   }
   parseAddresses(address)
   settings.delete('bootstrap.servers')
+  settings.delete('metadata.broker.list')
   ensureLogin(settings, config ?? '--property')
   reportUnknown(settings, machine)
-  clusters.set(name, { name, addresses: address, settings: withWholePaths(settings) })
+  const login = selectLoginFlag(flags)
+  const saved = withWholePaths(applyLogin(settings, login))
+  clusters.set(name, { name, addresses: address, settings: saved, login })
   writeClusters(env, clusters.values())
   stdout.write(`${name} is ${address}; saved in ${clustersFile(env)}\n`)
 }
@@ -147,7 +153,10 @@ function reportUnknown(settings: ReadonlyMap<string, string>, machine: Machine):
 /** Makes paths absolute, because the tools can run in any folder. */
 function withWholePaths(settings: ReadonlyMap<string, string>): Map<string, string> {
   const isPath = (name: string, value: string) =>
-    /^ssl\..*\.location$/.test(name) && !isAbsolute(value) && !value.includes('${')
+    /^(ssl|https)\..*\.location$|^sasl\.oauthbearer\..*\.file$/.test(name) &&
+    !['', 'probe'].includes(value) &&
+    !isAbsolute(value) &&
+    !value.includes('${')
   return new Map(
     [...settings].map(([name, value]) => [name, isPath(name, value) ? resolve(value) : value]),
   )

@@ -37,6 +37,18 @@ export const clustersCommand: Command = {
           description: 'A single client setting',
           repeatable: true,
         },
+        {
+          flags: '--aws-profile <name>',
+          description: 'Log in to Amazon MSK with this AWS profile',
+        },
+        {
+          flags: '--password-command <command>',
+          description: 'Shell command that prints the SASL password',
+        },
+        {
+          flags: '--token-command <command>',
+          description: 'Shell command that prints an OAuth token',
+        },
         { flags: '--replace', description: 'Replace an existing profile with this name' },
       ],
       shared: [debugOption],

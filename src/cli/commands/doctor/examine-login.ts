@@ -15,7 +15,7 @@ import { TokenFailure } from '../../../security/token-failure.ts'
 import { Connection, type ConnectionOptions } from '../../../wire/connection.ts'
 import { reasonOf } from '../../../wire/reasons.ts'
 import { ClientConfigs } from '../../connect/settings/client-configs.ts'
-import { protectionOf } from '../../connect/settings/security/protection.ts'
+import { type Protection, protectionOf } from '../../connect/settings/security/protection.ts'
 import type { Finding } from './examine.ts'
 
 const timeoutMs = 5000
@@ -31,7 +31,9 @@ export async function* examineLogin(
   const protocol = (settings.get('security.protocol') ?? 'PLAINTEXT').toUpperCase()
   const isTls = protocol.endsWith('SSL')
   const isSasl = protocol.startsWith('SASL_')
-  const protection = protectionOf(new ClientConfigs(adminConfigs, settings), { isTls, isSasl })
+  const configs = new ClientConfigs(adminConfigs, settings)
+  const { login, warnings, ...protection } = protectionOf(configs, { isTls, isSasl })
+  for (const warning of warnings) yield good(`warning: ${warning}`)
   if (isTls) {
     const findings = await examineCertificate(address, now)
     yield* findings
@@ -59,7 +61,7 @@ export async function* examineLogin(
     return
   }
   yield good(`${where} speaks Kafka's protocol`)
-  const mechanism = settings.get('sasl.mechanism') ?? 'GSSAPI'
+  const mechanism = settings.get('sasl.mechanism') ?? settings.get('sasl.mechanisms') ?? 'GSSAPI'
   const asked = await attempt(() => opened.value.call(saslHandshake, { mechanism }))
   opened.value.close()
   const mechanisms = asked.ok ? asked.value.mechanisms : []
@@ -139,10 +141,7 @@ function adviceFor(why: string, protocol: string): string | undefined {
   return 'the broker may require TLS: if so, set security.protocol=SSL or SASL_SSL'
 }
 
-async function examineCluster(
-  address: TcpAddress,
-  protection: ReturnType<typeof protectionOf>,
-): Promise<Finding> {
+async function examineCluster(address: TcpAddress, protection: Protection): Promise<Finding> {
   const client = new Cluster({
     ...protection,
     bootstrap: [address],
@@ -161,7 +160,8 @@ async function examineCluster(
 }
 
 function userIn(settings: ReadonlyMap<string, string>): string {
-  const name = parseJaas(settings.get('sasl.jaas.config') ?? '').options.get('username')
+  const jaas = settings.get('sasl.jaas.config')
+  const name = (jaas && parseJaas(jaas).options.get('username')) || settings.get('sasl.username')
   return name === undefined ? '' : ` of ${name}`
 }
 

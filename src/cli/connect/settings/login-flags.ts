@@ -8,6 +8,8 @@ export interface LoginFlags {
   readonly tokenCommand?: string | undefined
 }
 
+export const loginFlagNames = ['awsProfile', 'passwordCommand', 'tokenCommand'] as const
+
 /** Adds the protocol and the mechanism that a flag implies, unless the properties set them. */
 export function withImpliedSettings(
   properties: ReadonlyMap<string, string>,

@@ -14,6 +14,7 @@ import { readTextFile } from '../../../host/files.ts'
 import { isPrivateFile } from '../../../host/private-folder.ts'
 import { JaasError, parseJaas } from '../../../security/jaas.ts'
 import type { Machine } from '../../run/machine.ts'
+import { type LoginFlags, loginFlagNames } from './login-flags.ts'
 
 export type NamedCluster = {
   readonly name: string
@@ -21,6 +22,8 @@ export type NamedCluster = {
   readonly addresses: string
   /** The client configurations, without `bootstrap.servers`. */
   readonly settings: ReadonlyMap<string, string>
+  /** Saved as an object, which no property can be. */
+  readonly login?: LoginFlags | undefined
 }
 
 const ownerOnly = { file: 0o600, folder: 0o700 }
@@ -59,14 +62,22 @@ function clustersIn(text: string, file: string): NamedCluster[] {
   }
   return Object.entries(objectOr(parsed, () => wrong('it is not an object'))).map(
     ([name, value]) => {
-      const entries = Object.entries(objectOr(value, () => wrong(`"${name}" is not an object`)))
+      const all = Object.entries(objectOr(value, () => wrong(`"${name}" is not an object`)))
+      const saved = all.find(([key, each]) => key === 'login' && typeof each === 'object')
+      const login: LoginFlags | undefined = saved?.[1] ?? undefined
+      const invalid = Object.entries(login ?? {}).find(
+        ([flag, text]) =>
+          !loginFlagNames.some((known) => known === flag) || typeof text !== 'string',
+      )
+      if (invalid !== undefined) throw wrong(`"${invalid[0]}" in the login of "${name}" is invalid`)
+      const entries = all.filter((entry) => entry !== saved)
       const other = entries.find(([, each]) => typeof each !== 'string')
       if (other !== undefined) throw wrong(`"${other[0]}" of "${name}" is not a string`)
       const settings = new Map(entries as [string, string][])
       const addresses = settings.get(addressesName)
       if (addresses === undefined) throw wrong(`"${name}" has no ${addressesName}`)
       settings.delete(addressesName)
-      return { name, addresses, settings }
+      return { name, addresses, settings, login }
     },
   )
 }
@@ -80,9 +91,9 @@ export function writeClusters(env: Machine['env'], clusters: Iterable<NamedClust
   const file = clustersFile(env)
   const sorted = [...clusters].sort((a, b) => (a.name < b.name ? -1 : 1))
   const content = Object.fromEntries(
-    sorted.map(({ name, addresses, settings }) => [
+    sorted.map(({ name, addresses, settings, login }) => [
       name,
-      { [addressesName]: addresses, ...Object.fromEntries(settings) },
+      { [addressesName]: addresses, ...Object.fromEntries(settings), ...(login && { login }) },
     ]),
   )
   systemDisk.makeDirectory(dirname(file), ownerOnly.folder)
