@@ -10,7 +10,7 @@ import { findHeaderText } from '../../inspect/messages/dead-letter-formats.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { readOffsets } from '../copy/plan.ts'
 import { readRange } from '../copy/read-range.ts'
-import { type Letter, sourceHeader } from './letters.ts'
+import { clockSkewMsMax, type Letter, sourceHeader } from './letters.ts'
 import type { Target } from './targets.ts'
 
 /** A key's last record in one partition. */
@@ -81,7 +81,11 @@ export class CurrentValues {
     const records = [...(this.#committed.get(key) ?? []), ...(this.#unstable.get(key) ?? [])]
     const place = this.#findOriginal(letter)
     const original = records.find(
-      ({ partition, offset }) => partition === place?.partition && offset === place.offset,
+      ({ partition, offset, timestamp, valueDigest }) =>
+        partition === place?.partition &&
+        offset === place.offset &&
+        // After the topic is recreated, the same offset holds a later record.
+        (timestamp <= letter.timestamp + clockSkewMsMax || valueDigest === digest(letter.value)),
     )
     // Compaction has removed the original, so a later record, perhaps a tombstone, replaced it.
     if (place !== null && records.length === 0) return letter.value !== null

@@ -53,7 +53,7 @@ const chunkBytesMax = 1024 * 1024
 /** Chosen offsets that are further apart than this are fetched separately. */
 const gapMax = 1000n
 /** How far the clock of a record's producer may be ahead of that of its dead letter's writer. */
-const clockSkewMsMax = 1000
+export const clockSkewMsMax = 1000
 
 /** The offsets that the topic has now, or those around the chosen records. */
 export async function findRanges(

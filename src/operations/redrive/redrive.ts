@@ -87,6 +87,7 @@ class Redrive {
   readonly #chosen: ReadonlySet<string> | undefined
   /** Fixed at the start, because the topic grows if the consumer is still failing. */
   #ranges: readonly PartitionRange[] = []
+  #topicId: string | null = null
   #journal!: RedriveJournal
   /** When the rate allows the next transaction, on the monotonic clock. */
   #dueAt = 0
@@ -126,7 +127,8 @@ class Redrive {
     const { topic, records } = this.#request
     const { reporter } = this.#options
     this.#ranges = await findRanges(cluster, topic, records)
-    const { topicId } = orThrow((await describeTopics(cluster, [topic])).get(topic)!)
+    const topicId = await this.#readTopicId()
+    this.#topicId = topicId
     if (topicId === null) {
       reporter?.warn(
         `this cluster has no topic IDs, so if ${topic} was recreated, its new dead letters can ` +
@@ -151,6 +153,11 @@ class Redrive {
     }
   }
 
+  async #readTopicId(): Promise<string | null> {
+    const { topic } = this.#request
+    return orThrow((await describeTopics(this.#cluster, [topic])).get(topic)!).topicId
+  }
+
   async #loadJournal(): Promise<void> {
     const { isDryRun } = this.#request
     const { reporter } = this.#options
@@ -166,7 +173,11 @@ class Redrive {
 
   async #handle(chunk: readonly Letter[]): Promise<boolean> {
     const summary = this.#summary
-    const { rate } = this.#request
+    const { rate, topic } = this.#request
+    // Consumers follow the name, so a new topic's letters would be noted under the old ID.
+    if ((await this.#readTopicId()) !== this.#topicId) {
+      throw new UserError(`${topic} was recreated while it was read`)
+    }
     for (const letter of chunk) {
       if (!this.#isChosen(letter)) continue
       summary.total++

@@ -112,6 +112,37 @@ test('a recreated dead-letter topic starts afresh', async () => {
   expect(await readValues('again')).toEqual(['old', 'new'])
 })
 
+test('a run stops if its dead-letter topic is recreated, and the next one sends each new letter once', async () => {
+  const letter = (value: string, partition: number) => ({
+    ...record('k', value, springHeaders({ topic: 'swap' })),
+    partition,
+  })
+  await prepare('swap', [letter('old', 0), letter('lost', 1)])
+  const { error } = await runEngine(cluster, {
+    ...{ ...request, topic: 'swap-dlt' },
+    async matches({ partition }) {
+      if (partition > 0) return true
+      await deleteTopics(cluster, ['swap-dlt'])
+      await createTopic(cluster, 'swap-dlt')
+      await write('swap-dlt', [letter('new', 1)])
+      return true
+    },
+  })
+  expect(error).toBe('swap-dlt was recreated while it was read')
+  await redrive('swap-dlt --execute')
+  expect(await readValues('swap')).toEqual(['old', 'new'])
+})
+
+test("a recreated compacted target keeps a newer value that has the original's offset", async () => {
+  const old = record('k', 'old', springHeaders({ topic: 'reborn' }))
+  await prepare('reborn', [{ ...old, timestamp: Date.now() - 6e4 }], {
+    'cleanup.policy': 'compact',
+  })
+  await write('reborn', [record('k', 'new')])
+  expect(await redrive('reborn-dlt --execute')).toMatchObject({ code: 1 })
+  expect(await readValues('reborn')).toEqual(['new'])
+})
+
 test('conditions and times select letters, and a header or a topic can name the target', async () => {
   const letter = (id: number, timestamp: number) => ({
     ...record('k', `{"id":${id}}`, toHeaders({ from: 'own', 'x-original-url': 'u' })),
