@@ -143,6 +143,17 @@ test("a recreated compacted target keeps a newer value that has the original's o
   expect(await readValues('reborn')).toEqual(['new'])
 })
 
+test("a value that can't be decoded doesn't meet a negative condition on its fields", async () => {
+  await prepare('avro', [record('k', '\0\0\0\0\x01\x0a', springHeaders({ topic: 'avro' }))])
+  expect(await redrive(`avro-dlt --where '$.total != 5' --execute`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("--where can't be checked for 0:0"),
+  })
+  const guarded = `avro-dlt --where '$.total != 5' --where '$.total' --execute`
+  expect(await redrive(guarded)).toMatchObject({ code: 0 })
+  expect(await readValues('avro')).toEqual([])
+})
+
 test('conditions and times select letters, and a header or a topic can name the target', async () => {
   const letter = (id: number, timestamp: number) => ({
     ...record('k', `{"id":${id}}`, toHeaders({ from: 'own', 'x-original-url': 'u' })),

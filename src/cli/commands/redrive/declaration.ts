@@ -22,6 +22,7 @@ export const redriveCommand: Command = {
       description: 'Only records that meet this condition',
       repeatable: true,
     },
+    { flags: '--registry <url>', description: 'Schema registry to decode records with' },
     ...timeRangeOptions,
     {
       flags: '--send-to <topic>',

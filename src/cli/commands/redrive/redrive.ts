@@ -1,10 +1,12 @@
 /** `jackdaw redrive`: sends dead letters back to their original topics. */
 
+import { UserError } from '../../../base/user-error.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { defaultMaxAttempts, redrive, type Selection } from '../../../operations/redrive/redrive.ts'
 import { findReaders } from '../../../operations/redrive/targets.ts'
 import { ConditionError, parseWhere } from '../../../record-json/where.ts'
+import { framedPartOf } from '../../../registry/client/record-schemas.ts'
 import { withNamedCluster, withReadOnlyCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { TerminalReporter } from '../../output/terminal-reporter.ts'
@@ -17,6 +19,7 @@ type RedriveOptions = ConnectOptions & {
   readonly execute?: boolean
   readonly reason?: string
   readonly where?: readonly string[]
+  readonly registry?: string
   readonly from?: string
   readonly to?: string
   readonly sendTo?: string
@@ -93,9 +96,18 @@ async function parseConditions(
     }
   })
   if (conditions.length === 0) return undefined
+  const readsFields = options.where!.some((text) => text.trim().startsWith('$'))
   const decoder = await openDecoder(options, machine, (reason) => reporter.warn(reason))
   return async (record) => {
     const decoded = await decoder.decode(record)
-    return conditions.every((condition) => condition(decoded))
+    if (!conditions.every((condition) => condition(decoded))) return false
+    // Bytes have no fields, so they would meet every condition with != or !~.
+    if (readsFields && !decoded.schema && framedPartOf(record.cursor, 'value') !== null) {
+      throw new UserError(
+        `--where can't be checked for ${record.partition}:${record.cursor.offset()}, because its ` +
+          "value can't be decoded\nSet --registry, or add --where '$.FIELD' to leave out such records.",
+      )
+    }
+    return true
   }
 }
