@@ -3,6 +3,8 @@
  * file and exports one `SchemaFormat`.
  */
 
+import type { JsonValue } from './json-value.ts'
+
 export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF'
 
 export interface SchemaFormat {
@@ -90,6 +92,8 @@ export interface SchemaCodec {
   encode(json: string, form: JsonForm, message?: string): Uint8Array | null
   /** Whether the schema describes this member of a value, rather than merely allowing it. */
   declares(member: string, message?: string): boolean
+  /** An unchecked value in the plain form, for `createExample`. Undefined if there is none. */
+  draftExample(message?: string): JsonValue | undefined
   /** Protobuf only: the full names of the messages that a record can be, the default one first. */
   listMessages?(): readonly string[]
   /** Protobuf only: what precedes this message in a record's data. The default is the first one. */

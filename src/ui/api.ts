@@ -95,10 +95,12 @@ export interface AddedUser {
   readonly lacksListener: boolean
 }
 
+export type SettingsInput = { topic: string } | { broker: number } | { group: string }
+
 export interface SettingView {
   readonly name: string
   readonly value: string | null
-  /** Whether the topic has a value of its own. */
+  /** Whether the topic, broker or group has a value of its own. */
   readonly isOwn: boolean
   readonly isReadOnly: boolean
   readonly documentation: string | null
@@ -178,6 +180,8 @@ export interface FullRecord extends MessageView {
   /** With a line for each member. Null for a part that is not JSON and has no schema. */
   readonly layouts: { readonly key: string | null; readonly value: string | null }
   readonly schemas: { readonly key: SchemaName | null; readonly value: SchemaName | null }
+  /** What restores a decoded part's schema when it's produced again. */
+  readonly schemaOrigins: { readonly key: string | null; readonly value: string | null }
   /** The names of the formats that were used instead of a registry's schema. */
   readonly formats: { readonly key: string | null; readonly value: string | null }
   /** Why a part that names a schema is not decoded. */
@@ -190,7 +194,34 @@ export interface FullRecord extends MessageView {
 export interface Written {
   readonly text: string
   readonly isHex: boolean
+  /** Present if the text is JSON to encode with the topic's subject. */
+  readonly schema?: {
+    readonly message?: string | undefined
+    /** From `FullRecord.schemaOrigins`. A copy keeps its version instead of taking the latest. */
+    readonly origin?: string | undefined
+  }
 }
+
+/** The latest version of the subject for a topic's keys or values. */
+export interface PartSchema {
+  readonly title: string
+  /** One for each Protobuf message, and one for other schemas. */
+  readonly examples: readonly { readonly message?: string | undefined; readonly text: string }[]
+}
+
+export type TopicSchemas = { readonly [side in 'key' | 'value']: PartSchema | null }
+
+/** Why a key or value doesn't fit its schema. */
+export interface PartFault {
+  readonly side: 'key' | 'value'
+  /** Such as `items[3].price`. */
+  readonly path: string | null
+  readonly text: string
+}
+
+export type Produced =
+  | { readonly partition: number; readonly offset: bigint | null }
+  | { readonly faults: readonly PartFault[] }
 
 export interface ProduceInput {
   readonly topic: string

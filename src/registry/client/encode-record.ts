@@ -215,7 +215,9 @@ export class RecordEncoder {
         ...(line === undefined ? [] : this.#explainAsValue(line)),
       ]
       const subject = side === 'key' ? 'has a key that does' : 'does'
-      throw new RecordError(`${subject} not fit ${schema.title}: ${notes.join('; ')}`)
+      throw new RecordError(`${subject} not fit ${schema.title}: ${notes.join('; ')}`, {
+        cause: error,
+      })
     }
   }
 

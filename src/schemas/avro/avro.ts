@@ -17,6 +17,7 @@ import { refusing } from '../refusing.ts'
 import { differencesBetween } from './compare.ts'
 import { compileRecordReader, type ReadJson, sourceOf } from './decode.ts'
 import { encodeValue } from './encode.ts'
+import { draftExample } from './example.ts'
 import { normalizedJson } from './normalize.ts'
 import { type KnownTypes, parseType } from './parse.ts'
 import { typeText } from './print.ts'
@@ -107,6 +108,10 @@ class AvroCodec implements SchemaCodec {
       if (value === null) return null
       return this.#root.kind === 'bytes' ? withoutLength(bytes) : bytes
     })
+  }
+
+  draftExample(): JsonValue | undefined {
+    return refusing(DataError, () => draftExample(this.#root))
   }
 
   declares(member: string): boolean {

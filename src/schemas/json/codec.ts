@@ -5,6 +5,7 @@ import { DataError, type JsonForm, type SchemaCodec } from '../format.ts'
 import { jsonText } from '../java-json.ts'
 import { isJsonArray, isJsonObject, type JsonValue, parseJson } from '../json-value.ts'
 import { refusing } from '../refusing.ts'
+import { draftExample } from './example.ts'
 import type { Node } from './model/nodes.ts'
 import { type MissingMember, validate } from './validate/validate.ts'
 import { canonicalText } from './value-text.ts'
@@ -45,6 +46,10 @@ export class JsonCodec implements SchemaCodec {
       const text = form === 'plain' ? plainText(value) : canonicalText(value)
       return Buffer.from(withEscapedSurrogates(text))
     })
+  }
+
+  draftExample(): JsonValue | undefined {
+    return refusing(DataError, () => draftExample(this.#root))
   }
 
   declares(member: string): boolean {

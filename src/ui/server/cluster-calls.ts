@@ -20,6 +20,7 @@ import type {
   BrokerInput,
   ChangeSettingInput,
   CreateTopicInput,
+  SettingsInput,
   SettingView,
   WatchInput,
 } from '../api.ts'
@@ -96,14 +97,21 @@ export function clusterCalls(options: ClusterCallsOptions): CallTable {
       },
     },
     settings: {
-      async run({ topic }: { topic: string }): Promise<readonly SettingView[]> {
-        const asked = resource(topic)
+      async run(input: SettingsInput): Promise<readonly SettingView[]> {
+        const asked =
+          'topic' in input
+            ? resource(input.topic)
+            : 'group' in input
+              ? ({ type: 'group', name: input.group } as const)
+              : ({ type: 'broker', name: String(input.broker) } as const)
         const found = await describeConfigs(cluster, [asked], { includeDocumentation: true })
         return orThrow(found.get(asked)!).map(
           ({ name, value, source, readOnly, documentation }) => ({
             name,
             value,
-            isOwn: source === 'DYNAMIC_TOPIC_CONFIG',
+            isOwn:
+              source === `DYNAMIC_${asked.type.toUpperCase()}_CONFIG` ||
+              (asked.type === 'broker' && source === 'STATIC_BROKER_CONFIG'),
             isReadOnly: readOnly,
             documentation,
           }),

@@ -18,6 +18,7 @@ import type {
 } from '../../inspect/messages/types.ts'
 import { produceMessage } from '../../operations/messages/produce.ts'
 import { resendMessages } from '../../operations/messages/resend.ts'
+import type { Header } from '../../protocol/batch/headers.ts'
 import { recordValue } from '../../protocol/batch/reader.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { withFormats } from '../../record-json/format-decoder.ts'
@@ -27,12 +28,15 @@ import { fieldPaths, fieldTexts, pathSteps } from '../../record-json/json-path.t
 import { partFormats } from '../../record-json/part-formats.ts'
 import { RecordJsonWriter } from '../../record-json/record-json-writer.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
+import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import type {
   FieldsInput,
   FormatChoice,
   FullRecord,
   MessageRow,
   MessageUpdate,
+  PartFault,
+  Produced,
   ProduceInput,
   RecordPlace,
   RowsInput,
@@ -48,7 +52,13 @@ const rowBytesMax = 400
 const recordBytesMax = 4 * 1024 * 1024
 const lineWidth = 72
 
-export function messageCalls(cluster: Cluster, decoder: RecordDecoder): CallTable {
+type FindRegistry = () => Promise<SchemaRegistry | null>
+
+export function messageCalls(
+  cluster: Cluster,
+  decoder: RecordDecoder,
+  findRegistry: FindRegistry,
+): CallTable {
   const chooseDecoder = ({ keyFormat, valueFormat }: FormatChoice) =>
     (keyFormat ?? valueFormat) === undefined
       ? decoder
@@ -69,13 +79,13 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder): CallTabl
     },
     produce: {
       isChange: true,
-      run: ({ key, value, headers, ...place }: ProduceInput) =>
-        produceMessage(cluster, {
-          ...place,
-          key: bytesOf(key),
-          value: bytesOf(value),
-          headers: headers.map((each) => ({ key: each.key, value: bytesOf(each.value) })),
-        }),
+      run: (input: ProduceInput) => produce(cluster, input, findRegistry),
+    },
+    topicSchemas: {
+      async run({ topic }: { topic: string }) {
+        const { readTopicSchemas } = await import('./encode-parts.ts')
+        return readTopicSchemas(await findRegistry(), topic)
+      },
     },
     resend: {
       isChange: true,
@@ -89,6 +99,31 @@ export function messageCalls(cluster: Cluster, decoder: RecordDecoder): CallTabl
       },
     },
   }
+}
+
+/** Writes nothing unless both the key and the value fit their schemas. */
+async function produce(
+  cluster: Cluster,
+  input: ProduceInput,
+  findRegistry: FindRegistry,
+): Promise<Produced> {
+  const { topic, partition } = input
+  const parts = { key: bytesOf(input.key), value: bytesOf(input.value) }
+  let headers: readonly Header[] = input.headers.map(({ key, value }) => ({
+    key,
+    value: bytesOf(value),
+  }))
+  const faults: PartFault[] = []
+  for (const side of ['key', 'value'] as const) {
+    const written = input[side]
+    if (written?.schema === undefined) continue
+    const { encodePart } = await import('./encode-parts.ts')
+    const encoded = await encodePart(await findRegistry(), { topic, side, written, headers })
+    if ('fault' in encoded) faults.push(encoded.fault)
+    else [parts[side], headers] = [encoded.bytes, encoded.headers]
+  }
+  if (faults.length > 0) return { faults }
+  return produceMessage(cluster, { topic, partition, ...parts, headers })
 }
 
 /** A browser can't name a schema file, because it must not read the server's files. */
@@ -242,10 +277,18 @@ async function readFullRecord(
     origin: parseFailure(message.headers)?.origin ?? null,
     layouts: { key: layoutOf(key), value: layoutOf(value) },
     schemas: { key: decoded.keySchema ?? null, value: decoded.schema ?? null },
+    schemaOrigins: {
+      key: restorable(key, decoded.origins?.key),
+      value: restorable(value, decoded.origins?.value),
+    },
     formats: { key: decoded.keyFormat ?? null, value: decoded.valueFormat ?? null },
     problem,
   }
 }
+
+/** Text that was cut, or that is shown in base64, can't be edited and encoded again. */
+const restorable = (part: PartView | null, describeOrigin?: () => string): string | null =>
+  part === null || part.isCut || part.kind === 'binary' ? null : (describeOrigin?.() ?? null)
 
 function layoutOf(part: PartView | null): string | null {
   if (part?.kind === 'json' && !part.isCut) return jsonLayout(part.text, lineWidth).join('\n')

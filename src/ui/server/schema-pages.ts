@@ -12,6 +12,7 @@ import {
   type SchemaVersion,
 } from '../../registry/client/schema-registry.ts'
 import { isMissing, linesOf, summarizeAll } from '../../registry/client/versions.ts'
+import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
 import type {
   Comparison,
   NewSchemaInput,
@@ -96,6 +97,15 @@ class SchemaPages {
     const registered = await registerContent(this.#registry, subject, content)
     if ('faults' in registered) throw new RegistryError(registered.faults.join('\n'), null)
     return { version: registered.version }
+  }
+
+  /** A soft deletion, so that existing records stay readable. */
+  delete(subject: string): Promise<number[]> {
+    return this.#registry.deleteSubject(subject)
+  }
+
+  setCompatibility(subject: string, level: CompatibilityLevel): Promise<void> {
+    return this.#registry.setCompatibility(subject, level)
   }
 
   /** Null if the subject is new. */

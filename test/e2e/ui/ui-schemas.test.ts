@@ -193,4 +193,76 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
     await other.context().close()
     await end(alone, 'SIGINT')
   })
+
+  const dialog = () => page.getByRole('dialog')
+  const press = (name: string) => dialog().getByRole('button', { name, exact: true }).click()
+
+  test('a user produces with the schemas of a topic, and copies the record', async () => {
+    await session.sh('jackdaw topics create typed -p 1')
+    await register('typed-key', '"long"')
+    await register('typed-value', orderWith())
+    await open('/topics/typed')
+    await page.getByRole('button', { name: 'Produce', exact: true }).click()
+    await dialog().getByLabel('Encode with version 1 of typed-value').waitFor()
+    const value = dialog().getByRole('textbox', { name: 'Value', exact: true })
+    const example = await value.inputValue()
+    await value.fill(example.replace('"total": 1', '"total": 1.234'))
+    await press('Produce')
+    await dialog().getByText('total: expected at most 2 digits after the point').waitFor()
+    await expect
+      .poll(() =>
+        page.evaluate(
+          '(({ value, selectionStart, selectionEnd }) => value?.slice(selectionStart, selectionEnd))(document.activeElement)',
+        ),
+      )
+      .toBe('1.234')
+    await value.fill(example)
+    await press('Produce')
+    await dialog().getByText('at offset 0').waitFor()
+
+    await register('typed-value', orderWith({ name: 'note', type: 'string', default: '' }))
+    await open('/topics/typed?open=0-0')
+    await page.getByRole('button', { name: 'Produce a copy' }).click()
+    await value.fill((await value.inputValue()).replace('"id": 1', '"id": 2'))
+    await press('Produce')
+    await dialog().getByText('at offset 1').waitFor()
+    const { stdout } = await session.sh('jackdaw consume typed --to end --output jsonl')
+    const records = stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+    expect(records.map((each) => [each.keySchema.version, each.valueSchema.version])).toEqual([
+      [1, 1],
+      [1, 1],
+    ])
+    expect(records.map((each) => JSON.parse(each.value).id)).toEqual([1, 2])
+  })
+
+  test("a user changes a subject's compatibility level, and deletes the subject", async () => {
+    const ask = async (path: string) => (await fetch(session.env.SCHEMA_REGISTRY_URL + path)).json()
+    await register('old-value', '"long"')
+    await open('/schemas/old-value')
+    await page.getByRole('button', { name: 'Change compatibility' }).click()
+    await dialog().getByRole('combobox').selectOption('FULL')
+    await press('Change')
+    await page.getByText('1 version · FULL').waitFor()
+    expect(await ask('/config/old-value')).toMatchObject({ compatibilityLevel: 'FULL' })
+    await page.getByRole('button', { name: 'Delete' }).click()
+    await press('Delete')
+    await page.getByRole('button', { name: 'Add a schema' }).waitFor()
+    expect(await ask('/subjects')).not.toContain('old-value')
+  })
+
+  test('a user reads the configs of a topic, a broker and a group', async () => {
+    await open('/topics/orders/settings')
+    expect(await page.locator('.settings dt').first().textContent()).toBe('cleanup.policy')
+    await page.getByText('without an effect on this broker').waitFor()
+    await open('/')
+    await page.getByRole('button', { name: 'Configuration of broker' }).click()
+    await dialog().getByText('num.partitions', { exact: true }).waitFor()
+    await session.sh('jackdaw consume orders --group audit --to end')
+    await open('/groups/audit')
+    await page.getByRole('button', { name: 'Configuration of audit' }).click()
+    await dialog().getByText('share.auto.offset.reset', { exact: true }).waitFor()
+  })
 })

@@ -5,6 +5,7 @@ import { clusterCalls } from '../../../src/ui/server/cluster-calls.ts'
 import { consoleCalls, Permission } from '../../../src/ui/server/console.ts'
 import { groupCalls } from '../../../src/ui/server/group-calls.ts'
 import { messageCalls } from '../../../src/ui/server/message-calls.ts'
+import { schemaCalls } from '../../../src/ui/server/schema-calls.ts'
 import { Updates } from '../../../src/ui/server/updates.ts'
 import { whyCalls } from '../../../src/ui/server/why-calls.ts'
 import { sampleViews } from '../../support/sample-views.ts'
@@ -39,7 +40,8 @@ test('a read-only console only runs calls that change nothing', () => {
   const table = {
     ...clusterCalls(nothing),
     ...groupCalls(nothing),
-    ...messageCalls(nothing, nothing),
+    ...messageCalls(nothing, nothing, nothing),
+    ...schemaCalls(nothing),
     ...accessCalls(nothing, null),
     ...whyCalls(nothing, nothing),
   }
@@ -47,7 +49,8 @@ test('a read-only console only runs calls that change nothing', () => {
   expect(allowed.sort()).toEqual([
     'deadLetterTopic',
     ...['fields', 'focus', 'lanes', 'messages', 'passages', 'previewRecords', 'previewReset'],
-    ...['record', 'recordLines', 'rules', 'settings', 'timeline', 'users', 'watch', 'why'],
+    ...['record', 'recordLines', 'rules', 'schema', 'settings', 'subjects', 'summaries'],
+    ...['timeline', 'topicSchemas', 'trySchema', 'users', 'watch', 'why'],
   ])
 })
 

@@ -51,7 +51,7 @@ export async function openCluster(
     const permission = new Permission({ isReadOnly, isLocal: local !== null })
     const table = {
       ...clusterCalls({ cluster, watch, local, permission }),
-      ...messageCalls(cluster, decoder),
+      ...messageCalls(cluster, decoder, () => findRegistryOfRecords(options, machine)),
       ...groupCalls(cluster),
       ...schemaCalls(() => findRegistryOfRecords(options, machine)),
       ...accessCalls(cluster, local === null ? null : context),

@@ -4,6 +4,7 @@ import { refusing } from '../../refusing.ts'
 import { type Names, within } from '../names.ts'
 import { decodeMessage } from './decode-message.ts'
 import { encodeMessage } from './encode-message.ts'
+import { draftExample } from './example.ts'
 import { indexesOf, listMessageNames, readMessageName, writeIndexes } from './message-indexes.ts'
 import { type MessageType, MessageTypes } from './message-type.ts'
 import { MessagePrinter } from './print-message.ts'
@@ -54,6 +55,11 @@ export class ProtobufCodec implements SchemaCodec {
   encodeIndexes(message = this.firstMessage ?? ''): Uint8Array | undefined {
     const indexes = indexesOf(this.#names.recordFile, message)
     return indexes && Uint8Array.from(writeIndexes(indexes))
+  }
+
+  draftExample(message = this.firstMessage ?? ''): JsonValue | undefined {
+    const type = this.#types.plain.find(message)
+    return type && refusing(DataError, () => draftExample(type))
   }
 
   declares(member: string, message = this.firstMessage ?? ''): boolean {

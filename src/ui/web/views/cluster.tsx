@@ -12,6 +12,7 @@ import { Plot } from '../parts/plot.tsx'
 import { plain } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
 import { cluster, focus, groups, mayChange, places, topics, written } from '../state.ts'
+import { ShowSettings } from './settings.tsx'
 import { InternalTopics, NoTopic } from './topics.tsx'
 
 /** With more partitions, each of them is a small square without its name. */
@@ -208,6 +209,7 @@ function Broker({
         <h2>Broker {id}</h2>
         <span class="state">{stateTitles[state]}</span>
         {isController && <span class="quiet">controller</span>}
+        {state === 'running' && <ShowSettings of={{ broker: id }} title={`broker ${id}`} />}
       </header>
       <p class="quiet">
         {port > 0 && <bdi>{plain(`${host}:${port}`)} · </bdi>}

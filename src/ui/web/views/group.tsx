@@ -27,6 +27,7 @@ import { DeliveryTables } from './deliveries.tsx'
 import { GroupLanes } from './lanes.tsx'
 import { DeleteGroup } from './removal.tsx'
 import { ResetOffsets } from './reset.tsx'
+import { ShowSettings } from './settings.tsx'
 
 const cells = {
   TOPIC: ({ topic }: GroupPartitionView) => <NameLink path="topics" name={topic} />,
@@ -59,6 +60,7 @@ export function GroupPage() {
     <div class="scrolls">
       <Header title={plain(id)} parent={parent}>
         <a href={addressOf(['why', id])}>Diagnose</a>
+        <ShowSettings of={{ group: id }} title={plain(id)} />
         {mayChange.value && (
           <>
             <button

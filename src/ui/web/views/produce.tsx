@@ -1,14 +1,24 @@
 /** Writes a record, which may begin as a copy of another one. */
 import { useSignal } from '@preact/signals'
 import type { PartView } from '../../../inspect/messages/types.ts'
-import type { FullRecord, ProduceInput, Written } from '../../api.ts'
+import type {
+  FullRecord,
+  PartFault,
+  Produced,
+  ProduceInput,
+  TopicSchemas,
+  Written,
+} from '../../api.ts'
+import { useAnswer } from '../answer.ts'
 import { bytesOf, hexText } from '../hex.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
+import { plain } from '../plain.ts'
 import { call } from '../server.ts'
 import { topics } from '../state.ts'
+import { fillExample, nothing, type Original, PartField } from './part-field.tsx'
 
-const nothing: Written = { text: '', isHex: false }
+type Side = 'key' | 'value'
 
 /** Bytes that are no text would not survive as text. */
 const writtenOf = (part: PartView | null): Written | null =>
@@ -17,6 +27,15 @@ const writtenOf = (part: PartView | null): Written | null =>
     : part.kind === 'binary'
       ? { text: hexText(bytesOf(part)), isHex: true }
       : { text: part.text, isHex: false }
+
+function readOriginal(record: FullRecord, side: Side): Original {
+  const [origin, text] = [record.schemaOrigins[side], record.layouts[side]]
+  return {
+    raw: writtenOf(record[side]),
+    decoded: origin === null || text === null ? null : { text, isHex: false, schema: { origin } },
+    title: record.schemas[side]?.title,
+  }
+}
 
 export function Produce({
   topic: firstTopic,
@@ -29,8 +48,40 @@ export function Produce({
 }) {
   const topic = useSignal(firstTopic)
   const partition = useSignal('')
-  const key = useSignal<Written | null>(from === null ? null : writtenOf(from.key))
-  const value = useSignal<Written | null>(from === null ? nothing : writtenOf(from.value))
+  const {
+    value: schemas,
+    error,
+    isAsking,
+  } = useAnswer<TopicSchemas>('topicSchemas', { topic: topic.value })
+  /** What the user has changed. The other parts follow the topic's schemas. */
+  const edited = useSignal<{ [side in Side]?: Written | null }>({})
+  const faults = useSignal<readonly PartFault[]>([])
+  function readPart(side: Side): Written | null {
+    const [own, schema] = [edited.value[side], schemas?.[side] ?? null]
+    if (own === null) return null
+    if (own !== undefined) {
+      if (own.schema?.origin !== undefined || own.isHex) return own
+      if (schema === null || declined.value[side]) return { text: own.text, isHex: false }
+      return { ...own, schema: own.schema ?? {} }
+    }
+    if (from !== null) return readOriginal(from, side).decoded ?? writtenOf(from[side])
+    return schema !== null ? fillExample(schema) : side === 'key' ? null : nothing
+  }
+  /** The sides on which the user, or the copied record, does without the topic's schema. */
+  const declined = useSignal({ key: from !== null, value: from !== null })
+  const bindPart = (side: Side) => ({
+    written: readPart(side),
+    schema: schemas?.[side] ?? null,
+    original: from && readOriginal(from, side),
+    fault: faults.value.find((fault) => fault.side === side) ?? null,
+    onChange(part: Written | null) {
+      if (schemas?.[side] != null && part !== null) {
+        declined.value = { ...declined.value, [side]: part.schema === undefined }
+      }
+      edited.value = { ...edited.value, [side]: part }
+      faults.value = faults.value.filter((fault) => fault.side !== side)
+    },
+  })
   const headers = useSignal<ProduceInput['headers']>(
     from === null ? [] : from.headers.map((each) => ({ ...each, value: writtenOf(each.value) })),
   )
@@ -47,16 +98,22 @@ export function Produce({
       isDone={written.value !== null}
       again="Produce another"
       isWide
+      canAct={!isAsking}
       onClose={onClose}
       onAction={async () => {
         const input: ProduceInput = {
           topic: topic.value,
           partition: partition.value === '' ? null : Number(partition.value),
-          key: key.value,
-          value: value.value,
+          key: readPart('key'),
+          value: readPart('value'),
           headers: headers.value,
         }
-        const at = await call<{ partition: number; offset: bigint | null }>('produce', input)
+        const at = await call<Produced>('produce', input)
+        faults.value = 'faults' in at ? at.faults : []
+        if ('faults' in at) {
+          written.value = null
+          return false
+        }
         written.value = `Produced to partition ${at.partition}${at.offset === null ? '' : ` at offset ${at.offset}`}.`
         return false
       }}
@@ -81,8 +138,13 @@ export function Produce({
           />
         </Field>
       </div>
-      <PartField label="Key" without="no key" rows={1} part={key} />
-      <PartField label="Value" without="no value (a tombstone)" rows={10} part={value} />
+      {error !== null && (
+        <p class="quiet" title={plain(error)}>
+          The topic's schemas couldn't be loaded, so text is written as it is.
+        </p>
+      )}
+      <PartField label="Key" without="no key" rows={1} {...bindPart('key')} />
+      <PartField label="Value" without="no value (a tombstone)" rows={10} {...bindPart('value')} />
       <fieldset class="headers">
         <legend>Headers</legend>
         {headers.value.map((header, index) => (
@@ -130,42 +192,5 @@ export function TopicNames() {
           <option key={name} value={name} />
         ))}
     </datalist>
-  )
-}
-
-function PartField({
-  label,
-  without,
-  rows,
-  part,
-}: {
-  label: string
-  without: string
-  rows: number
-  part: { value: Written | null }
-}) {
-  const written = part.value
-  return (
-    <div class="part">
-      <Field label={written?.isHex ? `${label} (hex)` : label}>
-        <textarea
-          rows={rows}
-          spellcheck={false}
-          disabled={written === null}
-          value={written?.text ?? ''}
-          onInput={(event) =>
-            (part.value = { ...(written ?? nothing), text: event.currentTarget.value })
-          }
-        />
-      </Field>
-      <label>
-        <input
-          type="checkbox"
-          checked={written === null}
-          onChange={() => (part.value = written === null ? nothing : null)}
-        />
-        {without}
-      </label>
-    </div>
   )
 }

@@ -13,6 +13,7 @@ import { call, messageOf } from '../server.ts'
 import { focus, mayChange } from '../state.ts'
 import { NewVersion } from './new-version.tsx'
 import { typeTitles } from './schema-words.tsx'
+import { SubjectActions } from './subject-actions.tsx'
 import { NoneFits } from './topics.tsx'
 import { Versions } from './versions.tsx'
 
@@ -228,6 +229,7 @@ function Subject({ subject }: { subject: string }) {
             {plural(known.versions.length, 'version')} · {plain(known.compatibility)}
           </span>
         )}
+        {known !== null && mayChange.value && <SubjectActions known={known} onChanged={load} />}
       </Header>
       {error !== null && <NoRegistry reason={error} onRetry={load} />}
       {error === null && known !== null && <Tabs tabs={tabs} />}

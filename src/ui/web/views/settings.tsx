@@ -1,29 +1,99 @@
-/** The configurations of a topic, with Kafka's explanation of each. */
+/** The configurations of a topic, a broker or a group, with Kafka's explanation of each. */
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { bytesText, timeText } from '../../../base/format.ts'
-import type { SettingView } from '../../api.ts'
+import { bytesText, plural, timeText } from '../../../base/format.ts'
+import type { SettingsInput, SettingView } from '../../api.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
 import { mayChange } from '../state.ts'
 
-export function Settings({ topic }: { topic: string }) {
+const common = [
+  'cleanup.policy',
+  'retention.ms',
+  'retention.bytes',
+  'min.insync.replicas',
+  'max.message.bytes',
+  'compression.type',
+  'segment.bytes',
+  'segment.ms',
+]
+
+/** Those that somebody has set come first, then the common ones. */
+const rankSetting = ({ name, isOwn }: SettingView): number =>
+  isOwn ? -1 : common.includes(name) ? common.indexOf(name) : common.length
+
+const isInert = ({ isOwn, documentation }: SettingView): boolean =>
+  !isOwn && (documentation ?? '').includes('It has no effect on this broker')
+
+/** A button that shows the configs of a broker or a group. */
+export function ShowSettings({ of, title }: { of: SettingsInput; title: string }) {
+  const isOpen = useSignal(false)
+  return (
+    <>
+      <button
+        type="button"
+        aria-label={`Configuration of ${title}`}
+        onClick={() => (isOpen.value = true)}
+      >
+        Configuration
+      </button>
+      {isOpen.value && (
+        <Dialog
+          title={`Configuration of ${title}`}
+          action=""
+          isDone
+          isWide
+          onAction={async () => {}}
+          onClose={() => (isOpen.value = false)}
+        >
+          <Settings of={of} />
+        </Dialog>
+      )}
+    </>
+  )
+}
+
+export function Settings({ of }: { of: SettingsInput }) {
+  const topic = 'topic' in of ? of.topic : null
   const settings = useSignal<readonly SettingView[]>([])
   const error = useSignal<string | null>(null)
   const filter = useSignal('')
   const changing = useSignal<SettingView | null>(null)
   const load = () =>
-    call<readonly SettingView[]>('settings', { topic }).then(
+    call<readonly SettingView[]>('settings', of).then(
       (found) => (settings.value = found),
       (cause) => (error.value = messageOf(cause)),
     )
   useEffect(() => void load(), [topic])
   if (error.value !== null) return <p class="error">{error.value}</p>
   const text = filter.value.toLowerCase()
-  const found = settings.value.filter(({ name, documentation }) =>
-    `${name} ${documentation ?? ''}`.toLowerCase().includes(text),
+  const found = settings.value
+    .filter(({ name, documentation }) =>
+      `${name} ${documentation ?? ''}`.toLowerCase().includes(text),
+    )
+    .sort((a, b) => rankSetting(a) - rankSetting(b) || a.name.localeCompare(b.name))
+  const inert = found.filter(isInert)
+  const renderSetting = (setting: SettingView) => (
+    <div key={setting.name} class={setting.isOwn ? 'own' : ''}>
+      <dt>{setting.name}</dt>
+      <dd class="value">
+        <bdi>{plain(setting.value ?? '–') || '(empty)'}</bdi>
+        <span class="quiet"> {meaningOf(setting)}</span>
+        {setting.isOwn && <span class="quiet"> · overridden for this {Object.keys(of)[0]}</span>}
+        {topic !== null && mayChange.value && !setting.isReadOnly && (
+          <button
+            type="button"
+            aria-label={`Change ${setting.name}`}
+            onClick={() => (changing.value = setting)}
+          >
+            Change
+          </button>
+        )}
+      </dd>
+      <dd class="explanation">{setting.documentation}</dd>
+    </div>
   )
   return (
     <div class="scrolls">
@@ -37,32 +107,14 @@ export function Settings({ topic }: { topic: string }) {
           onInput={(event) => (filter.value = event.currentTarget.value)}
         />
       </div>
-      <dl class="settings">
-        {/* Those that somebody has set come first. */}
-        {[...found.filter(({ isOwn }) => isOwn), ...found.filter(({ isOwn }) => !isOwn)].map(
-          (setting) => (
-            <div key={setting.name} class={setting.isOwn ? 'own' : ''}>
-              <dt>{setting.name}</dt>
-              <dd class="value">
-                <bdi>{plain(setting.value ?? '–') || '(empty)'}</bdi>
-                <span class="quiet"> {meaningOf(setting)}</span>
-                {setting.isOwn && <span class="quiet"> · overridden for this topic</span>}
-                {mayChange.value && !setting.isReadOnly && (
-                  <button
-                    type="button"
-                    aria-label={`Change ${setting.name}`}
-                    onClick={() => (changing.value = setting)}
-                  >
-                    Change
-                  </button>
-                )}
-              </dd>
-              <dd class="explanation">{setting.documentation}</dd>
-            </div>
-          ),
-        )}
-      </dl>
-      {changing.value !== null && (
+      <dl class="settings">{found.filter((setting) => !isInert(setting)).map(renderSetting)}</dl>
+      {inert.length > 0 && (
+        <details open={text !== ''}>
+          <summary>{plural(inert.length, 'config')} without an effect on this broker</summary>
+          <dl class="settings">{inert.map(renderSetting)}</dl>
+        </details>
+      )}
+      {topic !== null && changing.value !== null && (
         <Change
           topic={topic}
           setting={changing.value}

@@ -84,7 +84,7 @@ export function TopicPage() {
         <Messages key={round.value} topic={name} partitions={topic.partitions} />
       )}
       {tab === 'partitions' && <Partitions topic={topic} />}
-      {tab === 'settings' && <Settings topic={name} />}
+      {tab === 'settings' && <Settings of={{ topic: name }} />}
       {tab === 'groups' && (
         <GroupTable
           topic={name}

@@ -1,0 +1,111 @@
+/** The key or the value in the form that produces a record. */
+import { useEffect, useId, useRef } from 'preact/hooks'
+import type { PartFault, PartSchema, Written } from '../../api.ts'
+import { findField } from '../find-field.ts'
+import { Field } from '../parts/parts.tsx'
+import { plain } from '../plain.ts'
+
+export const nothing: Written = { text: '', isHex: false }
+
+export const fillExample = ({ examples }: PartSchema, index = 0): Written => ({
+  text: examples[index]!.text,
+  isHex: false,
+  schema: { message: examples[index]!.message },
+})
+
+/** A part of the record that is being copied: its bytes, and its JSON if it has a schema. */
+export interface Original {
+  readonly raw: Written | null
+  readonly decoded: Written | null
+  readonly title: string | undefined
+}
+
+interface PartFieldOptions {
+  readonly label: string
+  readonly without: string
+  readonly rows: number
+  readonly written: Written | null
+  readonly schema: PartSchema | null
+  readonly original: Original | null
+  readonly fault: PartFault | null
+  readonly onChange: (written: Written | null) => void
+}
+
+export function PartField(options: PartFieldOptions) {
+  const { label, without, rows, written, schema, original, fault, onChange } = options
+  const faultId = useId()
+  const box = useRef<HTMLTextAreaElement>(null)
+  useEffect(() => {
+    if (fault === null) return
+    const range = fault.path === null ? null : findField(box.current!.value, fault.path)
+    if (range !== null) box.current!.setSelectionRange(...range)
+    box.current!.focus()
+  }, [fault])
+  const decoded = original?.decoded ?? null
+  const title = decoded === null ? schema?.title : original!.title
+  const example = decoded ?? (schema && fillExample(schema))
+  const isEncoded = written?.schema !== undefined
+  const toggleSchema = ({ text, isHex }: Written): Written | null => {
+    if (isEncoded) return text === decoded?.text ? original!.raw : { text, isHex: false }
+    return isHex || text === '' ? example : { ...example!, text }
+  }
+  return (
+    <div class="part">
+      <Field label={written?.isHex ? `${label} (hex)` : label}>
+        <textarea
+          ref={box}
+          rows={isEncoded ? Math.min(14, Math.max(rows, written.text.split('\n').length)) : rows}
+          spellcheck={false}
+          disabled={written === null}
+          aria-invalid={fault !== null}
+          aria-describedby={fault === null ? undefined : faultId}
+          value={written?.text ?? ''}
+          onInput={(event) =>
+            onChange({ ...(written ?? nothing), text: event.currentTarget.value })
+          }
+        />
+      </Field>
+      {fault !== null && (
+        <p id={faultId} class="error" role="alert">
+          {plain(fault.text)}
+        </p>
+      )}
+      <div class="tools">
+        <label>
+          <input
+            type="checkbox"
+            checked={written === null}
+            onChange={() => onChange(written === null ? (example ?? nothing) : null)}
+          />
+          {without}
+        </label>
+        {written !== null && title !== undefined && (
+          <label>
+            <input
+              type="checkbox"
+              checked={isEncoded}
+              onChange={() => onChange(toggleSchema(written))}
+            />
+            Encode with <bdi>{plain(title)}</bdi>
+          </label>
+        )}
+        {isEncoded && decoded === null && schema !== null && schema.examples.length > 1 && (
+          <select
+            aria-label="Protobuf message"
+            value={written.schema?.message}
+            onChange={(event) => onChange(fillExample(schema, event.currentTarget.selectedIndex))}
+          >
+            {schema.examples.map(({ message }) => (
+              <option key={message}>{message}</option>
+            ))}
+          </select>
+        )}
+      </div>
+      {written !== null && !written.isHex && !isEncoded && title !== undefined && (
+        <p class="warning">
+          This is written as plain text, so deserializers for the schema will fail.
+        </p>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,85 @@
+/** Changes the compatibility level of a subject, or deletes it. */
+import { useSignal } from '@preact/signals'
+import { plural } from '../../../base/format.ts'
+import { compatibilityLevels } from '../../../schemas/compatibility.ts'
+import type { SubjectView } from '../../api.ts'
+import { addressOf, go } from '../address.ts'
+import { Dialog } from '../parts/dialog.tsx'
+import { Field } from '../parts/parts.tsx'
+import { plain } from '../plain.ts'
+import { call } from '../server.ts'
+
+function describeLevel(level: string): string {
+  if (level === 'NONE') return "New versions aren't checked."
+  const earlier = level.endsWith('_TRANSITIVE') ? 'every earlier version' : 'the previous version'
+  if (level.startsWith('BACKWARD'))
+    return `A new version must be able to read records of ${earlier}.`
+  return level.startsWith('FORWARD')
+    ? `Records of a new version must be readable with ${earlier}.`
+    : `A new version and ${earlier} must be able to read each other's records.`
+}
+
+export function SubjectActions({
+  known,
+  onChanged,
+}: {
+  known: SubjectView
+  onChanged: () => void
+}) {
+  const { subject, versions, compatibility } = known
+  const open = useSignal<'level' | 'delete' | null>(null)
+  const level = useSignal(compatibility)
+  const close = () => {
+    open.value = null
+    level.value = compatibility
+  }
+  return (
+    <>
+      <button
+        type="button"
+        onClick={() => {
+          level.value = compatibility
+          open.value = 'level'
+        }}
+      >
+        Change compatibility …
+      </button>
+      <button type="button" onClick={() => (open.value = 'delete')}>
+        Delete …
+      </button>
+      {open.value === 'level' && (
+        <Dialog
+          title={`Change the compatibility of ${plain(subject)}`}
+          action="Change"
+          onClose={close}
+          onAction={() => call('setCompatibility', { subject, level: level.value }).then(onChanged)}
+        >
+          <Field label="Compatibility level" hint={describeLevel(level.value)}>
+            <select
+              value={level.value}
+              onChange={(event) => (level.value = event.currentTarget.value)}
+            >
+              {compatibilityLevels.map((name) => (
+                <option key={name}>{name}</option>
+              ))}
+            </select>
+          </Field>
+        </Dialog>
+      )}
+      {open.value === 'delete' && (
+        <Dialog
+          title={`Delete ${plain(subject)}?`}
+          action="Delete"
+          isDangerous
+          onClose={close}
+          onAction={() => call('deleteSubject', { subject }).then(() => go(addressOf(['schemas'])))}
+        >
+          <p>
+            This soft-deletes {plural(versions.length, 'version')}. Existing records stay readable,
+            but producers that don't register their schema will fail.
+          </p>
+        </Dialog>
+      )}
+    </>
+  )
+}
