@@ -40,8 +40,16 @@ const allowed: { readonly [layer: string]: readonly string[] } = {
   operations: [...clientSide, 'cluster', 'inspect', ...registry],
   drill: [...clientSide, 'cluster', 'library', 'operations', 'registry/client', 'record-input'],
   library: [...clientSide, 'cluster', 'registry/client'],
-  'ui/server': [...clientSide, 'cluster', 'inspect', 'operations', 'registry/client', 'ui'],
-  'ui/web': ['base', 'inspect', 'operations', 'ui'],
+  'ui/server': [
+    ...clientSide,
+    'cluster',
+    'inspect',
+    'operations',
+    'registry/client',
+    'schemas',
+    'ui',
+  ],
+  'ui/web': ['base', 'inspect', 'operations', 'schemas', 'ui'],
   ui: ['inspect', 'operations'],
   cli: [
     ...clientSide,

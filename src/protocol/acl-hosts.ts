@@ -1,6 +1,6 @@
 /** The host of an ACL: the wildcard, an address, or a range in CIDR notation (KIP-1276). */
 import { type Acl, aclPermissions, wildcard } from './acls.ts'
-import { addressBytes } from './address-bytes.ts'
+import { addressBytes, javaAddressText } from './address-bytes.ts'
 
 interface AddressRange {
   readonly bytes: Uint8Array
@@ -18,6 +18,17 @@ export function findHostError(host: string): string | null {
   if (!isRange(host)) return null
   const range = parseRange(host)
   return typeof range === 'string' ? `Invalid CIDR notation '${host}': ${range}` : null
+}
+
+/** Kafka compares a single address as text with Java's form of the client's address. */
+export function findHostWarning(host: string): string | null {
+  const address = host.replace(/^\[(.*)\]$/, '$1')
+  if (!/^[\da-f:.]+$/i.test(address) || !URL.canParse(`http://[${address}]`)) return null
+  const full = javaAddressText(address)
+  const isMappedV4 = full.startsWith('0:0:0:0:0:ffff:')
+  const wanted = isMappedV4 ? addressBytes(address).subarray(12).join('.') : full
+  if (wanted === host) return null
+  return `the host ${host} matches no client, because addresses are compared as text. Use ${wanted} instead.`
 }
 
 export const isRange = (host: string): boolean => host.includes('/')

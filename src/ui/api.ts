@@ -124,6 +124,7 @@ export interface MessageRow {
   /** The name and version of the schema of the value. */
   readonly schema?: string
   readonly isAborted?: true
+  readonly isUnstable?: true
   /** The fields that `RowsInput` names. Null for those that the value does not have. */
   readonly fields?: readonly (string | null)[]
   /** What the search has found in the record. */

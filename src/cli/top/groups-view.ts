@@ -10,7 +10,7 @@ import type { Console, KeyHelp, Tabs } from './view.ts'
 export class GroupsView extends ListView<GroupView> {
   readonly title: string
   readonly keys: readonly KeyHelp[] = [
-    { keys: 'Enter', short: 'why', help: "show the group's assignments and why it lags" },
+    { keys: 'Enter', short: 'open', help: "show the group's assignments and why it lags" },
     { keys: '/', short: 'filter', help: 'filter groups by name' },
     { keys: 's', short: 'sort', help: 'sort by the next column' },
     {

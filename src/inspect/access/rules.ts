@@ -126,3 +126,5 @@ export function rulesFor(request: RuleRequest): Rule[] {
         : on(type, name, operation)
   return user === '' || rules.some((each) => each.name === '') ? [] : rules
 }
+
+export { findHostWarning } from '../../protocol/acl-hosts.ts'

@@ -10,6 +10,7 @@ import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import * as layout from '../../protocol/batch/layout.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { isHidden } from './scan.ts'
+import type { MessageView } from './types.ts'
 
 type Range = { readonly first: bigint; readonly last: bigint }
 
@@ -21,6 +22,14 @@ const windowBytes = 256 * 1024
 const windowStep = 64n
 /** How long to assume that a transaction is still open before asking again. */
 const openMs = 500
+
+type Outcome = 'committed' | 'aborted' | 'unknown'
+
+/** For a record that was written in a transaction. */
+export function markOutcome(view: MessageView, outcome: Outcome): MessageView {
+  if (outcome === 'committed') return view
+  return outcome === 'aborted' ? { ...view, isAborted: true } : { ...view, isUnstable: true }
+}
 
 export class AbortedRecords {
   readonly #cluster: Cluster
@@ -35,10 +44,7 @@ export class AbortedRecords {
   }
 
   /** `unknown` while the record's transaction or an earlier one is open, or if the fetch fails. */
-  async findOutcome(
-    at: TopicPartition,
-    offset: bigint,
-  ): Promise<'committed' | 'aborted' | 'unknown'> {
+  async findOutcome(at: TopicPartition, offset: bigint): Promise<Outcome> {
     const { clock } = this.#cluster.settings.host
     const has = ({ first, last }: Range) => first <= offset && offset <= last
     let window = this.#windows.get(keyOf(at))

@@ -25,6 +25,7 @@ export interface DecodedMessage {
   readonly decoded: RecordView
   /** Why a part that names a schema is not decoded. */
   readonly problem: string | null
+  readonly isTransactional: boolean
 }
 
 export async function readDecoded(
@@ -37,7 +38,12 @@ export async function readDecoded(
   const record = recordOf(place.topic, match)
   decoder.refresh()
   const decoded = await decoder.decode(record)
-  return { message: messageOf(place.topic, match), decoded, problem: decoder.problemOf(record) }
+  return {
+    message: messageOf(place.topic, match),
+    decoded,
+    problem: decoder.problemOf(record),
+    isTransactional: match.isTransactional,
+  }
 }
 
 async function readMatch(

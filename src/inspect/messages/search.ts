@@ -4,7 +4,7 @@ import { partitionForKey } from '../../base/murmur2.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { TopicReader } from '../../client/topic-reader.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
-import { AbortedRecords } from './aborted.ts'
+import { AbortedRecords, markOutcome } from './aborted.ts'
 import { findExistingTopic } from './existing-topic.ts'
 import { type RecordFilter, recordFilter } from './filter.ts'
 import { follow } from './follow.ts'
@@ -74,8 +74,10 @@ export function searchMessages(
         const asked = decoder?.decode(record) ?? record
         const decoded = asked instanceof Promise ? await asked : asked
         const view = decodedView(message, decoded, partBytesMax)
-        const isAborted = match.isTransactional && (await aborted.includes(message, match.offset))
-        messages.push(isAborted ? { ...view, isAborted } : view)
+        const outcome = match.isTransactional
+          ? await aborted.findOutcome(message, match.offset)
+          : 'committed'
+        messages.push(markOutcome(view, outcome))
       }
       onFound(messages, { skipped })
     },

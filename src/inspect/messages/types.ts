@@ -36,6 +36,8 @@ export interface MessageView {
   readonly isAppendTime: boolean
   /** Set if the record's transaction was aborted, so `read_committed` consumers skip it. */
   readonly isAborted?: true
+  /** Its transaction, or an earlier one in the partition, is still open. */
+  readonly isUnstable?: true
   readonly leaderEpoch: number
   readonly key: PartView | null
   /** Null for a tombstone. */

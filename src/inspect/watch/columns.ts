@@ -118,7 +118,7 @@ function stateOf(offline: number, underReplicated: number): string {
 }
 
 const trendTone = ({ trend }: Pick<GroupView, 'trend'>): Tone =>
-  trend === 'growing' ? 'bad' : trend === 'drained' ? 'good' : trend === null ? 'dim' : 'warning'
+  trend === 'growing' ? 'bad' : trend === 'drained' ? 'good' : trend === null ? 'dim' : 'plain'
 
 const lagTone = ({ lag }: Pick<GroupView, 'lag'>): Tone =>
   lag === null ? 'dim' : lag === 0n ? 'good' : 'warning'
@@ -457,6 +457,17 @@ export function sorted<Row>(rows: readonly Row[], sorting: Sorting<Row>): Row[] 
     if (left === right) return 0
     if (left === null) return 1
     if (right === null) return -1
+    if (typeof left === 'string' && typeof right === 'string') {
+      return direction * compareNames(left, right)
+    }
     return left < right ? -direction : direction
   })
+}
+
+const padDigits = (name: string): string => name.replace(/\d+/g, (run) => run.padStart(20, '0'))
+
+/** Numbers in names count by their value, so `v2` comes before `v10`. */
+function compareNames(left: string, right: string): number {
+  const [a, b] = [padDigits(left), padDigits(right)]
+  return (a === b ? left < right : a < b) ? -1 : 1
 }

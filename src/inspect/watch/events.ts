@@ -130,15 +130,14 @@ function compareIsr(
 const add = (counts: Counts, id: number) => void counts.set(id, (counts.get(id) ?? 0) + 1)
 
 function movesText(from: number, targets: Counts, what: string): string {
-  const total = [...targets.values()].reduce((sum, each) => sum + each, 0)
-  const place = (id: number) => (id === nobody ? 'no broker' : `broker ${id}`)
-  const lead = from === nobody ? '' : `, taking over from broker ${from}`
-  if (targets.size === 1) {
-    const [id] = targets.keys()
-    return `${place(id!)} leads ${plural(total, what)}${lead}`
-  }
-  const list = [...targets]
+  const taken = [...targets]
+    .filter(([id]) => id !== nobody)
     .sort(([a], [b]) => a - b)
-    .map(([id, count]) => `${place(id)} leads ${plural(count, what)}`)
-  return `${list.join(', ')}${lead}`
+    .map(([id, count]) => `broker ${id} leads ${plural(count, what)}`)
+  const lead = from === nobody ? '' : `, taking over from broker ${from}`
+  const lost = targets.get(nobody)
+  return [
+    ...(taken.length === 0 ? [] : [`${taken.join(', ')}${lead}`]),
+    ...(lost === undefined ? [] : [`${plural(lost, what)} of broker ${from} went offline`]),
+  ].join('; ')
 }

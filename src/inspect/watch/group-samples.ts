@@ -189,13 +189,17 @@ export class GroupSamples {
       known.start = log.start
       known.end = log.end
       known.reverted = log.reverted
-      known.unread = computeLag({
-        ...this.#hints.get(key),
-        currentOffset: offset,
-        logStartOffset: log.start,
-        logEndOffset: log.end,
-        reverted: log.reverted,
-      })
+      // Without the partition's leader, nobody knows how much a share group has finished.
+      const isUnknown = this.isShareGroup && position !== null && position.offset < 0n
+      known.unread = isUnknown
+        ? null
+        : computeLag({
+            ...this.#hints.get(key),
+            currentOffset: offset,
+            logStartOffset: log.start,
+            logEndOffset: log.end,
+            reverted: log.reverted,
+          })
       if (known.unread !== null) known.trend.add(at, Number(known.unread))
     }
     const lag = this.lag

@@ -13,6 +13,8 @@ import { type OffsetRange, reasonText, workerText } from '../groups/deliveries.t
 import { offsetOfPosition, readShareProgress, type ShareProgress } from '../groups/positions.ts'
 import { logEnds } from '../lag/offsets.ts'
 import { countReverted, readReverted } from '../lag/reverted.ts'
+import { AbortedRecords } from '../messages/aborted.ts'
+import { readMessage } from '../messages/records-at.ts'
 
 export type RecordPlace = TopicPartition & { readonly offset: bigint }
 
@@ -28,6 +30,8 @@ export interface Passage {
   readonly members: readonly string[]
   /** What a share group has made of the record, such as `has given it up: rejected`. */
   readonly delivery?: string
+  /** `open`: the record is at or beyond the last stable offset. */
+  readonly transaction?: 'aborted' | 'open'
 }
 
 /** The brokers record offsets every 5 s. */
@@ -68,10 +72,27 @@ export async function passagesOf(
     ofShares.map((passage) => withDeadLetter(cluster, passage, place, timeoutMs)),
   )
   const reverted = (await readReverted(cluster)).get(keyOf(place))
-  return [...passages, ...withLetters].map((passage) => {
+  const all = [...passages, ...withLetters]
+  const transaction = all.length === 0 ? null : await findTransaction(cluster, place)
+  return all.map((found) => {
+    const passage = transaction === null ? found : { ...found, transaction }
     const revertedAhead = countReverted(reverted, passage.committed, place.offset)
     return revertedAhead === 0n ? passage : { ...passage, revertedAhead }
   })
+}
+
+async function findTransaction(
+  cluster: Cluster,
+  place: RecordPlace,
+): Promise<'aborted' | 'open' | null> {
+  const outcome = await new AbortedRecords(cluster).findOutcome(place, place.offset)
+  if (outcome !== 'unknown') return outcome === 'aborted' ? outcome : null
+  // The outcome is also unknown for a record that can't be read at all.
+  const message = await readMessage(cluster, place).catch((error) => {
+    if (error instanceof KafkaError) return null
+    throw error
+  })
+  return message === null ? null : 'open'
 }
 
 /**

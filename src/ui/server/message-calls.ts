@@ -3,6 +3,7 @@
 import { isFormatName } from '../../base/format-names.ts'
 import { OutputBuffer } from '../../base/output-buffer.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { AbortedRecords, markOutcome } from '../../inspect/messages/aborted.ts'
 import { csvHead, csvRow } from '../../inspect/messages/csv.ts'
 import { parseFailure } from '../../inspect/messages/dead-letter-formats.ts'
 import { matchBytesMax, matchOf } from '../../inspect/messages/match.ts'
@@ -238,6 +239,7 @@ function rowOf(
   const match = filter === null ? null : matchOf(message, filter)
   return {
     ...(message.isAborted && { isAborted: true }),
+    ...(message.isUnstable && { isUnstable: true }),
     partition,
     offset: String(offset),
     timestamp: Number(timestamp),
@@ -270,10 +272,13 @@ async function readFullRecord(
     const text = `no record at offset ${place.offset} of partition ${place.partition}; it may have been deleted`
     throw new KafkaError('OFFSET_OUT_OF_RANGE', text)
   }
-  const { message, decoded, problem } = found
+  const { message, decoded, problem, isTransactional } = found
+  const outcome = isTransactional
+    ? await new AbortedRecords(cluster).findOutcome(place, place.offset)
+    : 'committed'
   const { key, value } = decodedView(message, decoded, recordBytesMax)
   return {
-    ...messageView(message, recordBytesMax),
+    ...markOutcome(messageView(message, recordBytesMax), outcome),
     origin: parseFailure(message.headers)?.origin ?? null,
     layouts: { key: layoutOf(key), value: layoutOf(value) },
     schemas: { key: decoded.keySchema ?? null, value: decoded.schema ?? null },

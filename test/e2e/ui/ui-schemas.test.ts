@@ -226,7 +226,9 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
     await value.fill((await value.inputValue()).replace('"id": 1', '"id": 2'))
     await press('Produce')
     await dialog().getByText('at offset 1').waitFor()
-    const { stdout } = await session.sh('jackdaw consume typed --to end --output jsonl')
+    const { stdout } = await session.sh(
+      'jackdaw consume typed --to end --output jsonl --registry $SCHEMA_REGISTRY_URL',
+    )
     const records = stdout
       .trim()
       .split('\n')

@@ -48,6 +48,6 @@ test('the events name a partition without a leader, and a topic that is created 
   expect(events.latest.map(({ text }) => text)).toEqual([
     'topic orders was deleted',
     'topic orders was created',
-    'no broker leads 1 partition, taking over from broker 1',
+    '1 partition of broker 1 went offline',
   ])
 })

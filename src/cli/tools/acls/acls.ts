@@ -1,7 +1,7 @@
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts'
 import { exceptionText, javaError, ofRequest, textOf } from '../../../compat/exceptions.ts'
 import { ToolError, usageError } from '../../../compat/tool-error.ts'
-import { rangesUnsupported } from '../../../protocol/acl-hosts.ts'
+import { findHostWarning, rangesUnsupported } from '../../../protocol/acl-hosts.ts'
 import {
   type Acl,
   type AclFilter,
@@ -80,6 +80,11 @@ async function add({ options, cluster, machine, form }: Run): Promise<void> {
       (patternType === patternTypes.PREFIXED || resource.resourceName !== '*'),
   )
   if (hasWildcard && isForPerson(machine)) machine.stderr.write(wildcardWarning)
+  for (const host of new Set(wanted.flatMap(({ entries }) => entries.map(({ host }) => host)))) {
+    const warning = findHostWarning(host)
+    if (warning !== null && !isForKafka(options, machine))
+      machine.stderr.write(`acls: ${warning}\n`)
+  }
   const print = (text: string) => form === 'plain' && machine.stdout.write(text)
   const added: Acl[] = []
   for (const { resource, entries } of wanted) {

@@ -67,8 +67,15 @@ export function layOut<Row>(
   }
   // The first columns are the most important.
   let spare = room - needed(kept)
-  const template = kept.map(({ wanted, least, share }) => {
-    const more = Math.max(0, Math.min(spare, wanted - least))
+  // Keys grow only into the room that the column after them doesn't need.
+  const last = kept.at(-1)
+  const reserved =
+    last === undefined || last.share === 0
+      ? 0
+      : Math.max(0, Math.min(comfortableName, last.wanted) - last.least)
+  const template = kept.map(({ column, wanted, least, share }) => {
+    const available = widths[column.title] === 'data' ? spare - reserved : spare
+    const more = Math.max(0, Math.min(available, wanted - least))
     spare -= more
     // Without enough room, texts are cut, and the table does not become wider than its place.
     const min = spare < 0 && share > 0 ? 0 : least + more

@@ -112,8 +112,17 @@ export function FilterField({
       autocomplete="off"
       value={query.value.get(name) ?? ''}
       onInput={(event) => onInput(event.currentTarget.value)}
+      onKeyDown={enterList}
     />
   )
+}
+
+/** Down and Enter move into the filtered table, and Enter opens its only row. */
+function enterList(event: KeyboardEvent): void {
+  if ((event.key !== 'ArrowDown' && event.key !== 'Enter') || event.isComposing) return
+  event.preventDefault()
+  const detail = { opensOnlyRow: event.key === 'Enter' }
+  document.querySelector('main [role="grid"]')?.dispatchEvent(new CustomEvent('enter', { detail }))
 }
 
 export function Field({

@@ -3,6 +3,12 @@ import { useEffect, useRef } from 'preact/hooks'
 import uPlot from 'uplot'
 import { clockTime } from '../format.ts'
 
+export interface TimeAxis {
+  readonly from: number
+  readonly to: number
+  readonly ticks: readonly number[]
+}
+
 export interface PlotOptions {
   readonly label: string
   /** The time of the last value. */
@@ -11,13 +17,17 @@ export interface PlotOptions {
   readonly values: readonly (number | null)[]
   readonly format: (value: number) => string
   readonly height?: number
+  /** An axis that is shared with another chart, which labels it. In milliseconds. */
+  readonly axis?: TimeAxis
 }
 
 const stepsMin = 60
 /** For the axis, whose unit is in the title. */
 const short = new Intl.NumberFormat('en', { notation: 'compact' })
 
-export function Plot({ label, at, stepMs, values, format, height = 160 }: PlotOptions) {
+export function Plot({ label, at, stepMs, values, format, height = 160, axis }: PlotOptions) {
+  const shared = useRef(axis)
+  shared.current = axis
   const box = useRef<HTMLDivElement>(null)
   const plot = useRef<uPlot | null>(null)
   const data = useRef<uPlot.AlignedData>([[], []])
@@ -30,7 +40,9 @@ export function Plot({ label, at, stepMs, values, format, height = 160 }: PlotOp
     const element = box.current!
     const draw = () => {
       plot.current?.destroy()
-      plot.current = new uPlot(optionsOf(element, { label, format, height }), data.current, element)
+      const options = optionsOf(element, { label, format, height })
+      if (axis !== undefined) shareAxis(options, () => shared.current!)
+      plot.current = new uPlot(options, data.current, element)
     }
     const observer = new ResizeObserver(() => {
       plot.current?.setSize({ width: element.clientWidth, height })
@@ -109,6 +121,16 @@ function optionsOf(
     ],
     plugins: [tip(format)],
   }
+}
+
+function shareAxis(options: uPlot.Options, getAxis: () => TimeAxis): void {
+  options.padding = [8, 0, 0, 0]
+  options.scales!.x = { range: () => [getAxis().from / 1000, getAxis().to / 1000] }
+  Object.assign(options.axes![0]!, {
+    size: 8,
+    splits: () => getAxis().ticks.map((at) => at / 1000),
+    values: () => [],
+  })
 }
 
 /** A canvas does not understand the colours of the style sheet. */

@@ -103,6 +103,19 @@ export function Table<Row>(options: TableOptions<Row>) {
   const isAway = top > rowHeight / 2 || currentKey !== null
   useEffect(() => onAway?.(isAway), [isAway])
 
+  // A filter field sends this event to hand over the keyboard.
+  useLayoutEffect(() => {
+    const element = box.current
+    const enter = (event: Event) => {
+      if (rows.length === 0) return
+      element!.focus()
+      move(0)
+      if ((event as CustomEvent).detail.opensOnlyRow && rows.length === 1) onOpen?.(rows.at(0)!)
+    }
+    element?.addEventListener('enter', enter)
+    return () => element?.removeEventListener('enter', enter)
+  })
+
   function move(to: number): void {
     const index = Math.max(0, Math.min(rows.length - 1, to))
     const row = rows.at(index)

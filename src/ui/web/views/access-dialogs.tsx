@@ -2,6 +2,7 @@
 import { useId, useState } from 'preact/hooks'
 import { plural } from '../../../base/format.ts'
 import {
+  findHostWarning,
   operationsOf,
   type Rule,
   type RuleRequest,
@@ -227,10 +228,16 @@ export function AddRules({ users, onClose }: Adding) {
         value={request.host}
         onInput={(host) => change({ host })}
       />
+      <HostWarning host={request.host.trim()} />
       {rules.length > 0 && <Rules rules={rules} />}
       {request.purpose === 'deny' && <OwnLogin />}
     </Dialog>
   )
+}
+
+function HostWarning({ host }: { host: string }) {
+  const warning = findHostWarning(host)
+  return warning === null ? null : <p class="warning">Warning: {warning}</p>
 }
 
 /** More suggestions make a field slow. */

@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { bytesText, countText, plural, rateText, timeText } from '../../../base/format.ts'
+import { groupBy } from '../../../base/group-by.ts'
 import type { BrokerView } from '../../../inspect/types.ts'
 import type { Place } from '../../api.ts'
 import { addressOf, changeQuery, query } from '../address.ts'
@@ -25,6 +26,7 @@ export function ClusterPage() {
     focus.value = {}
   }, [])
   const { brokers, problems, isSilent, events, at, stepMs, controllerId } = cluster.value!
+  const running = brokers.filter(({ state }) => state === 'running').length
   const withInternal = query.value.has('internal')
   const own = topics.value.filter(({ isInternal }) => withInternal || !isInternal)
   const names = new Set(own.map(({ name }) => name))
@@ -55,7 +57,10 @@ export function ClusterPage() {
       </Header>
       <Facts
         facts={[
-          ['Brokers', countText(brokers.length)],
+          [
+            'Brokers',
+            running === brokers.length ? countText(running) : `${running} of ${brokers.length}`,
+          ],
           ['Controller', controllerId === null ? 'none' : `broker ${controllerId}`],
           ['Topics', countText(own.length)],
           ['Partitions', countText(partitions)],
@@ -172,10 +177,26 @@ function Drawing({
       {leaderless.length > 0 && (
         <section class="leaderless">
           <h3>Offline partitions (no leader)</h3>
-          <Partitions list={leaderless} isNamed={leaderless.length <= namedMax} />
+          <OfflineTopics list={leaderless} />
         </section>
       )}
     </div>
+  )
+}
+
+function OfflineTopics({ list }: { list: readonly Place[] }) {
+  const byTopic = [...groupBy(list, ({ topic }) => topic)]
+  return (
+    <ul>
+      {byTopic.map(([topic, places]) => (
+        <li key={topic}>
+          <a href={addressOf(['topics', topic, 'partitions'])}>
+            <bdi>{plain(topic)}</bdi>
+          </a>{' '}
+          <span class="quiet">{plural(places.length, 'partition')}</span>
+        </li>
+      ))}
+    </ul>
   )
 }
 
@@ -227,7 +248,7 @@ function Broker({
       {places !== null && isListed && <Partitions list={led} isNamed={isNamed} />}
       <h3>
         Follows <b>{places === null ? countText(replicas - leads) : countText(copied.length)}</b>
-        {behind > 0 && <span class="warning"> {countText(behind)} out of sync</span>}
+        {behind > 0 && <span class="warning"> ({countText(behind)} out of sync)</span>}
       </h3>
       {places !== null && isListed && <Partitions list={copied} isNamed={isNamed} broker={id} />}
       {broker.canSignal && mayChange.value && <Actions broker={broker} />}

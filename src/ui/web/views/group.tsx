@@ -18,7 +18,6 @@ import { useRepeatedAnswer } from '../answer.ts'
 import { clockTime, day } from '../format.ts'
 import { Findings } from '../parts/findings.tsx'
 import { Empty, Facts, Header, NameLink } from '../parts/parts.tsx'
-import { Plot } from '../parts/plot.tsx'
 import { SortedTable, Table } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
@@ -85,7 +84,7 @@ export function GroupPage() {
       <Facts
         facts={[
           ['Lag', exactText(lag)],
-          ['Time lag', timeText(timeLagMs)],
+          ['Behind', timeText(timeLagMs)],
           ['Trend', trend ?? '-'],
           ['Members', members],
           ['Type', type || '-'],
@@ -96,8 +95,11 @@ export function GroupPage() {
       />
       {old !== null && <p class="problems">{old}</p>}
       <Reasons key={`why ${id}`} group={group} detail={detail} />
-      <Plot label="Lag in records" at={at} stepMs={stepMs} values={lags} format={exactText} />
-      <GroupLanes key={`lanes ${id}`} group={id} />
+      <GroupLanes
+        key={`lanes ${id}`}
+        group={id}
+        lag={{ label: 'Lag in records', at, stepMs, values: lags, format: exactText }}
+      />
       {detail?.deliveries !== undefined && (
         <DeliveryTables group={id} deliveries={detail.deliveries} />
       )}

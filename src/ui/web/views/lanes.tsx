@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { Lane, LaneEvent, Lanes } from '../../../inspect/why/lanes.ts'
 import { useRepeatedAnswer } from '../answer.ts'
 import { clockTime } from '../format.ts'
+import { Plot, type PlotOptions, type TimeAxis } from '../parts/plot.tsx'
 import { plain } from '../plain.ts'
 
 const refreshMs = 3000
@@ -16,7 +17,10 @@ const spanMinMs = 10_000
 const lanesMax = 24
 /** Marks of one kind that are closer than one of this many columns are drawn as one. */
 const columns = 200
-const ticks = [0, 0.25, 0.5, 0.75, 1]
+const ticksMax = 5
+const tickStepsMs = [5, 15, 30, 60, 120, 300, 900, 1800, 3600, 3 * 3600, 6 * 3600, 86_400].map(
+  (seconds) => seconds * 1000,
+)
 const legend = [
   ['assigned', 'Assignment'],
   ['fetch', 'Fetch'],
@@ -25,9 +29,10 @@ const legend = [
   ['rebalance', 'Rebalance'],
 ] as const
 
-export function GroupLanes({ group }: { group: string }) {
+export function GroupLanes({ group, lag }: { group: string; lag: PlotOptions }) {
   const { value, error } = useRepeatedAnswer<Lanes>('lanes', { group }, () => refreshMs)
   const spanMs = useSignal<number>(spans[1][1])
+  const axis = chooseAxis(value, lag, spanMs.value)
   return (
     <section class="lanes" aria-label="Timeline">
       <div class="actions">
@@ -52,7 +57,18 @@ export function GroupLanes({ group }: { group: string }) {
         ))}
       </div>
       {error !== null && <p class="error">{error}</p>}
-      {value !== undefined && <Chart {...value} spanMs={spanMs.value} />}
+      <Plot {...lag} axis={axis} height={130} />
+      {value !== undefined && <Chart {...value} axis={axis} />}
+      <div class="lane">
+        <span />
+        <div class="axis quiet">
+          {axis.ticks.map((at) => (
+            <span key={at} style={{ left: `${(100 * (at - axis.from)) / (axis.to - axis.from)}%` }}>
+              {clockTime(at)}
+            </span>
+          ))}
+        </div>
+      </div>
       {value?.missing.map((text) => (
         <p key={text} class="quiet">
           {plain(text)}
@@ -62,16 +78,26 @@ export function GroupLanes({ group }: { group: string }) {
   )
 }
 
-function Chart({ now, lanes, rebalances, missing, spanMs }: Lanes & { spanMs: number }) {
-  const recent = lanes.filter(({ to }) => (to ?? now) >= now - spanMs)
+/** Covers the lanes and the lag within the chosen span, with ticks at round times. */
+function chooseAxis(lanes: Lanes | undefined, lag: PlotOptions, spanMs: number): TimeAxis {
+  const to = Math.max(lanes?.now ?? 0, lag.at)
+  const first = Math.min(lanes?.lanes[0]?.from ?? to, lag.at - lag.values.length * lag.stepMs)
+  const from = Math.min(to - spanMinMs, Math.max(to - spanMs, first - (to - first) / 50))
+  const stepMs = tickStepsMs.find((ms) => (to - from) / ms <= ticksMax) ?? (to - from) / ticksMax
+  const ticks: number[] = []
+  for (let at = Math.ceil(from / stepMs) * stepMs; at <= to; at += stepMs) ticks.push(at)
+  return { from, to, ticks }
+}
+
+function Chart({ lanes, rebalances, missing, axis }: Lanes & { axis: TimeAxis }) {
+  const { from: start, to: now } = axis
+  const recent = lanes.filter(({ to }) => (to ?? now) >= start)
   if (recent.length === 0) {
     return missing.length > 0 ? null : <p class="quiet">No clients in this time range.</p>
   }
   // Running members are never the ones that are left out.
   const kept = new Set([...recent].sort((a, b) => (b.to ?? now) - (a.to ?? now)).slice(0, lanesMax))
   const shown = recent.filter((lane) => kept.has(lane))
-  const first = shown[0]!.from
-  const start = Math.min(now - spanMinMs, Math.max(now - spanMs, first - (now - first) / 50))
   const toShare = (at: number) => Math.min(1, Math.max(0, (at - start) / (now - start)))
   const place = (from: number, to: number) => ({
     left: `${100 * toShare(from)}%`,
@@ -82,7 +108,7 @@ function Chart({ now, lanes, rebalances, missing, spanMs }: Lanes & { spanMs: nu
       {shown.map((lane) => (
         <div key={`${lane.name} ${lane.from}`} class="lane">
           <div class="name" title={plain(`${lane.memberId ?? lane.name} on ${lane.host}`)}>
-            {plain(lane.name)} <span class="quiet">{plain(lane.library)}</span>
+            {plain(lane.name)} <small class="quiet">{plain(lane.library)}</small>
           </div>
           <div class="track" role="img" aria-label={summarize(lane)}>
             {rebalances
@@ -110,16 +136,7 @@ function Chart({ now, lanes, rebalances, missing, spanMs }: Lanes & { spanMs: nu
           </div>
         </div>
       ))}
-      <div class="lane">
-        <span class="quiet">
-          {recent.length > shown.length && `and ${recent.length - shown.length} more`}
-        </span>
-        <div class="axis quiet">
-          {ticks.map((share) => (
-            <span key={share}>{clockTime(start + share * (now - start))}</span>
-          ))}
-        </div>
-      </div>
+      {recent.length > shown.length && <p class="quiet">and {recent.length - shown.length} more</p>}
     </div>
   )
 }

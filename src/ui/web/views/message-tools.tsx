@@ -110,24 +110,26 @@ export function MessageTools({ partitions }: { partitions: number }) {
           </option>
         ))}
       </select>
-      {(['Key', 'Value'] as const).map((side) => {
-        const parameter = `${side.toLowerCase()}Format`
-        return (
-          <select
-            key={side}
-            aria-label={`${side} format`}
-            value={values.get(parameter) ?? ''}
-            onChange={change(parameter)}
-          >
-            <option value="">{side}: auto</option>
-            {formatNames.map((name) => (
-              <option key={name} value={name}>
-                {side}: {name}
-              </option>
-            ))}
-          </select>
-        )
-      })}
+      <span class="formats">
+        {(['Key', 'Value'] as const).map((side) => {
+          const parameter = `${side.toLowerCase()}Format`
+          return (
+            <select
+              key={side}
+              aria-label={`${side} format`}
+              value={values.get(parameter) ?? ''}
+              onChange={change(parameter)}
+            >
+              <option value="">{side}: auto</option>
+              {formatNames.map((name) => (
+                <option key={name} value={name}>
+                  {side}: {name}
+                </option>
+              ))}
+            </select>
+          )
+        })}
+      </span>
     </div>
   )
 }

@@ -24,6 +24,7 @@ import { ChooseFields } from './choose-fields.tsx'
 import { MessageTools } from './message-tools.tsx'
 import { RecordPanel } from './record.tsx'
 import { SendAgain } from './send-again.tsx'
+import { describeTransaction } from './transaction-state.ts'
 
 const column = (
   title: string,
@@ -41,7 +42,7 @@ const columnsWith = (fields: readonly string[]): Column<MessageRow>[] => [
   ...fields.map((field, index) =>
     column(field, ({ fields }) => fields?.[index] ?? '', { heading: fieldName(field) }),
   ),
-  column('VALUE', () => '', { rank: fields.length === 0 ? 0 : 1 }),
+  column('VALUE', ({ value }) => value?.slice(0, 80) ?? '', { rank: fields.length === 0 ? 0 : 1 }),
 ]
 const widthsWith = (fields: readonly string[]): Widths => ({
   ...{ '': 16, TIME: 'time', KEY: 'data', VALUE: '1fr' },
@@ -69,16 +70,9 @@ const cellsWith = (selected: Selected, fields: readonly string[]) => ({
   ),
   KEY: ({ key, match }: MessageRow) =>
     match?.part === 'key' ? <Marked match={match} /> : textCell(key, 'no key'),
-  VALUE: ({ value, schema, match, isAborted }: MessageRow) => (
+  VALUE: ({ value, schema, match, ...row }: MessageRow) => (
     <>
-      {isAborted && (
-        <span
-          class="quiet"
-          title="Its transaction was aborted, so read_committed consumers skip it."
-        >
-          aborted&nbsp;
-        </span>
-      )}
+      <TransactionLabel row={row} />
       {match === undefined || match.part === 'key' ? (
         textCell(value, 'no value', schema)
       ) : (
@@ -87,6 +81,17 @@ const cellsWith = (selected: Selected, fields: readonly string[]) => ({
     </>
   ),
 })
+
+function TransactionLabel({ row }: { row: Pick<MessageRow, 'isAborted' | 'isUnstable'> }) {
+  const state = describeTransaction(row)
+  return (
+    state && (
+      <span class="badge" title={state.text}>
+        {state.label}
+      </span>
+    )
+  )
+}
 
 const keyOf = ({ partition, offset }: MessageRow): string => `${partition}-${offset}`
 

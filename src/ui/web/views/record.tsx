@@ -16,6 +16,7 @@ import { plain, plainLines } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
 import { mayChange } from '../state.ts'
 import { Produce } from './produce.tsx'
+import { describeTransaction } from './transaction-state.ts'
 
 export function RecordPanel({
   topic,
@@ -100,11 +101,13 @@ function Parts({
     formats,
     problem,
     origin,
+    ...flags
   },
 }: {
   topic: string
   record: FullRecord
 }) {
+  const transaction = describeTransaction(flags)
   return (
     <div class="parts">
       <Facts
@@ -114,6 +117,7 @@ function Parts({
           ['Offset', String(offset)],
         ]}
       />
+      {transaction !== null && <p class="problems">{transaction.text}</p>}
       {origin !== null && <OriginLink origin={origin} />}
       {problem !== null && <p class="problems">{plain(problem)}.</p>}
       <PartSection

@@ -19,7 +19,7 @@ import { Settings } from './settings.tsx'
 const TopicSchemas = later(async () => (await import('./schemas.tsx')).TopicSchemas)
 
 const tabs = [
-  ['messages', 'Messages'],
+  ['messages', 'Records'],
   ['partitions', 'Partitions'],
   ['settings', 'Configuration'],
   ['groups', 'Groups'],

@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest'
+import { findHostWarning } from '../../src/protocol/acl-hosts.ts'
+
+test.each([
+  ['::1', '0:0:0:0:0:0:0:1'],
+  ['[::1]', '0:0:0:0:0:0:0:1'],
+  ['2001:DB8:0:0:0:0:0:1', '2001:db8:0:0:0:0:0:1'],
+  ['::ffff:10.0.0.1', '10.0.0.1'],
+])('the ACL host %s matches no client, and should be %s', (host, wanted) => {
+  expect(findHostWarning(host)).toContain(`Use ${wanted} instead`)
+})
+
+test.each(['*', '10.0.0.1', '::1/128', '0:0:0:0:0:0:0:1'])('the ACL host %s is fine', (host) => {
+  expect(findHostWarning(host)).toBeNull()
+})
