@@ -14,6 +14,8 @@ import { joinGroup } from '../../protocol/apis/join-group.ts'
 import { metadata } from '../../protocol/apis/metadata.ts'
 import { offsetCommit } from '../../protocol/apis/offset-commit.ts'
 import { offsetFetch } from '../../protocol/apis/offset-fetch.ts'
+import { shareAcknowledge } from '../../protocol/apis/share-acknowledge.ts'
+import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
 import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
 import { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
@@ -129,6 +131,44 @@ function recordResumes(
   }
 }
 
+type Ranges = readonly { readonly lastOffset: bigint }[]
+
+/** `listRanges` returns what to record for a partition. Most polls have nothing. */
+function recordRanges<Partition>(
+  { broker, connection }: Observed,
+  { kind, name }: { readonly kind: ActivityKind; readonly name: string },
+  topics: Topics<Partition>,
+  listRanges: (partition: Partition & { partitionIndex: number }, topicId?: string) => Ranges,
+): void {
+  for (const listed of topics) {
+    for (const partition of listed.partitions) {
+      const last = listRanges(partition, listed.topicId).at(-1)
+      if (last === undefined) continue
+      const topic = findTopicName(listed, broker.image)
+      const key = { kind, name, topic, partition: partition.partitionIndex }
+      broker.timeline.record(connection, key, Number(last.lastOffset))
+    }
+  }
+}
+
+function recordAcknowledgements<Partition>(
+  observed: Observed,
+  request: Pick<RequestOf<typeof shareAcknowledge>, 'groupId' | 'topics' | 'isRenewAck'>,
+  answered: Topics<Partition>,
+  hasFailed: (partition: Partition) => boolean,
+): void {
+  // A renewal only extends the lock.
+  if (request.isRenewAck) return
+  const key = { kind: 'acknowledge', name: request.groupId ?? '' } as const
+  recordRanges(observed, key, request.topics, ({ partitionIndex, acknowledgementBatches }, id) => {
+    if (acknowledgementBatches.length === 0) return []
+    const result = answered
+      .find(({ topicId }) => topicId === id)
+      ?.partitions.find((partition) => partition.partitionIndex === partitionIndex)
+    return result !== undefined && hasFailed(result) ? [] : acknowledgementBatches
+  })
+}
+
 /** The statuses of KIP-1071 that leave a member without tasks until somebody acts, by code. */
 const blockingStatuses: Readonly<Record<number, string>> = {
   1: 'MISSING_SOURCE_TOPICS',
@@ -164,6 +204,16 @@ const recorders = new Map([
   }),
   on(consumerGroupHeartbeat, recordHeartbeat),
   on(shareGroupHeartbeat, recordHeartbeat),
+  on(shareFetch, (observed, request, { errorCode, responses = [] }) => {
+    if (errorCode) return
+    recordAcknowledgements(observed, request, responses, (at) => Boolean(at.acknowledgeErrorCode))
+    const key = { kind: 'acquire', name: request.groupId ?? '' } as const
+    recordRanges(observed, key, responses, ({ acquiredRecords = [] }) => acquiredRecords)
+  }),
+  on(shareAcknowledge, (observed, request, { errorCode, responses = [] }) => {
+    if (!errorCode)
+      recordAcknowledgements(observed, request, responses, (at) => Boolean(at.errorCode))
+  }),
   on(streamsGroupHeartbeat, (observed, request, response) => {
     recordHeartbeat(observed, request, response)
     for (const { statusCode, statusDetail: reason } of response.status ?? []) {

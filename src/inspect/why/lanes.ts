@@ -69,6 +69,11 @@ const routineErrors =
 /** A member's last commit and fetch may be recorded just after it leaves. */
 const slackMs = 500
 
+const shareEvents = [
+  ['acquire', 'fetch', 'acquired'],
+  ['acknowledge', 'commit', 'acknowledged'],
+] as const
+
 export async function readLanes(cluster: Cluster, group: string): Promise<Lanes> {
   const found = await describeTimelines(cluster)
   const now = cluster.settings.host.clock.now()
@@ -167,6 +172,15 @@ export function buildLanes(
         { at, until, kind: 'commit', text },
         keyOf(commit),
       )
+    }
+  }
+  for (const [activityKind, kind, verb] of shareEvents) {
+    for (const { name, connection, topic, partition, steps } of clients.list(activityKind)) {
+      if (name !== group) continue
+      for (const { firstAt: at, lastAt: until, to } of steps) {
+        const text = `${verb} records of ${topic} ${partition} up to ${to}`
+        addEvent(connection, connection, { at, until, kind, text })
+      }
     }
   }
   const topics = new Set([

@@ -145,6 +145,9 @@ export type ActivityKind =
   | 'commit-in-transaction'
   /** The client asked for the group's committed offset. */
   | 'resume'
+  /** The last offset of the records that a share consumer acquired, or acknowledged. */
+  | 'acquire'
+  | 'acknowledge'
   | 'find-group'
   | 'init-producer'
   | 'end-transaction'

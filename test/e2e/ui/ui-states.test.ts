@@ -77,6 +77,8 @@ describe.skipIf(!hasBrowser)(`states in a browser${missingBrowser}`, { timeout: 
     await open('/groups/workers')
     const lag = page.locator('.facts dd').first()
     await lag.getByText('0', { exact: true }).waitFor()
+    await page.locator('.track [title*="acquired records of jobs 0 up to 4"]').waitFor()
+    await page.locator('.track [title*="acknowledged records of jobs 0 up to 4"]').waitFor()
     await open('/')
     await page.getByRole('button', { name: 'Kill broker 3' }).click()
     await page.getByRole('dialog').getByRole('button', { name: 'Kill' }).click()

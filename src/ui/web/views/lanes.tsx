@@ -24,7 +24,7 @@ const tickStepsMs = [5, 15, 30, 60, 120, 300, 900, 1800, 3600, 3 * 3600, 6 * 360
 const legend = [
   ['assigned', 'Assignment'],
   ['fetch', 'Fetch'],
-  ['commit', 'Commit'],
+  ['commit', 'Commit or acknowledgement'],
   ['error', 'Error or removal'],
   ['rebalance', 'Rebalance'],
 ] as const
