@@ -240,6 +240,22 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
     expect(records.map((each) => JSON.parse(each.value).id)).toEqual([1, 2])
   })
 
+  test.each([
+    ['PROTOBUF', 'syntax = "proto3"; message A { int32 id = 1; }', '{"id":1}'],
+    ['JSON', '{"type":"object","additionalProperties":{},"required":["id"]}', '{"id":"text"}'],
+  ])('the example of a %s schema can be produced as it is', async (type, schema, expected) => {
+    await session.sh(`jackdaw topics create ${type} -p 1`)
+    await register(`${type}-value`, schema, type)
+    await open(`/topics/${type}`)
+    await page.getByRole('button', { name: 'Produce', exact: true }).click()
+    await press('Produce')
+    await dialog().getByText('at offset 0').waitFor()
+    const { stdout } = await session.sh(
+      `jackdaw consume ${type} --to end --output jsonl --registry $SCHEMA_REGISTRY_URL`,
+    )
+    expect(JSON.parse(stdout)).toMatchObject({ value: expected, valueSchema: { version: 1 } })
+  })
+
   test("a user changes a subject's compatibility level, and deletes the subject", async () => {
     const ask = async (path: string) => (await fetch(session.env.SCHEMA_REGISTRY_URL + path)).json()
     await register('old-value', '"long"')

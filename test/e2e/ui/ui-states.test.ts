@@ -43,6 +43,13 @@ describe.skipIf(!hasBrowser)(`states in a browser${missingBrowser}`, { timeout: 
     await page.waitForURL(/topics\/payments/)
   })
 
+  test('acls warns about an IPv6 host that no client would match', async () => {
+    const { stderr } = await session.sh(
+      'jackdaw acls --add --deny-principal User:x --deny-host ::1 --operation Read --topic other',
+    )
+    expect(stderr).toContain('Use 0:0:0:0:0:0:0:1 instead')
+  })
+
   test('aborted and uncommitted records say so, also under "Read by"', async () => {
     await run('jackdaw produce payments first && jackdaw consume payments --group ledger --to end')
     await open('/')
@@ -79,6 +86,10 @@ describe.skipIf(!hasBrowser)(`states in a browser${missingBrowser}`, { timeout: 
     await lag.getByText('0', { exact: true }).waitFor()
     await page.locator('.track [title*="acquired records of jobs 0 up to 4"]').waitFor()
     await page.locator('.track [title*="acknowledged records of jobs 0 up to 4"]').waitFor()
+    await page.locator('.track').first().focus()
+    const newest = await page.locator('.described:not(:empty)').textContent()
+    await page.keyboard.press('ArrowLeft')
+    await expect.poll(() => page.locator('.described').textContent()).not.toBe(newest)
     await open('/')
     await page.getByRole('button', { name: 'Kill broker 3' }).click()
     await page.getByRole('dialog').getByRole('button', { name: 'Kill' }).click()

@@ -135,7 +135,11 @@ function Lagging() {
   if (lagging.length === 0) {
     return (
       <p class="quiet">
-        {groups.value.length === 0 ? 'No consumer groups yet.' : 'All groups are caught up.'}
+        {groups.value.length === 0
+          ? 'No consumer groups yet.'
+          : groups.value.some(({ lag }) => lag === null)
+            ? 'No group is known to lag.'
+            : 'All groups are caught up.'}
       </p>
     )
   }

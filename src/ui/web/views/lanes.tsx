@@ -91,6 +91,8 @@ function chooseAxis(lanes: Lanes | undefined, lag: PlotOptions, spanMs: number):
 
 function Chart({ lanes, rebalances, missing, axis }: Lanes & { axis: TimeAxis }) {
   const { from: start, to: now } = axis
+  /** The mark that the keyboard is on. */
+  const current = useSignal<{ lane: string; events: LaneEvent[] } | null>(null)
   const recent = lanes.filter(({ to }) => (to ?? now) >= start)
   if (recent.length === 0) {
     return missing.length > 0 ? null : <p class="quiet">No clients in this time range.</p>
@@ -103,6 +105,22 @@ function Chart({ lanes, rebalances, missing, axis }: Lanes & { axis: TimeAxis })
     left: `${100 * toShare(from)}%`,
     width: `${100 * (toShare(to) - toShare(from))}%`,
   })
+  const listMarks = (lane: Lane) =>
+    mergeMarks(
+      lane.events.filter(({ until }) => until >= start),
+      toShare,
+    )
+  const isCurrent = (lane: Lane, events: readonly LaneEvent[]) => {
+    const first = current.value?.lane === lane.name ? current.value.events[0] : undefined
+    return events.some(({ at, kind }) => at === first?.at && kind === first.kind)
+  }
+  /** Starts at the newest mark. */
+  function step(lane: Lane, by: number): void {
+    const marks = listMarks(lane)
+    const at = marks.findIndex((events) => isCurrent(lane, events))
+    const events = at < 0 ? marks.at(-1) : marks[at + by]
+    if (events !== undefined) current.value = { lane: lane.name, events }
+  }
   return (
     <div class="chart">
       {shown.map((lane) => (
@@ -110,7 +128,19 @@ function Chart({ lanes, rebalances, missing, axis }: Lanes & { axis: TimeAxis })
           <div class="name" title={plain(`${lane.memberId ?? lane.name} on ${lane.host}`)}>
             {plain(lane.name)} <small class="quiet">{plain(lane.library)}</small>
           </div>
-          <div class="track" role="img" aria-label={summarize(lane)}>
+          <div
+            class="track"
+            role="img"
+            aria-label={summarize(lane)}
+            // biome-ignore lint/a11y/noNoninteractiveTabindex: arrow keys select its marks.
+            tabIndex={0}
+            onFocus={() => step(lane, 0)}
+            onBlur={() => (current.value = null)}
+            onKeyDown={({ key }) => {
+              if (key === 'ArrowLeft' || key === 'ArrowRight')
+                step(lane, key === 'ArrowLeft' ? -1 : 1)
+            }}
+          >
             {rebalances
               .filter(({ to }) => (to ?? now) >= start)
               .map(({ from, to, text }) => (
@@ -122,13 +152,10 @@ function Chart({ lanes, rebalances, missing, axis }: Lanes & { axis: TimeAxis })
                 />
               ))}
             <i class="mark life" style={place(lane.from, lane.to ?? now)} />
-            {mergeMarks(
-              lane.events.filter(({ until }) => until >= start),
-              toShare,
-            ).map((events, index) => (
+            {listMarks(lane).map((events, index) => (
               <i
                 key={index}
-                class={`mark ${events[0]!.kind}`}
+                class={`mark ${events[0]!.kind}${isCurrent(lane, events) ? ' current' : ''}`}
                 style={place(events[0]!.at, events.at(-1)!.until)}
                 title={describeMark(events)}
               />
@@ -136,6 +163,9 @@ function Chart({ lanes, rebalances, missing, axis }: Lanes & { axis: TimeAxis })
           </div>
         </div>
       ))}
+      <p class="described" aria-live="polite">
+        {current.value && describeMark(current.value.events)}
+      </p>
       {recent.length > shown.length && <p class="quiet">and {recent.length - shown.length} more</p>}
     </div>
   )

@@ -20,9 +20,15 @@ const common = [
   'segment.ms',
 ]
 
-/** Those that somebody has set come first, then the common ones. */
-const rankSetting = ({ name, isOwn }: SettingView): number =>
-  isOwn ? -1 : common.includes(name) ? common.indexOf(name) : common.length
+/** Those that somebody has set come first, then the common ones. Hidden values come last. */
+const rankSetting = ({ name, value, isOwn }: SettingView): number =>
+  value === null
+    ? common.length + 1
+    : isOwn
+      ? -1
+      : common.includes(name)
+        ? common.indexOf(name)
+        : common.length
 
 const isInert = ({ isOwn, documentation }: SettingView): boolean =>
   !isOwn && (documentation ?? '').includes('It has no effect on this broker')
