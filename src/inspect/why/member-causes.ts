@@ -10,14 +10,7 @@ import {
 import { keyOf } from '../../client/topic-partition.ts'
 import { isDeparture, lastDeparture, type MemberEvent } from '../groups/churn.ts'
 import type { GroupView } from '../types.ts'
-import {
-  type Candidate,
-  type Finding,
-  removalText,
-  secondsText,
-  timesText,
-  waitText,
-} from './cause.ts'
+import { type Candidate, type Finding, removalText, secondsText, timesText } from './cause.ts'
 import {
   describeClient,
   describeCodec,
@@ -29,6 +22,7 @@ import { selectCandidates } from './explanation.ts'
 import { findGroupFamily, type GroupCase, listSubscriptions, sumWaiting } from './group-case.ts'
 import { countPending } from './share-causes.ts'
 import { describeErrors } from './stages.ts'
+import { describeWaiting, explainStart, findFirstFetch, startsAtEnd } from './start-position.ts'
 import { churnText, namesOf } from './why-lag.ts'
 
 /** A program that exits closes its connections within this time after it leaves. */
@@ -125,7 +119,7 @@ export function findPollTimeouts(group: GroupCase): Finding[] {
           )} after joining, most recently ${secondsText(facts.now - last.at)} ago.${isGone ? " It's still connected, but hasn't rejoined." : ''}`,
         ...(hasCommitted
           ? []
-          : [`The group committed nothing in that time. ${waitText(sumWaiting(evidence))}.`]),
+          : [`The group committed nothing in that time. ${describeWaiting(group, evidence)}.`]),
         ...(isCertain ? [remedy] : []),
       ],
       candidates: isCertain ? [] : [slow, unsubscribes],
@@ -281,9 +275,11 @@ export function findNoMember(group: GroupCase): Finding[] {
   if (detail.members.length > 0 || group.manualClients.length > 0) return []
   // Archived records that await their dead letter aren't waiting for a consumer.
   const pending = BigInt(countPending(group))
-  const total = evidence.reduce((sum, at) => sum + (at.lag ?? 0n), 0n)
+  const skipped = evidence.filter((at) => startsAtEnd(group, at))
+  const awaited = evidence.filter((at) => !skipped.includes(at))
+  const total = awaited.reduce((sum, at) => sum + (at.lag ?? 0n), 0n)
   const lag = total > pending ? total - pending : 0n
-  if (lag === 0n && facts.asked === null) return []
+  if (lag === 0n && skipped.length === 0 && facts.asked === null) return []
   const missing = findMissingSubscriptions(group)
   if (missing.length > 0) return missing
   const isBatchJob = runsInBatches(group)
@@ -295,7 +291,7 @@ export function findNoMember(group: GroupCase): Finding[] {
     (other) =>
       other.id !== id && other.members > 0 && other.topics.some((name) => topics.includes(name)),
   )
-  const behind = [...new Set(evidence.flatMap((at) => (at.lag ? at.topic : [])))]
+  const behind = [...new Set(awaited.flatMap((at) => (at.lag ? at.topic : [])))]
   const last = lastDeparture(group.events)
   // A group that has ever had a member has a protocol type.
   const mayBeManual = clients === null && group.hasNeverJoined
@@ -306,7 +302,16 @@ export function findNoMember(group: GroupCase): Finding[] {
       stage: 'no-member',
       text: `Group ${id} has no active members.`,
       evidence: [
-        ...(lag === 0n ? [] : [`${waitText(lag, ` in ${behind.join(', ')}`)}.`]),
+        ...(lag === 0n
+          ? []
+          : [`${describeWaiting(group, awaited, ` in ${behind.join(', ')}`, lag)}.`]),
+        ...explainStart(group, awaited),
+        ...skipped
+          .slice(0, 1)
+          .flatMap((at) => [
+            `It has no committed offset in ${namesOf(skipped)}, and its last consumer started at the end of ${namesOf([at])}, at offset ${findFirstFetch(group, at)!.offset}, as auto.offset.reset=latest does.`,
+            `Each consumer that starts that way skips what was written before it. Commit offsets, or start at the beginning. ${pickFor(findGroupFamily(group), remedies.startAtEarliest)}`,
+          ]),
         ...(last === undefined
           ? []
           : [

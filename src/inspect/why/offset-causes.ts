@@ -5,6 +5,7 @@ import type { GroupView } from '../types.ts'
 import { type Finding, recordsText, secondsText, waitText } from './cause.ts'
 import { describeClient, isOpen } from './clients.ts'
 import { countRecords, findGroupFamily, type GroupCase, type PartitionCase } from './group-case.ts'
+import { findFirstFetch } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
 export const isPastEnd = ({ committed, end }: PartitionCase): boolean =>
@@ -191,25 +192,6 @@ export function findUnsubscribed({
   })
 }
 
-/** Where a consumer without a committed offset began. 0 if that is unknown. */
-function findFirstFetch({ id, clients, facts }: GroupCase, at: PartitionCase): number {
-  const uncommitted = (clients?.list('resume', at) ?? [])
-    .filter(({ name }) => name === id)
-    .flatMap(({ steps }) => steps.find(({ from }) => from < 0) ?? [])
-  if (uncommitted.length === 0 || at.start === null) return 0
-  const since = Math.max(...uncommitted.map(({ firstAt }) => firstAt))
-  // The first fetch may have gone to a leader that has since stopped or restarted.
-  const replicas = facts.topics
-    .find(({ name }) => name === at.topic)
-    ?.partitions.find(({ partition }) => partition === at.partition)?.replicas
-  if (!clients!.covers(replicas ?? [], since)) return 0
-  // If any candidate has fetched an earlier offset, that one may be the group's.
-  const offsets = at.fetchers.flatMap(({ steps }) =>
-    steps.flatMap(({ lastAt, from }) => (lastAt >= since ? from : [])),
-  )
-  return offsets.length === 0 ? 0 : Math.min(...offsets)
-}
-
 /** The groups that a member's client ID has used and abandoned, if there is a series of them. */
 export function listEarlierGroups({ id, clients, detail, readsSince }: GroupCase): string[] {
   const own = detail.members.flatMap((member) => clients?.findMembership(id, member.id) ?? [])
@@ -239,7 +221,7 @@ export function findStartAtEnd(group: GroupCase): Finding[] {
   const owned = evidence.filter(({ owner }) => owner !== null)
   const skips = owned
     .map((at) => {
-      const firstFetch = findFirstFetch(group, at)
+      const firstFetch = findFirstFetch(group, at)?.offset ?? 0
       return { ...at, firstFetch, count: Number(countRecords(at, BigInt(firstFetch))) }
     })
     .filter(({ count }) => count > 0)

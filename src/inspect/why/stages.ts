@@ -3,7 +3,7 @@
  * the order in which a record travels, and only proof leads to `keeping-up`.
  */
 import { keyOf } from '../../client/topic-partition.ts'
-import { type Finding, type Kind, type Stage, secondsText, timesText, waitText } from './cause.ts'
+import { type Finding, type Kind, type Stage, secondsText, timesText } from './cause.ts'
 import { type Activity, describeClient, findAppendTime } from './clients.ts'
 import {
   findAssignmentTime,
@@ -13,6 +13,7 @@ import {
   sumWaiting,
 } from './group-case.ts'
 import { findEnd, measureGrowth, measureRhythm, noticeMs, type Rhythm } from './progress.ts'
+import { describeWaiting, explainStart } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
 export type Account = PartitionCase & { readonly stage: Stage }
@@ -147,7 +148,7 @@ export function describeStage(group: GroupCase, accounts: readonly Account[]): F
     ...about,
     kind,
     stage,
-    text: `${waitText(waiting, ` in ${namesOf(accounts)}`)} for group ${id}, ${end}.`,
+    text: `${describeWaiting(group, accounts, ` in ${namesOf(accounts)}`)} for group ${id}, ${end}.`,
     evidence: [
       ...(isTimed && Number.isFinite(appendedAt) && verb === 'committed'
         ? [`The oldest was written about ${secondsText(facts.now - appendedAt)} ago.`]
@@ -155,6 +156,7 @@ export function describeStage(group: GroupCase, accounts: readonly Account[]): F
       ...(isTimed && committedAt > 0
         ? [`The group's offsets last changed ${secondsText(facts.now - committedAt)} ago.`]
         : []),
+      ...explainStart(group, accounts),
       ...describeErrors(group),
     ],
     command: group.showHistory,

@@ -12,7 +12,7 @@ import {
   sendsPollInterval,
   settingNames,
 } from '../../client/libraries.ts'
-import { type Candidate, type Finding, secondsText, waitText } from './cause.ts'
+import { type Candidate, type Finding, secondsText } from './cause.ts'
 import { describeClient, findAppendTime, isOpen } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
 import {
@@ -21,11 +21,11 @@ import {
   findOffset,
   type GroupCase,
   type PartitionCase,
-  sumWaiting,
 } from './group-case.ts'
 import { inFlightMs, measureRhythm, noticeMs, stallMinMs, stallUnknownMs } from './progress.ts'
 import { printRecord } from './retry-causes.ts'
 import { type Account, listOwnFetches } from './stages.ts'
+import { describeWaiting } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
 const defaultPollIntervalMs = 5 * 60_000
@@ -139,7 +139,7 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
             ? `Group ${id} has stayed exactly one record behind in ${namesOf(stalls)} for ${time}.`
             : `Group ${id} hasn't committed past ${place} for ${time}.`,
       evidence: [
-        `${waitText(sumWaiting(stalls), ` in ${namesOf(stalls)}`)}${isUnfetched ? '' : ' for a commit'}.${rhythm === null ? '' : ` Earlier commits came within ${secondsText(rhythm.waitedMs)}.`}`,
+        `${describeWaiting(group, stalls, ` in ${namesOf(stalls)}`)}${isUnfetched ? '' : ' for a commit'}.${rhythm === null ? '' : ` Earlier commits came within ${secondsText(rhythm.waitedMs)}.`}`,
         ...client.evidence,
       ],
       candidates: listCandidates(first, family, signs),

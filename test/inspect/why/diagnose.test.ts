@@ -755,3 +755,29 @@ test("a share group that starts at the earliest offset isn't said to have skippe
   expect(listNotes('latest')).toEqual(['started-at-end'])
   expect(listNotes('earliest')).toEqual([])
 })
+
+test.each<[string, object[], RegExp, RegExp]>([
+  [
+    'at the end',
+    [activity('fetch', '', [19, 100, 100])],
+    /started at the end .*auto\.offset\.reset/,
+    /waiting/,
+  ],
+  [
+    'at the beginning',
+    [activity('fetch', '', [19, 0, 10])],
+    /100 records in orders are waiting/,
+    /latest/,
+  ],
+  ['nobody knows where', [], /100 records in orders may be waiting/, /are waiting/],
+])('an empty group without offsets, which started %s', (_, fetches, says, neverSays) => {
+  const lookup = activity('resume', 'billing', [20, -1, -1])
+  const [cause] = findCauses(
+    facts({
+      groups: [group({ members: [], partition: { committed: null, lag: 100n } })],
+      ...withTimeline([], [worker([lookup, ...fetches], { closedAt: now - 6000 })]),
+    }),
+  )
+  expect(describeFinding(cause!)).toMatch(says)
+  expect(describeFinding(cause!)).not.toMatch(neverSays)
+})

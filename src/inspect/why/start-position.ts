@@ -1,0 +1,66 @@
+/**
+ * Where a group starts in a partition without a committed offset. That is its consumers' choice, so
+ * records count as waiting only if a fetch has shown it.
+ */
+import { recordsText, waitText } from './cause.ts'
+import { findOffset, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
+import { namesOf } from './why-lag.ts'
+
+/** Where the latest consumer without a committed offset began. Null if that is unknown. */
+export function findFirstFetch(
+  { id, clients, facts }: GroupCase,
+  at: PartitionCase,
+): { readonly offset: number; readonly isAtEnd: boolean } | null {
+  const uncommitted = (clients?.list('resume', at) ?? [])
+    .filter(({ name }) => name === id)
+    .flatMap(({ steps }) => steps.find(({ from }) => from < 0) ?? [])
+  if (uncommitted.length === 0 || at.start === null) return null
+  const since = Math.max(...uncommitted.map(({ firstAt }) => firstAt))
+  // The first fetch may have gone to a leader that has since stopped or restarted.
+  const replicas = facts.topics
+    .find(({ name }) => name === at.topic)
+    ?.partitions.find(({ partition }) => partition === at.partition)?.replicas
+  if (!clients!.covers(replicas ?? [], since)) return null
+  // If any candidate has fetched an earlier offset, that one may be the group's.
+  const offsets = at.fetchers.flatMap(({ steps }) =>
+    steps.flatMap(({ lastAt, from }) => (lastAt >= since ? from : [])),
+  )
+  if (offsets.length === 0) return null
+  const offset = Math.min(...offsets)
+  return { offset, isAtEnd: offset >= (findOffset(at.ends, since) ?? Number(at.end)) }
+}
+
+/** Whether the group is known to get the partition's uncommitted records. */
+export function isStartKnown(group: GroupCase, at: PartitionCase): boolean {
+  if (at.committed !== null || group.group.type === 'share') return true
+  const first = findFirstFetch(group, at)
+  // In an empty log, the start is also the end, so it says nothing about the next consumer.
+  return first !== null && first.offset <= at.nextOffset && (at.owner !== null || !first.isAtEnd)
+}
+
+/** Whether the group has no offset, and its latest consumer skipped what was in the log. */
+export function startsAtEnd(group: GroupCase, at: PartitionCase): boolean {
+  const first = at.committed === null ? findFirstFetch(group, at) : null
+  return first?.isAtEnd === true && first.offset > at.start!
+}
+
+/** Such as `5 records in orders 0 are waiting`, or `may be waiting` if the start is unknown. */
+export function describeWaiting(
+  group: GroupCase,
+  partitions: readonly PartitionCase[],
+  where = '',
+  count: number | bigint = sumWaiting(partitions),
+): string {
+  return partitions.every((at) => !at.lag || isStartKnown(group, at))
+    ? waitText(count, where)
+    : `${recordsText(count)}${where} may be waiting`
+}
+
+/** Says why records only may be waiting. Empty if they certainly are. */
+export function explainStart(group: GroupCase, partitions: readonly PartitionCase[]): string[] {
+  const open = partitions.filter((at) => at.lag && !isStartKnown(group, at))
+  if (open.length === 0) return []
+  return [
+    `The group has no committed offset in ${namesOf(open)}. A consumer that starts at the end (auto.offset.reset=latest) skips the records that are already there.`,
+  ]
+}
