@@ -1,6 +1,7 @@
 /** The brokers' timelines as one picture: which client did what, and for which group. */
 import { groupBy } from '../../base/group-by.ts'
 import type { BrokerTimeline } from '../../client/admin/timeline.ts'
+import { findFamily } from '../../client/libraries.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import type { ActivityKind } from '../../protocol/apis/describe-timeline.ts'
 import type { Point } from './facts.ts'
@@ -90,6 +91,32 @@ export class Clients {
   }
 
   /**
+   * Whether the rejected client is known to work with a topic or group, and with none of these. A
+   * timeline for one topic lacks the activities on others, but a connection's settings reveal them.
+   */
+  isTiedElsewhere(refusal: Refusal, names: readonly (string | null)[]): boolean {
+    if (refusal.topic !== '' || refusal.group !== '') return true
+    const id = refusal.connection?.transactionalId
+    const own = this.connections.filter(
+      (known) =>
+        known === refusal.connection ||
+        (id != null && known.transactionalId === id) ||
+        (known.clientId === refusal.clientId &&
+          known.host === refusal.clientHost &&
+          !isDefaultId(known.clientId)),
+    )
+    const used = own.flatMap(({ activities, memberships }) => [
+      ...activities.flatMap(({ topic, name }) => [topic, name]),
+      ...memberships.flatMap(({ group, topics }) => [group, ...topics]),
+    ])
+    const hasWorked = own.some(
+      ({ acks, fetchMaxWaitMs, memberships }) =>
+        acks >= -1 || fetchMaxWaitMs > 0 || memberships.length > 0,
+    )
+    return hasWorked && !used.some((name) => names.includes(name))
+  }
+
+  /**
    * The member's latest connection. After a reconnect or a move of the coordinator, a member just
    * sends heartbeats, so its settings are those of the connection on which it joined.
    */
@@ -174,6 +201,11 @@ export class Clients {
 /** `top`, the web UI and `find` read records and offsets, but aren't anybody's consumers. */
 const isOwnTool = ({ library, clientId }: Connection): boolean =>
   library === 'jackdaw' && /^(jackdaw(-test)?)?$/.test(clientId)
+
+/** Unrelated applications share the ID that their library chooses. */
+const isDefaultId = (clientId: string): boolean =>
+  /^(|jackdaw|(console-)?producer(-\d+)?)$/.test(clientId) ||
+  findFamily([{ clientId, library: '', libraryVersion: '' }]) !== 'other'
 
 const isSameClient = (a: Connection, b: Connection): boolean =>
   a.clientId === b.clientId && a.host === b.host && a.library === b.library

@@ -79,7 +79,7 @@ export function diagnose(facts: Facts): Diagnosis {
     .filter(
       (finding) => !causes.some((cause) => cause !== finding && explains(cause, finding, clients)),
     )
-    .map((finding) => addLockedOutClient(finding, strangers, clients))
+    .map((finding) => addLockedOutClient(finding, strangers, facts, clients))
     .sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind))
   // An idle topic is worth a note only if nothing else is.
   const isIdle = ({ kind }: Finding) => kind === 'not-written'
@@ -252,6 +252,7 @@ function explains(cause: Finding, symptom: Finding, clients: Clients | null): bo
 function addLockedOutClient(
   finding: Finding,
   strangers: readonly RefusalFinding[],
+  { asked }: Facts,
   clients: Clients | null,
 ): Finding {
   const hasWritten = ({ clientId }: Refusal) =>
@@ -262,26 +263,14 @@ function addLockedOutClient(
   const lacksConsumer = isNotConsumed(kind) || isAskedMissing(finding)
   if ((!lacksConsumer && !isNotProduced(kind)) || (finding.isNote && lacksConsumer)) return finding
   if (finding.stage === 'no-owner') return finding
-  const readsOtherTopics = ({ group }: Refusal) =>
-    clients!.memberships.some(
-      (member) =>
-        member.group === group &&
-        member.topics.length > 0 &&
-        !member.topics.includes(finding.topic ?? ''),
-    )
+  const names = [finding.topic, finding.group, asked]
   const possible = strangers.filter(({ refusal, kind }) => {
-    // A request that names another topic belongs to that topic.
-    if (kind !== 'refused' || refusal.topic !== '') return false
+    if (kind !== 'refused' || clients!.isTiedElsewhere(refusal, names)) return false
     const id = refusal.connection?.transactionalId
     if (id && clients!.list('produce').some(({ connection }) => connection.transactionalId === id))
       return false
     if (isConnectionRefusal(refusal)) return lacksConsumer ? !isProducerRefusal(refusal) : true
-    return lacksConsumer
-      ? finding.kind === 'no-group' &&
-          isJoinRefusal(refusal) &&
-          refusal.group !== '' &&
-          !readsOtherTopics(refusal)
-      : isProducerRefusal(refusal) && (!finding.isNote || hasWritten(refusal))
+    return !lacksConsumer && isProducerRefusal(refusal) && (!finding.isNote || hasWritten(refusal))
   })
   const stranger = possible.find(({ refusal }) => hasWritten(refusal)) ?? possible[0]
   if (stranger === undefined) return finding

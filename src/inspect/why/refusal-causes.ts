@@ -162,15 +162,17 @@ function hasSucceededSince(refusal: Refusal, clients: Clients): boolean {
 
 /** Empty if any activity on the topic or group shows success. */
 const findActivityKind = (refusal: Refusal): string =>
-  isProducerRefusal(refusal)
-    ? 'produce'
-    : isCommitRefusal(refusal)
-      ? 'commit'
-      : refusal.api === 'Fetch'
-        ? 'fetch'
-        : refusal.api === 'OffsetFetch'
-          ? 'resume'
-          : ''
+  refusal.api === 'InitProducerId'
+    ? 'init-producer'
+    : isProducerRefusal(refusal)
+      ? 'produce'
+      : isCommitRefusal(refusal)
+        ? 'commit'
+        : refusal.api === 'Fetch'
+          ? 'fetch'
+          : refusal.api === 'OffsetFetch'
+            ? 'resume'
+            : ''
 
 function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | null {
   const { api, topic, group, principal, error, reason } = refusal

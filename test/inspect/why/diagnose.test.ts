@@ -781,3 +781,30 @@ test.each<[string, object[], RegExp, RegExp]>([
   expect(describeFinding(cause!)).toMatch(says)
   expect(describeFinding(cause!)).not.toMatch(neverSays)
 })
+
+const denial = (more = {}) =>
+  refusal('CLUSTER_AUTHORIZATION_FAILED', { api: 'InitProducerId', topic: '', ...more })
+
+test.each<[string, Partial<Facts>, boolean]>([
+  ['nothing else is known of it', withTimeline([denial()]), true],
+  [
+    'it has produced elsewhere',
+    withTimeline([denial()], [connection('shop', { id: 2, acks: -1 })]),
+    false,
+  ],
+  [
+    "another client has its library's default ID",
+    withTimeline([denial({ clientId: 'rdkafka' })], [connection('rdkafka', { id: 2, acks: -1 })]),
+    true,
+  ],
+  [
+    'it names another group',
+    withTimeline([
+      refusal('GROUP_AUTHORIZATION_FAILED', { api: 'JoinGroup', topic: '', group: 'audit' }),
+    ]),
+    false,
+  ],
+])('whether a rejected client is offered for an unused topic if %s', (_, given, isOffered) => {
+  const causes = findCauses(facts({ topics: [topic({ end: 0n })], groups: [], ...given }))
+  expect(causes.some(({ text }) => text.includes('is rejecting'))).toBe(isOffered)
+})
