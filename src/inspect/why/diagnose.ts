@@ -67,7 +67,7 @@ export function diagnose(facts: Facts): Diagnosis {
     ...findReplicaCauses(facts),
     ...mergeTopics(facts.topics.flatMap((topic) => findTopicCauses(topic, facts, clients))),
     ...findFullDisks(facts),
-    ...findExpiry(facts),
+    ...findExpiry(facts, clients),
     ...refusals,
     ...facts.silentGroups.map((group) => describeSilentGroup(group, facts)),
     ...groups.flatMap(({ findings }) => findings),
@@ -302,7 +302,7 @@ function addLockedOutClient(
 }
 
 function findMissing(facts: Facts, clients: Clients | null): Finding[] {
-  const { asked, similar, topics, groups, silentGroups } = facts
+  const { asked, topics, groups, silentGroups } = facts
   const exists =
     asked === null ||
     topics.some(({ name }) => name === asked) ||
@@ -334,12 +334,17 @@ function findMissing(facts: Facts, clients: Clients | null): Finding[] {
       },
     ]
   }
+  // A name that an application uses isn't a slip of the person who asks.
+  const isUsed = seekers.some(({ isUnixSocket }) => !isUnixSocket)
+  const similar = isUsed ? null : facts.similar
   return [
     {
       kind: 'missing',
       topic: null,
       group: null,
-      text: `No topic or group is named ${asked}${similar === null ? '' : `; did you mean ${similar}?`}`,
+      text: isUsed
+        ? `Group ${asked} doesn't exist: a client has looked for it, but hasn't joined it.`
+        : `No topic or group is named ${asked}${similar === null ? '' : `; did you mean ${similar}?`}`,
       evidence: [
         ...(askers.length > 0 ? [`${describeAll(askers)} requested a topic with this name.`] : []),
         ...(seekers.length > 0

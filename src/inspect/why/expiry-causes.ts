@@ -1,9 +1,49 @@
 /** Records and committed offsets that have expired, or are about to. */
 import { describeDeleted, describeDue, type Expiry, formatMoment } from '../expiry.ts'
-import { alterTopic, type Finding } from './cause.ts'
+import { alterTopic, type Finding, secondsText } from './cause.ts'
+import type { Clients } from './clients.ts'
 import type { Facts } from './facts.ts'
 
-export function findExpiry({ expiry, asked, topics, groups, mayLackGroups }: Facts): Finding[] {
+const hourMs = 3_600_000
+
+/** Retention goes by the records' timestamps. Empty unless records go sooner than it promises. */
+export function describeEarlyDeletion(
+  name: string,
+  { topics, now }: Facts,
+  clients: Clients | null,
+): string[] {
+  const {
+    partitions = [],
+    retentionMs = -1,
+    isCompacted,
+  } = topics.find((topic) => topic.name === name) ?? {}
+  if (clients === null || retentionMs < 0 || isCompacted) return []
+  const fix =
+    'Check the timestamps that the producer sets, for example for seconds instead of milliseconds, or set message.timestamp.type=LogAppendTime.'
+  const logs = partitions.map((log) => {
+    const ends = clients.traceEnd({ topic: name, partition: log.partition })
+    /** The record before this offset was appended at this time or later. */
+    const findEarliest = (next: bigint | null = null) =>
+      ends.findLast(({ offset }) => offset < (next ?? 0n))?.at ?? Number.NEGATIVE_INFINITY
+    return { ...log, lastAt: findEarliest(log.end), deletedAt: findEarliest(log.start) }
+  })
+  const old = logs.find(
+    ({ writtenAt, lastAt }) => writtenAt !== null && lastAt - writtenAt > retentionMs + hourMs,
+  )
+  if (old !== undefined) {
+    return [
+      `The latest timestamp in ${name} ${old.partition} is ${formatMoment(old.writtenAt!)}, so its newest record was already older than retention.ms when it was written. ${fix}`,
+    ]
+  }
+  if (!logs.some(({ writtenAt, deletedAt }) => writtenAt === null && now - deletedAt < retentionMs))
+    return []
+  return [
+    `Records of ${name} were deleted less than retention.ms (${secondsText(retentionMs)}) after they were written. Old timestamps, retention.bytes or a request to delete them can do that. ${fix}`,
+  ]
+}
+
+export function findExpiry(facts: Facts, clients: Clients | null): Finding[] {
+  const { expiry, asked, topics, groups, mayLackGroups } = facts
   if (expiry === undefined) return []
   if (asked === null) return findDue(expiry)
   const isShown = (name: string) =>
@@ -36,7 +76,10 @@ export function findExpiry({ expiry, asked, topics, groups, mayLackGroups }: Fac
           topic: deleted.topic,
           group: null,
           text: `Retention ${describeDeleted(deleted)}.`,
-          evidence: ["They can't be recovered. To keep the topic's records from now on, run:"],
+          evidence: [
+            ...describeEarlyDeletion(deleted.topic, facts, clients),
+            "They can't be recovered. To keep the topic's records from now on, run:",
+          ],
           command: alterTopic(deleted.topic, deleted.configs.map((name) => `${name}=-1`).join(',')),
           isNote: true,
         }),

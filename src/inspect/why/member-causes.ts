@@ -20,6 +20,7 @@ import {
 } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
 import { findGroupFamily, type GroupCase, listSubscriptions, sumWaiting } from './group-case.ts'
+import { explainEmptyAssignment } from './owner-causes.ts'
 import { countPending } from './share-causes.ts'
 import { describeErrors } from './stages.ts'
 import { describeWaiting, explainStart, findFirstFetch, startsAtEnd } from './start-position.ts'
@@ -315,7 +316,7 @@ export function findNoMember(group: GroupCase): Finding[] {
         ...(last === undefined
           ? []
           : [
-              `The last member, ${last.name}, ${last.kind === 'left' ? 'left' : 'was removed'} ${secondsText(facts.now - last.at)} ago.`,
+              `The last member, ${last.name}, ${last.kind === 'left' ? 'left' : 'was removed'} ${secondsText(facts.now - last.at)} ago${last.kind !== 'left' && last.reason ? `: ${removalText(last.reason)}` : ''}.`,
             ]),
         ...exit.evidence,
         ...describeErrors(group),
@@ -461,13 +462,7 @@ export function findIdleMembers(groupCase: GroupCase): Finding[] {
         kind: 'no-partition',
         text: `The members of group ${id} have no partitions assigned.`,
         evidence: [],
-        candidates: [
-          {
-            text: "The topic that they subscribe to doesn't exist, or their pattern matches none.",
-            check: 'Compare the subscription with the list of topics.',
-          },
-          { text: "They aren't authorized to see the topic.", check: 'Run "jackdaw acls --list".' },
-        ],
+        candidates: explainEmptyAssignment(groupCase),
         command: ['topics', '--list'],
         isNote: hasJustChanged,
       },

@@ -4,6 +4,7 @@ import { pickFor, remedies } from '../../client/libraries.ts'
 import type { GroupView } from '../types.ts'
 import { type Finding, recordsText, secondsText, waitText } from './cause.ts'
 import { describeClient, isOpen } from './clients.ts'
+import { describeEarlyDeletion } from './expiry-causes.ts'
 import { countRecords, findGroupFamily, type GroupCase, type PartitionCase } from './group-case.ts'
 import { findFirstFetch } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
@@ -49,12 +50,23 @@ export function findOutOfRange(group: GroupCase): Finding[] {
       evidence: [
         `The committed offset in ${topic} ${partition} is ${committed}, but the log starts at ${start}.`,
         ...describeReset(group, lost[0]!),
-        "Those records can't be recovered. If retention deleted them, increase retention.ms. To continue with the rest, stop the members and run:",
+        ...adviseOnDeletion(group, topic),
+        "Those records can't be recovered. To continue with the rest, stop the members and run:",
       ],
       command: resetToEarliest(group.group, topic),
     })
   }
   return findings.length > 0 ? findings : findJumps(group)
+}
+
+function adviseOnDeletion(
+  { facts, clients }: Pick<GroupCase, 'facts' | 'clients'>,
+  topic: string,
+): string[] {
+  const early = describeEarlyDeletion(topic, facts, clients)
+  return early.length > 0
+    ? early
+    : ['If retention deleted them, increase retention.ms or retention.bytes.']
 }
 
 const jumpMs = 5 * 60_000
@@ -128,7 +140,8 @@ function findJumps({ id, about, evidence, clients, facts }: GroupCase): Finding[
       text,
       evidence: [
         `Its consumer got OFFSET_OUT_OF_RANGE and continued at offset ${from}. The log now starts at ${at.start}.`,
-        "Deleted records can't be recovered. If retention deleted them, increase retention.ms or retention.bytes.",
+        ...adviseOnDeletion({ facts, clients }, at.topic),
+        "Deleted records can't be recovered.",
       ],
       command: ['configs', '--describe', '--entity-type', 'topics', '--entity-name', at.topic],
     },

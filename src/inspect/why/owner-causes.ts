@@ -1,9 +1,9 @@
 /** Explains partitions that nobody reads, although the group has members. */
 import { pickFor, settingNames } from '../../client/libraries.ts'
-import type { Finding } from './cause.ts'
+import type { Candidate, Finding } from './cause.ts'
 import { findAppendTime } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
-import { findGroupFamily, type GroupCase } from './group-case.ts'
+import { findGroupFamily, type GroupCase, listSubscriptions } from './group-case.ts'
 import { noticeMs } from './progress.ts'
 import { type Account, describeStage } from './stages.ts'
 
@@ -49,6 +49,44 @@ export function findMixedSubscriptions(group: GroupCase): Finding[] {
   ]
 }
 
+const createdLate = {
+  text: "The topic was created after they joined, and they haven't noticed.",
+  check: 'Restart a member. Create topics before their consumers start.',
+}
+
+/** Whether a client of the group got this error for one of these topics. */
+function hasGot({ id, clients }: GroupCase, error: string, topics: readonly string[]): boolean {
+  const clientIds = clients?.listClientIds(id)
+  return (clients?.refusals ?? []).some(
+    (refusal) =>
+      refusal.error === error && topics.includes(refusal.topic) && clientIds!.has(refusal.clientId),
+  )
+}
+
+/** Why no member has a partition. */
+export function explainEmptyAssignment(group: GroupCase): Candidate[] {
+  const topics = listSubscriptions(group)
+  const exists = topics.length > 0 && topics.every((name) => group.facts.topicNames.includes(name))
+  const signs = {
+    exists,
+    wasMissing: hasGot(group, 'UNKNOWN_TOPIC_OR_PARTITION', topics),
+    isAllowed: exists && !hasGot(group, 'TOPIC_AUTHORIZATION_FAILED', topics),
+  }
+  return selectCandidates(signs, [
+    { ...createdLate, requires: ['exists', 'wasMissing'] },
+    {
+      refutedBy: ['exists'],
+      text: "The topic that they subscribe to doesn't exist, or their pattern matches none.",
+      check: 'Compare the subscription with the list of topics.',
+    },
+    {
+      refutedBy: ['isAllowed'],
+      text: "They aren't authorized to see the topic.",
+      check: 'Run "jackdaw acls --list".',
+    },
+  ])
+}
+
 export function findUnowned(group: GroupCase, unowned: readonly Account[]): Finding[] {
   const { evidence, facts, manualClients, detail } = group
   const finding = describeStage(group, unowned)
@@ -62,6 +100,10 @@ export function findUnowned(group: GroupCase, unowned: readonly Account[]): Find
       const owned = listOwned(topic)
       return committed === null && owned.length > 0 && owned.every((at) => at.partition < partition)
     }),
+    wasMissing: unowned.every(
+      ({ topic }) =>
+        listOwned(topic).length === 0 && hasGot(group, 'UNKNOWN_TOPIC_OR_PARTITION', [topic]),
+    ),
     isBrokerAssigned: group.group.type !== 'classic',
   }
   const refresh = pickFor(findGroupFamily(group), settingNames.metadataRefresh)
@@ -71,6 +113,7 @@ export function findUnowned(group: GroupCase, unowned: readonly Account[]): Find
       text: `${manualClients.join(', ')} assigns itself a fixed list of partitions, without these.`,
       check: 'Subscribe to the topic, or assign all of its partitions.',
     },
+    { ...createdLate, requires: ['wasMissing', 'hasMembers'], refutedBy: ['isBrokerAssigned'] },
     {
       requires: ['areLast', 'hasMembers'],
       refutedBy: ['isBrokerAssigned'],

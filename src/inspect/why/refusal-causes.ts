@@ -31,6 +31,7 @@ type Explained = {
   readonly isNote?: boolean
 }
 
+const fencedText = 'it was fenced by another producer with the same transactional.id'
 const recentMs = 5 * 60_000
 /** A client that is still trying does so within this time. */
 const ongoingMs = 60_000
@@ -84,7 +85,9 @@ export function findRefusals(facts: Facts, clients: Clients): RefusalFinding[] {
         ? describeThrottling(refusal, facts)
         : (describeUnknownTopic(refusal, facts) ?? describeRefusal(refusal, facts, clients))
     if (finding === null) continue
-    const key = `${finding.text}\n${refusal.group}\n${refusal.connection?.transactionalId}`
+    // Producers that fence each other are one cause.
+    const what = finding.text.includes(fencedText) ? fencedText : finding.text
+    const key = `${what}\n${refusal.group}\n${refusal.connection?.transactionalId}`
     if (!findings.has(key)) findings.set(key, { ...finding, refusal })
   }
   return [...findings.values()]
@@ -389,21 +392,20 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
 }
 
 /** The broker also bumps a producer's epoch when it aborts a transaction that has timed out. */
-function explainFencing({ connection, firstAt }: Refusal, clients: Clients): Explained {
+function explainFencing({ connection, firstAt, lastAt }: Refusal, clients: Clients): Explained {
   const command = ['transactions', 'list']
   // The broker fences the old producer first, and completes the new one's start only afterwards.
-  const rival = clients
-    .list('init-producer')
-    .find(
-      (start) =>
-        start.name === connection?.transactionalId &&
-        start.firstAt > (connection.activities[0]?.firstAt ?? firstAt) &&
-        start.connection !== connection &&
-        start.connection.openedAt <= firstAt,
-    )?.connection
+  const rival = clients.list('init-producer').find(
+    (start) =>
+      start.name === connection?.transactionalId &&
+      start.firstAt > (connection.activities[0]?.firstAt ?? firstAt) &&
+      start.connection !== connection &&
+      // `connection` is that of the last occurrence.
+      start.connection.openedAt <= lastAt,
+  )?.connection
   if (rival !== undefined) {
     return {
-      why: 'it was fenced by another producer with the same transactional.id',
+      why: fencedText,
       evidence: [`${describeClient(rival)} initialized ${rival.transactionalId} after it.`],
       command,
       isFinal: true,

@@ -808,3 +808,108 @@ test.each<[string, Partial<Facts>, boolean]>([
   const causes = findCauses(facts({ topics: [topic({ end: 0n })], groups: [], ...given }))
   expect(causes.some(({ text }) => text.includes('is rejecting'))).toBe(isOffered)
 })
+
+const instance = (id: number, clientId: string, seconds: number) =>
+  connection(clientId, {
+    ...{ id, transactionalId: 'pay', openedAt: now - seconds * 1000 },
+    activities: [
+      activity('init-producer', 'pay', [seconds, 0, 0]),
+      activity('produce', '', [seconds, id, id + 1]),
+    ],
+  })
+const staleEpoch = (clientId: string, connectionId: number, seconds: number) =>
+  refusal('INVALID_PRODUCER_EPOCH', {
+    api: 'EndTxn',
+    topic: '',
+    clientId,
+    connectionId,
+    ...ago(seconds),
+  })
+
+const writtenIn1970 = (partition: object): Partial<Facts> => ({
+  topics: [topic(partition, { retentionMs: 600_000 })],
+  groups: [group({ partition: { ...behind, start: 90n } })],
+  ...withTimeline([], [producing(1)]),
+})
+
+function withoutAssignment(): GroupFacts {
+  const { detail, ...rest } = group()
+  const members = detail.members.map((member) => ({ ...member, assigned: [] }))
+  return { ...rest, detail: { ...detail, members, partitions: [] } }
+}
+
+const removal = {
+  at: now - 9000,
+  kind: 'timed-out',
+  name: 'worker-1',
+  reason: 'it sent no heartbeat for 6000 ms',
+}
+
+test.each<[string, Partial<Facts>, RegExp, RegExp?]>([
+  [
+    'producers that restart and fence each other',
+    withTimeline(
+      [staleEpoch('a', 1, 7), staleEpoch('b', 2, 4)],
+      [instance(1, 'a', 12), instance(2, 'b', 9), instance(3, 'a', 6), instance(4, 'b', 3)],
+    ),
+    /fenced by another producer/,
+  ],
+  [
+    'a group that a client has yet to join',
+    {
+      ...{ asked: 'audit', similar: 'audio', groups: [] },
+      ...withTimeline(
+        [],
+        [connection('worker-1', { activities: [activity('find-group', 'audit', [9, 0, 0])] })],
+      ),
+    },
+    /^Group audit doesn't exist/,
+    /audio/,
+  ],
+  [
+    'members that joined before their topic was created',
+    {
+      groups: [withoutAssignment()],
+      ...withTimeline(
+        [
+          refusal('UNKNOWN_TOPIC_OR_PARTITION', {
+            api: 'Metadata',
+            clientId: 'worker-1',
+            ...ago(90),
+          }),
+        ],
+        [worker([])],
+      ),
+    },
+    /reasons:\n- The topic was created after/,
+    /doesn't exist|authorized/,
+  ],
+  [
+    'a last member that was removed',
+    { groups: [group({ members: [], partition: behind, more: { events: [removal] } })] },
+    /was removed 9s ago: it sent no heartbeat/,
+  ],
+  [
+    'timestamps in seconds',
+    writtenIn1970({ start: 90n, writtenAt: 10_000 }),
+    /is 1970-01-01/,
+    /increase/,
+  ],
+  [
+    'a log that is emptied early',
+    writtenIn1970({ start: 100n, writtenAt: null }),
+    /Old timestamps/,
+    /increase/,
+  ],
+  [
+    'records that were simply old',
+    writtenIn1970({ start: 90n }),
+    /increase retention/,
+    /timestamp/,
+  ],
+])('the reason for %s', (_, given, says, neverSays) => {
+  const causes = findCauses(facts(given)).map(describeFinding)
+  expect(causes[0]).toMatch(says)
+  expect(causes.filter((cause) => cause.includes('fenced')).length).toBeLessThan(2)
+  if (neverSays) expect(causes[0]).not.toMatch(neverSays)
+})
