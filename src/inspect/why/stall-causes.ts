@@ -337,6 +337,12 @@ function listCandidates({ nextOffset }: PartitionCase, family: Family, signs: Si
       check: pickFor(family, remedies.commit),
     },
     {
+      requires: ['hasNoOffsets'],
+      refutedBy: ['hasStoppedFetching', 'isSilent', 'isUnfetched'],
+      text: 'It stores its offsets elsewhere, such as in a database, or needs none.',
+      check: "If so, the group's lag means nothing.",
+    },
+    {
       ...commitsRarely,
       refutedBy: [
         'hasRhythm',

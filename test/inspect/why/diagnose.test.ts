@@ -649,7 +649,7 @@ test.each<[string, Partial<Facts>, string | undefined, RegExp, RegExp?]>([
       ),
     },
     'not-committed',
-    /MarkMessage/,
+    /MarkMessage.*stores its offsets elsewhere/s,
     /enable\.auto\.commit/,
   ],
   [
