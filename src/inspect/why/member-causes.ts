@@ -23,7 +23,7 @@ import { findGroupFamily, type GroupCase, listSubscriptions, sumWaiting } from '
 import { explainEmptyAssignment } from './owner-causes.ts'
 import { countPending } from './share-causes.ts'
 import { describeErrors } from './stages.ts'
-import { describeWaiting, explainStart, findFirstFetch, startsAtEnd } from './start-position.ts'
+import { describeSkips, describeWaiting, explainStart, startsAtEnd } from './start-position.ts'
 import { churnText, namesOf } from './why-lag.ts'
 
 /** A program that exits closes its connections within this time after it leaves. */
@@ -232,6 +232,7 @@ export function findRebalances(group: GroupCase): Finding[] {
       ...(removedBecause === null
         ? []
         : [`The broker removed a member: ${removalText(removedBecause)}.`]),
+      ...describeSkips(group),
       ...describeErrors(group),
     ]
     const text = `Group ${id}${churnText(churn).slice('It'.length)}`
@@ -307,12 +308,7 @@ export function findNoMember(group: GroupCase): Finding[] {
           ? []
           : [`${describeWaiting(group, awaited, ` in ${behind.join(', ')}`, lag)}.`]),
         ...explainStart(group, awaited),
-        ...skipped
-          .slice(0, 1)
-          .flatMap((at) => [
-            `It has no committed offset in ${namesOf(skipped)}, and its last consumer started at the end of ${namesOf([at])}, at offset ${findFirstFetch(group, at)!.offset}, as auto.offset.reset=latest does.`,
-            `Each consumer that starts that way skips what was written before it. Commit offsets, or start at the beginning. ${pickFor(findGroupFamily(group), remedies.startAtEarliest)}`,
-          ]),
+        ...describeSkips(group),
         ...(last === undefined
           ? []
           : [

@@ -2,8 +2,15 @@
  * Where a group starts in a partition without a committed offset. That is its consumers' choice, so
  * records count as waiting only if a fetch has shown it.
  */
+import { pickFor, remedies } from '../../client/libraries.ts'
 import { recordsText, waitText } from './cause.ts'
-import { findOffset, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
+import {
+  findGroupFamily,
+  findOffset,
+  type GroupCase,
+  type PartitionCase,
+  sumWaiting,
+} from './group-case.ts'
 import { namesOf } from './why-lag.ts'
 
 /** Where the latest consumer without a committed offset began. Null if that is unknown. */
@@ -62,5 +69,16 @@ export function explainStart(group: GroupCase, partitions: readonly PartitionCas
   if (open.length === 0) return []
   return [
     `The group has no committed offset in ${namesOf(open)}. A consumer that starts at the end (auto.offset.reset=latest) skips the records that are already there.`,
+  ]
+}
+
+/** For a group whose consumers come and go. Empty unless they start at the end. */
+export function describeSkips(group: GroupCase): string[] {
+  const skipped = group.evidence.filter((at) => startsAtEnd(group, at))
+  const [first] = skipped
+  if (first === undefined) return []
+  return [
+    `The group has no committed offset in ${namesOf(skipped)}, and its latest consumer started at the end of ${namesOf([first])}, at offset ${findFirstFetch(group, first)!.offset}, as auto.offset.reset=latest does.`,
+    `Each consumer that starts that way skips what was written before it. Commit offsets, or start at the beginning. ${pickFor(findGroupFamily(group), remedies.startAtEarliest)}`,
   ]
 }

@@ -913,3 +913,22 @@ test.each<[string, Partial<Facts>, RegExp, RegExp?]>([
   expect(causes.filter((cause) => cause.includes('fenced')).length).toBeLessThan(2)
   if (neverSays) expect(causes[0]).not.toMatch(neverSays)
 })
+
+test('members that come and go are said to skip records if they start at the end', () => {
+  const { detail, ...rest } = group({ partition: { committed: null } })
+  const churn = {
+    rebalances: 5,
+    overMs: 60_000,
+    pausedShare: 0.5,
+    left: ['worker-1'],
+    removedBecause: null,
+  }
+  const start = [activity('resume', 'billing', [5, -1, -1]), activity('fetch', '', [4, 100, 100])]
+  const [cause] = findCauses(
+    facts({
+      groups: [{ ...rest, detail: { ...detail, churn } }],
+      ...withTimeline([], [worker(start)]),
+    }),
+  )
+  expect(describeFinding(cause!)).toMatch(/rebalanced 5 times.*auto\.offset\.reset=latest/s)
+})
