@@ -27,19 +27,22 @@ const roundTrips = 3000
 interface Job {
   readonly title: string
   readonly isAvailable: boolean
-  /** The topic has `count` records before the job runs. */
-  readonly reads?: boolean
+  /** The job that fills the topic before this one reads it. */
+  readonly reads?: string
   run(broker: BenchBroker, topic: string): Promise<unknown>
 }
 
 const directory = mkdtempSync(join(tmpdir(), 'bench-throughput-'))
 const allLines = writeLines('all.txt', count)
 const someLines = writeLines('some.txt', smallBatchCount)
+const orders = writeLines('orders.jsonl', count, formatOrder)
 const authority = join(directory, 'authority.pem')
 
 const jobs: Record<string, Job> = {
   write: kcatWrites(`kcat writes ${count} records`, allLines, false),
   'write-tls': kcatWrites(`kcat writes ${count} records over TLS`, allLines, true),
+  'write-piped': pipeIntoKcat(`${count} JSON lines piped into kcat`, false),
+  'write-piped-tls': pipeIntoKcat(`${count} JSON lines piped into kcat over TLS`, true),
   'write-small': kcatWrites(
     `kcat writes ${smallBatchCount} records in batches of 10`,
     someLines,
@@ -48,6 +51,7 @@ const jobs: Record<string, Job> = {
   ),
   read: kcatReads(`kcat reads ${count} records`, false),
   'read-tls': kcatReads(`kcat reads ${count} records over TLS`, true),
+  'read-piped': kcatReads(`kcat reads ${count} piped JSON lines`, false, 'write-piped'),
   'round-trip': {
     title: `${roundTrips} round trips with e2e-latency`,
     isAvailable: true,
@@ -82,12 +86,14 @@ try {
   await stop()
   rmSync(directory, { recursive: true, force: true })
 }
-print([`records of 100 bytes; medians of ${rounds} rounds; a ratio above 1: ours is better`])
+print([
+  `records of 100 bytes, JSON lines of about 60; medians of ${rounds} rounds; a ratio above 1: ours is better`,
+])
 
 async function runJob(name: string, job: Job): Promise<void> {
   for (const broker of job.reads ? Object.values(brokers) : []) {
     await createTopic(broker, name)
-    await jobs.write!.run(broker, name)
+    await jobs[job.reads!]!.run(broker, name)
   }
   let runs = 0
   const costs = await warmSideBySide(rounds, async (kind) => {
@@ -114,13 +120,21 @@ function kcatWrites(title: string, file: string, hasTls: boolean, ...settings: s
   }
 }
 
+function pipeIntoKcat(title: string, hasTls: boolean): Job {
+  return {
+    title,
+    isAvailable: kcat !== null,
+    run: (broker, topic) => runKcat(broker, hasTls, ['-P', '-t', topic], ['acks=all'], orders),
+  }
+}
+
 /** With its default queue, kcat would spend most of the time in pauses. */
-function kcatReads(title: string, hasTls: boolean): Job {
+function kcatReads(title: string, hasTls: boolean, reads = 'write'): Job {
   const queue = ['queued.min.messages=10000000', 'queued.max.messages.kbytes=2000000']
   return {
     title,
     isAvailable: kcat !== null,
-    reads: true,
+    reads,
     async run(broker, topic) {
       const args = ['-C', '-t', topic, '-o', 'beginning', '-q', '-c', String(count)]
       const { lines } = await runKcat(broker, hasTls, args, queue)
@@ -129,11 +143,17 @@ function kcatReads(title: string, hasTls: boolean): Job {
   }
 }
 
-function runKcat(broker: BenchBroker, hasTls: boolean, args: string[], settings: string[]) {
+function runKcat(
+  broker: BenchBroker,
+  hasTls: boolean,
+  args: string[],
+  settings: string[],
+  pipedFile?: string,
+) {
   const security = hasTls ? ['security.protocol=ssl', `ssl.ca.location=${authority}`] : []
   const options = [...security, ...settings].flatMap((setting) => ['-X', setting])
   const address = hasTls ? broker.secure : broker.plain
-  return measure({ command: 'kcat', args: ['-b', address, ...args, ...options] })
+  return measure({ command: 'kcat', args: ['-b', address, ...args, ...options] }, pipedFile)
 }
 
 async function createTopic({ plain }: BenchBroker, name: string): Promise<void> {
@@ -150,9 +170,17 @@ async function deleteTopic({ plain }: BenchBroker, name: string): Promise<void> 
   })
 }
 
-function writeLines(name: string, lineCount: number): string {
+function writeLines(name: string, lineCount: number, format = formatText): string {
   const path = join(directory, name)
-  const line = (_: unknown, i: number) => `${`${i} `.padEnd(100, 'the quick brown jackdaw ')}\n`
+  const line = (_: unknown, i: number) => `${format(i)}\n`
   writeFileSync(path, Array.from({ length: lineCount }, line).join(''), { flush: true })
   return path
+}
+
+function formatText(i: number): string {
+  return `${i} `.padEnd(100, 'the quick brown jackdaw ')
+}
+
+function formatOrder(i: number): string {
+  return JSON.stringify({ id: i, customer: `customer-${i % 997}`, total: (i % 50_000) / 100 })
 }
