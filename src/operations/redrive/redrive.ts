@@ -28,6 +28,7 @@ import {
 import { requiring } from './permission.ts'
 import { findTargetName, Router, type Routing } from './router.ts'
 import { Summary } from './summary.ts'
+import { checkTargets } from './targets.ts'
 import { RedriveWriter, transactionTimeoutMs } from './writer.ts'
 
 export const defaultMaxAttempts = 3
@@ -219,7 +220,10 @@ class Redrive {
   async #send(letters: readonly Letter[]): Promise<number> {
     const routes = await this.#router.route(letters)
     const shipments = routes.filter((route) => typeof route === 'object' && 'record' in route)
-    if (shipments.length > 0) await this.#writer?.commit(shipments, this.#journal)
+    if (shipments.length > 0 && this.#writer !== null) {
+      await checkTargets(this.#cluster, [...new Set(shipments.map(({ target }) => target))])
+      await this.#writer.commit(shipments, this.#journal)
+    }
     for (const [index, letter] of letters.entries()) {
       this.#summary.add(letter, findTargetName(letter, this.#request), routes[index]!)
     }

@@ -1,6 +1,8 @@
 /** What a redrive has to know about the topics that it writes to. */
 
+import { UserError } from '../../base/user-error.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
+import { describeTopics } from '../../client/admin/describe-topics.ts'
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
 import { listGroups } from '../../client/admin/list-groups.ts'
 import { shareGroupOffsets } from '../../client/admin/share-groups.ts'
@@ -18,7 +20,11 @@ type TopicRules = {
   readonly batchBytesMax: number
 }
 
-export type Target = TopicRules & { readonly topic: string; readonly partitionCount: number }
+export type Target = TopicRules & {
+  readonly topic: string
+  readonly topicId: string
+  readonly partitionCount: number
+}
 
 export async function readTopicRules(cluster: Cluster, name: string): Promise<TopicRules> {
   const resource = { type: 'topic', name } as const
@@ -38,16 +44,35 @@ export async function readTopicRules(cluster: Cluster, name: string): Promise<To
 export async function findTarget(cluster: Cluster, topic: string): Promise<Target | string> {
   if (topicNameFault(topic) !== null) return "the target isn't a valid topic name"
   try {
-    const { isInternal, partitions } = await findExistingTopic(cluster, topic)
+    const { isInternal, partitions, topicId } = await findExistingTopic(cluster, topic)
     if (isInternal || isJournal(topic) || topic === schemaTopicName) {
       return `${topic} is an internal topic`
     }
-    return { topic, partitionCount: partitions.length, ...(await readTopicRules(cluster, topic)) }
+    return {
+      topic,
+      topicId,
+      partitionCount: partitions.length,
+      ...(await readTopicRules(cluster, topic)),
+    }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     if (error.error === 'UNKNOWN_TOPIC_OR_PARTITION') return `topic ${topic} does not exist`
     if (error.error !== 'TOPIC_AUTHORIZATION_FAILED') throw error
     return `you need DESCRIBE and DESCRIBE_CONFIGS on ${topic}, to check whether it's compacted`
+  }
+}
+
+/** A recreated topic may have other partitions and rules than its records were routed by. */
+export async function checkTargets(cluster: Cluster, targets: readonly Target[]): Promise<void> {
+  const described = await describeTopics(
+    cluster,
+    targets.map(({ topic }) => topic),
+  )
+  for (const { topic, topicId, partitionCount } of targets) {
+    const now = orThrow(described.get(topic)!)
+    if ((now.topicId ?? topicId) !== topicId || now.partitions.length < partitionCount) {
+      throw new UserError(`${topic} was recreated during the redrive`)
+    }
   }
 }
 

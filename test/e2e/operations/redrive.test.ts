@@ -134,6 +134,26 @@ test('a run stops if its dead-letter topic is recreated, and the next one sends 
   expect(await readValues('swap')).toEqual(['old', 'new'])
 })
 
+test('a run stops if its target is recreated, and the next one sends the rest', async () => {
+  const letter = (value: string, partition: number) => ({
+    ...record('k', value, springHeaders({ topic: 'moved' })),
+    partition,
+  })
+  await prepare('moved', [letter('first', 0), letter('second', 1)])
+  const { error } = await runEngine(cluster, {
+    ...{ ...request, topic: 'moved-dlt' },
+    async matches({ partition }) {
+      if (partition === 0) return true
+      await deleteTopics(cluster, ['moved'])
+      await createTopic(cluster, 'moved')
+      return true
+    },
+  })
+  expect(error).toBe('moved was recreated during the redrive')
+  await redrive('moved-dlt --execute')
+  expect(await readValues('moved')).toEqual(['second'])
+})
+
 test("a recreated compacted target keeps a newer value that has the original's offset", async () => {
   const old = record('k', 'old', springHeaders({ topic: 'reborn' }))
   await prepare('reborn', [{ ...old, timestamp: Date.now() - 6e4 }], {
