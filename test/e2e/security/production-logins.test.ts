@@ -367,12 +367,28 @@ describe.skipIf(!vendorJars.ok)(`logins to Apache Kafka${missing}`, () => {
     'a profile with %s logs in and stores no secret',
     async (flag, listener, text, value, user) => {
       await addProfile(listener, text, flag, value())
-      for (const command of [['topics', '--list'], ['produce', `by-${user}`], ['lag']]) {
+      // It prints the arguments of each child process, so that `observe` checks them too.
+      const spy = write(
+        'spy.cjs',
+        `const { prototype } = require('node:child_process').ChildProcess
+        const { spawn } = prototype
+        prototype.spawn = function (options) {
+          console.error('child process:', options.args.join(' '))
+          return spawn.call(this, options)
+        }`,
+      )
+      for (const words of [
+        ['topics', '--list'],
+        ['produce', `by-${user}`],
+        ['lag', '--debug'],
+      ]) {
+        const command = jackdaw(...words, '--cluster', 'prod')
         const { code, output, seen } = await observe(
-          jackdaw(...command, '--cluster', 'prod'),
+          { ...command, env: { ...command.env, NODE_OPTIONS: `--require ${spy}` } },
           'a\n',
         )
         expect([code, seen], output).toEqual([0, expect.arrayContaining([`principal ${user}`])])
+        expect(output).toContain('child process:')
       }
     },
   )
