@@ -16,16 +16,17 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import { buildIfStale } from '../scripts/dist.mjs'
-import { nativePackages } from '../scripts/lazy-packages.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const [kind, target, wantedPlatforms] = process.argv.slice(2)
 
 if (!existsSync(join(root, 'node_modules', 'esbuild'))) runNpm(root, 'ci')
 // This module needs the packages that were just installed.
-const { fetchNode, filesIn, platforms } = await import('../scripts/package/contents.mjs')
+const { fetchNativePackages, fetchNode, platforms } = await import(
+  '../scripts/package/contents.mjs'
+)
 
-for (const name of ['classes/jackdaw-bundles', 'classes/META-INF', 'platforms', 'native']) {
+for (const name of ['classes/jackdaw-bundles', 'classes/META-INF', 'platforms']) {
   rmSync(join(target, name), { recursive: true, force: true })
 }
 if (kind === 'program') bundleProgram()
@@ -41,35 +42,14 @@ function bundleProgram() {
     path,
     bytes: readFileSync(join(root, path)),
   }))
-  writeBundle(join(target, 'classes'), 'jackdaw', [...own, ...installNativePackages()])
+  const native = fetchNativePackages([
+    ...['linux-x64-gnu', 'linux-x64-musl', 'linux-arm64-gnu', 'linux-arm64-musl'],
+    ...['darwin-x64', 'darwin-arm64', 'win32-x64-msvc'],
+  ])
+  writeBundle(join(target, 'classes'), 'jackdaw', [...own, ...native])
   // The bundle's files are compressed, so people and license scanners get a plain copy.
   const notices = 'THIRD-PARTY-NOTICES.txt'
   cpSync(join(root, 'dist', notices), join(target, 'classes', 'META-INF', notices))
-}
-
-/** Without the "os" and "cpu" fields in the lock file, npm installs the code of all platforms. */
-function installNativePackages() {
-  const locked = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages
-  const isSupported = (name) =>
-    /-(linux-(x64|arm64)-(gnu|musl)|darwin-(x64|arm64)|win32-x64-msvc)$/.test(name)
-  const names = nativePackages.flatMap((name) => [
-    name,
-    ...Object.keys(locked[`node_modules/${name}`].optionalDependencies).filter(isSupported),
-  ])
-  const dependencies = {}
-  const packages = { '': { dependencies } }
-  for (const name of names) {
-    const { version, integrity } = locked[`node_modules/${name}`]
-    dependencies[name] = version
-    packages[`node_modules/${name}`] = { version, integrity }
-  }
-  const directory = join(target, 'native')
-  mkdirSync(directory, { recursive: true })
-  writeFileSync(join(directory, 'package.json'), JSON.stringify({ dependencies }))
-  const lock = { lockfileVersion: 3, packages }
-  writeFileSync(join(directory, 'package-lock.json'), JSON.stringify(lock))
-  runNpm(directory, 'ci', '--ignore-scripts')
-  return filesIn(directory).filter(({ path, bytes }) => bytes && /^node_modules\/[^.]/.test(path))
 }
 
 function listPlatforms() {

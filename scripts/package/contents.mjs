@@ -5,7 +5,6 @@
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import {
-  copyFileSync,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -14,6 +13,7 @@ import {
   readFileSync,
   readlinkSync,
   rmSync,
+  writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, sep } from 'node:path'
@@ -174,32 +174,46 @@ function readFromPackage({ node, integrity }, path) {
   return readFileSync(join(temporary, name, 'package', path))
 }
 
-/** The native packages in the versions of package-lock.json, with the code for this platform. */
 function nativeFiles(platform) {
-  const folder = join(temporary, `${platform}-modules`)
-  const [os, cpu] = platform.replace('win-', 'win32-').split('-')
-  mkdirSync(folder)
-  for (const name of ['package.json', 'package-lock.json']) {
-    copyFileSync(join(root, name), join(folder, name))
-  }
-  const chosen = [`--os=${os}`, `--cpu=${cpu}`, '--libc=glibc']
-  run('npm', ['ci', '--omit=dev', '--ignore-scripts', ...chosen], folder)
-  const modules = join(folder, 'node_modules')
-  return nativePackages.flatMap((name) => {
-    const { optionalDependencies } = JSON.parse(
-      readFileSync(join(modules, name, 'package.json'), 'utf8'),
-    )
-    const installed = Object.keys(optionalDependencies).filter((each) =>
-      existsSync(join(modules, each)),
-    )
-    if (installed.length !== 1) throw new Error(`${name} has no code for ${platform}`)
-    return [name, ...installed].flatMap((each) =>
-      filesIn(join(modules, each)).map(({ path, ...file }) => ({
-        path: `lib/node_modules/${each}/${path}`,
-        ...file,
-      })),
-    )
+  const suffix = platform.replace(/^linux.*/, '$&-gnu').replace(/^win-.*/, 'win32-x64-msvc')
+  return fetchNativePackages([suffix]).map((file) => ({ ...file, path: `lib/${file.path}` }))
+}
+
+/**
+ * The native packages in the versions of package-lock.json, with the code for the platforms that
+ * have these suffixes. That code is normally optional, so npm would ignore a failed download.
+ */
+export function fetchNativePackages(suffixes) {
+  const locked = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages
+  const names = nativePackages.flatMap((name) => {
+    const variants = Object.keys(locked[`node_modules/${name}`].optionalDependencies)
+    const findVariant = (suffix) => {
+      const found = variants.find((variant) => variant.endsWith(`-${suffix}`))
+      if (found === undefined) throw new Error(`${name} has no code for ${suffix}`)
+      return found
+    }
+    return [name, ...suffixes.map(findVariant)]
   })
+  // Without the "os" and "cpu" fields in the lock file, npm installs the code of any platform.
+  const dependencies = {}
+  const packages = { '': { dependencies } }
+  for (const name of names) {
+    const { version, integrity } = locked[`node_modules/${name}`]
+    dependencies[name] = version
+    packages[`node_modules/${name}`] = { version, integrity }
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'jackdaw-native-'))
+  try {
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ dependencies }))
+    writeFileSync(
+      join(folder, 'package-lock.json'),
+      JSON.stringify({ lockfileVersion: 3, packages }),
+    )
+    run('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], folder)
+    return filesIn(folder).filter(({ path, bytes }) => bytes && /^node_modules\/[^.]/.test(path))
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
 }
 
 /** All files and links below a folder. */
