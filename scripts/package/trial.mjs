@@ -125,7 +125,9 @@ export async function firstLine(cwd, file, args, env) {
  */
 export function environment() {
   const own = Object.entries(process.env).filter(([name]) => !/^(npm_|JACKDAW_)/i.test(name))
-  return { ...Object.fromEntries(own), TMPDIR: temporary, npm_config_logs_max: '0' }
+  // An audit would send the names of our packages to the registry.
+  const npm = { npm_config_audit: 'false', npm_config_logs_max: '0' }
+  return { ...Object.fromEntries(own), TMPDIR: temporary, ...npm }
 }
 
 /** Runs one check and prints its result; a check may return a remark. */
