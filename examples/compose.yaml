@@ -1,4 +1,4 @@
-# Runs Jackdaw for local development. To build the `jackdaw` image, see docs/guides/docker.md.
+# Runs Jackdaw for local development. For more about the image, see docs/guides/docker.md.
 #
 #   docker compose up --detach
 #

@@ -23,10 +23,6 @@ try {
   const changed = writeChanges(root, before, after)
   for (const [kind, name] of Object.entries(names)) console.log(`${kind.padEnd(12)}${name}`)
   console.log(`\nChanged ${changed.length} files. Review them, then commit them all.`)
-  for (const [path, text] of after) {
-    const stale = /^.*(n't|not)( yet)? (published|on (npm|PyPI|Maven Central)).*/m.exec(text)
-    if (stale !== null && path.endsWith('.md')) console.log(`${path} still says: ${stale[0]}`)
-  }
 } catch (error) {
   console.error(error.message)
   console.error('Usage: npm run set-owner -- --repository URL --npm NAME --pypi NAME --image NAME')

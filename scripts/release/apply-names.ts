@@ -86,8 +86,11 @@ function listRules(path: string, names: OwnedNames): Rule[] {
   if (path.startsWith('java/')) return maven
   if (path.startsWith('python/pyproject')) return pypi
   if (path.startsWith('package')) return []
-  const repository: Rule = [String.raw`\bgit\+|\bgit clone `, 'URL', `${names.repository}.git`]
-  return [...npm, ...pypi, ...maven, ...image, ...go, repository]
+  const repository: Rule[] = [
+    [String.raw`\bgit\+|\bgit clone `, 'URL', `${names.repository}.git`],
+    [String.raw`\b`, 'URL(?=/releases)', names.repository],
+  ]
+  return [...npm, ...pypi, ...maven, ...image, ...go, ...repository]
 }
 
 /** Uses a single pass, because the new names usually contain the old ones. */

@@ -75,9 +75,17 @@ describe.skipIf(project.names.repository !== null)('before the owner is set', ()
       String.raw`\b(npx|bunx|uvx|dlx)( +-\S+)* +${bare}`,
       String.raw`(image:|FROM|docker pull|import|from|require\() ?['"]?${bare}(?![.])`,
       String.raw`${bare}(:\w|@|</groupId>| v\d| =>)`,
-      String.raw`jackdaw-kafka|jackdaw_kafka-|jackdaw-[\d.]+\.tgz|git\+URL|(until|once) published`,
+      String.raw`jackdaw-kafka|jackdaw_kafka-|jackdaw-[\d.]+\.tgz|git\+URL|URL/releases|(until|once) published`,
     ]
     expect(findLines(renamed, new RegExp(leftovers.join('|')))).toEqual([])
+  })
+
+  test("after the owner's command, no page says that Jackdaw is unpublished", () => {
+    const pages = [...applyNames(files, names, project.version)].filter(([path]) =>
+      path.endsWith('.md'),
+    )
+    const stale = /(n't|not)( yet)? (published|on (npm|PyPI|Maven Central))|`URL` with/
+    expect(findLines(new Map(pages), stale)).toEqual([])
   })
 
   test.each([
@@ -86,6 +94,7 @@ describe.skipIf(project.names.repository !== null)('before the owner is set', ()
     ['`npm install --global .` adds `jackdaw`', '`npm install --global .` adds `jackdaw`'],
     ['uvx jackdaw-kafka; import jackdaw_kafka', 'uvx bird-py; import jackdaw_kafka'],
     ['"jackdaw:jackdaw:0.1.0"', '"com.example.owner:jackdaw:0.1.0"'],
+    ['curl -LO URL/releases/latest', 'curl -LO https://example.com/owner/bird/releases/latest'],
     ['go get jackdaw', 'go get example.com/owner/bird/go'],
     ['image: jackdaw:latest', 'image: registry.example.com/owner/bird:latest'],
     [
