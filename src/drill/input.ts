@@ -1,5 +1,6 @@
 /** The records that a drill feeds to the service. */
 import { isUtf8 } from 'node:buffer'
+import { partitionForKey } from '../base/murmur2.ts'
 import { decodeText } from '../base/text.ts'
 import { UserError } from '../base/user-error.ts'
 import { readBinaryFile } from '../host/files.ts'
@@ -24,7 +25,7 @@ export interface InputRecord extends Content {
   readonly origin: string
 }
 
-/** Each drill needs records before, during and after its fault. */
+/** Each drill needs records before, during and after its fault. Fewer are expanded. */
 export const recordsMin = 10
 const recordsMax = 20_000
 
@@ -43,9 +44,9 @@ export function readInput(reads: readonly string[]): InputRecord[] {
     const records = readFile(topic, file)
     return records.map((record, index) => ({ record, position: index / records.length }))
   })
-  if (spread.length < recordsMin || spread.length > recordsMax) {
+  if (spread.length > recordsMax) {
     throw new UserError(
-      `a drill needs ${recordsMin} to ${recordsMax} input records, not ${spread.length}; about 200 work well`,
+      `a drill takes at most ${recordsMax} input records, not ${spread.length}; about 200 work well`,
     )
   }
   return spread.sort((a, b) => a.position - b.position).map(({ record }) => record)
@@ -148,6 +149,12 @@ function withoutSchemaNames(json: string): string {
 /** Latin-1 keeps different bytes different. */
 export function toText(bytes: Uint8Array | null): string | null {
   return bytes && Buffer.from(bytes).toString(isUtf8(bytes) ? 'utf8' : 'latin1')
+}
+
+/** `index` spreads the records that have neither a key nor a partition. */
+export function choosePartition({ bytes }: InputRecord, index: number, count: number): number {
+  if (bytes.key !== null) return partitionForKey(bytes.key, count)
+  return (bytes.partition ?? index) % count
 }
 
 /** Encodes a record if its topic has a schema. A text says why the record doesn't fit. */

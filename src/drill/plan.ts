@@ -5,7 +5,8 @@ import { UserError } from '../base/user-error.ts'
 import type { ClusterHost } from '../cluster/brokers.ts'
 import { fileExists } from '../host/files.ts'
 import { type DrillId, drillIds } from './drill-ids.ts'
-import { type InputRecord, readInput } from './input.ts'
+import { type Pattern, parsePathOption } from './field-path.ts'
+import { type InputRecord, readInput, recordsMin } from './input.ts'
 import type { DrillReport } from './report.ts'
 
 export interface DrillOptions {
@@ -21,6 +22,11 @@ export interface DrillOptions {
   readonly apply?: string
   readonly junit?: string
   readonly html?: string
+  readonly vary?: readonly string[]
+  readonly template?: readonly string[]
+  readonly save?: string
+  readonly compare?: string
+  readonly ignore?: readonly string[]
 }
 
 /** The options that apply to every run of the service. */
@@ -42,6 +48,8 @@ export interface Plan extends RunSettings {
   readonly ids: readonly DrillId[]
   readonly seed: number
   readonly topicFile: string | null
+  /** The fields to vary in the examples. Empty to choose them, and null not to expand. */
+  readonly vary: readonly Pattern[] | null
   saveReports(report: DrillReport): Promise<void>
 }
 
@@ -58,6 +66,7 @@ export function planDrills(
     junit,
     html,
   } = options
+  ensureCompatible(options)
   const input = readInput(options.reads)
   const reads = [...new Set(input.map(({ topic }) => topic))]
   const writes = [...new Set(options.writes?.flatMap((names) => names.split(',')))]
@@ -80,7 +89,7 @@ export function planDrills(
   }
   const { seed = `${Math.floor(random.number() * 10_000)}` } = options
   if (!/^\d{1,15}$/.test(seed)) throw new UserError(`--seed must be a whole number, not "${seed}"`)
-  for (const file of [junit, html]) {
+  for (const file of [junit, html, options.save]) {
     if (file !== undefined && !fileExists(dirname(resolve(file)))) {
       throw new UserError(`can't write ${file}: its directory doesn't exist`)
     }
@@ -91,6 +100,7 @@ export function planDrills(
     ids: chooseDrills(options.only),
     seed: Number(seed),
     topicFile: options.apply ?? null,
+    vary: planExpansion(options, input.length),
     async saveReports(report) {
       if (junit !== undefined) {
         disk.writeFile(junit, Buffer.from((await import('./reports/junit.ts')).formatJUnit(report)))
@@ -100,6 +110,32 @@ export function planDrills(
       }
     },
   }
+}
+
+export const isSnapshot = ({ save, compare }: DrillOptions): boolean =>
+  save !== undefined || compare !== undefined
+
+function ensureCompatible(options: DrillOptions): void {
+  const { save, compare, ignore, only, seed, exactlyOnce, vary } = options
+  if (!isSnapshot(options)) {
+    if (ignore?.length) throw new UserError('--ignore requires --save or --compare')
+    return
+  }
+  if (save !== undefined && compare !== undefined)
+    throw new UserError("--save and --compare can't be used together")
+  const given = { only: only?.length, seed, 'exactly-once': exactlyOnce, vary: vary?.length }
+  const [name] = Object.entries(given).find(([, value]) => value) ?? []
+  if (name === undefined) return
+  throw new UserError(
+    `--${name} doesn't apply to --${save === undefined ? 'compare' : 'save'}, which runs the service on the input as it is, without faults`,
+  )
+}
+
+function planExpansion(options: DrillOptions, count: number): Pattern[] | null {
+  const vary = (options.vary ?? []).map((path) => parsePathOption('--vary', path))
+  if (count < recordsMin) return isSnapshot(options) ? null : vary
+  if (vary.length === 0) return null
+  throw new UserError(`--vary applies to fewer than ${recordsMin} example records, not ${count}`)
 }
 
 function parseDuration(option: string, text: string): number {

@@ -3,9 +3,12 @@ import { createEncoder, encodeInput } from './input.ts'
 import type { Plan, RunSettings } from './plan.ts'
 
 export async function prepareInput(
-  { input, topicFile }: Plan,
+  { input, topicFile, vary }: Plan,
   registryUrl: string | null,
 ): Promise<Pick<RunSettings, 'input' | 'inputNotes'>> {
   const encode = await createEncoder(topicFile, registryUrl)
-  return { input: encodeInput(input, encode), inputNotes: [] }
+  if (vary === null) return { input: encodeInput(input, encode), inputNotes: [] }
+  const { expandExamples } = await import('./examples/expand.ts')
+  const expanded = expandExamples(input, vary, encode)
+  return { input: encodeInput(expanded.input, encode), inputNotes: expanded.notes }
 }

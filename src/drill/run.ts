@@ -2,14 +2,13 @@
 
 import { durationText } from '../base/duration.ts'
 import { plural } from '../base/format.ts'
-import { partitionForKey } from '../base/murmur2.ts'
 import { UserError } from '../base/user-error.ts'
 import { RecordWriter } from '../client/write-records.ts'
 import { type Clock, pause } from '../host/clock.ts'
 import { canSignalServices, type ServiceCommand } from '../host/service-process.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import type { Disruption, History } from './advice/trail.ts'
-import type { InputRecord } from './input.ts'
+import { choosePartition, type InputRecord } from './input.ts'
 import {
   checkTopic,
   type Placed,
@@ -278,10 +277,9 @@ export class Run {
   }
 
   choosePartition(index: number): number {
-    const { topic, bytes } = this.setup.input[index]!
-    const count = this.#inputPartitions.filter((at) => at.topic === topic).length
-    if (bytes.key !== null) return partitionForKey(bytes.key, count)
-    return (bytes.partition ?? index) % count
+    const record = this.setup.input[index]!
+    const { length } = this.#inputPartitions.filter((at) => at.topic === record.topic)
+    return choosePartition(record, index, length)
   }
 
   async #send(

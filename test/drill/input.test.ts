@@ -65,7 +65,6 @@ describe('readInput', () => {
 
   test.each<[string, string | Buffer, RegExp]>([
     ['nothing', '\n', /orders has no records$/],
-    ['too few records', records.slice(1).join('\n'), /needs 10 to 20000 input records, not 9;/],
     [
       'too many records',
       'x\n'.repeat(20_005),

@@ -13,7 +13,7 @@ export const drillCommand: Command = {
   summary: 'Find out whether your service loses records',
   details: [
     "Runs your service against a temporary cluster, first without faults and then with each fault, and compares its output. The service's other side effects, such as database writes and HTTP calls, are real.",
-    "The exit code is 1 if records were lost, reordered or stuck, 2 if there is no repeatable baseline, and 125 if the cluster can't start.",
+    "The exit code is 1 if records were lost, reordered or stuck, 2 if there is no repeatable baseline, and 125 if the cluster can't start. With --compare, it is 1 if the output has changed.",
   ],
   usage: '--reads <topic=file> [options] -- <command> [arguments...]',
   errorExitCode: () => 2,
@@ -28,6 +28,11 @@ export const drillCommand: Command = {
       description: 'Input topic, and a file with its records',
       repeatable: true,
       required: true,
+    },
+    {
+      flags: '--vary <path>',
+      description: "With fewer than 10 records, a field to make unique, such as '$.order.id'",
+      repeatable: true,
     },
     { flags: '--writes <topic>', description: 'Output topic to check', repeatable: true },
     {
@@ -65,7 +70,28 @@ export const drillCommand: Command = {
       description: 'Create the topics and schemas in this file first',
       completes: 'file',
     },
+    {
+      flags: '--save <file>',
+      description: "Run no drills, and save the service's output as a snapshot",
+      completes: 'file',
+    },
+    {
+      flags: '--compare <file>',
+      description: 'Run no drills, and show how the output differs from this snapshot',
+      completes: 'file',
+    },
+    {
+      flags: '--ignore <path>',
+      description: "Leave a field out of the snapshot or comparison, such as '$.version'",
+      repeatable: true,
+    },
     envOption,
+    {
+      flags: '--template <file[=target]>',
+      description: "Fill in {address} and {instance} in the service's configuration file",
+      repeatable: true,
+      completes: 'file',
+    },
     overrideOption,
     { flags: '--junit <file>', description: 'Write a JUnit XML report', completes: 'file' },
     {
@@ -85,6 +111,11 @@ export const drillCommand: Command = {
       does: 'Test a service that writes to a database',
       command:
         'jackdaw drill --reads orders=orders.jsonl --check ./rows.sh --reset ./truncate.sh -- ./gradlew bootRun',
+    },
+    {
+      does: 'Show what a new version changes, after --save with the old one',
+      command:
+        'jackdaw drill --reads orders=orders.jsonl --writes invoices --compare invoices.snap -- python billing.py',
     },
   ],
   run: async (context, values) =>

@@ -1,7 +1,8 @@
 import { UserError } from '../../../base/user-error.ts'
 import type { AttachedCluster } from '../../../cluster/attached.ts'
-import { type DrillOptions, planDrills } from '../../../drill/plan.ts'
+import { type DrillOptions, isSnapshot, type Plan, planDrills } from '../../../drill/plan.ts'
 import { runDrills } from '../../../drill/run-drills.ts'
+import { readTemplates, TemplateWriter } from '../../../drill/templates.ts'
 import { brokerCount, brokerOverrides } from '../../../drill/temporary-cluster.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { startAttachedCluster } from '../../local/attached-cluster.ts'
@@ -10,6 +11,7 @@ import { jsonLine } from '../../output/json.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf } from '../../run/machine.ts'
 import { createPrinter } from './printer.ts'
+import type { Execution } from './snapshot.ts'
 
 interface Options extends DrillOptions {
   readonly env?: readonly string[]
@@ -17,7 +19,7 @@ interface Options extends DrillOptions {
   readonly json?: boolean
 }
 
-const exitCodes = { failed: 1, noBaseline: 2, noCluster: 125 }
+const exitCodes = { ok: 0, failed: 1, noBaseline: 2, noCluster: 125 }
 
 /** Exit code 1 always means a finding, so every error gets another one. */
 export async function drill(
@@ -31,10 +33,15 @@ export async function drill(
   const { signal } = interruption
   machine.onSignal((name) => interruption.abort(exitCodeOf[name]))
   let cluster: AttachedCluster | undefined
+  let writer: TemplateWriter | undefined
   let isStarting = false
   try {
     const more = (options.env ?? []).map(parseVariable)
     const plan = planDrills(command[0]!, options, host)
+    const templates = readTemplates(options.template ?? [], command)
+    const execute = isSnapshot(options)
+      ? (await import('./snapshot.ts')).prepareSnapshot(context, plan, options)
+      : prepareDrills(context, plan, options)
     const overrides = [...brokerOverrides, ...(options.override ?? [])]
     isStarting = true
     const started = await startAttachedCluster(context, {
@@ -45,16 +52,12 @@ export async function drill(
     isStarting = false
     cluster = started.cluster
     const env = { ...machine.env, ...(await listClusterVariables(host, started, more)) }
-    const report = await runDrills(
-      plan,
-      { cluster, clock: host.clock, signal, command, env },
-      printer,
-    )
-    printer.finish(report)
-    if (options.json) machine.stdout.write(jsonLine(report))
-    await plan.saveReports(report)
-    if (report.baseline.failed) return exitCodes.noBaseline
-    return report.drills.some(({ failed }) => failed) ? exitCodes.failed : 0
+    const { bootstrapServers, registryUrl, home } = cluster
+    const place = { bootstrapServers, registryUrl, directory: home.root }
+    writer = new TemplateWriter(templates, place, host.disk)
+    const prepareCommand = (instance: number) => writer!.prepare(command, instance)
+    const surroundings = { cluster, clock: host.clock, signal, command, env, prepareCommand }
+    return exitCodes[await execute(surroundings, printer)]
   } catch (error) {
     printer.stop()
     if (signal.aborted) return signal.reason
@@ -65,5 +68,17 @@ export async function drill(
       : exitCodes.noBaseline
   } finally {
     await cluster?.end()
+    writer?.removeTargets()
+  }
+}
+
+function prepareDrills({ machine }: Context, plan: Plan, options: Options): Execution {
+  return async (surroundings, printer) => {
+    const report = await runDrills(plan, surroundings, printer)
+    printer.finish(report)
+    if (options.json) machine.stdout.write(jsonLine(report))
+    await plan.saveReports(report)
+    if (report.baseline.failed) return 'noBaseline'
+    return report.drills.some(({ failed }) => failed) ? 'failed' : 'ok'
   }
 }

@@ -1,0 +1,162 @@
+/** Expands a few example records into an input with unique IDs and repeated keys. */
+import { plural } from '../../base/format.ts'
+import { UserError } from '../../base/user-error.ts'
+import { formatPath, isWithin, type Pattern } from '../field-path.ts'
+import { type Encoder, type InputRecord, recordsMin } from '../input.ts'
+import { isSmallNumber } from '../judge/fields.ts'
+import { Example, type Field } from './example.ts'
+import { Variants } from './variants.ts'
+
+const recordCount = 200
+const keyCount = 20
+/** Each candidate costs a trial of the whole input against the schema. */
+const candidatesMax = 32
+
+const idName = /(^|[\W_])(id|uuid|guid|key|ref|reference|no|number)$/i
+const camelIdName = /[a-z](Id|ID|Uuid|UUID|Guid|Key|Ref|Reference|No|Number)$/
+const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
+
+/** The fields that are new in every copy, and those that go with the key and repeat. */
+interface Choice {
+  readonly unique: ReadonlySet<Field>
+  readonly repeated: ReadonlySet<Field>
+}
+
+/** The records aren't encoded yet, but `encode` accepts all of them. */
+export function expandExamples(
+  records: readonly InputRecord[],
+  wanted: readonly Pattern[],
+  encode: Encoder,
+): { input: InputRecord[]; notes: string[] } {
+  const examples = records.map((record) => new Example(record))
+  const fields = examples.flatMap((example) => example.fields)
+  const findFault = (unique: readonly Field[], repeated: readonly Field[] = []) => {
+    const choice = { unique: new Set(unique), repeated: new Set(repeated) }
+    for (const record of makeCopies(examples, choice)) {
+      const encoded = encode(record)
+      if (typeof encoded === 'string') return encoded
+    }
+    return null
+  }
+  const faultOfExamples = findFault([])
+  if (faultOfExamples !== null) throw new UserError(faultOfExamples)
+
+  const keys = examples.flatMap((example) =>
+    chooseKeyFields(example, (field) => findFault([], listCopies([field], fields)) === null),
+  )
+  const withKeys = listCopies(keys, fields)
+  const fits = (field: Field) => findFault(listCopies([field], fields)) === null
+  const ids =
+    wanted.length > 0
+      ? wanted.flatMap((pattern) => selectWanted(pattern, fields))
+      : examples.flatMap((example) => chooseIds(example, withKeys, fits))
+  const unique = listCopies(ids, fields)
+  if (unique.length === 0) {
+    throw new UserError(
+      `the example has no string or number that can be varied; write at least ${recordsMin} records`,
+    )
+  }
+  const repeated = withKeys.filter((field) => !unique.includes(field))
+  const fault = findFault(unique, repeated)
+  if (fault !== null) {
+    throw new UserError(
+      `the schema rejects other values of ${listPaths(unique)} (${fault}); choose the fields with --vary, or write at least ${recordsMin} records`,
+    )
+  }
+  const input = makeCopies(examples, { unique: new Set(unique), repeated: new Set(repeated) })
+  return { input, notes: describe(examples, input, unique, repeated) }
+}
+
+/** The examples stay in their order within each copy, so a sequence of events stays valid. */
+function makeCopies(examples: readonly Example[], { unique, repeated }: Choice): InputRecord[] {
+  const variants = new Variants(examples.flatMap(({ fields }) => fields.map(({ text }) => text)))
+  const keyCopies = Math.ceil(keyCount / examples.length)
+  return Array.from({ length: Math.ceil(recordCount / examples.length) }, (_, copy) => {
+    const edit = (field: Field) =>
+      variants.get(
+        field.text,
+        unique.has(field) ? copy : repeated.has(field) ? copy % keyCopies : 0,
+      )
+    return examples.map((example) => example.copy(edit, copy % keyCopies))
+  }).flat()
+}
+
+/** An array holds the parts of a record, such as products, rather than its own ID. */
+function looksLikeId({ steps, text }: Field): boolean {
+  if (steps[0] === 'key' && steps.length === 1) return true
+  if (steps.some((step) => typeof step === 'number')) return false
+  const name = `${steps.at(-1)}`
+  const isNamed = idName.test(name) || camelIdName.test(name)
+  // A header such as `contentTypeId` names a class.
+  return uuid.test(text) || (isNamed && (steps[0] !== 'headers' || /\d/.test(text)))
+}
+
+/** The fields, and those that repeat them. A quantity may equal a small ID by coincidence. */
+function listCopies(chosen: readonly Field[], all: readonly Field[]): Field[] {
+  const isCopy = (field: Field, original: Field) =>
+    field.text === original.text &&
+    (!isSmallNumber(field.text) || (looksLikeId(field) && looksLikeId(original)))
+  return all.filter((field) => chosen.some((one) => one === field || isCopy(field, one)))
+}
+
+function chooseKeyFields({ fields }: Example, fits: (field: Field) => boolean): Field[] {
+  const own = fields.filter(({ steps }) => steps[0] === 'key').slice(0, candidatesMax)
+  const field = own.filter(looksLikeId).find(fits) ?? own.find(fits)
+  return field === undefined ? [] : [field]
+}
+
+function chooseIds(
+  { fields, record }: Example,
+  withKeys: readonly Field[],
+  fits: (field: Field) => boolean,
+): Field[] {
+  const own = fields.filter(({ steps }) => steps[0] !== 'key')
+  const select = (candidates: readonly Field[]) => candidates.slice(0, candidatesMax).filter(fits)
+  const ids = select(own.filter((field) => looksLikeId(field) && !withKeys.includes(field)))
+  // The output may not repeat the headers, so the value needs an ID too.
+  if (ids.some(({ steps }) => steps[0] === 'value')) return ids
+  const values = own.filter(({ steps }) => steps[0] === 'value')
+  const others = values.filter((field) => !withKeys.includes(field))
+  const fallbacks = [
+    others.filter(({ steps }) => `${steps.at(-1)}s` === record.topic),
+    values.filter(looksLikeId),
+    others.filter(({ text }) => /\d/.test(text) && !/^-?[\d.]+$/.test(text)),
+    others.filter(({ text }) => /^\d+$/.test(text)),
+    others,
+    values,
+  ]
+  const fallback = fallbacks.flat().slice(0, candidatesMax).find(fits)
+  return fallback === undefined ? ids : [...ids, fallback]
+}
+
+function selectWanted(pattern: Pattern, fields: readonly Field[]): Field[] {
+  const selected = fields.filter(({ steps }) => isWithin(steps, pattern))
+  if (selected.length > 0) return selected
+  const choices = fields.length > 0 ? `; choose from ${listPaths(fields)}` : ''
+  throw new UserError(
+    `--vary ${formatPath(pattern)} matches no string or number in the example, other than a date${choices}`,
+  )
+}
+
+function listPaths(fields: readonly Field[]): string {
+  const paths = [...new Set(fields.map(({ path }) => path))]
+  const more = paths.length > 12 ? [`${paths.length - 12} more`] : []
+  return new Intl.ListFormat('en-GB').format([...paths.slice(0, 12), ...more])
+}
+
+function describe(
+  examples: readonly Example[],
+  input: readonly InputRecord[],
+  unique: readonly Field[],
+  repeated: readonly Field[],
+): string[] {
+  const { size } = new Set(input.flatMap(({ key }) => key ?? []))
+  const isKey = ({ steps }: Field) => steps[0] === 'key'
+  const followers = repeated.filter((field) => !isKey(field))
+  const also = followers.length > 0 ? ` (also in ${listPaths(followers)})` : ''
+  const keys =
+    size === 0 || unique.some(isKey) ? '' : `, and ${plural(size, 'repeating key')}${also}`
+  return [
+    `Expanded ${plural(examples.length, 'example')} into ${input.length} records with new values in ${listPaths(unique)}${keys}. To choose other fields, use --vary.`,
+  ]
+}

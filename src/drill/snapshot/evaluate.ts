@@ -1,0 +1,218 @@
+/** Turns two runs into a snapshot, or compares them with one. It's pure. */
+import { plural } from '../../base/format.ts'
+import { groupBy } from '../../base/group-by.ts'
+import { formatPath, isWithin, type Pattern } from '../field-path.ts'
+import { splitFields } from '../judge/fields.ts'
+import { type Placed, recordName } from '../judge/recording.ts'
+import {
+  formatJson,
+  makeObject,
+  type Node,
+  parseBytes,
+  parseParts,
+  sortMembers,
+  walk,
+} from '../record-tree.ts'
+import { type Difference, groupDifferences, listDifferences } from './changes.ts'
+import type { SavedTopic } from './file.ts'
+import { applyMasks, type Mask, placeholder } from './mask.ts'
+import { learnNoise } from './noise.ts'
+import type { Output } from './pair.ts'
+import type { Change, TopicReport } from './report.ts'
+import { type Input, Tracer, toContent } from './sources.ts'
+
+/** Its message says how the two runs differ. */
+export class NotRepeatable extends Error {}
+
+/** Each run's records by topic, in offset order within a partition. */
+export type Runs = readonly [
+  ReadonlyMap<string, readonly Node[]>,
+  ReadonlyMap<string, readonly Node[]>,
+]
+
+export function parseOutput({ key, value, exact }: Placed): Node {
+  const toBytes = (text: string | null) => (text === null ? null : Buffer.from(text))
+  const { children } = parseParts(
+    exact ?? { key: toBytes(key), value: toBytes(value), headers: [] },
+  )
+  const names = { schema: exact?.schema, keySchema: exact?.hasKeySchema ? 'registered' : null }
+  const schemas = Object.entries(names).flatMap(([part, name]) =>
+    name ? [[part, parseBytes(Buffer.from(name), part)] as const] : [],
+  )
+  return sortMembers(makeObject([...children!, ...schemas]))
+}
+
+export class Evaluator {
+  readonly #inputs: ReadonlyMap<string, Input>
+  readonly #runs: Runs
+  readonly #ignored: readonly Pattern[]
+  readonly #tracer: Tracer
+  readonly #usedPaths = new Set<string>()
+
+  constructor(inputs: readonly Input[], runs: Runs, ignored: readonly Pattern[]) {
+    this.#inputs = new Map(inputs.map((input) => [recordName(input), input]))
+    this.#runs = runs
+    this.#ignored = ignored
+    this.#tracer = new Tracer(inputs)
+  }
+
+  /** Whether a topic that was saved or compared has a field at this ignored path. */
+  hasUsed(pattern: Pattern): boolean {
+    return this.#usedPaths.has(formatPath(pattern))
+  }
+
+  save(topic: string): { saved: SavedTopic; report: TopicReport } {
+    const { noise, sources } = this.#study(topic, [])
+    const [first] = this.#select(topic)
+    const trees = this.#hide(applyMasks(first, noise))
+    if (noise.some(({ pattern }) => pattern[0] === 'value') && !trees.some(hasStableValue)) {
+      throw new NotRepeatable(
+        `no part of the values in ${topic} is the same in both runs. If they have a schema, declare it with --apply. To compare only keys and headers, add --ignore '$'`,
+      )
+    }
+    const records = trees.map((tree, i) => ({ tree, input: sources[0]![i]! }))
+    const report = this.#describe(topic, { noise, records }, first, [])
+    return { saved: { noise, records }, report }
+  }
+
+  compare(topic: string, saved: SavedTopic): TopicReport {
+    const { noise, sources } = this.#study(topic, saved.noise)
+    const runs = this.#select(topic).map((records, run) =>
+      this.#hide(applyMasks(records, saved.noise)).map((tree, i) => ({
+        tree,
+        input: sources[run]![i]!,
+      })),
+    )
+    const savedTrees = saved.records.map(({ tree }) => tree)
+    const before = this.#hide(savedTrees).map((tree, i) => ({ ...saved.records[i]!, tree }))
+    const differences = listDifferences(before, runs, noise)
+    const destinations = differences.some(({ kind }) => kind === 'missing')
+      ? this.#findDestinations(topic, runs[0]!)
+      : new Map<string | null, string>()
+    const moved = differences.map((difference) =>
+      difference.kind === 'missing'
+        ? { ...difference, movedTo: destinations.get(difference.record.input) ?? null }
+        : difference,
+    )
+    return this.#describe(topic, saved, [...savedTrees, ...this.#select(topic)[0]], moved)
+  }
+
+  #select(topic: string): [readonly Node[], readonly Node[]] {
+    return [this.#runs[0].get(topic) ?? [], this.#runs[1].get(topic) ?? []]
+  }
+
+  #hide(records: readonly Node[]): readonly Node[] {
+    return applyMasks(
+      records,
+      this.#ignored.map((pattern) => ({ pattern, type: 'any' })),
+    )
+  }
+
+  /** Learns the noise beyond what is `known`, and traces both runs. Throws `NotRepeatable`. */
+  #study(topic: string, known: readonly Mask[]): { noise: Mask[]; sources: (string | null)[][] } {
+    const runs = this.#select(topic).map((records) => applyMasks(records, known))
+    const [one, other] = runs.map((records) => this.#hide(records))
+    if (one!.length !== other!.length) {
+      throw new NotRepeatable(
+        `${topic} had ${plural(one!.length, 'record')} in one run and ${other!.length} in the other`,
+      )
+    }
+    const noise = learnNoise([one!, other!], [...this.#inputs.values()])
+    const stable = runs.map((records) => applyMasks(records, noise ?? []))
+    const hasId = (records: readonly Node[]) => this.#tracer.traceIds(records).idPath !== null
+    // Otherwise, a service that samples its input would seem to have a random ID.
+    if (noise === null || (noise.length > 0 && !hasId(stable[0]!) && hasId(runs[0]!)))
+      throw new NotRepeatable(`${topic} had other records in each run`)
+    const trace = (isOrdered: boolean) =>
+      stable.map((records) =>
+        this.#tracer.trace(records, { isOrdered }).map((input) => input && recordName(input)),
+      )
+    const sources = trace(true)
+    const [first, second] = stable.map((records, run) =>
+      this.#hide(records)
+        .map((tree, i) => `${sources[run]![i]} ${formatJson(tree)}`)
+        .sort()
+        .join('\n'),
+    )
+    return { noise, sources: first === second ? sources : trace(false) }
+  }
+
+  /** By input. A topic that also gets the inputs that still have output is a log, not a detour. */
+  #findDestinations(topic: string, output: readonly Output[]): Map<string | null, string> {
+    const served = new Set(output.map(({ input }) => input))
+    const destinations = new Map<string | null, string>()
+    for (const [other, records] of this.#runs[0]) {
+      if (other === topic) continue
+      const inputs = this.#tracer.trace(records, { isOrdered: false })
+      const names = inputs.flatMap((input) => (input === null ? [] : recordName(input)))
+      const diverted = names.filter((name) => !served.has(name))
+      if (diverted.length > names.length / 2)
+        for (const name of diverted) destinations.set(name, other)
+    }
+    return destinations
+  }
+
+  #describe(
+    topic: string,
+    saved: SavedTopic,
+    seen: readonly Node[],
+    differences: readonly Difference[],
+  ): TopicReport {
+    const ignored = new Set<string>()
+    for (const record of this.#ignored.length > 0 ? seen : []) {
+      walk(record, (_, steps) => {
+        for (const pattern of this.#ignored)
+          if (isWithin(steps, pattern)) ignored.add(formatPath(pattern))
+      })
+    }
+    for (const path of ignored) this.#usedPaths.add(path)
+    const affected = groupBy(
+      differences.filter(({ kind }) => kind !== 'extra'),
+      ({ record }) => record,
+    )
+    return {
+      topic,
+      records: saved.records.length,
+      unchanged: saved.records.length - affected.size,
+      varying: [...new Set(saved.noise.map(({ pattern }) => formatPath(pattern)))].sort(),
+      ignored: [...ignored].sort(),
+      changes: groupDifferences(differences).map((group) => this.#describeChange(group)),
+    }
+  }
+
+  #describeChange(group: readonly Difference[]): Change {
+    const { kind, path, movedTo } = group[0]!
+    const idPath = chooseIdPath(this.#tracer)
+    const records = group
+      .map((difference) => ({
+        ...difference,
+        source: this.#inputs.get(difference.record.input ?? ''),
+      }))
+      .sort(
+        (a, b) => (a.source?.index ?? this.#inputs.size) - (b.source?.index ?? this.#inputs.size),
+      )
+      .map(({ record, source, before, after }) => ({
+        input: record.input,
+        origin: source?.origin ?? null,
+        id: source ? (splitFields(source).get(idPath) ?? source.key) : toContent(record.tree).key,
+        before,
+        after,
+      }))
+    return { kind, path, movedTo, count: records.length, records }
+  }
+}
+
+/** The input field by which the user would recognize a record. */
+function chooseIdPath({ index }: Tracer): string {
+  const rank = ([path, { size }]: [string, { size: number }]) => size * (/id$/i.test(path) ? 2 : 1)
+  return [...index].sort((a, b) => rank(b) - rank(a))[0]?.[0] ?? 'key'
+}
+
+function hasStableValue(record: Node): boolean {
+  let isStable = false
+  walk(record, ({ children, type, text }, [part]) => {
+    isStable ||=
+      part === 'value' && !children && type !== 'null' && text !== placeholder && text !== ''
+  })
+  return isStable
+}

@@ -1,0 +1,185 @@
+/** Runs the service twice without faults, and saves or compares its output. */
+import { groupBy } from '../../base/group-by.ts'
+import { UserError } from '../../base/user-error.ts'
+import type { Disk } from '../../host/disk.ts'
+import { formatPath } from '../field-path.ts'
+import { choosePartition, type InputRecord } from '../input.ts'
+import { selectTopic } from '../judge/baseline.ts'
+import { checkTopic, partitionName, type Recording } from '../judge/recording.ts'
+import type { Plan } from '../plan.ts'
+import { prepareInput } from '../prepare-input.ts'
+import { type Node, walk } from '../record-tree.ts'
+import { NotReading, type Run, type Setup } from '../run.ts'
+import { NoBaseline, observe } from '../run-baseline.ts'
+import type { Surroundings } from '../run-drills.ts'
+import { selectEnd } from '../service-log.ts'
+import { TemporaryCluster } from '../temporary-cluster.ts'
+import { Evaluator, NotRepeatable, parseOutput, type Runs } from './evaluate.ts'
+import { formatSnapshot, hashInput, parseInput, type SavedTopic } from './file.ts'
+import type { SnapshotPlan } from './plan.ts'
+import type { SnapshotReport } from './report.ts'
+import type { Input } from './sources.ts'
+
+type Outcome = Pick<SnapshotReport, 'notes' | 'baseline' | 'topics'>
+
+/** The time over which the partitions get their input, one after the other. */
+const feedMs = 300
+
+export async function runSnapshot(
+  plan: Plan,
+  snapshot: SnapshotPlan,
+  surroundings: Surroundings,
+  disk: Disk,
+): Promise<SnapshotReport> {
+  const { clock, command } = surroundings
+  const [startedAt, began] = [new Date(clock.now()).toISOString(), clock.monotonic()]
+  const cluster = new TemporaryCluster(surroundings.cluster, clock)
+  const runs: Run[] = []
+  let outcome: Outcome
+  try {
+    const prepared = await prepareInput(plan, surroundings.cluster.registryUrl)
+    await cluster.prepare([...plan.reads, ...plan.writes])
+    const counts = await countPartitions(cluster, plan, snapshot)
+    const inputs = placeInput(plan.input, prepared.input, counts)
+    const setup = { ...plan, ...surroundings, ...prepared, cluster }
+    const first = await record(setup, inputs, { runs, earlier: null, snapshot })
+    const second = await record(setup, inputs, { runs, earlier: first, snapshot })
+    const output: Runs = [parseRecording(first), parseRecording(second)]
+    const ignored = [...(snapshot.saved?.ignored ?? []), ...snapshot.ignored]
+    const evaluator = new Evaluator(inputs, output, ignored)
+    const writes = new Map<string, SavedTopic>()
+    const topics = snapshot.topics.map((topic) => {
+      if (snapshot.saved !== null)
+        return evaluator.compare(topic, snapshot.saved.writes.get(topic)!)
+      const { saved, report } = evaluator.save(topic)
+      writes.set(topic, saved)
+      return report
+    })
+    if (snapshot.saved === null) {
+      const reads = [...groupBy(plan.input, ({ topic }) => topic)].map(
+        ([topic, records]) =>
+          [
+            topic,
+            { records: records.length, partitions: counts.get(topic)!, sha256: hashInput(records) },
+          ] as const,
+      )
+      disk.replaceFile(
+        snapshot.file,
+        Buffer.from(formatSnapshot({ reads: new Map(reads), writes, ignored })),
+      )
+    }
+    const unchecked = [...output[0].keys()].filter((topic) => !snapshot.topics.includes(topic))
+    const notes = [
+      ...snapshot.ignored
+        .filter((pattern) => !evaluator.hasUsed(pattern))
+        .map((pattern) => `--ignore ${formatPath(pattern)} matches no field.`),
+      ...[...writes].flatMap(([topic, saved]) => listClockNotes(topic, saved, startedAt)),
+      ...(snapshot.saved === null && unchecked.length > 0
+        ? [`To save ${unchecked.join(', ')} too, add --writes ${unchecked.join(' --writes ')}.`]
+        : []),
+    ]
+    outcome = { notes, topics, baseline: { failed: false, summary: '', log: [] } }
+  } catch (error) {
+    outcome = describeFailure(error, plan, runs)
+  } finally {
+    cluster.client.close()
+  }
+  const action = snapshot.saved === null ? 'save' : 'compare'
+  const durationMs = Math.round(clock.monotonic() - began)
+  return { version: 1, action, snapshot: snapshot.file, command, startedAt, durationMs, ...outcome }
+}
+
+function describeFailure(error: unknown, { reset }: Plan, runs: readonly Run[]): Outcome {
+  const fail = (summary: string, log: readonly string[]) => ({
+    ...{ notes: [], topics: [] },
+    baseline: { failed: true, summary, log },
+  })
+  if (error instanceof NoBaseline || error instanceof NotReading)
+    return fail(error.message, selectEnd(runs.at(-1)!.service.log.list()))
+  if (!(error instanceof NotRepeatable)) throw error
+  const hint =
+    reset === null ? '. If the service keeps state outside Kafka, clear it with --reset' : ''
+  return fail(`Two runs differ: ${error.message}${hint}`, [])
+}
+
+async function countPartitions(
+  cluster: TemporaryCluster,
+  { reads }: Plan,
+  { saved, file }: SnapshotPlan,
+): Promise<Map<string, number>> {
+  const partitions = groupBy(await cluster.listPartitions(reads), ({ topic }) => topic)
+  for (const [topic, { length }] of partitions) {
+    const before = saved?.reads.get(topic)?.partitions ?? length
+    if (before === length) continue
+    throw new UserError(
+      `${file} was saved when the partition count of ${topic} was ${before}, not ${length}; use the same count, or save the snapshot again`,
+    )
+  }
+  return new Map([...partitions].map(([topic, { length }]) => [topic, length]))
+}
+
+/** A record's place depends only on its own file, so it has the same name in every run. */
+export function placeInput(
+  records: readonly InputRecord[],
+  encoded: readonly InputRecord[],
+  counts: ReadonlyMap<string, number>,
+): Input[] {
+  const lengths = new Map<string, number>()
+  const countNext = (name: string) => lengths.set(name, (lengths.get(name) ?? 0) + 1).get(name)! - 1
+  return records.map((record, index) => {
+    const { topic, key, value, origin } = record
+    const partition = choosePartition(encoded[index]!, countNext(topic), counts.get(topic)!)
+    const offset = countNext(partitionName({ topic, partition }))
+    return { topic, partition, offset, key, value, index, origin, tree: parseInput(record) }
+  })
+}
+
+/**
+ * Kafka has no order across partitions. The runs get them in opposite orders, so that a field that
+ * depends on it, such as a counter, shows as noise now rather than as a change some day.
+ */
+async function record(
+  setup: Setup,
+  inputs: readonly Input[],
+  { runs, earlier, snapshot }: { runs: Run[]; earlier: Recording | null; snapshot: SnapshotPlan },
+): Promise<Recording> {
+  const batches = [...groupBy(inputs, ({ partition }) => partition)].sort(([a], [b]) => a - b)
+  if (earlier !== null) batches.reverse()
+  const input = batches.flatMap(([, batch]) => batch.map(({ index }) => setup.input[index]!))
+  const feed = async (run: Run) => {
+    for (const [partition, { length }] of batches) {
+      if (run.position > 0) await run.wait(feedMs / batches.length)
+      await run.feed(run.position + length, new Map(setup.reads.map((topic) => [topic, partition])))
+    }
+  }
+  const requiresOutput = snapshot.saved === null
+  return (await observe({ ...setup, input }, runs, earlier, { feed, requiresOutput })).recording
+}
+
+function parseRecording(recording: Recording): Map<string, Node[]> {
+  const byTopic = groupBy(recording.written, ({ topic }) => topic)
+  if (byTopic.has(checkTopic)) byTopic.set(checkTopic, selectTopic(recording, checkTopic))
+  return new Map([...byTopic].map(([topic, records]) => [topic, records.map(parseOutput)]))
+}
+
+/** Two runs on the same day can't tell the date of the run from a date in the input. */
+function listClockNotes(topic: string, { records }: SavedTopic, startedAt: string): string[] {
+  const now = new Date(startedAt)
+  const local = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString()
+  const dates = [startedAt, local].flatMap((time) => [
+    time.slice(0, 10),
+    time.slice(0, 10).replaceAll('-', ''),
+  ])
+  const paths = new Set<string>()
+  for (const { tree } of records) {
+    walk(tree, ({ text }, steps) => {
+      if (dates.some((date) => text.includes(date))) paths.add(formatPath(steps))
+    })
+  }
+  return [...paths]
+    .slice(0, 5)
+    .map(
+      (path) =>
+        `${path} in ${topic} has today's date. If that comes from the clock, add --ignore '${path}'.`,
+    )
+}

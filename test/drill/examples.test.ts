@@ -1,0 +1,87 @@
+import { describe, expect, test } from 'vitest'
+import { expandExamples } from '../../src/drill/examples/expand.ts'
+import { parsePathOption } from '../../src/drill/field-path.ts'
+import { type Encoder, parseRecord } from '../../src/drill/input.ts'
+
+function expand(examples: string[], vary: string[] = [], encode: Encoder = (record) => record) {
+  const records = examples.map((json) => parseRecord('orders', json, 'orders.json, line 1'))
+  const patterns = vary.map((path) => parsePathOption('--vary', path))
+  const { input, notes } = expandExamples(records, patterns, encode)
+  const values = () => input.map(({ value }) => JSON.parse(value!))
+  return { input, note: notes[0], values }
+}
+
+const countDistinct = (values: unknown[]) => new Set(values).size
+
+describe('an ID keeps its shape', () => {
+  test.each([
+    ['"ord-1001"', /^"ord-\d{4}"$/],
+    ['"ord-9990"', /^"ord-\d{4}"$/],
+    ['"A-0007/x"', /^"A-\d{4}\/x"$/],
+    ['"3fa85f64-5717-4562-b3fc-2c963f66afa6"', /^"[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}"$/],
+    ['"123e4567-e89b-12d3-a456-426614174000"', /^"[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}"$/],
+    ['"01ARZ3NDEKTSV4RRFFQ69G5FAV"', /^"[\dA-HJKMNP-TV-Z]{26}"$/],
+    ['"zoë@example.com"', /^"zoë\d*@example\.com"$/],
+    ['1', /^[1-9]\d*$/],
+    ['-100', /^-[1-9]\d*$/],
+    ['9007199254740993', /^9007199254\d{6}$/],
+  ])('%s', (id, shape) => {
+    const { input } = expand([`{"key":"anna","value":{"id":${id},"price":1.10}}`])
+    const ids = input.map(({ value }) => /^\{"id":(.*),"price":1\.10\}$/.exec(value!)![1]!)
+    expect(ids.filter((text) => !shape.test(text))).toEqual([])
+    expect([countDistinct(ids), countDistinct(input.map(({ key }) => key))]).toEqual([200, 20])
+  })
+})
+
+test.each([
+  ['{"value":{"orderId":5,"quantity":5,"lines":[{"id":1}]}}', '$.orderId.'],
+  ['{"value":{"cents":5069,"order":1001}}', '$.order.'],
+  ['{"value":{"day":"2026-01-31","paid":true,"code":"X17"}}', '$.code.'],
+  ['{"value":"2026-01-31,anna,ord-17,25"}', '$[2].'],
+  ['{"value":"hello"}', '$.'],
+  [
+    '{"value":{"id":"a-1"},"headers":{"ce_id":"e-1","__TypeId__":"v1.Order"}}',
+    '$.id and header.ce_id.',
+  ],
+  ['{"key":"a-1","value":{"id":"a-1","link":"a-1"}}', 'key, $.id and $.link.'],
+  [
+    '{"key":"c-1","value":{"id":"a-1","customer_id":"c-1"}}',
+    '$.id, and 20 repeating keys (also in $.customer_id).',
+  ],
+  ['{"key":{"region":"eu","id":7},"value":{"id":"a-1"}}', '$.id, and 20 repeating keys.'],
+  ['{"key":{"base64":"AAAAAAAAAAc="},"value":{"id":"a-1"}}', '$.id, and 20 repeating keys.'],
+])('%s varies %s', (example, paths) => {
+  const { note, input } = expand([example])
+  expect(note).toContain(`with new values in ${paths} `)
+  expect(countDistinct(input.map(({ value }) => value))).toBe(200)
+})
+
+test('examples that share an ID share it in every copy, and no other example gets it', () => {
+  const { values } = expand(
+    ['ord-1', 'ord-2', 'ord-1'].map((id) => `{"value":{"order_id":"${id}"}}`),
+  )
+  const ids = values().map(({ order_id }) => order_id)
+  expect(ids.filter((id, i) => i % 3 === 2 && id !== ids[i - 2])).toEqual([])
+  expect(countDistinct(ids)).toBe((ids.length / 3) * 2)
+})
+
+test('--vary leaves the other IDs alone', () => {
+  const example = '{"value":{"id":"a-1","shop_id":"s-1","lines":[{"n":10},{"n":20}]}}'
+  const copies = expand([example], ['$.lines[*].n']).values()
+  expect(countDistinct(copies.map(({ id, shop_id }) => id + shop_id))).toBe(1)
+  expect(countDistinct(copies.flatMap(({ lines }) => [lines[0].n, lines[1].n]))).toBe(400)
+  expect(() => expand([example], ['$.di'])).toThrow(/matches no string.*choose from \$\.id, /)
+})
+
+test("a field that the schema restricts isn't varied, and --vary can't force it", () => {
+  const example = '{"value":{"type_id":"T1","id":"a-1"}}'
+  const encode: Encoder = (record) => (record.value!.includes('"T1"') ? record : 'not a symbol')
+  expect(expand([example], [], encode).note).toContain('new values in $.id.')
+  expect(() => expand([example], ['$.type_id'], encode)).toThrow(
+    'the schema rejects other values of $.type_id (not a symbol)',
+  )
+})
+
+test('a binary value is refused', () => {
+  expect(() => expand(['{"value":{"base64":"AAAAAAEC"}}'])).toThrow('write at least 10 records')
+})

@@ -1,0 +1,167 @@
+/** Saves and compares simulated output, in which the affected inputs are known by construction. */
+import { describe, expect, test } from 'vitest'
+import { parseRecord } from '../../src/drill/input.ts'
+import { parseParts, sortMembers } from '../../src/drill/record-tree.ts'
+import { Evaluator, NotRepeatable } from '../../src/drill/snapshot/evaluate.ts'
+import { formatSnapshot, parseSnapshot } from '../../src/drill/snapshot/file.ts'
+import { placeInput } from '../../src/drill/snapshot/run-snapshot.ts'
+import { SeededRandom } from '../sim/random.ts'
+
+/** Set SNAPSHOT_SEEDS for a longer search. */
+const seeds = Array.from({ length: Number(process.env.SNAPSHOT_SEEDS ?? 2) }, (_, i) => i + 1)
+
+const orders = Array.from({ length: 60 }, (_, i) => ({
+  id: `ord-${100 + i}`,
+  customer: `c${i % 7}`,
+  cents: 1000 + ((i * 37) % 11),
+}))
+type Order = (typeof orders)[number]
+type Output = { key?: string; value: string | Buffer | null; headers?: [string, string][] }
+type Service = (order: Order, noise: () => number) => Output[]
+
+const records = orders.map((order, i) =>
+  parseRecord('orders', JSON.stringify({ key: order.customer, value: order }), `${i}`),
+)
+const inputs = placeInput(records, records, new Map([['orders', 3]]))
+
+function evaluate(service: Service, random: SeededRandom) {
+  const runOnce = (partitions: number[]) => {
+    const outputs = partitions
+      .flatMap((partition) => orders.filter((_, i) => inputs[i]!.partition === partition))
+      .flatMap((order) => service(order, () => random.below(1e9)))
+    const trees = outputs.map(({ key, value, headers = [] }) =>
+      parseParts({
+        key: key === undefined ? null : Buffer.from(key),
+        value: value === null ? null : Buffer.from(value),
+        headers: headers.map(([name, text]) => [name, Buffer.from(text)]),
+      }),
+    )
+    return new Map([['invoices', trees.map(sortMembers)]])
+  }
+  return new Evaluator(inputs, [runOnce([0, 1, 2]), runOnce([2, 1, 0])], [])
+}
+
+const save = (service: Service, random: SeededRandom) =>
+  formatSnapshot({
+    reads: new Map(),
+    writes: new Map([['invoices', evaluate(service, random).save('invoices').saved]]),
+    ignored: [],
+  })
+
+function compare(before: Service, after: Service, random: SeededRandom) {
+  const saved = parseSnapshot(save(before, random), 'a.snap').writes.get('invoices')!
+  return evaluate(after, random).compare('invoices', saved).changes
+}
+
+const json = (value: object, key?: string): Output[] => [
+  { value: JSON.stringify(value), ...(key && { key }) },
+]
+
+const services: Record<string, Service> = {
+  'JSON with noise': (order, noise) => json({ ...order, at: noise() }, order.customer),
+  'a random key': (order, noise) => json(order, `k${noise()}`),
+  'no ID': ({ customer, cents }) => json({ cents }, customer),
+  'noise in an array': ({ id, cents }, noise) =>
+    json({ id, lines: [1, 2].map((n) => ({ n, cents, line: `l${noise()}` })) }),
+  'JSON in a string': ({ id, cents }, noise) =>
+    json({ payload: JSON.stringify({ id, cents, at: noise() }) }),
+  CSV: ({ id, cents }, noise) => [{ value: `${id},${noise()},${cents}` }],
+  'a sentence': ({ id, cents }, noise) => [{ value: `${noise()} billed ${cents} for ${id}` }],
+  'fan-out': ({ id, cents }, noise) =>
+    ['net', 'tax'].flatMap((kind) => json({ id, kind, cents, at: noise() })),
+  'binary values': ({ id, cents }) => [{ key: id, value: Buffer.from([255, cents % 256]) }],
+  'tombstones with repeated headers': ({ id, cents }, noise) => [
+    { key: id, value: null, headers: [`${cents}`, `${noise()}`].map((text) => ['h', text]) },
+  ],
+}
+
+describe.each(Object.entries(services))('%s', (name, service) => {
+  test.each(seeds)('the same output gives the same file and no change, seed %i', (seed) => {
+    const random = new SeededRandom(seed)
+    expect(save(service, random)).toBe(save(service, random))
+    expect(compare(service, service, random)).toEqual([])
+  })
+
+  test.each(seeds)('exactly the affected inputs are reported, seed %i', (seed) => {
+    const random = new SeededRandom(seed)
+    const affected = [...new Set([1, 2, 3, 4].map(() => random.below(orders.length)))]
+    const list = (changed: Service) =>
+      compare(
+        service,
+        (order, noise) =>
+          (affected.includes(orders.indexOf(order)) ? changed : service)(order, noise),
+        random,
+      ).flatMap(({ kind, records }) => records.map(({ origin }) => `${kind} ${origin}`))
+    const expectKind = (found: string[], kind: string) =>
+      expect(new Set(found)).toEqual(new Set(affected.map((index) => `${kind} ${index}`)))
+
+    expectKind(
+      list((order, noise) => service({ ...order, cents: order.cents + 20 }, noise)),
+      'changed',
+    )
+    const dropped = list(() => [])
+    // Without an ID, equal records of one key can't be told apart.
+    if (name === 'no ID') return expect(dropped).toHaveLength(affected.length)
+    expectKind(dropped, 'missing')
+    expectKind(
+      list((order, noise) => [...service(order, noise), ...service(order, noise)]),
+      'extra',
+    )
+  })
+})
+
+test.each<[string, Service, Service, string]>([
+  [
+    'a varying field that disappears',
+    ({ id }, noise) => json({ id, at: noise() }),
+    ({ id }) => json({ id }),
+    'changed $.at',
+  ],
+  [
+    'a varying field that changes its type',
+    ({ id }, noise) => json({ id, at: noise() }),
+    ({ id }, noise) => json({ id, at: `${noise()}` }),
+    'changed $.at',
+  ],
+  [
+    'a stable field that now varies',
+    ({ id }) => json({ id, at: 1 }),
+    ({ id }, noise) => json({ id, at: noise() }),
+    'varies $.at',
+  ],
+  [
+    'another spelling of a number',
+    ({ id }) => [{ value: `{"id":"${id}","n":1.0}` }],
+    ({ id }) => [{ value: `{"n": 1, "id": "${id}"}` }],
+    'changed $.n',
+  ],
+])('%s is a change', (_, before, after, expected) => {
+  const changes = compare(before, after, new SeededRandom(1))
+  expect(changes.map(({ kind, path, count }) => [`${kind} ${path}`, count])).toEqual([
+    [expected, orders.length],
+  ])
+})
+
+test.each<[string, Service]>([
+  ['a random sample', (order, noise) => (noise() % 2 ? json(order) : [])],
+  ['random bytes', ({ id }, noise) => [{ key: id, value: Buffer.from(`\0${noise()}`) }]],
+])("%s isn't repeatable", (_, service) => {
+  expect(() => save(service, new SeededRandom(1))).toThrow(NotRepeatable)
+})
+
+describe('the file', () => {
+  const text = save(services.CSV!, new SeededRandom(1))
+
+  test('may have CRLF line endings and blank lines', () => {
+    expect(formatSnapshot(parseSnapshot(text.replaceAll('\n', '\r\n\r\n'), 'a.snap'))).toBe(text)
+  })
+
+  test.each([
+    [text.slice(0, -10), 'line 61 is damaged'],
+    [text.replace(/.*\n$/, ''), 'should have 60 records of invoices, but has 59'],
+    [text.replace('"version":1', '"version":2'), 'has format version 2'],
+    [`<<<<<<< HEAD\n${text}`, 'has a merge conflict'],
+  ])("is refused if it can't be trusted: %#", (damaged, message) => {
+    expect(() => parseSnapshot(damaged, 'a.snap')).toThrow(message)
+  })
+})
