@@ -171,7 +171,10 @@ test("a value that can't be decoded doesn't meet a negative condition on its fie
     stderr: expect.stringContaining("--where can't be checked for 0:0"),
   })
   const guarded = `avro-dlt --where '$.total != 5' --where '$.total' --execute`
-  expect(await redrive(guarded)).toMatchObject({ code: 0 })
+  expect(await redrive(guarded)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('Such records are left out'),
+  })
   expect(await readValues('avro')).toEqual([])
 })
 

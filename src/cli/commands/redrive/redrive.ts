@@ -98,16 +98,21 @@ async function parseConditions(
   if (conditions.length === 0) return undefined
   const readsFields = options.where!.some((text) => text.trim().startsWith('$'))
   const decoder = await openDecoder(options, machine, (reason) => reporter.warn(reason))
+  let hasWarned = false
   return async (record) => {
     const decoded = await decoder.decode(record)
-    if (!conditions.every((condition) => condition(decoded))) return false
+    const isMatch = conditions.every((condition) => condition(decoded))
+    if (!readsFields || decoded.schema || framedPartOf(record.cursor, 'value') === null)
+      return isMatch
+    const problem = `--where can't be checked for ${record.partition}:${record.cursor.offset()}, because its value can't be decoded`
     // Bytes have no fields, so they would meet every condition with != or !~.
-    if (readsFields && !decoded.schema && framedPartOf(record.cursor, 'value') !== null) {
+    if (isMatch) {
       throw new UserError(
-        `--where can't be checked for ${record.partition}:${record.cursor.offset()}, because its ` +
-          "value can't be decoded\nSet --registry, or add --where '$.FIELD' to leave out such records.",
+        `${problem}\nSet --registry, or add --where '$.FIELD' to leave out such records.`,
       )
     }
-    return true
+    if (!hasWarned) reporter.warn(`${problem}. Such records are left out; check --registry.`)
+    hasWarned = true
+    return false
   }
 }
