@@ -18,7 +18,9 @@ export async function stageJars(url, scratch) {
   if (!user || !password) {
     throw new Error('Set CENTRAL_USERNAME and CENTRAL_PASSWORD to a user token of Maven Central.')
   }
-  const headers = { authorization: `Bearer ${btoa(`${user}:${password}`)}` }
+  // The other registries' commands block this process, so it wouldn't notice that the server has
+  // closed an idle connection before the last request.
+  const headers = { authorization: `Bearer ${btoa(`${user}:${password}`)}`, connection: 'close' }
   async function post(path, body) {
     const response = await fetch(`${url}/api/v1/publisher/${path}`, {
       method: 'POST',
