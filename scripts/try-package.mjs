@@ -212,12 +212,13 @@ async function tryImage() {
     let image
     const isLoaded = await check('npm run image makes an image of less than 160 MB', async () => {
       const platform = `linux-${process.arch}`
-      const said = await obtain(folder, `-image-${platform}.tar`, () =>
+      await obtain(folder, `-image-${platform}.tar`, () =>
         run(folder, process.execPath, [join(root, 'scripts/image.mjs'), platform]),
       )
-      const size = values.from === undefined ? /unpacked ([\d.]+) MB/.exec(said)[1] : 0
-      if (size > imageMegabytesMax) throw new Error(`it has ${size} MB`)
       const file = readdirSync(folder).find((name) => name.endsWith('.tar'))
+      const countBytes = 'tar -xOf "$0" --wildcards "*.tar.gz" | gzip -d | wc -c'
+      const size = Number(await run(folder, 'sh', ['-c', countBytes, file])) / 1e6
+      if (size === 0 || size > imageMegabytesMax) throw new Error(`it has ${size} MB`)
       image = (await buildah('pull', '--quiet', `docker-archive:${join(folder, file)}`)).trim()
     })
     if (!isLoaded) return
