@@ -450,7 +450,7 @@ export function findIdleMembers(groupCase: GroupCase): Finding[] {
   const busy = members.filter(({ assigned }) => assigned.length > 0)
   // Incremental protocols take a heartbeat or a second round to give a new member its partitions.
   const hasJustChanged = events.some(({ at }) => at > facts.now - rebalanceMs)
-  if (facts.asked === null || idle.length === 0 || group.state !== 'Stable') return []
+  if (idle.length === 0 || group.state !== 'Stable') return []
   if (busy.length === 0) {
     return [
       {
@@ -460,10 +460,12 @@ export function findIdleMembers(groupCase: GroupCase): Finding[] {
         evidence: [],
         candidates: explainEmptyAssignment(groupCase),
         command: ['topics', '--list'],
-        isNote: hasJustChanged,
+        // A consumer of a pattern may be waiting for its first topic.
+        isNote: hasJustChanged || facts.asked === null,
       },
     ]
   }
+  if (facts.asked === null) return []
   const hasEnough = detail.partitions.length >= members.length
   if (hasEnough && (hasJustChanged || clients === null)) return []
   const { topic } = busy[0]!.assigned[0]!

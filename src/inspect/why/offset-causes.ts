@@ -194,6 +194,7 @@ export function findUnsubscribed({
         text: `Group ${id} has offsets for ${topic}, but ${subscribed.length === 0 ? 'none of its partitions is assigned to a member' : 'no member subscribes to it'}.`,
         evidence: [
           `Its members consume ${read.join(', ')}. ${waitText(lag, ` in ${topic}`)}, which counts as lag.`,
+          'If it should read both, subscribe to all topics in one call: in most libraries, a second call replaces the first.',
           `If the group no longer needs ${topic}, delete those offsets:`,
         ],
         command: [

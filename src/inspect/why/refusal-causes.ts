@@ -569,14 +569,23 @@ function describeUnknownTopic(refusal: Refusal, { topicNames, now }: Facts): Fin
   // A client may check once whether a topic exists, as our own tools do.
   if (count < 2 || now - lastAt > ongoingMs || connection === undefined || connection.isUnixSocket)
     return null
-  const similar = nearest(topic, topicNames)
+  const isOfStreams = /-(repartition|changelog)$/.test(topic)
+  const similar = isOfStreams ? null : nearest(topic, topicNames)
+  const isCreatable = similar === null && !isOfStreams
   return {
     kind: 'missing',
     topic,
     group: null,
     text: `${describeClient(connection)} is asking for topic ${topic}, which doesn't exist${similar === null ? '.' : `; did you mean ${similar}?`}`,
-    evidence: [`It asked ${timesText(count)}, most recently ${secondsText(now - lastAt)} ago.`],
-    command: similar === null ? ['topics', '--create', '--topic', topic] : ['topics', '--list'],
+    evidence: [
+      `It asked ${timesText(count)}, most recently ${secondsText(now - lastAt)} ago.`,
+      ...(isOfStreams
+        ? [
+            "Kafka Streams creates such topics itself. Its log says why it hasn't, for example because joined topics have different partition counts.",
+          ]
+        : []),
+    ],
+    command: isCreatable ? ['topics', '--create', '--topic', topic] : ['topics', '--list'],
     isNote: connection.closedAt >= 0,
   }
 }

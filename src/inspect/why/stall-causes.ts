@@ -232,7 +232,7 @@ function observeClient(group: GroupCase, at: Account, family: Family) {
     )
   } else if (hasNeverFetched) {
     evidence.push(
-      `${at.clientId} has no connection that has fetched from the partition${at.committed === null ? ', and the group has no committed offset there' : ''}.`,
+      `${at.clientId} has no open connection that has fetched from the partition${at.committed === null ? ', and the group has no committed offset there' : ''}.`,
     )
   } else if (fetch !== undefined) {
     const who = describeClient(fetch.connection)
@@ -258,10 +258,16 @@ function observeClient(group: GroupCase, at: Account, family: Family) {
       lastAt > (steps.at(-1)?.lastAt ?? now) + inFlightMs,
   )
   if (recommits) evidence.push(`The group keeps committing the same offset, ${at.committed}.`)
+  const [before, latest] = [at.commits.at(-2), at.commits.at(-1)]
+  const highest = Math.max(-1, ...at.commits.map(({ offset }) => offset))
+  const wentBack = before !== undefined && latest!.offset < before.offset
+  if (wentBack)
+    evidence.push(`Its committed offset has moved back from ${highest} to ${latest!.offset}.`)
   const joinedAt = membership?.joinedAt ?? 0
   const signs = {
     ...{ isSilent, isPolling, isFetching, awaitsBytes, hasNeverFetched, commitsElsewhere },
     recommits,
+    wentBack,
     hasStoppedFetching: fetch !== undefined && !isFetching,
     // Such as a member that a new coordinator knows only from the log.
     mayBeGone: isSilent || (clients !== null && at.memberId !== null && membership === undefined),
@@ -319,6 +325,12 @@ function listCandidates({ nextOffset }: PartitionCase, family: Family, signs: Si
       refutedBy: ['isSilent', 'commitsElsewhere'],
       text: "It's blocked in a rebalance callback, or hasn't polled since it joined.",
       check: 'A thread dump shows where.',
+    },
+    {
+      requires: ['wentBack'],
+      refutedBy: ['isUnfetched'],
+      text: 'Workers commit in the order in which they finish, so an older offset has replaced a newer one.',
+      check: 'Commit an offset only when all earlier records of its partition are finished.',
     },
     {
       requires: ['isOneBehind'],

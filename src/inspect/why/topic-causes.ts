@@ -366,10 +366,20 @@ function describeEmptied(
   }
 }
 
-/** Reports that nobody produces or consumes, which only matters to someone who passes a name. */
+/** Unread records that vanished are a loss, unless somebody has just emptied the topic. */
+const listRecentlyEmptied = (facts: Facts, clients: Clients | null): Finding[] =>
+  facts.topics.flatMap((topic) => {
+    const isEmptied = topic.partitions.every(({ start, end }) => start === end)
+    const isRecent = facts.now - findLastWrite(topic, clients) < recentMs
+    if (topic.isInternal || !isEmptied || !isRecent) return []
+    const finding = describeEmptied(topic, facts, clients)
+    return finding === null || finding.isNote ? [] : [{ ...finding, isNote: true }]
+  })
+
+/** Reports that nobody produces or consumes, which mostly matters to someone who passes a name. */
 export function findSilence(facts: Facts, clients: Clients | null): Finding[] {
   const { asked, topics, groups, silentGroups, mayLackGroups, now } = facts
-  if (asked === null) return []
+  if (asked === null) return listRecentlyEmptied(facts, clients)
   const shown = topics.filter(({ isInternal, name }) => !isInternal || name === asked)
   const isEmpty = ({ partitions }: TopicFacts) => partitions.every(({ end }) => end === 0n)
   const findings = shown.flatMap((topic): Finding[] => {

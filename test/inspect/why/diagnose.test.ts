@@ -932,3 +932,47 @@ test('members that come and go are said to skip records if they start at the end
   )
   expect(describeFinding(cause!)).toMatch(/rebalanced 5 times.*auto\.offset\.reset=latest/s)
 })
+
+test.each<[string, Partial<Facts>, RegExp]>([
+  [
+    'a group without partitions',
+    {
+      groups: [group()].map(({ detail, ...rest }) => ({
+        ...rest,
+        detail: { ...detail, partitions: [], members: [{ ...detail.members[0]!, assigned: [] }] },
+      })),
+    },
+    /have no partitions assigned/,
+  ],
+  [
+    'records that were deleted unread',
+    {
+      groups: [],
+      topics: [topic({ start: 100n })],
+      ...withTimeline(
+        [],
+        [{ ...worker([activity('produce', '', [30, 0, 100])]), isComplete: true }],
+      ),
+    },
+    /deleted before any consumer fetched one/,
+  ],
+])('%s keeps the whole cluster from an all-clear', (_, given, text) => {
+  const { news, notes } = diagnose(facts({ ...given, asked: null }))
+  expect(notes.map(describeFinding).join()).toMatch(text)
+  expect(news).toBe('No definite problem found.')
+})
+
+test('commits that move the offset back are the first reason for a stall', () => {
+  const commits = activity('commit', 'billing', [90, 100, 100], [89, 40, 40])
+  const writes = activity('produce', '', [91, 0, 100])
+  const fetches = activity('fetch', '', [91, 0, 100], [1, 100, 100])
+  const [cause] = findCauses(
+    facts({
+      groups: [group({ partition: behind })],
+      ...withTimeline([], [worker([writes, fetches, commits])]),
+    }),
+  )
+  expect(describeFinding(cause!)).toMatch(
+    /moved back from 100 to 40.*an older offset has replaced/s,
+  )
+})
