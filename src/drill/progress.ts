@@ -64,8 +64,15 @@ class Stopwatch {
   }
 }
 
-/** Waits for the end of a run without faults. `outputCount` is that of an earlier run. */
-export async function finishBaseline(run: Run, outputCount: number | null): Promise<Pace> {
+/**
+ * Waits for the end of a run without faults. `outputCount` is that of an earlier run. Without that
+ * much output, it waits for at least `settleMs` after the last commit.
+ */
+export async function finishBaseline(
+  run: Run,
+  outputCount: number | null,
+  settleMs: number,
+): Promise<Pace> {
   const { cluster, check, writes, reset, patienceMs } = run.setup
   const [activity, commits, output] = [new Stopwatch(run), new Stopwatch(run), new Stopwatch(run)]
   let committedAt: number | null = null
@@ -85,6 +92,7 @@ export async function finishBaseline(run: Run, outputCount: number | null): Prom
         // A service may write long after it has committed, or never stop writing.
         committedAt ??= run.activeMs
         const waitedMs = run.activeMs - committedAt
+        if (waitedMs < settleMs) return false
         const relayed = run.listRelayed()
         if (relayed.some(({ isPending }) => isPending) && waitedMs < patienceMs) return false
         if (waitedMs > firstCommitPatienceMs) return true

@@ -34,7 +34,7 @@ export interface Parts {
 
 const depthMax = 64
 /** Columns or markup first, so that a name with one more word shifts only its own column. */
-const textLevels = [/([|,;\t<>\n])/, /( +)/]
+const textLevels = [/([|,;&\t<>\n])/, /( +)/]
 const textCharactersMax = 64 * 1024
 
 export const makeObject = (members: Iterable<readonly [Step, Node]>): Node => ({

@@ -118,7 +118,7 @@ export async function observe(
   setup: Setup,
   runs: Run[],
   earlier: Recording | null,
-  { feed = (run: Run) => run.feed(setup.input.length), requiresOutput = true } = {},
+  { feed = (run: Run) => run.feed(setup.input.length), requiresOutput = true, settleMs = 0 } = {},
 ): Promise<Observed> {
   const run = new Run(setup)
   runs.push(run)
@@ -130,7 +130,7 @@ export async function observe(
     if (earlier !== null && setup.check !== null) await ensureCleared(run, earlier)
     await feed(run)
     const output = earlier?.written.filter(({ topic }) => setup.writes.includes(topic))
-    const pace = await finishBaseline(run, output?.length ?? null)
+    const pace = await finishBaseline(run, output?.length ?? null, settleMs)
     const recording = await run.conclude()
     const problem = findProblem(requiresOutput ? setup : { ...setup, writes: [] }, recording)
     if (problem !== null) throw new NoBaseline(problem)

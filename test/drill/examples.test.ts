@@ -22,6 +22,9 @@ describe('an ID keeps its shape', () => {
     ['"123e4567-e89b-12d3-a456-426614174000"', /^"[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}"$/],
     ['"01ARZ3NDEKTSV4RRFFQ69G5FAV"', /^"[\dA-HJKMNP-TV-Z]{26}"$/],
     ['"zoë@example.com"', /^"zoë\d*@example\.com"$/],
+    ['"INV-2026-12-01-0007"', /^"INV-2026-12-01-\d{4}"$/],
+    ['"aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee"', /^"aaaaaaaa-bbbb-cccc-dddd-[\de]{12}"$/],
+    ['2147483647', /^2147483([45]\d\d|6[0-3]\d|64[0-7])$/],
     ['1', /^[1-9]\d*$/],
     ['-100', /^-[1-9]\d*$/],
     ['9007199254740993', /^9007199254\d{6}$/],
@@ -38,6 +41,7 @@ test.each([
   ['{"value":{"cents":5069,"order":1001}}', '$.order.'],
   ['{"value":{"day":"2026-01-31","paid":true,"code":"X17"}}', '$.code.'],
   ['{"value":"2026-01-31,anna,ord-17,25"}', '$[2].'],
+  ['{"value":{"card_number":"4111111111111111","id":"a-1"}}', '$.id.'],
   ['{"value":"hello"}', '$.'],
   [
     '{"value":{"id":"a-1"},"headers":{"ce_id":"e-1","__TypeId__":"v1.Order"}}',

@@ -4,6 +4,7 @@ import { parseRecord } from '../../src/drill/input.ts'
 import { parseParts, sortMembers } from '../../src/drill/record-tree.ts'
 import { Evaluator, NotRepeatable } from '../../src/drill/snapshot/evaluate.ts'
 import { formatSnapshot, parseSnapshot } from '../../src/drill/snapshot/file.ts'
+import { listNoiseNotes } from '../../src/drill/snapshot/notes.ts'
 import { placeInput } from '../../src/drill/snapshot/run-snapshot.ts'
 import { SeededRandom } from '../sim/random.ts'
 
@@ -66,6 +67,7 @@ const services: Record<string, Service> = {
   'JSON in a string': ({ id, cents }, noise) =>
     json({ payload: JSON.stringify({ id, cents, at: noise() }) }),
   CSV: ({ id, cents }, noise) => [{ value: `${id},${noise()},${cents}` }],
+  'a query string': ({ id, cents }, noise) => [{ value: `ts=${noise()}&id=${id}&n=${cents} ok` }],
   'a sentence': ({ id, cents }, noise) => [{ value: `${noise()} billed ${cents} for ${id}` }],
   'fan-out': ({ id, cents }, noise) =>
     ['net', 'tax'].flatMap((kind) => json({ id, kind, cents, at: noise() })),
@@ -147,6 +149,30 @@ test.each<[string, Service]>([
   ['random bytes', ({ id }, noise) => [{ key: id, value: Buffer.from(`\0${noise()}`) }]],
 ])("%s isn't repeatable", (_, service) => {
   expect(() => save(service, new SeededRandom(1))).toThrow(NotRepeatable)
+})
+
+test("a missing record that equals the output of other inputs isn't given an input", () => {
+  const service: Service = ({ customer }) => json({ status: 'billed' }, customer)
+  const without: Service = (order, noise) => (order === orders[9] ? [] : service(order, noise))
+  expect(compare(service, without, new SeededRandom(1))).toMatchObject([
+    { kind: 'missing', records: [{ input: null, id: orders[9]!.customer }] },
+  ])
+})
+
+test.each<[string, (run: number, index: number) => string, string[]]>([
+  ['every record', (run, i) => `${run}-${i}`, []],
+  ['one record', (run, i) => (i === 0 ? `${run}` : 'ok'), ['varies in only 1 of 60 values']],
+  ['no record', () => 'ok', ["now it's always the same"]],
+])('a hidden field that varies in %s', (_, makeText, expected) => {
+  const runs = [0, 1].map((run) =>
+    orders.map((_, i) =>
+      parseParts({ key: Buffer.from(makeText(run, i)), value: null, headers: [] }),
+    ),
+  )
+  const saved = { noise: [{ pattern: ['key'], type: 'text' as const }], records: [] }
+  expect(listNoiseNotes('invoices', saved, runs)).toEqual(
+    expected.map((text) => expect.stringContaining(text)),
+  )
 })
 
 describe('the file', () => {

@@ -16,7 +16,8 @@ export interface Field {
 /** The new text of a field. */
 export type Edit = (field: Field) => string
 
-const dateOrTime = /\d{4}-\d\d-\d\d(?!\d)|\d\d:\d\d/
+const dateOrTime =
+  /^(\d{4}-\d\d-\d\d[T ]?)?(\d\d:\d\d(:\d\d([.,]\d+)?)?( ?(Z|UTC|[+-]\d\d:?\d\d))?)?$/
 
 export class Example {
   readonly record: InputRecord

@@ -12,8 +12,10 @@ const keyCount = 20
 /** Each candidate costs a trial of the whole input against the schema. */
 const candidatesMax = 32
 
-const idName = /(^|[\W_])(id|uuid|guid|key|ref|reference|no|number)$/i
-const camelIdName = /[a-z](Id|ID|Uuid|UUID|Guid|Key|Ref|Reference|No|Number)$/
+const idName = /(^|[\W_])(id|uuid|guid|key)$/i
+const camelIdName = /[a-z](Id|ID|Uuid|UUID|Guid|Key)$/
+/** Such a field may have a checksum, as a card number does, so it's only a second choice. */
+const numberName = /(ref|reference|_no|number)$/i
 const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 /** The fields that are new in every copy, and those that go with the key and repeat. */
@@ -119,6 +121,7 @@ function chooseIds(
   const others = values.filter((field) => !withKeys.includes(field))
   const fallbacks = [
     others.filter(({ steps }) => `${steps.at(-1)}s` === record.topic),
+    others.filter(({ steps }) => numberName.test(`${steps.at(-1)}`)),
     values.filter(looksLikeId),
     others.filter(({ text }) => /\d/.test(text) && !/^-?[\d.]+$/.test(text)),
     others.filter(({ text }) => /^\d+$/.test(text)),

@@ -1,8 +1,9 @@
 /** Makes new IDs that have the shape of an example's. */
 
 /** The end of a UUID, a ULID or a hash. Digits are valid in all their alphabets. */
-const randomEnd = /(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{12,}$|-[\da-f]{4}-\d{12}$/i
+const randomEnd = /(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{12,}$|-[\da-f]{4}-[\da-f]{12}$/i
 const fixedWidthMin = 3
+const integerLimits = [2n ** 31n, 2n ** 32n, 2n ** 63n, 2n ** 64n]
 
 /** Equal texts get equal variants, so records that share an ID still do in every copy. */
 export class Variants {
@@ -36,11 +37,13 @@ function shift(text: string, step: number): string {
   return text.replace(/^[^@.]*/, (word) => `${word}${step}`)
 }
 
-/** Keeps the width while it has room, because a schema or a column may limit it. */
+/** Keeps the width and the integer type if it can, because a schema or a column may limit them. */
 function add(digits: string, step: number): string {
   const sum = BigInt(digits) + BigInt(step)
   const { length } = digits
-  const isTooWide = length >= fixedWidthMin && `${sum}`.length > length
+  const isTooWide =
+    (length >= fixedWidthMin && `${sum}`.length > length) ||
+    integerLimits.some((limit) => BigInt(digits) < limit && sum >= limit)
   const lower = BigInt(digits) - BigInt(step)
   return `${isTooWide && `${lower}`.length === length ? lower : sum}`.padStart(length, '0')
 }

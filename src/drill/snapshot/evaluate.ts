@@ -85,7 +85,7 @@ export class Evaluator {
     )
     const savedTrees = saved.records.map(({ tree }) => tree)
     const before = this.#hide(savedTrees).map((tree, i) => ({ ...saved.records[i]!, tree }))
-    const differences = listDifferences(before, runs, noise)
+    const differences = dropGuesses(listDifferences(before, runs, noise), before)
     const destinations = differences.some(({ kind }) => kind === 'missing')
       ? this.#findDestinations(topic, runs[0]!)
       : new Map<string | null, string>()
@@ -200,6 +200,24 @@ export class Evaluator {
       }))
     return { kind, path, movedTo, count: records.length, records }
   }
+}
+
+/** If several inputs had equal output and only some lost it, nothing shows which ones. */
+function dropGuesses(differences: readonly Difference[], saved: readonly Output[]): Difference[] {
+  const missing = new Set(
+    differences.flatMap(({ kind, record }) => (kind === 'missing' ? record : [])),
+  )
+  if (missing.size === 0) return [...differences]
+  const kept = groupBy(
+    saved.filter((record) => !missing.has(record)),
+    ({ tree }) => formatJson(tree),
+  )
+  return differences.map((difference) => {
+    const { kind, record } = difference
+    const equals = kind === 'missing' ? kept.get(formatJson(record.tree)) : undefined
+    const isGuess = equals?.some(({ input }) => input !== record.input)
+    return isGuess ? { ...difference, record: { ...record, input: null } } : difference
+  })
 }
 
 /** The input field by which the user would recognize a record. */

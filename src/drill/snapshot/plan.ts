@@ -16,17 +16,25 @@ export interface SnapshotPlan {
   /** The output topics, and `checkTopic`. */
   readonly topics: readonly string[]
   readonly ignored: readonly Pattern[]
+  /** How long to wait for more output once the input is committed. */
+  readonly settleMs: number
 }
 
-export function planSnapshot(options: DrillOptions, { input, writes, check }: Plan): SnapshotPlan {
+const defaultSettleMs = 5000
+
+export function planSnapshot(
+  options: DrillOptions,
+  { input, writes, check, patienceMs }: Plan,
+): SnapshotPlan {
   const file = options.save ?? options.compare!
   const topics = [...writes, ...(check === null ? [] : [checkTopic])]
   if (topics.length === 0)
     throw new UserError(`--${options.save ? 'save' : 'compare'} requires --writes or --check`)
   const ignored = (options.ignore ?? []).map((path) => parsePathOption('--ignore', path))
+  const settleMs = options.patience === undefined ? defaultSettleMs : patienceMs
   if (options.save !== undefined) {
     ensureReplaceable(file)
-    return { file, saved: null, topics, ignored }
+    return { file, saved: null, topics, ignored, settleMs }
   }
   const saved = parseSnapshot(readText(file), file)
   const inputs = groupBy(input, ({ topic }) => topic)
@@ -43,7 +51,7 @@ export function planSnapshot(options: DrillOptions, { input, writes, check }: Pl
       `${file} was saved with ${other} in ${topic}; use the same input, or save the snapshot again with the old version of the service`,
     )
   }
-  return { file, saved, topics, ignored }
+  return { file, saved, topics, ignored, settleMs }
 }
 
 /** A slip of the keyboard must not overwrite the input, which may be the only copy. */

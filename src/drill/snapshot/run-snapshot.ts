@@ -8,7 +8,7 @@ import { selectTopic } from '../judge/baseline.ts'
 import { checkTopic, partitionName, type Recording } from '../judge/recording.ts'
 import type { Plan } from '../plan.ts'
 import { prepareInput } from '../prepare-input.ts'
-import { type Node, walk } from '../record-tree.ts'
+import type { Node } from '../record-tree.ts'
 import { NotReading, type Run, type Setup } from '../run.ts'
 import { NoBaseline, observe } from '../run-baseline.ts'
 import type { Surroundings } from '../run-drills.ts'
@@ -16,6 +16,7 @@ import { selectEnd } from '../service-log.ts'
 import { TemporaryCluster } from '../temporary-cluster.ts'
 import { Evaluator, NotRepeatable, parseOutput, type Runs } from './evaluate.ts'
 import { formatSnapshot, hashInput, parseInput, type SavedTopic } from './file.ts'
+import { listClockNotes, listNoiseNotes } from './notes.ts'
 import type { SnapshotPlan } from './plan.ts'
 import type { SnapshotReport } from './report.ts'
 import type { Input } from './sources.ts'
@@ -36,8 +37,10 @@ export async function runSnapshot(
   const cluster = new TemporaryCluster(surroundings.cluster, clock)
   const runs: Run[] = []
   let outcome: Outcome
+  let inputNotes: string[] = []
   try {
     const prepared = await prepareInput(plan, surroundings.cluster.registryUrl)
+    inputNotes = checkSchemaIds(plan.input, prepared.input)
     await cluster.prepare([...plan.reads, ...plan.writes])
     const counts = await countPartitions(cluster, plan, snapshot)
     const inputs = placeInput(plan.input, prepared.input, counts)
@@ -70,17 +73,30 @@ export async function runSnapshot(
     }
     const unchecked = [...output[0].keys()].filter((topic) => !snapshot.topics.includes(topic))
     const notes = [
+      ...inputNotes,
       ...snapshot.ignored
         .filter((pattern) => !evaluator.hasUsed(pattern))
         .map((pattern) => `--ignore ${formatPath(pattern)} matches no field.`),
       ...[...writes].flatMap(([topic, saved]) => listClockNotes(topic, saved, startedAt)),
-      ...(snapshot.saved === null && unchecked.length > 0
-        ? [`To save ${unchecked.join(', ')} too, add --writes ${unchecked.join(' --writes ')}.`]
+      ...[...(snapshot.saved?.writes ?? writes)].flatMap(([topic, saved]) =>
+        listNoiseNotes(
+          topic,
+          saved,
+          output.map((run) => run.get(topic) ?? []),
+        ),
+      ),
+      ...snapshot.topics
+        .filter((topic) => !output[0].has(topic))
+        .map((topic) => `The service wrote nothing to ${topic}. To wait longer, use --patience.`),
+      ...(unchecked.length > 0
+        ? [
+            `The service also writes ${unchecked.join(', ')}. To include that, save the snapshot with --writes ${unchecked.join(' --writes ')}.`,
+          ]
         : []),
     ]
     outcome = { notes, topics, baseline: { failed: false, summary: '', log: [] } }
   } catch (error) {
-    outcome = describeFailure(error, plan, runs)
+    outcome = { ...describeFailure(error, plan, runs), notes: inputNotes }
   } finally {
     cluster.client.close()
   }
@@ -89,9 +105,13 @@ export async function runSnapshot(
   return { version: 1, action, snapshot: snapshot.file, command, startedAt, durationMs, ...outcome }
 }
 
-function describeFailure(error: unknown, { reset }: Plan, runs: readonly Run[]): Outcome {
+function describeFailure(
+  error: unknown,
+  { reset }: Plan,
+  runs: readonly Run[],
+): Omit<Outcome, 'notes'> {
   const fail = (summary: string, log: readonly string[]) => ({
-    ...{ notes: [], topics: [] },
+    topics: [],
     baseline: { failed: true, summary, log },
   })
   if (error instanceof NoBaseline || error instanceof NotReading)
@@ -100,6 +120,27 @@ function describeFailure(error: unknown, { reset }: Plan, runs: readonly Run[]):
   const hint =
     reset === null ? '. If the service keeps state outside Kafka, clear it with --reset' : ''
   return fail(`Two runs differ: ${error.message}${hint}`, [])
+}
+
+/** The IDs in records from another cluster mean something else in the temporary registry. */
+function checkSchemaIds(
+  records: readonly InputRecord[],
+  encoded: readonly InputRecord[],
+): string[] {
+  const isFramed = ({ bytes: { value } }: InputRecord) =>
+    value !== null &&
+    value.length > 5 &&
+    value[0] === 0 &&
+    value[1] === 0 &&
+    value.subarray(2, 5).some(Boolean)
+  const index = records.findIndex(isFramed)
+  if (index < 0) return []
+  const problem = `${records[index]!.origin} seems to start with a schema ID of another registry`
+  const advice =
+    'export the records as JSON with jackdaw consume --registry, and declare the schema with --apply'
+  const hasSchema = encoded[index] !== records[index]
+  if (hasSchema) throw new UserError(`${problem}; ${advice}`)
+  return [`${problem}. If so, ${advice}.`]
 }
 
 async function countPartitions(
@@ -152,34 +193,14 @@ async function record(
       await run.feed(run.position + length, new Map(setup.reads.map((topic) => [topic, partition])))
     }
   }
+  const { settleMs } = snapshot
   const requiresOutput = snapshot.saved === null
-  return (await observe({ ...setup, input }, runs, earlier, { feed, requiresOutput })).recording
+  return (await observe({ ...setup, input }, runs, earlier, { feed, requiresOutput, settleMs }))
+    .recording
 }
 
 function parseRecording(recording: Recording): Map<string, Node[]> {
   const byTopic = groupBy(recording.written, ({ topic }) => topic)
   if (byTopic.has(checkTopic)) byTopic.set(checkTopic, selectTopic(recording, checkTopic))
   return new Map([...byTopic].map(([topic, records]) => [topic, records.map(parseOutput)]))
-}
-
-/** Two runs on the same day can't tell the date of the run from a date in the input. */
-function listClockNotes(topic: string, { records }: SavedTopic, startedAt: string): string[] {
-  const now = new Date(startedAt)
-  const local = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString()
-  const dates = [startedAt, local].flatMap((time) => [
-    time.slice(0, 10),
-    time.slice(0, 10).replaceAll('-', ''),
-  ])
-  const paths = new Set<string>()
-  for (const { tree } of records) {
-    walk(tree, ({ text }, steps) => {
-      if (dates.some((date) => text.includes(date))) paths.add(formatPath(steps))
-    })
-  }
-  return [...paths]
-    .slice(0, 5)
-    .map(
-      (path) =>
-        `${path} in ${topic} has today's date. If that comes from the clock, add --ignore '${path}'.`,
-    )
 }

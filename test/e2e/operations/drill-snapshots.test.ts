@@ -47,6 +47,7 @@ const planted: Record<string, Record<string, (order: Order) => boolean>> = {
   dropped: { missing: ({ cents }) => cents % 40 === 0 },
   'dead-letter': { 'missing invoices-dlt': ({ cents }) => cents % 40 === 1 },
   extra: { extra: ({ cents }) => cents % 40 === 2 },
+  late: { extra: ({ cents }) => cents % 40 === 3 },
   int64: { 'changed $.account': ({ account }) => account % 50n === 0n },
   type: { 'changed $.zip': ({ country }) => country === 'DE' },
   sorted: { 'changed $.skus[*]': ({ skus }) => skus[0]! > skus[1]! },
@@ -156,6 +157,20 @@ describe('one example record', () => {
     const [, ...records] = readFileSync(at('one.snap'), 'utf8').trimEnd().split('\n')
     expect(records).toEqual([expect.stringContaining(`"account":${orders[0]!.account},`)])
     expect([code, existsSync(at('relay.json'))]).toEqual([0, false])
+  })
+})
+
+test("records with another registry's schema IDs are refused", async () => {
+  writeFileSync(at('framed.jsonl'), '{"value":{"base64":"AAAAADkCBA=="}}')
+  const options = [
+    '--save',
+    at('framed.snap'),
+    '--apply',
+    join(servicesDirectory, 'avro', 'topics.yaml'),
+  ]
+  expect(await drill(options, ['true'], 'framed.jsonl')).toMatchObject({
+    stderr: expect.stringContaining('a schema ID of another registry'),
+    code: 2,
   })
 })
 

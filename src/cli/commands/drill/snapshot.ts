@@ -55,6 +55,7 @@ function listLines(report: SnapshotReport, colour: Colours): string[] {
     return [
       `${colour.red.bold('FAILED')}  ${terminalText(baseline.summary)}`,
       ...log.slice(-shownLogLinesMax).map((line) => colour.dim(`   log  ${terminalText(line)}`)),
+      ...notes.map(terminalText),
       '',
       `Nothing was ${action === 'save' ? 'saved' : 'compared'}, because there is no repeatable output.`,
     ]

@@ -84,6 +84,9 @@ def bill(record):
         return
     if change == "dead-letter" and order["cents"] % 40 == 1:
         return producer.produce("invoices-dlt", record.value(), record.key())
+    if change == "late" and order["cents"] % 40 == 3:
+        reminder = json.dumps({"reminder": order["id"]})
+        threading.Timer(2, producer.produce, ("invoices", reminder, record.key())).start()
     key = record.key().lower() if change == "key" else record.key()
     region = "eu" if order["country"] != "CH" or change == "header" else "efta"
     headers = {"region": region, "trace": uuid.uuid4().hex}
