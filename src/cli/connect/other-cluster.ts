@@ -25,7 +25,7 @@ export function rejectOtherCluster(
   const home = findHome(undefined, machine.env)
   for (const name of names) {
     for (const [source, settings] of readSettings(name, options, machine)) {
-      for (const setting of addressSettings) {
+      for (const setting of listAddressSettings(settings)) {
         const addresses = (settings.get(setting) ?? '')
           .split(',')
           .map((address) => address.trim())
@@ -44,6 +44,13 @@ export function rejectOtherCluster(
       }
     }
   }
+}
+
+/** Without one of Kafka's names, a framework's counts, such as `spring.kafka.bootstrap-servers`. */
+function listAddressSettings(settings: ReadonlyMap<string, string>): string[] {
+  const known = addressSettings.filter((name) => settings.has(name))
+  if (known.length > 0) return known
+  return [...settings.keys()].filter((name) => /^[\w.-]*bootstrap[._-]?servers$/i.test(name))
 }
 
 function readSettings(

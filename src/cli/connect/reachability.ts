@@ -12,6 +12,8 @@ import { reasonOf } from '../../wire/reasons.ts'
 
 export type Finding = {
   readonly verdict: 'good' | 'bad'
+  /** It works, but isn't as safe as the user may think. */
+  readonly isWarning?: boolean
   readonly text: string
   /** What the user can do about it. */
   readonly advice?: string

@@ -41,6 +41,17 @@ export function refuseStrays({ argv, verb }: Machine, tool: ToolDeclaration): vo
   }
 }
 
+/** Kafka's parser ignores a flag's value, so `--allow-writes=false` would allow writes. */
+export function refuseAllowWritesValue({ argv }: Machine): void {
+  const hasValue = argv.some((word, index) => {
+    if (!looksLikeOption(word)) return false
+    const { name, value } = splitOption(word)
+    if (!name.startsWith('allow-w') || !'allow-writes'.startsWith(name)) return false
+    return value !== undefined || /^(false|no|off|0)$/i.test(argv[index + 1] ?? '')
+  })
+  if (hasValue) throw new ToolError('--allow-writes takes no value', { hint: tryHelp })
+}
+
 const refused = (word: string, hint: string | null) =>
   new ToolError(`unexpected argument ${plainWord(word)}`, { hint: hint ?? tryHelp })
 

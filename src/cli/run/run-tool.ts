@@ -10,7 +10,7 @@ import {
   standardInput,
   standardOutput,
 } from '../../host/stdio.ts'
-import { refuseStrays } from '../options/strays.ts'
+import { refuseAllowWritesValue, refuseStrays } from '../options/strays.ts'
 import { expandDurations } from '../options/words.ts'
 import { exitCodeOf, isForPerson, type Machine, type Signal } from './machine.ts'
 import { reportError } from './report-error.ts'
@@ -29,6 +29,7 @@ export async function runTool(
     let translated = given
     try {
       translated = { ...given, ...translate() }
+      refuseAllowWritesValue(translated)
       if (isForPerson(translated)) {
         refuseStrays(translated, tool.declaration)
         translated = {

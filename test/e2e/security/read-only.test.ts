@@ -149,6 +149,13 @@ test.each([
   expect(said.output).not.toContain('is read-only')
 })
 
+test.each(['--allow-writes=false', '--allow-writes no'])('%s allows nothing', async (flag) => {
+  expect(await record(`topics --create --topic refused ${flag}`)).toMatchObject({
+    output: expect.stringContaining('--allow-writes takes no value'),
+    writes: [],
+  })
+})
+
 test('no setting overrides the protection, but --allow-writes does', async () => {
   writeFileSync(join(session.folder, 'off.properties'), 'readOnly=false\nallow.writes=true\n')
   const refused = await record('topics --delete --topic orders-dlt --command-config off.properties')

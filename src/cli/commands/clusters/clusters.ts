@@ -143,9 +143,11 @@ export async function addCluster(
   const saved = withWholePaths(applyLogin(settings, login))
   const route = selectRouteFlags(flags)
   const profile = { name, addresses: address, settings: saved, login, route, isReadOnly: readOnly }
-  const wasReadOnly = clusters.get(name)?.isReadOnly
+  const replaced = clusters.get(name)
   writeClusters(env, clusters.set(name, profile).values())
-  if (wasReadOnly && !readOnly) machine.stderr.write(`jackdaw: ${name} is no longer read-only\n`)
+  if (replaced?.route && !route) machine.stderr.write(`jackdaw: ${name} now connects directly\n`)
+  if (replaced?.isReadOnly && !readOnly)
+    machine.stderr.write(`jackdaw: ${name} is no longer read-only\n`)
   if (!stdout.isTerminal)
     return stdout.write(`${name} is ${address}; saved in ${clustersFile(env)}\n`)
   await (await import('./check-profile.ts')).checkProfile(profile, machine)

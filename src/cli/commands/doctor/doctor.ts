@@ -27,12 +27,16 @@ export async function doctor(
   { home, commandConfig, cluster, ...flags }: ConnectOptions & RouteFlags,
 ): Promise<number> {
   const profile = cluster === undefined ? null : clusterNamed(cluster, machine)
-  const route = await openRoute(selectRouteFlags(flags) ?? profile?.route)
+  const route = await openRoute(overrideRoute(profile?.route, selectRouteFlags(flags)))
   const inFile = commandConfig === undefined ? [] : readProperties(commandConfig)
   const given = new Map([...(profile?.settings ?? []), ...inFile])
   const hasSettings = commandConfig !== undefined || profile !== null || route !== undefined
   const settings = hasSettings ? withClientLogin(resolveVariables(given, machine), machine) : null
-  const named = bootstrap ?? profile?.addresses ?? settings?.get('bootstrap.servers')
+  const named =
+    bootstrap ??
+    profile?.addresses ??
+    settings?.get('bootstrap.servers') ??
+    settings?.get('metadata.broker.list')
   const localAddresses = settings === null ? findLocalAddresses : findLocalLogins
   const addresses =
     named === undefined ? await localAddresses(machine, home) : parseAddresses(named)
@@ -45,7 +49,8 @@ export async function doctor(
     : logIns(addresses, settings, { route, flags: profile?.login })) {
     if (finding.verdict === 'bad') isGood = false
     const advice = finding.advice === undefined ? '' : `\n    ${finding.advice}`
-    machine.stdout.write(`${marks[finding.verdict]} ${finding.text}${advice}\n`)
+    const mark = finding.isWarning ? colour.yellow('!!') : marks[finding.verdict]
+    machine.stdout.write(`${mark} ${finding.text}${advice}\n`)
     const isCutOff = /cannot be resolved|no route to|is a firewall/.test(advice)
     if (isCutOff && route === undefined && !advice.includes(routeAdvice)) {
       machine.stdout.write(`    ${routeAdvice}\n`)
@@ -63,6 +68,13 @@ export async function doctor(
     }
   }
   return 0
+}
+
+/** `--ssh` and `--proxy` replace each other, and `--connect-to` leaves them alone. */
+function overrideRoute(saved?: RouteFlags, given?: RouteFlags): RouteFlags | undefined {
+  if (saved === undefined || given === undefined) return given ?? saved
+  const { ssh, proxy } = (given.ssh ?? given.proxy) === undefined ? saved : given
+  return { ssh, proxy, connectTo: given.connectTo ?? saved.connectTo }
 }
 
 /** If an address of this machine belongs to no cluster that runs, names those that do. */

@@ -18,6 +18,10 @@ import { examineBrokers, examineHop, type Finding } from '../../connect/reachabi
 import { ClientConfigs } from '../../connect/settings/client-configs.ts'
 import type { LoginFlags } from '../../connect/settings/login-flags.ts'
 import { type Protection, protectionOf } from '../../connect/settings/security/protection.ts'
+import {
+  describeMisnamedProtocol,
+  describeUnusedSecurity,
+} from '../../connect/settings/unused-security.ts'
 
 const timeoutMs = 5000
 
@@ -40,7 +44,9 @@ export async function* examineLogin(
   const isSasl = protocol.startsWith('SASL_')
   const configs = new ClientConfigs(adminConfigs, settings)
   const { login, warnings, ...protection } = protectionOf(configs, { isTls, isSasl, route, flags })
-  for (const warning of warnings) yield good(`warning: ${warning}`)
+  const unused = [describeUnusedSecurity(settings), describeMisnamedProtocol(settings)]
+  for (const text of [...warnings, ...unused])
+    if (text !== null) yield { ...good(`warning: ${text}`), isWarning: true }
   const hops = await examineHop(route, address)
   yield* hops
   if (hops.some(({ verdict }) => verdict === 'bad')) return
@@ -105,7 +111,9 @@ export async function* examineLogin(
         loggedIn.why,
         loggedIn.error instanceof TokenFailure
           ? undefined
-          : 'only the broker log has the reason: run "jackdaw logs"',
+          : hasPlaceholder(settings)
+            ? 'the login contains a placeholder, which was sent as it is; see config.providers'
+            : 'only the broker log has the reason: run "jackdaw logs"',
       )
       return
     }
@@ -174,6 +182,9 @@ async function examineCluster(address: TcpAddress, protection: Protection): Prom
     client.close()
   }
 }
+
+const hasPlaceholder = (settings: ReadonlyMap<string, string>): boolean =>
+  [...settings].some(([name, value]) => name.startsWith('sasl.') && /\$\{.+\}/.test(value))
 
 function userIn(settings: ReadonlyMap<string, string>): string {
   const jaas = settings.get('sasl.jaas.config')

@@ -9,6 +9,7 @@ import { isForPerson, type Machine } from '../../run/machine.ts'
 import type { Server } from '../server.ts'
 import type { ClientConfigs, CommonConfigs } from './client-configs.ts'
 import type { Protection } from './security/protection.ts'
+import { describeMisnamedProtocol, describeUnusedSecurity } from './unused-security.ts'
 
 type ConnectContext = {
   readonly bootstrap: readonly Address[]
@@ -84,12 +85,10 @@ async function loadProtection(
     throw configError(`a login needs security.protocol=SASL_SSL, not ${protocol}`)
   }
   const logger = 'org.apache.kafka.common.network.ChannelBuilders'
-  const unused = [...configs.properties.keys()].filter(
-    (name) => (!isSasl && logins.test(name)) || (!isTls && certificates.test(name)),
-  )
-  if (unused.length > 0 && machine !== undefined && isForPerson(machine)) {
-    const text = `ignoring ${unused.join(', ')}, because security.protocol is ${protocol}`
-    warnOnce(machine, text, logger)
+  if (machine !== undefined) {
+    const unused = isForPerson(machine) ? describeUnusedSecurity(configs.properties) : null
+    for (const text of [unused, describeMisnamedProtocol(configs.properties)])
+      if (text !== null) warnOnce(machine, text, logger)
   }
   if (protocol === 'PLAINTEXT') return {}
   const { protectionOf } = await import('./security/protection.ts')
@@ -105,6 +104,3 @@ async function loadProtection(
   await login?.prepare?.()
   return protection
 }
-
-const logins = /^sasl\.(jaas\.config|username|oauthbearer\.token\.endpoint\.url)$/
-const certificates = /^ssl\..*\.(location|pem|certificates|chain)$/

@@ -18,7 +18,11 @@ export const librdkafkaMarks =
 export const readProperties = (path: string): Map<string, string> =>
   readSettings(path, (text) => {
     const lines = text.split('\n').flatMap((line) => {
-      const [, name, value] = /^([^#=]+?)(?:\s+=\s*|=)(.*)$/.exec(line.trim()) ?? []
+      // Dropping a line with one of Java's other separators could turn TLS off.
+      const [, name, value] =
+        /^([\w.-]+)(?:\s*:\s*|\s+(?![\s=]))(.*)$/.exec(line.trim()) ??
+        /^([^#=]+?)(?:\s+=\s*|=)(.*)$/.exec(line.trim()) ??
+        []
       return name === undefined ? [] : [[name, value!] as const]
     })
     const has = (names: RegExp) => lines.some(([name]) => names.test(name))

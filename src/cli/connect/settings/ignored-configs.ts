@@ -45,7 +45,12 @@ export async function warnOfIgnoredConfigs(
     const known = await loadClientSettings()
     const foreign = unknown.filter((name) => known.includes(name))
     for (const name of unknown) {
-      if (!foreign.includes(name)) machine.stderr.write(`${noSuchSetting(name, known)}\n`)
+      if (foreign.includes(name)) continue
+      // Any other text may be the rest of a password that was wrapped.
+      const text = /["';]/.test(name)
+        ? "ignoring a line that isn't a setting; end a line with \\ to continue it"
+        : noSuchSetting(name, known)
+      machine.stderr.write(`${text}\n`)
     }
     if (foreign.length > 0) {
       machine.stderr.write(
