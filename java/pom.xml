@@ -178,6 +178,9 @@
             <configuration>
               <configLocation>google_checks.xml</configLocation>
               <violationSeverity>warning</violationSeverity>
+              <!-- For this module, the resource directory is outside the repository. -->
+              <includeResources>false</includeResources>
+              <includeTestResources>false</includeTestResources>
               <sourceDirectories>
                 <sourceDirectory>jackdaw/src/main/java</sourceDirectory>
                 <sourceDirectory>jackdaw-embedded-kafka/src/main/java</sourceDirectory>
