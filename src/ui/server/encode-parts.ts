@@ -13,6 +13,7 @@ import type { PartFault, PartSchema, TopicSchemas, Written } from '../api.ts'
 
 const lineWidth = 72
 const messagesMax = 100
+const isScalar = (text: string): boolean => /^(true|false|-?(0|[1-9]\d*)(\.\d+)?)$/.test(text)
 const implied: Wanted = { schema: undefined, message: undefined }
 
 export async function readTopicSchemas(
@@ -54,23 +55,38 @@ export async function encodePart(
   const { draft } = await planTargets(registry, topic, wanted, {
     needsHistory: origin !== undefined,
   })
-  const line = JSON.stringify({
+  const others = JSON.stringify({
     // Marks the line as a record, even if the value's schema would accept all of it.
     timestampType: 'CreateTime',
-    [side]: text,
     [`${side}Schema`]: origin === undefined ? undefined : JSON.parse(origin),
     headers: headers.map(({ key, value }) => ({
       key,
       value: value && { base64: Buffer.from(value).toString('base64') },
     })),
   })
+  const encode = (json: string) =>
+    readRecordJson(new RecordEncoder(draft).encode(`{"${side}":${json},${others.slice(1)}`))
   try {
-    const record = readRecordJson(new RecordEncoder(draft).encode(line))
+    const record = encode(JSON.stringify(text))
+    if (isScalar(text) && encodesOtherwise(() => encode(text)[side], record[side])) {
+      const reason = `${text} fits more than one type of this union. Name the type, as in {"string": "${text}"} or {"long": 1}`
+      return { fault: { side, path: null, text: reason } }
+    }
     return { bytes: record[side], headers: record.headers }
   } catch (error) {
     if (!(error instanceof RecordError)) throw error
     const reason = error.cause instanceof Error ? error.cause.message : null
     const path = /^(\S+): /.exec(reason ?? '')?.[1] ?? null
     return { fault: { side, path, text: reason ?? `The record ${error.message}` } }
+  }
+}
+
+/** A form has no quotes to tell the number 12 from the string "12". */
+function encodesOtherwise(encode: () => Uint8Array | null, bytes: Uint8Array | null): boolean {
+  try {
+    return !Buffer.from(encode() ?? []).equals(bytes ?? Buffer.alloc(0))
+  } catch (error) {
+    if (error instanceof RecordError) return false
+    throw error
   }
 }

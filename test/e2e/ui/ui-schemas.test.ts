@@ -3,6 +3,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
+import { encodePart } from '../../../src/ui/server/encode-parts.ts'
 import {
   hasBrowser,
   missingBrowser,
@@ -69,6 +71,23 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
     const body = JSON.stringify({ schema, schemaType })
     expect((await fetch(url, { method: 'POST', headers, body })).status).toBe(200)
   }
+
+  test.each([
+    ['["null","string","long"]', '13', 'fits more than one type'],
+    ['["null","string","long"]', '{"long":13}', '041a'],
+    ['["null","string","long"]', '{"string":"13"}', '02043133'],
+    ['["null","string"]', '13', '02043133'],
+    ['"string"', '13', '043133'],
+    ['"long"', '13', '1a'],
+  ])('with the schema %s, %s gives %s', async (schema, text, expected) => {
+    const topic = `scalar-${schema.replace(/\W/g, '')}`
+    await register(`${topic}-value`, schema)
+    const client = new SchemaRegistry([{ url: session.env.SCHEMA_REGISTRY_URL! }])
+    const written = { text, isHex: false, schema: {} }
+    const part = await encodePart(client, { topic, side: 'value', written, headers: [] })
+    if ('fault' in part) expect(part.fault.text).toContain(expected)
+    else expect(Buffer.from(part.bytes!).toString('hex', 5)).toBe(expected)
+  })
 
   async function startConsole(options = ''): Promise<Running> {
     const started = session.start(`exec jackdaw ui --no-open --port 0 ${options}`)
