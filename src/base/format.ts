@@ -91,3 +91,7 @@ export function logTime(now: number): string {
   const time = `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}`
   return `${date} ${time},${String(at.getMilliseconds()).padStart(3, '0')}`
 }
+
+/** `a, b and c`. British English has no comma before "and". */
+export const joinWords = (words: Iterable<string>): string =>
+  new Intl.ListFormat('en-GB').format(words)

@@ -1,5 +1,7 @@
 /** The messages of a failed start. */
+
 import { join } from 'node:path'
+import { joinWords } from '../base/format.ts'
 import { groupBy } from '../base/group-by.ts'
 import { plainWord } from '../base/shell-word.ts'
 import { ClusterError } from './brokers.ts'
@@ -48,6 +50,4 @@ export function explainFailures(
   return new ClusterError(lines.join('\n'), { cause: failures[0]?.error })
 }
 
-/** British English has no comma before "and". */
-const formatIds = (ids: readonly number[]): string =>
-  new Intl.ListFormat('en-GB').format(ids.map(String))
+const formatIds = (ids: readonly number[]): string => joinWords(ids.map(String))

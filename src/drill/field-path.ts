@@ -1,4 +1,5 @@
 /** Names of a record's fields, as in `--where`: `$.lines[0].sku`, `key` and `header.trace`. */
+import { joinWords } from '../base/format.ts'
 import { UserError } from '../base/user-error.ts'
 
 /** A member's name, or an index. The first step is a part of the record, such as `value`. */
@@ -15,6 +16,12 @@ export function formatPath([part, ...steps]: Pattern): string {
     else path += simpleName.test(step) ? `.${step}` : `[${JSON.stringify(step)}]`
   }
   return path
+}
+
+/** Lists the first `max` paths, and counts the rest. */
+export function joinPaths(paths: readonly string[], max: number): string {
+  const more = paths.length > max ? [`${paths.length - max} more`] : []
+  return joinWords([...paths.slice(0, max), ...more])
 }
 
 /** Null if the text isn't a path. */

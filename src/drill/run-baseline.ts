@@ -46,6 +46,9 @@ export class NoBaseline extends Error {}
 
 const list = (names: readonly string[]): string => new Intl.ListFormat('en').format(names)
 
+export const suggestReset = ({ reset }: Pick<Setup, 'reset'>): string =>
+  reset === null ? '. If the service keeps state outside Kafka, clear it with --reset' : ''
+
 export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
   const { clock, writes, check } = setup
   const began = clock.monotonic()
@@ -72,11 +75,9 @@ export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
       ...(check === null ? [] : [checkTopic]),
     ])
     if ('difference' in learned) {
-      const hint =
-        setup.reset === null
-          ? '. If the service keeps state outside Kafka, clear it with --reset'
-          : ''
-      throw new NoBaseline(`Two runs without faults differ: ${learned.difference}${hint}`)
+      throw new NoBaseline(
+        `Two runs without faults differ: ${learned.difference}${suggestReset(setup)}`,
+      )
     }
     const { baseline } = learned
     const pace = {

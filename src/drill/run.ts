@@ -7,6 +7,7 @@ import { RecordWriter } from '../client/write-records.ts'
 import { type Clock, pause } from '../host/clock.ts'
 import { canSignalServices, type ServiceCommand } from '../host/service-process.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import { isChangelogOrRepartition } from '../protocol/names.ts'
 import type { Disruption, History } from './advice/trail.ts'
 import { choosePartition, type InputRecord } from './input.ts'
 import {
@@ -55,7 +56,7 @@ const faultDelayMs = 250
 
 /** Kafka Streams copies the input to these topics. They're neither output nor dead letters. */
 export const isStreamsTopic = ({ reads, writes }: Setup, topic: string): boolean =>
-  /-(changelog|repartition)$/.test(topic) && !reads.includes(topic) && !writes.includes(topic)
+  isChangelogOrRepartition(topic) && !reads.includes(topic) && !writes.includes(topic)
 
 export class Run {
   readonly setup: Setup

@@ -65,3 +65,7 @@ export function javaHashCode(text: string): number {
 function absolute(hash: number): number {
   return hash === -0x80000000 ? 0 : Math.abs(hash)
 }
+
+/** Kafka Streams creates these internal topics itself. */
+export const isChangelogOrRepartition = (topic: string): boolean =>
+  /-(changelog|repartition)$/.test(topic)

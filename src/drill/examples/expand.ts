@@ -1,7 +1,7 @@
 /** Expands a few example records into an input with unique IDs and repeated keys. */
 import { plural } from '../../base/format.ts'
 import { UserError } from '../../base/user-error.ts'
-import { formatPath, isWithin, type Pattern } from '../field-path.ts'
+import { formatPath, isWithin, joinPaths, type Pattern } from '../field-path.ts'
 import { type Encoder, type InputRecord, recordsMin } from '../input.ts'
 import { isSmallNumber } from '../judge/fields.ts'
 import { Example, type Field } from './example.ts'
@@ -9,6 +9,7 @@ import { Variants } from './variants.ts'
 
 const recordCount = 200
 const keyCount = 20
+const shownPathsMax = 12
 /** Each candidate costs a trial of the whole input against the schema. */
 const candidatesMax = 32
 
@@ -142,9 +143,7 @@ function selectWanted(pattern: Pattern, fields: readonly Field[]): Field[] {
 }
 
 function listPaths(fields: readonly Field[]): string {
-  const paths = [...new Set(fields.map(({ path }) => path))]
-  const more = paths.length > 12 ? [`${paths.length - 12} more`] : []
-  return new Intl.ListFormat('en-GB').format([...paths.slice(0, 12), ...more])
+  return joinPaths([...new Set(fields.map(({ path }) => path))], shownPathsMax)
 }
 
 function describe(

@@ -2,6 +2,7 @@
 import { groupBy } from '../../base/group-by.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { Disk } from '../../host/disk.ts'
+import { readPrefix } from '../../registry/client/frames.ts'
 import { formatPath } from '../field-path.ts'
 import { choosePartition, type InputRecord } from '../input.ts'
 import { selectTopic } from '../judge/baseline.ts'
@@ -10,7 +11,7 @@ import type { Plan } from '../plan.ts'
 import { prepareInput } from '../prepare-input.ts'
 import type { Node } from '../record-tree.ts'
 import { NotReading, type Run, type Setup } from '../run.ts'
-import { NoBaseline, observe } from '../run-baseline.ts'
+import { NoBaseline, observe, suggestReset } from '../run-baseline.ts'
 import type { Surroundings } from '../run-drills.ts'
 import { selectEnd } from '../service-log.ts'
 import { TemporaryCluster } from '../temporary-cluster.ts'
@@ -25,6 +26,8 @@ type Outcome = Pick<SnapshotReport, 'notes' | 'baseline' | 'topics'>
 
 /** The time over which the partitions get their input, one after the other. */
 const feedMs = 300
+/** A higher schema ID is more likely the start of other binary data. */
+const plausibleIdLimit = 2 ** 24
 
 export async function runSnapshot(
   plan: Plan,
@@ -105,11 +108,7 @@ export async function runSnapshot(
   return { version: 1, action, snapshot: snapshot.file, command, startedAt, durationMs, ...outcome }
 }
 
-function describeFailure(
-  error: unknown,
-  { reset }: Plan,
-  runs: readonly Run[],
-): Omit<Outcome, 'notes'> {
+function describeFailure(error: unknown, plan: Plan, runs: readonly Run[]): Omit<Outcome, 'notes'> {
   const fail = (summary: string, log: readonly string[]) => ({
     topics: [],
     baseline: { failed: true, summary, log },
@@ -117,9 +116,7 @@ function describeFailure(
   if (error instanceof NoBaseline || error instanceof NotReading)
     return fail(error.message, selectEnd(runs.at(-1)!.service.log.list()))
   if (!(error instanceof NotRepeatable)) throw error
-  const hint =
-    reset === null ? '. If the service keeps state outside Kafka, clear it with --reset' : ''
-  return fail(`Two runs differ: ${error.message}${hint}`, [])
+  return fail(`Two runs differ: ${error.message}${suggestReset(plan)}`, [])
 }
 
 /** The IDs in records from another cluster mean something else in the temporary registry. */
@@ -127,12 +124,10 @@ function checkSchemaIds(
   records: readonly InputRecord[],
   encoded: readonly InputRecord[],
 ): string[] {
-  const isFramed = ({ bytes: { value } }: InputRecord) =>
-    value !== null &&
-    value.length > 5 &&
-    value[0] === 0 &&
-    value[1] === 0 &&
-    value.subarray(2, 5).some(Boolean)
+  const isFramed = ({ bytes: { value } }: InputRecord) => {
+    const framed = value && readPrefix(value, 0, value.length)
+    return framed !== null && framed.data.length > 0 && Number(framed.schema) < plausibleIdLimit
+  }
   const index = records.findIndex(isFramed)
   if (index < 0) return []
   const problem = `${records[index]!.origin} seems to start with a schema ID of another registry`
@@ -176,8 +171,8 @@ export function placeInput(
 }
 
 /**
- * Kafka has no order across partitions. The runs get them in opposite orders, so that a field that
- * depends on it, such as a counter, shows as noise now rather than as a change some day.
+ * Kafka doesn't order records across partitions. The two runs get the partitions in opposite
+ * orders, so that an order-dependent field, such as a counter, is detected as noise.
  */
 async function record(
   setup: Setup,

@@ -1,13 +1,9 @@
 /** The sentences that the terminal and the reports share. */
 import { exactText, plural } from '../../base/format.ts'
+import { joinPaths } from '../field-path.ts'
 import type { Change, ChangedRecord, SnapshotReport, TopicReport } from './report.ts'
 
 const pathsMax = 8
-
-function listPaths(paths: readonly string[]): string {
-  const more = paths.length > pathsMax ? [`${paths.length - pathsMax} more`] : []
-  return new Intl.ListFormat('en-GB').format([...paths.slice(0, pathsMax), ...more])
-}
 
 export const hasChanges = ({ topics }: SnapshotReport): boolean =>
   topics.some(({ changes }) => changes.length > 0)
@@ -15,9 +11,9 @@ export const hasChanges = ({ topics }: SnapshotReport): boolean =>
 export function describeTopic({ action, snapshot }: SnapshotReport, report: TopicReport): string {
   const { topic, records, unchanged, varying, ignored } = report
   const hidden = [
-    ignored.length > 0 && listPaths(ignored),
+    ignored.length > 0 && joinPaths(ignored, pathsMax),
     varying.length > 0 &&
-      `${listPaths(varying)}, which ${varying.length === 1 ? 'varies' : 'vary'} between runs`,
+      `${joinPaths(varying, pathsMax)}, which ${varying.length === 1 ? 'varies' : 'vary'} between runs`,
   ].filter(Boolean)
   const result =
     action === 'save'

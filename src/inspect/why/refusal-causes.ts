@@ -2,6 +2,7 @@
 import { bytesText, plural, timeText } from '../../base/format.ts'
 import { nearest } from '../../base/nearest.ts'
 import { findFamily, pickFor, remedies, settingNames } from '../../client/libraries.ts'
+import { isChangelogOrRepartition } from '../../protocol/names.ts'
 import { isDeparture } from '../groups/churn.ts'
 import { explainDenial } from './acl-causes.ts'
 import {
@@ -569,7 +570,7 @@ function describeUnknownTopic(refusal: Refusal, { topicNames, now }: Facts): Fin
   // A client may check once whether a topic exists, as our own tools do.
   if (count < 2 || now - lastAt > ongoingMs || connection === undefined || connection.isUnixSocket)
     return null
-  const isOfStreams = /-(repartition|changelog)$/.test(topic)
+  const isOfStreams = isChangelogOrRepartition(topic)
   const similar = isOfStreams ? null : nearest(topic, topicNames)
   const isCreatable = similar === null && !isOfStreams
   return {

@@ -14,7 +14,7 @@ import { producerConfigs } from '../../../protocol/configs/producer.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
 import { tryCluster } from '../../connect/cluster.ts'
 import { ClientConfigs } from '../../connect/settings/client-configs.ts'
-import { parsePairs, readProperties } from '../../connect/settings/file.ts'
+import { findBootstrapServers, parsePairs, readProperties } from '../../connect/settings/file.ts'
 import type { LoginFlags } from '../../connect/settings/login-flags.ts'
 import {
   clustersFile,
@@ -129,8 +129,7 @@ export async function addCluster(
     ...(config === undefined ? [] : readProperties(config)),
     ...parsePairs(property),
   ])
-  const address =
-    addresses ?? settings.get('bootstrap.servers') ?? settings.get('metadata.broker.list')
+  const address = addresses ?? findBootstrapServers(settings)
   if (address === undefined) {
     throw refused('no address specified\nPass HOST:PORT, or a file that sets bootstrap.servers.')
   }

@@ -10,7 +10,7 @@ import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
 import { type Finding, routeAdvice } from '../../connect/reachability.ts'
-import { readProperties } from '../../connect/settings/file.ts'
+import { findBootstrapServers, readProperties } from '../../connect/settings/file.ts'
 import { withClientLogin } from '../../connect/settings/login-file.ts'
 import { clusterNamed } from '../../connect/settings/named-clusters.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
@@ -35,8 +35,7 @@ export async function doctor(
   const named =
     bootstrap ??
     profile?.addresses ??
-    settings?.get('bootstrap.servers') ??
-    settings?.get('metadata.broker.list')
+    (settings === null ? undefined : findBootstrapServers(settings))
   const localAddresses = settings === null ? findLocalAddresses : findLocalLogins
   const addresses =
     named === undefined ? await localAddresses(machine, home) : parseAddresses(named)

@@ -1,7 +1,7 @@
 /** The output of `jackdaw redrive`. */
 
 import { durationText } from '../../../base/duration.ts'
-import { exactText, plural, unknown } from '../../../base/format.ts'
+import { exactText, joinWords, plural, unknown } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import type { RedriveRequest } from '../../../operations/redrive/redrive.ts'
 import {
@@ -25,7 +25,6 @@ type Report = {
 
 const groupsShownMax = 10
 
-const joinWords = (words: Iterable<string>): string => new Intl.ListFormat('en-GB').format(words)
 const formatLines = (lines: readonly (string | false)[]): string =>
   lines.map((line) => (line === false ? '' : `${terminalText(line)}\n`)).join('')
 const countSent = ({ sent }: Summary): number => [...sent.values()].reduce((a, b) => a + b, 0)

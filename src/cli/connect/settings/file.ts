@@ -30,6 +30,10 @@ export const readProperties = (path: string): Map<string, string> =>
     return isLiteral ? new Map(lines) : parseProperties(text)
   })
 
+/** `metadata.broker.list` is librdkafka's alias for `bootstrap.servers`. */
+export const findBootstrapServers = (settings: ReadonlyMap<string, string>): string | undefined =>
+  settings.get('bootstrap.servers') ?? settings.get('metadata.broker.list')
+
 /** Reads a file in Java's format, whatever its names are. */
 export const readJavaProperties = (path: string): Map<string, string> =>
   readSettings(path, parseProperties)
