@@ -46,7 +46,7 @@ export function rejectOtherCluster(
   }
 }
 
-/** Without one of Kafka's names, a framework's counts, such as `spring.kafka.bootstrap-servers`. */
+/** Falls back to a framework's setting, such as `spring.kafka.bootstrap-servers`. */
 function listAddressSettings(settings: ReadonlyMap<string, string>): string[] {
   const known = addressSettings.filter((name) => settings.has(name))
   if (known.length > 0) return known

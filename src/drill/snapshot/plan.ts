@@ -54,7 +54,7 @@ export function planSnapshot(
   return { file, saved, topics, ignored, settleMs }
 }
 
-/** A slip of the keyboard must not overwrite the input, which may be the only copy. */
+/** A typo must not overwrite the input, which may be the only copy. */
 function ensureReplaceable(file: string): void {
   if (!fileExists(file)) return
   if (isFile(file) && /^\s*$|"jackdaw-drill-snapshot"/.test(readText(file))) return

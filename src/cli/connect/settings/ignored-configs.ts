@@ -46,7 +46,7 @@ export async function warnOfIgnoredConfigs(
     const foreign = unknown.filter((name) => known.includes(name))
     for (const name of unknown) {
       if (foreign.includes(name)) continue
-      // Any other text may be the rest of a password that was wrapped.
+      // A name with quotes or a semicolon may be the end of a wrapped password, so don't print it.
       const text = /["';]/.test(name)
         ? "ignoring a line that isn't a setting; end a line with \\ to continue it"
         : noSuchSetting(name, known)

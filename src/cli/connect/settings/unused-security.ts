@@ -1,4 +1,4 @@
-/** Finds security settings that have no effect, although their author expects one. */
+/** Finds security settings that would be silently ignored. */
 
 const logins = /^sasl\.(jaas\.config|username|oauthbearer\.token\.endpoint\.url)$/
 const certificates = /^ssl\..*\.(location|pem|certificates|chain)$/
