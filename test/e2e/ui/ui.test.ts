@@ -41,9 +41,12 @@ describe.skipIf(!hasBrowser)(
       topics --create --topic clicks --partitions 4 --replication-factor 3`,
       )
       expect(started).toMatchObject({ code: 0 })
+      // Records with equal timestamps are listed by partition, which can put the last one offscreen.
+      const firstTimestamp = Date.now() - 3000
       const records = Array.from({ length: 3000 }, (_, index) => {
         const value = { order: index, amount: index / 10, customer: { name: `name-${index % 50}` } }
-        return JSON.stringify({ key: `customer-${index % 50}`, value })
+        const timestamp = firstTimestamp + index
+        return JSON.stringify({ key: `customer-${index % 50}`, value, timestamp })
       })
       const special = [
         `{"key":"long","value":{"id":${longNumber}}}`,
