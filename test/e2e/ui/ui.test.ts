@@ -41,7 +41,7 @@ describe.skipIf(!hasBrowser)(
       topics --create --topic clicks --partitions 4 --replication-factor 3`,
       )
       expect(started).toMatchObject({ code: 0 })
-      // Records with equal timestamps are listed by partition, which can put the last one offscreen.
+      // Ties between timestamps are listed by partition, which can put the last record offscreen.
       const firstTimestamp = Date.now() - 3000
       const records = Array.from({ length: 3000 }, (_, index) => {
         const value = { order: index, amount: index / 10, customer: { name: `name-${index % 50}` } }
