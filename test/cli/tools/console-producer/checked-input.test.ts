@@ -63,6 +63,16 @@ describe('the value', () => {
     expect(await encode('{"name":"a","value":"b"}', likeRecord)).toBe(`{"value":${bytes}}\n`)
   })
 
+  test.each([
+    ['a wrong type', '{"price":"x"}'],
+    ['a missing member', '{}'],
+    ['a syntax error', '{"price":1'],
+  ])('is refused with %s, even if the schema would take it as a string', async (_, text) => {
+    const untyped = { properties: { price: { type: 'integer' } }, required: ['price'] }
+    const line = JSON.stringify({ value: text })
+    await expect(encode(line, parseSchema('JSON', untyped))).rejects.toThrow('does not fit')
+  })
+
   test('can be a string that looks like JSON', async () => {
     const string = parseSchema('AVRO', { type: 'string' })
     const bytes = base64(4, ...Buffer.from('{}'))
