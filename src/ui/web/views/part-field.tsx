@@ -2,10 +2,16 @@
 import { useEffect, useId, useRef } from 'preact/hooks'
 import type { PartFault, PartSchema, Written } from '../../api.ts'
 import { findField } from '../find-field.ts'
+import { applyEdit, type Control, showIn } from '../line-breaks.ts'
 import { Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'
 
 export const nothing: Written = { text: '', isHex: false }
+
+export function editText(control: Control, written: Written | null, value: string): Written {
+  const before = written ?? nothing
+  return { ...before, text: applyEdit(control, before.text, value) }
+}
 
 export const fillExample = ({ examples }: PartSchema, index = 0): Written => ({
   text: examples[index]!.text,
@@ -42,11 +48,19 @@ export function PartField(options: PartFieldOptions) {
     box.current!.focus()
   }, [fault])
   const decoded = original?.decoded ?? null
-  const title = decoded === null ? schema?.title : original!.title
-  const example = decoded ?? (schema && fillExample(schema))
+  // A copy whose data has a schema but no editable JSON can only be written as its bytes.
+  const isOpaque = decoded === null && original?.title !== undefined
+  const title = decoded !== null ? original!.title : isOpaque ? undefined : schema?.title
+  /** The chosen Protobuf message, which stays while the schema is switched off. */
+  const message = useRef<string | undefined>(undefined)
+  message.current = written?.schema?.message ?? message.current
+  const chosen = schema?.examples.findIndex((example) => example.message === message.current) ?? 0
+  const example = isOpaque
+    ? original.raw
+    : (decoded ?? (schema && fillExample(schema, Math.max(0, chosen))))
   const isEncoded = written?.schema !== undefined
   const toggleSchema = ({ text, isHex }: Written): Written | null => {
-    if (isEncoded) return text === decoded?.text ? original!.raw : { text, isHex: false }
+    if (isEncoded) return (text === example?.text && original?.raw) || { text, isHex: false }
     return isHex || text === '' ? example : { ...example!, text }
   }
   return (
@@ -59,10 +73,8 @@ export function PartField(options: PartFieldOptions) {
           disabled={written === null}
           aria-invalid={fault !== null}
           aria-describedby={fault === null ? undefined : faultId}
-          value={written?.text ?? ''}
-          onInput={(event) =>
-            onChange({ ...(written ?? nothing), text: event.currentTarget.value })
-          }
+          value={showIn('textarea', written?.text ?? '')}
+          onInput={({ currentTarget: { value } }) => onChange(editText('textarea', written, value))}
         />
       </Field>
       {fault !== null && (

@@ -11,12 +11,13 @@ import type {
 } from '../../api.ts'
 import { useAnswer } from '../answer.ts'
 import { bytesOf, hexText } from '../hex.ts'
+import { applyEdit, showIn } from '../line-breaks.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
 import { plain } from '../plain.ts'
 import { call } from '../server.ts'
 import { topics } from '../state.ts'
-import { fillExample, nothing, type Original, PartField } from './part-field.tsx'
+import { editText, fillExample, nothing, type Original, PartField } from './part-field.tsx'
 
 type Side = 'key' | 'value'
 
@@ -152,18 +153,17 @@ export function Produce({
             <input
               aria-label="Header name"
               placeholder="name"
-              value={header.key}
-              onInput={(event) => setHeader(index, { ...header, key: event.currentTarget.value })}
+              value={showIn('input', header.key)}
+              onInput={({ currentTarget: { value } }) =>
+                setHeader(index, { ...header, key: applyEdit('input', header.key, value) })
+              }
             />
             <input
               aria-label="Header value"
               placeholder="value"
-              value={header.value?.text ?? ''}
-              onInput={(event) =>
-                setHeader(index, {
-                  ...header,
-                  value: { ...(header.value ?? nothing), text: event.currentTarget.value },
-                })
+              value={showIn('input', header.value?.text ?? '')}
+              onInput={({ currentTarget: { value } }) =>
+                setHeader(index, { ...header, value: editText('input', header.value, value) })
               }
             />
             <button type="button" aria-label="Remove header" onClick={() => setHeader(index, null)}>
