@@ -1,19 +1,23 @@
 /** Encodes what a user has typed with the schemas of a topic, as `jackdaw produce` does. */
 
+import { isDeepStrictEqual } from 'node:util'
 import { UserError } from '../../base/user-error.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
 import { readRecordJson } from '../../record-json/record-json.ts'
 import { RecordEncoder, RecordError } from '../../registry/client/encode-record.ts'
 import type { Side } from '../../registry/client/frames.ts'
+import { decodeText, type Origin, parseOrigin } from '../../registry/client/origin.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { planTargets, type Wanted } from '../../registry/client/targets.ts'
 import { createExample } from '../../schemas/example.ts'
+import { DataError, type SchemaCodec } from '../../schemas/format.ts'
 import type { PartFault, PartSchema, TopicSchemas, Written } from '../api.ts'
 
 const lineWidth = 72
 const messagesMax = 100
-const isScalar = (text: string): boolean => /^(true|false|-?(0|[1-9]\d*)(\.\d+)?)$/.test(text)
+const isScalar = (text: string): boolean =>
+  /^(null|true|false|-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?)$/.test(text)
 const implied: Wanted = { schema: undefined, message: undefined }
 
 export async function readTopicSchemas(
@@ -50,43 +54,63 @@ export async function encodePart(
   { topic, side, written: { text, schema = {} }, headers }: Part,
 ): Promise<{ bytes: Uint8Array | null; headers: readonly Header[] } | { fault: PartFault }> {
   if (registry === null) throw new UserError('no schema registry is configured for this cluster')
-  const { message, origin } = schema
-  const wanted = { key: implied, value: implied, [side]: { schema: 'latest', message } }
+  const { message } = schema
+  const origin = schema.origin === undefined ? undefined : parseOrigin(schema.origin, 'origin')
+  const refuse = (reason: string, path: string | null = null) => ({
+    fault: { side, path, text: reason },
+  })
+  const wanted = { key: implied, value: implied, [side]: { ...implied, message } }
   const { draft } = await planTargets(registry, topic, wanted, {
     needsHistory: origin !== undefined,
   })
-  const others = JSON.stringify({
+  const { subject, versions } = draft[side]
+  const version = origin ? versions.find(({ guid }) => guid === origin.guid) : versions.at(-1)
+  if (version === undefined) {
+    return refuse(
+      origin === undefined
+        ? `The registry has no subject ${subject} that you can read. Clear "Encode with" to write plain text.`
+        : `Schema ${origin.id} isn't a version of ${subject}. Register it there, or clear "Encode with" to copy the bytes.`,
+    )
+  }
+  if (isAmbiguous(text, version.parsed.codec, origin)) {
+    const other = text === 'null' ? 'or select "no key" or "no value"' : 'or {"long": 1}'
+    return refuse(
+      `${text} fits more than one type of this union. Name the type, as in {"string": "${text}"} ${other}`,
+    )
+  }
+  const line = JSON.stringify({
+    [side]: text,
     // Marks the line as a record, even if the value's schema would accept all of it.
     timestampType: 'CreateTime',
-    [`${side}Schema`]: origin === undefined ? undefined : JSON.parse(origin),
+    [`${side}Schema`]: origin,
     headers: headers.map(({ key, value }) => ({
       key,
       value: value && { base64: Buffer.from(value).toString('base64') },
     })),
   })
-  const encode = (json: string) =>
-    readRecordJson(new RecordEncoder(draft).encode(`{"${side}":${json},${others.slice(1)}`))
   try {
-    const record = encode(JSON.stringify(text))
-    if (isScalar(text) && encodesOtherwise(() => encode(text)[side], record[side])) {
-      const reason = `${text} fits more than one type of this union. Name the type, as in {"string": "${text}"} or {"long": 1}`
-      return { fault: { side, path: null, text: reason } }
-    }
+    const record = readRecordJson(new RecordEncoder(draft).encode(line))
     return { bytes: record[side], headers: record.headers }
   } catch (error) {
     if (!(error instanceof RecordError)) throw error
-    const reason = error.cause instanceof Error ? error.cause.message : null
-    const path = /^(\S+): /.exec(reason ?? '')?.[1] ?? null
-    return { fault: { side, path, text: reason ?? `The record ${error.message}` } }
+    const { cause } = error
+    return cause instanceof DataError
+      ? refuse(cause.message, /^(.+?): /.exec(cause.message)?.[1] ?? null)
+      : refuse(`The record ${error.message}`)
   }
 }
 
-/** A form has no quotes to tell the number 12 from the string "12". */
-function encodesOtherwise(encode: () => Uint8Array | null, bytes: Uint8Array | null): boolean {
+/** A form has no quotes to tell the number 12 from the string "12", or null from "null". */
+function isAmbiguous(text: string, codec: SchemaCodec, origin: Origin | undefined): boolean {
+  if (!isScalar(text)) return false
   try {
-    return !Buffer.from(encode() ?? []).equals(bytes ?? Buffer.alloc(0))
+    // An unedited copy gets its original data back.
+    const original = origin?.base64 === undefined ? null : Buffer.from(origin.base64, 'base64')
+    if (original !== null && decodeText(codec, original) === text) return false
+    const [bare, quoted] = [text, JSON.stringify(text)].map((json) => codec.encode(json, 'plain'))
+    return !isDeepStrictEqual(bare, quoted)
   } catch (error) {
-    if (error instanceof RecordError) return false
+    if (error instanceof DataError) return false
     throw error
   }
 }

@@ -65,11 +65,13 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
     await session?.end()
   })
 
-  async function register(subject: string, schema: string, schemaType = 'AVRO'): Promise<void> {
+  async function register(subject: string, schema: string, schemaType = 'AVRO'): Promise<number> {
     const url = `${session.env.SCHEMA_REGISTRY_URL}/subjects/${subject}/versions`
     const headers = { 'content-type': 'application/json' }
     const body = JSON.stringify({ schema, schemaType })
-    expect((await fetch(url, { method: 'POST', headers, body })).status).toBe(200)
+    const response = await fetch(url, { method: 'POST', headers, body })
+    expect(response.status).toBe(200)
+    return ((await response.json()) as { id: number }).id
   }
 
   test.each([
@@ -77,6 +79,10 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
     ['["null","string","long"]', '{"long":13}', '041a'],
     ['["null","string","long"]', '{"string":"13"}', '02043133'],
     ['["null","string"]', '13', '02043133'],
+    ['["null","string"]', 'null', 'fits more than one type'],
+    ['["null","string"]', '{"string":"null"}', '02086e756c6c'],
+    ['["string","double"]', '1e3', 'fits more than one type'],
+    ['"string"', 'null', '086e756c6c'],
     ['"string"', '13', '043133'],
     ['"long"', '13', '1a'],
   ])('with the schema %s, %s gives %s', async (schema, text, expected) => {
@@ -273,6 +279,85 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
       `jackdaw consume ${type} --to end --output jsonl --registry $SCHEMA_REGISTRY_URL`,
     )
     expect(JSON.parse(stdout)).toMatchObject({ value: expected, valueSchema: { version: 1 } })
+  })
+
+  const copyFirst = async (topic: string) => {
+    await open(`/topics/${topic}?open=0-0`)
+    await page.getByRole('button', { name: 'Produce a copy' }).click()
+  }
+  /** Without the registry, so the values are the stored bytes. */
+  async function readStored(topic: string) {
+    const { stdout } = await session.sh(
+      `env -u SCHEMA_REGISTRY_URL jackdaw consume ${topic} --to end --output jsonl`,
+    )
+    const lines = stdout.trim().split('\n')
+    return lines.map((line) => JSON.parse(line))
+  }
+
+  test('an edited copy keeps the line breaks of its value and its headers', async () => {
+    const line = JSON.stringify({ value: 'a\r\nb\rc', headers: { trace: 'x\ny' } })
+    writeFileSync(join(session.folder, 'breaks.jsonl'), line)
+    await session.sh('jackdaw topics create breaks -p 1 && jackdaw produce breaks < breaks.jsonl')
+    await copyFirst('breaks')
+    for (const name of ['Value', 'Header value']) {
+      const box = dialog().getByRole('textbox', { name, exact: true })
+      await box.press('Control+Home')
+      await box.pressSequentially('12')
+    }
+    await press('Produce')
+    await dialog().getByText('at offset 1').waitFor()
+    expect((await readStored('breaks'))[1]).toMatchObject({
+      value: '12a\r\nb\rc',
+      headers: [{ key: 'trace', value: '12x\ny' }],
+    })
+  })
+
+  test.each([
+    ['binary', '"bytes"', 'ff0061'],
+    ['absent', '["null","string"]', '00'],
+  ])('a copy of %s data with the schema %s has the same bytes', async (topic, schema, hex) => {
+    const head = Buffer.alloc(5)
+    head.writeUInt32BE(await register(`${topic}-value`, schema), 1)
+    const base64 = Buffer.concat([head, Buffer.from(hex, 'hex')]).toString('base64')
+    await session.sh(
+      `jackdaw topics create ${topic} -p 1 &&
+      echo '{"value":{"base64":"${base64}"}}' | jackdaw produce ${topic}`,
+    )
+    await copyFirst(topic)
+    await dialog().locator('button:enabled', { hasText: 'Produce' }).waitFor()
+    for (const box of await dialog().getByLabel('Encode with').all()) await box.check()
+    await press('Produce')
+    await dialog().getByText('at offset 1').waitFor()
+    const [original, copy] = await readStored(topic)
+    expect(copy.value).toEqual(original.value)
+  })
+
+  test('a copy to a topic without its schema is refused in the terms of the form', async () => {
+    await copyFirst('orders')
+    await dialog().getByLabel('Topic').fill('elsewhere')
+    await press('Produce')
+    await dialog()
+      .getByText(`isn't a version of elsewhere-value. Register it there, or clear`)
+      .waitFor()
+  })
+
+  test('the chosen Protobuf message stays while a user switches the schema off and on', async () => {
+    await session.sh('jackdaw topics create pair -p 1')
+    await register('pair-value', 'syntax = "proto3"; message A {} message B {}', 'PROTOBUF')
+    await open('/topics/pair')
+    await page.getByRole('button', { name: 'Produce', exact: true }).click()
+    await dialog().getByLabel('Protobuf message').selectOption('B')
+    await dialog().getByLabel('Encode with').uncheck()
+    await dialog().getByLabel('Encode with').check()
+    expect(await dialog().getByLabel('Protobuf message').inputValue()).toBe('B')
+  })
+
+  test('a fault names a field that has a space in its name', async () => {
+    await register('spaced-value', '{"properties":{"unit price":{"type":"integer"}}}', 'JSON')
+    const client = new SchemaRegistry([{ url: session.env.SCHEMA_REGISTRY_URL! }])
+    const written = { text: '{"unit price":"x"}', isHex: false, schema: {} }
+    const part = await encodePart(client, { topic: 'spaced', side: 'value', written, headers: [] })
+    expect(part).toMatchObject({ fault: { path: 'unit price' } })
   })
 
   test("a user changes a subject's compatibility level, and deletes the subject", async () => {
