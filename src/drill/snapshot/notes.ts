@@ -3,6 +3,7 @@ import { exactText, plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { formatPath, isWithin, type Pattern } from '../field-path.ts'
 import { formatJson, type Node, walk } from '../record-tree.ts'
+import type { Evaluator } from './evaluate.ts'
 import type { SavedTopic } from './file.ts'
 
 const notesMax = 5
@@ -61,4 +62,27 @@ export function listClockNotes(
       (path) =>
         `${path} in ${topic} has today's date. If that comes from the clock, add --ignore '${path}'.`,
     )
+}
+
+/** Call it after the evaluator has seen every topic. */
+export const listIgnoreNotes = (ignored: readonly Pattern[], evaluator: Evaluator): string[] =>
+  ignored
+    .filter((pattern) => !evaluator.hasUsed(pattern))
+    .map((pattern) => `--ignore ${formatPath(pattern)} matches no field.`)
+
+/** The expected topics that got no output, and the others that did. */
+export function listTopicNotes(
+  expected: readonly string[],
+  output: ReadonlyMap<string, unknown>,
+): string[] {
+  const notes = expected
+    .filter((topic) => !output.has(topic))
+    .map((topic) => `The service wrote nothing to ${topic}. To wait longer, use --patience.`)
+  const unchecked = [...output.keys()].filter((topic) => !expected.includes(topic))
+  if (unchecked.length > 0) {
+    notes.push(
+      `The service also writes ${unchecked.join(', ')}. To include that, save the snapshot with --writes ${unchecked.join(' --writes ')}.`,
+    )
+  }
+  return notes
 }

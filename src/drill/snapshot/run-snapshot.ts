@@ -3,7 +3,6 @@ import { groupBy } from '../../base/group-by.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { Disk } from '../../host/disk.ts'
 import { readPrefix } from '../../registry/client/frames.ts'
-import { formatPath } from '../field-path.ts'
 import { choosePartition, type InputRecord } from '../input.ts'
 import { selectTopic } from '../judge/baseline.ts'
 import { checkTopic, partitionName, type Recording } from '../judge/recording.ts'
@@ -16,13 +15,20 @@ import type { Surroundings } from '../run-drills.ts'
 import { selectEnd } from '../service-log.ts'
 import { TemporaryCluster } from '../temporary-cluster.ts'
 import { Evaluator, NotRepeatable, parseOutput, type Runs } from './evaluate.ts'
-import { formatSnapshot, hashInput, parseInput, type SavedTopic } from './file.ts'
-import { listClockNotes, listNoiseNotes } from './notes.ts'
+import { formatSnapshot, hashInput, parseInput, type Snapshot } from './file.ts'
+import { listClockNotes, listIgnoreNotes, listNoiseNotes, listTopicNotes } from './notes.ts'
 import type { SnapshotPlan } from './plan.ts'
 import type { SnapshotReport } from './report.ts'
 import type { Input } from './sources.ts'
 
 type Outcome = Pick<SnapshotReport, 'notes' | 'baseline' | 'topics'>
+type Evaluated = Omit<Outcome, 'baseline'>
+
+interface Observed {
+  readonly partitionCounts: ReadonlyMap<string, number>
+  readonly inputs: readonly Input[]
+  readonly output: Runs
+}
 
 /** The time over which the partitions get their input, one after the other. */
 const feedMs = 300
@@ -39,73 +45,97 @@ export async function runSnapshot(
   const [startedAt, began] = [new Date(clock.now()).toISOString(), clock.monotonic()]
   const cluster = new TemporaryCluster(surroundings.cluster, clock)
   const runs: Run[] = []
+  const notes: string[] = []
   let outcome: Outcome
-  let inputNotes: string[] = []
   try {
     const prepared = await prepareInput(plan, surroundings.cluster.registryUrl)
-    inputNotes = checkSchemaIds(plan.input, prepared.input)
-    await cluster.prepare([...plan.reads, ...plan.writes])
-    const counts = await countPartitions(cluster, plan, snapshot)
-    const inputs = placeInput(plan.input, prepared.input, counts)
+    notes.push(...checkSchemaIds(plan.input, prepared.input))
     const setup = { ...plan, ...surroundings, ...prepared, cluster }
-    const first = await record(setup, inputs, { runs, earlier: null, snapshot })
-    const second = await record(setup, inputs, { runs, earlier: first, snapshot })
-    const output: Runs = [parseRecording(first), parseRecording(second)]
-    const ignored = [...(snapshot.saved?.ignored ?? []), ...snapshot.ignored]
-    const evaluator = new Evaluator(inputs, output, ignored)
-    const writes = new Map<string, SavedTopic>()
-    const topics = snapshot.topics.map((topic) => {
-      if (snapshot.saved !== null)
-        return evaluator.compare(topic, snapshot.saved.writes.get(topic)!)
-      const { saved, report } = evaluator.save(topic)
-      writes.set(topic, saved)
-      return report
-    })
-    if (snapshot.saved === null) {
-      const reads = [...groupBy(plan.input, ({ topic }) => topic)].map(
-        ([topic, records]) =>
-          [
-            topic,
-            { records: records.length, partitions: counts.get(topic)!, sha256: hashInput(records) },
-          ] as const,
-      )
-      disk.replaceFile(
-        snapshot.file,
-        Buffer.from(formatSnapshot({ reads: new Map(reads), writes, ignored })),
-      )
-    }
-    const unchecked = [...output[0].keys()].filter((topic) => !snapshot.topics.includes(topic))
-    const notes = [
-      ...inputNotes,
-      ...snapshot.ignored
-        .filter((pattern) => !evaluator.hasUsed(pattern))
-        .map((pattern) => `--ignore ${formatPath(pattern)} matches no field.`),
-      ...[...writes].flatMap(([topic, saved]) => listClockNotes(topic, saved, startedAt)),
-      ...[...(snapshot.saved?.writes ?? writes)].flatMap(([topic, saved]) =>
-        listNoiseNotes(
-          topic,
-          saved,
-          output.map((run) => run.get(topic) ?? []),
-        ),
-      ),
-      ...snapshot.topics
-        .filter((topic) => !output[0].has(topic))
-        .map((topic) => `The service wrote nothing to ${topic}. To wait longer, use --patience.`),
-      ...(unchecked.length > 0
-        ? [
-            `The service also writes ${unchecked.join(', ')}. To include that, save the snapshot with --writes ${unchecked.join(' --writes ')}.`,
-          ]
-        : []),
-    ]
-    outcome = { notes, topics, baseline: { failed: false, summary: '', log: [] } }
+    const observed = await runTwice(plan, snapshot, setup, runs)
+    const evaluated =
+      snapshot.saved === null
+        ? saveOutput(plan, snapshot, observed, { disk, startedAt })
+        : compareOutput(snapshot, snapshot.saved, observed)
+    notes.push(...evaluated.notes, ...listTopicNotes(snapshot.topics, observed.output[0]))
+    outcome = { notes, topics: evaluated.topics, baseline: { failed: false, summary: '', log: [] } }
   } catch (error) {
-    outcome = { ...describeFailure(error, plan, runs), notes: inputNotes }
+    outcome = { ...describeFailure(error, plan, runs), notes }
   } finally {
     cluster.client.close()
   }
   const action = snapshot.saved === null ? 'save' : 'compare'
   const durationMs = Math.round(clock.monotonic() - began)
   return { version: 1, action, snapshot: snapshot.file, command, startedAt, durationMs, ...outcome }
+}
+
+/** Each run is added to `runs` as it starts, so that a failure can show its log. */
+async function runTwice(
+  plan: Plan,
+  snapshot: SnapshotPlan,
+  setup: Setup,
+  runs: Run[],
+): Promise<Observed> {
+  await setup.cluster.prepare([...plan.reads, ...plan.writes])
+  const partitionCounts = await countPartitions(setup.cluster, plan, snapshot)
+  const inputs = placeInput(plan.input, setup.input, partitionCounts)
+  const first = await record(setup, inputs, { runs, earlier: null, snapshot })
+  const second = await record(setup, inputs, { runs, earlier: first, snapshot })
+  return { partitionCounts, inputs, output: [parseRecording(first), parseRecording(second)] }
+}
+
+function saveOutput(
+  plan: Plan,
+  { file, topics, ignored }: SnapshotPlan,
+  { partitionCounts, inputs, output }: Observed,
+  { disk, startedAt }: { disk: Disk; startedAt: string },
+): Evaluated {
+  const evaluator = new Evaluator(inputs, output, ignored)
+  const results = topics.map((topic) => evaluator.save(topic))
+  const writes = new Map(results.map(({ saved, report }) => [report.topic, saved]))
+  const reads = describeInput(plan.input, partitionCounts)
+  disk.replaceFile(file, Buffer.from(formatSnapshot({ reads, writes, ignored })))
+  return {
+    topics: results.map(({ report }) => report),
+    notes: [
+      ...listIgnoreNotes(ignored, evaluator),
+      ...[...writes].flatMap(([topic, saved]) => listClockNotes(topic, saved, startedAt)),
+      ...listAllNoiseNotes(writes, output),
+    ],
+  }
+}
+
+function compareOutput(
+  { topics, ignored }: SnapshotPlan,
+  saved: Snapshot,
+  { inputs, output }: Observed,
+): Evaluated {
+  const evaluator = new Evaluator(inputs, output, [...saved.ignored, ...ignored])
+  const reports = topics.map((topic) => evaluator.compare(topic, saved.writes.get(topic)!))
+  return {
+    topics: reports,
+    notes: [...listIgnoreNotes(ignored, evaluator), ...listAllNoiseNotes(saved.writes, output)],
+  }
+}
+
+const listAllNoiseNotes = (writes: Snapshot['writes'], output: Runs): string[] =>
+  [...writes].flatMap(([topic, saved]) =>
+    listNoiseNotes(
+      topic,
+      saved,
+      output.map((run) => run.get(topic) ?? []),
+    ),
+  )
+
+function describeInput(
+  input: readonly InputRecord[],
+  partitionCounts: ReadonlyMap<string, number>,
+): Snapshot['reads'] {
+  return new Map(
+    [...groupBy(input, ({ topic }) => topic)].map(([topic, records]) => {
+      const partitions = partitionCounts.get(topic)!
+      return [topic, { records: records.length, partitions, sha256: hashInput(records) }]
+    }),
+  )
 }
 
 function describeFailure(error: unknown, plan: Plan, runs: readonly Run[]): Omit<Outcome, 'notes'> {
