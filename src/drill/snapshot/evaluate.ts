@@ -63,7 +63,7 @@ export class Evaluator {
 
   save(topic: string): { saved: SavedTopic; report: TopicReport } {
     const { noise, sources } = this.#study(topic, [])
-    const [first] = this.#select(topic)
+    const [first, second] = this.#select(topic)
     const trees = this.#hide(applyMasks(first, noise))
     if (noise.some(({ pattern }) => pattern[0] === 'value') && !trees.some(hasStableValue)) {
       throw new NotRepeatable(
@@ -71,7 +71,7 @@ export class Evaluator {
       )
     }
     const records = trees.map((tree, i) => ({ tree, input: sources[0]![i]! }))
-    const report = this.#describe(topic, { noise, records }, first, [])
+    const report = this.#describe(topic, { noise, records }, [...first, ...second], [])
     return { saved: { noise, records }, report }
   }
 
