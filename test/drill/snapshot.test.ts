@@ -1,5 +1,6 @@
 /** Saves and compares simulated output, in which the affected inputs are known by construction. */
 import { describe, expect, test } from 'vitest'
+import { parsePathOption } from '../../src/drill/field-path.ts'
 import { parseRecord } from '../../src/drill/input.ts'
 import { parseParts, sortMembers } from '../../src/drill/record-tree.ts'
 import { Evaluator, NotRepeatable } from '../../src/drill/snapshot/evaluate.ts'
@@ -18,18 +19,19 @@ const orders = Array.from({ length: 60 }, (_, i) => ({
 }))
 type Order = (typeof orders)[number]
 type Output = { key?: string; value: string | Buffer | null; headers?: [string, string][] }
-type Service = (order: Order, noise: () => number) => Output[]
+type Service = (order: Order, noise: () => number, at?: Moment) => Output[]
+type Moment = { run: number; position: number }
 
 const records = orders.map((order, i) =>
   parseRecord('orders', JSON.stringify({ key: order.customer, value: order }), `${i}`),
 )
 const inputs = placeInput(records, records, new Map([['orders', 3]]))
 
-function evaluate(service: Service, random: SeededRandom) {
-  const runOnce = (partitions: number[]) => {
+function evaluate(service: Service, random: SeededRandom, ignored: string[] = []) {
+  const runOnce = (run: number, partitions: number[]) => {
     const outputs = partitions
       .flatMap((partition) => orders.filter((_, i) => inputs[i]!.partition === partition))
-      .flatMap((order) => service(order, () => random.below(1e9)))
+      .flatMap((order, position) => service(order, () => random.below(1e9), { run, position }))
     const trees = outputs.map(({ key, value, headers = [] }) =>
       parseParts({
         key: key === undefined ? null : Buffer.from(key),
@@ -39,7 +41,8 @@ function evaluate(service: Service, random: SeededRandom) {
     )
     return new Map([['invoices', trees.map(sortMembers)]])
   }
-  return new Evaluator(inputs, [runOnce([0, 1, 2]), runOnce([2, 1, 0])], [])
+  const patterns = ignored.map((path) => parsePathOption('--ignore', path))
+  return new Evaluator(inputs, [runOnce(0, [0, 1, 2]), runOnce(1, [2, 1, 0])], patterns)
 }
 
 const save = (service: Service, random: SeededRandom) =>
@@ -159,20 +162,87 @@ test("a missing record that equals the output of other inputs isn't given an inp
   ])
 })
 
-test.each<[string, (run: number, index: number) => string, string[]]>([
-  ['every record', (run, i) => `${run}-${i}`, []],
-  ['one record', (run, i) => (i === 0 ? `${run}` : 'ok'), ['varies in only 1 of 60 values']],
-  ['no record', () => 'ok', ["now it's always the same"]],
-])('a hidden field that varies in %s', (_, makeText, expected) => {
-  const runs = [0, 1].map((run) =>
-    orders.map((_, i) =>
-      parseParts({ key: Buffer.from(makeText(run, i)), value: null, headers: [] }),
-    ),
-  )
-  const saved = { noise: [{ pattern: ['key'], type: 'text' as const }], records: [] }
-  expect(listNoiseNotes('invoices', saved, runs)).toEqual(
-    expected.map((text) => expect.stringContaining(text)),
-  )
+describe('a field that varies in some records only', () => {
+  const isOdd = (order: Order) => order === orders[7]
+  const withField =
+    (make: (order: Order, noise: () => number, at: Moment) => unknown): Service =>
+    (order, noise, at) =>
+      json({ id: order.id, cents: order.cents, field: make(order, noise, at!) })
+
+  test.each<[string, Service]>([
+    ['one random value among constants', withField((o, noise) => (isOdd(o) ? noise() : 30))],
+    ['one random value among copies', withField((o, noise) => (isOdd(o) ? noise() : o.cents))],
+    ['one copy among random values', withField((o, noise) => (isOdd(o) ? o.cents : noise()))],
+    ['a constant in half of them', withField((o, noise) => (o.cents % 2 ? noise() : 30))],
+    [
+      'a random default from the same few values',
+      withField((o, _, { run }) => (o.customer === 'c0' ? run : o.cents % 3)),
+    ],
+    ['a member that appears once', withField((o, _, { run }) => (isOdd(o) && run) || undefined)],
+    ['a type that differs once', withField((o, _, { run }) => (isOdd(o) && run ? null : o.cents))],
+    [
+      'an array of another length, with noise in every element',
+      withField((o, noise, { run }) =>
+        (isOdd(o) && run ? [1] : [1, 2]).map((n) => ({ n, line: noise() })),
+      ),
+    ],
+    [
+      'a fixed member in a map with random keys',
+      withField((o, noise) => ({ [`k${noise()}`]: 1, total: orders.indexOf(o) })),
+    ],
+    [
+      'records without an ID',
+      (o, noise) => json({ status: 'billed', field: isOdd(o) ? noise() : o.cents % 2 }),
+    ],
+  ])("isn't saved until the user ignores it: %s", (_, service) => {
+    const saveIgnoring = (paths: string[]) =>
+      evaluate(service, new SeededRandom(1), paths).save('invoices').report
+    expect(() => saveIgnoring([])).toThrow(NotRepeatable)
+    expect(() => saveIgnoring([])).toThrow(/^\$\.field in invoices .* --ignore '\$\.field'$/)
+    expect(saveIgnoring(['$.field'])).toMatchObject({ ignored: ['$.field'], varying: [] })
+  })
+
+  test('the refusal names every such field, quoted for the shell', () => {
+    const service: Service = (o, noise) =>
+      json({ id: o.id, at: noise(), a: isOdd(o) ? noise() : 1, "b's": isOdd(o) ? noise() : 1 })
+    expect(() => save(service, new SeededRandom(1))).toThrow(
+      `$.a in invoices varies, but 59 of its 60 values are the same in both runs, and a change to those would go unnoticed. Make it repeatable, or leave it out of all records with --ignore '$.a' --ignore '$["b'\\''s"]'`,
+    )
+  })
+
+  test.each<[string, Service]>([
+    ['a coin toss', withField((_, noise) => noise() % 2 === 0)],
+    ['a die', withField((_, noise) => noise() % 6)],
+    ['one of a hundred values', withField((_, noise) => noise() % 100)],
+    ['a member that appears at random', withField((_, noise) => noise() % 2 || undefined)],
+    [
+      'a clock that ticks during the second run',
+      withField((_, __, { run, position }) => (run === 1 && position > 20 ? 1001 : 1000)),
+    ],
+    [
+      'a counter that gives a third of the records the same number',
+      withField((o, _, { run }) => {
+        const index = orders.indexOf(o)
+        return `INV-${run === 1 && index % 3 > 0 ? index + (index % 3 === 1 ? 1 : -1) : index}`
+      }),
+    ],
+    ['a map with random keys', withField((_, noise) => ({ [`k${noise()}`]: 1 }))],
+  ])('is noise if chance explains the rest, in 20 of 20 runs: %s', (_, service) => {
+    const random = new SeededRandom(1)
+    for (let run = 0; run < 20; run++) expect(compare(service, service, random)).toEqual([])
+  })
+
+  test.each<[string, Service, string[]]>([
+    ['still varies', withField((_, noise) => noise()), []],
+    ['is now constant', withField(() => 1), ['now 60 of its 60 values are the same']],
+    ['now varies once', withField((o, noise) => (isOdd(o) ? noise() : 1)), ['now 59 of its 60']],
+  ])('the notes of a comparison in which a hidden field %s', (_, service, expected) => {
+    const noise = [{ pattern: ['value', 'field'], type: 'number' as const }]
+    const fields = evaluate(service, new SeededRandom(1)).findPartlyStable('invoices', noise)
+    expect(listNoiseNotes('invoices', fields)).toEqual(
+      expected.map((text) => expect.stringContaining(text)),
+    )
+  })
 })
 
 describe('the file', () => {

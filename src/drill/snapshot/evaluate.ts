@@ -15,11 +15,13 @@ import {
 } from '../record-tree.ts'
 import { type Difference, groupDifferences, listDifferences } from './changes.ts'
 import type { SavedTopic } from './file.ts'
+import { findPartlyStable, type PartlyStable } from './hidden-values.ts'
 import { applyMasks, type Mask, placeholder } from './mask.ts'
 import { learnNoise } from './noise.ts'
 import type { Output } from './pair.ts'
 import type { Change, TopicReport } from './report.ts'
 import { type Input, Tracer, toContent } from './sources.ts'
+import { describeAgreement, formatIgnore } from './wording.ts'
 
 /** Its message says how the two runs differ. */
 export class NotRepeatable extends Error {}
@@ -70,6 +72,8 @@ export class Evaluator {
         `no part of the values in ${topic} is the same in both runs. If they have a schema, declare it with --apply. To compare only keys and headers, add --ignore '$'`,
       )
     }
+    const partlyStable = this.findPartlyStable(topic, noise)
+    if (partlyStable.length > 0) throw new NotRepeatable(explainPartlyStable(topic, partlyStable))
     const records = trees.map((tree, i) => ({ tree, input: sources[0]![i]! }))
     const report = this.#describe(topic, { noise, records }, [...first, ...second], [])
     return { saved: { noise, records }, report }
@@ -95,6 +99,13 @@ export class Evaluator {
         : difference,
     )
     return this.#describe(topic, saved, [...savedTrees, ...this.#select(topic)[0]], moved)
+  }
+
+  /** The masks that hide stable values which the user hasn't chosen to ignore. */
+  findPartlyStable(topic: string, noise: readonly Mask[]): PartlyStable[] {
+    const masks = noise.filter((mask) => !this.#ignored.some((one) => isWithin(mask.pattern, one)))
+    const runs = this.#select(topic).map((records) => this.#hide(records))
+    return findPartlyStable(runs, masks)
   }
 
   #select(topic: string): [readonly Node[], readonly Node[]] {
@@ -200,6 +211,12 @@ export class Evaluator {
       }))
     return { kind, path, movedTo, count: records.length, records }
   }
+}
+
+function explainPartlyStable(topic: string, fields: readonly PartlyStable[]): string {
+  const first = fields[0]!
+  const options = fields.map(({ path }) => formatIgnore(path)).join(' ')
+  return `${first.path} in ${topic} varies, but ${describeAgreement(first)}, and a change to those would go unnoticed. Make it repeatable, or leave it out of all records with ${options}`
 }
 
 /** If several inputs had equal output and only some lost it, nothing shows which ones. */

@@ -42,7 +42,7 @@ const listSorted = (records: readonly Node[]): string => records.map(formatJson)
 const nameColumn = (steps: Pattern, type: string): string => `${formatPath(steps)} ${type}`
 
 /** What a node has apart from its children. */
-function describeNode({ type, text, children, separators, isQuoted = false }: Node): string {
+export function describeNode({ type, text, children, separators, isQuoted = false }: Node): string {
   if (children === undefined) return `=${text}`
   return `${isQuoted} ${type === 'array' ? children.size : (separators?.join('') ?? '')}`
 }

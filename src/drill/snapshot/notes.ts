@@ -1,42 +1,21 @@
 /** Points out what a snapshot or a comparison may fail to show. */
-import { exactText, plural } from '../../base/format.ts'
-import { groupBy } from '../../base/group-by.ts'
-import { formatPath, isWithin, type Pattern } from '../field-path.ts'
-import { formatJson, type Node, walk } from '../record-tree.ts'
+import { formatPath, type Pattern } from '../field-path.ts'
+import { walk } from '../record-tree.ts'
 import type { Evaluator } from './evaluate.ts'
 import type { SavedTopic } from './file.ts'
+import type { PartlyStable } from './hidden-values.ts'
+import { describeAgreement, formatIgnore } from './wording.ts'
 
 const notesMax = 5
 
-/** `runs` have the topic's records before any field is hidden. */
-export function listNoiseNotes(
-  topic: string,
-  { noise }: SavedTopic,
-  runs: readonly (readonly Node[])[],
-): string[] {
-  const patterns = new Map(noise.map(({ pattern }) => [formatPath(pattern), pattern]))
-  const notes = [...patterns].slice(0, 4 * notesMax).flatMap(([path, pattern]) => {
-    const [one = [], other = []] = runs.map((records) => listContents(records, pattern))
-    const partners = groupBy(other, (content) => content)
-    if (one.length > 1 && new Set([...one, ...other]).size === 1)
-      return `${path} in ${topic} isn't compared because it varied, but now it's always the same.`
-    const { length } = one.filter((content) => partners.get(content)?.pop() === undefined)
-    if (length === 0 || length >= one.length / 4) return []
-    return `${path} in ${topic} varies in only ${exactText(length)} of ${plural(one.length, 'value')}, but none of them is compared.`
-  })
-  return notes.slice(0, notesMax)
-}
-
-function listContents(records: readonly Node[], pattern: Pattern): string[] {
-  const contents: string[] = []
-  for (const record of records) {
-    walk(record, (node, steps) => {
-      if (steps.length === pattern.length && isWithin(steps, pattern))
-        contents.push(formatJson(node))
-    })
-  }
-  return contents
-}
+/** A field that varied when the snapshot was saved may have become stable. */
+export const listNoiseNotes = (topic: string, fields: readonly PartlyStable[]): string[] =>
+  fields
+    .slice(0, notesMax)
+    .map(
+      (field) =>
+        `${field.path} in ${topic} isn't compared because it varied, but now ${describeAgreement(field)}.`,
+    )
 
 /** Two runs on the same day can't tell the date of the run from a date in the input. */
 export function listClockNotes(
@@ -60,7 +39,7 @@ export function listClockNotes(
     .slice(0, notesMax)
     .map(
       (path) =>
-        `${path} in ${topic} has today's date. If that comes from the clock, add --ignore '${path}'.`,
+        `${path} in ${topic} has today's date. If that comes from the clock, add ${formatIgnore(path)}.`,
     )
 }
 

@@ -99,7 +99,6 @@ function saveOutput(
     notes: [
       ...listIgnoreNotes(ignored, evaluator),
       ...[...writes].flatMap(([topic, saved]) => listClockNotes(topic, saved, startedAt)),
-      ...listAllNoiseNotes(writes, output),
     ],
   }
 }
@@ -113,18 +112,14 @@ function compareOutput(
   const reports = topics.map((topic) => evaluator.compare(topic, saved.writes.get(topic)!))
   return {
     topics: reports,
-    notes: [...listIgnoreNotes(ignored, evaluator), ...listAllNoiseNotes(saved.writes, output)],
+    notes: [
+      ...listIgnoreNotes(ignored, evaluator),
+      ...[...saved.writes].flatMap(([topic, { noise }]) =>
+        listNoiseNotes(topic, evaluator.findPartlyStable(topic, noise)),
+      ),
+    ],
   }
 }
-
-const listAllNoiseNotes = (writes: Snapshot['writes'], output: Runs): string[] =>
-  [...writes].flatMap(([topic, saved]) =>
-    listNoiseNotes(
-      topic,
-      saved,
-      output.map((run) => run.get(topic) ?? []),
-    ),
-  )
 
 function describeInput(
   input: readonly InputRecord[],

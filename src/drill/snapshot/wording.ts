@@ -1,12 +1,19 @@
 /** The sentences that the terminal and the reports share. */
 import { exactText, plural } from '../../base/format.ts'
 import { joinPaths } from '../field-path.ts'
+import type { PartlyStable } from './hidden-values.ts'
 import type { Change, ChangedRecord, SnapshotReport, TopicReport } from './report.ts'
 
 const pathsMax = 8
 
 export const hasChanges = ({ topics }: SnapshotReport): boolean =>
   topics.some(({ changes }) => changes.length > 0)
+
+/** The option as it's typed in a shell. */
+export const formatIgnore = (path: string): string => `--ignore '${path.replaceAll("'", "'\\''")}'`
+
+export const describeAgreement = ({ equal, total }: PartlyStable): string =>
+  `${exactText(equal)} of its ${plural(total, 'value')} ${equal === 1 ? 'is' : 'are'} the same in both runs`
 
 export function describeTopic({ action, snapshot }: SnapshotReport, report: TopicReport): string {
   const { topic, records, unchanged, varying, ignored } = report
