@@ -9,6 +9,8 @@ export async function prepareInput(
   const encode = await createEncoder(topicFile, registryUrl)
   if (vary === null) return { input: encodeInput(input, encode), inputNotes: [] }
   const { expandExamples } = await import('./examples/expand.ts')
-  const expanded = expandExamples(input, vary, encode)
+  const { closeEnums } = await import('./examples/enums.ts')
+  const check = registryUrl === null ? encode : await closeEnums(input, encode, registryUrl)
+  const expanded = expandExamples(input, vary, check)
   return { input: encodeInput(expanded.input, encode), inputNotes: expanded.notes }
 }

@@ -1,7 +1,13 @@
-import { describe, expect, test } from 'vitest'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { expandExamples } from '../../src/drill/examples/expand.ts'
 import { parsePathOption } from '../../src/drill/field-path.ts'
 import { type Encoder, parseRecord } from '../../src/drill/input.ts'
+import type { Plan } from '../../src/drill/plan.ts'
+import { prepareInput } from '../../src/drill/prepare-input.ts'
+import { serveRegistry } from '../registry/core/served-registry.ts'
 
 function expand(examples: string[], vary: string[] = [], encode: Encoder = (record) => record) {
   const records = examples.map((json) => parseRecord('orders', json, 'orders.json, line 1'))
@@ -84,6 +90,49 @@ test("a field that the schema restricts isn't varied, and --vary can't force it"
   expect(() => expand([example], ['$.type_id'], encode)).toThrow(
     'the schema rejects other values of $.type_id (not a symbol)',
   )
+})
+
+describe('a Protobuf enum that is given as a number', () => {
+  const schema = `syntax = "proto3";
+    message Order { int64 order_id = 1; Kind kind_id = 2; optional Kind other_id = 3; Part part = 4; }
+    message Part { Kind kind_id = 1; }
+    enum Kind { A = 0; B = 1; C = 2; }`
+
+  async function prepare(example: string, vary: string[] = []) {
+    const directory = mkdtempSync(join(tmpdir(), 'drill-examples-'))
+    onTestFinished(() => rmSync(directory, { recursive: true }))
+    const registry = await serveRegistry()
+    onTestFinished(() => registry.close())
+    const topicFile = join(directory, 'topics.yaml')
+    writeFileSync(topicFile, 'topics:\n  orders:\n    schema: order.proto\n')
+    writeFileSync(join(directory, 'order.proto'), schema)
+    const plan: Partial<Plan> = {
+      input: [parseRecord('orders', example, 'orders.json, line 1')],
+      topicFile,
+      vary: vary.map((path) => parsePathOption('--vary', path)),
+    }
+    return prepareInput(plan as Plan, registry.url)
+  }
+
+  test.each([
+    '{"value":{"order_id":1001,"kind_id":1}}',
+    '{"value":{"order_id":"1001","kindId":0,"other_id":"2"}}',
+    '{"value":{"order_id":1001,"part":{"kind_id":2}}}',
+    // The key is a Java Long, which starts like a schema ID.
+    '{"key":{"base64":"AAAAAQAAAAc="},"value":{"order_id":1001,"kind_id":1}}',
+  ])("isn't varied in %s", async (example) => {
+    const { input, inputNotes } = await prepare(example)
+    const values = input.map(({ value }) => JSON.parse(value!))
+    expect(countDistinct(values.map(({ order_id }) => order_id))).toBe(200)
+    expect(countDistinct(values.map((value) => JSON.stringify({ ...value, order_id: 0 })))).toBe(1)
+    expect(inputNotes[0]).toMatch(/new values in \$\.order_id[.,]/)
+  })
+
+  test('is refused for --vary', async () => {
+    await expect(prepare('{"value":{"kind_id":1}}', ['$.kind_id'])).rejects.toThrow(
+      '$.kind_id in orders is an enum',
+    )
+  })
 })
 
 test('a binary value is refused', () => {
