@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { Duplex } from 'node:stream'
 import { terminalText } from '../../base/terminal-text.ts'
+import { isWindows } from '../platform.ts'
 import { type Dial, formatTcpAddress, RouteFailed } from './dial.ts'
 
 const running = new Set<ChildProcess>()
@@ -10,6 +11,22 @@ const stderrCharactersMax = 4096
 process.on('exit', () => {
   for (const child of running) child.kill()
 })
+
+/**
+ * A signal without a handler ends this process without an `exit` event, and an ssh that is still
+ * connecting doesn't notice that its input has closed. So a shell waits for that on its behalf.
+ * Handling the signals here instead would postpone Ctrl-C during a prompt, which blocks.
+ */
+function endWithThisProcess(child: ChildProcess): void {
+  // Windows ends a process's children with it.
+  if (isWindows || child.pid === undefined) return
+  const script = 'read -r line || kill "$1"'
+  const watcher = spawn('/bin/sh', ['-c', script, 'sh', String(child.pid)], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+  })
+  watcher.on('error', () => {})
+  child.on('exit', () => watcher.kill('SIGKILL'))
+}
 
 /** ssh doesn't report success, so the stream opens at once, and a failure ends it. */
 export const dialOverSsh =
@@ -20,6 +37,7 @@ export const dialOverSsh =
     const options = ['-o', 'LogLevel=INFO', '-W', target]
     const child = spawn('ssh', [...options, '--', destination], { windowsHide: true })
     running.add(child)
+    endWithThisProcess(child)
     const stream = new Duplex({
       read: () => void child.stdout.resume(),
       // If ssh has ended, its exit explains more than the broken pipe does.

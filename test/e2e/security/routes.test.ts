@@ -226,7 +226,7 @@ describe.skipIf(ssh === null)('ssh', () => {
         return false
       }
     }
-    await until(() => !pids.some(isRunning))
+    await until(() => expect(pids.filter(isRunning)).toEqual([]))
     expect(pids.length).toBeGreaterThan(1)
   })
 
