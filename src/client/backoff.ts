@@ -1,6 +1,6 @@
 import type { ClientSettings } from './settings.ts'
 
-const jitter = 0.2
+export const jitter = 0.2
 
 /**
  * How long to wait before attempt number `attempts` + 1 (KIP-580). The time doubles up to a limit.

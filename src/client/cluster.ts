@@ -119,6 +119,11 @@ export class Cluster {
     return Promise.reject(new KafkaError('NETWORK_EXCEPTION', `broker ${id} is not known`))
   }
 
+  /** Whether the client is waiting for a connection to some broker. */
+  get isConnecting(): boolean {
+    return this.#connections.isConnecting
+  }
+
   /** The connection to this broker if it is open. */
   openConnection(id: number, purpose: Purpose = 'general'): Connection | null {
     const address = this.cache.addressOf(id)

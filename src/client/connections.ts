@@ -7,7 +7,7 @@ import type { Address } from '../host/net.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { addressText } from '../wire/address.ts'
 import { Connection } from '../wire/connection.ts'
-import { backoffMs } from './backoff.ts'
+import { backoffMs, jitter } from './backoff.ts'
 import type { ClientSettings } from './settings.ts'
 
 /**
@@ -56,6 +56,16 @@ export class Connections {
   /** Whether the last connection broke or could not be opened. */
   isFailing(address: Address, purpose: Purpose): boolean {
     return this.#slot(address, purpose).failures > 0
+  }
+
+  /** Whether a connection is being opened, or has failed so recently that a retry may follow. */
+  get isConnecting(): boolean {
+    const { host, retryBackoffMaxMs } = this.#settings
+    const recently = host.clock.monotonic() - retryBackoffMaxMs * (1 + jitter)
+    return [...this.#slots.values()].some(
+      ({ connecting, failures, retryAt }) =>
+        connecting !== null || (failures > 0 && retryAt > recently),
+    )
   }
 
   /** How many connections in a row were ended by a broker at their first request. */

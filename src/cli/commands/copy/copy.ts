@@ -19,6 +19,7 @@ import { Progress } from '../../output/progress.ts'
 import { TerminalReporter } from '../../output/terminal-reporter.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
+import { unlessStuck } from '../../run/unless-stuck.ts'
 import { clustersOf, type SideOptions, withSide } from './sides.ts'
 import { type SliceOptions, sliceOf } from './slice.ts'
 
@@ -58,12 +59,14 @@ export async function copy(
   const reporter = new TerminalCopyReporter(machine, 'jackdaw copy')
   const at = { home: options.home, machine }
   let signal: Signal | null = null
+  const stop = new AbortController()
   const watchInterruption = () => {
     const interruption: Interruption = { isRequested: false, wake() {} }
     machine.onSignal((received) => {
       signal = received
       interruption.isRequested = true
       interruption.wake()
+      stop.abort()
     })
     return interruption
   }
@@ -87,7 +90,7 @@ export async function copy(
         const request = { one, isSample, slice, options, registries, local: context, reporter }
         return (await verifyCopy({ source, target }, request)) ? 0 : 1
       }
-      const isComplete = await copyCluster(
+      const copying = copyCluster(
         { source, target },
         {
           one,
@@ -101,8 +104,12 @@ export async function copy(
           watchInterruption,
         },
       )
+      const isStuck = () => source.cluster.isConnecting || target.cluster.isConnecting
+      const copied = await unlessStuck(copying, { stop: stop.signal, clock, isStuck })
+      if (!copied.ended)
+        reporter.warn('stopped while waiting for a cluster; the copy is incomplete')
       if (signal !== null) return exitCodeOf[signal]
-      return isComplete ? 0 : 1
+      return copied.ended && copied.value ? 0 : 1
     })
   })
 }

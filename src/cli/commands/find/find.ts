@@ -24,6 +24,7 @@ import { warnAboutData } from '../../output/data-warning.ts'
 import { StatusLine } from '../../output/status-line.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'
+import { unlessStuck } from '../../run/unless-stuck.ts'
 import { parseBoundary } from '../../time/moment.ts'
 import { searchEverywhere } from './search.ts'
 
@@ -76,7 +77,7 @@ export async function find(
     // Sets, because a second pass finds the same records again.
     const leftOut = { aborted: new Set<string>(), unknown: new Set<string>() }
     let first: RecordPlace | undefined
-    const result = await searchEverywhere(cluster, query, {
+    const search = searchEverywhere(cluster, query, {
       signal: stop.signal,
       decoder,
       async onMatches(matches) {
@@ -106,7 +107,10 @@ export async function find(
     }).catch(async (error) => {
       throw await errorForPerson(error, cluster, topic)
     })
+    const searched = await unlessStuck(search, { stop: stop.signal, clock: machine.clock })
     status?.clear()
+    if (!searched.ended) return exitCodeOf[signal!]
+    const result = searched.value
     if (machine.stderr.isTerminal) machine.stderr.write(`${summary(result, options)}\n`)
     const gaps = [
       ...notSearched(result.progress),
@@ -119,8 +123,10 @@ export async function find(
     for (const note of notes) warnAboutData(machine, 'jackdaw find', note)
     if (signal !== null) return exitCodeOf[signal as Signal]
     if (first !== undefined && machine.stdout.isTerminal && machine.stderr.isTerminal) {
-      const lines = await readersOf(cluster, first, result.progress.found)
-      machine.stderr.write(lines.map((line) => `${terminalText(line)}\n`).join(''))
+      const readers = readersOf(cluster, first, result.progress.found)
+      const read = await unlessStuck(readers, { stop: stop.signal, clock: machine.clock })
+      if (!read.ended) return exitCodeOf[signal!]
+      machine.stderr.write(read.value.map((line) => `${terminalText(line)}\n`).join(''))
     }
     if (result.progress.found > 0) return 0
     return gaps.length > 0 ? 2 : 1

@@ -12,6 +12,7 @@ import { openDecoder } from '../../connect/record-decoder.ts'
 import { TerminalReporter } from '../../output/terminal-reporter.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
+import { unlessStuck } from '../../run/unless-stuck.ts'
 import { momentOf } from '../../time/moment.ts'
 import { formatJson, formatText } from './report.ts'
 
@@ -29,6 +30,8 @@ type RedriveOptions = ConnectOptions & {
   readonly transactions?: boolean
   readonly json?: boolean
 }
+
+const advice = 'Run the same command again to continue.'
 
 export async function runRedrive(
   { machine }: Context,
@@ -57,21 +60,32 @@ export async function runRedrive(
       signal = received
       stop.abort()
     })
-    const { summary, error } = await redrive(cluster, request, { reporter, signal: stop.signal })
-    const problem = error ?? (signal === null ? null : 'interrupted')
-    const isPreview = !execute && problem === null
+    const run = async () => {
+      const { summary, error } = await redrive(cluster, request, { reporter, signal: stop.signal })
+      const problem = error ?? (signal === null ? null : 'interrupted')
+      const isPreview = !execute && problem === null
+      const readers = isPreview ? await findReaders(cluster, [...summary.sent.keys()]) : null
+      return { summary, problem, isPreview, readers }
+    }
+    const isStuck = () => !execute || cluster.isConnecting
+    const outcome = await unlessStuck(run(), { stop: stop.signal, clock: machine.clock, isStuck })
+    if (!outcome.ended) {
+      reporter.warn('interrupted while waiting for the cluster', advice)
+      return exitCodeOf[signal!]
+    }
+    const { summary, problem, isPreview, readers } = outcome.value
     const report = {
       request,
       summary,
       error: problem,
-      readers: isPreview ? await findReaders(cluster, [...summary.sent.keys()]) : null,
+      readers,
       needsAllowWrites: cluster.settings.readOnlyProfile !== undefined,
       now: machine.clock.now(),
     }
     // The counts of an incomplete dry run would mislead.
     if (options.json) machine.stdout.write(formatJson(report))
     else if (execute || isPreview) machine.stdout.write(formatText(report))
-    if (problem !== null) reporter.warn(problem, 'Run the same command again to continue.')
+    if (problem !== null) reporter.warn(problem, advice)
     if (signal !== null) return exitCodeOf[signal]
     return problem === null && summary.refusals.length === 0 ? 0 : 1
   })

@@ -12,6 +12,7 @@ import { withNamedCluster } from '../../connect/cluster.ts'
 import { parseListenPort } from '../../options/port.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
+import { unlessStuck } from '../../run/unless-stuck.ts'
 import { createClusterAccess } from './cluster-access.ts'
 
 export interface RegistryOptions extends ConnectOptions {
@@ -35,6 +36,8 @@ export async function registry(
   const isOfHome = options.cluster === undefined && options.bootstrapServer === undefined
   const mayExist = isOfHome && port === undefined && address === undefined && !readOnly
   const ended = new Promise<Signal>((resolve) => machine.onSignal(resolve))
+  const stop = new AbortController()
+  void ended.then(() => stop.abort())
   return withNamedCluster(machine, options, async (cluster) => {
     const existing = mayExist ? runningRegistry(host, home) : null
     if (existing !== null) {
@@ -44,15 +47,18 @@ export async function registry(
       machine.stdout.write(`${existing.url}\n`)
       return 0
     }
-    const served = await serveRegistry(cluster, {
+    const limits = { stop: stop.signal, clock: machine.clock, isStuck: () => cluster.isConnecting }
+    const starting = serveRegistry(cluster, {
       address: address ?? '127.0.0.1',
       ports,
       readOnly: readOnly || cluster.settings.isReadOnly,
       warn: (text) => warn(machine, text),
     })
-    machine.stdout.write(`${served.url}\n`)
+    const served = await unlessStuck(starting, limits)
+    if (!served.ended) return exitCodeOf[await ended]
+    machine.stdout.write(`${served.value.url}\n`)
     const signal = await ended
-    await served.end()
+    await unlessStuck(served.value.end(), limits)
     return exitCodeOf[signal]
   })
 }

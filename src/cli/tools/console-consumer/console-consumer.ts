@@ -23,6 +23,7 @@ import {
 } from '../../run/machine.ts'
 import { uncaught, withHelp } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
+import { unlessStuck } from '../../run/unless-stuck.ts'
 import { parseBoundary, tellMoment } from '../../time/moment.ts'
 import { Consumption, type Ending, type RecordSchemas } from './consume.ts'
 import { consoleConsumerDeclaration } from './declaration.ts'
@@ -178,13 +179,20 @@ async function consume({
       : () => {}
   let signal: Signal | null = null
   let code = 0
+  const stop = new AbortController()
+  // Kafka's tool keeps trying to commit, and scripts may rely on that.
+  const isStuck = () => isOwnCommand && cluster.isConnecting
+  const limits = { stop: stop.signal, clock: machine.clock, isStuck }
   machine.onSignal((each) => {
     signal = each
     consumption.stop()
+    stop.abort()
   })
   try {
     if (typeof messagesMax !== 'number') throw messagesMax
-    const ending = await consumption.run()
+    const outcome = await unlessStuck(consumption.run(), limits)
+    if (!outcome.ended) return exitCodeOf[signal!]
+    const ending = outcome.value
     progress?.clear()
     tellEnding(ending, opened, machine)
     if (ending.kind === 'failed' && !isTimeout(ending.error)) code = failureCode(machine)
@@ -200,7 +208,7 @@ async function consume({
     progress?.clear()
     untold()
     cancelNote()
-    await consumer.close(stderr.isTerminal ? { timeoutMs: patienceMs } : {})
+    await unlessStuck(consumer.close(stderr.isTerminal ? { timeoutMs: patienceMs } : {}), limits)
     cluster.close()
     if (consumption.abortedCount > 0 && !formatter.marksAborted) {
       warn(

@@ -19,6 +19,7 @@ import { show } from '../../output/show.ts'
 import { exitCodeOf, isForPerson, type Machine, type Signal } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
+import { unlessStuck } from '../../run/unless-stuck.ts'
 import { ThroughputThrottle } from '../../time/throughput-throttle.ts'
 import { producerPerfTestDeclaration as declaration } from './declaration.ts'
 import { createPayloads, type Payloads } from './payloads.ts'
@@ -131,8 +132,10 @@ class PerfTest {
     const { options, payloads, count, warmup, machine } = this.#parts
     const { clock } = machine
     const stopped: { signal: Signal | null } = { signal: null }
+    const stop = new AbortController()
     machine.onSignal((signal) => {
       stopped.signal = signal
+      stop.abort()
     })
     const throughput = parseJavaDouble(options.text('throughput')!)!
     const throttle = new ThroughputThrottle(clock, throughput)
@@ -144,7 +147,11 @@ class PerfTest {
       const key = payloads.key(number)
       if (warmup > 0 && number === warmup)
         this.#steady = new Stats(count - warmup, clock.monotonic())
-      topic ??= await this.#topicOf(producer)
+      if (topic === null) {
+        const opened = await unlessStuck(this.#topicOf(producer), { stop: stop.signal, clock })
+        if (!opened.ended) break
+        topic = opened.value
+      }
       if (topic === null) {
         if (throughput > 0) await throttle.keep(number)
         continue

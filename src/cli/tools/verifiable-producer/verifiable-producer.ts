@@ -15,6 +15,7 @@ import { clientTopicsRefusedEvent } from '../../output/log.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
+import { unlessStuck } from '../../run/unless-stuck.ts'
 import { ThroughputThrottle } from '../../time/throughput-throttle.ts'
 import { verifiableProducerDeclaration as declaration } from './declaration.ts'
 
@@ -104,7 +105,10 @@ class Run {
     const { clock } = this.#machine
     const stopped: { signal: Signal | null } = { signal: null }
     let isOver = false
+    const stop = new AbortController()
+    const limits = { stop: stop.signal, clock, isStuck: () => producer.cluster.isConnecting }
     this.#machine.onSignal((signal) => {
+      stop.abort()
       stopped.signal = signal
       isOver = true
     })
@@ -121,7 +125,9 @@ class Run {
     }
     try {
       for (let number = 0; (max < 0 || number < max) && !isOver; number++) {
-        await this.#send(producer, topic, number, beganAt)
+        const sent = this.#send(producer, topic, number, beganAt)
+        // Before the first record, there is nothing to deliver.
+        await (number === 0 ? unlessStuck(sent, limits) : sent)
         if (this.#throughput > 0) await throttle.keep(number)
         // With acks=0 the producer never blocks, so the event loop needs a pause.
         else if (number % turnRecords === turnRecords - 1) await pause(clock, 0)
