@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { expandExamples } from '../../src/drill/examples/expand.ts'
 import { parsePathOption } from '../../src/drill/field-path.ts'
-import { type Encoder, parseRecord } from '../../src/drill/input.ts'
+import { type Encoder, type InputRecord, parseRecord } from '../../src/drill/input.ts'
 import type { Plan } from '../../src/drill/plan.ts'
 import { prepareInput } from '../../src/drill/prepare-input.ts'
 import { serveRegistry } from '../registry/core/served-registry.ts'
@@ -58,6 +58,11 @@ test.each([
     '{"key":"c-1","value":{"id":"a-1","customer_id":"c-1"}}',
     '$.id, and 20 repeating keys (also in $.customer_id).',
   ],
+  ['{"key":"customer-1","value":{"id":1,"sku":"A-1"}}', '$.id, and 20 repeating keys.'],
+  ['{"key":"user-100","value":{"id":"a-1","amount":100}}', '$.id, and 20 repeating keys.'],
+  ['{"key":"c-21001","value":{"id":1001,"price":1001.5}}', '$.id, and 20 repeating keys.'],
+  ['{"key":"order","value":{"id":"a-1","type":"order.paid"}}', '$.id, and 20 repeating keys.'],
+  ['{"value":{"id":1001,"link":"/v1/orders/1001"}}', '$.id and $.link.'],
   ['{"key":{"region":"eu","id":7},"value":{"id":"a-1"}}', '$.id, and 20 repeating keys.'],
   ['{"key":{"base64":"AAAAAAAAAAc="},"value":{"id":"a-1"}}', '$.id, and 20 repeating keys.'],
 ])('%s varies %s', (example, paths) => {
@@ -73,6 +78,84 @@ test('examples that share an ID share it in every copy, and no other example get
   const ids = values().map(({ order_id }) => order_id)
   expect(ids.filter((id, i) => i % 3 === 2 && id !== ids[i - 2])).toEqual([])
   expect(countDistinct(ids)).toBe((ids.length / 3) * 2)
+})
+
+describe('a text that contains an ID follows it', () => {
+  // Each example is a template, which every copy must still match.
+  test.each<[string, (id: number) => object, number, number]>([
+    ['a key', (id) => ({ key: `order-${id}`, value: { id, amount: 25 } }), 1001, 200],
+    ['a short ID', (id) => ({ key: `order-${id}`, value: { id } }), 1, 200],
+    ['an ID at the limit of its width', (id) => ({ key: `o${id}/v2`, value: { id } }), 999, 200],
+    [
+      'leading zeros',
+      (id) => ({ key: `order-${`${id}`.padStart(5, '0')}`, value: { id } }),
+      42,
+      200,
+    ],
+    [
+      'a field named in the key',
+      (id) => ({ key: `order-${id}`, value: { order: id, amount: 25 } }),
+      1001,
+      200,
+    ],
+    [
+      'a value with the key in it',
+      (id) => ({ key: `${id}`, value: { id: `order-${id}` } }),
+      1001,
+      200,
+    ],
+    ['a column', (id) => ({ key: `order-${id}`, value: `${id},anna` }), 1001, 200],
+    [
+      'a link and a header',
+      (id) => ({ value: { id, link: `/v1/orders/${id}` }, headers: { subject: `order ${id}` } }),
+      1001,
+      0,
+    ],
+  ])('%s', (_, make, first, keyCount) => {
+    const describeRecord = ({ key, value, bytes }: InputRecord) =>
+      JSON.stringify([key, value, bytes.headers.map(({ value }) => Buffer.from(value!).toString())])
+    const valid = Array.from({ length: 1300 }, (_, id) =>
+      describeRecord(parseRecord('orders', JSON.stringify(make(id)), '')),
+    )
+    const { input } = expand([JSON.stringify(make(first))])
+    const copies = input.map(describeRecord)
+    expect(copies.filter((copy) => !valid.includes(copy))).toEqual([])
+    expect(countDistinct(copies)).toBe(200)
+    expect(countDistinct(input.flatMap(({ key }) => key ?? []))).toBe(keyCount)
+  })
+
+  test('keys still repeat if there is another ID, even one that contains the key', () => {
+    const { input, values } = expand([
+      '{"key":"eu:shop-7:c-17","value":{"shop_id":7,"customer_id":"c-17","id":"c-17-ord-1"}}',
+    ])
+    const copies = values()
+    expect(input.map(({ key }) => key)).toEqual(
+      copies.map(({ shop_id, customer_id }) => `eu:shop-${shop_id}:${customer_id}`),
+    )
+    expect(copies.filter(({ id, customer_id }) => !id.startsWith(`${customer_id}-ord-`))).toEqual(
+      [],
+    )
+    expect(countDistinct(input.map(({ key }) => key))).toBe(20)
+    expect(countDistinct(copies.map(({ id }) => id))).toBe(200)
+  })
+
+  test('an example that has only the key keeps it in common with the others', () => {
+    const { input, values } = expand([
+      '{"key":"order-1001","value":{"id":1001,"event_id":"e-1"}}',
+      '{"key":"order-1001","value":{"event_id":"e-2"}}',
+    ])
+    const copies = values()
+    expect(input.map(({ key }) => key)).toEqual(
+      copies.map((_, i) => `order-${copies[i - (i % 2)].id}`),
+    )
+  })
+
+  test('--vary of the ID takes the key along', () => {
+    const example = '{"key":"order-1001","value":{"id":1001,"event_id":"e-1"}}'
+    const { input, values, note } = expand([example], ['$.id'])
+    expect(input.map(({ key }) => key)).toEqual(values().map(({ id }) => `order-${id}`))
+    expect(note).toContain('new values in key and $.id.')
+  })
 })
 
 test('--vary leaves the other IDs alone', () => {

@@ -3,8 +3,9 @@ import { plural } from '../../base/format.ts'
 import { UserError } from '../../base/user-error.ts'
 import { formatPath, isWithin, joinPaths, type Pattern } from '../field-path.ts'
 import { type Encoder, type InputRecord, recordsMin } from '../input.ts'
-import { isSmallNumber } from '../judge/fields.ts'
 import { Example, type Field } from './example.ts'
+import { looksLikeId, numberName } from './ids.ts'
+import { type Embedded, Relations } from './relations.ts'
 import { Variants } from './variants.ts'
 
 const recordCount = 200
@@ -12,12 +13,6 @@ const keyCount = 20
 const shownPathsMax = 12
 /** Each candidate costs a trial of the whole input against the schema. */
 const candidatesMax = 32
-
-const idName = /(^|[\W_])(id|uuid|guid|key)$/i
-const camelIdName = /[a-z](Id|ID|Uuid|UUID|Guid|Key)$/
-/** Such a field may have a checksum, as a card number does, so it's only a second choice. */
-const numberName = /(ref|reference|_no|number)$/i
-const uuid = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 /** The fields that are new in every copy, and those that go with the key and repeat. */
 interface Choice {
@@ -33,9 +28,10 @@ export function expandExamples(
 ): { input: InputRecord[]; notes: string[] } {
   const examples = records.map((record) => new Example(record))
   const fields = examples.flatMap((example) => example.fields)
+  const relations = new Relations(examples)
   const findFault = (unique: readonly Field[], repeated: readonly Field[] = []) => {
     const choice = { unique: new Set(unique), repeated: new Set(repeated) }
-    for (const record of makeCopies(examples, choice)) {
+    for (const record of makeCopies(examples, relations, choice)) {
       const encoded = encode(record)
       if (typeof encoded === 'string') return encoded
     }
@@ -45,15 +41,16 @@ export function expandExamples(
   if (faultOfExamples !== null) throw new UserError(faultOfExamples)
 
   const keys = examples.flatMap((example) =>
-    chooseKeyFields(example, (field) => findFault([], listCopies([field], fields)) === null),
+    chooseKeyFields(example, (field) => findFault([], relations.listGroup([field])) === null),
   )
-  const withKeys = listCopies(keys, fields)
-  const fits = (field: Field) => findFault(listCopies([field], fields)) === null
+  const withKeys = relations.listGroup(keys)
+  const inKeys = keys.flatMap((key) => relations.split(key).ids)
+  const fits = (field: Field) => findFault(relations.listGroup([field])) === null
   const ids =
     wanted.length > 0
       ? wanted.flatMap((pattern) => selectWanted(pattern, fields))
-      : examples.flatMap((example) => chooseIds(example, withKeys, fits))
-  const unique = listCopies(ids, fields)
+      : examples.flatMap((example) => chooseIds(example, { withKeys, inKeys }, fits))
+  const unique = relations.listGroup(ids)
   if (unique.length === 0) {
     throw new UserError(
       `the example has no string or number that can be varied; write at least ${recordsMin} records`,
@@ -66,40 +63,36 @@ export function expandExamples(
       `the schema rejects other values of ${listPaths(unique)} (${fault}); choose the fields with --vary, or write at least ${recordsMin} records`,
     )
   }
-  const input = makeCopies(examples, { unique: new Set(unique), repeated: new Set(repeated) })
-  return { input, notes: describe(examples, input, unique, repeated) }
+  const input = makeCopies(examples, relations, {
+    unique: new Set(unique),
+    repeated: new Set(repeated),
+  })
+  const renewed = relations.addHolders(unique)
+  const following = relations.addHolders(repeated).filter((field) => !renewed.includes(field))
+  return { input, notes: describe(examples, input, renewed, following) }
 }
 
 /** The examples stay in their order within each copy, so a sequence of events stays valid. */
-function makeCopies(examples: readonly Example[], { unique, repeated }: Choice): InputRecord[] {
-  const variants = new Variants(examples.flatMap(({ fields }) => fields.map(({ text }) => text)))
+function makeCopies(
+  examples: readonly Example[],
+  relations: Relations,
+  { unique, repeated }: Choice,
+): InputRecord[] {
+  const variants = new Variants(relations.listTexts())
   const keyCopies = Math.ceil(keyCount / examples.length)
   return Array.from({ length: Math.ceil(recordCount / examples.length) }, (_, copy) => {
-    const edit = (field: Field) =>
-      variants.get(
-        field.text,
-        unique.has(field) ? copy : repeated.has(field) ? copy % keyCopies : 0,
-      )
+    const edit = (field: Field): string => {
+      const { pieces, ids, own } = relations.split(field)
+      const number = unique.has(field) ? copy : repeated.has(field) ? copy % keyCopies : 0
+      const needsOwn = !ids.some((id) => unique.has(id))
+      const editPiece = (piece: string | Embedded, at: number) =>
+        typeof piece !== 'string'
+          ? edit(piece.id).padStart(piece.width, '0')
+          : variants.get(piece, needsOwn && at === own ? number : 0)
+      return pieces.map(editPiece).join('')
+    }
     return examples.map((example) => example.copy(edit, copy % keyCopies))
   }).flat()
-}
-
-/** An array holds the parts of a record, such as products, rather than its own ID. */
-function looksLikeId({ steps, text }: Field): boolean {
-  if (steps[0] === 'key' && steps.length === 1) return true
-  if (steps.some((step) => typeof step === 'number')) return false
-  const name = `${steps.at(-1)}`
-  const isNamed = idName.test(name) || camelIdName.test(name)
-  // A header such as `contentTypeId` names a class.
-  return uuid.test(text) || (isNamed && (steps[0] !== 'headers' || /\d/.test(text)))
-}
-
-/** The fields, and those that repeat them. A quantity may equal a small ID by coincidence. */
-function listCopies(chosen: readonly Field[], all: readonly Field[]): Field[] {
-  const isCopy = (field: Field, original: Field) =>
-    field.text === original.text &&
-    (!isSmallNumber(field.text) || (looksLikeId(field) && looksLikeId(original)))
-  return all.filter((field) => chosen.some((one) => one === field || isCopy(field, one)))
 }
 
 function chooseKeyFields({ fields }: Example, fits: (field: Field) => boolean): Field[] {
@@ -110,7 +103,7 @@ function chooseKeyFields({ fields }: Example, fits: (field: Field) => boolean): 
 
 function chooseIds(
   { fields, record }: Example,
-  withKeys: readonly Field[],
+  { withKeys, inKeys }: Record<'withKeys' | 'inKeys', readonly Field[]>,
   fits: (field: Field) => boolean,
 ): Field[] {
   const own = fields.filter(({ steps }) => steps[0] !== 'key')
@@ -123,7 +116,7 @@ function chooseIds(
   const fallbacks = [
     others.filter(({ steps }) => `${steps.at(-1)}s` === record.topic),
     others.filter(({ steps }) => numberName.test(`${steps.at(-1)}`)),
-    values.filter(looksLikeId),
+    values.filter((field) => looksLikeId(field) || inKeys.includes(field)),
     others.filter(({ text }) => /\d/.test(text) && !/^-?[\d.]+$/.test(text)),
     others.filter(({ text }) => /^\d+$/.test(text)),
     others,
