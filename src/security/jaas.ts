@@ -1,4 +1,5 @@
 import { KafkaError } from '../protocol/errors.ts'
+import { describeOption, isKnownOption } from './jaas-options.ts'
 import { streamTokens, type Token } from './stream-tokenizer.ts'
 
 export type JaasEntry = {
@@ -17,8 +18,8 @@ export const loginModules = {
 } as const
 
 /**
- * A login that is not written as in Java. The message is Kafka's, and quotes words of the text,
- * which may be a password. `reason` does not.
+ * A login that is not written as in Java. The message is Kafka's, but without the words that Kafka
+ * quotes from the text, because any of them may be part of a password.
  */
 export class JaasError extends KafkaError {
   readonly reason: string
@@ -133,7 +134,7 @@ function readEntry(tokens: Token[]): JaasEntry {
     )
   }
   if (!flags.includes(flag.toUpperCase())) {
-    throw new JaasError(`Invalid login module control flag '${flag}' in JAAS config`, flagExpected)
+    throw new JaasError('Invalid login module control flag in JAAS config', flagExpected)
   }
   const options = new Map<string, string>()
   for (;;) {
@@ -148,8 +149,9 @@ function readEntry(tokens: Token[]): JaasEntry {
     const name = String(textOf(token))
     const value = isMark(tokens.shift(), '=') ? textOf(tokens.shift()) : null
     if (value === null) {
+      const key = isKnownOption(name) ? `key '${name}'` : describeOption(name, [...options.keys()])
       throw new JaasError(
-        `Value not specified for key '${name}' in JAAS config`,
+        `Value not specified for ${key} in JAAS config`,
         'options must have the form NAME="VALUE"',
       )
     }

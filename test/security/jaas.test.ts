@@ -29,18 +29,19 @@ test.each<[string, Record<string, string>]>([
   expect(Object.fromEntries(entry.options)).toEqual(options)
 })
 
-// The messages are those of Apache Kafka's JaasConfig.
+// The messages are those of Apache Kafka's JaasConfig, without the words that may be secret.
 test.each([
   ['', 'Login module not specified in JAAS config'],
   [module, 'Login module control flag not specified in JAAS config'],
   [`${module};`, 'Login module control flag is not available in the JAAS config'],
-  [`${module} perhaps;`, "Invalid login module control flag 'perhaps' in JAAS config"],
+  [`${module} perhaps;`, 'Invalid login module control flag in JAAS config'],
   [
     `${module} required username="a" password="b"`,
     'JAAS config entry not terminated by semi-colon',
   ],
   [`${module} required username;`, "Value not specified for key 'username' in JAAS config"],
   [`${module} required password=12345;`, "Value not specified for key 'password' in JAAS config"],
+  [`${module} required password="a"b";`, 'Value not specified for option 2 (after password) in'],
   [`${module} required username="a password=b;`, 'JAAS config entry not terminated by semi-colon'],
   [`${module} required; ${module} required;`, 'contains 2 login modules, should be 1 module'],
 ])('%j is refused: %s', (text, why) => {
