@@ -9,13 +9,17 @@ export interface TextRequest {
 /** With `request`, sends a POST request, otherwise a GET request. */
 export type FetchText = (url: string, request?: TextRequest) => Promise<string>
 
+/** A URL for messages: without its query, and without anything that may be a login. */
+export const describeUrl = (url: string): string =>
+  url.replace(/^(\w+:\/\/)?.*@/s, '$1…@').replace(/[?#\s].*/s, '')
+
 /** The server answered with a status other than 200. */
 export class HttpStatusError extends Error {
   override name = 'HttpStatusError'
   readonly status: number
 
   constructor(url: string, status: number) {
-    super(`${url} returned status ${status}`)
+    super(`${describeUrl(url)} returned status ${status}`)
     this.status = status
   }
 }
@@ -33,7 +37,7 @@ export const fetchText: FetchText = async (url, request) => {
   const decoder = new TextDecoder()
   for await (const chunk of response.body ?? []) {
     text += decoder.decode(chunk, { stream: true })
-    if (text.length > charactersMax) throw new Error(`${url} returned more than 1 MiB`)
+    if (text.length > charactersMax) throw new Error(`${describeUrl(url)} returned more than 1 MiB`)
   }
   return text + decoder.decode()
 }
@@ -52,6 +56,6 @@ export const fetchTextWithTls =
     })
     const text = await readBody(response, charactersMax)
     if (response.statusCode !== 200) throw new HttpStatusError(url, response.statusCode ?? 0)
-    if (text === null) throw new Error(`${url} returned more than 1 MiB`)
+    if (text === null) throw new Error(`${describeUrl(url)} returned more than 1 MiB`)
     return text
   }

@@ -4,7 +4,12 @@
  * (KIP-768). Without it, the client makes unsecured tokens for development.
  */
 import { fileURLToPath } from 'node:url'
-import { type FetchText, HttpStatusError, type TextRequest } from '../host/fetch-text.ts'
+import {
+  describeUrl,
+  type FetchText,
+  HttpStatusError,
+  type TextRequest,
+} from '../host/fetch-text.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { parseJwt, timeOf } from './jwt.ts'
 import type { ReadFile } from './key-stores/key-stores.ts'
@@ -77,9 +82,12 @@ export interface FetchOptions extends Pick<LoginTokenOptions, 'now' | 'fetchText
 /** Connections share a token until it is time for the next one. */
 export function fetchedTokens(url: string, options: FetchOptions): NewToken {
   const { now, fetchText, createRequest, allowsOpaque = false } = options
-  // Errors quote the URL.
+  // The errors of `fetch` for such URLs would quote them.
   if (/^\w+:\/\/[^/]*@/.test(url)) throw invalid("the token endpoint's URL must not have a login")
-  if (!/^https?:/.test(url)) throw invalid(`${url} does not begin with http: or https:`)
+  if (!/^https?:/.test(url) || !URL.canParse(url)) {
+    throw invalid("the token endpoint's URL must have the form https://HOST/PATH")
+  }
+  const shownUrl = describeUrl(url)
   let known: Fetched | null = null
   let fetching: Promise<string> | null = null
 
@@ -88,7 +96,7 @@ export function fetchedTokens(url: string, options: FetchOptions): NewToken {
     try {
       const { token, lifetimeMs } = tokenIn(
         await fetchText(url, createRequest()),
-        url,
+        shownUrl,
         allowsOpaque,
       )
       const expiresAt = timeOf(parseJwt(token)?.claims.exp) ?? fetchedAt + lifetimeMs
@@ -96,7 +104,7 @@ export function fetchedTokens(url: string, options: FetchOptions): NewToken {
       return token
     } catch (error) {
       if (known !== null && now() < known.expiresAt) return known.token
-      throw asLoginError(error, url)
+      throw asLoginError(error, shownUrl)
     }
   }
 

@@ -17,12 +17,14 @@ const prefix = 'schema.registry.'
 
 /** `place` is where the user wrote the addresses. */
 export function parseServers(urls: string, place: string): RegistryServer[] {
+  // A comma in a password leaves a login without a user name or a scheme.
+  const hasSplitLogin = /:[^,]*,[^:]*@/.test(urls.replace(/^\s*[a-z]+:\/\//i, ''))
   return urls.split(',').map((text) => {
     const trimmed = text.trim()
     const address = /^[a-z]+:\/\//i.test(trimmed) ? trimmed : `http://${trimmed}`
     // One of these characters would end the host name in the middle of a password.
     const hasBrokenLogin = /^[a-z]+:\/\/[^/?#]*:[^/?#]*[/?#].*@/i.test(address)
-    if (hasBrokenLogin || !/^https?:/i.test(address) || !URL.canParse(address)) {
+    if (hasSplitLogin || hasBrokenLogin || !/^https?:/i.test(address) || !URL.canParse(address)) {
       // Don't repeat the text, which may have a password.
       const hint = /[/?#,].*@/.test(urls.replace(/[a-z]+:\/\//gi, ''))
         ? '; in a user name or password, write / as %2F, ? as %3F, # as %23 and a comma as %2C'
