@@ -33,7 +33,7 @@ const protect = (settings: Settings, flags: LoginFlags = {}) =>
   )
 
 test.each<[name: string, settings: Settings, flags?: LoginFlags]>([
-  ['impersonate', plain('username="ann" password="hunter2" impersonate="bob"')],
+  ['option 3 (after password)', plain('username="ann" password="hunter2" impersonate="bob"')],
   ['tokenauth', plain('username="ann" password="hunter2" tokenauth="true"')],
   ['awsMskRegionProvider', iam('awsMskRegionProvider="com.example.Mine"')],
   ['awsAddDefaultProviders', iam('awsAddDefaultProviders="false"')],

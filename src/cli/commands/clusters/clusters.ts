@@ -2,6 +2,7 @@
 
 import { isAbsolute, resolve } from 'node:path'
 import { nearest } from '../../../base/nearest.ts'
+import { canQuoteName, locateName } from '../../../base/secret-settings.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { addressIn } from '../../../cluster/addresses.ts'
 import { answeringBrokers, brokerIds } from '../../../cluster/brokers.ts'
@@ -159,11 +160,14 @@ export async function addCluster(
 function reportUnknown(settings: ReadonlyMap<string, string>, machine: Machine): void {
   const known = { ...adminConfigs, ...producerConfigs, ...consumerConfigs }
   const configs = new ClientConfigs(known, resolveVariables(settings, machine))
-  for (const name of configs.unknown()) {
-    const meant = nearest(name, Object.keys(known))
+  const names = Object.keys(known)
+  const warnings = configs.unknown().map((name) => {
+    const meant = nearest(name, names)
     const hint = meant === null ? '' : `; did you mean ${meant}?`
-    machine.stderr.write(`jackdaw: ${name} is not a known Kafka client setting${hint}\n`)
-  }
+    const what = canQuoteName(name, settings, names) ? name : locateName(name, settings, names)
+    return `jackdaw: ${what} is not a known Kafka client setting${hint}\n`
+  })
+  for (const warning of new Set(warnings)) machine.stderr.write(warning)
 }
 
 /** Makes paths absolute, because the tools can run in any folder. */

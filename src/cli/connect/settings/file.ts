@@ -1,4 +1,5 @@
 import { decodeProperties, parseProperties } from '../../../base/properties.ts'
+import { findSwallowedSecret } from '../../../base/secret-settings.ts'
 import { illegalArgument, isException, javaError, noSuchFile } from '../../../compat/exceptions.ts'
 import type { ToolError } from '../../../compat/tool-error.ts'
 import { isNamedPipe, readBinaryFile, readTextFile } from '../../../host/files.ts'
@@ -27,7 +28,13 @@ export const readProperties = (path: string): Map<string, string> =>
     })
     const has = (names: RegExp) => lines.some(([name]) => names.test(name))
     const isLiteral = has(librdkafkaMarks) && !has(/^(sasl\.jaas\.config|ssl\.truststore\.)/)
-    return isLiteral ? new Map(lines) : parseProperties(text)
+    if (isLiteral) return new Map(lines)
+    const settings = parseProperties(text)
+    const [name, secret] = findSwallowedSecret(text, settings) ?? []
+    if (name === undefined) return settings
+    throw new SyntaxError(
+      `${path}: the line of ${secret} is part of ${name}; remove the \\ that ends the line before it`,
+    )
   })
 
 /** `metadata.broker.list` is librdkafka's alias for `bootstrap.servers`. */

@@ -44,14 +44,10 @@ export async function warnOfIgnoredConfigs(
   if (unknown.length > 0) {
     const known = await loadClientSettings()
     const foreign = unknown.filter((name) => known.includes(name))
-    for (const name of unknown) {
-      if (foreign.includes(name)) continue
-      // A name with quotes or a semicolon may be the end of a wrapped password, so don't print it.
-      const text = /["';]/.test(name)
-        ? "ignoring a line that isn't a setting; end a line with \\ to continue it"
-        : noSuchSetting(name, known)
-      machine.stderr.write(`${text}\n`)
-    }
+    const faults = unknown
+      .filter((name) => !foreign.includes(name))
+      .map((name) => noSuchSetting(name, configs.properties, known))
+    for (const text of new Set(faults)) machine.stderr.write(`${text}\n`)
     if (foreign.length > 0) {
       machine.stderr.write(
         `ignoring settings that belong to other clients: ${foreign.join(', ')}\n`,

@@ -7,6 +7,7 @@ import { commonClientConfigs } from '../../../../protocol/configs/client.ts'
 import type { ValueOfConfig } from '../../../../protocol/configs.ts'
 import { KafkaError } from '../../../../protocol/errors.ts'
 import { parseJaas } from '../../../../security/jaas.ts'
+import { describeOption } from '../../../../security/jaas-options.ts'
 import { ClientConfigs } from '../client-configs.ts'
 
 type Table = typeof commonClientConfigs
@@ -38,6 +39,11 @@ export class GivenOptions {
 
   unread(): string[] {
     return [...this.#unread]
+  }
+
+  listBefore(name: string): string[] {
+    const names = [...this.#values.keys()]
+    return names.slice(0, names.indexOf(name))
   }
 }
 
@@ -74,11 +80,15 @@ export class GivenSettings extends GivenOptions {
   }
 
   /** Throws for the unread settings that `isRelevant` selects, and for unread JAAS options. */
-  refuseUnread(isRelevant: (name: string) => boolean): void {
-    const options = this.#jaas?.options.unread() ?? []
+  refuseUnread(isRelevant: (name: string) => boolean, describe: (name: string) => string): void {
+    const options = this.#jaas?.options ?? new GivenOptions(new Map())
     const names = [
-      ...this.unread().filter((name) => isRelevant(name) && !this.#isDefault(name)),
-      ...options.map((name) => `${name} in sasl.jaas.config`),
+      ...this.unread()
+        .filter((name) => isRelevant(name) && !this.#isDefault(name))
+        .map(describe),
+      ...options
+        .unread()
+        .map((name) => `${describeOption(name, options.listBefore(name))} in sasl.jaas.config`),
     ]
     if (names.length === 0) return
     const [is, it] = names.length === 1 ? ['is', 'it'] : ['are', 'them']

@@ -3,6 +3,7 @@
  * 651).
  */
 
+import { canQuoteName, locateName } from '../../../../base/secret-settings.ts'
 import { type ClientOptions, systemHost } from '../../../../client/settings.ts'
 import { configError, illegalArgument, javaError } from '../../../../compat/exceptions.ts'
 import { readBinaryFile } from '../../../../host/files.ts'
@@ -73,9 +74,17 @@ export function protectionOf(
     (isTls && /^(enable\.)?ssl\./.test(name)) || (isSasl && /^(enable\.)?sasl\./.test(name))
   const isKnown = (name: string) =>
     Object.hasOwn(commonClientConfigs, name) || librdkafkaNames.test(name)
-  settings.refuseUnread((name) => isInUse(name) && isKnown(name))
+  const known = Object.keys(commonClientConfigs)
+  const describe = (name: string) =>
+    known.includes(name) || !properties.has(name) || canQuoteName(name, properties, known)
+      ? name
+      : locateName(name, properties, known)
+  settings.refuseUnread((name) => isInUse(name) && isKnown(name), describe)
   // Kafka's tools accept a file with such names too, for example a broker's.
-  const unknown = settings.unread().filter((name) => isInUse(name) && !isKnown(name))
+  const unknown = settings
+    .unread()
+    .filter((name) => isInUse(name) && !isKnown(name))
+    .map(describe)
   if (unknown.length > 0) warnings.push(`ignoring unknown security settings: ${unknown.join(', ')}`)
   return { ...tls, ...(login !== null && { authenticate: logInWith(login) }), login, warnings }
 }
