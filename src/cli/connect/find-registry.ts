@@ -76,6 +76,15 @@ export async function applyProfile(
   })
 }
 
+/** Without a profile's route. Empty if the options name no registry. */
+export async function findNamedServers(
+  options: RecordsOptions,
+  machine: Machine,
+): Promise<RegistryServer[]> {
+  const named = findNamed(options, machine)
+  return named === null ? [] : secureServers(named.servers, named.settings, warnOn(machine))
+}
+
 const urlSetting = 'schema.registry.url'
 
 /** The registry that the command line, a config file or a named cluster specifies. */
@@ -138,11 +147,8 @@ export async function registryServers(
   }
   if (registry !== undefined) return parseServers(registry, '--registry')
   if (cluster !== undefined) {
-    const named = findNamed({ cluster }, machine)
-    if (named !== null) {
-      const servers = await secureServers(named.servers, named.settings, warnOn(machine))
-      return applyProfile(servers, clusterNamed(cluster, machine, options))
-    }
+    const servers = await findNamedServers({ cluster }, machine)
+    if (servers.length > 0) return applyProfile(servers, clusterNamed(cluster, machine, options))
     throw refused(
       `${cluster} has no schema.registry.url: name its registry with --registry, or start one ` +
         `with "jackdaw schemas serve --cluster ${cluster}"`,

@@ -1,7 +1,8 @@
 /** A settings file in an unexpected form must not lead to plaintext or to the wrong cluster. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { serveForms } from '../../support/login-services.ts'
 import { newSession } from '../session.ts'
 
 const session = newSession()
@@ -48,4 +49,33 @@ test('doctor warns of a login without security.protocol', async () => {
 test("Spring's address keeps a command away from the local cluster", async () => {
   const output = await runWith('topics --list', 'spring.kafka.bootstrap-servers=kafka.invalid:9092')
   expect(output).toMatch(/so nothing was done.*exit 1/s)
+})
+
+test.each<[string, number, string, RegExp]>([
+  ['ann:right', 200, '[]', /\nok the schema registry at \S+ responds\nexit 0/],
+  [
+    'ann:hunter2',
+    200,
+    '[]',
+    /\nNO the schema .* can't be used\n.*rejected the credentials\nexit 1/,
+  ],
+  ['ann:right', 200, '<html>', /\nNO the schema .*\n.*check that it's a schema registry\nexit 1/],
+  ['ann:right', 403, '{"error_code":40301,"message":"no"}', /\n!! the schema .*\n.*\nexit 0/],
+  ['ann:hunter2/', 200, '[]', /\nNO the schema registry's settings are invalid\n.*%2F.*\nexit 1/],
+])(
+  'doctor logs in to the registry as %s, which answers %i %s',
+  async (login, status, body, says) => {
+    const { url, close } = await serveForms((_, { headers }) =>
+      headers.authorization === `Basic ${btoa('ann:right')}` ? [status, body] : [401, ''],
+    )
+    onTestFinished(close)
+    const setting = `schema.registry.url=${url.replace('//', `//${login}@`)}`
+    const output = await runWith(`doctor ${address}`, setting)
+    expect(output).toMatch(says)
+    expect(output).not.toContain('hunter2')
+  },
+)
+
+test("doctor doesn't mention a registry if the settings name none", async () => {
+  expect(await runWith(`doctor ${address}`, 'client.id=a')).toMatch(/brokers: \S+\nexit 0\n$/)
 })

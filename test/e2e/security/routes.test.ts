@@ -134,7 +134,9 @@ test.each(routes)('%s reaches the brokers and the registry', async (route) => {
   await run(add(route, route))
   expect(countLines(await run(`jackdaw consume orders --cluster ${route} --to end`))).toBe(30)
   expect(await run(`jackdaw schemas --cluster ${route} --json`)).toBe('[]\n')
-  expect(await run(`jackdaw doctor --cluster ${route}`)).toContain(names[2])
+  const checks = await run(`jackdaw doctor --cluster ${route}`)
+  expect(checks).toContain(names[2])
+  expect(checks).toMatch(/\nok the schema registry at https?:..registry\.invalid:8081 responds\n$/)
 })
 
 test.each(routes.filter((route) => route.startsWith('tls-')))(
@@ -157,6 +159,11 @@ test('doctor suggests a route for brokers that it cannot reach', async () => {
   expect(code).toBe(1)
   expect(stdout).toContain(`NO broker 2 advertises ${names[1]}:9092, which leads to broker 1\n`)
   expect(stdout).toMatch(/NO broker 3 advertises .*unreachable\n.*--ssh, --proxy or --connect-to/)
+})
+
+test("doctor takes its own route to the registry instead of the profile's", async () => {
+  await run(add('moved', 'http').replace('s3cr%40t', 'outdated'))
+  expect(await run(`jackdaw doctor --cluster moved ${flags.socks}`)).toContain('ok the schema reg')
 })
 
 test('any command warns if two brokers share a forwarded port', async () => {

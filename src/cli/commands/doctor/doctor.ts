@@ -27,7 +27,8 @@ export async function doctor(
   { home, commandConfig, cluster, ...flags }: ConnectOptions & RouteFlags,
 ): Promise<number> {
   const profile = cluster === undefined ? null : clusterNamed(cluster, machine)
-  const route = await openRoute(overrideRoute(profile?.route, selectRouteFlags(flags)))
+  const routeFlags = overrideRoute(profile?.route, selectRouteFlags(flags))
+  const route = await openRoute(routeFlags)
   const inFile = commandConfig === undefined ? [] : readProperties(commandConfig)
   const given = new Map([...(profile?.settings ?? []), ...inFile])
   const hasSettings = commandConfig !== undefined || profile !== null || route !== undefined
@@ -42,10 +43,17 @@ export async function doctor(
   const { colours } = await import('../../output/table.ts')
   const colour = colours(machine)
   const marks = { good: colour.green('ok'), bad: colour.red('NO') }
+  async function* examineAll(): AsyncGenerator<Finding> {
+    if (settings === null) return yield* examine(addresses)
+    yield* logIns(addresses, settings, { route, flags: profile?.login })
+    if (!settings.get('schema.registry.url')) return
+    const { examineRegistry } = await import('./examine-registry.ts')
+    const options = { ...(cluster && { cluster }), ...(commandConfig && { commandConfig }) }
+    const tested = { name: '', addresses: '', settings, ...profile, route: routeFlags }
+    yield* examineRegistry(options, tested, machine)
+  }
   let isGood = true
-  for await (const finding of settings === null
-    ? examine(addresses)
-    : logIns(addresses, settings, { route, flags: profile?.login })) {
+  for await (const finding of examineAll()) {
     if (finding.verdict === 'bad') isGood = false
     const advice = finding.advice === undefined ? '' : `\n    ${finding.advice}`
     const mark = finding.isWarning ? colour.yellow('!!') : marks[finding.verdict]
