@@ -190,9 +190,8 @@ async function consume({
   })
   try {
     if (typeof messagesMax !== 'number') throw messagesMax
-    const outcome = await unlessStuck(consumption.run(), limits)
-    if (!outcome.ended) return exitCodeOf[signal!]
-    const ending = outcome.value
+    // Never abandon this: until it ends, the position may be past what stdout has accepted.
+    const ending = await consumption.run()
     progress?.clear()
     tellEnding(ending, opened, machine)
     if (ending.kind === 'failed' && !isTimeout(ending.error)) code = failureCode(machine)
