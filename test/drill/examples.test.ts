@@ -104,6 +104,7 @@ describe('a text that contains an ID follows it', () => {
       1001,
       200,
     ],
+    ['a versioned link', (id) => ({ value: { id, link: `/v1/orders/${id}` } }), 1, 0],
     ['a column', (id) => ({ key: `order-${id}`, value: `${id},anna` }), 1001, 200],
     [
       'a link and a header',
@@ -122,6 +123,19 @@ describe('a text that contains an ID follows it', () => {
     expect(copies.filter((copy) => !valid.includes(copy))).toEqual([])
     expect(countDistinct(copies)).toBe(200)
     expect(countDistinct(input.flatMap(({ key }) => key ?? []))).toBe(keyCount)
+  })
+
+  test.each([
+    [1, 'order.created.v1'],
+    [1, 'com.shop.order.v1'],
+    [100, '100.00 EUR'],
+    [100, 'order is 100%'],
+    [256, 'HS256'],
+    [123, '555-123-4567'],
+    [100_000, 'up to 100000'],
+  ])('the ID %i leaves the constant %s alone', (id, text) => {
+    const { values } = expand([JSON.stringify({ value: { id, text } })])
+    expect(new Set(values().map((value) => value.text))).toEqual(new Set([text]))
   })
 
   test('keys still repeat if there is another ID, even one that contains the key', () => {

@@ -19,6 +19,8 @@ export interface Embedded {
 
 /** A shorter text occurs in others by coincidence. */
 const tellingLengthMin = 3
+/** An ID of this length, unless it's a plain number, is recognized without its name. */
+const uniqueLengthMin = 6
 /** Each of an example's texts is searched for so many of its fields. */
 const idsMax = 64
 
@@ -37,7 +39,7 @@ export class Relations {
         if (this.#splits.has(field.text) && !isKey(field)) continue
         const candidates = isKey(field) ? [...named, ...fields] : named
         const ids = candidates.filter((id) => mayContain(field, id, record.topic))
-        const split = splitText(field, ids.slice(0, idsMax))
+        const split = splitText(field, ids.slice(0, idsMax), record.topic)
         if (split.ids.length > 0) this.#splits.set(field.text, split)
       }
     }
@@ -91,7 +93,7 @@ function mayContain(field: Field, id: Field, topic: string): boolean {
   const isLong = id.text.length >= tellingLengthMin
   if (!/\d/.test(id.text)) return isLong && isKey(field) && looksLikeId(id)
   const step = id.steps.at(-1)
-  const name = (/^id$/i.test(`${step}`) ? `${topic} ${id.path}` : id.path).toLowerCase()
+  const name = nameId(id, topic)
   const words: string[] = text.toLowerCase().match(/\p{L}{3,}/gu) ?? []
   if (words.some((word) => name.includes(word)) && (looksLikeId(id) || words.includes(`${step}`)))
     return true
@@ -99,7 +101,22 @@ function mayContain(field: Field, id: Field, topic: string): boolean {
   return isLong && (looksLikeId(id) || numberName.test(`${step}`) || typeof step === 'number')
 }
 
-function splitText(field: Field, candidates: readonly Field[]): Split {
+const nameId = ({ steps, path }: Field, topic: string): string =>
+  (/^id$/i.test(`${steps.at(-1)}`) ? `${topic} ${path}` : path).toLowerCase()
+
+/**
+ * Other texts than keys and IDs are mostly constants, such as `order.created.v1` or `100.00 EUR`.
+ * A number in them is an ID only if its name comes right before it, as in `/orders/1001`.
+ */
+function isMention(field: Field, at: number, id: Field, topic: string): boolean {
+  if (isKey(field) || looksLikeId(field)) return true
+  if (id.text.length >= uniqueLengthMin && !/^\d+$/.test(id.text)) return true
+  const before = field.text.slice(Math.max(0, at - 64), at).toLowerCase()
+  const word = /(\p{L}{3,})[\s/:#=_-]{0,2}$/u.exec(before)?.[1]
+  return word !== undefined && nameId(id, topic).includes(word.replace(/s$/, ''))
+}
+
+function splitText(field: Field, candidates: readonly Field[], topic: string): Split {
   const longestFirst = [...candidates].sort((a, b) => b.text.length - a.text.length)
   const { text } = field
   const pieces: (string | Embedded)[] = []
@@ -107,7 +124,7 @@ function splitText(field: Field, candidates: readonly Field[]): Split {
   for (let at = 0; at < text.length && candidates.length > 0; at++) {
     const [match] = longestFirst.flatMap((id) => {
       const length = measureId(text, id.text, at)
-      return length > 0 ? { id, length } : []
+      return length > 0 && isMention(field, at, id, topic) ? { id, length } : []
     })
     if (match === undefined) continue
     const { id, length } = match
