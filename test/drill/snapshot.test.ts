@@ -226,6 +226,19 @@ describe('a field that varies in some records only', () => {
         return `INV-${run === 1 && index % 3 > 0 ? index + (index % 3 === 1 ? 1 : -1) : index}`
       }),
     ],
+    ...[
+      (n: number) => `INV-${n}/2026`,
+      (n: number) => n * 10,
+      (n: number) => n.toString(16),
+      (n: number) => Math.floor(n / 10),
+    ].map((format): [string, Service] => [
+      `a counter such as ${format(26)}`,
+      withField((o, _, { run }) => {
+        // Three equal partitions in opposite orders: the middle one keeps its positions.
+        const index = orders.indexOf(o)
+        return format(run === 0 ? index : index + 40 - 40 * Math.floor(index / 20))
+      }),
+    ]),
     ['a map with random keys', withField((_, noise) => ({ [`k${noise()}`]: 1 }))],
   ])('is noise if chance explains the rest, in 20 of 20 runs: %s', (_, service) => {
     const random = new SeededRandom(1)

@@ -43,6 +43,7 @@ export function findPartlyStable(
     for (const cells of listColumns(runs, identities, mask)) {
       const { tallies, equal, total } = countAgreement(cells)
       if (equal === 0 || (equal < total && isCounter(cells))) continue
+      if (isReshuffled(tallies, equal, total)) continue
       if (!isChance(tallies, equal, total)) return { path: formatPath(mask.pattern), equal, total }
     }
     return []
@@ -127,6 +128,10 @@ function isCounter(cells: readonly Cell[]): boolean {
     return numbers.every((number, i) => number - numbers[0]! === i)
   })
 }
+
+/** A value that depends on a record's position, in any format, goes to another record next time. */
+const isReshuffled = (tallies: readonly Tally[], equal: number, total: number): boolean =>
+  equal <= total / 2 && tallies.every(({ counts }) => counts[0] === counts[1])
 
 /** Whether a record agrees with itself in the other run no more often than with other records. */
 function isChance(tallies: readonly Tally[], equal: number, total: number): boolean {
