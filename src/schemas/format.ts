@@ -92,6 +92,8 @@ export interface SchemaCodec {
   encode(json: string, form: JsonForm, message?: string): Uint8Array | null
   /** Whether the schema describes this member of a value, rather than merely allowing it. */
   declares(member: string, message?: string): boolean
+  /** JSON Schema only: whether it describes nothing but objects, whatever else it allows. */
+  describesObject?(): boolean
   /** An unchecked value in the plain form, for `createExample`. Undefined if there is none. */
   draftExample(message?: string): JsonValue | undefined
   /** Protobuf only: the full names of the messages that a record can be, the default one first. */

@@ -1,6 +1,5 @@
 import { UserError } from '../../base/user-error.ts'
 import { DataError, type SchemaCodec } from '../../schemas/format.ts'
-import { isJsonObject } from '../../schemas/json-value.ts'
 
 /**
  * A string may be the value, or its JSON: a value on the command line is a string, and so are those
@@ -13,26 +12,14 @@ export function encodeValue(json: string, codec: SchemaCodec, message?: string):
   try {
     return codec.encode(first, 'plain', message)
   } catch (error) {
-    if (!(error instanceof DataError) || expectsObject(codec, content)) throw error
+    if (!(error instanceof DataError)) throw error
+    // The text is a faulty object, even if the schema has no `type` and so accepts any string.
+    if (/^\s*{/.test(content) && codec.describesObject?.()) throw error
     try {
       return codec.encode(second, 'plain', message)
     } catch {
       throw error
     }
-  }
-}
-
-/**
- * Whether the text is a faulty object rather than a string. A JSON Schema that has `properties` but
- * no `type` accepts any string, which would hide the fault.
- */
-function expectsObject(codec: SchemaCodec, text: string): boolean {
-  if (!/^\s*{/.test(text)) return false
-  try {
-    return isJsonObject(codec.draftExample())
-  } catch (error) {
-    if (error instanceof DataError) return false
-    throw error
   }
 }
 

@@ -6,7 +6,7 @@ import { jsonText } from '../java-json.ts'
 import { isJsonArray, isJsonObject, type JsonValue, parseJson } from '../json-value.ts'
 import { refusing } from '../refusing.ts'
 import { draftExample } from './example.ts'
-import type { Node } from './model/nodes.ts'
+import { followed, type Node } from './model/nodes.ts'
 import { type MissingMember, validate } from './validate/validate.ts'
 import { canonicalText } from './value-text.ts'
 
@@ -65,6 +65,22 @@ export class JsonCodec implements SchemaCodec {
       if (patterns.some(([pattern]) => pattern.occursIn(member))) return true
     }
     return false
+  }
+
+  describesObject(): boolean {
+    const verdicts = new Map<Node, boolean>()
+    const isObject = (given: Node): boolean => {
+      const node = followed(given)
+      if (node.kind !== 'combined') return node.kind === 'object'
+      if (!verdicts.has(node)) {
+        // This ends a cycle of references.
+        verdicts.set(node, false)
+        const { criterion, schemas } = node
+        verdicts.set(node, criterion === 'allOf' ? schemas.some(isObject) : schemas.every(isObject))
+      }
+      return verdicts.get(node)!
+    }
+    return isObject(this.#root)
   }
 
   #check(value: JsonValue, length: number): readonly MissingMember[] {

@@ -73,6 +73,17 @@ describe('the value', () => {
     await expect(encode(line, parseSchema('JSON', untyped))).rejects.toThrow('does not fit')
   })
 
+  test.each([
+    { type: ['object', 'string'] },
+    { oneOf: [{ type: 'object' }, { type: 'string' }] },
+    {},
+  ])('can be a string that begins with a brace, with the schema %j', async (schema) => {
+    const text = '"{name} has joined"'
+    expect(await encode(`{"value":${text}}`, parseSchema('JSON', schema))).toBe(
+      `{"value":${base64(...Buffer.from(text))}}\n`,
+    )
+  })
+
   test('can be a string that looks like JSON', async () => {
     const string = parseSchema('AVRO', { type: 'string' })
     const bytes = base64(4, ...Buffer.from('{}'))
