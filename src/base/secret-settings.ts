@@ -51,7 +51,8 @@ export function locateName(name: string, settings: Settings, known: readonly str
  * its own end. Any error about its value would quote the secret.
  */
 export function findSwallowedSecret(text: string, settings: Settings): [string, string] | null {
-  const secretName = /jaas|(password|passphrase|secret|user.info|token|[._]key(.pem)?)$/i
+  const secretName =
+    /jaas|(password|passphrase|secret|user.info|token|(ssl|store|private|api).key(.pem)?)$/i
   for (const [, line] of text.matchAll(/\\(?:\r\n|\r|\n)[ \t\f]*(\w+[._][\w.-]+[ \t]*[=:])/g)) {
     const secret = line!.slice(0, -1).trim()
     if (!secretName.test(secret)) continue

@@ -18,7 +18,7 @@ const prefix = 'schema.registry.'
 /** `place` is where the user wrote the addresses. */
 export function parseServers(urls: string, place: string): RegistryServer[] {
   // A comma in a password leaves a login without a user name or a scheme.
-  const hasSplitLogin = /:[^,]*,[^:]*@/.test(urls.replace(/^\s*[a-z]+:\/\//i, ''))
+  const hasSplitLogin = /:(?!\d+\/?\s*,)[^,]*,[^:]*@/.test(urls.replace(/^\s*[a-z]+:\/\//i, ''))
   return urls.split(',').map((text) => {
     const trimmed = text.trim()
     const address = /^[a-z]+:\/\//i.test(trimmed) ? trimmed : `http://${trimmed}`

@@ -99,6 +99,15 @@ test("a JAAS option on its own line isn't mistaken for a swallowed setting", () 
   expect(readProperties(file).get('sasl.jaas.config')).toContain('oauth.client.secret="a"')
 })
 
+test("a continued value with a key in it isn't mistaken for a swallowed secret", () => {
+  writeFileSync(file, 'metrics.tags=a=b,\\\n  partition.key=id')
+  expect(readProperties(file).get('metrics.tags')).toBe('a=b,partition.key=id')
+})
+
+test("a port before a comma isn't mistaken for part of a password", () => {
+  expect(parseServers('127.0.0.1:1,ann@127.0.0.1:2', '--registry')).toHaveLength(2)
+})
+
 const logins = damage('qzxjqzxj', ['', '/', '?', '#', '@', ',', ' ', '%', ':', '@qz,', '@qz/'])
 
 test.each(logins)('no message has a part of the password %j in a URL', async (password) => {
