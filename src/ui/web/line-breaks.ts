@@ -29,5 +29,8 @@ export function applyEdit(control: Control, text: string, edited: string): strin
     return position
   }
   const inserted = edited.slice(before, edited.length - after)
-  return text.slice(0, locate(before)) + inserted + text.slice(locate(shown.length - after))
+  const head = text.slice(0, locate(before))
+  const tail = inserted + text.slice(locate(shown.length - after))
+  // A lone CR and a following LF would merge into one line break.
+  return head.endsWith('\r') && tail.startsWith('\n') ? `${head}\n${tail}` : head + tail
 }

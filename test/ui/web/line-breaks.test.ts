@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { applyEdit, showIn } from '../../../src/ui/web/line-breaks.ts'
 
@@ -20,4 +21,14 @@ test.each([
 ] as const)('a user who %s keeps the other line breaks', (_, control, text, edited, expected) => {
   expect(applyEdit(control, text, edited)).toBe(expected)
   expect(showIn(control, expected)).toBe(edited)
+})
+
+test('a control shows exactly what the user has typed, after any edit', () => {
+  const texts = fc.string({ unit: fc.constantFrom('a', 'b', '\r', '\n'), maxLength: 6 })
+  const controls = fc.constantFrom('textarea' as const, 'input' as const)
+  const property = fc.property(controls, texts, texts, (control, text, typed) => {
+    const edited = showIn(control, typed)
+    expect(showIn(control, applyEdit(control, text, edited))).toBe(edited)
+  })
+  fc.assert(property, { seed: 1, numRuns: 2000 })
 })
