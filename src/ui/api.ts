@@ -200,6 +200,8 @@ export interface Written {
     readonly message?: string | undefined
     /** From `FullRecord.schemaOrigins`. A copy keeps its version instead of taking the latest. */
     readonly origin?: string | undefined
+    /** A copy's text before any edit. With `origin`, it gives the original bytes. */
+    readonly originalText?: string | undefined
   }
 }
 

@@ -7,7 +7,7 @@ import { jsonLayout } from '../../record-json/json-layout.ts'
 import { readRecordJson } from '../../record-json/record-json.ts'
 import { RecordEncoder, RecordError } from '../../registry/client/encode-record.ts'
 import type { Side } from '../../registry/client/frames.ts'
-import { decodeText, type Origin, parseOrigin } from '../../registry/client/origin.ts'
+import { parseOrigin } from '../../registry/client/origin.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { planTargets, type Wanted } from '../../registry/client/targets.ts'
 import { createExample } from '../../schemas/example.ts'
@@ -72,7 +72,7 @@ export async function encodePart(
         : `Schema ${origin.id} isn't a version of ${subject}. Register it there, or clear "Encode with" to copy the bytes.`,
     )
   }
-  if (isAmbiguous(text, version.parsed.codec, origin)) {
+  if (text !== schema.originalText && isAmbiguous(text, version.parsed.codec)) {
     const other = text === 'null' ? 'or select "no key" or "no value"' : 'or {"long": 1}'
     return refuse(
       `${text} fits more than one type of this union. Name the type, as in {"string": "${text}"} ${other}`,
@@ -101,12 +101,9 @@ export async function encodePart(
 }
 
 /** A form has no quotes to tell the number 12 from the string "12", or null from "null". */
-function isAmbiguous(text: string, codec: SchemaCodec, origin: Origin | undefined): boolean {
+function isAmbiguous(text: string, codec: SchemaCodec): boolean {
   if (!isScalar(text)) return false
   try {
-    // An unedited copy gets its original data back.
-    const original = origin?.base64 === undefined ? null : Buffer.from(origin.base64, 'base64')
-    if (original !== null && decodeText(codec, original) === text) return false
     const [bare, quoted] = [text, JSON.stringify(text)].map((json) => codec.encode(json, 'plain'))
     return !isDeepStrictEqual(bare, quoted)
   } catch (error) {

@@ -315,6 +315,9 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
   test.each([
     ['binary', '"bytes"', 'ff0061'],
     ['absent', '["null","string"]', '00'],
+    ['null-text', '["null","string"]', '02086e756c6c'],
+    ['number-text', '["string","long"]', '00043133'],
+    ['number', '["string","long"]', '021a'],
   ])('a copy of %s data with the schema %s has the same bytes', async (topic, schema, hex) => {
     const head = Buffer.alloc(5)
     head.writeUInt32BE(await register(`${topic}-value`, schema), 1)
@@ -334,7 +337,11 @@ describe.skipIf(!hasBrowser)(`schemas in a browser${missingBrowser}`, { timeout:
 
   test('a copy to a topic without its schema is refused in the terms of the form', async () => {
     await copyFirst('orders')
-    await dialog().getByLabel('Topic').fill('elsewhere')
+    // The button is disabled for a moment, while the form asks for that topic's schemas.
+    await Promise.all([
+      page.waitForResponse((response) => !!response.request().postData()?.includes('elsewhere')),
+      dialog().getByLabel('Topic').fill('elsewhere'),
+    ])
     await press('Produce')
     await dialog()
       .getByText(`isn't a version of elsewhere-value. Register it there, or clear`)

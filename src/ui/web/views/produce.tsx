@@ -33,7 +33,10 @@ function readOriginal(record: FullRecord, side: Side): Original {
   const [origin, text] = [record.schemaOrigins[side], record.layouts[side]]
   return {
     raw: writtenOf(record[side]),
-    decoded: origin === null || text === null ? null : { text, isHex: false, schema: { origin } },
+    decoded:
+      origin === null || text === null
+        ? null
+        : { text, isHex: false, schema: { origin, originalText: text } },
     title: record.schemas[side]?.title,
   }
 }
