@@ -10,7 +10,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ApacheCluster, startApacheKafka } from '../test/support/apache-cluster.ts'
 import { jackdawCommand, startJackdaw } from '../test/support/jackdaw-cluster.ts'
-import { type Command, freePorts } from '../test/support/processes.ts'
+import { freePorts } from '../test/support/ports.ts'
+import type { Command } from '../test/support/processes.ts'
 import { kinds, ours, type Rival, rivals, stockBroker, theirs } from './support/contestants.ts'
 import {
   measure,

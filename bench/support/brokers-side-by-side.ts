@@ -7,7 +7,8 @@ import { startApacheKafka } from '../../test/support/apache-cluster.ts'
 import { issue } from '../../test/support/certificates.ts'
 import { jackdawCommand } from '../../test/support/jackdaw-cluster.ts'
 import type { Kind } from '../../test/support/launch-node.ts'
-import { end, freePorts, start } from '../../test/support/processes.ts'
+import { freePorts } from '../../test/support/ports.ts'
+import { end, start } from '../../test/support/processes.ts'
 import { kinds, stockBroker } from './contestants.ts'
 
 export interface BenchBroker {

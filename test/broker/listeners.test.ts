@@ -12,7 +12,7 @@ import { systemRandom } from '../../src/host/random.ts'
 import { emptyImage } from '../../src/metadata/image.ts'
 import { BrokerConfigs } from '../../src/protocol/configs/effective.ts'
 import { issue } from '../support/certificates.ts'
-import { freePorts } from '../support/processes.ts'
+import { freePorts } from '../support/ports.ts'
 import { type LogLine, rememberingLogger } from '../support/remembering-logger.ts'
 
 const hasIpv6 = Object.values(networkInterfaces()).some((all) =>

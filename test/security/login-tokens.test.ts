@@ -5,6 +5,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { fetchText } from '../../src/host/fetch-text.ts'
 import { unsecuredJwt } from '../../src/security/jwt.ts'
 import { loginTokens } from '../../src/security/login-tokens.ts'
+import { freePorts } from '../support/ports.ts'
 
 interface Asked {
   readonly authorization: string | undefined
@@ -132,10 +133,7 @@ test.each([
 })
 
 test('an identity provider that cannot be reached is named in the error', async () => {
-  const closed = http.createServer()
-  await new Promise<void>((resolve) => closed.listen(0, '127.0.0.1', resolve))
-  const nowhere = `http://127.0.0.1:${(closed.address() as AddressInfo).port}/token`
-  await new Promise((resolve) => closed.close(resolve))
+  const nowhere = `http://127.0.0.1:${(await freePorts(1))[0]}/token`
   await expect(tokens({ [endpoint]: nowhere, ...credentials })()).rejects.toMatchObject({
     error: 'NETWORK_EXCEPTION',
     message: expect.stringContaining(`cannot get an OAuth token: ${nowhere}: connect ECONNREFUSED`),

@@ -2,7 +2,8 @@
 import { startKafka } from '../../src/library/kafka.ts'
 import { type ApacheCluster, startApacheKafka } from '../support/apache-cluster.ts'
 import { jackdawCommand } from '../support/jackdaw-cluster.ts'
-import { freePorts, holdPort, run } from '../support/processes.ts'
+import { freePorts, holdPort } from '../support/ports.ts'
+import { run } from '../support/processes.ts'
 import type { Situation } from './catalogue.ts'
 import type { Venue } from './stage.ts'
 

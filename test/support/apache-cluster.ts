@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { apacheClasspath, serverLogging } from './apache-tools.ts'
 import { archivePath, flagsOfArchive } from './class-data-archive.ts'
 import { quickStart, scratchFlag } from './java-process.ts'
-import { type Command, end, freePorts, type Running, runChecked, start } from './processes.ts'
+import { freePorts } from './ports.ts'
+import { type Command, end, type Running, runChecked, start } from './processes.ts'
 
 /** A release of Apache Kafka: its class path, and the flags for logging to stdout. */
 export type ApacheRelease = { classpath: string; logging: readonly string[] }

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ApacheRelease, apacheJava, startApacheKafka } from './apache-cluster.ts'
 import { mavenClasspath, oldServerLogging, serverLogging } from './apache-tools.ts'
-import { end, freePorts, type Running, start } from './processes.ts'
+import { freePorts } from './ports.ts'
+import { end, type Running, start } from './processes.ts'
 import { type Available, projectRoot, which } from './project.ts'
 
 /**

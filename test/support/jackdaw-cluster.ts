@@ -1,7 +1,9 @@
 /** Jackdaw as users have it: the commands of `bin/`, and clusters in a home folder of their own. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startKafka } from '../../src/library/kafka.ts'
+import { nextFirstPort } from './ports.ts'
 import { type Command, run } from './processes.ts'
 import { projectRoot } from './project.ts'
 
@@ -69,12 +71,9 @@ export function jackdawCommand(
   return { command: process.execPath, args: [path, ...args], env }
 }
 
-/**
- * Clusters of other tests use other ports, even while this one is stopped. Ports have five digits,
- * so that the columns of Kafka's tables are as wide as recorded.
- */
+/** Clusters of other tests use other ports, even while this one is stopped. */
 export const portsOfItsOwn = (folder: string): Record<string, string> => ({
-  JACKDAW_FIRST_PORT: String(10_000 + Math.floor(Math.random() * 20_000)),
+  JACKDAW_FIRST_PORT: String(nextFirstPort()),
   XDG_STATE_HOME: join(folder, 'state'),
 })
 

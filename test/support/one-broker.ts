@@ -7,7 +7,8 @@ import { systemNet } from '../../src/host/net.ts'
 import { Connection } from '../../src/wire/connection.ts'
 import { startApacheKafka } from './apache-cluster.ts'
 import { type Kind, launchNode, untilReady } from './launch-node.ts'
-import { end, freePorts } from './processes.ts'
+import { freePorts } from './ports.ts'
+import { end } from './processes.ts'
 
 export type OneBroker = {
   kind: Kind

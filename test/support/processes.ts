@@ -1,6 +1,4 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { connect, createServer } from 'node:net'
 import { constants } from 'node:os'
 
 /** A command to run, with its arguments and its folder. */
@@ -120,37 +118,6 @@ export async function end(
   running.child.kill(signal)
   const timer = setTimeout(() => running.child.kill('SIGKILL'), timeoutMs)
   return running.finished.finally(() => clearTimeout(timer))
-}
-
-/**
- * Different free ports of 127.0.0.1. They have five digits, for which the columns of Kafka's
- * recorded tables are made.
- */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(Array.from({ length: count }, () => listening()))
-  const ports = servers.map((server) => (server.address() as { port: number }).port)
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))))
-  return ports
-}
-
-/** Holds a port of 127.0.0.1 at which nothing listens, so that nobody else can either. */
-export async function holdPort(): Promise<{ port: number; release(): void }> {
-  const server = await listening()
-  const socket = connect((server.address() as { port: number }).port, '127.0.0.1')
-  await once(socket, 'connect')
-  const release = () => {
-    socket.destroy()
-    server.close()
-  }
-  return { port: socket.localPort!, release }
-}
-
-function listening(): Promise<ReturnType<typeof createServer>> {
-  return new Promise((resolve, reject) => {
-    const server = createServer()
-    server.once('error', reject)
-    server.listen(0, '127.0.0.1', () => resolve(server))
-  })
 }
 
 function ending(child: ChildProcess, timeoutMs: number | undefined) {

@@ -16,7 +16,8 @@ import {
   untilReady,
   writeProperties,
 } from './launch-node.ts'
-import { end, freePorts, type Running, run, runChecked } from './processes.ts'
+import { freePorts } from './ports.ts'
+import { end, type Running, run, runChecked } from './processes.ts'
 
 type Formatting = { as?: 'first' | 'joining'; cluster?: string; more?: Record<string, string> }
 

@@ -13,11 +13,11 @@ import {
   splitWords,
   type Transcript,
 } from './parse-transcript.ts'
+import { holdPort } from './ports.ts'
 import {
   type Command,
   end,
   type Finished,
-  holdPort,
   type Running,
   type StartOptions,
   start,

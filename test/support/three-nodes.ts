@@ -13,7 +13,8 @@ import type { CallOptions, Connection } from '../../src/wire/connection.ts'
 import { startApacheKafka } from './apache-cluster.ts'
 import { combinedNode, type Kind, launchNode, untilReady } from './launch-node.ts'
 import { connect, settings } from './one-broker.ts'
-import { end, freePorts } from './processes.ts'
+import { freePorts } from './ports.ts'
+import { end } from './processes.ts'
 import { type BrokerOrCluster, retryUntilSuccess } from './retry-until.ts'
 
 export type ThreeNodes = {

@@ -1,7 +1,7 @@
 /** Listeners and the limit of connections, changed while the broker runs. */
 import net from 'node:net'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { freePorts } from '../../support/processes.ts'
+import { freePorts } from '../../support/ports.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { gone } from '../../support/jackdaw-cluster.ts'
-import { freePorts } from '../../support/processes.ts'
+import { freePorts } from '../../support/ports.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session

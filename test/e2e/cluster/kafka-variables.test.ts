@@ -1,6 +1,6 @@
 /** `jackdaw broker` with the variables of container images, as compose files set them. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { freePorts } from '../../support/processes.ts'
+import { freePorts } from '../../support/ports.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session

@@ -19,7 +19,7 @@ import { logIn } from '../../broker/support/secured-server.ts'
 import { type ApacheCluster, startApacheKafka } from '../../support/apache-cluster.ts'
 import { apache } from '../../support/apache-tools.ts'
 import { type OneBroker, startOn } from '../../support/one-broker.ts'
-import { freePorts } from '../../support/processes.ts'
+import { freePorts } from '../../support/ports.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { createTopic } from '../../support/send-batches.ts'
 

@@ -8,7 +8,8 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { startKafka } from '../../../src/library/kafka.ts'
 import type { Kafka } from '../../../src/library/types.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
-import { end, freePorts, type Running, run, runChecked, start } from '../../support/processes.ts'
+import { freePorts } from '../../support/ports.ts'
+import { end, type Running, run, runChecked, start } from '../../support/processes.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 
 const waitMs = 60_000

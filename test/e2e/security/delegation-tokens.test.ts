@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { type Jackdaw, jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
-import { freePorts, run } from '../../support/processes.ts'
+import { freePorts } from '../../support/ports.ts'
+import { run } from '../../support/processes.ts'
 
 let jackdaw: Jackdaw | undefined
 afterEach(() => jackdaw?.stop())

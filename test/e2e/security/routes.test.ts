@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import tls from 'node:tls'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { issue } from '../../support/certificates.ts'
+import { freePorts } from '../../support/ports.ts'
 import {
   httpProxy,
   listenOnLoopback,
@@ -14,7 +15,6 @@ import {
   socksProxy,
   sshServer,
 } from '../../support/private-network.ts'
-import { freePorts } from '../../support/processes.ts'
 import { which } from '../../support/project.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { until } from '../../support/until.ts'

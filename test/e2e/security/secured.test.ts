@@ -18,7 +18,8 @@ import { parseProperties } from '../../../src/base/properties.ts'
 import { unsecuredToken } from '../../../src/security/unsecured-tokens.ts'
 import { buildAndRunMs, clients, otherProgram, pythonWith } from '../../support/client-programs.ts'
 import { jackdawCommand } from '../../support/jackdaw-cluster.ts'
-import { type Command, freePorts, run, runChecked } from '../../support/processes.ts'
+import { nextFirstPort } from '../../support/ports.ts'
+import { type Command, run, runChecked } from '../../support/processes.ts'
 import { type Available, projectRoot, which } from '../../support/project.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'jackdaw-secured-'))
@@ -32,7 +33,7 @@ const configFor = async (client: string) =>
   (await jackdaw('client-config', 'alice', '--for', client)).stdout.toString()
 
 beforeAll(async () => {
-  env.JACKDAW_FIRST_PORT = String((await freePorts(1))[0])
+  env.JACKDAW_FIRST_PORT = String(nextFirstPort())
   const escaped = secret.replace(/["\\]/g, '\\$&')
   const settings = {
     'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',

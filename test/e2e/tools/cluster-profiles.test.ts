@@ -3,7 +3,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { freePorts } from '../../support/processes.ts'
+import { freePorts } from '../../support/ports.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
