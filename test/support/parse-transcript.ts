@@ -81,6 +81,8 @@ export function parseTranscript(bytes: Buffer): Transcript {
       transcript.steps.push(step)
       // An empty registry needs a cluster without its topic.
       if (step.source.includes('<registry>')) transcript.fresh = true
+      // On a shared cluster, the list of all users would include those of other scenarios.
+      if (step.source.endsWith('--describe --entity-type users')) transcript.fresh = true
     } else if (mark === '@') {
       const made = readAt(line, index + 1, modifiers)
       if (made === 'modifier') continue
