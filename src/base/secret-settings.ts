@@ -46,6 +46,10 @@ export function locateName(name: string, settings: Settings, known: readonly str
   return previous === undefined ? 'a line' : `a line after ${previous}`
 }
 
+/** The name itself if a message may quote it, and otherwise its position. */
+export const describeName = (name: string, settings: Settings, known: readonly string[]): string =>
+  canQuoteName(name, settings, known) ? name : locateName(name, settings, known)
+
 /**
  * Finds a setting that has swallowed the next line, which has a secret, because of a backslash at
  * its own end. Any error about its value would quote the secret.

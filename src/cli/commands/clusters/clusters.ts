@@ -2,7 +2,7 @@
 
 import { isAbsolute, resolve } from 'node:path'
 import { nearest } from '../../../base/nearest.ts'
-import { canQuoteName, locateName } from '../../../base/secret-settings.ts'
+import { describeName } from '../../../base/secret-settings.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import { addressIn } from '../../../cluster/addresses.ts'
 import { answeringBrokers, brokerIds } from '../../../cluster/brokers.ts'
@@ -164,7 +164,7 @@ function reportUnknown(settings: ReadonlyMap<string, string>, machine: Machine):
   const warnings = configs.unknown().map((name) => {
     const meant = nearest(name, names)
     const hint = meant === null ? '' : `; did you mean ${meant}?`
-    const what = canQuoteName(name, settings, names) ? name : locateName(name, settings, names)
+    const what = describeName(name, settings, names)
     return `jackdaw: ${what} is not a known Kafka client setting${hint}\n`
   })
   for (const warning of new Set(warnings)) machine.stderr.write(warning)

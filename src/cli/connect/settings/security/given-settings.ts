@@ -41,9 +41,10 @@ export class GivenOptions {
     return [...this.#unread]
   }
 
-  listBefore(name: string): string[] {
+  /** The unread JAAS options, as a message may name them. */
+  describeUnread(): string[] {
     const names = [...this.#values.keys()]
-    return names.slice(0, names.indexOf(name))
+    return this.unread().map((name) => describeOption(name, names.slice(0, names.indexOf(name))))
   }
 }
 
@@ -81,14 +82,12 @@ export class GivenSettings extends GivenOptions {
 
   /** Throws for the unread settings that `isRelevant` selects, and for unread JAAS options. */
   refuseUnread(isRelevant: (name: string) => boolean, describe: (name: string) => string): void {
-    const options = this.#jaas?.options ?? new GivenOptions(new Map())
+    const options = this.#jaas?.options.describeUnread() ?? []
     const names = [
       ...this.unread()
         .filter((name) => isRelevant(name) && !this.#isDefault(name))
         .map(describe),
-      ...options
-        .unread()
-        .map((name) => `${describeOption(name, options.listBefore(name))} in sasl.jaas.config`),
+      ...options.map((option) => `${option} in sasl.jaas.config`),
     ]
     if (names.length === 0) return
     const [is, it] = names.length === 1 ? ['is', 'it'] : ['are', 'them']

@@ -3,7 +3,7 @@
  * 651).
  */
 
-import { canQuoteName, locateName } from '../../../../base/secret-settings.ts'
+import { describeName } from '../../../../base/secret-settings.ts'
 import { type ClientOptions, systemHost } from '../../../../client/settings.ts'
 import { configError, illegalArgument, javaError } from '../../../../compat/exceptions.ts'
 import { readBinaryFile } from '../../../../host/files.ts'
@@ -76,9 +76,7 @@ export function protectionOf(
     Object.hasOwn(commonClientConfigs, name) || librdkafkaNames.test(name)
   const known = Object.keys(commonClientConfigs)
   const describe = (name: string) =>
-    known.includes(name) || !properties.has(name) || canQuoteName(name, properties, known)
-      ? name
-      : locateName(name, properties, known)
+    known.includes(name) || !properties.has(name) ? name : describeName(name, properties, known)
   settings.refuseUnread((name) => isInUse(name) && isKnown(name), describe)
   // Kafka's tools accept a file with such names too, for example a broker's.
   const unknown = settings
