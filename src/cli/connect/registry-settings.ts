@@ -17,7 +17,7 @@ const prefix = 'schema.registry.'
 
 /** `place` is where the user wrote the addresses. */
 export function parseServers(urls: string, place: string): RegistryServer[] {
-  // A comma in a password leaves a login without a user name or a scheme.
+  // An unescaped comma in a password would split the credentials across two addresses.
   const hasSplitLogin = /:(?!\d+\/?\s*,)[^,]*,[^:]*@/.test(urls.replace(/^\s*[a-z]+:\/\//i, ''))
   return urls.split(',').map((text) => {
     const trimmed = text.trim()

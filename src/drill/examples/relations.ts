@@ -105,7 +105,7 @@ const nameId = ({ steps, path }: Field, topic: string): string =>
   (/^id$/i.test(`${steps.at(-1)}`) ? `${topic} ${path}` : path).toLowerCase()
 
 /**
- * Other texts than keys and IDs are mostly constants, such as `order.created.v1` or `100.00 EUR`.
+ * Fields other than keys and IDs are mostly constants, such as `order.created.v1` or `100.00 EUR`.
  * A number in them is an ID only if its name comes right before it, as in `/orders/1001`.
  */
 function isMention(field: Field, at: number, id: Field, topic: string): boolean {

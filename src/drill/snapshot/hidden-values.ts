@@ -129,7 +129,7 @@ function isCounter(cells: readonly Cell[]): boolean {
   })
 }
 
-/** A value that depends on a record's position, in any format, goes to another record next time. */
+/** Both runs have the same values, mostly in different records, as with a counter in any format. */
 const isReshuffled = (tallies: readonly Tally[], equal: number, total: number): boolean =>
   equal <= total / 2 && tallies.every(({ counts }) => counts[0] === counts[1])
 
