@@ -46,6 +46,7 @@ import { type Preparation, prepare, withFolders } from './prepare.ts'
 import { awaitPreviousBrokers, noteBroker } from './previous-brokers.ts'
 import { plannedRegistryUrl } from './registry.ts'
 import type { BrokerFailure } from './start-failure.ts'
+import { listPlannedBrokers } from './unfinished-home.ts'
 import { assertUsablePath, isUsablePath } from './usable-path.ts'
 
 export interface Start extends Preparation {
@@ -100,8 +101,12 @@ export function startBrokers(
   const isUnknown = attached?.removesHome === true && host.disk.stat(home.run) === null
   const launch = async () => {
     assertNotGone(host, home)
-    const existing = start.prefersExisting ? brokerIds(host, home) : []
-    const { all, ids } = existing.length > 0 ? { all: existing, ids: existing } : start
+    const planned = await listPlannedBrokers(host, home)
+    const isUnfinished = planned.length > brokerIds(host, home).length
+    const usesPlanned = start.prefersExisting
+      ? planned.length > 0
+      : isUnfinished && planned.some((id) => !start.all.includes(id))
+    const { all, ids } = usesPlanned ? { all: planned, ids: planned } : start
     if (!isUnknown) {
       await awaitPreviousBrokers(host, home, all)
       await settledStatusOf(host, home)

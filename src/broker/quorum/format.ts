@@ -47,6 +47,13 @@ export function readBootstrapSnapshot(files: QuorumFiles): MetadataRecord[] {
   return (bytes && readWholeSnapshot(bytes))?.records ?? []
 }
 
+/** The voters that `formatVoters` has written to the folder of the metadata log, if any. */
+export function readFirstVoters(disk: Disk, folder: string): readonly Voter[] {
+  const path = `${folder}/${bootstrapSnapshot}`
+  if (disk.stat(path) === null) return []
+  return readWholeSnapshot(disk.readFile(path))?.voters ?? []
+}
+
 /** Writes the snapshot with the first voters. `files`: the folder of the metadata log. */
 export function formatVoters(files: QuorumFiles, voters: readonly Voter[], now: number): void {
   const voterSet = { offset: -1n, kraftVersion: kraftVersions.max, voters }

@@ -10,3 +10,6 @@ export function isFormatted(disk: Disk, directory: string): boolean {
 /** The cluster to which a directory belongs. Null if it is new. */
 export const readClusterId = (disk: Disk, directory: string): string | null =>
   readMetaProperties(disk, directory)?.clusterId ?? null
+
+export const readDirectoryId = (disk: Disk, directory: string): string | null =>
+  readMetaProperties(disk, directory)?.directoryId ?? null

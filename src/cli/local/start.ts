@@ -1,11 +1,12 @@
 import { replacesListeners } from '../../cluster/addresses.ts'
-import { brokerIds, ClusterError, settledStatusOf } from '../../cluster/brokers.ts'
+import { ClusterError, settledStatusOf } from '../../cluster/brokers.ts'
 import { securityPath } from '../../cluster/home.ts'
 import { listRestartAdvice } from '../../cluster/other-builds.ts'
 import { isPort, portMax, portNote } from '../../cluster/ports.ts'
 import { brokersMax } from '../../cluster/properties.ts'
 import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
 import { startBrokers } from '../../cluster/start.ts'
+import { listPlannedBrokers } from '../../cluster/unfinished-home.ts'
 import type { Context } from '../run/context.ts'
 import { brokersNamed } from './ids.ts'
 import { introduction } from './introduction.ts'
@@ -46,7 +47,7 @@ export async function start(
       .filter(({ state }) => state === 'running')
       .map(({ id }) => id),
   )
-  const known = brokerIds(host, home)
+  const known = await listPlannedBrokers(host, home)
   const all =
     known.length === 0
       ? newBrokerIds(brokers ?? `${sizeNewCluster(machine, topics?.brokersNeeded)}`)
