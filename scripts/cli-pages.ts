@@ -20,6 +20,7 @@ import {
 import { listActions } from '../src/cli/program/short-forms.ts'
 import { formatScriptName } from '../src/cli/program/tool-help.ts'
 import { toolGroups } from '../src/cli/program/tool-summaries.ts'
+import { type TerminalCondition, terminalRules } from '../src/cli/run/terminal-rules.ts'
 import { generated, table } from './markdown.ts'
 
 /** The text of each page by its path in the project. */
@@ -37,6 +38,16 @@ export async function cliPages(): Promise<Record<string, string>> {
 
 const joinBlocks = (blocks: readonly string[]): string =>
   `${blocks.map((block) => block.trimEnd()).join('\n\n')}\n`
+
+const terminalStreams: Record<TerminalCondition, string> = {
+  stdin: 'stdin',
+  stdout: 'stdout',
+  stderr: 'stderr',
+  output: 'stdout or stderr',
+  prompt: 'stdin and stderr',
+  dialogue: 'stdin, and stdout or stderr',
+  person: "stdout or stderr, or none for Jackdaw's commands and short forms",
+}
 
 function formatIndex(tools: readonly ToolDeclaration[]): string {
   const link = (name: string) => {
@@ -74,6 +85,15 @@ function formatIndex(tools: readonly ToolDeclaration[]): string {
 terminal, they add tables, colour and hints. Each one is also installed as \`jackdaw-<command>\`, and [\`jackdaw shims\`](shims.md)
 provides Kafka's own script names.`,
     ...mirrored,
+    '## Terminals and scripts',
+    `A *script written for Kafka* runs one of these tools without a terminal, with \`--bootstrap-server\` or \`--bootstrap-controller\`, and
+without an option that Jackdaw adds. It gets Kafka's exit codes, even where Kafka's tool exits with 0 after a failure. For every other
+caller, exit code 0 means that the whole job was done.`,
+    'Apart from wording, colour and progress, a terminal changes only the following.',
+    table(
+      ['Terminal', 'Effect'],
+      Object.values(terminalRules).map(([when, effect]) => [terminalStreams[when], effect]),
+    ),
     '## Older names',
     'These names keep working.',
     table(

@@ -416,7 +416,8 @@ describe('packages', () => {
     const names = some.flatMap(({ imports }) =>
       imports.map(({ from }) => from).filter((from) => !/^(\.|node:)/.test(from)),
     )
-    return [...new Set(names)].sort()
+    const packages = names.map((name) => name.replace(/^([^@/]+|@[^/]+\/[^/]+)\/.*$/, '$1'))
+    return [...new Set(packages)].sort()
   }
 
   test('package.json declares exactly the imported packages', () => {
@@ -435,9 +436,7 @@ describe('packages', () => {
   })
 
   test('the packages of the page are bundled, so that users need not install them', () => {
-    const packages = importedBy(sources.filter(({ folder }) => folder === 'ui/web')).map((name) =>
-      name.replace(/^([^@/]+|@[^/]+\/[^/]+)\/.*$/, '$1'),
-    )
+    const packages = importedBy(sources.filter(({ folder }) => folder === 'ui/web'))
     expect(packages.filter((name) => !(name in devDependencies!))).toEqual([])
   })
 })

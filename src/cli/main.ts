@@ -29,11 +29,21 @@ async function run(command: string, form: ShortForm): Promise<never> {
   const tool = await (shorthand?.load ?? findTool(command)!)()
   const { declaration } = tool
   const called = machine.env.JACKDAW_COMMAND ?? `jackdaw ${name}`
-  const given = { ...machine, argv: form.words, commands: commandNames(called, declaration.name) }
+  const commands = commandNames(called, declaration.name)
+  const given = { ...machine, argv: form.words, commands }
   const own = { ...given, verb: name }
   if (shorthand !== undefined)
     return runTool(tool, own, () => translateShorthand(shorthand, declaration, given))
-  if (form.flag !== undefined) return runTool(tool, own, () => translateWords(declaration, form))
+  if (form.flag !== undefined) {
+    const title = `${called} ${form.action ?? 'list'}`
+    if (form.words.some(isHelp)) {
+      const { formatShortFormHelp } = await import('./program/short-form-help.ts')
+      machine.stdout.write(formatShortFormHelp(title, form, declaration))
+      process.exit(0)
+    }
+    const named = { ...own, commands: { ...commands, own: title } }
+    return runTool(tool, named, () => translateWords(declaration, form))
+  }
   if (/^(jackdaw )?kafka-/.test(called)) return runTool(tool, given)
   const short = findShortForm(declaration, given)
   if (short?.nested !== undefined) return runOwnCommand([name, short.nested, ...short.words])
@@ -41,8 +51,11 @@ async function run(command: string, form: ShortForm): Promise<never> {
   return runTool(tool, given, () => translateWords(declaration, form))
 }
 
+function isHelp(word: string | undefined): boolean {
+  return word === '--help' || word === '-h'
+}
+
 /** Only before other options, because after one the word could be its value. */
 function asksForHelp(): boolean {
-  const isHelp = (word: string | undefined) => word === '--help' || word === '-h'
   return isHelp(words[0]) || (words.length === 2 && !words[0]!.startsWith('-') && isHelp(words[1]))
 }

@@ -1,4 +1,5 @@
 import { pause } from '../host/clock.ts'
+import { CallTimeoutError } from '../protocol/describe-error.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { retryWaitMs } from './backoff.ts'
 import type { ClientSettings } from './settings.ts'
@@ -49,7 +50,7 @@ export async function retrying<T>(
       const text = isConnected
         ? `Call(callName=${callName}, deadlineMs=${deadlineMs}, tries=${tries}, nextAllowedTryMs=${nextMs}) timed out at ${clock.now()} after ${tries} attempt(s)`
         : `Timed out waiting for a node assignment. Call: ${callName}`
-      throw new KafkaError('REQUEST_TIMED_OUT', text, error === null ? undefined : { cause: error })
+      throw new CallTimeoutError(text, timeoutMs, error === null ? undefined : { cause: error })
     }
     await pause(clock, waitMs)
   }

@@ -43,13 +43,16 @@ export function isLocalAddress(host: ClusterHost, home: Home, address: string): 
   const running = statusOf(host, home).flatMap(({ brokerProcess }) =>
     Object.values(brokerProcess?.addresses ?? {}),
   )
-  const normalize = (text: string) =>
-    text
-      .toLowerCase()
-      .replace(/^\w+:\/\//, '')
-      .replace(/^(localhost|\[::1?\]|0\.0\.0\.0|):/, '127.0.0.1:')
-  return [...configured.map(hostAndPort), ...running].map(normalize).includes(normalize(address))
+  const known = [...configured.map(hostAndPort), ...running].map(normalizeAddress)
+  return known.includes(normalizeAddress(address))
 }
+
+/** Gives all spellings of an address, such as those of the loopback interface, the same form. */
+export const normalizeAddress = (text: string): string =>
+  text
+    .toLowerCase()
+    .replace(/^\w+:\/\//, '')
+    .replace(/^(localhost|\[::1?\]|0\.0\.0\.0|):/, '127.0.0.1:')
 
 /**
  * Earlier releases chose a port at each start. Writes a fixed port into the properties files of

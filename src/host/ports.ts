@@ -50,7 +50,7 @@ export async function claimPort(port: number): Promise<boolean> {
   return false
 }
 
-async function isFree(port: number): Promise<boolean> {
+export async function isFree(port: number): Promise<boolean> {
   for (const host of loopbackHosts) {
     if ((await wouldShadow(host, port)) || !(await canListen(host, port))) return false
   }

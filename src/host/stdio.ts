@@ -29,7 +29,8 @@ export interface Output {
 
 /**
  * Standard input. A chunk stays valid until two more have arrived. After `pause` one more chunk may
- * arrive, because its read had begun. `end` is called once, also after an error (`cause`).
+ * arrive, because its read had begun. `end` is called once. With a `cause`, the input was cut off,
+ * so its last line may be incomplete.
  */
 export interface Input {
   readonly isTerminal: boolean
@@ -38,6 +39,8 @@ export interface Input {
   start(take: { chunk(bytes: Uint8Array): void; end(cause?: Error): void }): void
   pause(): void
   resume(): void
+  /** Only a pipe has this. It resumes, and keeps all chunks valid from then on. */
+  drain?(): void
 }
 
 export const standardOutput = isWindows ? windowsOutput(1) : output(1)
@@ -219,6 +222,7 @@ function pipeInput(descriptor: number): Input {
   // The part of the buffer that is read and not handed over yet.
   let [start, end] = [0, 0]
   let isToHandOver = false
+  let isDraining = false
   let socket: net.Socket
   return {
     isTerminal: false,
@@ -243,7 +247,7 @@ function pipeInput(descriptor: number): Input {
             setImmediate(handOver)
           }
           if (isFull) {
-            buffer = buffers()
+            buffer = isDraining ? Buffer.allocUnsafeSlow(buffer.length) : buffers()
             start = 0
             end = 0
           }
@@ -261,6 +265,10 @@ function pipeInput(descriptor: number): Input {
     },
     pause: () => void socket.pause(),
     resume: () => void socket.resume(),
+    drain() {
+      isDraining = true
+      socket.resume()
+    },
   }
 }
 
@@ -311,31 +319,24 @@ export function releaseClosedTerminalAtExit(): void {
   })
 }
 
-const answerBytesMax = 1024
-
 /**
- * Blocks until the user has typed a line, even if standard input is a pipe. Standard error must be
- * a terminal. The result is empty after Ctrl-D.
+ * Reads a line from the terminal, even if standard input is a pipe. Standard error must be a
+ * terminal. The result is empty after Ctrl-D.
  */
-export function readAnswer(): string {
-  let opened: number | null = null
+export function readAnswer(): Promise<string> {
+  let descriptor = tty.isatty(0) ? 0 : 2
   try {
-    if (!tty.isatty(0)) opened = fs.openSync(isWindows ? '\\\\.\\CONIN$' : '/dev/tty', 'r')
+    descriptor = fs.openSync(isWindows ? '\\\\.\\CONIN$' : '/dev/tty', 'r')
   } catch {
-    // The process has no controlling terminal, but standard error can be read.
+    // The process has no controlling terminal, but a standard stream can be read.
   }
-  const descriptor = opened ?? (tty.isatty(0) ? 0 : 2)
-  const bytes = Buffer.alloc(answerBytesMax)
-  try {
-    for (;;) {
-      try {
-        return bytes.toString('utf8', 0, fs.readSync(descriptor, bytes))
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') return ''
-        Atomics.wait(sleeper, 0, 0, retryAfterMs)
-      }
+  const terminal = new tty.ReadStream(descriptor)
+  return new Promise((resolve) => {
+    const settle = (answer: string) => {
+      terminal.destroy()
+      resolve(answer)
     }
-  } finally {
-    if (opened !== null) fs.closeSync(opened)
-  }
+    terminal.once('data', (bytes) => settle(bytes.toString()))
+    endOnce(terminal, () => settle(''))
+  })
 }

@@ -3,7 +3,6 @@
  * and users. `export` and `copy` read them. `apply` and `copy` add and change, and remove none.
  */
 
-import { plainWord } from '../base/shell-word.ts'
 import { createAcls, describeAcls } from '../client/admin/acls.ts'
 import {
   describeConfigs,
@@ -20,6 +19,7 @@ import type { Resource } from '../client/admin/resources.ts'
 import { describeUserScramCredentials } from '../client/admin/scram.ts'
 import type { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
+import type { Suggest } from '../inspect/connect-options.ts'
 import {
   type Acl,
   aclNameOf,
@@ -209,11 +209,11 @@ export async function readLogins(cluster: Cluster): Promise<Login[]> {
 
 /**
  * The logins that the cluster lacks, each with the command that sets its password. No request reads
- * a password or its hash (KIP-554). `configs` is the command for this cluster.
+ * a password or its hash (KIP-554).
  */
 export async function missingLogins(
   cluster: Cluster,
-  { wanted, configs }: { wanted: readonly Login[]; configs: string },
+  { wanted, suggest }: { wanted: readonly Login[]; suggest: Suggest },
 ): Promise<{ user: string; command: string }[]> {
   if (wanted.length === 0) return []
   const present = await readLogins(cluster).catch((error) => {
@@ -226,6 +226,12 @@ export async function missingLogins(
     .filter(({ user, mechanism }) => !keys.has(`${mechanism} ${user}`))
     .map(({ user, mechanism }) => ({
       user,
-      command: `${configs} --alter --user=${plainWord(user)} --add-config '${mechanism}=[password=…]'`,
+      command: suggest([
+        'configs',
+        '--alter',
+        `--user=${user}`,
+        '--add-config',
+        `${mechanism}=[password=…]`,
+      ]),
     }))
 }

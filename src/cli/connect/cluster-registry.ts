@@ -2,12 +2,9 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import { withOwnRegistry } from '../../registry/server/own-registry.ts'
 import type { Context } from '../run/context.ts'
-import {
-  findRegistryOfRecords,
-  isOfThisMachine,
-  isRegistryNamed,
-  type RecordsOptions,
-} from './find-registry.ts'
+import { findRegistryOfRecords, isOfThisMachine, isRegistryNamed } from './find-registry.ts'
+import { ensurePaired } from './registry-owner.ts'
+import type { TargetOptions } from './target.ts'
 
 /**
  * The registry that the options or SCHEMA_REGISTRY_URL name, or else that of the cluster itself if
@@ -15,12 +12,13 @@ import {
  */
 export async function withRegistryOf<T>(
   cluster: Cluster,
-  options: RecordsOptions,
+  { writes = true, ...options }: TargetOptions & { readonly writes?: boolean },
   context: Context,
   work: (registry: SchemaRegistry | null) => Promise<T>,
 ): Promise<T> {
   const { machine } = context
   if (isRegistryNamed(options, machine) || !isOfThisMachine(options)) {
+    if (writes && !cluster.settings.isReadOnly) await ensurePaired(cluster, options, machine)
     return work(await findRegistryOfRecords(options, machine))
   }
   const warn = (text: string) => machine.stderr.write(`jackdaw: ${text}\n`)

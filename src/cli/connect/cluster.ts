@@ -1,4 +1,3 @@
-import { plainWord } from '../../base/shell-word.ts'
 import { type ClusterDescription, describeCluster } from '../../client/admin/cluster.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { done, failed, type Result } from '../../client/result.ts'
@@ -6,6 +5,7 @@ import { within } from '../../client/within.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { isException } from '../../compat/exceptions.ts'
 import type { ConnectOptions } from '../../inspect/connect-options.ts'
+import { isLocalCluster } from '../../inspect/connect-options.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { reasonOf } from '../../wire/reasons.ts'
@@ -23,9 +23,6 @@ type ClusterChoice = ConnectOptions & {
   readonly isReadOnly?: boolean
 }
 
-export const isLocalCluster = ({ cluster, bootstrapServer }: ConnectOptions): boolean =>
-  cluster === undefined && bootstrapServer === undefined
-
 function givenOptions({ home, cluster, bootstrapServer, commandConfig }: ConnectOptions) {
   return Object.entries({
     home,
@@ -34,12 +31,6 @@ function givenOptions({ home, cluster, bootstrapServer, commandConfig }: Connect
     'command-config': commandConfig,
   }).flatMap(([option, value]) => (value === undefined ? [] : [[option, [value]] as const]))
 }
-
-/** The options that lead another command to the same cluster, each with a blank before it. */
-export const connectWords = (options: ConnectOptions): string =>
-  givenOptions(options)
-    .map(([option, [value]]) => ` --${option} ${plainWord(value)}`)
-    .join('')
 
 /**
  * Runs `work` with the cluster that the options name. Without such an option, uses the local
@@ -75,9 +66,8 @@ export async function openNamedCluster(machine: Machine, named: ClusterChoice): 
   const options = new Options(given, [...ownOptions, ...commandConfigOption('file')])
   const isLocal = isLocalCluster(named)
   if (isLocal) await ensureLocalIsMeant(options, machine)
-  const server: Server = isLocal
-    ? { kind: 'local', brokers: named.brokers }
-    : await findServer(options, machine)
+  const found: Server = isLocal ? { kind: 'local' } : await findServer(options, machine)
+  const server = { ...found, brokers: named.brokers }
   const { isReadOnly = false } = named
   return openAdmin(options, { tool: 'jackdaw', server, machine, isReadOnly })
 }

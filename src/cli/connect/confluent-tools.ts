@@ -7,7 +7,8 @@ import { RegistryError, type SchemaRegistry } from '../../registry/client/schema
 import type { Schema, SchemaCodec, SchemaType } from '../../schemas/format.ts'
 import { logEvent } from '../output/log.ts'
 import { isForPerson, type Machine } from '../run/machine.ts'
-import { findRegistryOfRecords, type RecordsOptions } from './find-registry.ts'
+import { findRegistryOfRecords } from './find-registry.ts'
+import type { TargetOptions } from './target.ts'
 
 /** How the messages name the formats. */
 export const formatNames = { AVRO: 'Avro', JSON: 'JSON', PROTOBUF: 'Protobuf' } as const satisfies {
@@ -16,7 +17,7 @@ export const formatNames = { AVRO: 'Avro', JSON: 'JSON', PROTOBUF: 'Protobuf' } 
 
 /** The registry that the properties name, or else that of `jackdaw consume`. */
 export async function registryOf(
-  options: RecordsOptions,
+  options: TargetOptions,
   machine: Machine,
 ): Promise<SchemaRegistry> {
   const registry = await findRegistryOfRecords(options, machine)

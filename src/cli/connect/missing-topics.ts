@@ -3,13 +3,14 @@
  * create a missing topic if the cluster allows it, even if its name was mistyped.
  */
 import { findNearMiss } from '../../base/near-miss.ts'
-import { plainWord } from '../../base/shell-word.ts'
 import { listTopics, noSuchTopic } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { ToolError } from '../../compat/tool-error.ts'
 import { pause } from '../../host/clock.ts'
 import { errorName, KafkaError } from '../../protocol/errors.ts'
+import { type Call, suggest } from '../run/invocation.ts'
 import { commandName, isForPerson, type Machine } from '../run/machine.ts'
+import { applies } from '../run/terminal-rules.ts'
 import { confirmNewNames } from './new-names.ts'
 
 const created = 'did not exist and was created'
@@ -43,24 +44,23 @@ export async function openTopic<T>(
 
 /**
  * Looks for a topic before a consumer subscribes to it. With `create`, also creates it, as the
- * consumer would. `jackdaw consume` at a terminal refuses a name that looks mistyped.
+ * consumer would. `jackdaw consume` passes `ownCall`, and at a terminal refuses a likely typo.
  */
 export async function ensureTopic(
   topic: string,
   user: TopicUser,
-  { create }: { create: boolean },
+  { create, ownCall }: { create: boolean; ownCall?: Call | undefined },
 ): Promise<void> {
   const missing = await findMissingTopic(topic, user)
   if (missing === null) return
-  const { verb, stdout } = user.machine
-  if (verb !== undefined && stdout.isTerminal && missing.meant !== null) {
+  if (ownCall && applies('refuseNearMiss', user.machine) && missing.meant !== null) {
     throw new ToolError(`there is no topic ${topic}; did you mean ${missing.meant}?`, {
-      hint: `To create it, run "jackdaw topics --create --topic ${plainWord(topic)}".`,
+      hint: `To create it, run "${suggest(['topics', '--create', '--topic', topic], ownCall)}".`,
     })
   }
   if (create) await confirmNewNames('topic', [topic], user)
   const isCreated = create && (await createTopic(topic, user))
-  const became = isCreated ? created : verb === undefined ? 'does not exist' : awaited
+  const became = isCreated ? created : ownCall ? awaited : 'does not exist'
   tell(topic, user, { ...missing, became })
 }
 

@@ -1,11 +1,12 @@
 /** Asks a person at a terminal before a typo creates a topic or a group. */
 import { findNearMiss } from '../../base/near-miss.ts'
-import { terminalText } from '../../base/terminal-text.ts'
 import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { ToolError } from '../../compat/tool-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { confirmAside } from '../output/confirm.ts'
 import type { Machine } from '../run/machine.ts'
+import { applies } from '../run/terminal-rules.ts'
 
 type Kind = 'topic' | 'group'
 
@@ -15,17 +16,15 @@ export async function confirmNewNames(
   names: readonly string[],
   { cluster, machine }: { readonly cluster: Cluster; readonly machine: Machine },
 ): Promise<void> {
-  const { stderr, readAnswer } = machine
-  if (!stderr.isTerminal || readAnswer === undefined || names.length === 0) return
+  if (!applies('confirmNewName', machine) || machine.readAnswer === undefined || names.length === 0)
+    return
   const existing = await listNames(kind, cluster)
   for (const name of names) {
     const meant = findNearMiss(name, existing)
     if (meant === null) continue
     const question = `There is no ${kind} ${name}, but there is ${meant}. Create ${name}?`
-    stderr.write(`${terminalText(question)} [y/N] `)
-    const answer = readAnswer()
-    if (!answer.endsWith('\n')) stderr.write('\n')
-    if (!/^y(es)?$/i.test(answer.trim())) throw new ToolError(`the ${kind} ${name} was not created`)
+    if (!(await confirmAside(machine, question)))
+      throw new ToolError(`the ${kind} ${name} was not created`)
   }
 }
 

@@ -1,13 +1,14 @@
-/** Keeps a command away from the local cluster when its client settings point somewhere else. */
+/** Keeps a command away from a cluster when its command line also points to another. */
 import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
-import { isLocalAddress } from '../../cluster/addresses.ts'
-import { findHome } from '../../cluster/home.ts'
+import { isLocalAddress, normalizeAddress } from '../../cluster/addresses.ts'
+import { findHome, type Home } from '../../cluster/home.ts'
 import { clusterHost } from '../../cluster/system-host.ts'
 import { ToolError } from '../../compat/tool-error.ts'
 import type { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'
 import { parsePairs, readProperties } from './settings/file.ts'
+import type { NamedCluster } from './settings/named-clusters.ts'
 import { resolveVariables } from './settings/providers.ts'
 
 /** `metadata.broker.list` is librdkafka's other name for `bootstrap.servers`. */
@@ -26,10 +27,7 @@ export function rejectOtherCluster(
   for (const name of names) {
     for (const [source, settings] of readSettings(name, options, machine)) {
       for (const setting of listAddressSettings(settings)) {
-        const addresses = (settings.get(setting) ?? '')
-          .split(',')
-          .map((address) => address.trim())
-          .filter((address) => address !== '')
+        const addresses = splitAddresses(settings.get(setting) ?? '')
         if (addresses.every((address) => isLocalAddress(clusterHost, home, address))) continue
         const list = addresses.join(',')
         const option =
@@ -44,6 +42,47 @@ export function rejectOtherCluster(
       }
     }
   }
+}
+
+/** Settings that log in, under the names of Java's clients and of librdkafka. */
+const credentials =
+  /^(sasl\.(jaas\.config|password|oauthbearer\.client\.\w*\.?(client\.)?secret)|ssl\.(keystore\.(location|key)|key\.(location|pem))|(schema\.registry\.)?(basic\.auth\.user\.info|bearer\.auth\.(token|client\.secret)))$/
+
+/** Throws if one of these options would send another cluster's credentials to the profile's. */
+export function rejectOtherCredentials(
+  names: readonly string[],
+  profile: NamedCluster,
+  { options, machine }: { options: Options; machine: Machine },
+): void {
+  for (const [source, settings] of names.flatMap((name) => readSettings(name, options, machine))) {
+    const addresses = listAddressSettings(settings).flatMap((setting) =>
+      splitAddresses(settings.get(setting)!),
+    )
+    const list = addresses.join(',')
+    if (list === '' || shareAddress(list, profile.addresses)) continue
+    if (![...settings].some(([name, value]) => credentials.test(name) && value !== '')) continue
+    const lines = [
+      `${source} has credentials for ${list}, but ${profile.name} is at ${profile.addresses}, so nothing was done.`,
+      `To use ${profile.name}, leave out ${source}. To use the other cluster, replace the profile with: --bootstrap-server ${plainWord(list)}`,
+    ]
+    throw new ToolError(lines.map(terminalText).join('\n'))
+  }
+}
+
+const splitAddresses = (list: string): string[] =>
+  list
+    .split(',')
+    .map((address) => address.trim())
+    .filter((address) => address !== '')
+
+export function shareAddress(list: string, other: string): boolean {
+  const others = splitAddresses(other).map(normalizeAddress)
+  return splitAddresses(list).some((address) => others.includes(normalizeAddress(address)))
+}
+
+export function namesLocalCluster(list: string, home: Home): boolean {
+  const addresses = splitAddresses(list)
+  return addresses.some((address) => isLocalAddress(clusterHost, home, address))
 }
 
 /** Falls back to a framework's setting, such as `spring.kafka.bootstrap-servers`. */

@@ -2,11 +2,11 @@ import { type Formats, withFormats } from '../../record-json/format-decoder.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { SchemaDecoder } from '../../registry/client/record-schemas.ts'
 import type { Machine } from '../run/machine.ts'
-import type { RecordsOptions } from './find-registry.ts'
+import type { TargetOptions } from './target.ts'
 
 /** Decodes records with the registry that the options select. `report` receives the failures. */
 export async function openDecoder(
-  options: RecordsOptions,
+  options: TargetOptions,
   machine: Machine,
   report: (reason: string) => void,
   formats: Formats | null = null,

@@ -1,11 +1,10 @@
-import { plainWord } from '../../base/shell-word.ts'
-import { terminalText } from '../../base/terminal-text.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { ShareOptions, ShareSettings } from '../../client/share/settings.ts'
 import { ShareConsumer } from '../../client/share-consumer.ts'
 import { configError, illegalArgument } from '../../compat/exceptions.ts'
 import type { Options } from '../options/options.ts'
 import { contactSettings } from '../output/warnings.ts'
+import { suggest } from '../run/invocation.ts'
 import type { Machine } from '../run/machine.ts'
 import {
   type ConsumerConfigs,
@@ -13,7 +12,6 @@ import {
   throwConsumerConstruction,
 } from './consumer-options.ts'
 import {
-  clusterOptionsOf,
   ensureAddressText,
   ensureWritable,
   findAddresses,
@@ -74,11 +72,18 @@ export async function openShareConsumer(
 export function rewindCommand(
   { group, topic }: { group: string; topic: string },
   options: Options,
-  { commands }: Machine,
+  machine: Machine,
 ): string {
-  const names = `--group ${plainWord(group)} --topic ${plainWord(topic)}`
-  const tool = `${commands.of('share-groups')} ${clusterOptionsOf(options)}`
-  return terminalText(`${tool}--reset-offsets ${names} --to-earliest --execute`)
+  const reset = [
+    '--reset-offsets',
+    '--group',
+    group,
+    '--topic',
+    topic,
+    '--to-earliest',
+    '--execute',
+  ]
+  return suggest(['share-groups', ...reset], { options, machine })
 }
 
 function ensureForShareGroup(properties: ReadonlyMap<string, string>): void {

@@ -1,9 +1,8 @@
 /** Explains to a person why a topic refuses records, and how to allow them. */
 
-import { plainWord } from '../../base/shell-word.ts'
+import type { Suggest } from '../../inspect/connect-options.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { parseJaas } from '../../security/jaas.ts'
-import type { Machine } from '../run/machine.ts'
 import type { ProducerConfigs } from './producer-options.ts'
 
 /**
@@ -25,7 +24,7 @@ export type Writer = string | typeof awsIdentity | null
 export function writeRefusal(
   error: unknown,
   { topic, user }: { topic: string; user: Writer },
-  { commands }: Pick<Machine, 'commands'>,
+  suggest: Suggest,
 ): { reason: string; remedy: string } | null {
   if (!(error instanceof KafkaError) || !refusals.includes(error.error)) return null
   if (user === awsIdentity) {
@@ -35,8 +34,9 @@ export function writeRefusal(
         'its IAM policy must allow kafka-cluster:DescribeTopic and kafka-cluster:WriteData on the topic, and kafka-cluster:WriteDataIdempotently on the cluster',
     }
   }
-  const principal = user === null ? 'User:NAME' : plainWord(`User:${user}`)
-  const acls = `${commands.of('acls')} --add --allow-principal ${principal} --operation Write --topic ${plainWord(topic)}`
+  const principal = user === null ? 'User:NAME' : `User:${user}`
+  const grant = ['--allow-principal', principal, '--operation', 'Write', '--topic', topic]
+  const acls = suggest(['acls', '--add', ...grant])
   return {
     reason: `${user ?? 'this user'} is not authorized to write to ${topic}`,
     remedy: `an administrator can grant access with: ${acls}`,

@@ -2,9 +2,9 @@ import { isException, javaError, noSuchClass } from '../../compat/exceptions.ts'
 import { escapeHints, settingFaults } from '../../compat/setting-faults.ts'
 import { refused } from '../../compat/tool-error.ts'
 import type { SchemaType } from '../../schemas/format.ts'
-import { recordsOptions } from '../connect/records-options.ts'
 import { typeOfClass } from '../connect/schema-classes.ts'
 import { parsePairs, readProperties } from '../connect/settings/file.ts'
+import { readTargetOptions } from '../connect/target.ts'
 import { refuseBoth } from '../options/checks.ts'
 import type { Options } from '../options/options.ts'
 import { recordForm } from '../options/record-form.ts'
@@ -94,7 +94,7 @@ function schemaFormatter(
         import('./schema.ts'),
         import('../connect/confluent-tools.ts'),
       ])
-      const registry = await registryOf({ ...recordsOptions(options), properties }, machine)
+      const registry = await registryOf({ ...readTargetOptions(options), properties }, machine)
       return new SchemaFormatter({ type, properties, registry, machine })
     },
     notes: escapeHints(properties, [...separators, 'schema.id.separator']),

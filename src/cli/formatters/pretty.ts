@@ -8,6 +8,7 @@ import { revealCharacters } from '../../record-json/json-escapes.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
 import { decodeNumericHeader } from '../../record-json/part-formats.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
+import { characters, cutEnd, cutToWidth, padToWidth, widthOf } from '../output/characters.ts'
 import { colouredJson } from '../output/coloured-json.ts'
 import type { Formatter } from './formatter.ts'
 
@@ -70,7 +71,7 @@ export class PrettyFormatter implements Formatter {
         record.schema === undefined ? [] : folded(terminalText(record.schema.title), keyWidthMax),
     }
     const left = this.#columns(cells)
-    const leftWidth = left[0]!.length
+    const leftWidth = widthOf(left[0]!)
     const value = recordValue(cursor)
     const valueWidth = Math.max(width - leftWidth, valueWidthMin)
     const right = valueLines(value, { width: valueWidth, colour })
@@ -81,7 +82,7 @@ export class PrettyFormatter implements Formatter {
       below.push(...valueLines(value, { width: width - indent.length, colour }))
     }
     const headers = headerLines(record, width - indent.length)
-    const isWide = headers.length > 1 || headers.some(({ length }) => length > valueWidth)
+    const isWide = headers.length > 1 || headers.some((line) => widthOf(line) > valueWidth)
     const beneath = below.length > 0 || isWide ? below : right
     beneath.push(...headers.map((line) => colour.dim(line)))
     for (let i = 0; i < Math.max(left.length, right.length); i++) {
@@ -95,12 +96,12 @@ export class PrettyFormatter implements Formatter {
   /** Returns lines of equal width that end with a gap. */
   #columns(cells: { readonly [name in Column]: readonly string[] }): string[] {
     for (const name of columns) {
-      this.#widths[name] = Math.max(this.#widths[name], ...cells[name].map(({ length }) => length))
+      this.#widths[name] = Math.max(this.#widths[name], ...cells[name].map(widthOf))
     }
     const shown = columns.filter((name) => this.#widths[name] > 0)
     const height = Math.max(cells.key.length, cells.schema.length, 1)
     return Array.from({ length: height }, (_, i) =>
-      shown.map((name) => (cells[name][i] ?? '').padEnd(this.#widths[name]) + gap).join(''),
+      shown.map((name) => padToWidth(cells[name][i] ?? '', this.#widths[name]) + gap).join(''),
     )
   }
 }
@@ -129,12 +130,12 @@ function headerLines({ cursor }: RecordView, width: number): string[] {
     size: value?.length ?? 0,
   }))
   const line = headers.map(({ name, text }) => name + text).join(gap)
-  if (line.length <= width) return [line]
+  if (widthOf(line) <= width) return [line]
   return headers.map(({ name, text, size }) => {
-    const room = Math.max(width - name.length, headerWidthMin)
-    if (text.length <= room) return name + text
+    const room = Math.max(width - widthOf(name), headerWidthMin)
+    if (widthOf(text) <= room) return name + text
     const more = `… (${size} bytes)`
-    return name + text.slice(0, room - more.length) + more
+    return name + cutToWidth(text, room - more.length) + more
   })
 }
 
@@ -155,11 +156,20 @@ function plainText(part: Uint8Array): string {
 const textOf = (part: Uint8Array): string =>
   Buffer.from(part.buffer, part.byteOffset, part.length).toString()
 
-function folded(text: string, width: number): string[] {
-  const max = width * keyLinesMax
-  const shown = text.length > max ? `${text.slice(0, max - 1)}…` : text
+function folded(whole: string, width: number): string[] {
+  // Measuring is slow, and a key may have a megabyte.
+  const text = whole.slice(0, width * keyLinesMax * 8)
+  if (widthOf(text) <= width) return text === '' ? [] : [text]
   const lines = []
-  for (let at = 0; at < shown.length; at += width) lines.push(shown.slice(at, at + width))
+  let rest = characters(text)
+    .map((each) => each.text)
+    .join('')
+  while (rest !== '') {
+    const isLast = lines.length === keyLinesMax - 1
+    const line: string = isLast ? cutEnd(rest, width) : cutToWidth(rest, width)
+    lines.push(line)
+    rest = isLast ? '' : rest.slice(line.length)
+  }
   return lines
 }
 

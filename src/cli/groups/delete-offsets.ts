@@ -8,7 +8,7 @@ import type { KafkaError } from '../../protocol/errors.ts'
 import { plainLines } from '../output/declared-columns.ts'
 import { chosenForm } from '../output/form.ts'
 import { jsonLine } from '../output/json.ts'
-import { failureCode } from '../run/machine.ts'
+import { failureCode } from '../run/invocation.ts'
 import type { Admin, Run } from './requests.ts'
 import { parseTopicArguments } from './reset/topic-arguments.ts'
 
@@ -39,7 +39,7 @@ export async function deleteOffsets(
       ? jsonLine(offsetDeletionsJson(outcome))
       : `${verdict(group, outcome, describe)}${table(outcome.rows, describe)}`,
   )
-  return outcome.rows.some(({ error }) => error !== null) ? failureCode(machine) : 0
+  return outcome.rows.some(({ error }) => error !== null) ? failureCode({ options, machine }) : 0
 }
 
 async function deleteAll(

@@ -5,7 +5,7 @@ import { describeError } from '../../protocol/describe-error.ts'
 import { javaHashMapOrder } from '../../protocol/java-hash-map.ts'
 import { chosenForm } from '../output/form.ts'
 import { jsonLine } from '../output/json.ts'
-import { failureCode } from '../run/machine.ts'
+import { failureCode } from '../run/invocation.ts'
 import { type GroupType, listGroupsOf } from './list-by-type.ts'
 import { type Admin, type ListedGroup, type Run, selectGroups } from './requests.ts'
 
@@ -20,7 +20,7 @@ export async function deleteGroups(run: Run): Promise<number> {
   machine.stdout.write(
     form === 'json' ? jsonLine(deletions) : plainDeletions('consumer', deletions),
   )
-  return deletions.some(({ fault }) => fault !== null) ? failureCode(machine) : 0
+  return deletions.some(({ fault }) => fault !== null) ? failureCode({ options, machine }) : 0
 }
 
 /** Each group succeeds or fails on its own. */

@@ -10,16 +10,17 @@ import {
   runtimeError,
   textOf,
 } from '../../compat/exceptions.ts'
-import { ToolError } from '../../compat/tool-error.ts'
+import { isClosedPipe, isFinal, ToolError } from '../../compat/tool-error.ts'
 import { describeError } from '../../protocol/describe-error.ts'
 import { adminEvent } from '../output/log.ts'
-import { failureCode, type Machine } from '../run/machine.ts'
+import { type Call, failureCode } from '../run/invocation.ts'
+import type { Machine } from '../run/machine.ts'
 import { withHelp } from '../run/reports.ts'
 
 type Kind = 'consumer' | 'share' | 'streams'
 
-// Kafka's tools report a failed request on stdout. Only that for streams groups then exits with 1.
-export function failureOf(kind: Kind, cause: unknown, machine: Machine): ToolError {
+// Kafka's tools report a failed request on stdout.
+export function failureOf(kind: Kind, cause: unknown, machine: Machine, code = 1): ToolError {
   // Kafka's tool wraps the exception of an unreadable --command-config file in a RuntimeException.
   const isOfFile = /^java\.(nio\.file|io)\./.test(exceptionOf(cause))
   const error = isOfFile ? runtimeError(cause) : cause
@@ -28,9 +29,14 @@ export function failureOf(kind: Kind, cause: unknown, machine: Machine): ToolErr
     stdout: `\nError: Executing ${kind} group command failed due to ${textOf(error)}\n`,
     stderr: logged(kind, error, machine) + exceptionText(error),
   }
-  const code = kind === 'streams' ? 1 : failureCode(machine)
   return new ToolError(describeError(error), { output, code, cause: error })
 }
+
+/** After a failed request, Kafka's tools for consumer and share groups exit with 0. */
+export const failureOfCall = (kind: Kind, error: unknown, call: Call): unknown =>
+  isFinal(error) || isClosedPipe(error)
+    ? error
+    : failureOf(kind, error, call.machine, failureCode(call))
 
 const describing = {
   consumer: { request: 'ConsumerGroupDescribe', of: 'DescribeConsumerGroupsHandler', end: '.' },

@@ -1,8 +1,8 @@
-import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { BrokerProcess } from '../../cluster/brokers.ts'
 import { findHome, type Home } from '../../cluster/home.ts'
+import { formatCommand } from '../../inspect/connect-options.ts'
 import { describeDue, readExpiry } from '../../inspect/expiry.ts'
 import type { Machine } from '../run/machine.ts'
 
@@ -20,9 +20,8 @@ export async function describeExpiringData(
   try {
     const { due } = await readExpiry(cluster, patienceMs)
     if (due === null) return null
-    const where = findHome(undefined, machine.env).root === home.root ? [] : ['--home', home.root]
-    const words = [...due.keepArguments, ...where].map(plainWord).join(' ')
-    const command = `${machine.commands.of('configs')} ${words}`
+    const where = findHome(undefined, machine.env).root === home.root ? {} : { home: home.root }
+    const command = formatCommand(['configs', ...due.keepArguments], where, machine.commands.of)
     return `${describeDue(due)}. To keep everything, run: ${command}`
   } finally {
     cluster.close()

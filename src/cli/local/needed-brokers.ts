@@ -5,6 +5,7 @@ import { chooseBrokerCount, impliedBrokersMax } from '../../cluster/local.ts'
 import { confirm } from '../output/confirm.ts'
 import type { Context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
+import { applies } from '../run/terminal-rules.ts'
 import { introduction } from './introduction.ts'
 
 /** The size of a new cluster for the topics of `--apply`. Says so if it isn't the usual one. */
@@ -21,7 +22,7 @@ export function sizeNewCluster({ stderr }: Machine, needed: number | undefined):
  */
 export async function offerMoreBrokers(context: Context, needed: number): Promise<boolean> {
   const { machine, host, home } = context
-  if (!machine.stdin.isTerminal || !machine.stderr.isTerminal) return false
+  if (!applies('offerBrokers', machine)) return false
   const brokers = statusOf(host, home)
   const missing = needed - brokers.length
   // A stopped broker should be started, not replaced.

@@ -39,6 +39,16 @@ export class Options {
     return this.#given.size === 0
   }
 
+  /** Whether the tool has the option at all. */
+  declares(name: string): boolean {
+    return this.#declarations.has(name)
+  }
+
+  /** The options on the command line that Apache Kafka's tool doesn't have. */
+  get ours(): string[] {
+    return [...this.#given.keys()].filter((name) => this.#declarations.get(name)?.ours)
+  }
+
   /** All values of the option, in order, without the default. */
   all(name: string): readonly string[] {
     return this.#given.get(name) ?? []

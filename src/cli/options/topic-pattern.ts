@@ -5,7 +5,10 @@ import { javaPattern } from '../../compat/java/regex/pattern.ts'
  * Parses the pattern of --topic. A comma separates alternatives. Blanks, and quotes around the
  * pattern, are ignored.
  */
-export function topicPattern(text: string): { matches(name: string): boolean } {
+export function topicPattern(
+  text: string,
+  problem = 'is an invalid regex.',
+): { matches(name: string): boolean } {
   const pattern = text
     .trim()
     .replaceAll(',', '|')
@@ -16,6 +19,6 @@ export function topicPattern(text: string): { matches(name: string): boolean } {
     return javaPattern(pattern)
   } catch (cause) {
     if (!isException(cause)) throw cause
-    throw javaError('java.lang.RuntimeException', `${pattern} is an invalid regex.`)
+    throw javaError('java.lang.RuntimeException', `${pattern} ${problem}`)
   }
 }

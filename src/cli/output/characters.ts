@@ -43,6 +43,9 @@ export function widthOf(text: string): number {
   return characters(text).reduce((sum, { width }) => sum + width, 0)
 }
 
+export const padToWidth = (text: string, width: number): string =>
+  text + ' '.repeat(Math.max(0, width - widthOf(text)))
+
 export const cutToWidth = (text: string, width: number): string =>
   beginning(characters(text), width)
 

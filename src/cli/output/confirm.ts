@@ -1,3 +1,4 @@
+import { terminalText } from '../../base/terminal-text.ts'
 import type { Machine } from '../run/machine.ts'
 
 /** Asks a question at the terminal. Only `y` or `yes` means yes. */
@@ -6,7 +7,7 @@ export function confirm({ stdin, stdout, stderr }: Machine, question: string): P
   terminal.write(`${question} [y/N] `)
   return new Promise((resolve) => {
     let answer = ''
-    const settle = () => resolve(/^y(es)?$/i.test(answer.trim()))
+    const settle = () => resolve(isYes(answer))
     stdin.start({
       chunk(bytes) {
         answer += Buffer.from(bytes).toString()
@@ -22,3 +23,17 @@ export function confirm({ stdin, stdout, stderr }: Machine, question: string): P
     })
   })
 }
+
+/** Like `confirm`, but leaves standard input alone. Standard error must be a terminal. */
+export async function confirmAside(
+  { stderr, readAnswer }: Machine,
+  question: string,
+): Promise<boolean> {
+  if (readAnswer === undefined) return false
+  stderr.write(`${terminalText(question)} [y/N] `)
+  const answer = await readAnswer()
+  if (!answer.endsWith('\n')) stderr.write('\n')
+  return isYes(answer)
+}
+
+const isYes = (answer: string): boolean => /^y(es)?$/i.test(answer.trim())

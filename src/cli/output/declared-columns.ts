@@ -1,5 +1,3 @@
-/** Tables that declare each column once, because some columns depend on the options. */
-import { widestOf } from '../../base/widest.ts'
 import type { Align, Sheet } from './table.ts'
 
 type Column<T, Shape> = readonly [title: string, shape: Shape, cell: (item: T) => unknown]
@@ -18,17 +16,22 @@ export function sheetOf<T>(items: readonly T[], declared: Columns<T, Align>): Sh
 
 /**
  * The lines of a table of Kafka's tools, beginning with its titles. A column has a fixed width,
- * which long cells exceed, or it grows with them. Null becomes a dash.
+ * which long cells exceed, or it grows with them. Null becomes a dash. Java counts UTF-16 units, so
+ * wide characters only line up with `measure`.
  */
 export function plainLines<T>(
   items: readonly T[],
   declared: Columns<T, number | { readonly min: number }>,
+  measure = (text: string): number => text.length,
 ): string[] {
   const columns = declared.filter((each) => each !== false)
   const texts = columns.map(([title, width, cell]) => {
     const cells = [title, ...items.map((item) => String(cell(item) ?? '-'))]
-    const wanted = typeof width === 'number' ? width : widestOf(cells, width.min)
-    return cells.map((each) => each.padEnd(wanted))
+    const wanted =
+      typeof width === 'number'
+        ? width
+        : cells.reduce((most, each) => Math.max(most, measure(each)), width.min)
+    return cells.map((each) => each + ' '.repeat(Math.max(0, wanted - measure(each))))
   })
   return ['', ...items].map((_, row) => texts.map((cells) => cells[row]).join(' '))
 }

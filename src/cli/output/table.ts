@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util'
 import { Chalk, type ChalkInstance } from 'chalk'
 import Table from 'cli-table3'
 import type { Machine } from '../run/machine.ts'
-import { widthOf, wrapText } from './characters.ts'
+import { cutToWidth, widthOf, wrapText } from './characters.ts'
 import { measureColumns } from './columns.ts'
 
 /**
@@ -120,15 +120,16 @@ function drawInParts(
 
 /** Cuts a line to the width, so that the terminal does not wrap it. */
 export function cutLine(line: string, width: number): string {
-  if (stripVTControlCharacters(line).length <= width) return line
+  if (widthOf(stripVTControlCharacters(line)) <= width) return line
   let left = width - 1
   const pieces = line.split(ansi).map((piece, i) => {
     // Every other piece is a colour code, which has no width. All of them stay, so that each colour
     // ends.
     if (i % 2 === 1) return piece
-    const part = piece.slice(0, left)
-    const isEnd = part.length < piece.length && left > 0
-    left -= part.length
+    const isCut = widthOf(piece) > left
+    const part = isCut ? cutToWidth(piece, left) : piece
+    const isEnd = isCut && left > 0
+    left = isCut ? 0 : left - widthOf(piece)
     return isEnd ? `${part}…` : part
   })
   return pieces.join('')

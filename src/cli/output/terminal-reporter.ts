@@ -1,6 +1,7 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Reporter } from '../../operations/reporter.ts'
-import { hasTerminal, type Machine } from '../run/machine.ts'
+import type { Machine } from '../run/machine.ts'
+import { applies } from '../run/terminal-rules.ts'
 import { confirm } from './confirm.ts'
 import { StatusLine } from './status-line.ts'
 
@@ -34,7 +35,7 @@ export class TerminalReporter implements Reporter {
 
   async confirm(question: string): Promise<boolean | null> {
     const { machine } = this
-    if (!machine.stdin.isTerminal || !hasTerminal(machine)) return null
+    if (!applies('confirmChange', machine)) return null
     this.progress(null)
     return confirm(machine, terminalText(question))
   }

@@ -6,6 +6,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { addressText } from '../../wire/address.ts'
 import { reasonOf } from '../../wire/reasons.ts'
 import { commandName, isForPerson, type Machine } from '../run/machine.ts'
+import { applies } from '../run/terminal-rules.ts'
 import { adminEvent, logEvent } from './log.ts'
 
 const logger = 'org.apache.kafka.clients.NetworkClient'
@@ -27,6 +28,7 @@ const patienceMs = {
  */
 export function contactSettings(tool: string, machine: Machine): Contact {
   const { stderr, clock } = machine
+  const isImpatient = applies('giveUpEarly', machine)
   return {
     warn(message, cause, address) {
       if (!isForPerson(machine)) {
@@ -38,8 +40,8 @@ export function contactSettings(tool: string, machine: Machine): Contact {
       const why = reasonOf(cause) ?? silence(cause, address) ?? hangUp(cause, address) ?? message
       stderr.write(`${commandName(tool, machine)}: ${why}\n`)
     },
-    firstContactTimeoutMs: stderr.isTerminal ? patienceMs.firstContact : Number.POSITIVE_INFINITY,
-    missingTimeoutMs: stderr.isTerminal ? patienceMs.missing : Number.POSITIVE_INFINITY,
+    firstContactTimeoutMs: isImpatient ? patienceMs.firstContact : Number.POSITIVE_INFINITY,
+    missingTimeoutMs: isImpatient ? patienceMs.missing : Number.POSITIVE_INFINITY,
   }
 }
 

@@ -1,13 +1,15 @@
 import type { Cluster } from '../../client/cluster.ts'
 import type { ToolError } from '../../compat/tool-error.ts'
 import { withCluster } from '../connect/admin.ts'
-import { findServer, type Server } from '../connect/server.ts'
+import type { Server } from '../connect/server.ts'
+import { findTarget } from '../connect/target.ts'
 import { requireOptions } from '../options/checks.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import type { Options } from '../options/options.ts'
 import { parse } from '../options/parse.ts'
 import { printsVersion } from '../options/version.ts'
 import { chosenForm, type Form } from '../output/form.ts'
+import type { Call } from './invocation.ts'
 import type { Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
 
@@ -35,6 +37,7 @@ export function adminTool<Wanted = void>(
     required = [],
     act,
     failure,
+    callFailure,
     parserFailure,
     countBrokers,
     configFile = (options) => options.text('command-config'),
@@ -44,6 +47,8 @@ export function adminTool<Wanted = void>(
     required?: readonly string[]
     act: Act<Wanted>
     failure: NonNullable<Tool['failure']>
+    /** Replaces `failure` once the command line is parsed, if the exit code depends on it. */
+    callFailure?: (error: unknown, call: Call) => unknown
     /** The output for an error of the option parser, if it is not that of other errors. */
     parserFailure?: (error: ToolError) => ToolError
     /** How many brokers the command needs, in case it creates the local cluster. */
@@ -54,12 +59,18 @@ export function adminTool<Wanted = void>(
   const run = async (machine: Machine): Promise<number> => {
     const options = parse(machine.argv, declaration.options, parserFailure)
     if (printsVersion(options, declaration, machine)) return 0
-    let server = await findServer(options, machine)
+    return perform({ options, machine }).catch((error) => {
+      throw callFailure?.(error, { options, machine }) ?? error
+    })
+  }
+  const perform = async (call: Call): Promise<number> => {
+    const { options, machine } = call
+    let { server } = await findTarget(options, machine)
     const needsServer = server.kind === 'none'
     if (check === undefined && needsServer) requireOptions(options, 'bootstrap-server')
     requireOptions(options, ...required)
     const wanted = (await check?.(options, { needsServer, server, machine })) as Wanted
-    if (server.kind === 'local') server = { ...server, brokers: countBrokers?.(options, wanted) }
+    server = { ...server, brokers: countBrokers?.(options, wanted) }
     const form = chosenForm(options, machine)
     const at = { tool: declaration.name, server, machine, file: configFile(options, machine) }
     const code = await withCluster(options, at, (cluster, quiet) =>

@@ -1,7 +1,6 @@
 import type { CommandNames } from '../../compat/command-names.ts'
 import type { Clock } from '../../host/clock.ts'
 import type { Input, Output } from '../../host/stdio.ts'
-import type { Options } from '../options/options.ts'
 import type { Spellings } from '../options/words.ts'
 
 /** The environment of a tool. Tests replace it. */
@@ -13,7 +12,7 @@ export interface Machine {
   readonly stderr: Output
   readonly clock: Clock
   /** Reads a line from the terminal, and leaves piped input alone. */
-  readonly readAnswer?: () => string
+  readonly readAnswer?: () => Promise<string>
   /** The verb of `jackdaw` that runs the tool, such as `produce`. */
   readonly verb?: string
   readonly commands: CommandNames
@@ -21,9 +20,9 @@ export interface Machine {
   readonly spellings?: Spellings
   /**
    * `take` is called once, for the first Ctrl-C, SIGTERM or closed terminal. A second signal ends
-   * the process immediately.
+   * the process immediately, after a call of `beforeExit`.
    */
-  onSignal(take: (signal: Signal) => void): void
+  onSignal(take: (signal: Signal) => void, beforeExit?: () => void): void
 }
 
 /** Whether a person reads the output. */
@@ -46,20 +45,6 @@ export function commandName(tool: string, { verb }: Pick<Machine, 'verb'>): stri
 export function silent(machine: Machine): Machine {
   return { ...machine, stderr: { ...machine.stderr, write() {} } }
 }
-
-/**
- * Some of Kafka's tools exit with 0 after a failure, and scripts rely on it. At a terminal each
- * failure gives 1.
- */
-export const failureCode = (machine: Machine): number => (isForPerson(machine) ? 1 : 0)
-
-/**
- * Whether the script may have been written for Apache Kafka's tool: it names a cluster, and no
- * person reads the output. It then gets exactly the output and the exit codes of that tool, even if
- * ours would be better.
- */
-export const isForKafka = (options: Options, machine: Machine): boolean =>
-  !isForPerson(machine) && (options.has('bootstrap-server') || options.has('bootstrap-controller'))
 
 export type Signal = 'SIGHUP' | 'SIGINT' | 'SIGTERM'
 

@@ -1,6 +1,6 @@
 import { exceptionText } from '../../compat/exceptions.ts'
 import { isClosedPipe, isFinal, ToolError } from '../../compat/tool-error.ts'
-import { describeError } from '../../protocol/describe-error.ts'
+import { describePlainly } from '../../protocol/describe-error.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { askedHelp, helpText } from '../options/help.ts'
 import { respell } from '../options/words.ts'
@@ -59,7 +59,7 @@ function printForScript(error: unknown, { declaration }: Tool, machine: Machine)
  */
 function printForPerson(error: unknown, { declaration }: Tool, machine: Machine): number {
   const { stdout, stderr, argv, commands } = machine
-  const sentence = describeError(error)
+  const sentence = describePlainly(error)
   if (isHelp(sentence, declaration)) {
     const wasAsked = argv.length > 0
     const output = wasAsked ? stdout : stderr
@@ -73,7 +73,8 @@ function printForPerson(error: unknown, { declaration }: Tool, machine: Machine)
   if (!(error instanceof ToolError)) return 1
   const { hint, output, code } = error
   if (hint !== null) stderr.write(`${typeof hint === 'string' ? hint : hint(commands)}\n`)
-  if (!stdout.isTerminal) stdout.write(output?.stdout ?? '')
+  // A script that runs Kafka's tool may parse this, even while stderr is a terminal.
+  if (!stdout.isTerminal && machine.verb === undefined) stdout.write(output?.stdout ?? '')
   return code
 }
 

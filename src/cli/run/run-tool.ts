@@ -12,8 +12,9 @@ import {
 } from '../../host/stdio.ts'
 import { refuseAllowWritesValue, refuseStrays } from '../options/strays.ts'
 import { expandDurations } from '../options/words.ts'
-import { exitCodeOf, isForPerson, type Machine, type Signal } from './machine.ts'
+import { exitCodeOf, type Machine, type Signal } from './machine.ts'
 import { reportError } from './report-error.ts'
+import { applies } from './terminal-rules.ts'
 import type { Tool } from './tool.ts'
 
 /**
@@ -30,8 +31,9 @@ export async function runTool(
     try {
       translated = { ...given, ...translate() }
       refuseAllowWritesValue(translated)
-      if (isForPerson(translated)) {
-        refuseStrays(translated, tool.declaration)
+      await tool.checkWords?.(translated)
+      if (applies('refuseStrays', translated)) refuseStrays(translated, tool.declaration)
+      if (applies('acceptMoreForms', translated)) {
         translated = {
           ...translated,
           argv: expandDurations(translated.argv, tool.declaration.options),
@@ -101,13 +103,16 @@ export function systemMachine(name: string): Machine {
   }
 }
 
-function onSignal(take: (signal: Signal) => void): void {
+function onSignal(take: (signal: Signal) => void, beforeExit?: () => void): void {
   let isEnding = false
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => {
       // A second signal ends the process without waiting for the cluster. SIGHUP does not count,
       // because it is often sent twice.
-      if (isEnding && signal !== 'SIGHUP') process.exit(exitCodeOf[signal])
+      if (isEnding && signal !== 'SIGHUP') {
+        beforeExit?.()
+        process.exit(exitCodeOf[signal])
+      }
       if (isEnding) return
       isEnding = true
       take(signal)

@@ -9,6 +9,8 @@ export interface Tool {
    * pipe.
    */
   readonly endsWithReader?: true
+  /** Throws for words that the parser would misread or ignore. It precedes all other checks. */
+  checkWords?(machine: Machine): Promise<void>
   run(machine: Machine): Promise<number>
   /**
    * Gives an exception the output of Kafka's tool. Without it, Java's own output for an exception

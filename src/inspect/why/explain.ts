@@ -1,9 +1,6 @@
-/** Diagnoses a topic, a group or a cluster, and suggests commands that fix it. */
-
-import { plainWord } from '../../base/shell-word.ts'
-import { terminalText } from '../../base/terminal-text.ts'
 import { Cluster } from '../../client/cluster.ts'
 import type { ConnectOptions } from '../connect-options.ts'
+import { formatCommand } from '../connect-options.ts'
 import type { Answer, Finding, ShownFinding } from './cause.ts'
 import { diagnose } from './diagnose.ts'
 import { readFacts } from './read-facts.ts'
@@ -31,7 +28,7 @@ export async function explain(
     command,
   }: Finding): ShownFinding => ({
     ...{ kind, topic, group, ...(stage && { stage }), text, evidence, candidates },
-    command: commandText(command, options),
+    command: formatCommand(command, options),
   })
   return {
     causes: causes.map(show),
@@ -65,35 +62,15 @@ export function possibilities(topic: string | null, options: ConnectOptions): An
     },
     {
       text: 'a producer that writes to a different topic or partition',
-      command: commandText(['top'], options),
+      command: formatCommand(['top'], options),
     },
     ...(topic === null
       ? []
       : [
           {
             text: 'a handler that drops records; check whether they reach the topic',
-            command: commandText(['consume', topic], options),
+            command: formatCommand(['consume', topic], options),
           },
         ]),
   ]
-}
-
-/** These verbs do not take the address of a cluster. */
-const localVerbs = ['start', 'restart', 'resume', 'doctor', 'clusters']
-
-/** A command for the same cluster, ready to paste. */
-export function commandText(words: readonly string[], options: ConnectOptions): string {
-  const { home, cluster, bootstrapServer, commandConfig } = options
-  const isLocal = localVerbs.includes(words[0]!)
-  const where = Object.entries({
-    '--home': home,
-    ...(isLocal
-      ? {}
-      : {
-          '--cluster': cluster,
-          '--bootstrap-server': bootstrapServer,
-          '--command-config': commandConfig,
-        }),
-  }).flatMap(([name, value]) => (value === undefined ? [] : [name, value]))
-  return terminalText(['jackdaw', ...words, ...where].map(plainWord).join(' '))
 }

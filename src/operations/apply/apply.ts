@@ -9,6 +9,7 @@ import { Cluster } from '../../client/cluster.ts'
 import { type BrokerProcess, ClusterError, type ClusterHost } from '../../cluster/brokers.ts'
 import type { Home } from '../../cluster/home.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
+import { formatCommand, type Suggest } from '../../inspect/connect-options.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
@@ -17,6 +18,7 @@ import { isJournal } from '../journal-topic.ts'
 import { execute } from './carry-out.ts'
 import { judge } from './check.ts'
 import { encodeRecords, type PartSchemas } from './encode-records.ts'
+import { listExpiredSeeds } from './expired-seeds.ts'
 import { MadeTopics } from './made-topics.ts'
 import { type Change, planOf } from './plan.ts'
 import {
@@ -71,10 +73,11 @@ export function applyLater(
     brokersNeeded: countBrokers(file),
     async apply(home, brokers) {
       const cluster = new Cluster({ bootstrap: brokers.map(({ socket }) => ({ path: socket })) })
+      const suggest: Suggest = (words) => formatCommand(words, { home: home.root })
       const run = async (registry: SchemaRegistry | null) => {
-        const prepared = await planApply(cluster, file, { host, home, path, registry })
+        const prepared = await planApply(cluster, file, { host, home, path, registry, suggest })
         await prepared.execute()
-        return prepared.lines
+        return [...prepared.lines, ...prepared.expired]
       }
       try {
         // Another registry would have the schemas of another cluster.
@@ -96,6 +99,8 @@ interface Prepared {
   /** Topics that are missing in the file, but that `prune` does not delete. */
   readonly kept: readonly string[]
   readonly notes: readonly string[]
+  /** A warning for each topic whose new records are older than its retention time. */
+  readonly expired: readonly string[]
   execute(): Promise<void>
 }
 
@@ -107,8 +112,7 @@ interface Preparation {
   readonly registry: SchemaRegistry | null
   readonly prune?: boolean | undefined
   readonly recreate?: boolean | undefined
-  /** The command that changes configurations of the cluster, for notes. */
-  readonly configs?: string
+  readonly suggest: Suggest
 }
 
 /**
@@ -117,7 +121,7 @@ interface Preparation {
 export async function planApply(
   cluster: Cluster,
   { topics, settings, schemas, errorOf }: FileWithSchemas,
-  { host, home, path, registry, prune = false, recreate = false, configs = 'configs' }: Preparation,
+  { host, home, path, registry, prune = false, recreate = false, suggest }: Preparation,
 ): Promise<Prepared> {
   const { nodes, clusterId } = await describeCluster(cluster)
   const brokers = nodes.map(({ id }) => id)
@@ -146,7 +150,7 @@ export async function planApply(
   const misfits = changes.flatMap((change) => encoded(change, schemas, schemaPlan).faults)
   const schemaFaults = [...(schemaPlan?.faults ?? []), ...misfits]
   if (schemaFaults.length > 0) throw errorOf(schemaFaults)
-  const settingsPlan = await planSettings(cluster, settings, configs)
+  const settingsPlan = await planSettings(cluster, settings, suggest)
   if (settingsPlan.faults.length > 0) throw errorOf(settingsPlan.faults)
 
   const wanted = new Set(topics.map(nameOf))
@@ -169,6 +173,7 @@ export async function planApply(
       ...settingsPlan.changes.flatMap(({ lines }) => lines.map(terminalText)),
     ],
     notes: [...(schemaPlan?.notes ?? []), ...settingsPlan.notes].map(terminalText),
+    expired: listExpiredSeeds(changes, { created, existing: now, now: host.clock.now() }),
     async execute() {
       await schemaPlan?.execute()
       const onCreated = (id: string) => {

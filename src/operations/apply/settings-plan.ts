@@ -3,6 +3,7 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import { validateAcls } from '../../client/admin/acls.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import type { Suggest } from '../../inspect/connect-options.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import {
   aclChange,
@@ -19,11 +20,11 @@ import {
 import type { ClusterSettings } from './settings-file.ts'
 import type { Fault, Path } from './topic-file.ts'
 
-/** Asks only for what the file has. `configs` is the command that sets a password there. */
+/** Asks only for what the file has. */
 export async function planSettings(
   cluster: Cluster,
   { brokers, groups, quotas, acls, users }: ClusterSettings,
-  configs: string,
+  suggest: Suggest,
 ): Promise<{ changes: SettingChange[]; faults: Fault[]; notes: string[] }> {
   const changes: SettingChange[] = []
   const faults: Fault[] = []
@@ -63,7 +64,7 @@ export async function planSettings(
       ['acls'],
       validateAcls(cluster, acls).then(() => change),
     )
-  const missing = await missingLogins(cluster, { wanted: users, configs })
+  const missing = await missingLogins(cluster, { wanted: users, suggest })
   const notes = missing.map(({ user, command }) => `${user} needs a password: ${command}`)
   return { changes, faults, notes }
 }

@@ -1,10 +1,10 @@
 /** Plans the ACLs of a copy, so that nobody can read a copy who can't read the original. */
 
-import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { validateAcls } from '../../client/admin/acls.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
+import { formatCommand } from '../../inspect/connect-options.ts'
 import type { Acl } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { aclChange, aclCount, aclKey, type SettingChange } from '../cluster-settings.ts'
@@ -68,7 +68,7 @@ export async function planAccess(sides: Sides, request: AccessRequest): Promise<
     const fix =
       to.acls === null
         ? `Enable an authorizer in ${target.name}`
-        : `Restrict access with "jackdaw acls${target.option}"`
+        : `Restrict access with "${formatCommand(['acls'], target.connect)}"`
     throw new UserError([...abbreviate(certain), `${fix}, ${skipHint}.`].join('\n'))
   }
   const lost = to.isSuperUser ? [] : findLostPermissions(to, added, target.principal, needs)
@@ -135,12 +135,12 @@ function planChange(target: Side, added: readonly Acl[]): SettingChange | null {
 }
 
 const rejectAcls =
-  ({ name, option }: Side) =>
+  ({ name, connect }: Side) =>
   (cause: unknown): never => {
     if (!(cause instanceof KafkaError)) throw cause
     const fix =
       cause.error === 'UNSUPPORTED_VERSION'
-        ? `Upgrade it with "jackdaw features${option} upgrade --release-version 4.4"`
+        ? `Upgrade it with "${formatCommand(['features', 'upgrade', '--release-version', '4.4'], connect)}"`
         : 'Ask for ALTER permission on the cluster'
     throw new UserError(
       `${name} rejected the ACLs, so no records were copied: ${terminalText(cause.message)}\n` +
@@ -149,19 +149,18 @@ const rejectAcls =
     )
   }
 
-function lockoutError({ name, option, principal }: Side, lost: readonly Need[]): UserError {
-  const resources = new Map<string, Set<string>>()
+function lockoutError({ name, connect, principal }: Side, lost: readonly Need[]): UserError {
+  const resources = new Map<string, { words: string[]; operations: Set<string> }>()
   for (const { operation, type, name: resource } of lost) {
     const flag = `--${type.toLowerCase().replace('_', '-')}`
-    const words = type === 'CLUSTER' ? flag : `${flag} ${plainWord(resource)}`
-    resources.set(words, (resources.get(words) ?? new Set<string>()).add(operation))
+    const words = type === 'CLUSTER' ? [flag] : [flag, resource]
+    const operations = resources.get(words.join(' '))?.operations ?? new Set<string>()
+    resources.set(words.join(' '), { words, operations: operations.add(operation) })
   }
-  const commands = [...resources].map(([words, operations]) => {
-    const flags = [...operations].map((operation) => `--operation ${operation.replace('_', '')}`)
-    const user = plainWord(principal ?? 'User:NAME')
-    return terminalText(
-      `  jackdaw acls${option} --add --allow-principal ${user} ${flags.join(' ')} ${words}`,
-    )
+  const commands = [...resources.values()].map(({ words, operations }) => {
+    const flags = [...operations].flatMap((each) => ['--operation', each.replace('_', '')])
+    const grant = ['--allow-principal', principal ?? 'User:NAME', ...flags, ...words]
+    return `  ${formatCommand(['acls', '--add', ...grant], connect)}`
   })
   return new UserError(
     [

@@ -1,8 +1,8 @@
 /** Finds records that a compacted target would reject. They can predate the source's compaction. */
 import { plural } from '../../base/format.ts'
-import { plainWord } from '../../base/shell-word.ts'
 import { UserError } from '../../base/user-error.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import { formatCommand } from '../../inspect/connect-options.ts'
 import { parsePolicies } from '../effective-settings.ts'
 import type { CopyRange } from './plan.ts'
 import { readRange } from './read-range.ts'
@@ -38,12 +38,12 @@ export async function ensureKeys(
   if (found.size > shownPartitionsMax) places.push(`and ${found.size - shownPartitionsMax} more`)
   const command =
     target.existing === null
-      ? `topics${side.option} --create --topic ${plainWord(name)} --partitions ${target.partitions} --config`
-      : `configs${side.option} --alter --topic ${plainWord(name)} --add-config`
+      ? ['topics', '--create', '--topic', name, '--partitions', `${target.partitions}`, '--config']
+      : ['configs', '--alter', '--topic', name, '--add-config']
   throw new UserError(
     `${describeTopic(side, name)} ${target.existing === null ? 'would be' : 'is'} compacted, so it rejects ` +
       `${plural(count, 'record')} without a key: ${places.join(', ')}\n` +
-      `Use --from TIME to copy only later records, or run "jackdaw ${command} cleanup.policy=delete" ` +
+      `Use --from TIME to copy only later records, or run "${formatCommand([...command, 'cleanup.policy=delete'], side.connect)}" ` +
       'and copy with --keep --no-config-check.',
   )
 }

@@ -1,5 +1,6 @@
 /** Plans the copy of what a cluster has beside topics and offsets. */
 
+import { formatCommand } from '../../inspect/connect-options.ts'
 import { clusterResource } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import {
@@ -99,12 +100,12 @@ class Planner implements SettingsPlan {
   }
 
   async notePasswords(): Promise<void> {
-    const { cluster, option } = this.#target
+    const { cluster, connect } = this.#target
     const wanted = await this.#ask('all passwords', this.#source, readLogins(this.#source.cluster))
-    const configs = `jackdaw configs${option}`
+    const suggest = (words: readonly string[]) => formatCommand(words, connect)
     for (const { user, command } of await missingLogins(cluster, {
       wanted: wanted ?? [],
-      configs,
+      suggest,
     })) {
       this.leftOut.push(`the password of ${user}, which cannot be read. To set one: ${command}`)
     }

@@ -1,5 +1,6 @@
 import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import type { ConnectOptions } from '../../inspect/connect-options.ts'
 
 export type Side = {
   readonly cluster: Cluster
@@ -10,8 +11,8 @@ export type Side = {
   /** Who the cluster takes this client for, such as `User:ann`. Null if only the broker knows. */
   readonly principal: string | null
   readonly brokerCount: number
-  /** The option that leads a tool to this cluster, with a blank before it. */
-  readonly option: string
+  /** The options that lead a suggested command to this cluster. */
+  readonly connect: ConnectOptions
 }
 
 export type Sides = { readonly source: Side; readonly target: Side }

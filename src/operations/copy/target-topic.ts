@@ -1,12 +1,12 @@
 /** Plans the topic that receives the copied records, so that it keeps what the source keeps. */
 
 import { plural } from '../../base/format.ts'
-import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import type { ConfigEntry } from '../../client/admin/configs.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { createTopics, type NewTopic } from '../../client/admin/topics.ts'
+import { formatCommand } from '../../inspect/connect-options.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import {
   compareTopicConfigs,
@@ -270,7 +270,10 @@ export function conflictError(
   const values = conflicts.map(
     ({ name: config, source }) => `${config}=${source.includes(',') ? `[${source}]` : source}`,
   )
-  const command = `jackdaw configs${target.option} --alter --topic ${name} --add-config ${plainWord(values.join(','))}`
+  const command = formatCommand(
+    ['configs', '--alter', '--topic', name, '--add-config', values.join(',')],
+    target.connect,
+  )
   const rejected =
     cause === undefined ? '' : `The change was rejected: ${terminalText(cause.message)}\n`
   return new UserError(

@@ -8,6 +8,7 @@ import { describeTopics, type TopicDescription } from '../../client/admin/descri
 import { listTopics } from '../../client/admin/topics.ts'
 import { orThrow } from '../../client/result.ts'
 import type { Clock } from '../../host/clock.ts'
+import { formatCommand } from '../../inspect/connect-options.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import { type EffectiveConfigs, parseLimit, parsePolicies } from '../effective-settings.ts'
 import { isJournal } from '../journal-topic.ts'
@@ -258,7 +259,7 @@ async function checkRetention(
   if (ranges.length === 0 || !parsePolicies(effective).includes('delete')) return []
   const broker = side.isLocal ? 'the local broker' : side.name
   const hint = (config: string) =>
-    `To keep them: jackdaw configs${side.option} --alter --topic ${name} --add-config ${config}=-1 (or copy with --keep)`
+    `To keep them: ${formatCommand(['configs', '--alter', '--topic', name, '--add-config', `${config}=-1`], side.connect)} (or copy with --keep)`
   const warnings: string[] = []
   const retentionBytes = Number(effective.get('retention.bytes') ?? -1)
   const partitions = new Set(ranges.map(({ partition }) => partition)).size

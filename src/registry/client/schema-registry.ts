@@ -109,6 +109,15 @@ export class SchemaRegistry {
     this.#timeoutMs = timeoutMs
   }
 
+  /** The Kafka cluster that stores the schemas. Null if the registry doesn't name one. */
+  async getKafkaClusterId(): Promise<string | null> {
+    type Identity = { scope?: { clusters?: Record<string, unknown> } }
+    const isIdentity = (answer: unknown): answer is Identity => isObject(answer)
+    const { scope } = await this.#send('GET', '/v1/metadata/id', isIdentity)
+    const id = scope?.clusters?.['kafka-cluster']
+    return typeof id === 'string' && id !== '' ? id : null
+  }
+
   listSubjects(): Promise<string[]> {
     return this.#send('GET', '/subjects', isTexts)
   }

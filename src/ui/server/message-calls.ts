@@ -29,7 +29,6 @@ import { fieldPaths, fieldTexts, pathSteps } from '../../record-json/json-path.t
 import { partFormats } from '../../record-json/part-formats.ts'
 import { RecordJsonWriter } from '../../record-json/record-json-writer.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
-import type { SchemaRegistry } from '../../registry/client/schema-registry.ts'
 import type {
   FieldsInput,
   FormatChoice,
@@ -45,6 +44,7 @@ import type {
   Written,
 } from '../api.ts'
 import type { CallTable } from './console.ts'
+import type { FindRegistry } from './schema-calls.ts'
 import type { Reply } from './web-server.ts'
 
 /** The number of bytes of a key or value that a list shows. */
@@ -52,8 +52,6 @@ const rowBytesMax = 400
 /** The page only shows the beginning of larger values. */
 const recordBytesMax = 4 * 1024 * 1024
 const lineWidth = 72
-
-type FindRegistry = () => Promise<SchemaRegistry | null>
 
 export function messageCalls(
   cluster: Cluster,
@@ -85,7 +83,7 @@ export function messageCalls(
     topicSchemas: {
       async run({ topic }: { topic: string }) {
         const { readTopicSchemas } = await import('./encode-parts.ts')
-        return readTopicSchemas(await findRegistry(), topic)
+        return readTopicSchemas(await findRegistry('read'), topic)
       },
     },
     resend: {
@@ -119,7 +117,7 @@ async function produce(
     const written = input[side]
     if (written?.schema === undefined) continue
     const { encodePart } = await import('./encode-parts.ts')
-    const encoded = await encodePart(await findRegistry(), { topic, side, written, headers })
+    const encoded = await encodePart(await findRegistry('write'), { topic, side, written, headers })
     if ('fault' in encoded) faults.push(encoded.fault)
     else [parts[side], headers] = [encoded.bytes, encoded.headers]
   }

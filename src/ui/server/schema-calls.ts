@@ -5,10 +5,13 @@ import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
 import type { NewSchemaInput, SchemaInput, SubjectsInput, SummariesInput } from '../api.ts'
 import type { CallTable } from './console.ts'
 
-export function schemaCalls(findRegistry: () => Promise<SchemaRegistry | null>): CallTable {
-  const schemas = async () => {
+/** For a write, it throws if the registry belongs to another cluster. */
+export type FindRegistry = (use: 'read' | 'write') => Promise<SchemaRegistry | null>
+
+export function schemaCalls(findRegistry: FindRegistry): CallTable {
+  const schemas = async (use: 'read' | 'write' = 'read') => {
     const { openSchemaPages } = await import('./schema-pages.ts')
-    return openSchemaPages(await findRegistry())
+    return openSchemaPages(await findRegistry(use))
   }
   return {
     subjects: { run: async (input: SubjectsInput) => (await schemas()).list(input) },
@@ -17,16 +20,16 @@ export function schemaCalls(findRegistry: () => Promise<SchemaRegistry | null>):
     trySchema: { run: async (input: NewSchemaInput) => (await schemas()).try(input) },
     deleteSubject: {
       isChange: true,
-      run: async ({ subject }: { subject: string }) => (await schemas()).delete(subject),
+      run: async ({ subject }: { subject: string }) => (await schemas('write')).delete(subject),
     },
     setCompatibility: {
       isChange: true,
       run: async ({ subject, level }: { subject: string; level: CompatibilityLevel }) =>
-        (await schemas()).setCompatibility(subject, level),
+        (await schemas('write')).setCompatibility(subject, level),
     },
     registerSchema: {
       isChange: true,
-      run: async (input: NewSchemaInput) => (await schemas()).register(input),
+      run: async (input: NewSchemaInput) => (await schemas('write')).register(input),
     },
   }
 }

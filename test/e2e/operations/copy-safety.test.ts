@@ -50,7 +50,7 @@ async function startSide(name: string, config: JackdawOptions['config'] = {}): P
   const jackdaw = await startJackdaw({ config })
   const cluster = new Cluster({ bootstrap: parseBootstrap(jackdaw.bootstrap) })
   const clusterId = (await describeCluster(cluster)).clusterId!
-  const fixed = { isLocal: false, principal: 'User:ANONYMOUS', brokerCount: 1, option: '' }
+  const fixed = { isLocal: false, principal: 'User:ANONYMOUS', brokerCount: 1, connect: {} }
   return { ...fixed, jackdaw, cluster, clusterId, name }
 }
 

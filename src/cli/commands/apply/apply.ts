@@ -1,6 +1,7 @@
 /** `jackdaw apply` */
 
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { formatCommand, isLocalCluster, type Suggest } from '../../../inspect/connect-options.ts'
 import {
   countBrokers,
   hasSchemas,
@@ -9,7 +10,7 @@ import {
   readFileWithSchemas,
 } from '../../../operations/apply/apply.ts'
 import type { SchemaRegistry } from '../../../registry/client/schema-registry.ts'
-import { connectWords, isLocalCluster, withNamedCluster } from '../../connect/cluster.ts'
+import { withNamedCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import { offerMoreBrokers } from '../../local/needed-brokers.ts'
 import type { Context } from '../../run/context.ts'
@@ -38,19 +39,21 @@ export async function apply(
     const { plan, prune, recreate } = options
     if (isLocalCluster(options) && !plan) await offerMoreBrokers(context, brokers)
     const run = async (registry: SchemaRegistry | null) => {
-      const configs = machine.commands.of('configs') + connectWords(options)
-      const at = { host, home, path, registry, prune, recreate, configs }
+      const suggest: Suggest = (words) => formatCommand(words, options, machine.commands.of)
+      const at = { host, home, path, registry, prune, recreate, suggest }
       const prepared = await planApply(cluster, file, at)
-      const { lines, kept, notes } = prepared
+      const { lines, kept, notes, expired } = prepared
       for (const line of lines) stdout.write(`${line}\n`)
       if (lines.length === 0) stdout.write(`nothing to change for ${path}\n`)
       if (kept.length > 0) stderr.write(`jackdaw: ${keptText(kept, path)}\n`)
-      for (const note of notes) stderr.write(`jackdaw: ${note}\n`)
+      for (const note of [...notes, ...expired]) stderr.write(`jackdaw: ${note}\n`)
       if (plan) return lines.length === 0 ? exitCodes.done : exitCodes.wouldChange
       await prepared.execute()
       if (lines.length > 0) stdout.write(`applied ${path}\n`)
       return exitCodes.done
     }
-    return hasSchemas(file) ? withRegistryOf(cluster, options, context, run) : run(null)
+    return hasSchemas(file)
+      ? withRegistryOf(cluster, { ...options, writes: !plan }, context, run)
+      : run(null)
   })
 }

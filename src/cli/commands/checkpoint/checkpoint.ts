@@ -7,7 +7,7 @@ import { withBrokers, withHome } from '../../../cluster/start.ts'
 import { confirm } from '../../output/confirm.ts'
 import { warnAboutData } from '../../output/data-warning.ts'
 import type { Context } from '../../run/context.ts'
-import { hasTerminal } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
 
 /** Going back to an older checkpoint probably discards work that the user has forgotten about. */
 const recentMs = 10 * 60_000
@@ -60,7 +60,7 @@ async function confirmAge(
   const ageMs = takenAt === null ? 0 : machine.clock.now() - takenAt
   if (ageMs <= recentMs) return true
   warnAboutData(machine, `jackdaw ${command}`, `the checkpoint is ${durationText(ageMs)} old`)
-  if (yes || !machine.stdin.isTerminal || !hasTerminal(machine)) return true
+  if (yes || !applies('confirmChange', machine)) return true
   return confirm(machine, 'Discard everything that was written since?')
 }
 

@@ -1,9 +1,9 @@
 /** The two clusters of a copy. The one that the options do not name is the local cluster. */
 
-import { plainWord } from '../../../base/shell-word.ts'
 import { describeCluster } from '../../../client/admin/cluster.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { refused } from '../../../compat/tool-error.ts'
+import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { anonymous } from '../../../operations/copy/access-rules.ts'
 import type { Side } from '../../../operations/copy/sides.ts'
 import { parseJaas } from '../../../security/jaas.ts'
@@ -56,7 +56,6 @@ export async function withSide<T>(
   try {
     const { clusterId, nodes } = await describeCluster(cluster)
     const name = named?.name ?? 'the local cluster'
-    const option = optionOf(named, home)
     return await work({
       cluster,
       name,
@@ -64,7 +63,7 @@ export async function withSide<T>(
       clusterId: clusterId ?? name,
       principal: findPrincipal(named),
       brokerCount: nodes.length,
-      option,
+      connect: selectCluster(named, home),
     })
   } finally {
     cluster.close()
@@ -86,10 +85,9 @@ function findPrincipal(named: NamedCluster | null): string | null {
   return user === undefined ? null : `User:${user}`
 }
 
-function optionOf(named: NamedCluster | null, home: string | undefined): string {
-  if (named === null) return home === undefined ? '' : ` --home ${plainWord(home)}`
-  const option = named.name === named.addresses ? 'bootstrap-server' : 'cluster'
-  return ` --${option} ${plainWord(named.name)}`
+function selectCluster(named: NamedCluster | null, home: string | undefined): ConnectOptions {
+  if (named === null) return home === undefined ? {} : { home }
+  return named.name === named.addresses ? { bootstrapServer: named.name } : { cluster: named.name }
 }
 
 async function openNamed(named: NamedCluster, machine: Machine): Promise<Cluster> {

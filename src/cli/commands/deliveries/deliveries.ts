@@ -3,6 +3,7 @@
 import { plural } from '../../../base/format.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { formatCommand } from '../../../inspect/connect-options.ts'
 import {
   countOf,
   countsText,
@@ -11,7 +12,6 @@ import {
 } from '../../../inspect/groups/deliveries.ts'
 import { readDeliveries } from '../../../inspect/groups/read-deliveries.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/watch/columns.ts'
-import { commandText } from '../../../inspect/why/explain.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { jsonLine } from '../../output/json.ts'
 import { colours, sheetText } from '../../output/table.ts'
@@ -34,7 +34,7 @@ export async function deliveries(
   if (json) machine.stdout.write(jsonLine(deliveriesJson(group, found, machine.clock.now())))
   else if (found.isKnown) machine.stdout.write(deliveriesText(group, found, machine))
   const hint = (text: string, words: string[]) =>
-    machine.stderr.write(`${text}: ${commandText(words, options)}\n`)
+    machine.stderr.write(`${text}: ${formatCommand(words, options)}\n`)
   for (const text of found.missing) machine.stderr.write(`${text}\n`)
   if (!found.isKnown) hint('To see how many records are outstanding', ['lag', group])
   else if (!json && found.givenUpCount > 0 && machine.stderr.isTerminal) {

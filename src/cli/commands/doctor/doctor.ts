@@ -9,12 +9,14 @@ import type { Address } from '../../../host/net.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
+import { rejectOtherCredentials } from '../../connect/other-cluster.ts'
 import { type Finding, routeAdvice } from '../../connect/reachability.ts'
 import { findBootstrapServers, readProperties } from '../../connect/settings/file.ts'
 import { withClientLogin } from '../../connect/settings/login-file.ts'
 import { clusterNamed } from '../../connect/settings/named-clusters.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
 import { openRoute, type RouteFlags, selectRouteFlags } from '../../connect/settings/route-flags.ts'
+import { Options } from '../../options/options.ts'
 import { causeLines } from '../../output/cause-lines.ts'
 import type { Machine } from '../../run/machine.ts'
 import { examine } from './examine.ts'
@@ -29,6 +31,10 @@ export async function doctor(
   const profile = cluster === undefined ? null : clusterNamed(cluster, machine)
   const routeFlags = overrideRoute(profile?.route, selectRouteFlags(flags))
   const route = await openRoute(routeFlags)
+  if (profile !== null && commandConfig !== undefined) {
+    const options = new Options(new Map([['command-config', [commandConfig]]]), [])
+    rejectOtherCredentials(['command-config'], profile, { options, machine })
+  }
   const inFile = commandConfig === undefined ? [] : readProperties(commandConfig)
   const given = new Map([...(profile?.settings ?? []), ...inFile])
   const hasSettings = commandConfig !== undefined || profile !== null || route !== undefined

@@ -6,14 +6,15 @@ import {
   type RegistryServer,
   SchemaRegistry,
 } from '../../../registry/client/schema-registry.ts'
-import { applyProfile, findNamedServers, type RecordsOptions } from '../../connect/find-registry.ts'
+import { applyProfile, findNamedServers } from '../../connect/find-registry.ts'
 import type { Finding } from '../../connect/reachability.ts'
 import type { NamedCluster } from '../../connect/settings/named-clusters.ts'
+import type { TargetOptions } from '../../connect/target.ts'
 import type { Machine } from '../../run/machine.ts'
 
 /** `profile` has the route to test, which may differ from the saved one. */
 export async function* examineRegistry(
-  options: RecordsOptions,
+  options: TargetOptions,
   profile: NamedCluster,
   machine: Machine,
 ): AsyncGenerator<Finding> {

@@ -7,11 +7,8 @@ import { readTopicSchemas, type TopicSchemas } from '../../../operations/export/
 import { KafkaError } from '../../../protocol/errors.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
-import {
-  isOfThisMachine,
-  isRegistryNamed,
-  type RecordsOptions,
-} from '../../connect/find-registry.ts'
+import { isOfThisMachine, isRegistryNamed } from '../../connect/find-registry.ts'
+import type { TargetOptions } from '../../connect/target.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface ExportOptions extends ConnectOptions {
@@ -35,7 +32,7 @@ export async function exportTopics(context: Context, options: ExportOptions): Pr
 }
 
 interface Exported extends ExportedTopics {
-  readonly options: RecordsOptions
+  readonly options: TargetOptions
   readonly context: Context
 }
 

@@ -12,8 +12,7 @@ export const findCommand: Command = {
   group: 'Data',
   summary: 'Search the records of a topic',
   details: [
-    'The search starts at the newest record. The exit code is 1 if nothing matches, and 2 if',
-    "the topic couldn't be searched completely.",
+    'The search starts at the newest record. The exit code is 1 if nothing matches, and 2 if the topic couldn’t be searched completely.',
   ],
   endsWithReader: true,
   errorExitCode: (error) => ((error as Error).name === 'ClusterError' ? 2 : 1),
@@ -22,7 +21,7 @@ export const findCommand: Command = {
     { syntax: '[text]', description: 'A string to look for, or a condition like those of --where' },
   ],
   options: [
-    { flags: '--key <key>', description: 'Only records with exactly this key' },
+    { flags: '-k, --key <key>', description: 'Only records with exactly this key' },
     {
       flags: '--all-partitions',
       description: 'Look for the key in every partition, not just the one that it hashes to',

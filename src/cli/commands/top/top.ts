@@ -3,13 +3,14 @@
 import type { Cluster } from '../../../client/cluster.ts'
 import { type FullScreen, openFullScreen } from '../../../host/full-screen.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { isLocalCluster } from '../../../inspect/connect-options.ts'
 import type { ClusterView, LocalBrokers } from '../../../inspect/types.ts'
 import { Watch } from '../../../inspect/watch/watch.ts'
 import { localBrokers } from '../../../operations/local-brokers.ts'
 import type { RecordDecoder } from '../../../record-json/record-view.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
-import type { RecordsOptions } from '../../connect/find-registry.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
+import type { TargetOptions } from '../../connect/target.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine } from '../../run/machine.ts'
@@ -21,7 +22,7 @@ import { plainTables } from '../../top/plain-tables.ts'
 
 export async function top(
   context: Context,
-  options: ConnectOptions & RecordsOptions & FormatOptions,
+  options: ConnectOptions & TargetOptions & FormatOptions,
 ): Promise<number> {
   // The client's warnings would destroy the screen. `watch` reports the same problems.
   const stderr = { isOpen: true }
@@ -35,7 +36,7 @@ export async function top(
     },
   }
   const formats = await loadFormats(options)
-  const isLocal = options.cluster === undefined && options.bootstrapServer === undefined
+  const isLocal = isLocalCluster(options)
   return withNamedCluster(machine, options, async (cluster) => {
     const local = isLocal ? localBrokers(context) : null
     const name = options.cluster ?? options.bootstrapServer ?? 'local cluster'

@@ -4,6 +4,7 @@ import { isAbsolute } from 'node:path'
 import { knownRoots, runningClusters } from '../../../cluster/ports.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { isLocalCluster } from '../../../inspect/connect-options.ts'
 import { Watch } from '../../../inspect/watch/watch.ts'
 import { localBrokers } from '../../../operations/local-brokers.ts'
 import type { ClusterChoice } from '../../../ui/api.ts'
@@ -13,24 +14,22 @@ import type { OpenCluster } from '../../../ui/server/clusters.ts'
 import { consoleCalls, Permission } from '../../../ui/server/console.ts'
 import { groupCalls } from '../../../ui/server/group-calls.ts'
 import { messageCalls } from '../../../ui/server/message-calls.ts'
-import { schemaCalls } from '../../../ui/server/schema-calls.ts'
+import { type FindRegistry, schemaCalls } from '../../../ui/server/schema-calls.ts'
 import { whyCalls } from '../../../ui/server/why-calls.ts'
 import { openNamedCluster, withPlainErrors } from '../../connect/cluster.ts'
-import type { RecordsOptions } from '../../connect/find-registry.ts'
 import { findRegistryOfRecords } from '../../connect/find-registry.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
+import { findRegistryForWrites } from '../../connect/registry-owner.ts'
 import { readClusters } from '../../connect/settings/named-clusters.ts'
+import type { TargetOptions } from '../../connect/target.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
 import { type Context, context as contextOf } from '../../run/context.ts'
 import { silent } from '../../run/machine.ts'
 import { withoutStart } from '../../run/without-start.ts'
 
-type Options = ConnectOptions & RecordsOptions & FormatOptions & { readonly readOnly?: boolean }
+type Options = ConnectOptions & TargetOptions & FormatOptions & { readonly readOnly?: boolean }
 
 const localName = 'local cluster'
-
-export const isLocal = ({ cluster, bootstrapServer }: ConnectOptions): boolean =>
-  cluster === undefined && bootstrapServer === undefined
 
 export async function openCluster(
   context: Context,
@@ -45,15 +44,19 @@ export async function openCluster(
       cluster.close()
       throw error
     })
-    const local = isLocal(options) ? localBrokers(context) : null
+    const local = isLocalCluster(options) ? localBrokers(context) : null
     const watch = new Watch(cluster, { name, local })
     const isReadOnly = options.readOnly === true || cluster.settings.isReadOnly
     const permission = new Permission({ isReadOnly, isLocal: local !== null })
+    const findRegistry: FindRegistry = (use) =>
+      use === 'write'
+        ? findRegistryForWrites(cluster, options, machine)
+        : findRegistryOfRecords(options, machine)
     const table = {
       ...clusterCalls({ cluster, watch, local, permission }),
-      ...messageCalls(cluster, decoder, () => findRegistryOfRecords(options, machine)),
+      ...messageCalls(cluster, decoder, findRegistry),
       ...groupCalls(cluster),
-      ...schemaCalls(() => findRegistryOfRecords(options, machine)),
+      ...schemaCalls(findRegistry),
       ...accessCalls(cluster, local === null ? null : context),
       ...whyCalls(cluster, options),
     }

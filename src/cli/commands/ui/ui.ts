@@ -6,17 +6,18 @@ import { openBrowser } from '../../../host/browser.ts'
 import { listenOn } from '../../../host/listen-on.ts'
 import { systemRandom } from '../../../host/random.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { isLocalCluster } from '../../../inspect/connect-options.ts'
 import { Clusters } from '../../../ui/server/clusters.ts'
 import { browsersFile, KnownBrowsers } from '../../../ui/server/known-browsers.ts'
 import { readPageFiles } from '../../../ui/server/page-files.ts'
 import { startWebServer } from '../../../ui/server/web-server.ts'
-import type { RecordsOptions } from '../../connect/find-registry.ts'
+import type { TargetOptions } from '../../connect/target.ts'
 import { parseListenPort } from '../../options/port.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'
-import { allClusters, isLocal, openCluster, openOther } from './open-cluster.ts'
+import { allClusters, openCluster, openOther } from './open-cluster.ts'
 
-export interface UiOptions extends ConnectOptions, RecordsOptions {
+export interface UiOptions extends ConnectOptions, TargetOptions {
   readonly port?: string
   readonly host?: string
   readonly readOnly?: boolean
@@ -35,7 +36,7 @@ export async function ui(context: Context, options: UiOptions): Promise<number> 
   const isReadOnly = options.readOnly ?? false
   const first = await openCluster(context, options)
   // Whoever shares the page of one cluster does not give away the logins of the others.
-  const showsAll = isLocal(options) && options.host === undefined
+  const showsAll = isLocalCluster(options) && options.host === undefined
   const calls = new Clusters({
     first: first.calls,
     clock: machine.clock,

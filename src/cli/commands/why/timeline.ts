@@ -5,6 +5,7 @@ import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { listLaneLines } from '../../../inspect/why/lane-lines.ts'
 import { readLanes } from '../../../inspect/why/lanes.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
+import { padToWidth, widthOf } from '../../output/characters.ts'
 import { jsonLine } from '../../output/json.ts'
 import { colours } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
@@ -28,11 +29,11 @@ export async function printTimeline(
   }
   const colour = colours(machine)
   const lines = listLaneLines(lanes).map((line) => ({ ...line, who: terminalText(line.who) }))
-  const width = lines.reduce((most, { who }) => Math.max(most, who.length), 0)
+  const width = lines.reduce((most, { who }) => Math.max(most, widthOf(who)), 0)
   for (const { at, who, kind, text } of lines) {
     const paint = kind === 'error' || kind === 'removed' ? colour.red : (plain: string) => plain
     const time = colour.dim(new Date(at).toISOString())
-    machine.stdout.write(`${time}  ${who.padEnd(width)}  ${paint(terminalText(text))}\n`)
+    machine.stdout.write(`${time}  ${padToWidth(who, width)}  ${paint(terminalText(text))}\n`)
   }
   const isEmpty = lines.length === 0 && lanes.missing.length === 0
   const remarks = isEmpty

@@ -4,8 +4,9 @@ import { terminalText } from '../../../base/terminal-text.ts'
 import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
 import { describeOtherBuilds } from '../../../cluster/other-builds.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { formatCommand } from '../../../inspect/connect-options.ts'
 import type { Answer, ShownFinding } from '../../../inspect/why/cause.ts'
-import { commandText, explain, possibilities } from '../../../inspect/why/explain.ts'
+import { explain, possibilities } from '../../../inspect/why/explain.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { causeLines } from '../../output/cause-lines.ts'
 import { jsonLine } from '../../output/json.ts'
@@ -58,7 +59,7 @@ function findOtherBuilds({ host, home }: Context, options: ConnectOptions): Show
     text: `The local cluster needs a restart: ${text}.`,
     evidence: [],
     candidates: [],
-    command: commandText(['restart'], options),
+    command: formatCommand(['restart'], options),
   }))
 }
 
@@ -77,7 +78,7 @@ async function examine(
     const paused = statusOf(host, home).filter(({ state }) => state === 'paused')
     const mend = paused.length > 0 ? ['resume', ...paused.map(({ id }) => `${id}`)] : ['start']
     const check = bootstrapServer === undefined ? mend : ['doctor', bootstrapServer]
-    const command = commandText(name === undefined ? check : ['clusters'], options)
+    const command = formatCommand(name === undefined ? check : ['clusters'], options)
     const about = { topic: null, group: null, evidence: [], candidates: [], command }
     return {
       causes: [{ kind: 'unreachable', text: error.message, ...about }],

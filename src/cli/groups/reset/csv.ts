@@ -1,4 +1,4 @@
-import { javaError, runtimeError } from '../../../compat/exceptions.ts'
+import { illegalArgument, javaError, runtimeError } from '../../../compat/exceptions.ts'
 import { isJavaInteger, isJavaLong } from '../../../compat/java/numbers.ts'
 import type { Exception, ToolError } from '../../../compat/tool-error.ts'
 
@@ -49,6 +49,23 @@ export function readLong({ rows, fault }: Table): PlannedOffset[] {
   const plan = rows.map(parseLongRow)
   if (fault !== null) throw runtimeError(fault)
   return plan
+}
+
+/**
+ * Kafka's reader takes an empty number for 0, and reads a file whose first row is wrong as if it
+ * had a group column, which hides the mistake.
+ */
+export function ensureNumbers({ rows, form }: ReturnType<typeof readTable>, group: string): void {
+  const first = rows[0]?.cells ?? []
+  const startsWithGroup = first[0] === group || !isJavaInteger(first[1]?.trim() ?? '')
+  const isLong = form === null ? first.length > 3 && startsWithGroup : form === 'long'
+  const columns = isLong ? 4 : 3
+  for (const row of rows) {
+    const fault = rowFault(row, columns)
+    if (fault !== null) throw runtimeError(fault)
+    const empty = ['partition', 'offset'].find((_, i) => !row.cells[columns - 2 + i]?.trim())
+    if (empty !== undefined) throw illegalArgument(`line ${row.line}: the ${empty} is missing`)
+  }
 }
 
 function parseLongRow(row: Row): PlannedOffset {

@@ -5,7 +5,7 @@ import { executionError, runtimeError } from '../../../compat/exceptions.ts'
 import { usageError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { refuseMissing } from '../../connect/missing-topics.ts'
-import { isForPerson } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import type { Admin, Run } from '../requests.ts'
 import { parseTopicArguments } from './topic-arguments.ts'
 
@@ -27,7 +27,7 @@ export async function namedPartitions(
   texts: readonly string[],
 ): Promise<TopicPartition[]> {
   const { partitions, topics } = parseTopicArguments(texts)
-  if (isForPerson(machine)) {
+  if (applies('refuseEarly', machine)) {
     for (const topic of topics) await refuseMissing(topic, admin.cluster)
   }
   return [...partitions, ...(await listPartitions(admin, topics))]

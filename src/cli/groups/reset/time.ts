@@ -2,7 +2,9 @@
 import { runtimeError } from '../../../compat/exceptions.ts'
 import { parseDateTime, parseDuration } from '../../../compat/java/time.ts'
 import type { Options } from '../../options/options.ts'
-import { isForKafka, isForPerson, type Machine } from '../../run/machine.ts'
+import { isKafkaScript } from '../../run/invocation.ts'
+import type { Machine } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { durationMs } from '../../time/duration.ts'
 import { momentOf, tellMoment } from '../../time/moment.ts'
 
@@ -15,11 +17,12 @@ export function resetTime(options: Options, machine: Machine): number {
   // If --to-datetime is repeated, Kafka's tool uses the first one.
   const text = options.all(option)[0]!
   const now = machine.clock.now()
-  if (!isForPerson(machine)) {
+  if (!applies('acceptMoreForms', machine)) {
     try {
       return option === 'to-datetime' ? parseDateTime(text) : now - parseDuration(text)
     } catch (cause) {
-      if (isForKafka(options, machine)) throw option === 'to-datetime' ? runtimeError(cause) : cause
+      if (isKafkaScript({ options, machine }))
+        throw option === 'to-datetime' ? runtimeError(cause) : cause
     }
   }
   const time =

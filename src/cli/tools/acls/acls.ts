@@ -1,6 +1,7 @@
 import { createAcls, deleteAcls, describeAcls } from '../../../client/admin/acls.ts'
 import { exceptionText, javaError, ofRequest, textOf } from '../../../compat/exceptions.ts'
 import { ToolError, usageError } from '../../../compat/tool-error.ts'
+import { formatCommand } from '../../../inspect/connect-options.ts'
 import { findHostWarning, rangesUnsupported } from '../../../protocol/acl-hosts.ts'
 import {
   type Acl,
@@ -11,18 +12,22 @@ import {
   patternTypes,
 } from '../../../protocol/acls.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
+import { readTargetOptions } from '../../connect/target.ts'
 import { principalsOf } from '../../options/principals.ts'
 import { confirm } from '../../output/confirm.ts'
 import { show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
-import { isForKafka, isForPerson, type Machine } from '../../run/machine.ts'
+import { type Call, isKafkaScript } from '../../run/invocation.ts'
+import { isForPerson, type Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
-import { type Action, ensureSensible, onlyAction } from './checks.ts'
+import { applies } from '../../run/terminal-rules.ts'
+import type { Tool } from '../../run/tool.ts'
+import { type Action, ensureSensible, onlyAction, refuseProfileAsResource } from './checks.ts'
 import { aclsDeclaration } from './declaration.ts'
 import { anyEntry, entriesOf, patternTypeOf, resourcesOf } from './entries.ts'
 import { entryLines, entryText, inOrder, plainAcls, resourceText, shownAcls } from './show.ts'
 
-export const tool = adminTool<Action>(aclsDeclaration, {
+const admin = adminTool<Action>(aclsDeclaration, {
   check(options, { needsServer, machine }) {
     const hasBoth = options.has('bootstrap-server') && options.has('bootstrap-controller')
     if (hasBoth || needsServer) {
@@ -37,24 +42,31 @@ export const tool = adminTool<Action>(aclsDeclaration, {
     return action
   },
   act: ({ wanted: action, ...run }) => actions[action](run),
-  failure,
+  failure: (error) => failure(error),
+  callFailure: (error, call) =>
+    describeError(ofRequest(error)).includes(rangesUnsupported)
+      ? failure(error, describeUpgrade(call))
+      : error,
   parserFailure: withHelp,
 })
+
+export const tool: Tool = { ...admin, checkWords: refuseProfileAsResource }
 
 const wildcardWarning =
   'acls: * is only a wildcard when it is the whole name of a literal pattern; here it matches a literal *.\n' +
   'To match names that start with "orders", use the name orders with --resource-pattern-type prefixed.\n'
 
-const upgradeHint =
-  'No ACL was added. To enable ranges of hosts, run "jackdaw features upgrade --release-version 4.4".'
+function describeUpgrade({ options }: Call): string {
+  const upgrade = ['features', 'upgrade', '--release-version', '4.4']
+  return `No ACL was added. To enable ranges of hosts, run "${formatCommand(upgrade, readTargetOptions(options))}".`
+}
 
 const noFileNote = 'Did not load any properties since the property file is not specified\n'
 
 /** Kafka's tool prints errors to stdout. */
-function failure(error: unknown): ToolError {
+function failure(error: unknown, hint: string | null = null): ToolError {
   const cause = ofRequest(error)
   const stdout = `Error while executing ACL command: ${textOf(cause)}\n${exceptionText(cause)}\n`
-  const hint = describeError(cause).includes(rangesUnsupported) ? upgradeHint : null
   return new ToolError(describeError(cause), { output: { stdout }, cause, hint })
 }
 
@@ -82,7 +94,7 @@ async function add({ options, cluster, machine, form }: Run): Promise<void> {
   if (hasWildcard && isForPerson(machine)) machine.stderr.write(wildcardWarning)
   for (const host of new Set(wanted.flatMap(({ entries }) => entries.map(({ host }) => host)))) {
     const warning = findHostWarning(host)
-    if (warning !== null && !isForKafka(options, machine))
+    if (warning !== null && !isKafkaScript({ options, machine }))
       machine.stderr.write(`acls: ${warning}\n`)
   }
   const print = (text: string) => form === 'plain' && machine.stdout.write(text)
@@ -100,9 +112,9 @@ async function add({ options, cluster, machine, form }: Run): Promise<void> {
     print(`Adding ACLs for resource \`${resourceText(resource)}\`: ${entryLines(missing)}\n`)
     await createAcls(cluster, missing).catch((error) => {
       // A script gets no hints, but this one needn't look as if it ran Kafka's tool.
-      const isLocalScript = !isForPerson(machine) && !isForKafka(options, machine)
+      const isLocalScript = !isForPerson(machine) && !isKafkaScript({ options, machine })
       if (isLocalScript && describeError(error) === rangesUnsupported)
-        machine.stderr.write(`${upgradeHint}\n`)
+        machine.stderr.write(`${describeUpgrade({ options, machine })}\n`)
       throw error
     })
     added.push(...missing)
@@ -181,7 +193,7 @@ async function removeForPerson(
     const none = 'No matching ACLs.\n'
     await show(shownAcls(found, none), { form: 'table', machine: towards(machine) })
     if (found.length === 0) return
-    if (!machine.stdin.isTerminal) {
+    if (!applies('confirmChange', machine)) {
       throw new ToolError('nothing was removed', { hint: 'Add --force to remove these ACLs.' })
     }
     const them = found.length === 1 ? 'this ACL' : `these ${found.length} ACLs`

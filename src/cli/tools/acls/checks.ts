@@ -1,6 +1,9 @@
-import { usageError } from '../../../compat/tool-error.ts'
+import { plainWord } from '../../../base/shell-word.ts'
+import { ToolError, usageError } from '../../../compat/tool-error.ts'
 import { refuseTogether } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import { hasOption } from '../../options/words.ts'
+import type { Machine } from '../../run/machine.ts'
 
 export type Action = 'add' | 'remove' | 'list'
 const actions = ['list', 'add', 'remove'] as const
@@ -41,4 +44,24 @@ export function ensureSensible(options: Options): void {
 function isForConsumer(options: Options): boolean {
   const isOther = options.has('cluster') || options.has('transactional-id')
   return options.has('topic') && options.has('group') && (options.has('producer') || !isOther)
+}
+
+/** Here --cluster takes no value, so `--cluster prod` would address the local cluster. */
+export async function refuseProfileAsResource(machine: Machine): Promise<void> {
+  const { argv } = machine
+  const selectors = ['bootstrap-server', 'bootstrap-controller', 'profile']
+  const names = argv
+    .flatMap((word, index) => {
+      const [, isCluster, value] = /^(--?cluster)(?:=(.*))?$/s.exec(word) ?? []
+      return isCluster === undefined ? [] : (value ?? argv[index + 1] ?? [])
+    })
+    .filter((word) => !word.startsWith('-'))
+  if (names.length === 0 || selectors.some((name) => hasOption(argv, name))) return
+  const { readClusters } = await import('../../connect/settings/named-clusters.ts')
+  const profiles = readClusters(machine)
+  const name = names.find((word) => profiles.has(word))
+  if (name === undefined) return
+  throw new ToolError(
+    `--cluster selects the cluster resource here, so nothing was done. To use the profile ${name}, pass --profile ${plainWord(name)}.`,
+  )
 }

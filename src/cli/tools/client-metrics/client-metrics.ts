@@ -12,6 +12,7 @@ import { type Shown, show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
 import { executionFailure, traced, withHelp } from '../../run/reports.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { alterResource, listNames, readConfigs } from '../configs/resources.ts'
 import { clientMetricsDeclaration } from './declaration.ts'
 
@@ -60,7 +61,7 @@ function ensureAlterable(options: Options, machine: Machine): void {
       `--interval takes milliseconds, not "${interval}"`,
     )
   }
-  if (isForPerson(machine) && settingNames.every((name) => !options.has(name))) {
+  if (applies('refuseEarly', machine) && settingNames.every((name) => !options.has(name))) {
     throw refused('specify what to set: --metrics, --interval or --match')
   }
 }
@@ -115,7 +116,7 @@ async function hasReceiver(cluster: Cluster): Promise<boolean> {
 
 async function remove({ options, cluster, machine }: Run): Promise<void> {
   const name = options.text('name')!
-  if (isForPerson(machine)) ensureKnown(name, await listNames(cluster, 'client-metrics'))
+  if (applies('refuseEarly', machine)) ensureKnown(name, await listNames(cluster, 'client-metrics'))
   const entries = await readConfigs(cluster, { type: 'client-metrics', name, all: true })
   const changes = { set: new Map(), removed: entries.map((each) => each.name) }
   await alterResource(cluster, { type: 'client-metrics', name, changes })
@@ -132,7 +133,7 @@ function ensureKnown(name: string, names: readonly string[]): void {
 async function describe({ options, cluster, machine, form }: Run): Promise<void> {
   const wanted = options.text('name')
   const names = await listNames(cluster, 'client-metrics')
-  if (wanted !== undefined && isForPerson(machine)) ensureKnown(wanted, names)
+  if (wanted !== undefined && applies('refuseEarly', machine)) ensureKnown(wanted, names)
   if (wanted !== undefined && !names.includes(wanted)) {
     const missing = `The client metric resource ${wanted} doesn't exist and doesn't have dynamic config.\n`
     ;(form === 'plain' ? machine.stdout : machine.stderr).write(missing)

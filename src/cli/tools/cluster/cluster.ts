@@ -18,7 +18,7 @@ import { plainLines } from '../../output/declared-columns.ts'
 import { adminEvent } from '../../output/log.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'
-import { failureCode, type Machine } from '../../run/machine.ts'
+import { type Call, failureCode } from '../../run/invocation.ts'
 import { traced } from '../../run/reports.ts'
 import { clusterDeclaration } from './declaration.ts'
 
@@ -46,7 +46,7 @@ const unregister: Command = ({ withCluster, options }) =>
       await unregisterBroker(cluster, id)
       machine.stdout.write(`Broker ${id} is no longer registered.\n`)
     } catch (error) {
-      throw unregisterFailure({ id, kind: 'broker' }, error, machine)
+      throw unregisterFailure({ id, kind: 'broker' }, error, { options, machine })
     }
   })
 
@@ -54,14 +54,14 @@ const unregister: Command = ({ withCluster, options }) =>
 function unregisterFailure(
   { id, kind }: { id: number; kind: 'broker' | 'controller' },
   error: unknown,
-  machine: Machine,
+  { options, machine }: Call,
 ): unknown {
   if (!(error instanceof KafkaError)) return error
   if (error.error === 'UNSUPPORTED_VERSION') {
     const stdout = `The target cluster does not support the ${kind} unregistration API.\n`
     return new ToolError(error.message, {
       output: { stdout },
-      code: failureCode(machine),
+      code: failureCode({ options, machine }),
       cause: error,
     })
   }
@@ -79,7 +79,7 @@ const unregisterControllerCommand: Command = ({ withCluster, options }) =>
       await unregisterController(cluster, id)
       machine.stdout.write(`Controller ${id} is no longer registered.\n`)
     } catch (error) {
-      throw unregisterFailure({ id, kind: 'controller' }, error, machine)
+      throw unregisterFailure({ id, kind: 'controller' }, error, { options, machine })
     }
   })
 

@@ -4,7 +4,7 @@ import { terminalText } from '../../../base/terminal-text.ts'
 import { isException, textOf } from '../../../compat/exceptions.ts'
 import { isClosedPipe, refused, ToolError } from '../../../compat/tool-error.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
-import { recordsOptions } from '../../connect/records-options.ts'
+import { readTargetOptions } from '../../connect/target.ts'
 import type { FormatterChoice } from '../../formatters/choice.ts'
 import { loadToolFormats, printsFormats } from '../../formatters/formats.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
@@ -69,7 +69,7 @@ export async function schemasFor(
     return formats && { decoder: withFormats(null, formats, report), arePrinted }
   }
   const { openDecoder } = await import('../../connect/record-decoder.ts')
-  const from = { ...recordsOptions(options), ...(properties && { properties }) }
+  const from = { ...readTargetOptions(options), ...(properties && { properties }) }
   return { decoder: await openDecoder(from, machine, report, formats), arePrinted }
 }
 

@@ -2,11 +2,15 @@ import { UserError } from '../../../base/user-error.ts'
 import type { Input } from '../../../host/stdio.ts'
 import type { CutLines, Cutter } from '../../../record-input/parts.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
+import { Interrupted } from './interruptible-input.ts'
 
 /** The records wait in memory until all are known to fit. */
 const heldBytesMax = 1024 ** 3
 
-/** Reads the whole input, so that nothing is sent if a record does not fit. */
+/**
+ * Reads the whole input, so that nothing is sent if a record does not fit. After a signal, the
+ * result has the complete records, and ends with the same cause.
+ */
 export async function checkedInput(input: Input, cutter: Cutter): Promise<Input> {
   const held: Uint8Array[] = []
   let size = 0
@@ -29,7 +33,7 @@ export async function checkedInput(input: Input, cutter: Cutter): Promise<Input>
       )
     }
   }
-  await new Promise<void>((resolve, reject) => {
+  const cause = await new Promise<Error | undefined>((resolve, reject) => {
     let isOver = false
     const attempt = (work: () => void) => {
       if (isOver) return
@@ -47,11 +51,13 @@ export async function checkedInput(input: Input, cutter: Cutter): Promise<Input>
         attempt(() => {
           for (const lines of cutter.push(bytes)) hold(lines)
         }),
-      end: () =>
+      end: (cause) =>
         attempt(() => {
+          if (cause instanceof Interrupted) return resolve(cause.after(cutter))
+          if (cause !== undefined) throw kafkaException(cause.message)
           const last = cutter.finish()
           if (last !== null) hold(last)
-          resolve()
+          resolve(undefined)
         }),
     })
   })
@@ -59,7 +65,7 @@ export async function checkedInput(input: Input, cutter: Cutter): Promise<Input>
     isTerminal: false,
     start({ chunk, end }) {
       for (const bytes of held.splice(0)) chunk(bytes)
-      end()
+      end(cause)
     },
     pause() {},
     resume() {},

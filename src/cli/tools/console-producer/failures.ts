@@ -1,6 +1,7 @@
-import type { DeliveryFailure } from '../../../client/producer/settings.ts'
+import type { Delivery, DeliveryFailure } from '../../../client/producer/settings.ts'
 import { javaText } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import type { Suggest } from '../../../inspect/connect-options.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
 import { type Writer, writeRefusal } from '../../connect/write-refusal.ts'
@@ -19,13 +20,14 @@ export type FailureStyle = {
    * Whether to log failures and to exit as Kafka's tool does. Otherwise each failure is a sentence
    * with line numbers, and the exit code is 1.
    */
-  readonly isKafkas: boolean
+  readonly isKafkaScript: boolean
   /** The client id in Kafka's log. */
   readonly clientId: string
   /** The user who writes, if the name is known. */
   readonly user?: Writer
   /** What the numbers in messages count. A JSON record can have several lines. */
   readonly unit?: 'line' | 'record'
+  readonly suggest: Suggest
 }
 
 /** Whether the second run follows the first one immediately, with the same error. */
@@ -38,6 +40,8 @@ const isContinued = (run: Run, next: Run): boolean =>
 export class Failures {
   /** The number of records that failed. */
   count = 0
+  /** The number of records that the brokers have acknowledged. */
+  deliveredCount = 0
   /** The number of lines that never reached the producer, whose own numbers start after them. */
   linesBefore = 0
   /** The first error, for `--sync`. */
@@ -59,14 +63,18 @@ export class Failures {
 
   /** Kafka's tool exits with 0 even if records fail, and scripts rely on that. */
   get exitCode(): number {
-    return this.count === 0 || this.#style.isKafkas ? 0 : 1
+    return this.count === 0 || this.#style.isKafkaScript ? 0 : 1
+  }
+
+  noteDelivery({ ranges }: Delivery): void {
+    for (const { count } of ranges) this.deliveredCount += count
   }
 
   take({ topic, records }: DeliveryFailure): void {
     let run: Run | null = null
     for (const { number, keySize, valueSize, isBystander, ...each } of records()) {
       const error = isBystander ? kafkaException(each.error.message) : each.error
-      if (this.#style.isKafkas || this.#isQuiet) {
+      if (this.#style.isKafkaScript || this.#isQuiet) {
         this.record({ topic, line: this.linesBefore + number + 1, keySize, valueSize }, error)
         continue
       }
@@ -109,7 +117,7 @@ export class Failures {
     this.#count(error)
     if (this.#isQuiet) return
     const { stderr } = this.#machine
-    if (this.#style.isKafkas) stderr.write(this.#event(record, error))
+    if (this.#style.isKafkaScript) stderr.write(this.#event(record, error))
     else {
       const { topic, line } = record
       this.#tellLines({ topic, first: line - 1 - this.linesBefore, count: 1, error })
@@ -122,14 +130,14 @@ export class Failures {
    */
   refusal(topic: string): ToolError | null {
     const { user = null } = this.#style
-    const refusal = writeRefusal(this.first, { topic, user }, this.#machine)
+    const refusal = writeRefusal(this.first, { topic, user }, this.#style.suggest)
     if (refusal === null || !isForPerson(this.#machine)) return null
     return new ToolError(refusal.reason, { hint: refusal.remedy })
   }
 
   /** Logs what Kafka's producer logs before it throws this error. */
   logBeforeThrow(error: KafkaError): void {
-    if (this.#style.isKafkas) this.#machine.stderr.write(this.#before(error))
+    if (this.#style.isKafkaScript) this.#machine.stderr.write(this.#before(error))
   }
 
   #count(error: KafkaError | ToolError): void {
@@ -146,7 +154,7 @@ export class Failures {
     const line = this.linesBefore + first + 1
     const lines =
       count === 1 ? `${unit} ${line} was` : `${unit}s ${line} to ${line + count - 1} were`
-    const refusal = writeRefusal(error, { topic, user }, this.#machine)
+    const refusal = writeRefusal(error, { topic, user }, this.#style.suggest)
     const reason = refusal?.reason ?? `${error.message} (${simpleName(error)})`
     this.#machine.stderr.write(`${lines} not delivered: ${reason}\n`)
     if (refusal === null || this.#hasRemedy) return

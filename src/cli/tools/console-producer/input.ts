@@ -3,7 +3,8 @@ import { isUtf8 } from 'node:buffer'
 import { plural } from '../../../base/format.ts'
 import { isException } from '../../../compat/exceptions.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
-import { textInput } from '../../../host/decoded-input.ts'
+import type { Clock } from '../../../host/clock.ts'
+import { type DecodeInput, loadInputDecoder } from '../../../host/decoded-input.ts'
 import type { Input } from '../../../host/stdio.ts'
 import { ConvertingCutter } from '../../../record-input/converting-cutter.ts'
 import { type Detected, detectFormat, invalidJson } from '../../../record-input/detect.ts'
@@ -21,7 +22,6 @@ import type { Cutter } from '../../../record-input/parts.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
 import { isJson } from '../../../record-json/json-text.ts'
 import type { Options } from '../../options/options.ts'
-import type { Machine } from '../../run/machine.ts'
 import { type Head, LookAhead, replayChunks } from './look-ahead.ts'
 import {
   parseAddedHeaders,
@@ -55,21 +55,24 @@ export const sourceFromRecords = (lines: readonly string[]): Source => ({
 
 type Reading = {
   readonly format: InputFormat
-  readonly machine: Machine
+  readonly stdin: Input
+  readonly clock: Clock
+  /** Whether each line is sent as soon as it arrives. */
+  readonly isHasty: boolean
   readonly warn: (message: string, ...hints: string[]) => void
   /** Kafka's tool replaces invalid UTF-8 without a message. */
-  readonly isKafkas: boolean
-  /** Called if the input is UTF-16. Its size then differs from that of the text. */
-  readonly onUtf16: () => void
+  readonly isKafkaScript: boolean
 }
 
 const encodings =
-  'utf-8, utf-16le, utf-16be, latin1, windows-1252 and others by their names, or bytes'
+  'utf-8, utf-16le, utf-16be, latin1, windows-1252, cp949 and others by their names, or bytes'
 /** More than any broker accepts. */
 const documentBytesMax = 256 * 1024 * 1024
 
-/** The constructor checks the options. `open` may wait for input. */
+/** `create` checks the options. `open` may wait for input. */
 export class InputReader {
+  /** Called if the input is UTF-16. Its size then differs from that of the text. */
+  onUtf16 = () => {}
   readonly #options: Options
   readonly #reading: Reading
   readonly #encoding: string | undefined
@@ -77,21 +80,26 @@ export class InputReader {
   readonly #wrap: Wrap
   /** The first option that adds something to bare values. */
   readonly #wrapping: string | undefined
+  readonly #decodeInput: DecodeInput
 
-  constructor(options: Options, reading: Reading) {
+  static async create(options: Options, reading: Reading): Promise<InputReader> {
+    const encoding = options.text('input-encoding')
+    if (/^utf-?16$/i.test(encoding ?? '')) {
+      throw refused('utf-16 does not define the byte order: use utf-16le (Windows) or utf-16be')
+    }
+    const decodeInput = await loadInputDecoder(encoding)
+    if (decodeInput !== null) return new InputReader(options, reading, decodeInput)
+    throw refused(`--input-encoding must be ${encodings}, not "${encoding}"`)
+  }
+
+  private constructor(options: Options, reading: Reading, decodeInput: DecodeInput) {
+    this.#decodeInput = decodeInput
     this.#options = options
     this.#reading = reading
     this.#separator = parseSeparator(options)
     this.#wrap = parseWrapping(options, this.#separator)
     this.#wrapping = wrappingOptions.find((name) => options.has(name))
-    const encoding = options.text('input-encoding')
-    this.#encoding = encoding
-    if (/^utf-?16$/i.test(encoding ?? '')) {
-      throw refused('utf-16 does not define the byte order: use utf-16le (Windows) or utf-16be')
-    }
-    if (textInput(reading.machine.stdin, { encoding, onUtf16() {} }) === null) {
-      throw refused(`--input-encoding must be ${encodings}, not "${encoding}"`)
-    }
+    this.#encoding = options.text('input-encoding')
     if (reading.format === 'jsonl' || reading.format === 'kcat') this.#refuseWrapping()
   }
 
@@ -102,13 +110,12 @@ export class InputReader {
 
   /** Stops reading if the first record is certain to exceed `recordBytesMax`. */
   async open(recordBytesMax: number): Promise<Source> {
-    const { format, machine } = this.#reading
-    if (format === 'file')
-      return this.#readWhole(new LookAhead(machine.stdin, machine.clock), recordBytesMax)
+    const { format, stdin, clock } = this.#reading
+    if (format === 'file') return this.#readWhole(new LookAhead(stdin, clock), recordBytesMax)
     // With a schema, the encoder tells values from records.
     if (format === 'auto' && (!this.#hasSchema || this.#wrapping !== undefined))
       return this.#detect(recordBytesMax)
-    const input = this.#decode(machine.stdin)
+    const input = this.#decode(stdin)
     if (format === 'plain') return this.#wrapValues(input, this.#prepareLineCutter())
     const makeCutter = (limit?: number) =>
       this.#addHeaders(
@@ -122,14 +129,16 @@ export class InputReader {
   }
 
   async #detect(recordBytesMax: number): Promise<Source> {
-    const { stdin, clock } = this.#reading.machine
+    const { stdin, clock, isHasty } = this.#reading
     const ahead = new LookAhead(stdin, clock)
     for (;;) {
-      const raw = await ahead.hold({ isHasty: stdin.isTerminal || this.#options.has('sync') })
-      const head = { ...raw, chunks: this.#decodeNow(raw.chunks) }
+      const raw = await ahead.hold({ isHasty })
+      const head = this.#decodeNow(raw)
       const bytes = Buffer.concat(head.chunks)
       try {
         const detected = detectFormat(bytes, head.isComplete || bytes.length > documentBytesMax)
+        if (head.cause !== undefined && (detected === null || detected.items === 'list'))
+          throw rejectCutOff(head.cause)
         if (detected !== null)
           return await this.#openDetected(detected, { ahead, head, bytes, recordBytesMax })
         if (measureOpenItem(bytes) > limitJsonBytes(recordBytesMax))
@@ -205,10 +214,10 @@ export class InputReader {
       if (head.chunks.reduce((sum, { length }) => sum + length, 0) > bytesMax) {
         throw rejectLongInput('The input')
       }
-    } while (!head.isComplete)
-    const value = Buffer.concat(
-      this.#encoding === undefined ? head.chunks : this.#decodeNow(head.chunks),
-    )
+    } while (!head.isComplete && head.cause === undefined)
+    const { chunks, cause } = this.#encoding === undefined ? head : this.#decodeNow(head)
+    if (cause !== undefined) throw rejectCutOff(cause)
+    const value = Buffer.concat(chunks)
     const lineCount =
       isImplied && !value.includes(0) ? value.toString().trimEnd().split('\n').length : 1
     if (lineCount > 1) {
@@ -250,8 +259,8 @@ export class InputReader {
   }
 
   #prepareLineCutter(): Source['makeCutter'] {
-    const { isKafkas, warn } = this.#reading
-    let isWarned = isKafkas
+    const { isKafkaScript, warn } = this.#reading
+    let isWarned = isKafkaScript
     const onReplaced = (line: number) => {
       if (isWarned) return
       isWarned = true
@@ -269,20 +278,27 @@ export class InputReader {
 
   #decode(input: Input): Input {
     const onUtf16 = () => {
-      this.#reading.onUtf16()
+      this.onUtf16()
       this.#reading.warn(
         'reading the input as UTF-16, because it starts with a byte-order mark (use ' +
           '--input-encoding bytes to keep the bytes unchanged)',
       )
     }
-    return textInput(input, { encoding: this.#encoding, onUtf16 })!
+    return this.#decodeInput(input, onUtf16)
   }
 
-  #decodeNow(chunks: readonly Uint8Array[]): Uint8Array[] {
-    const decoded: Uint8Array[] = []
-    const input = textInput(replayChunks(chunks), { encoding: this.#encoding, onUtf16() {} })!
-    input.start({ chunk: (bytes) => decoded.push(bytes), end() {} })
-    return decoded
+  #decodeNow(raw: Head): Head {
+    const chunks: Uint8Array[] = []
+    // The head of a longer input may end within a character.
+    const unfinished = raw.isComplete ? undefined : (raw.cause ?? new Error('unfinished'))
+    let { cause } = raw
+    this.#decodeInput(replayChunks(raw.chunks, unfinished)).start({
+      chunk: (bytes) => chunks.push(bytes),
+      end(fault) {
+        if (fault !== unfinished) cause = fault
+      },
+    })
+    return { chunks, isComplete: raw.isComplete && cause === undefined, cause }
   }
 }
 
@@ -295,6 +311,10 @@ function measureOpenItem(bytes: Buffer): number {
   const isList = /^\s*\[(?!\s*\{)/.test(bytes.toString('latin1', 0, 1024))
   return bytes.length - (isList ? bytes.lastIndexOf(',') + 1 : 0)
 }
+
+/** The error for an input that was cut off before any of it could be sent. */
+export const rejectCutOff = ({ message }: Error): ToolError =>
+  rejectInput(message, { isDetected: false })
 
 /** The error for input that was rejected before anything was sent. */
 export function rejectInput(message: string, { isDetected }: { isDetected: boolean }): ToolError {

@@ -7,7 +7,13 @@ const heldBytesMax = 64 * 1024 * 1024
 const quietMs = 500
 const holdMsMax = 3000
 
-export type Head = { readonly chunks: readonly Uint8Array[]; readonly isComplete: boolean }
+export type Head = {
+  readonly chunks: readonly Uint8Array[]
+  /** Whether this is the whole input. */
+  readonly isComplete: boolean
+  /** Why the input was cut off after these chunks. */
+  readonly cause?: Error | undefined
+}
 
 /** An input that repeats what was held, and then continues. */
 export class LookAhead implements Input {
@@ -51,7 +57,8 @@ export class LookAhead implements Input {
     timers.quiet?.()
     timers.total?.()
     if (this.#ending === null) this.#input.pause()
-    return { chunks: [...this.#chunks], isComplete: this.#ending !== null }
+    const cause = this.#ending?.cause
+    return { chunks: [...this.#chunks], isComplete: this.#ending !== null && !cause, cause }
   }
 
   #read(): void {
@@ -91,12 +98,12 @@ export class LookAhead implements Input {
 }
 
 /** An input that has these chunks, and delivers them at once. */
-export function replayChunks(chunks: readonly Uint8Array[]): Input {
+export function replayChunks(chunks: readonly Uint8Array[], cause?: Error): Input {
   return {
     isTerminal: false,
     start({ chunk, end }) {
       for (const bytes of chunks) chunk(bytes)
-      end()
+      end(cause)
     },
     pause() {},
     resume() {},

@@ -1,6 +1,5 @@
 /** Checks the beginning of the input, so that a mistake leaves no topic and no records behind. */
 import { plural } from '../../../base/format.ts'
-import { plainWord } from '../../../base/shell-word.ts'
 import { createTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import {
@@ -12,6 +11,7 @@ import {
 import type { ProducerSettings } from '../../../client/producer/settings.ts'
 import { orThrow } from '../../../client/result.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import type { Suggest } from '../../../inspect/connect-options.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
 import { BatchWriter } from '../../../protocol/batch/writer.ts'
 import type { CutLines, Cutter, Parts } from '../../../record-input/parts.ts'
@@ -29,8 +29,7 @@ export type Rules = {
   readonly limits: SizeLimits & Pick<ProducerSettings, 'compression' | 'compressionLevel'>
   readonly topic: TopicRules
   readonly now: number
-  /** The options that connect a suggested command to this cluster. */
-  readonly clusterOptions: string
+  readonly suggest: Suggest
 }
 
 /** Returns the highest partition that the head names, or −1. Throws the head's first fault. */
@@ -112,15 +111,15 @@ const mebibyte = 1024 * 1024
 function rejectForTopic(
   number: number,
   bytes: number,
-  { topic: { topic, exists, batchBytesMax }, clusterOptions }: Rules,
+  { topic: { topic, exists, batchBytesMax }, suggest }: Rules,
 ): ToolError {
   const config = `max.message.bytes=${(Math.floor(bytes / mebibyte) + 2) * mebibyte}`
   const command = exists
-    ? `configs ${clusterOptions}--alter --topic ${plainWord(topic)} --add-config ${config}`
-    : `topics ${clusterOptions}--create --topic ${plainWord(topic)} --config ${config}`
+    ? ['configs', '--alter', '--topic', topic, '--add-config', config]
+    : ['topics', '--create', '--topic', topic, '--config', config]
   return new ToolError(
     `record ${number} is too large: it needs ${bytes} bytes, but ${exists ? topic : 'a new topic'} accepts at most ${batchBytesMax} (max.message.bytes). Nothing was sent.`,
-    { hint: `Run "jackdaw ${command}".` },
+    { hint: `Run "${suggest(command)}".` },
   )
 }
 
@@ -146,6 +145,7 @@ type Need = {
   /** Whether a missing topic may be created with more partitions than usual. */
   readonly mayCreate: boolean
   readonly warn: (text: string) => void
+  readonly suggest: Suggest
 }
 
 /**
@@ -159,6 +159,7 @@ export async function planPartitions({
   isOption,
   mayCreate,
   warn,
+  suggest,
 }: Need): Promise<(() => Promise<void>) | undefined> {
   if (partition <= 0) return
   const needed = partition + 1
@@ -166,7 +167,14 @@ export async function planPartitions({
     const wish = isOption
       ? `--partition is ${partition}`
       : `the input has records for partition ${partition}`
-    const command = `jackdaw topics --${action} --topic ${plainWord(topic)} --partitions ${needed}`
+    const command = suggest([
+      'topics',
+      `--${action}`,
+      '--topic',
+      topic,
+      '--partitions',
+      `${needed}`,
+    ])
     const other = isOption ? '' : ', or add --partition -1 to repartition the records by key'
     return new ToolError(`${wish}, but ${problem}. Nothing was sent.`, {
       hint: `Run "${command}"${other}.`,

@@ -7,8 +7,8 @@ import { elementsOf, type Member, membersOf } from '../../../record-json/json-te
 import { listMemberNames } from '../../../record-json/object-kind.ts'
 import { formatPart } from '../../../record-json/record-json.ts'
 import type { Options } from '../../options/options.ts'
-import { warnAboutData } from '../../output/data-warning.ts'
-import { commandName, hasTerminal, isForPerson, type Machine } from '../../run/machine.ts'
+import type { Behaviour, Invocation } from '../../run/invocation.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { KeySeparator } from './separator.ts'
 
 export const readerOptions = ['line-reader', 'reader-config', 'reader-property', 'property']
@@ -69,20 +69,23 @@ export function parsePartition(options: Options): number | undefined {
   throw refused(`--partition must be a partition number or -1, not "${text}"`)
 }
 
+export const hasGivenRecords = (options: Options, { isOwnCommand }: Behaviour): boolean =>
+  ['value', 'no-value', 'file'].some((name) => options.has(name)) ||
+  (isOwnCommand && options.operands.length > 0)
+
 /**
  * The records of `--value`, `--no-value`, `--file` or `jackdaw produce TOPIC VALUE`, as lines of
  * JSON. Null if they come from standard input.
  */
 export function listGivenRecords(
-  options: Options,
-  machine: Machine,
+  { options, machine, behaviour, presentation }: Omit<Invocation, 'tool' | 'target'>,
   findFileBytesMax: () => number,
 ): string[] | null {
-  const words = machine.verb === undefined ? [] : options.operands
+  if (!hasGivenRecords(options, behaviour)) return null
+  const words = behaviour.isOwnCommand ? options.operands : []
   const values = [...options.all('value'), ...words]
   const files = options.all('file')
   const isEmpty = options.has('no-value')
-  if (values.length === 0 && files.length === 0 && !isEmpty) return null
   if (isEmpty && values.length > 0) throw refused('--no-value cannot be used with a value')
   if (files.length > 0 && (isEmpty || values.length > 0)) {
     throw refused(`--file cannot be used with ${isEmpty ? '--no-value' : 'a value'}`)
@@ -91,8 +94,7 @@ export function listGivenRecords(
   if (idle !== undefined) throw refused(`--${idle} only applies to standard input`)
   const separator = parseSeparator(options)
   const wrap = parseWrapping(options, separator)
-  const warn = (text: string) =>
-    warnAboutData(machine, commandName('console-producer', machine), text)
+  const { warn } = presentation
   const wrapAll = (parts: readonly (Buffer | null)[]) => {
     const records = parts.map(wrap)
     separator?.review(warn)
@@ -110,7 +112,7 @@ export function listGivenRecords(
   if (words.length > 0 && words.every(isFile)) {
     const file = plainWord(words[0]!)
     const choices = `--file ${file} to write it as one record, < ${file} to write its lines, or --value ${file} to write its name`
-    if (hasTerminal(machine) || values.length > 1)
+    if (applies('refuseFileName', machine) || values.length > 1)
       throw new ToolError(`${file} is a file`, { hint: `Use ${choices}.` })
     warn(`writing the name of the file ${file}; use ${choices}`)
   }
@@ -119,7 +121,7 @@ export function listGivenRecords(
       `a record has one value, not ${values.length}; quote a value that contains spaces`,
     )
   }
-  if (values[0] === 'null' && isForPerson(machine)) {
+  if (values[0] === 'null' && presentation.isForPerson) {
     warn('the value is the string "null"; use --no-value to write a tombstone')
   }
   // Node.js decodes arguments as UTF-8, so the original bytes are lost by now.

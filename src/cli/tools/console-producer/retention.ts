@@ -1,23 +1,13 @@
-/**
- * Warns of records that are older than the topic's retention time. The broker accepts them, but
- * deletes them at one of its next checks.
- */
-
-import { durationText } from '../../../base/duration.ts'
-import { momentText } from '../../../base/moment.ts'
-import { warnAboutData } from '../../output/data-warning.ts'
-import { commandName, type Machine } from '../../run/machine.ts'
+import { describeExpired } from '../../../operations/expired-records.ts'
+import { type Invocation, suggest } from '../../run/invocation.ts'
 import { type OwnJsonWarning, ownJsonHint } from './own-json.ts'
 
 interface Written {
-  readonly tool: string
   /** Infinite if the topic doesn't delete records by age, or if the user may not know. */
   readonly readRetentionMs: () => Promise<number>
   readonly ownJson: OwnJsonWarning | null
-  /** The options that connect the suggested command to this cluster. */
-  readonly clusterOptions: string
   readonly topic: string
-  readonly machine: Machine
+  readonly invocation: Invocation
 }
 
 /** Prints the warning once. */
@@ -50,17 +40,19 @@ export class RetentionWarning {
   }
 
   #check(retentionMs: number): void {
-    const { tool, topic, clusterOptions, ownJson, machine } = this.#written
+    const { topic, ownJson, invocation } = this.#written
     // Keeping records from 1970 forever would be the wrong fix for timestamps in seconds.
     if (ownJson?.hasWarnedOfSeconds) return
-    if (this.#isWarned || machine.clock.now() - this.#oldest <= retentionMs) return
+    const { machine, presentation } = invocation
+    const expired = describeExpired(
+      { topic, retentionMs, oldest: this.#oldest },
+      machine.clock.now(),
+    )
+    if (this.#isWarned || expired === null) return
     this.#isWarned = true
-    warnAboutData(
-      machine,
-      commandName(tool, machine),
-      `the topic ${topic} deletes records after ${durationText(retentionMs)} (retention.ms), and ` +
-        `some of these are from ${momentText(this.#oldest)}. To keep them, run:`,
-      `  ${machine.commands.of('configs')} ${clusterOptions}--alter --topic ${topic} --add-config retention.ms=-1`,
+    presentation.warn(
+      `${expired.problem}. To keep them, run:`,
+      `  ${suggest(expired.command, invocation)}`,
       ...(ownJson?.hasOwnObject ? [ownJsonHint] : []),
     )
   }

@@ -1,18 +1,27 @@
 /** Encodes the keys and values of the input with the schemas of `--schema` and `--key-schema`. */
+
+import type { Cluster } from '../../../client/cluster.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
+import type { Input } from '../../../host/stdio.ts'
 import { topicNameFault } from '../../../protocol/names.ts'
 import { JsonCutter } from '../../../record-input/json-cutter.ts'
 import type { Cutter } from '../../../record-input/parts.ts'
 import { RecordEncoder } from '../../../registry/client/encode-record.ts'
 import { planTargets, type Targets } from '../../../registry/client/targets.ts'
-import { findRegistryOfRecords } from '../../connect/find-registry.ts'
-import { recordsOptions } from '../../connect/records-options.ts'
-import type { Options } from '../../options/options.ts'
-import type { Machine } from '../../run/machine.ts'
+import { findRegistryForWrites } from '../../connect/registry-owner.ts'
+import type { Invocation } from '../../run/invocation.ts'
 import { checkedInput } from './checked-input.ts'
 import type { Source } from './input.ts'
 import { replayChunks } from './look-ahead.ts'
 import { SchemaCutter } from './reader/schema-cutter.ts'
+
+interface Sending {
+  readonly cluster: Cluster
+  /** Whether the record comes from the command line. */
+  readonly isSingle: boolean
+  readonly isHasty: boolean
+  readonly recordBytesMax: number
+}
 
 export interface Encoding {
   /** If there is a `register`, these records lack their schema IDs and can only be checked. */
@@ -27,16 +36,12 @@ export interface Encoding {
  */
 export async function encodeSource(
   given: Source,
-  options: Options,
-  {
-    isSingle,
-    recordBytesMax,
-    machine,
-  }: { isSingle: boolean; recordBytesMax: number; machine: Machine },
+  { options, machine, target }: Invocation,
+  { cluster, isSingle, isHasty, recordBytesMax }: Sending,
 ): Promise<Encoding> {
   const value = { schema: options.text('schema'), message: options.text('message') }
   const key = { schema: options.text('key-schema'), message: options.text('key-message') }
-  const registry = await findRegistryOfRecords(recordsOptions(options), machine)
+  const registry = await findRegistryForWrites(cluster, target.options, machine)
   if (registry === null) {
     const option = options.has('schema') ? '--schema' : '--key-schema'
     throw refused(`${option} requires a schema registry: add --registry URL`)
@@ -47,15 +52,15 @@ export async function encodeSource(
   const plan = await planTargets(registry, topic, { key, value }, { needsHistory: !isSingle })
   const createCutter = (targets: Targets) =>
     new SchemaCutter(given.makeCutter(recordBytesMax), new RecordEncoder(targets))
-  if (given.input.isTerminal || (options.has('sync') && !isSingle)) {
+  if (isHasty && !isSingle) {
     const targets = await plan.register()
     return { draft: { ...given, makeCutter: () => createCutter(targets) } }
   }
   if (!plan.isNew) return { draft: await encodeAll(given.input, createCutter(plan.draft)) }
-  const chunks: Uint8Array[] = []
+  const { input, replay } = recordInput(given.input)
   return {
-    draft: await encodeAll(given.input, copyChunks(createCutter(plan.draft), chunks)),
-    register: async () => encodeAll(replayChunks(chunks), createCutter(await plan.register())),
+    draft: await encodeAll(input, createCutter(plan.draft)),
+    register: async () => encodeAll(replay(), createCutter(await plan.register())),
   }
 }
 
@@ -67,12 +72,25 @@ async function encodeAll(input: Source['input'], cutter: Cutter): Promise<Source
   }
 }
 
-function copyChunks(cutter: Cutter, copies: Uint8Array[]): Cutter {
-  return {
-    push(chunk) {
-      copies.push(Buffer.from(chunk))
-      return cutter.push(chunk)
-    },
-    finish: () => cutter.finish(),
+/** Keeps a copy of the input, so that it can be read a second time. */
+function recordInput(source: Input): { input: Input; replay: () => Input } {
+  const chunks: Uint8Array[] = []
+  let ending: Error | undefined
+  const input: Input = {
+    isTerminal: false,
+    start: ({ chunk, end }) =>
+      source.start({
+        chunk(bytes) {
+          chunks.push(Buffer.from(bytes))
+          chunk(bytes)
+        },
+        end(cause) {
+          ending = cause
+          end(cause)
+        },
+      }),
+    pause: () => source.pause(),
+    resume: () => source.resume(),
   }
+  return { input, replay: () => replayChunks(chunks, ending) }
 }

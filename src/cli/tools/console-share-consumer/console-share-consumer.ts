@@ -11,8 +11,10 @@ import { requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { parse } from '../../options/parse.ts'
 import { printsVersion } from '../../options/version.ts'
-import { exitCodeOf, failureCode, isForPerson, type Machine } from '../../run/machine.ts'
+import { type Call, failureCode, notify } from '../../run/invocation.ts'
+import { exitCodeOf, isForPerson, type Machine } from '../../run/machine.ts'
 import { uncaught, withHelp } from '../../run/reports.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import type { Tool } from '../../run/tool.ts'
 import type { Ending } from '../console-consumer/consume.ts'
 import { collectProperties, onlyGroup } from '../console-consumer/settings.ts'
@@ -89,7 +91,7 @@ async function run(machine: Machine): Promise<number> {
     if (typeof messagesMax !== 'number') throw messagesMax
     const ending = await consumption.run()
     progress?.clear()
-    code = tellEnding(ending, machine)
+    code = tellEnding(ending, { options, machine })
   } finally {
     progress?.clear()
     cancelNote()
@@ -108,7 +110,7 @@ async function prepare(options: Options, machine: Machine) {
   if (options.has('reject') && options.has('release')) {
     throw usageError('At most one of --reject and --release may be specified.')
   }
-  const out = (text: string) => machine.stdout.write(text)
+  const out = (text: string) => notify(machine, text)
   const { merged, groups } = collectProperties(options, 'consumer-config', out)
   const properties = new Map([
     ['client.id', declaration.name],
@@ -123,14 +125,14 @@ async function prepare(options: Options, machine: Machine) {
 }
 
 /** Returns the exit code. */
-function tellEnding(ending: Ending, machine: Machine): number {
+function tellEnding(ending: Ending, { options, machine }: Call): number {
   // A person who has added `| head` knows why the output ends.
   if (ending.kind === 'closed' && !machine.stderr.isTerminal) {
     machine.stderr.write('Unable to write to standard out, closing consumer.\n')
   }
   if (ending.kind !== 'failed') return 0
   log(machine, 'Error processing message, terminating consumer process: ', ending.error)
-  return isTimeout(ending.error) ? 0 : failureCode(machine)
+  return isTimeout(ending.error) ? 0 : failureCode({ options, machine })
 }
 
 function tellFailures(results: readonly Acknowledged[], { stderr }: Machine): void {
@@ -141,7 +143,7 @@ function tellFailures(results: readonly Acknowledged[], { stderr }: Machine): vo
   }
 }
 
-async function close(consumer: ShareConsumer, { stderr }: Machine): Promise<void> {
-  await consumer.close(stderr.isTerminal ? { timeoutMs: patienceMs } : {})
+async function close(consumer: ShareConsumer, machine: Machine): Promise<void> {
+  await consumer.close(applies('giveUpEarly', machine) ? { timeoutMs: patienceMs } : {})
   consumer.cluster.close()
 }

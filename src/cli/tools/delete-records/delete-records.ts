@@ -12,8 +12,10 @@ import { confirm } from '../../output/confirm.ts'
 import { adminEvent, adminTopicRefusedEvent } from '../../output/log.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { type Act, adminTool, type Run } from '../../run/admin-tool.ts'
-import { failureCode, type Machine } from '../../run/machine.ts'
+import { failureCode } from '../../run/invocation.ts'
+import type { Machine } from '../../run/machine.ts'
 import { traced } from '../../run/reports.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { deleteRecordsDeclaration } from './declaration.ts'
 import { type DeleteBefore, parseOffsets } from './offsets-file.ts'
 
@@ -35,7 +37,7 @@ const act: Act = async ({ options, cluster, machine, form }) => {
   const results = await deleteRecords(cluster, wanted)
   logFailures(results, machine)
   await show(shown(results), { form, machine })
-  return [...results.values()].some(({ ok }) => !ok) ? failureCode(machine) : 0
+  return [...results.values()].some(({ ok }) => !ok) ? failureCode({ options, machine }) : 0
 }
 
 export const tool = adminTool(deleteRecordsDeclaration, {
@@ -55,7 +57,7 @@ async function selectWholeTopic({ options, cluster, machine }: Run): Promise<Del
     throw new ToolError(await noSuchTopic(cluster, topic))
   const { partitions } = orThrow(described)
   if (!options.has('yes')) {
-    if (!machine.stdin.isTerminal)
+    if (!applies('confirmChange', machine))
       throw new ToolError(`add --yes to delete all records of ${topic}`)
     if (!(await confirm(machine, `Delete all records of ${topic}?`)))
       throw new ToolError('nothing was deleted')

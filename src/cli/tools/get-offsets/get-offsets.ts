@@ -13,7 +13,8 @@ import type { Options } from '../../options/options.ts'
 import { logOffsetFault } from '../../output/offset-faults.ts'
 import { show } from '../../output/show.ts'
 import { adminTool } from '../../run/admin-tool.ts'
-import { isForKafka, type Machine } from '../../run/machine.ts'
+import { isKafkaScript } from '../../run/invocation.ts'
+import type { Machine } from '../../run/machine.ts'
 import { traced } from '../../run/reports.ts'
 import { momentOf, tellMoment } from '../../time/moment.ts'
 import { getOffsetsDeclaration } from './declaration.ts'
@@ -55,7 +56,7 @@ function inOneLine(error: unknown): ToolError {
 function specOf(text: string, options: Options, machine: Machine): OffsetSpec {
   const spec = kafkaTime(text)
   if (spec !== null) return spec
-  if (isForKafka(options, machine)) throw malformedTime(text)
+  if (isKafkaScript({ options, machine })) throw malformedTime(text)
   const moment = momentOf(text, 'time', machine.clock.now())
   tellMoment(machine, 'time', text, moment)
   return BigInt(moment)

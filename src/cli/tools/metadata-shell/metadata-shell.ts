@@ -10,7 +10,9 @@ import { parseCommand } from '../../options/argparse.ts'
 import { askedHelp } from '../../options/help.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
-import { failureCode, isForPerson, type Machine } from '../../run/machine.ts'
+import { failureCode } from '../../run/invocation.ts'
+import type { Machine } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import type { Tool } from '../../run/tool.ts'
 import { runCommand, type Shell } from './commands.ts'
 import { metadataShellDeclaration as declaration } from './declaration.ts'
@@ -24,7 +26,7 @@ const forPeople = { ...declaration, options: [optionalSnapshot, ...otherOptions]
 
 async function run(machine: Machine): Promise<number> {
   const { stdout, stderr, clock } = machine
-  const isPerson = isForPerson(machine)
+  const isPerson = applies('acceptMoreForms', machine)
   const { options } = parseCommand(machine.argv, isPerson ? forPeople : declaration)
   if (options.has('help')) {
     stdout.write(askedHelp(declaration, machine))
@@ -49,7 +51,7 @@ async function run(machine: Machine): Promise<number> {
   }
   if (options.operands.length > 0) {
     runCommand(shell, options.operands)
-    return shell.hasFailed ? failureCode(machine) : 0
+    return shell.hasFailed ? failureCode({ options, machine }) : 0
   }
   const { runPrompt } = await import('./prompt.ts')
   await runPrompt(shell, machine)

@@ -3,6 +3,7 @@ import type { Delivery, DeliveryFailure } from '../../../client/producer/setting
 import type { Producer, ProducerTopic } from '../../../client/producer.ts'
 import { javaText } from '../../../compat/exceptions.ts'
 import { pause } from '../../../host/clock.ts'
+import type { Suggest } from '../../../inspect/connect-options.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { openTopic } from '../../connect/missing-topics.ts'
 import { openProducer } from '../../connect/producer.ts'
@@ -16,6 +17,7 @@ import { figuresShown } from '../../output/figures.ts'
 import { chosenForm, type Form } from '../../output/form.ts'
 import { clientTopicsRefusedEvent } from '../../output/log.ts'
 import { show } from '../../output/show.ts'
+import { suggest } from '../../run/invocation.ts'
 import { exitCodeOf, isForPerson, type Machine, type Signal } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
@@ -82,6 +84,7 @@ async function measure(options: Options, server: Server, machine: Machine): Prom
     clientName,
     clientId,
     user: null,
+    suggest: (words) => suggest(words, { options, machine }),
   }
   const test = new PerfTest(parts)
   const at = { tool: declaration.name, server, options, machine }
@@ -105,6 +108,7 @@ type Parts = {
   clientName: string
   /** Known once the producer is open. */
   user: Writer
+  suggest: Suggest
   /** The client id in Kafka's log. */
   clientId: string
 }
@@ -235,7 +239,8 @@ class PerfTest {
   #tell(topic: string, error: KafkaError): void {
     const { machine } = this.#parts
     const isRead = isForPerson(machine)
-    const refusal = isRead ? writeRefusal(error, { topic, user: this.#parts.user }, machine) : null
+    const { user, suggest } = this.#parts
+    const refusal = isRead ? writeRefusal(error, { topic, user }, suggest) : null
     if (refusal === null) machine.stderr.write(`${isRead ? error.message : javaText(error)}\n`)
     // For a person, once is enough.
     else if (this.#failed === 1) machine.stderr.write(`${refusal.reason}\n${refusal.remedy}\n`)

@@ -3,6 +3,7 @@ import { byTopic, comparePartitions, keyOf } from '../../../client/topic-partiti
 import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
 import { show } from '../../output/show.ts'
 import type { Run } from '../../run/admin-tool.ts'
+import { suggest } from '../../run/invocation.ts'
 import { parseBrokers, parseTopics, readPlan, type Target } from './plan-file.ts'
 import { placesOf, propose } from './propose.ts'
 import { assignmentJson, readReplicasOfTopics } from './replicas.ts'
@@ -32,8 +33,8 @@ export async function generate(run: Run): Promise<void> {
   )
   // Each run makes another proposal. The user has to save this one to execute it.
   if (form === 'table' && proposed.length > 0) {
-    const command = machine.commands.of('reassign-partitions')
-    machine.stdout.write(hint(then, command))
+    const execute = ['reassign-partitions', '--execute', '--reassignment-json-file', 'plan.json']
+    machine.stdout.write(hint(then, suggest(execute, { options, machine })))
   }
 }
 
@@ -78,5 +79,5 @@ Nothing has been moved. To do it, keep this plan in a file, plan.json:
 
 ${plan}
 
-and run: ${command} --execute --reassignment-json-file plan.json
+and run: ${command}
 `

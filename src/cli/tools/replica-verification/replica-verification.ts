@@ -70,7 +70,7 @@ async function findPartitions(
   options: Options,
   { clock }: Machine,
 ): Promise<Partition[]> {
-  const pattern = topicPattern(options.text('topics-include')!)
+  const pattern = topicPattern(options.text('topics-include')!, 'is an invalid regex')
   const names = (await listTopics(cluster))
     .map(({ name }) => name)
     .filter((name) => pattern.matches(name))

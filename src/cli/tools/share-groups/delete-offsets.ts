@@ -5,7 +5,7 @@ import type { Run } from '../../groups/requests.ts'
 import { plainLines } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
-import { failureCode } from '../../run/machine.ts'
+import { failureCode } from '../../run/invocation.ts'
 
 type Row = { readonly topic: string; readonly error: KafkaError | null }
 
@@ -25,7 +25,7 @@ export async function deleteOffsets({ options, admin, machine }: Run): Promise<n
       ? jsonLine(rows.map(({ topic, error }) => ({ topic, fault: error && javaText(error) })))
       : `${lead(first)}${plainRows(rows)}`,
   )
-  return first === null ? 0 : failureCode(machine)
+  return first === null ? 0 : failureCode({ options, machine })
 }
 
 const ofGroup: readonly string[] = [

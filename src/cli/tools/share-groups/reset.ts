@@ -17,7 +17,7 @@ import type { Target } from '../../groups/reset/scenarios.ts'
 import { resetTime } from '../../groups/reset/time.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
-import { failureCode } from '../../run/machine.ts'
+import { failureCode } from '../../run/invocation.ts'
 
 /** `--reset-offsets`. With `--execute` an unknown group is created. */
 export async function resetOffsets(run: Run): Promise<number> {
@@ -39,14 +39,14 @@ export async function resetOffsets(run: Run): Promise<number> {
         ),
       ),
   })
-  if (options.has('from-file') && targets.length === 0) return failureCode(machine)
+  if (options.has('from-file') && targets.length === 0) return failureCode({ options, machine })
   if (options.has('execute')) {
     await confirmNewNames('group', [group], { cluster: admin.cluster, machine })
     await alter(run, group, targets)
   }
   const plan = targets.map((target) => ({ ...target, group }))
   const isJson = chosenForm(options, machine) === 'json'
-  const text = options.has('export') ? exportText(plan, options) : plainPlan(plan)
+  const text = options.has('export') ? exportText(plan, options) : plainPlan(plan, machine)
   machine.stdout.write(isJson ? jsonLine(plan) : text)
   return 0
 }

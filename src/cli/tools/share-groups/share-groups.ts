@@ -1,13 +1,14 @@
 import { javaText } from '../../../compat/exceptions.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { chooseDeletable, deleteAll, plainDeletions } from '../../groups/delete.ts'
-import { failureOf, suggestGroup } from '../../groups/failures.ts'
+import { failureOf, failureOfCall, suggestGroup } from '../../groups/failures.ts'
 import { list } from '../../groups/list-by-type.ts'
 import { adminOf, type Run } from '../../groups/requests.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { adminTool } from '../../run/admin-tool.ts'
-import { failureCode, isForPerson } from '../../run/machine.ts'
+import { failureCode } from '../../run/invocation.ts'
+import { isForPerson } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
 import { type Action, ensureSensible } from './checks.ts'
 import { shareGroupsDeclaration } from './declaration.ts'
@@ -27,6 +28,7 @@ export const tool = adminTool<Action>(shareGroupsDeclaration, {
     }
   },
   failure: (error, machine) => failureOf('share', error, machine),
+  callFailure: (error, call) => failureOfCall('share', error, call),
   parserFailure: uncaught,
 })
 
@@ -46,5 +48,5 @@ async function deleteGroups(run: Run): Promise<number> {
   const { refused, left } = await chooseDeletable(run, 'share', describe)
   const deletions = [...refused, ...(await deleteAll(admin, left, describe))]
   machine.stdout.write(form === 'json' ? jsonLine(deletions) : plainDeletions('share', deletions))
-  return deletions.some(({ fault }) => fault !== null) ? failureCode(machine) : 0
+  return deletions.some(({ fault }) => fault !== null) ? failureCode({ options, machine }) : 0
 }

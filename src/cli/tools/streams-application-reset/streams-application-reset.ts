@@ -17,6 +17,7 @@ import type { Options } from '../../options/options.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { streamsApplicationResetDeclaration } from './declaration.ts'
 import { ensureStopped } from './members.ts'
 import { listText, moveOffsets, scenarios, topicsIn } from './offsets.ts'
@@ -30,7 +31,7 @@ export const tool = adminTool(streamsApplicationResetDeclaration, {
     const listed = await wrapErrors(listTopics(cluster))
     const topics = javaHashMapOrder(listed.map(({ name }) => name))
     // A person's mistake is refused before anything changes.
-    if (isForPerson(machine)) chooseInternalTopics(options, topics)
+    if (applies('refuseEarly', machine)) chooseInternalTopics(options, topics)
     await ensureStopped(run)
     if (options.has('dry-run')) {
       stdout.write(

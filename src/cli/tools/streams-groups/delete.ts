@@ -5,7 +5,7 @@ import type { Run } from '../../groups/requests.ts'
 import { deleteInternalTopics } from '../../groups/streams-topics.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
-import { failureCode } from '../../run/machine.ts'
+import { failureCode } from '../../run/invocation.ts'
 import { internalTopicsOf } from './internal-topics.ts'
 import { describeGroup } from './requests.ts'
 
@@ -32,7 +32,9 @@ export async function deleteGroups(run: Run): Promise<number> {
   }
   machine.stdout.write(form === 'json' ? jsonLine(deletions) : plainDeletions('streams', deletions))
   if (ofTopics.length > 0) say(topicDeletionsText(ofTopics))
-  return [...deletions, ...ofTopics].some(({ fault }) => fault !== null) ? failureCode(machine) : 0
+  return [...deletions, ...ofTopics].some(({ fault }) => fault !== null)
+    ? failureCode({ options, machine })
+    : 0
 }
 
 function topicDeletionsText(deletions: readonly Deletion[]): string {

@@ -17,7 +17,9 @@ import { deleteInternalTopics, isNamedAsInternal } from '../../groups/streams-to
 import { plainLines } from '../../output/declared-columns.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
-import { failureCode, isForPerson } from '../../run/machine.ts'
+import { failureCode } from '../../run/invocation.ts'
+import { isForPerson } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { internalTopicsOf } from './internal-topics.ts'
 import { describeGroup, inputTopicsOf, readInputOffsets } from './requests.ts'
 
@@ -26,7 +28,7 @@ export async function resetOffsets(run: Run): Promise<number> {
   const { options, admin, machine } = run
   const groupIds = await selectGroups(run, 'streams')
   const groups = javaHashMapOrder([...new Set(groupIds)])
-  if (isForPerson(machine)) ensureInternal(options.all('delete-internal-topic'), groups)
+  if (applies('refuseEarly', machine)) ensureInternal(options.all('delete-internal-topic'), groups)
   const waiting = { wait: options.has('wait'), machine, describe: describeMembers }
   const live = await findLiveGroups(admin, groups, waiting)
   const time = resetTimeOnce(options, machine)
@@ -55,7 +57,7 @@ export async function resetOffsets(run: Run): Promise<number> {
   }
   machine.stdout.write(planText([...plans.values()].flat(), groups.length, run))
   if (isForPerson(machine) && options.has('execute') && plans.size > 0) tellAboutState(run)
-  return isComplete ? 0 : failureCode(machine)
+  return isComplete ? 0 : failureCode({ options, machine })
 }
 
 /** Kafka's tool deletes any topic that is named. */
@@ -129,7 +131,7 @@ function planText(plan: readonly GroupTarget[], groupCount: number, run: Run): s
   if (form === 'json') return jsonLine(plan)
   if (options.has('export')) return exportText(plan, options)
   if (groupCount === 0) return '\n'
-  if (form === 'table') return plan.length === 0 ? '' : plainPlan(plan)
+  if (form === 'table') return plan.length === 0 ? '' : plainPlan(plan, machine)
   const lines = plainLines(plan, [
     ['GROUP', 30, ({ group }) => group],
     ['TOPIC', 30, ({ topic }) => topic],

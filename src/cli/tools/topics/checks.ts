@@ -1,6 +1,6 @@
-import { plainWord } from '../../../base/shell-word.ts'
 import { ToolError, usageError } from '../../../compat/tool-error.ts'
-import { clusterOptionsOf } from '../../connect/server.ts'
+import { formatCommand } from '../../../inspect/connect-options.ts'
+import { readTargetOptions } from '../../connect/target.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 
@@ -66,10 +66,17 @@ function rejectConfigChange(options: Options): ToolError {
     '(To alter topic configurations, the kafka-configs tool can be used.)\n'
   // kafka-configs needs brackets around a value that contains commas.
   const configs = options.all('config').map((pair) => pair.replace(/=(.*,.*)/, '=[$1]'))
-  const change = `--alter --topic ${plainWord(options.all('topic')[0] ?? '')} --add-config ${plainWord(configs.join(','))}`
+  const change = [
+    '--alter',
+    '--topic',
+    options.all('topic')[0] ?? '',
+    '--add-config',
+    configs.join(','),
+  ]
   return new ToolError("this command can't change the configs of an existing topic", {
     output: { stderr },
     withHelp: true,
-    hint: ({ of }) => `Run: ${of('configs')} ${clusterOptionsOf(options)}${change}`,
+    hint: ({ of }) =>
+      `Run: ${formatCommand(['configs', ...change], readTargetOptions(options), of)}`,
   })
 }

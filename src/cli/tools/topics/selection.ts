@@ -5,7 +5,8 @@ import { ToolError } from '../../../compat/tool-error.ts'
 import type { Options } from '../../options/options.ts'
 import { topicPattern } from '../../options/topic-pattern.ts'
 import { confirm } from '../../output/confirm.ts'
-import { isForPerson, type Machine } from '../../run/machine.ts'
+import type { Machine } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { listTopicNames } from './shared.ts'
 
 export async function findTopics(options: Options, cluster: Cluster): Promise<string[]> {
@@ -41,7 +42,7 @@ export async function chooseTopicsToChange(
   action: keyof typeof words,
   { options, cluster, machine }: { options: Options; cluster: Cluster; machine: Machine },
 ): Promise<string[]> {
-  if (!isForPerson(machine)) return findTopicsOrFail(options, cluster)
+  if (!applies('confirmPattern', machine)) return findTopicsOrFail(options, cluster)
   const text = options.text('topic') ?? ''
   const named = namedTopics(await listTopicNames(cluster), text)
   if (named !== null) return named
@@ -50,7 +51,7 @@ export async function chooseTopicsToChange(
   const { question, nothing } = words[action]
   const them = found.length === 1 ? 'it' : 'them'
   const matches = `"${text}" matches ${listed(found)}`
-  if (!machine.stdin.isTerminal) {
+  if (!applies('confirmChange', machine)) {
     throw new ToolError(matches, { hint: `Add --yes to ${action} ${them}.` })
   }
   machine.stderr.write(`${matches}\n`)

@@ -15,7 +15,8 @@ import { parseCommand, serverMissing } from '../../options/argparse.ts'
 import { askedHelp } from '../../options/help.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
-import { exitCodeOf, failureCode, isForPerson, type Machine } from '../../run/machine.ts'
+import { failureCode } from '../../run/invocation.ts'
+import { exitCodeOf, isForPerson, type Machine } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
 import { printEvent, recordData } from '../verifiable-consumer/events.ts'
@@ -211,7 +212,7 @@ class Run {
         ? `${declaration.name}: ${describeError(error)}\n`
         : logEvent(machine.clock, 'ERROR', text, { logger, error }),
     )
-    this.#code ??= failureCode(machine)
+    this.#code ??= failureCode(this.#parts)
   }
 
   #print(event: object): void {

@@ -62,6 +62,7 @@ test('a consumer never commits a record that its output has not accepted', async
       formatter: {
         write: ({ partition }, out) => out.text(`${`${partition} `.padEnd(lineBytes - 1)}\n`),
       },
+      ledger: { noteRecords: () => {} },
       messagesMax: total,
       timeoutMs: -1,
       bounds: null,

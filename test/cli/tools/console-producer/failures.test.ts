@@ -13,11 +13,13 @@ const failed = (error: ErrorName, ...numbers: number[]): FailedRecord[] =>
     isBystander: false,
   }))
 
-function taken(records: FailedRecord[], style: { isKafkas: boolean }) {
+const suggest = (words: readonly string[]) => `jackdaw ${words.join(' ')}`
+
+function taken(records: FailedRecord[], style: { isKafkaScript: boolean }) {
   const machine = scriptedMachine()
   const failures = new Failures(
     machine,
-    { ...style, clientId: 'me', user: 'ann' },
+    { ...style, suggest, clientId: 'me', user: 'ann' },
     { isQuiet: false },
   )
   const error = records[0]!.error
@@ -26,7 +28,9 @@ function taken(records: FailedRecord[], style: { isKafkas: boolean }) {
 }
 
 test('consecutive lines with the same error are reported in one message', () => {
-  const { text, code, count } = taken(failed('MESSAGE_TOO_LARGE', 0, 1, 2, 7), { isKafkas: false })
+  const { text, code, count } = taken(failed('MESSAGE_TOO_LARGE', 0, 1, 2, 7), {
+    isKafkaScript: false,
+  })
   expect(text).toBe(
     'lines 1 to 3 were not delivered: the reason (RecordTooLarge)\n' +
       'line 8 was not delivered: the reason (RecordTooLarge)\n',
@@ -36,7 +40,11 @@ test('consecutive lines with the same error are reported in one message', () => 
 
 test('batches that fail one after the other with the same error are reported together', () => {
   const machine = scriptedMachine()
-  const failures = new Failures(machine, { isKafkas: false, clientId: 'me' }, { isQuiet: false })
+  const failures = new Failures(
+    machine,
+    { isKafkaScript: false, suggest, clientId: 'me' },
+    { isQuiet: false },
+  )
   const error = new KafkaError('KAFKA_STORAGE_ERROR', 'The disk of the broker is full.')
   for (const first of [4, 6, 8, 20]) {
     const records = () => failed('KAFKA_STORAGE_ERROR', first, first + 1)
@@ -52,16 +60,16 @@ test('batches that fail one after the other with the same error are reported tog
 test.each(['CLUSTER_AUTHORIZATION_FAILED', 'TOPIC_AUTHORIZATION_FAILED'] as const)(
   'a user without permission reads who can grant it, also after %s',
   (error) => {
-    const { text } = taken(failed(error, 0, 1), { isKafkas: false })
+    const { text } = taken(failed(error, 0, 1), { isKafkaScript: false })
     expect(text).toBe(
       'lines 1 to 2 were not delivered: ann is not authorized to write to t\n' +
-        'an administrator can grant access with: acls --add --allow-principal User:ann --operation Write --topic t\n',
+        'an administrator can grant access with: jackdaw acls --add --allow-principal User:ann --operation Write --topic t\n',
     )
   },
 )
 
 test('in a script, failed records are logged as by Kafka', () => {
-  const { text } = taken(failed('MESSAGE_TOO_LARGE', 0), { isKafkas: true })
+  const { text } = taken(failed('MESSAGE_TOO_LARGE', 0), { isKafkaScript: true })
   expect(text).toMatch(
     /^\[.{23}\] ERROR Error when sending message to topic t with key: null, value: 7 bytes with error: \(org\.apache\.kafka\.clients\.producer\.internals\.ErrorLoggingCallback\)\norg\.apache\.kafka\.common\.errors\.RecordTooLargeException: the reason\n$/,
   )
@@ -73,7 +81,7 @@ test.each<{ error: ErrorName; why: string }>([
   { error: 'TOPIC_AUTHORIZATION_FAILED', why: 'the user may not write' },
   { error: 'NETWORK_EXCEPTION', why: 'the connection was lost' },
 ])('in a script, the exit code is 0 after $error, as in Kafka: $why', ({ error }) => {
-  expect(taken(failed(error, 0), { isKafkas: true }).code).toBe(0)
+  expect(taken(failed(error, 0), { isKafkaScript: true }).code).toBe(0)
 })
 
 test('in a script, an invalid topic name is logged as by Kafka’s producer', () => {
@@ -81,7 +89,7 @@ test('in a script, an invalid topic name is logged as by Kafka’s producer', ()
     ...each,
     error: new KafkaError('INVALID_TOPIC_EXCEPTION', 'Invalid topics: [a b]'),
   }))
-  expect(taken(records, { isKafkas: true }).text).toContain(
+  expect(taken(records, { isKafkaScript: true }).text).toContain(
     'ERROR [Producer clientId=me] Metadata response reported invalid topics [a b] (org.apache.kafka.clients.Metadata)\n',
   )
 })

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { parse } from '../../../../src/cli/options/parse.ts'
+import { resolvePresentation } from '../../../../src/cli/run/invocation.ts'
 import { consoleProducerDeclaration } from '../../../../src/cli/tools/console-producer/declaration.ts'
 import { listGivenRecords } from '../../../../src/cli/tools/console-producer/record-options.ts'
 import { scriptedMachine } from '../../machine.ts'
@@ -7,7 +8,13 @@ import { scriptedMachine } from '../../machine.ts'
 function written(...words: readonly string[]) {
   const machine = { ...scriptedMachine(), verb: 'produce' }
   const options = parse(['--topic', 't', ...words], consoleProducerDeclaration.options)
-  const text = listGivenRecords(options, machine, () => 1000)?.[0] ?? null
+  const call = { options, machine }
+  const invocation = {
+    ...call,
+    behaviour: { isOwnCommand: true },
+    presentation: resolvePresentation('console-producer', call),
+  }
+  const text = listGivenRecords(invocation, () => 1000)?.[0] ?? null
   return { record: text === null ? null : JSON.parse(text), said: machine.err() }
 }
 

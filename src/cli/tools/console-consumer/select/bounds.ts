@@ -9,17 +9,23 @@ export class Bounds {
   readonly #ends: ReadonlyMap<string, bigint | null>
   /** Whether an empty assignment means that there is nothing to read. */
   #isSettled = false
+  readonly #topicIds: ReadonlyMap<string, string | undefined>
+  readonly #onLeave: (at: TopicPartition) => void
 
-  constructor(consumer: Consumer, ranges: readonly Range[]) {
+  /** `onLeave` is called for each partition that the group takes away. */
+  constructor(consumer: Consumer, ranges: readonly Range[], onLeave: (at: TopicPartition) => void) {
     this.#consumer = consumer
+    this.#onLeave = onLeave
+    const { topics } = consumer.cluster.cache
+    this.#topicIds = new Map(ranges.map(({ topic }) => [topic, topics.get(topic)?.topicId]))
     this.#ends = new Map(ranges.map(({ topic, partition, end }) => [`${topic}:${partition}`, end]))
   }
 
-  /** Reads the ranges without a group. */
-  assign(ranges: readonly Range[]): void {
-    const unread = ranges.filter(({ start, end }) => end === null || start < end)
+  /** Reads the ranges without joining a group. */
+  assign(ranges: readonly Range[], { startsAtCommits }: { startsAtCommits: boolean }): void {
+    const unread = ranges.filter(({ start, end }) => startsAtCommits || end === null || start < end)
     this.#consumer.assign(unread)
-    for (const range of unread) this.#consumer.seek(range, range.start)
+    if (!startsAtCommits) for (const range of unread) this.#consumer.seek(range, range.start)
     this.#isSettled = true
   }
 
@@ -28,7 +34,8 @@ export class Bounds {
     assigned: () => {
       this.#isSettled = this.#consumer.settings.groupProtocol === 'classic'
     },
-    revoked: () => {
+    revoked: (partitions) => {
+      for (const at of partitions) this.#onLeave(at)
       this.#isSettled = false
     },
   }
@@ -37,6 +44,17 @@ export class Bounds {
   findEnd({ topic, partition }: TopicPartition): bigint | null {
     const end = this.#ends.get(`${topic}:${partition}`)
     return end === undefined ? 0n : end
+  }
+
+  /** The topics that the latest metadata lacks, or has under another ID. */
+  listReplacedTopics(): string[] {
+    return [...this.#topicIds].flatMap(([topic, id]) => {
+      const now = this.#consumer.cluster.cache.topics.get(topic)
+      const isGone = now === undefined || now.error === 'UNKNOWN_TOPIC_OR_PARTITION'
+      return id !== undefined && (isGone || (now.error === 'NONE' && now.topicId !== id))
+        ? topic
+        : []
+    })
   }
 
   /** Pauses the partitions that have been read, and returns whether that is all of them. */

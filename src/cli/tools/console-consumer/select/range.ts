@@ -15,6 +15,8 @@ import type { Selection } from './selection.ts'
 
 export type Range = TopicPartition & {
   readonly start: bigint
+  /** False if a group's commit or `--offset` names an offset that the log doesn't have. */
+  readonly isStartInLog: boolean
   /** The first offset that is not read. Null to follow the partition without end. */
   readonly end: bigint | null
 }
@@ -24,6 +26,10 @@ type Lookup = {
   readonly isolationLevel: IsolationLevel
   /** Whether the user's `auto.offset.reset` decides what happens at a missing offset. */
   readonly hasResetPolicy: boolean
+  /** Where the group continues in these partitions. `latest` stands for the end of the log. */
+  readonly findGroupStarts: (
+    partitions: TopicPartition[],
+  ) => Promise<Map<number, bigint | 'latest'>>
   /** Receives a sentence for each partition that can't be read as requested. */
   readonly warn: (text: string) => void
 }
@@ -31,7 +37,7 @@ type Lookup = {
 export async function findRanges(
   topic: string,
   { partitions: wanted, start, follows, until }: Selection,
-  { cluster, isolationLevel, hasResetPolicy, warn }: Lookup,
+  { cluster, isolationLevel, hasResetPolicy, findGroupStarts, warn }: Lookup,
 ): Promise<Range[]> {
   const partitions = await listPartitions(cluster, topic, wanted)
   const lookUp = async (spec: OffsetSpec, isolation = isolationLevel) => {
@@ -56,7 +62,10 @@ export async function findRanges(
     if (start.kind === 'time') return lookUpTime(start.time)
     if (start.kind === 'end') return ends
     const starts = new Map(begins)
-    if (start.kind === 'last') {
+    if (start.kind === 'group' && !follows) {
+      const found = await findGroupStarts(partitions.map((partition) => ({ topic, partition })))
+      for (const [at, offset] of found) starts.set(at, offset === 'latest' ? ends.get(at)! : offset)
+    } else if (start.kind === 'last') {
       const isCommittedOnly = isolationLevel === 'read_committed'
       const findLast = async (partition: number) => {
         const bounds = { begin: begins.get(partition)!, end: ends.get(partition)! }
@@ -93,6 +102,9 @@ export async function findRanges(
     topic,
     partition,
     start: starts.get(partition)!,
+    isStartInLog:
+      starts.get(partition)! >= begins.get(partition)! &&
+      starts.get(partition)! <= logEnds.get(partition)!,
     end: follows ? null : stops.get(partition)!,
   }))
 }

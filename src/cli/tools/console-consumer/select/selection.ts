@@ -28,7 +28,7 @@ export const findOwnStart = (options: Options): string | undefined =>
 
 type Given = {
   readonly now: number
-  readonly isForPerson: boolean
+  readonly acceptsMoreForms: boolean
   /** Whether `--group` or a `group.id` setting names a group. */
   readonly hasGroup: boolean
 }
@@ -36,9 +36,9 @@ type Given = {
 /** Null if Kafka's tool decides what to read. Scripts need an option of ours to get more. */
 export function parseSelection(
   options: Options,
-  { now, isForPerson, hasGroup }: Given,
+  { now, acceptsMoreForms, hasGroup }: Given,
 ): Selection | null {
-  if (!hasSelection(options, isForPerson)) return null
+  if (!hasSelection(options, acceptsMoreForms)) return null
   const hasRange = rangeOptions.some((name) => options.has(name))
   const offset = readGiven(options, 'offset')
   // rpk writes a start and an end as START:end.
@@ -66,9 +66,9 @@ export function parseSelection(
   }
 }
 
-export const hasSelection = (options: Options, isForPerson: boolean): boolean =>
+export const hasSelection = (options: Options, acceptsMoreForms: boolean): boolean =>
   rangeOptions.some((name) => options.has(name)) ||
-  (isForPerson && (options.has('offset') || options.has('partition')))
+  (acceptsMoreForms && (options.has('offset') || options.has('partition')))
 
 /** Ignores the option's default. */
 const readGiven = (options: Options, name: string) =>

@@ -1,0 +1,31 @@
+/** Recognizes the local cluster by its address, as tutorials name it with --bootstrap-server. */
+import { isLocalAddress, normalizeAddress } from '../../cluster/addresses.ts'
+import { brokerIds, statusOf } from '../../cluster/brokers.ts'
+import { keeperOf } from '../../cluster/ports.ts'
+import { isFree } from '../../host/ports.ts'
+import type { Options } from '../options/options.ts'
+import { confirmAside } from '../output/confirm.ts'
+import { type Context, context } from '../run/context.ts'
+import type { Machine } from '../run/machine.ts'
+
+/** Asks whether to start the local cluster, if it's stopped and these addresses lead to it. */
+export async function offerStart(
+  list: string,
+  { options, machine }: { options: Options; machine: Machine },
+): Promise<boolean> {
+  const local = context(machine, { home: options.text('home') })
+  const { host, home } = local
+  const addresses = list.split(',').map((address) => normalizeAddress(address.trim()))
+  const ports = addresses.map((address) => Number(/^127\.0\.0\.1:(\d+)$/.exec(address)?.[1]))
+  const own = addresses.find((address) => wouldListenOn(address, local))
+  if (own === undefined || ports.some(Number.isNaN)) return false
+  if (statusOf(host, home).some(({ state }) => state !== 'stopped')) return false
+  // Another broker, such as one in a container, may have the port.
+  for (const port of ports) if (!(await isFree(port))) return false
+  return confirmAside(machine, `Nothing is listening on ${own}. Start the local cluster there?`)
+}
+
+function wouldListenOn(address: string, { host, home }: Context): boolean {
+  if (brokerIds(host, home).length > 0) return isLocalAddress(host, home, address)
+  return address === `127.0.0.1:${home.firstPort}` && keeperOf(host, home, home.firstPort) === null
+}

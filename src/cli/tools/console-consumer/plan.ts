@@ -1,0 +1,180 @@
+/** Decides what a read does, from its command line. Nothing here contacts the cluster. */
+import { isJavaLong } from '../../../compat/java/numbers.ts'
+import { refused, usageError } from '../../../compat/tool-error.ts'
+import type { Condition } from '../../../record-json/where.ts'
+import { findReadOnlyProfile } from '../../connect/server.ts'
+import { type FormatterChoice, formatterChoice } from '../../formatters/choice.ts'
+import { requireExactlyOne, requireOptions } from '../../options/checks.ts'
+import type { Options } from '../../options/options.ts'
+import type { Invocation } from '../../run/invocation.ts'
+import { applies } from '../../run/terminal-rules.ts'
+import { acceptance } from './select/conditions.ts'
+import { findOwnStart, hasSelection, parseSelection, type Selection } from './select/selection.ts'
+import { collectProperties, onlyGroup } from './settings.ts'
+
+export interface ConsumePlan {
+  readonly topics: { readonly topic: string | undefined; readonly include: string | undefined }
+  readonly properties: ReadonlyMap<string, string>
+  readonly isOwnCommand: boolean
+  /**
+   * Whether the consumer stays out of every group, through a client that can't write. Only Kafka's
+   * own options make up a group when none is named.
+   */
+  readonly isReadOnly: boolean
+  /** Whether a read-only consumer starts at the offsets of the group in its properties. */
+  readonly startsAtGroup: boolean
+  readonly partition: number | undefined
+  /** The offset at which to start in the partition. */
+  readonly offset: 'earliest' | 'latest' | bigint
+  /** Whether the user has set `auto.offset.reset`. */
+  readonly hasResetPolicy: boolean
+  readonly timeoutMs: bigint
+  readonly formatter: FormatterChoice
+  /**
+   * The part of the topic to read. With null, the group and its offsets decide, as in Kafka's tool.
+   */
+  readonly selection: Selection | null
+  /** The condition for records to be printed. Null for all records. */
+  readonly accepts: Condition | null
+  /** What happens to the group's offsets, if the user may not expect it. */
+  readonly groupNote: string | null
+}
+
+const filterOptions = ['key', 'grep', 'where', 'sample']
+
+/** Reports mistakes in the same order as Kafka's tool. */
+export function planConsume(
+  { options, machine, behaviour, presentation, target }: Invocation,
+  { random, now }: { random: () => number; now: number },
+): ConsumePlan {
+  const { isOwnCommand } = behaviour
+  const acceptsMoreForms = applies('acceptMoreForms', machine)
+  requireExactlyOne(options, ['topic', 'include'])
+  const isSelected = hasSelection(options, acceptsMoreForms)
+  if (!isSelected) checkPartitionOptions(options)
+  if (target.server.kind === 'none') requireOptions(options, 'bootstrap-server')
+  const properties = collectProperties(options, 'consumer.config', presentation.notify)
+  const partition = isSelected ? undefined : options.integer('partition')
+  const ownStart = findOwnStart(options)
+  const ignoresGroup = isSelected && ownStart !== undefined
+  const group = ignoresGroup ? undefined : onlyGroup(properties.groups, 'consumer.config')
+  const hasGroup = group !== undefined
+  const selection = parseSelection(options, { now, acceptsMoreForms, hasGroup })
+  if (hasGroup && options.has('partition')) {
+    throw usageError('Options group and partition cannot be specified together.')
+  }
+  const formatter = formatterChoice(options, presentation.notify)
+  const filter = filterOptions.find((name) => options.has(name))
+  // A search with an application's settings must not move that application's group.
+  const startsAtGroup = hasGroup && filter !== undefined && !properties.isGroupOnCommandLine
+  const avoidsGroups =
+    isOwnCommand || isSelected || findReadOnlyProfile(target.server) !== undefined
+  const isReadOnly = hasGroup ? startsAtGroup : avoidsGroups
+  const merged = withDefaults(options, properties.merged, { group, selection }, random)
+  if (isReadOnly || ownStart !== undefined) merged.set('enable.auto.commit', 'false')
+  if (isReadOnly || isOwnCommand) merged.set('allow.auto.create.topics', 'false')
+  const hasIsolation = options.has('isolation-level') || properties.merged.has('isolation.level')
+  // Only `pretty` marks aborted records. In any other format they would pass for committed ones.
+  if (isOwnCommand && !hasIsolation && options.text('output') !== 'pretty') {
+    merged.set('isolation.level', 'read_committed')
+  }
+  const commits = merged.get('enable.auto.commit')?.trim().toLowerCase() !== 'false'
+  return {
+    topics: { topic: options.text('topic'), include: options.text('include') },
+    properties: merged,
+    isOwnCommand,
+    isReadOnly,
+    startsAtGroup,
+    partition,
+    offset: selection === null ? startOffset(options) : 'latest',
+    hasResetPolicy: properties.merged.has('auto.offset.reset'),
+    timeoutMs: options.long('timeout-ms') ?? -1n,
+    formatter,
+    selection,
+    accepts: acceptance(options, { random, now }),
+    groupNote: describeGroupUse(options, { group, filter, isReadOnly, commits }),
+  }
+}
+
+interface GroupUse {
+  readonly group: string | undefined
+  readonly filter: string | undefined
+  readonly isReadOnly: boolean
+  readonly commits: boolean
+}
+
+function describeGroupUse(
+  options: Options,
+  { group, filter, isReadOnly, commits }: GroupUse,
+): string | null {
+  if (group === undefined) {
+    if (!isReadOnly || !options.has('group')) return null
+    return (
+      `--${findOwnStart(options)} reads without a group and commits nothing; to read as ` +
+      `${options.text('group')}, use --from-beginning instead`
+    )
+  }
+  if (filter === undefined) return null
+  if (isReadOnly) {
+    return `starting at the offsets of ${group} from the settings file; with --${filter}, nothing is committed unless you add --group`
+  }
+  return commits ? `${group} also commits the records that --${filter} leaves out` : null
+}
+
+function checkPartitionOptions(options: Options): void {
+  const isOfOne = options.integer('partition') !== undefined
+  if (isOfOne && !options.has('topic')) {
+    throw usageError('The topic is required when partition is specified.')
+  }
+  if (isOfOne && options.has('from-beginning') && options.has('offset')) {
+    throw usageError('Options from-beginning and offset cannot be specified together.')
+  }
+  if (options.has('offset') && !isOfOne) {
+    throw usageError('The partition is required when offset is specified.')
+  }
+}
+
+const randomGroups = 100_000
+
+function withDefaults(
+  options: Options,
+  given: ReadonlyMap<string, string>,
+  { group, selection }: { group: string | undefined; selection: Selection | null },
+  random: () => number,
+): Map<string, string> {
+  const properties = new Map(given)
+  const reset = given.get('auto.offset.reset')
+  const fromBeginning = options.has('from-beginning')
+  if (fromBeginning && reset !== undefined && reset !== 'earliest') {
+    throw refused(
+      `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
+    )
+  }
+  // A range mustn't be skipped if its start is deleted, or if its group has no offsets yet.
+  const isEarliest = fromBeginning || (selection !== null && selection.start.kind !== 'end')
+  properties.set('auto.offset.reset', reset ?? (isEarliest ? 'earliest' : 'latest'))
+  if (options.has('isolation-level') || !given.has('isolation.level')) {
+    properties.set('isolation.level', options.text('isolation-level')!)
+  }
+  if (!properties.has('client.id')) properties.set('client.id', 'console-consumer')
+  if (group === undefined) {
+    properties.set('group.id', `console-consumer-${Math.floor(random() * randomGroups)}`)
+    if (!given.has('enable.auto.commit')) properties.set('enable.auto.commit', 'false')
+  } else {
+    properties.set('group.id', group)
+  }
+  return properties
+}
+
+function startOffset(options: Options): ConsumePlan['offset'] {
+  if (!options.has('offset')) return options.has('from-beginning') ? 'earliest' : 'latest'
+  const text = options.text('offset')!
+  const lower = text.toLowerCase()
+  if (lower === 'earliest' || lower === 'latest') return lower
+  if (!isJavaLong(text) || BigInt(text.replace('+', '')) < 0n) {
+    throw usageError(
+      `The provided offset value '${text}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.`,
+    )
+  }
+  return BigInt(text.replace('+', ''))
+}

@@ -1,0 +1,100 @@
+/** Finds out whether a read without an end had caught up when it timed out. */
+import { describeTopics } from '../../../client/admin/describe-topics.ts'
+import { listOffsets } from '../../../client/admin/offsets.ts'
+import { listTopics } from '../../../client/admin/topics.ts'
+import type { Consumer } from '../../../client/consumer.ts'
+import { orThrow } from '../../../client/result.ts'
+import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { describeOffsets, describePartition } from './ledger.ts'
+import { describeHeldBack } from './select/open-transactions.ts'
+
+/** A consumer that has timed out shouldn't wait long for a broker again. */
+const timeoutMs = 5000
+
+interface Leftovers {
+  /** The offsets that are left, or that may be. */
+  readonly unread: string[]
+  /** A sentence for each partition with an open transaction, which is no failure. */
+  readonly heldBack: string[]
+}
+
+export async function findLeftovers(
+  consumer: Consumer,
+  topic: string | undefined,
+): Promise<Leftovers> {
+  try {
+    return await compareWithLog(consumer, await findPositions(consumer, topic))
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error
+    return {
+      unread: ["an unknown number of records, because a broker didn't answer"],
+      heldBack: [],
+    }
+  }
+}
+
+type Position = TopicPartition & { readonly offset: bigint | null }
+
+/** A member without partitions answers for its whole group. */
+async function findPositions(consumer: Consumer, topic: string | undefined): Promise<Position[]> {
+  const assigned = consumer.assignment()
+  const partitions = assigned.length > 0 ? assigned : await listPartitions(consumer, topic)
+  const positions = partitions.map((at) => ({
+    ...at,
+    offset: assigned.length > 0 ? consumer.position(at) : null,
+  }))
+  const unknown = positions.filter(({ offset }) => offset === null)
+  const commits = unknown.length > 0 ? await consumer.committed(unknown, { timeoutMs }) : []
+  const committed = new Map(commits.map((at) => [keyOf(at), orThrow(at.result).offset]))
+  return positions.map((at) => {
+    const offset = at.offset ?? committed.get(keyOf(at)) ?? -1n
+    return { ...at, offset: offset < 0n ? null : offset }
+  })
+}
+
+async function listPartitions(
+  { cluster }: Consumer,
+  topic: string | undefined,
+): Promise<TopicPartition[]> {
+  if (topic === undefined) {
+    // Only an answer shows that a pattern has matched nothing.
+    await listTopics(cluster, { timeoutMs })
+    return []
+  }
+  const described = (await describeTopics(cluster, [topic], { timeoutMs })).get(topic)!
+  if (!described.ok && described.error.error === 'UNKNOWN_TOPIC_OR_PARTITION') return []
+  return orThrow(described).partitions.map(({ partition }) => ({ topic, partition }))
+}
+
+async function compareWithLog(
+  { cluster, settings }: Consumer,
+  positions: readonly Position[],
+): Promise<Leftovers> {
+  const leftovers: Leftovers = { unread: [], heldBack: [] }
+  if (positions.length === 0) return leftovers
+  const lookUp = async (spec: 'earliest' | 'latest', isolationLevel = settings.isolationLevel) => {
+    const asked = positions.map((at) => ({ ...at, spec }))
+    const found = await listOffsets(cluster, asked, { isolationLevel, timeoutMs })
+    return asked.map((at) => {
+      const result = found.get(at)
+      return result?.ok ? result.value.offset : null
+    })
+  }
+  const readsCommitted = settings.isolationLevel === 'read_committed'
+  // The log's end comes first, so that a later stable offset is only below it in a transaction.
+  const logEnds = await lookUp('latest', 'read_uncommitted')
+  const isAnswered = !logEnds.includes(null)
+  const ends = readsCommitted && isAnswered ? await lookUp('latest') : logEnds
+  const needsStarts =
+    settings.autoOffsetReset !== 'latest' && positions.some(({ offset }) => offset === null)
+  const starts = needsStarts && isAnswered ? await lookUp('earliest') : ends
+  for (const [index, at] of positions.entries()) {
+    const [start, end, logEnd] = [at.offset ?? starts[index], ends[index], logEnds[index]]
+    if (start == null || end == null || logEnd == null) {
+      leftovers.unread.push(`the end of ${describePartition(at)}, whose leader didn't answer`)
+    } else if (start < end) leftovers.unread.push(describeOffsets(at, start, end))
+    else if (end < logEnd) leftovers.heldBack.push(describeHeldBack(at, end))
+  }
+  return leftovers
+}

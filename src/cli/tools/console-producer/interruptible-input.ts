@@ -1,0 +1,155 @@
+/** Owns standard input and signals from the first byte, so that no record is lost in silence. */
+import { deferred } from '../../../base/deferred.ts'
+import { within } from '../../../client/within.ts'
+import { type Cancel, type Clock, pause } from '../../../host/clock.ts'
+import type { Input } from '../../../host/stdio.ts'
+import type { Cutter } from '../../../record-input/parts.ts'
+import type { Signal } from '../../run/machine.ts'
+
+/** How long the writer of a pipe gets to finish. `docker stop` waits ten seconds. */
+const drainMs = 5000
+const drainBytesMax = 64 * 1024 * 1024
+/** How long drained input waits for a cluster that hasn't responded yet. */
+const setupMsMax = 10_000
+
+/** The cause with which a signal cuts the input off. */
+export class Interrupted extends Error {
+  /** Whether some of the input can't be sent: a rest that was never read, or half a record. */
+  readonly hasRest: boolean
+
+  constructor({ hasRest }: { hasRest: boolean }) {
+    super('Stopped before the end of the input')
+    this.hasRest = hasRest
+  }
+
+  /** Adds the unfinished record that the cutter still holds, if there is one. */
+  after(cutter: Cutter): Interrupted {
+    try {
+      return new Interrupted({ hasRest: this.hasRest || cutter.finish() !== null })
+    } catch {
+      return new Interrupted({ hasRest: true })
+    }
+  }
+}
+
+type Take = Parameters<Input['start']>[0]
+
+/**
+ * After a signal, a pipe is drained whatever the producer is waiting for. Its writer may already
+ * count everything in the pipe as delivered, as `consume --group` does.
+ */
+export class InterruptibleInput implements Input {
+  readonly isTerminal: boolean
+  signal: Signal | null = null
+  readonly #input: Input
+  readonly #clock: Clock
+  readonly #drains: boolean
+  readonly #signalled = deferred<void>()
+  readonly #ended = deferred<void>()
+  /** What was drained before `start`. */
+  readonly #early: Uint8Array[] = []
+  #take: Take | null = null
+  #ending: { cause: Error | undefined } | null = null
+  #isReading = false
+  #hasBytes = false
+  #endsWithLine = true
+  #drainedBytes = 0
+  #cancelDrain: Cancel = () => {}
+
+  constructor(input: Input, clock: Clock, { drainsPipe }: { drainsPipe: boolean }) {
+    this.#input = input
+    this.#clock = clock
+    this.#drains = drainsPipe && input.drain !== undefined
+    this.isTerminal = input.isTerminal
+  }
+
+  get sizeBytes(): number {
+    return this.#input.sizeBytes ?? 0
+  }
+
+  /** Whether a signal has asked to send no more, even of what has been read. */
+  get isAbandoned(): boolean {
+    return this.signal !== null && !this.#drains
+  }
+
+  get signalled(): Promise<void> {
+    return this.#signalled.promise
+  }
+
+  interrupt(signal: Signal): void {
+    this.signal = signal
+    this.#signalled.resolve()
+    if (this.#ending !== null) return
+    if (!this.#drains) return this.#cut()
+    this.#read()
+    this.#input.drain!()
+    this.#cancelDrain = this.#clock.schedule(drainMs, () => this.#cut(), { keepAlive: true })
+  }
+
+  /** Waits for work that precedes the first record. Null if a signal has made that pointless. */
+  async awaitSetup<T>(work: Promise<T>): Promise<T | null> {
+    await Promise.race([work, this.signalled.then(() => this.#ended.promise)])
+    if (this.signal === null) return work
+    if (this.isAbandoned || (this.#ending !== null && !this.#hasBytes)) return null
+    const outcome = await within(this.#clock, setupMsMax, work)
+    return outcome.ended ? outcome.value : null
+  }
+
+  start(take: Take): void {
+    this.#take = take
+    for (const chunk of this.#early.splice(0)) take.chunk(chunk)
+    if (this.#ending !== null) take.end(this.#ending.cause)
+    else this.#read()
+  }
+
+  pause(): void {
+    if (this.signal === null) this.#input.pause()
+  }
+
+  resume(): void {
+    if (this.signal === null) this.#input.resume()
+  }
+
+  #read(): void {
+    if (this.#isReading) return
+    this.#isReading = true
+    this.#input.start({
+      chunk: (bytes) => this.#takeChunk(bytes),
+      end: (cause) => void this.#takeEnd(cause),
+    })
+  }
+
+  #takeChunk(bytes: Uint8Array): void {
+    if (this.#ending !== null) return
+    this.#hasBytes = true
+    this.#endsWithLine = bytes.at(-1) === 10
+    if (this.#take === null) this.#early.push(bytes)
+    else this.#take.chunk(bytes)
+    if (this.signal === null) return
+    this.#drainedBytes += bytes.length
+    if (this.#drainedBytes > drainBytesMax) this.#cut()
+  }
+
+  async #takeEnd(cause: Error | undefined): Promise<void> {
+    // Ctrl-C may have killed the writer within a line. Node handles signals last, and two timers in
+    // a row leave room for one that is already pending.
+    if (this.#input.drain !== undefined && !this.#endsWithLine) {
+      await pause(this.#clock, 1)
+      await pause(this.#clock, 1)
+    }
+    this.#end(cause ?? (this.signal === null ? undefined : new Interrupted({ hasRest: false })))
+  }
+
+  #cut(): void {
+    if (this.#isReading) this.#input.pause()
+    this.#end(new Interrupted({ hasRest: !this.isTerminal }))
+  }
+
+  #end(cause: Error | undefined): void {
+    if (this.#ending !== null) return
+    this.#cancelDrain()
+    this.#ending = { cause }
+    this.#ended.resolve()
+    this.#take?.end(cause)
+  }
+}
