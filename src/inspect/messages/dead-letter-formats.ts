@@ -8,19 +8,23 @@ export type DeadLetterFormat = {
   readonly topic: string
   readonly partition?: string
   readonly offset?: string
+  /** The header with the original's timestamp. */
+  readonly timestamp?: string
   readonly group?: string
   /** The headers with the exception's class, the most specific first. */
   readonly exceptions: readonly string[]
   readonly messages: readonly string[]
+  /** Set if the other headers only describe a wrapper, and this Java stack trace has the cause. */
+  readonly stackTrace?: string
   /** Matches all headers that the framework adds to a record that fails. */
   readonly added: RegExp
   /** If the origin is repeated, the first one is the topic that the application subscribes to. */
   readonly usesFirstOrigin?: true
   /**
-   * Set if the original record should be read. `needed`: the dead letter lacks its headers, and
-   * possibly its key and value. `preferred`: the application may have changed the headers.
+   * Set unless the dead letter repeats the original's headers. `partial`: it has none of them.
+   * `altered`: the application may have changed them. Either may also lack the key and the value.
    */
-  readonly original?: 'needed' | 'preferred'
+  readonly copy?: 'partial' | 'altered'
 }
 
 const originHeaders = (prefix: string) => ({
@@ -35,6 +39,7 @@ function defineSpring(prefix: string): DeadLetterFormat {
   return {
     framework: 'Spring Kafka',
     ...originHeaders(`${prefix}original-`),
+    timestamp: `${prefix}original-timestamp`,
     group: 'kafka_dlt-original-consumer-group',
     // `fqcn` is usually the wrapper, ListenerExecutionFailedException.
     exceptions: names('cause-fqcn', 'fqcn'),
@@ -56,7 +61,7 @@ export const deadLetterFormats: readonly DeadLetterFormat[] = [
     exceptions: [],
     messages: [deadLetterHeaders.message],
     added: /^__dlq\.errors\./i,
-    original: 'needed',
+    copy: 'partial',
   },
   {
     framework: 'Kafka Connect',
@@ -71,14 +76,16 @@ export const deadLetterFormats: readonly DeadLetterFormat[] = [
     exceptions: ['__streams.errors.exception'],
     messages: ['__streams.errors.message'],
     added: /^__streams\.errors\./i,
-    original: 'preferred',
+    copy: 'altered',
   },
   // The remaining prefixes also occur in users' headers, so only whole names count.
   {
     framework: 'Spring Cloud Stream',
     ...originHeaders('x-original-'),
+    timestamp: 'x-original-timestamp',
     exceptions: ['x-exception-fqcn'],
     messages: ['x-exception-message'],
+    stackTrace: 'x-exception-stacktrace',
     added:
       /^x-(original-(topic|partition|offset|timestamp(-type)?)|exception-(fqcn|message|stacktrace))$/i,
   },
@@ -87,7 +94,8 @@ export const deadLetterFormats: readonly DeadLetterFormat[] = [
     ...originHeaders('dead-letter-'),
     exceptions: ['dead-letter-cause-class-name', 'dead-letter-exception-class-name'],
     messages: ['dead-letter-cause', 'dead-letter-reason'],
-    added: /^dead-letter-(topic|partition|offset|reason|cause|(exception|cause)-class-name)$/i,
+    added:
+      /^(dead-letter-(topic|partition|offset|reason|cause|(exception|cause)-class-name)|deserialization-(failure-(reason|cause|key|topic|data|deserializer|dlq)|(key|value)-failure-data))$/i,
   },
   {
     framework: 'Watermill',
@@ -102,6 +110,8 @@ export type Origin = {
   readonly topic: string
   readonly partition: number | null
   readonly offset: bigint | null
+  /** The original's timestamp, in milliseconds. */
+  readonly timestamp: number | null
 }
 
 export type Failure = {
@@ -112,6 +122,8 @@ export type Failure = {
   /** The class of the exception, or an empty string. */
   readonly exception: string
   readonly message: string
+  /** The innermost cause, if the exception is only a wrapper. */
+  readonly cause: { readonly exception: string; readonly message: string } | null
 }
 
 const formatsByTopicHeader = new Map(deadLetterFormats.map((format) => [format.topic, format]))
@@ -126,18 +138,25 @@ export function parseFailure(headers: readonly Header[]): Failure | null {
   const findText = (names: readonly string[]) =>
     names.reduce<string | null>((found, name) => found ?? findHeaderText(headers, name), null)
   const topic = findHeaderText(origins, format.topic)
-  const partition = parseNumber(findHeader(origins, format.partition))
+  const readNumber = (name: string | undefined) => {
+    const number = parseNumber(findHeader(origins, name))
+    return number === null ? null : Number(number)
+  }
+  const [partition, timestamp] = [readNumber(format.partition), readNumber(format.timestamp)]
   const offset = parseNumber(findHeader(origins, format.offset))
   return {
     format,
-    origin:
-      topic === null
-        ? null
-        : { topic, partition: partition === null ? null : Number(partition), offset },
+    origin: topic === null ? null : { topic, partition, offset, timestamp },
     group: findHeaderText(headers, format.group),
     exception: findText(format.exceptions) ?? '',
     message: (findText(format.messages) ?? '').replace(springWrapperText, ''),
+    cause: findRootCause(findHeaderText(headers, format.stackTrace) ?? ''),
   }
+}
+
+function findRootCause(stackTrace: string): Failure['cause'] {
+  const last = [...stackTrace.matchAll(/^Caused by: ([\w.$]+)(?:: (.*))?/gm)].at(-1)
+  return last === undefined ? null : { exception: last[1]!, message: last[2] ?? '' }
 }
 
 function findHeader(headers: readonly Header[], name: string | undefined): Buffer | null {

@@ -15,7 +15,7 @@ const recordsMax = 4096
 const unsentBytesMax = 16 * 1024 * 1024
 
 /** After these errors, the leader may have written the records anyway. */
-const uncertainErrors: readonly ErrorName[] = [
+export const uncertainErrors: readonly ErrorName[] = [
   'REQUEST_TIMED_OUT',
   'NETWORK_EXCEPTION',
   'NOT_ENOUGH_REPLICAS_AFTER_APPEND',

@@ -75,10 +75,19 @@ export class CurrentValues {
     }
   }
 
+  /**
+   * Whether the letter's key was in the topic and no longer is. Compaction only removes a key after
+   * a tombstone. `isFromTarget`: the letter names this topic as its origin.
+   */
+  isDeleted(letter: Letter, isFromTarget: boolean): boolean {
+    if (letter.value === null || this.#list(letter).length > 0) return false
+    const hasOffset = (letter.failure?.origin?.offset ?? null) !== null
+    return hasOffset ? this.#findOriginal(letter) !== null : isFromTarget
+  }
+
   /** Whether the key's value is, or may be, newer than the letter's. */
   hasNewer(letter: Letter): boolean {
-    const key = encodeKey(letter.key!)
-    const records = [...(this.#committed.get(key) ?? []), ...(this.#unstable.get(key) ?? [])]
+    const records = this.#list(letter)
     const place = this.#findOriginal(letter)
     const original = records.find(
       ({ partition, offset, timestamp, valueDigest }) =>
@@ -87,8 +96,6 @@ export class CurrentValues {
         // After the topic is recreated, the same offset holds a later record.
         (timestamp <= letter.timestamp + clockSkewMsMax || valueDigest === digest(letter.value)),
     )
-    // Compaction has removed the original, so a later record, perhaps a tombstone, replaced it.
-    if (place !== null && records.length === 0) return letter.value !== null
     return records.some((current) => {
       if (current === original) return false
       const sourceOffset = findSourceOffset(current, letter)
@@ -100,6 +107,11 @@ export class CurrentValues {
       // The order is unknown, so only the same value is safe to write.
       return current.valueDigest !== digest(letter.value)
     })
+  }
+
+  #list(letter: Letter): Current[] {
+    const key = encodeKey(letter.key!)
+    return [...(this.#committed.get(key) ?? []), ...(this.#unstable.get(key) ?? [])]
   }
 
   /** Null unless the letter names an offset that the target's log still covers. */

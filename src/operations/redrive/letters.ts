@@ -1,7 +1,6 @@
-/** Reads dead letters in chunks, and restores each record as it was first written. */
+/** Reads dead letters in chunks, and turns each into the record to send. */
 
 import { larger, smaller } from '../../base/bigint.ts'
-import { groupBy } from '../../base/group-by.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { PartitionRange } from '../../client/read-range.ts'
 import {
@@ -10,20 +9,14 @@ import {
   parseFailure,
 } from '../../inspect/messages/dead-letter-formats.ts'
 import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
-import { readRecords } from '../../inspect/messages/records-at.ts'
-import { messageOf } from '../../inspect/messages/scan.ts'
 import type { Positions } from '../../inspect/messages/types.ts'
 import { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { encodeBatch } from '../../protocol/batch/encode.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
-import { KafkaError } from '../../protocol/errors.ts'
-import { topicNameFault } from '../../protocol/names.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
 import { readOffsets } from '../copy/plan.ts'
 import { readRange } from '../copy/read-range.ts'
-import { decodeBase64String, findBase64Parts } from './base64-parts.ts'
-import { requiring } from './permission.ts'
 
 /** The dead letter that a record was restored from, as `TOPIC:PARTITION:OFFSET`. */
 export const sourceHeader = 'jackdaw.redrive.source'
@@ -42,12 +35,18 @@ export type Letter = Content & {
   readonly offset: bigint
   readonly timestamp: number
   readonly failure: Failure | null
-  /**
-   * Set if the letter is partial and its original can't be read. With `headers`, the letter still
-   * has the key and the value. With `bytes`, Spring may have written one of them as Base64.
-   */
-  readonly lacks?: 'headers' | 'record' | 'bytes'
+  /** With an original, `key` and `value` are its own. `headers` are always the letter's. */
+  readonly original: Original | NoOriginal
 }
+
+type Original = {
+  readonly headers: readonly Header[]
+  /** Whether the letter had another key or value. */
+  readonly differs: boolean
+}
+
+/** Why a letter is sent in place of its original. */
+export type NoOriginal = 'no-offset' | 'gone' | 'other-record' | 'denied'
 
 /** A chunk is one transaction, and readers with `read_uncommitted` see it even if it's aborted. */
 export const chunkRecordsMax = 500
@@ -98,7 +97,7 @@ export async function findHiddenRanges(cluster: Cluster, topic: string): Promise
     .filter(({ start, end }) => start < end)
 }
 
-async function listPartitions(cluster: Cluster, topic: string): Promise<number[]> {
+export async function listPartitions(cluster: Cluster, topic: string): Promise<number[]> {
   const { partitions } = await findExistingTopic(cluster, topic)
   return partitions.map(({ partition }) => partition).sort((a, b) => a - b)
 }
@@ -139,6 +138,7 @@ export async function readLetters(
         offset,
         timestamp,
         failure: parseFailure(headers),
+        original: 'no-offset',
         ...content,
       })
       bytes += measureContent(content)
@@ -152,7 +152,7 @@ export async function readLetters(
 const copyBytes = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes)
 
 /** A consumer reuses its buffers. */
-const copyContent = ({ key, value, headers }: Content): Content => ({
+export const copyContent = ({ key, value, headers }: Content): Content => ({
   key: copyBytes(key),
   value: copyBytes(value),
   headers: headers.map((header) => ({ key: header.key, value: copyBytes(header.value) })),
@@ -169,112 +169,64 @@ export const measureContent = ({ key, value, headers }: Content): number =>
     (key?.length ?? 0) + (value?.length ?? 0) + recordOverheadBytes,
   )
 
-/** Gives partial letters the key, value and headers of their originals. */
-export async function completeLetters(cluster: Cluster, letters: Letter[]): Promise<Letter[]> {
-  const partial = letters.filter(
-    (letter) =>
-      (letter.failure?.format.original && letter.failure.origin) ||
-      findBase64Parts(letter).length > 0,
-  )
-  if (partial.length === 0) return letters
-  const completed = new Map<Letter, Letter>()
-  for (const [topic, some] of groupBy(partial, ({ failure }) => failure!.origin?.topic)) {
-    const need = `READ on ${topic}, which has the original records`
-    const originals =
-      topic === undefined ? null : await requiring(need, readOriginals(cluster, topic, some))
-    for (const letter of some) {
-      const { partition, offset } = letter.failure!.origin ?? {}
-      completed.set(letter, completeLetter(letter, originals?.get(`${partition}:${offset}`)))
-    }
+type Source = Positions[number] & { readonly topic: string }
+
+export function parseSource(header: Header | undefined): Source | null {
+  const text = Buffer.from(header?.value ?? []).toString()
+  const [, topic, partition, offset] = /^(.*):(\d+):(\d+)$/.exec(text) ?? []
+  if (topic === undefined) return null
+  return { topic, partition: Number(partition), offset: BigInt(offset!) }
+}
+
+export const formatPlace = ({ partition, offset }: Positions[number]): string =>
+  `${partition}:${offset}`
+
+/**
+ * Splits the headers into those that earlier redrives of this dead-letter topic have added, and
+ * the rest. A count belongs to the source before it, because a service's output may inherit both.
+ */
+function splitHeaders({ topic, headers, original }: Letter): [ours: Header[], others: Header[]] {
+  const [ours, others]: [Header[], Header[]] = [[], []]
+  const all = typeof original === 'object' ? original.headers : headers
+  const isSource = ({ key }: Header) => key.toLowerCase() === sourceHeader
+  // A framework that keeps headers in a map may have put the count first.
+  let source = all.find(isSource)
+  for (const header of all) {
+    if (isSource(header)) source = header
+    const isAdded = isSource(header) || header.key.toLowerCase() === countHeader
+    const isOurs = isAdded && (parseSource(source)?.topic ?? topic) === topic
+    ;(isOurs ? ours : others).push(header)
   }
-  return letters.map((letter) => completed.get(letter) ?? letter)
+  return [ours, others]
 }
 
-type Original = Content & { readonly timestamp: number }
-
-async function readOriginals(
-  cluster: Cluster,
-  topic: string,
-  letters: readonly Letter[],
-): Promise<Map<string, Original>> {
-  const originals = new Map<string, Original>()
-  if (topicNameFault(topic) !== null) return originals
-  const ranges = await findRanges(cluster, topic).catch((error) => {
-    if (error instanceof KafkaError && error.error === 'UNKNOWN_TOPIC_OR_PARTITION') return []
-    throw error
-  })
-  const places = letters.flatMap(({ failure }) => {
-    const { partition, offset } = failure!.origin!
-    const range = ranges.find((candidate) => candidate.partition === partition)
-    if (range === undefined || offset === null || offset < range.start) return []
-    return { partition: range.partition, offset }
-  })
-  await readRecords(cluster, topic, places, (matches) => {
-    for (const match of matches) {
-      const original = {
-        ...copyContent(messageOf(topic, match)),
-        timestamp: Number(match.timestamp),
-      }
-      originals.set(`${match.partition}:${match.offset}`, original)
-    }
-    return true
-  })
-  return originals
-}
-
-function completeLetter(letter: Letter, original: Original | undefined): Letter {
-  if (original === undefined || !isOriginalOf(letter, original)) {
-    if (findBase64Parts(letter).length > 0) return { ...letter, lacks: 'bytes' }
-    const hasCopy = letter.key !== null || letter.value !== null
-    if (hasCopy && letter.failure!.format.original === 'preferred') return letter
-    // A null value may stand for one that wasn't copied, so it must not become a tombstone.
-    return { ...letter, lacks: letter.value === null ? 'record' : 'headers' }
-  }
-  const added = letter.headers.filter(({ key }) => letter.failure!.format.added.test(key))
-  const { key, value, headers } = original
-  return { ...letter, key, value, headers: [...headers, ...added] }
-}
-
-/** After a topic is recreated, the same offset holds another record. */
-function isOriginalOf(letter: Letter, original: Original): boolean {
-  const agrees = (copy: Uint8Array | null, bytes: Uint8Array | null) =>
-    copy === null || (bytes !== null && Buffer.compare(copy, bytes) === 0)
-  const isOlder = original.timestamp <= letter.timestamp + clockSkewMsMax
-  const encoded = findBase64Parts(letter)
-  if (encoded.length > 0) {
-    const matches = (part: 'key' | 'value') =>
-      agrees(letter[part], original[part]) ||
-      (encoded.includes(part) && agrees(decodeBase64String(letter[part]), original[part]))
-    // Spring has serialized the other part again, so its bytes may differ.
-    return encoded.every(matches) && (isOlder || (matches('key') && matches('value')))
-  }
-  if (!agrees(letter.key, original.key) || !agrees(letter.value, original.value)) return false
-  return letter.value !== null || isOlder
-}
-
-export function countRedrives({ headers }: Letter): number {
-  const text = findHeaderText(headers, countHeader) ?? ''
+export function countRedrives(letter: Letter): number {
+  const text = findHeaderText(splitHeaders(letter)[0], countHeader) ?? ''
   return /^\d{1,9}$/.test(text) ? Number(text) : 0
 }
 
 /** The record to send: the user's headers in their order, followed by our two. */
 export function restoreRecord(letter: Letter, topicHeader: string | undefined): Content {
-  const { topic, partition, offset, key, value, failure } = letter
-  const dropped = [sourceHeader, countHeader, topicHeader?.toLowerCase()]
-  const headers = letter.headers.filter(
+  const { topic, key, value, failure } = letter
+  const headers = splitHeaders(letter)[1].filter(
     (header) =>
-      !dropped.includes(header.key.toLowerCase()) && !failure?.format.added.test(header.key),
+      header.key.toLowerCase() !== topicHeader?.toLowerCase() &&
+      !failure?.format.added.test(header.key),
   )
   headers.push(
-    { key: sourceHeader, value: Buffer.from(`${topic}:${partition}:${offset}`) },
+    { key: sourceHeader, value: Buffer.from(`${topic}:${formatPlace(letter)}`) },
     { key: countHeader, value: Buffer.from(String(countRedrives(letter) + 1)) },
   )
   return { key, value, headers }
 }
 
-/** For conditions, which must see the original's key and value if the letter is partial. */
+/** For conditions, which see the original with the headers that the letter adds to it. */
 export function viewLetter(letter: Letter): RecordView {
-  const { topic, partition, offset, timestamp, key, value, headers } = letter
+  const { topic, partition, offset, timestamp, key, value, original } = letter
+  const first = typeof original === 'object' ? original.headers : []
+  const isAdded = (header: Header) =>
+    letter.failure?.format.added.test(header.key) || first.every((own) => own.key !== header.key)
+  const headers = [...first, ...letter.headers.filter(isAdded)]
   const fields = { baseOffset: offset, baseTimestamp: BigInt(timestamp) }
   const cursor = new RecordCursor()
   cursor.open(encodeBatch(fields, [{ key, value, headers }]), 0)

@@ -15,21 +15,23 @@ import { isFenced } from '../copy/step-writer.ts'
 import { redriveJournalTopic } from '../journal-topic.ts'
 import type { Reporter } from '../reporter.ts'
 import { encodeKey } from './current-values.ts'
+import { EarlierSends } from './earlier-sends.ts'
 import { hasJournal, prepareJournal, RedriveJournal } from './journal.ts'
 import {
   chunkRecordsMax,
-  completeLetters,
   findHiddenRanges,
   findRanges,
+  formatPlace,
   type Letter,
   readLetters,
   viewLetter,
 } from './letters.ts'
-import { requiring } from './permission.ts'
-import { findTargetName, Router, type Routing } from './router.ts'
+import { attachOriginals } from './originals.ts'
+import { isDenied, isWriteDenied, refuseWrite, requiring } from './permission.ts'
+import { findTargetName, type Route, Router, type Routing, type Shipment } from './router.ts'
 import { Summary } from './summary.ts'
-import { checkTargets } from './targets.ts'
-import { RedriveWriter, transactionTimeoutMs } from './writer.ts'
+import { checkTargets, TopicRecreated } from './targets.ts'
+import { type Receipt, RedriveWriter, transactionTimeoutMs } from './writer.ts'
 
 export const defaultMaxAttempts = 3
 
@@ -47,7 +49,6 @@ export type Selection = {
 export type RedriveRequest = Routing &
   Selection & {
     readonly topic: string
-    readonly isDryRun: boolean
     readonly isTransactional: boolean
     /** Records per second. */
     readonly rate?: number | undefined
@@ -63,6 +64,8 @@ export type RedriveResult = {
   readonly summary: Summary
   /** What ended the run early. The summary has the records that were sent until then. */
   readonly error: string | null
+  /** Whether the same run would end with the same error. */
+  readonly isPermanent: boolean
 }
 
 /** Brokers look for expired transactions only every ten seconds. */
@@ -92,6 +95,8 @@ class Redrive {
   #ranges: readonly PartitionRange[] = []
   #topicId: string | null = null
   #journal!: RedriveJournal
+  /** Null if the journal can't be read. */
+  #earlierSends: EarlierSends | null = null
   /** When the rate allows the next transaction, on the monotonic clock. */
   #dueAt = 0
 
@@ -110,15 +115,17 @@ class Redrive {
     try {
       await this.#prepare()
       await readLetters(this.#cluster, this.#ranges, (letters) => this.#handle(letters))
-      return { summary, error: null }
+      return { summary, error: null, isPermanent: false }
     } catch (error) {
       if (isFenced(error)) {
         const cause = `another redrive of ${this.#request.topic} has taken over`
-        return { summary, error: `${cause}, or the transaction has timed out` }
+        return { summary, error: `${cause}, or the transaction has timed out`, isPermanent: false }
       }
       const isForeseen = error instanceof KafkaError || error instanceof UserError
       if (!isForeseen || summary.total === 0) throw error
-      return { summary, error: error.message }
+      const isPermanent =
+        error instanceof KafkaError ? error.fate === 'final' : !(error instanceof TopicRecreated)
+      return { summary, error: error.message, isPermanent }
     } finally {
       this.#options.reporter?.progress(null)
       await this.#writer?.close()
@@ -140,16 +147,19 @@ class Redrive {
       )
     }
     this.#journal = new RedriveJournal(`${topic}/${topicId ?? ''}`)
+    if (await isWriteDenied(cluster, redriveJournalTopic)) {
+      if (this.#writer !== null) throw refuseWrite(redriveJournalTopic)
+      this.#summary.unwritable.add(redriveJournalTopic)
+    }
     if (this.#writer !== null) {
       await prepareJournal(cluster)
       await this.#writer.fence()
-      return this.#loadJournal()
     }
     try {
-      if (await hasJournal(cluster)) await this.#loadJournal()
+      if (this.#writer !== null || (await hasJournal(cluster))) await this.#loadJournal()
+      this.#earlierSends = new EarlierSends(cluster, topic, this.#journal)
     } catch (error) {
-      if (!(error instanceof KafkaError) || error.error !== 'TOPIC_AUTHORIZATION_FAILED')
-        throw error
+      if (!isDenied(error) || this.#writer !== null) throw error
       reporter?.warn(
         `not authorized to read ${redriveJournalTopic}, so the counts include any dead letters ` +
           'that were sent back earlier',
@@ -193,13 +203,13 @@ class Redrive {
     const { rate, topic } = this.#request
     // Consumers follow the name, so a new topic's letters would be noted under the old ID.
     if ((await this.#readTopicId()) !== this.#topicId) {
-      throw new UserError(`${topic} was recreated while it was read`)
+      throw new TopicRecreated(`${topic} was recreated while it was read`)
     }
     for (const letter of chunk) {
       if (!this.#isChosen(letter)) continue
       summary.total++
       if (letter.failure !== null) summary.frameworks.add(letter.failure.format.framework)
-      if (this.#journal.has(letter)) summary.sentEarlier++
+      if (this.#journal.has(letter)) summary.addEarlier(letter)
     }
     const letters = await this.#select(chunk)
     const isPaced = rate !== undefined && this.#writer !== null
@@ -218,15 +228,29 @@ class Redrive {
   }
 
   async #send(letters: readonly Letter[]): Promise<number> {
+    const summary = this.#summary
     const routes = await this.#router.route(letters)
-    const shipments = routes.filter((route) => typeof route === 'object' && 'record' in route)
-    if (shipments.length > 0 && this.#writer !== null) {
+    const routed = routes.filter(isShipment)
+    const found = (await this.#earlierSends?.claim(routed)) ?? new Set<Shipment>()
+    const shipments = routed.filter((shipment) => !found.has(shipment))
+    let receipt: Receipt = { sent: shipments, unnoted: 0, aborted: 0, uncertain: 0, error: null }
+    if (routed.length > 0 && this.#writer !== null) {
       await checkTargets(this.#cluster, [...new Set(shipments.map(({ target }) => target))])
-      await this.#writer.commit(shipments, this.#journal)
+      const sentEarlier = [...found].map(({ letter }) => letter)
+      receipt = await this.#writer.commit(shipments, sentEarlier, this.#journal)
     }
+    summary.sentEarlier += found.size
+    summary.foundInTarget += found.size
+    for (const count of ['unnoted', 'aborted', 'uncertain'] as const)
+      summary[count] += receipt[count]
+    const sent = new Set(receipt.sent)
     for (const [index, letter] of letters.entries()) {
-      this.#summary.add(letter, findTargetName(letter, this.#request), routes[index]!)
+      const route = routes[index]!
+      if (isShipment(route) && !sent.has(route)) continue
+      summary.add(letter, findTargetName(letter, this.#request), route)
+      if (isShipment(route) && letter.timestamp <= this.#journal.lostUntil) summary.maybeRepeated++
     }
+    if (receipt.error !== null) throw receipt.error
     return shipments.length
   }
 
@@ -240,8 +264,10 @@ class Redrive {
     const reason = this.#request.reason?.toLowerCase()
     const hasReason = ({ failure }: Letter) =>
       reason === undefined ||
-      (failure !== null &&
-        `${failure.exception}: ${failure.message}`.toLowerCase().includes(reason))
+      [failure, failure?.cause].some(
+        (thrown) =>
+          thrown && `${thrown.exception}: ${thrown.message}`.toLowerCase().includes(reason),
+      )
     const candidates = chunk.filter(
       (letter) =>
         this.#isChosen(letter) &&
@@ -250,7 +276,7 @@ class Redrive {
         letter.timestamp < to &&
         hasReason(letter),
     )
-    const letters = await completeLetters(this.#cluster, candidates)
+    const letters = await attachOriginals(this.#cluster, candidates)
     if (matches === undefined) return letters
     const selected: Letter[] = []
     for (const letter of letters) if (await matches(viewLetter(letter))) selected.push(letter)
@@ -298,4 +324,5 @@ class Redrive {
   }
 }
 
-const formatPlace = ({ partition, offset }: Positions[number]): string => `${partition}:${offset}`
+const isShipment = (route: Route): route is Shipment =>
+  typeof route === 'object' && 'record' in route

@@ -15,6 +15,7 @@ import {
   measureContent,
   restoreRecord,
 } from './letters.ts'
+import { findLack } from './originals.ts'
 import { findTarget, type Target } from './targets.ts'
 
 export type Routing = {
@@ -24,6 +25,7 @@ export type Routing = {
   readonly topicHeader?: string | undefined
   /** A record that has been sent back this often is skipped. */
   readonly maxAttempts: number
+  readonly isDryRun: boolean
 }
 
 export type Shipment = {
@@ -104,7 +106,7 @@ export class Router {
   }
 
   #decide(letter: Letter, name: string | null): Route {
-    const { sendTo, topicHeader, maxAttempts } = this.#routing
+    const { sendTo, topicHeader, maxAttempts, isDryRun } = this.#routing
     const refuse = (kind: Refusal['kind'], message: string) => ({ kind, message })
     if (countRedrives(letter) >= maxAttempts) return 'exhausted'
     if (name === null) return refuse('no-origin', 'no header names the original topic')
@@ -116,14 +118,17 @@ export class Router {
     if (sendTo === undefined && isFromStreams && streamsInternalTopic.test(name)) {
       return refuse('bad-target', `${name} is an internal topic of Kafka Streams`)
     }
-    if (letter.lacks === 'record') {
+    // Somebody else may run a dry run, so it only warns.
+    if (target.isWriteDenied && !isDryRun) return refuse('bad-target', `you need WRITE on ${name}`)
+    const lack = findLack(letter)
+    if (lack === 'record') {
       const { topic } = letter.failure!.origin!
       return refuse(
         'original-gone',
         `the value wasn't copied, and ${topic} no longer has the original`,
       )
     }
-    if (letter.lacks === 'bytes') {
+    if (lack === 'bytes') {
       return refuse(
         'original-gone',
         "Spring's JsonSerializer seems to have written the key or value as Base64, and the original is gone",
@@ -132,7 +137,11 @@ export class Router {
     if (target.isCompacted && letter.key === null) {
       return refuse('no-key', `${name} is compacted and requires a key`)
     }
-    if (this.#values.get(name)?.hasNewer(letter)) {
+    const values = this.#values.get(name)
+    if (values?.isDeleted(letter, sendTo === undefined || letter.failure?.origin?.topic === name)) {
+      return refuse('newer-value', `${name} is compacted, and the key has been deleted from it`)
+    }
+    if (values?.hasNewer(letter)) {
       return refuse('newer-value', `${name} is compacted and has a newer value for the key`)
     }
     const record = restoreRecord(letter, topicHeader)
@@ -140,7 +149,8 @@ export class Router {
     if (bytes > target.batchBytesMax && !fitsCompressed(record, target)) {
       return refuse('too-large', `the record exceeds max.message.bytes of ${name}`)
     }
-    return { letter, target, partition: choosePartition(letter, target), record, bytes }
+    const partition = findOriginalPartition(letter, target) ?? choosePartition(letter, target)
+    return { letter, target, partition, record, bytes }
   }
 }
 
@@ -148,11 +158,14 @@ export class Router {
 const fitsCompressed = (record: Content, { batchBytesMax }: Target): boolean =>
   encodeBatch({ compression: 'gzip' }, [record]).length <= batchBytesMax
 
-/** Clients hash keys differently, so the hash is only the last resort. */
-function choosePartition(letter: Letter, { topic, partitionCount }: Target): number {
-  const origin = letter.failure?.origin
-  const partition = origin?.topic === topic ? origin.partition : null
-  if (partition !== null && partition < partitionCount) return partition
-  if (letter.key === null) return letter.partition % partitionCount
-  return partitionForKey(letter.key, partitionCount)
+export function findOriginalPartition(
+  { failure }: Letter,
+  { topic, partitionCount }: Target,
+): number | null {
+  const partition = failure?.origin?.topic === topic ? failure.origin.partition : null
+  return partition !== null && partition < partitionCount ? partition : null
 }
+
+/** Clients hash keys differently, so this is only a guess. */
+const choosePartition = ({ key, partition }: Letter, { partitionCount }: Target): number =>
+  key === null ? partition % partitionCount : partitionForKey(key, partitionCount)

@@ -4,7 +4,7 @@ import { plural } from '../../base/format.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import type { Positions, ResendResult } from '../../inspect/messages/types.ts'
 import { defaultMaxAttempts as maxAttempts, redrive } from './redrive.ts'
-import { describeMissingHeaders, describeRefusal } from './summary.ts'
+import { describeMissingHeaders, describeRefusal, listWarnings } from './summary.ts'
 
 export async function sendBack(
   cluster: Cluster,
@@ -12,7 +12,7 @@ export async function sendBack(
   signal?: AbortSignal,
 ): Promise<ResendResult> {
   const request = { topic, records, maxAttempts, isDryRun: false, isTransactional: true }
-  const { summary, error } = await redrive(cluster, request, { signal })
+  const { summary, error, isPermanent } = await redrive(cluster, request, { signal })
   const { sentEarlier, skipped, withoutHeaders, total } = summary
   const isComplete = error === null && signal?.aborted !== true
   const skip = (count: number, why: string) =>
@@ -24,12 +24,13 @@ export async function sendBack(
       ...skip(skipped, `already come back ${maxAttempts} times`),
       ...summary.refusals.map(describeRefusal),
       ...(withoutHeaders === 0 ? [] : [describeMissingHeaders(withoutHeaders)]),
+      ...listWarnings(summary),
     ],
     withoutTarget: 0,
     missing: isComplete ? records.length - total : 0,
     error,
-    uncertain: 0,
+    uncertain: summary.uncertain,
     // The journal keeps a second attempt from repeating the first.
-    left: isComplete ? null : { topic, records },
+    left: isComplete || isPermanent ? null : { topic, records },
   }
 }

@@ -12,6 +12,7 @@ import { findExistingTopic } from '../../inspect/messages/existing-topic.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { schemaTopicName, topicNameFault } from '../../protocol/names.ts'
 import { isJournal } from '../journal-topic.ts'
+import { isWriteDenied } from './permission.ts'
 
 type TopicRules = {
   readonly isCompacted: boolean
@@ -24,7 +25,11 @@ export type Target = TopicRules & {
   readonly topic: string
   readonly topicId: string
   readonly partitionCount: number
+  readonly isWriteDenied: boolean
 }
+
+/** It ends a run, but the next one can continue. */
+export class TopicRecreated extends UserError {}
 
 export async function readTopicRules(cluster: Cluster, name: string): Promise<TopicRules> {
   const resource = { type: 'topic', name } as const
@@ -52,6 +57,7 @@ export async function findTarget(cluster: Cluster, topic: string): Promise<Targe
       topic,
       topicId,
       partitionCount: partitions.length,
+      isWriteDenied: await isWriteDenied(cluster, topic),
       ...(await readTopicRules(cluster, topic)),
     }
   } catch (error) {
@@ -71,7 +77,7 @@ export async function checkTargets(cluster: Cluster, targets: readonly Target[])
   for (const { topic, topicId, partitionCount } of targets) {
     const now = orThrow(described.get(topic)!)
     if ((now.topicId ?? topicId) !== topicId || now.partitions.length < partitionCount) {
-      throw new UserError(`${topic} was recreated during the redrive`)
+      throw new TopicRecreated(`${topic} was recreated during the redrive`)
     }
   }
 }

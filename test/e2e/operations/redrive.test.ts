@@ -78,7 +78,7 @@ Nothing was sent. Add --execute to send 3 records; 1 would be skipped.
     code: 0,
     stdout:
       'Sent 2 records to orders. Skipped 1 that has already come back 3 times (--max-attempts).\n',
-    stderr: '',
+    stderr: expect.stringContaining('The bytes and key of 2 records are unverified'),
   })
   expect(JSON.parse((await redrive('orders-dlt --execute --json')).stdout)).toMatchObject({
     ...{ total: 4, sentEarlier: 2, skipped: 1 },
@@ -245,8 +245,9 @@ test('a compacted target only gets records whose key has no newer value', async 
     ['gone', 'g1', at(3), 'refused: compaction has removed the key'],
     [null, 'n1', at(3), 'refused: no key'],
     ['a', 'a0', somewhere, 'refused: the order is unknown'],
-    ['new', 'x1', somewhere, 'sent: the key has no value'],
-    ['new', 'x2', somewhere, 'sent: x1 came from an earlier letter'],
+    ['deleted', 'd1', somewhere, 'refused: only a tombstone can have removed the key'],
+    ['new', 'x1', at(99), 'sent: the log lacks the offset, and the key has no value'],
+    ['new', 'x2', at(99), 'sent: x1 came from an earlier letter'],
     ['late', 'l1', at(5), 'refused: l2 arrives during the run'],
   ]
   await prepare(
@@ -273,7 +274,8 @@ test('a compacted target only gets records whose key has no newer value', async 
     { reporter: { progress, warn: expect.unreachable } },
   )
   expect(summary.refusals).toMatchObject([
-    { kind: 'newer-value', count: 5 },
+    { kind: 'newer-value', count: 4, message: expect.stringContaining('has a newer value') },
+    { kind: 'newer-value', count: 2, message: expect.stringContaining('has been deleted') },
     { kind: 'no-key', count: 1 },
   ])
   const returned = (await readCommitted(cluster, 'state')).filter(({ headers }) => headers.length)
@@ -364,7 +366,8 @@ test('records are aborted if the journal rejects their note, and the next run se
   )
   expect(await redrive('atomic-dlt --execute')).toMatchObject({
     code: 1,
-    stdout: 'Nothing was sent.\n',
+    stdout: 'Nothing was committed.\n',
+    stderr: expect.stringContaining('The aborted transaction had 1 record'),
   })
   expect(await readValues('atomic')).toEqual([])
   await redrive('atomic-dlt --execute')
@@ -481,7 +484,10 @@ test('a run warns of the letters that an open transaction hides', async () => {
   }
   await producer.endTransaction({ committed: false })
   await readCommitted(cluster, 'held-dlt')
-  expect(await redrive('held-dlt --execute')).toMatchObject({ code: 0, stderr: '' })
+  expect(await redrive('held-dlt --execute')).toMatchObject({
+    code: 0,
+    stderr: expect.not.stringContaining('hides'),
+  })
   expect(await readValues('held')).toEqual(['before', 'behind'])
 })
 
@@ -508,6 +514,193 @@ test.each([
     code: 1,
     stderr: expect.stringContaining(`not authorized: you need ${need}`),
   })
+})
+
+const smallRye = (topic: string, offset: number, own: Record<string, string> = {}) =>
+  toHeaders({
+    ...own,
+    'dead-letter-topic': topic,
+    'dead-letter-partition': 0,
+    'dead-letter-offset': offset,
+  })
+const readReturned = async (topic: string) =>
+  (await readCommitted(cluster, topic))
+    .filter(({ headers }) => headers.at(-1)?.startsWith('jackdaw.redrive.count'))
+    .map(({ key, value, headers }) => [key, value, ...headers.slice(0, -2)])
+async function fail(words: string): Promise<void> {
+  expect(await session.sh(`jackdaw fail ${words}`)).toMatchObject({ code: 0 })
+  onTestFinished(async () => void (await session.sh('jackdaw fail --end')))
+}
+
+test('a lossy letter returns as its original, and the others with a warning', async () => {
+  await prepare('lossy', [])
+  await write('lossy', [
+    record('k', 'expired'),
+    record('\x00\xff', '{"id":"o1","currency":"JPY"}', toHeaders({ trace: 'a' })),
+    record('k', '{"id":"another"}'),
+  ])
+  await deleteRecords(cluster, [{ topic: 'lossy', partition: 0, beforeOffset: 1n }])
+  const own = { trace: 'a', 'deserialization-failure-reason': 'bad', to: 'lossy' }
+  await write('lossy-dlt', [
+    record('\x00\xef\xbf\xbd', '{"id":"o1"}', smallRye('lossy', 1, own)),
+    record('k', 'expired', smallRye('lossy', 0, own)),
+    record('k', '{"id":"o2"}', smallRye('lossy', 2, { to: 'lossy' })),
+    record(null, 'w', toHeaders({ topic_poisoned: 'lossy', to: 'lossy' })),
+  ])
+  const warnings = [
+    'bytes and key of 1 record are unverified: the original is gone',
+    "bytes and key of 1 record are unverified: the record at the original's offset doesn't match",
+    "bytes, key and partition of 1 record are unverified: no header names the original's offset",
+  ]
+    .map((text) => `jackdaw redrive: The ${text}, so the dead letter takes its place.\n`)
+    .join('')
+  expect(await redrive('lossy-dlt')).toEqual({
+    code: 0,
+    stdout: expect.stringContaining('of 1 dead letter differs from the original'),
+    stderr: warnings,
+  })
+  expect(await redrive('lossy-dlt --topic-header to --execute')).toEqual({
+    code: 0,
+    stdout: 'Sent 4 records to lossy.\n',
+    stderr: warnings,
+  })
+  expect(await readReturned('lossy')).toEqual([
+    ['\x00\xff', '{"id":"o1","currency":"JPY"}', 'trace=a'],
+    ['k', 'expired', 'trace=a'],
+    ['k', '{"id":"o2"}'],
+    [null, 'w'],
+  ])
+})
+
+test("a timestamp identifies an original that the service has changed, unless it isn't unique", async () => {
+  const timestamp = Date.now() - 1000
+  const at = (offset: number, time: number) => [
+    ...springHeaders({ topic: 'mutated', offset }),
+    ...toHeaders({ 'kafka_dlt-original-timestamp': time }),
+  ]
+  await prepare('mutated', [
+    record('k', 'changed 0', at(0, timestamp - 1)),
+    record('k', 'changed 1', at(1, timestamp)),
+  ])
+  await write(
+    'mutated',
+    [-1, 0, 0].map((ms, n) => ({ ...record('k', `v${n}`), timestamp: timestamp + ms })),
+  )
+  await redrive('mutated-dlt --execute')
+  expect(await readReturned('mutated')).toEqual([
+    ['k', 'v0'],
+    ['k', 'changed 1'],
+  ])
+})
+
+test('a user who may not read the target sends the letter, with a warning', async () => {
+  await prepare('blind', [record('k', '{"id":1}', smallRye('blind', 0))])
+  await write('blind', [record('k', '{"id":1,"more":2}')])
+  await fail('Fetch TOPIC_AUTHORIZATION_FAILED --topic blind --times 1000')
+  expect(await redrive('blind-dlt --execute')).toEqual({
+    code: 0,
+    stdout: 'Sent 1 record to blind.\n',
+    stderr: expect.stringContaining("unverified: you aren't authorized to read the original"),
+  })
+})
+
+test('a dry run has a row for each root cause, and reports letters with the same original', async () => {
+  const letter = (offset: number, cause: string) =>
+    record(
+      'k',
+      'v',
+      toHeaders({
+        'x-original-topic': 'causes',
+        'x-original-partition': 0,
+        'x-original-offset': offset,
+        'x-exception-fqcn': 'a.MessageHandlingException',
+        'x-exception-stacktrace': `a.Wrapper: x\n\tat a\nCaused by: a.Middle\nCaused by: ${cause}\n\tat b`,
+      }),
+    )
+  await prepare('causes', [
+    letter(0, 'a.Timeout: slow'),
+    letter(0, 'a.Timeout: slow'),
+    letter(1, 'a.Npe'),
+  ])
+  const { reasons, duplicates } = JSON.parse((await redrive('causes-dlt --json')).stdout)
+  expect(reasons).toMatchObject([{ reason: 'Timeout: slow', count: 2 }, { reason: 'Npe' }])
+  expect(duplicates).toBe(1)
+  expect(await redrive('causes-dlt --reason timeout')).toMatchObject({
+    stdout: expect.stringContaining('to send 2 records'),
+    stderr: expect.stringContaining('which repeats 1 record'),
+  })
+})
+
+test('attempts are counted for each dead-letter topic', async () => {
+  const came = (topic: string) =>
+    toHeaders({ 'jackdaw.redrive.source': `${topic}:0:7`, 'jackdaw.redrive.count': 3 })
+  const origin = springHeaders({ topic: 'stage' })
+  await prepare('stage', [
+    record('k', 'inherited', [...came('earlier-dlt'), ...origin]),
+    record('k', 'alternates', [...came('stage-dlt'), ...came('earlier-dlt'), ...origin]),
+  ])
+  expect((await redrive('stage-dlt --execute')).stdout).toContain(
+    'Sent 1 record to stage. Skipped 1',
+  )
+  expect(await readCommitted(cluster, 'stage')).toMatchObject([
+    {
+      value: 'inherited',
+      headers: ['source=earlier-dlt:0:7', 'count=3', 'source=stage-dlt:0:0', 'count=1'].map(
+        (text) => `jackdaw.redrive.${text}`,
+      ),
+    },
+  ])
+})
+
+test('without transactions, a run counts what was acknowledged, and the next one sends the rest', async () => {
+  // The limit keeps the two records in separate requests.
+  await createTopic(cluster, 'half-b', { 'max.message.bytes': '1500' })
+  const to = (topic: string) => record('k', 'v'.repeat(1000), springHeaders({ topic }))
+  await prepare('half', [to('half'), to('half-b')])
+  await fail('Produce INVALID_RECORD --topic half-b --times 1')
+  expect(await redrive('half-dlt --execute --no-transactions')).toMatchObject({
+    code: 1,
+    stdout: 'Sent 1 record to half.\n',
+    stderr: expect.not.stringContaining('again'),
+  })
+  expect(await redrive('half-dlt --execute --no-transactions')).toMatchObject({
+    stdout: 'Sent 1 record to half-b.\n',
+    stderr: expect.not.stringContaining('no such entry'),
+  })
+})
+
+test("records whose note is rejected count as sent, and the next run doesn't repeat them", async () => {
+  await prepare('unnoted', [record('k', 'v', springHeaders({ topic: 'unnoted' }))])
+  await redrive('unnoted-dlt --reason none --execute')
+  await fail('Produce TOPIC_AUTHORIZATION_FAILED --topic _jackdaw_redrives --times 1')
+  expect(await redrive('unnoted-dlt --execute --no-transactions')).toEqual({
+    code: 1,
+    stdout: 'Sent 1 record to unnoted.\n',
+    stderr: expect.stringMatching(/couldn't note 1 record.*\n.*WRITE on _jackdaw_redrives\n$/),
+  })
+  await redrive('unnoted-dlt --execute --no-transactions')
+  expect(await readValues('unnoted')).toEqual(['v'])
+})
+
+test('a deleted journal is rebuilt from the target, and a truncated one is reported', async () => {
+  const letter = (value: string) => record('k', value, springHeaders({ topic: 'lost' }))
+  await prepare('lost', [letter('a'), letter('a'), letter('b')])
+  await redrive("lost-dlt --where 'offset != 1' --execute")
+  await deleteTopics(cluster, ['_jackdaw_redrives'])
+  expect(await redrive('lost-dlt --execute')).toMatchObject({
+    stdout: 'Sent 1 record to lost.\n',
+    stderr: expect.stringContaining('Skipped 2 records that an earlier redrive wrote'),
+  })
+  expect((await readValues('lost')).sort()).toEqual(['a', 'a', 'b'])
+  const truncate = (topic: string) =>
+    deleteRecords(cluster, [{ topic, partition: 0, beforeOffset: -1n }])
+  await truncate('lost')
+  expect((await redrive('lost-dlt')).stdout).toContain('3 were sent back earlier')
+  const alter = 'configs --alter --topic _jackdaw_redrives --add-config cleanup.policy'
+  await session.sh(`${alter}=delete`)
+  await truncate('_jackdaw_redrives')
+  await session.sh(`${alter}=compact`)
+  expect((await redrive('lost-dlt')).stderr).toContain('may have sent 3 records already')
 })
 
 test('a journal that retention can delete is refused', async () => {

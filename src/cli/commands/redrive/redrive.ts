@@ -4,6 +4,7 @@ import { UserError } from '../../../base/user-error.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { defaultMaxAttempts, redrive, type Selection } from '../../../operations/redrive/redrive.ts'
+import { listWarnings } from '../../../operations/redrive/summary.ts'
 import { findReaders } from '../../../operations/redrive/targets.ts'
 import { ConditionError, parseWhere } from '../../../record-json/where.ts'
 import { framedPartOf } from '../../../registry/client/record-schemas.ts'
@@ -61,11 +62,12 @@ export async function runRedrive(
       stop.abort()
     })
     const run = async () => {
-      const { summary, error } = await redrive(cluster, request, { reporter, signal: stop.signal })
+      const result = await redrive(cluster, request, { reporter, signal: stop.signal })
+      const { summary, error, isPermanent } = result
       const problem = error ?? (signal === null ? null : 'interrupted')
       const isPreview = !execute && problem === null
       const readers = isPreview ? await findReaders(cluster, [...summary.sent.keys()]) : null
-      return { summary, problem, isPreview, readers }
+      return { summary, problem, isPermanent, isPreview, readers }
     }
     const isStuck = () => !execute || cluster.isConnecting
     const outcome = await unlessStuck(run(), { stop: stop.signal, clock: machine.clock, isStuck })
@@ -73,7 +75,7 @@ export async function runRedrive(
       reporter.warn('interrupted while waiting for the cluster', advice)
       return exitCodeOf[signal!]
     }
-    const { summary, problem, isPreview, readers } = outcome.value
+    const { summary, problem, isPermanent, isPreview, readers } = outcome.value
     const report = {
       request,
       summary,
@@ -85,7 +87,8 @@ export async function runRedrive(
     // The counts of an incomplete dry run would mislead.
     if (options.json) machine.stdout.write(formatJson(report))
     else if (execute || isPreview) machine.stdout.write(formatText(report))
-    if (problem !== null) reporter.warn(problem, advice)
+    for (const warning of execute || isPreview ? listWarnings(summary) : []) reporter.warn(warning)
+    if (problem !== null) reporter.warn(problem, ...(isPermanent ? [] : [advice]))
     if (signal !== null) return exitCodeOf[signal]
     return problem === null && summary.refusals.length === 0 ? 0 : 1
   })

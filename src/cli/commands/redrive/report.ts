@@ -35,6 +35,8 @@ const findOtherGroups = ({ readers, summary }: Report, topic: string) =>
 export function formatJson(report: Report): string {
   const { request, summary, error } = report
   const { total, sentEarlier, skipped, withoutHeaders, reasons, refusals } = summary
+  const { differing, unverified, duplicates, foundInTarget, maybeRepeated } = summary
+  const { unnoted, aborted, uncertain } = summary
   return jsonLine({
     version: 1,
     topic: request.topic,
@@ -47,6 +49,8 @@ export function formatJson(report: Report): string {
       otherGroups: findOtherGroups(report, topic),
     })),
     refused: refusals,
+    ...{ differing, unverified, duplicates, foundInTarget, maybeRepeated },
+    ...{ unnoted, aborted, uncertain, unwritable: [...summary.unwritable] },
     error,
   })
 }
@@ -55,10 +59,12 @@ export const formatText = (report: Report): string =>
   report.request.isDryRun ? formatPreview(report) : formatOutcome(report)
 
 function formatOutcome({ request, summary }: Report): string {
-  const { sent, skipped, sentEarlier } = summary
+  const { sent, skipped, sentEarlier, aborted, uncertain } = summary
   const parts = [...sent].map(([topic, count]) => `${plural(count, 'record')} to ${topic}`)
   const sentences = [
-    parts.length === 0 ? 'Nothing was sent.' : `Sent ${joinWords(parts)}.`,
+    parts.length > 0 && `Sent ${joinWords(parts)}.`,
+    parts.length + uncertain === 0 && `Nothing was ${aborted > 0 ? 'committed' : 'sent'}.`,
+    uncertain > 0 && `${plural(uncertain, 'record')} may or may not have been sent.`,
     parts.length === 0 && sentEarlier > 0 && `${describeEarlier(sentEarlier)}.`,
     skipped > 0 &&
       `Skipped ${exactText(skipped)} that ${skipped === 1 ? 'has' : 'have'} already come back ` +
@@ -69,7 +75,7 @@ function formatOutcome({ request, summary }: Report): string {
 
 function formatPreview(report: Report): string {
   const { request, summary, readers, needsAllowWrites, now } = report
-  const { total, frameworks, sentEarlier, reasons, skipped } = summary
+  const { total, frameworks, sentEarlier, reasons, skipped, differing } = summary
   const writers = frameworks.size === 0 ? '' : ` from ${joinWords(frameworks)}`
   const earlier = sentEarlier === 0 ? '' : `; ${describeEarlier(sentEarlier)}`
   const rows = reasons.map(({ count, target, reason, newest }) => [
@@ -90,6 +96,8 @@ function formatPreview(report: Report): string {
       ? ''
       : columns([['COUNT', 'TO', 'REASON', 'NEWEST'], ...rows], (column) => column === 0)) +
     formatLines([
+      differing > 0 &&
+        `The key or value of ${plural(differing, 'dead letter')} differs from the original, which is sent instead.`,
       ...[...summary.sent.keys()].map((topic) => describeReaders(report, topic)),
       readers?.isComplete === false &&
         "Some groups couldn't be checked, and may get these records too.",

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest'
+import { parseFailure } from '../../src/inspect/messages/dead-letter-formats.ts'
+import { type Likeness, matchOriginal } from '../../src/operations/redrive/match-original.ts'
+import { toHeaders } from '../support/dead-letters.ts'
+
+type Given = {
+  key?: string | null
+  value: string | null
+  headers?: Record<string, string | number>
+  timestamp?: number
+}
+
+const toBytes = (text: string | null) => (text === null ? null : Buffer.from(text, 'latin1'))
+const toRecord = ({ key = 'k', value, headers = {}, timestamp = 5000 }: Given) => ({
+  key: toBytes(key),
+  value: toBytes(value),
+  headers: toHeaders(headers),
+  timestamp,
+})
+const stamped = { 'x-original-timestamp': 5000 }
+
+// biome-ignore format: a table
+test.each<[string, letter: Given, record: Given, Likeness]>([
+  ['the class lacks a member', { value: '{"id":1}' }, { value: '{ "n": 2, "id": 1 }' }, 'certain'],
+  ['the class adds a member', { value: '{"id":1,"n":null}' }, { value: '{"id":1}' }, 'certain'],
+  ['a number is spelled otherwise', { value: '{"n":[1.5,2.0]}' }, { value: '{"n":[1.50,2]}' }, 'certain'],
+  ['a tombstone became text', { value: 'null' }, { value: null }, 'certain'],
+  ['a binary key was read as text', { key: '\xef\xbf\xbd', value: 'v' }, { key: '\xff\xfe', value: 'v' }, 'certain'],
+  ['a member differs', { value: '{"id":1,"n":2}' }, { value: '{"id":2,"n":2}' }, 'none'],
+  ['large IDs differ', { value: '{"id":9007199254740993}' }, { value: '{"id":9007199254740992}' }, 'none'],
+  ['no member is shared', { value: '{"id":1}' }, { value: '{"n":1}' }, 'none'],
+  ['the key differs', { value: 'v' }, { key: 'other', value: 'v' }, 'none'],
+  ['a header differs', { value: 'v', headers: { id: 1 } }, { value: 'v', headers: { id: 2 } }, 'none'],
+  ['the record is newer', { value: '{"id":1}' }, { value: '{"id":1,"n":2}', timestamp: 9000 }, 'none'],
+  ['the letter is a tombstone', { value: null }, { value: 'v' }, 'none'],
+  ['the stated time differs', { value: '{"id":1}', headers: stamped }, { value: '{"id":1,"n":2}', timestamp: 4999 }, 'none'],
+  ['only the key and the stated time agree', { value: 'a', headers: stamped }, { value: 'b' }, 'likely'],
+  ['only the stated time agrees', { value: 'a', headers: stamped }, { key: 'other', value: 'b' }, 'none'],
+  ['the schemas differ', { value: '\0\0\0\0\x01a' }, { value: '\0\0\0\0\x02ab' }, 'likely'],
+  ['one schema has other data', { value: '\0\0\0\0\x01a' }, { value: '\0\0\0\0\x01b' }, 'none'],
+])('%s', (_, given, record, expected) => {
+  const content = toRecord({ ...given, headers: { ...given.headers, 'x-original-topic': 't' } })
+  const place = { topic: 't-dlt', partition: 0, offset: 0n }
+  const letter = { ...content, ...place, failure: parseFailure(content.headers) }
+  expect(matchOriginal({ ...letter, original: 'no-offset' }, toRecord(record))).toBe(expected)
+})
