@@ -11,7 +11,7 @@ import { type Content, clockSkewMsMax, type Letter } from './letters.ts'
 
 export type Candidate = Content & { readonly timestamp: number }
 
-/** `likely` only holds if no other record nearby matches too, because timestamps and keys repeat. */
+/** `likely` only holds if no other record nearby matches too: timestamps and keys repeat. */
 export type Likeness = 'certain' | 'likely' | 'none'
 
 const parts = ['key', 'value'] as const
