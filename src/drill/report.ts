@@ -16,7 +16,10 @@ export interface DrillReport {
   readonly service: string | null
   /** What the drills can't check for this service. */
   readonly notes: readonly string[]
-  /** If it has `failed`, there is no repeatable baseline, and no drill has run. */
+  /**
+   * If it has `failed`, there is no repeatable baseline, and no drill has run. If it's only
+   * `inconclusive`, the output wouldn't show a loss, and no drill can pass.
+   */
   readonly baseline: DrillResult
   readonly drills: readonly DrillResult[]
 }

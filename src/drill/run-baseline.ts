@@ -12,6 +12,7 @@ import {
   type Recording,
   recordName,
 } from './judge/recording.ts'
+import { isEvidentlySensitive, omitSome, showsLoss } from './judge/sensitivity.ts'
 import { type Expectation, finishBaseline, type Pace } from './progress.ts'
 import type { DrillResult } from './report.ts'
 import { isStreamsTopic, NotReading, Run, type Setup } from './run.ts'
@@ -24,6 +25,8 @@ export interface Knowledge {
   readonly hasCommitTimer: boolean
   readonly traits: Traits
   readonly outputs: readonly string[]
+  /** False if the output stays the same when records are lost. */
+  readonly canSeeLoss: boolean
 }
 
 export interface BaselineOutcome {
@@ -98,11 +101,18 @@ export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
       hasGroup: connections.some(({ memberships }) => memberships.length > 0),
       hasStreamsState: first.topics.some((topic) => isStreamsTopic(setup, topic)),
     }
+    const canSeeLoss = isEvidentlySensitive(baseline) || (await probeLoss(setup, baseline))
+    const result = describeResult(summarize(setup, baseline), false)
+    const summary = `${result.summary}. A run with a tenth of the input left out gave the same output, so the drills can't judge losses`
+    const advice = [
+      'Use records that each leave their own trace in the output. For an example, choose the fields with --vary.',
+    ]
+    const expectation = { baseline, pace }
     return {
-      knowledge: { expectation: { baseline, pace }, client, hasCommitTimer, traits, outputs },
+      knowledge: { expectation, client, hasCommitTimer, traits, outputs, canSeeLoss },
       service: describeService(first.run, written, client),
       notes: listNotes(first.run, baseline, written),
-      result: describeResult(summarize(setup, baseline), false),
+      result: canSeeLoss ? result : { ...result, verdict: 'inconclusive', summary, advice },
     }
   } catch (error) {
     if (!(error instanceof NoBaseline || error instanceof NotReading)) throw error
@@ -112,6 +122,18 @@ export async function runBaseline(setup: Setup): Promise<BaselineOutcome> {
       notes: [],
       result: describeResult(error.message, true),
     }
+  }
+}
+
+/** Loses some records on purpose. Returns whether that shows. */
+async function probeLoss(setup: Setup, baseline: Baseline): Promise<boolean> {
+  const probe = { ...setup, input: omitSome(setup.input) }
+  try {
+    return showsLoss(baseline, (await observe(probe, [], null)).recording)
+  } catch (error) {
+    // The service has crashed or written nothing, or --check has failed.
+    if (error instanceof NoBaseline) return true
+    throw error
   }
 }
 

@@ -11,11 +11,11 @@ import { drills } from './drills.ts'
 import { type Judgement, judge } from './judge/judge.ts'
 import { judgeReplay } from './judge/replay.ts'
 import type { Plan } from './plan.ts'
-import { prepareInput } from './prepare-input.ts'
+import { listAlternatives, type PreparedInput, prepareInput } from './prepare-input.ts'
 import { awaitLateOutput, drain, finishDrill, needsPatience } from './progress.ts'
 import type { DrillReport, DrillResult } from './report.ts'
 import { NotReading, Run, type Setup } from './run.ts'
-import { type Knowledge, runBaseline } from './run-baseline.ts'
+import { type BaselineOutcome, type Knowledge, runBaseline } from './run-baseline.ts'
 import type { Script } from './scene.ts'
 import { selectEnd } from './service-log.ts'
 import { TemporaryCluster } from './temporary-cluster.ts'
@@ -42,17 +42,40 @@ export async function runDrills(
   try {
     const prepared = await prepareInput(plan, surroundings.cluster.registryUrl)
     await cluster.prepare([...plan.reads, ...plan.writes])
-    return await runAll({ ...plan, ...surroundings, cluster, ...prepared }, plan, listener)
+    const alternatives = listAlternatives(plan, surroundings.cluster.registryUrl, prepared)
+    const setup = { ...plan, ...surroundings, cluster, ...prepared }
+    return await runAll(setup, alternatives, plan, listener)
   } finally {
     cluster.client.close()
   }
 }
 
-async function runAll(setup: Setup, { ids, seed }: Plan, listener: Listener): Promise<DrillReport> {
-  const { clock, command } = setup
+/** The first input with which a loss would show, or else the given one. */
+async function chooseBaseline(
+  given: Setup,
+  alternatives: AsyncIterable<PreparedInput>,
+): Promise<BaselineOutcome & { setup: Setup }> {
+  const first = { ...(await runBaseline(given)), setup: given }
+  if (first.knowledge?.canSeeLoss !== false) return first
+  for await (const prepared of alternatives) {
+    const setup = { ...given, ...prepared }
+    const outcome = await runBaseline(setup)
+    if (outcome.knowledge?.canSeeLoss) return { ...outcome, setup }
+  }
+  return first
+}
+
+async function runAll(
+  given: Setup,
+  alternatives: AsyncIterable<PreparedInput>,
+  { ids, seed }: Plan,
+  listener: Listener,
+): Promise<DrillReport> {
+  const { clock, command } = given
   const [startedAt, began] = [new Date(clock.now()).toISOString(), clock.monotonic()]
   listener.onStart('baseline')
-  const { knowledge, service, notes, result: baseline } = await runBaseline(setup)
+  const { setup, ...outcome } = await chooseBaseline(given, alternatives)
+  const { knowledge, service, notes, result: baseline } = outcome
   listener.onBaseline({ service, notes, baseline })
   const results: DrillResult[] = []
   for (const id of knowledge === null ? [] : ids) {
@@ -115,7 +138,13 @@ async function runDrill(
     if (worst === undefined || (worst.problem === 'duplicated' && !exactlyOnce)) continue
     return describe(explainFailure(outcome, knowledge))
   }
-  return describe(summarizePass(outcomes))
+  const passed = summarizePass(outcomes)
+  if (knowledge.canSeeLoss || passed.verdict !== 'ok') return describe(passed)
+  return describe({
+    ...passed,
+    verdict: 'inconclusive',
+    summary: "A loss wouldn't show in the output",
+  })
 }
 
 function explainFailure(

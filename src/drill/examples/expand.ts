@@ -1,5 +1,6 @@
 /** Expands a few example records into an input with unique IDs and repeated keys. */
 import { plural } from '../../base/format.ts'
+import { groupBy } from '../../base/group-by.ts'
 import { UserError } from '../../base/user-error.ts'
 import { formatPath, isWithin, joinPaths, type Pattern } from '../field-path.ts'
 import { type Encoder, type InputRecord, recordsMin } from '../input.ts'
@@ -70,6 +71,20 @@ export function expandExamples(
   const renewed = relations.addHolders(unique)
   const following = relations.addHolders(repeated).filter((field) => !renewed.includes(field))
   return { input, notes: describe(examples, input, renewed, following) }
+}
+
+/** Each ID that could be varied alone instead, the likeliest first. Equal fields count once. */
+export function listSingleIds(records: readonly InputRecord[]): Pattern[] {
+  const examples = records.map((record) => new Example(record))
+  const relations = new Relations(examples)
+  const rank = ({ steps }: Field) =>
+    /^id$/i.test(`${steps.at(-1)}`) ? 0 : steps[0] === 'key' ? 1 : 2
+  const ids = examples.flatMap(({ fields }) => fields.filter(looksLikeId).slice(0, candidatesMax))
+  const groups = groupBy(
+    ids.sort((a, b) => rank(a) - rank(b)),
+    (field) => listPaths(relations.listGroup([field])),
+  )
+  return [...new Map([...groups.values()].map(([id]) => [id!.path, id!.steps])).values()]
 }
 
 /** The examples stay in their order within each copy, so a sequence of events stays valid. */

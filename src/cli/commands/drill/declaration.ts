@@ -13,7 +13,7 @@ export const drillCommand: Command = {
   summary: 'Find out whether your service loses records',
   details: [
     "Runs your service against a temporary cluster, first without faults and then with each fault, and compares its output. The service's other side effects, such as database writes and HTTP calls, are real.",
-    "The exit code is 1 if records were lost, reordered or stuck, 2 if there is no repeatable baseline, and 125 if the cluster can't start. With --compare, it is 1 if the output has changed.",
+    "The exit code is 1 if records were lost, reordered or stuck, 2 if there is no repeatable baseline or a loss wouldn't show, and 125 if the cluster can't start. With --compare, it is 1 if the output has changed.",
   ],
   usage: '--reads <topic=file> [options] -- <command> [arguments...]',
   errorExitCode: () => 2,

@@ -78,7 +78,7 @@ function prepareDrills({ machine }: Context, plan: Plan, options: Options): Exec
     printer.finish(report)
     if (options.json) machine.stdout.write(jsonLine(report))
     await plan.saveReports(report)
-    if (report.baseline.failed) return 'noBaseline'
-    return report.drills.some(({ failed }) => failed) ? 'failed' : 'ok'
+    if (report.drills.some(({ failed }) => failed)) return 'failed'
+    return report.baseline.verdict === 'ok' ? 'ok' : 'noBaseline'
   }
 }

@@ -35,7 +35,7 @@ export function createPrinter(machine: Machine, isJson: boolean): Printer {
     const paint = failed ? colour.red.bold : verdict === 'ok' ? colour.green : colour.yellow
     const details = failed
       ? [...findings.slice(1).map((finding) => finding.summary), ...advice]
-      : []
+      : advice
     const evidence = [
       ...(failed && id !== 'baseline' && description ? [`   drill  ${description}`] : []),
       ...selectEvents(result).map(
