@@ -201,7 +201,7 @@ func (k *Kafka) Checkpoint(t testing.TB) {
 
 // Revert ends all faults, restarts stopped brokers and undoes everything since
 // the checkpoint, without moving offsets back. Topics created since then are
-// emptied. Any client can stay connected.
+// emptied. Clients can stay connected.
 func (k *Kafka) Revert(t testing.TB) {
 	t.Helper()
 	k.reset(t, "revert")
@@ -221,7 +221,11 @@ func (k *Kafka) reset(t testing.TB, command string) {
 	// A test that defers this call would otherwise be diagnosed without its records.
 	k.logFailure(t, k.watch(t))
 	check(t, k.process.call("recover", nil, nil))
-	check(t, k.process.call(command, nil, nil))
+	var result struct{ Warning string }
+	check(t, k.process.call(command, nil, &result))
+	if result.Warning != "" {
+		t.Logf("jackdaw: %s", result.Warning)
+	}
 }
 
 func (k *Kafka) check(t testing.TB, err error) {

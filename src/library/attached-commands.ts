@@ -80,8 +80,8 @@ export class AttachedCommands {
 
   readonly #commands: { readonly [name: string]: Run } = {
     checkpoint: async () => (await this.#loadControls()).checkpoint(),
-    revert: async () => (await this.#loadControls()).revert(),
-    rollback: async () => (await this.#loadControls()).rollback(),
+    revert: () => this.#reset('revert'),
+    rollback: () => this.#reset('rollback'),
     createTopics: async ({ topics }) => {
       if (typeof topics !== 'object' || topics === null) throw missing('topics', '{"orders": 3}')
       await (await this.#loadClient()).createTopics(topics as NonNullable<KafkaOptions['topics']>)
@@ -129,6 +129,14 @@ export class AttachedCommands {
       const kafka = await this.#loadControls()
       for (const id of idsOf(brokers)) await kafka.resume(id)
     },
+  }
+
+  async #reset(how: 'revert' | 'rollback'): Promise<object> {
+    const answer: { warning?: string } = {}
+    await (await this.#loadControls()).reset(how, (warning) => {
+      answer.warning = warning
+    })
+    return answer
   }
 
   #failure(id: unknown): Failure {

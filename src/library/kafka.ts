@@ -159,13 +159,21 @@ export class AttachedKafka implements Kafka {
     return this.#untilStopped(() => this.#cluster.withBrokers(takeCheckpoint))
   }
 
-  async revert(): Promise<void> {
-    const { revert } = await import('../client/admin/revert.ts')
-    return this.#untilStopped(() => this.#cluster.withBrokers(revert))
+  revert(): Promise<void> {
+    return this.reset('revert', emitWarning)
   }
 
   rollback(): Promise<void> {
-    return this.#untilStopped(() => this.#cluster.withBrokers(rollBack))
+    return this.reset('rollback', emitWarning)
+  }
+
+  async reset(how: 'revert' | 'rollback', warn: (warning: string) => void): Promise<void> {
+    const reset = how === 'revert' ? (await import('../client/admin/revert.ts')).revert : rollBack
+    return this.#untilStopped(() =>
+      this.#cluster.withBrokers((brokers) =>
+        reset(brokers, {}, (text) => warn(`the ${how} ${text}`)),
+      ),
+    )
   }
 
   stop(...brokers: number[]): Promise<void> {
@@ -195,6 +203,8 @@ export class AttachedKafka implements Kafka {
     return { bootstrap: parseBootstrap(this.bootstrapServers), clientId: 'jackdaw-test' }
   }
 }
+
+const emitWarning = (warning: string): void => process.emitWarning(warning, 'JackdawWarning')
 
 const isList = (records: unknown): records is readonly (string | NewRecord)[] =>
   Array.isArray(records)

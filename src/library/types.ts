@@ -196,7 +196,7 @@ export interface Kafka {
    */
   checkpoint(): Promise<void>
   /**
-   * Undoes everything since the checkpoint without moving the logs' offsets back, so any client can
+   * Undoes everything since the checkpoint without moving the logs' offsets back, so clients can
    * stay connected. Topics that were created since are emptied.
    */
   revert(): Promise<void>

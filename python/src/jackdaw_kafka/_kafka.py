@@ -5,6 +5,7 @@ import json
 import os
 import sys
 import threading
+import warnings
 import weakref
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
@@ -310,12 +311,11 @@ class Kafka:
     def revert(self) -> None:
         """Undo everything since the checkpoint, without moving offsets back.
 
-        Topics created since then are emptied, and any client can stay connected. All injected
+        Topics created since then are emptied, and clients can stay connected. All injected
         faults are cleared, and stopped brokers are started.
         """
         __tracebackhide__ = True
-        self._recover()
-        self._process.call("revert")
+        self._reset("revert")
 
     def rollback(self) -> None:
         """Return to the checkpoint and its offsets, as often as needed. Clients stay connected.
@@ -323,8 +323,14 @@ class Kafka:
         All injected faults are cleared, and stopped brokers are started.
         """
         __tracebackhide__ = True
+        self._reset("rollback")
+
+    def _reset(self, command: str) -> None:
+        __tracebackhide__ = True
         self._recover()
-        self._process.call("rollback")
+        if warning := self._process.call(command).get("warning"):
+            # The reset has succeeded, so a filter that turns warnings into errors must not apply.
+            warnings.showwarning(RuntimeWarning(warning), RuntimeWarning, "jackdaw", 0)
 
     def _recover(self) -> None:
         __tracebackhide__ = True

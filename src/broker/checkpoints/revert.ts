@@ -10,6 +10,7 @@ import { isInternalTopic } from '../../protocol/names.ts'
 import type { RequestOf, ResponseOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
 import type { HostedReplica } from '../replication/hosted-replica.ts'
+import type { RevertedRange } from './reverted-ranges.ts'
 
 type Prepared = ResponseOf<typeof prepareRevert>
 type Request = RequestOf<typeof revertLogs>
@@ -63,7 +64,13 @@ export async function removeRanges(
 ): Promise<void> {
   const { clock } = broker
   const deadline = clock.monotonic() + timeoutMs
+  const removed: RevertedRange[] = []
+  // No fetch may see a new log start without its range, so this must precede every wait.
+  const noteRemoved = () => {
+    if (removed.length > 0) broker.checkpoints.reverted?.add(removed.splice(0), broker.image)
+  }
   for (const range of partitions) {
+    const { topicId, partition, from, to } = range
     const find = () => {
       const hosted = findReplica(broker, range.topic, range.partition)
       return hosted?.log.topicId === range.topicId ? hosted : undefined
@@ -71,11 +78,13 @@ export async function removeRanges(
     // The check and the removal must not be separated by an await.
     const tryToRemove = () => {
       const hosted = find()
-      if (hosted === undefined) return true
-      if (!isReady(hosted, range)) return false
-      removeFromReplica(hosted, range, takenAt)
+      if (hosted !== undefined && !isReady(hosted, range)) return false
+      if (hosted !== undefined) removeFromReplica(hosted, range, takenAt)
+      removed.push({ topicId, partition, from, to, takenAt })
       return true
     }
+    if (tryToRemove()) continue
+    noteRemoved()
     const waiting = { timeoutMs: deadline - clock.monotonic(), intervalMs: pollMs }
     if (await pollUntil(clock, tryToRemove, waiting)) continue
     throw new KafkaError(
@@ -83,14 +92,7 @@ export async function removeRanges(
       `${range.topic}-${range.partition} is still being replicated, moved or compacted; revert again`,
     )
   }
-  const ranges = partitions.map(({ topicId, partition, from, to }) => ({
-    topicId,
-    partition,
-    from,
-    to,
-    takenAt,
-  }))
-  broker.checkpoints.reverted?.add(ranges, broker.image)
+  noteRemoved()
 }
 
 /** A follower learns of the high watermark late, so the epoch shows that it has the records. */

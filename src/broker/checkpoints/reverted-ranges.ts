@@ -1,6 +1,7 @@
 /**
- * The offsets whose records a revert has removed. They only serve to report lag, so the file isn't
- * flushed, and one that can't be read counts as empty.
+ * The offsets whose records a revert has removed. They only serve to report lag and to keep
+ * consumers' positions valid, so the file isn't flushed, and one that can't be read counts as
+ * empty.
  */
 import type { Disk } from '../../host/disk.ts'
 import type { MetadataImage } from '../../metadata/image.ts'

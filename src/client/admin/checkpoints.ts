@@ -18,6 +18,7 @@ import { describeTopics } from './describe-topics.ts'
 import { groupOffsets } from './group-offsets.ts'
 import { listGroups } from './list-groups.ts'
 import { listOffsets } from './offsets.ts'
+import { awaitTransactions, describeAborted } from './quiet-cluster.ts'
 import { listTopics } from './topics.ts'
 
 type SavedGroups = RequestOf<typeof saveCheckpoint>['groups']
@@ -137,16 +138,22 @@ async function committedOffsets(cluster: Cluster, ids: string[]): Promise<SavedG
   }))
 }
 
-/** Resolves when every running broker has gone back to the checkpoint. */
+/**
+ * Resolves when every running broker has gone back to the checkpoint. Calls `warn` if it has to
+ * abort a transaction.
+ */
 export async function rollBack(
   brokers: readonly BrokerSocket[],
   settings: Partial<ClientSettings> = {},
+  warn: (warning: string) => void = () => {},
 ): Promise<void> {
   ensureRunning(brokers)
   await withConnections(brokers, settings, async (connections) => {
     const { random } = connections[0]!.cluster.settings.host
     const rollbackId = uuidFrom(random)
-    const { latest, changed, brokerIds } = await prepare(connections, rollbackId)
+    const open = await awaitTransactions(connections)
+    const { latest, changed, brokerIds, aborted } = await prepare(connections, rollbackId)
+    if (aborted > 0) warn(describeAborted(open, aborted))
     const { metadata, groups, shareGroups } = latest
     const { connection } = connections[0]!
     const request = { rollbackId, metadata, changed, brokerIds }
@@ -162,10 +169,11 @@ export async function rollBack(
 async function prepare(
   connections: readonly BrokerConnection[],
   rollbackId: string,
-): Promise<{ latest: Prepared; changed: Changed; brokerIds: number[] }> {
+): Promise<{ latest: Prepared; changed: Changed; brokerIds: number[]; aborted: number }> {
   const { clock } = connections[0]!.cluster.settings.host
   const deadline = clock.monotonic() + timeoutMs
   let takenAt = -1n
+  let aborted = 0
   for (;;) {
     const request = { rollbackId, takenAt, timeoutMs }
     const prepared = await Promise.all(
@@ -181,12 +189,13 @@ async function prepare(
     }
     const isLatest = ({ takenAt }: Prepared) => takenAt === latest.takenAt
     const hasOthers = prepared.some((each) => each.takenAt >= 0n && !isLatest(each))
+    for (const { abortedTransactions } of prepared) aborted += abortedTransactions
     const hasAborted = prepared.some(({ abortedTransactions }) => abortedTransactions > 0)
     // A broker that was down has an older checkpoint, which must not count. The markers of
     // aborted transactions may have reached a broker after its answer.
     if (!hasOthers && !hasAborted) {
       const brokerIds = connections.flatMap(({ id }, i) => (isLatest(prepared[i]!) ? id : []))
-      return { latest, changed: union(prepared), brokerIds }
+      return { latest, changed: union(prepared), brokerIds, aborted }
     }
     if (clock.monotonic() >= deadline) {
       const text = 'new transactions keep starting; stop their producers first'

@@ -96,6 +96,7 @@ const describeLoss = (at: TopicPartition): string =>
 export type CurrentGroup = {
   readonly groupId: string
   readonly isShareGroup: boolean
+  /** Only connected members count. */
   readonly hasMembers: boolean
   /** The partitions in which it has an offset or an assignment. */
   readonly partitions: readonly TopicPartition[]

@@ -10,7 +10,6 @@ import { revertLogs } from '../../protocol/apis/revert-logs.ts'
 import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
-import type { Cluster } from '../cluster.ts'
 import { ensureNone, orThrow } from '../result.ts'
 import type { ClientSettings } from '../settings.ts'
 import { describeAnyGroups } from './any-groups.ts'
@@ -23,18 +22,23 @@ import {
 } from './checkpoints.ts'
 import { groupOffsets } from './group-offsets.ts'
 import { isShareGroup, listGroups, readsTopics } from './list-groups.ts'
+import { awaitTransactions, describeAborted, findDisconnected } from './quiet-cluster.ts'
 import { type CurrentGroup, type LogsPlan, planGroups, planLogs } from './revert-plan.ts'
 import { shareGroupOffsets } from './share-groups.ts'
 
+/** Calls `warn` if it has to abort a transaction. */
 export async function revert(
   brokers: readonly BrokerSocket[],
   settings: Partial<ClientSettings> = {},
+  warn: (warning: string) => void = () => {},
 ): Promise<void> {
   ensureRunning(brokers)
   await withConnections(brokers, settings, async (connections) => {
     const { cluster, connection } = connections[0]!
     await prepare(connections, { begins: false })
-    const plan = await prepare(connections, { begins: true })
+    const open = await awaitTransactions(connections)
+    const { plan, aborted } = await prepare(connections, { begins: true })
+    if (aborted > 0) warn(describeAborted(open, aborted))
     const { takenAt, metadata } = plan.checkpoint
     const partitions = plan.partitions.filter(({ from, to }) => from < to)
     await callAll(connections, (on) => on.call(revertLogs, { takenAt, timeoutMs, partitions }))
@@ -46,7 +50,7 @@ export async function revert(
       isRevert: true,
     })
     ensureNone(restored.errorCode, restored.errorMessage)
-    const groups = planGroups(plan, await describeCurrentGroups(cluster))
+    const groups = planGroups(plan, await describeCurrentGroups(connections))
     const completion = { metadataOffset: restored.endOffset, timeoutMs, isRevert: true, ...groups }
     await callAll(connections, (on) => on.call(completeRollback, completion))
   })
@@ -64,12 +68,14 @@ async function callAll<T extends { errorCode: number; errorMessage: string | nul
 }
 
 const retryMs = 20
+/** The epoch of a static member that has left, and may come back (KIP-848). */
+const leftEpoch = -2
 
 /** Asks until every partition has a leader, and no transaction had to be aborted. */
 async function prepare(
   connections: readonly BrokerConnection[],
   { begins }: { begins: boolean },
-): Promise<LogsPlan> {
+): Promise<{ plan: LogsPlan; aborted: number }> {
   const outdated = connections.find(({ connection }) => connection.version(prepareRevert) === null)
   if (outdated !== undefined) {
     throw new KafkaError(
@@ -79,8 +85,10 @@ async function prepare(
   }
   const { clock } = connections[0]!.cluster.settings.host
   const deadline = clock.monotonic() + timeoutMs
+  let aborted = 0
   for (;;) {
     const states = await callAll(connections, (on) => on.call(prepareRevert, { begins, timeoutMs }))
+    for (const { abortedTransactions } of states) aborted += abortedTransactions
     const isLate = clock.monotonic() >= deadline
     // The markers of an aborted transaction may have reached a broker after its response.
     if (states.some(({ abortedTransactions }) => abortedTransactions > 0)) {
@@ -91,7 +99,7 @@ async function prepare(
       )
     }
     try {
-      return planLogs(states)
+      return { plan: planLogs(states), aborted }
     } catch (error) {
       if (isLate || !(error instanceof KafkaError) || error.fate === 'final') throw error
     }
@@ -99,7 +107,10 @@ async function prepare(
   }
 }
 
-async function describeCurrentGroups(cluster: Cluster): Promise<CurrentGroup[]> {
+async function describeCurrentGroups(
+  connections: readonly BrokerConnection[],
+): Promise<CurrentGroup[]> {
+  const { cluster } = connections[0]!
   const listed = await listGroups(cluster, { timeoutMs })
   if (listed.errors.length > 0) throw listed.errors[0]
   const groups = listed.groups.filter(readsTopics)
@@ -113,11 +124,16 @@ async function describeCurrentGroups(cluster: Cluster): Promise<CurrentGroup[]> 
     groupOffsets(cluster, new Map(others), { timeoutMs }),
     shareGroupOffsets(cluster, shareIds, { timeoutMs, keepsFailed: true }),
   ])
+  const hasMembers = [...described.values()].some((group) => group.ok && group.value.members[0])
+  const isDisconnected = hasMembers ? await findDisconnected(connections) : () => false
   return ids.flatMap((groupId) => {
     const description = described.get(groupId)!
     // It was deleted a moment ago.
     if (!description.ok && description.error.error === 'GROUP_ID_NOT_FOUND') return []
-    const { members } = orThrow(description)
+    const members = orThrow(description).members.filter(
+      ({ memberId, memberEpoch }) =>
+        memberEpoch !== leftEpoch && !isDisconnected(groupId, memberId),
+    )
     const offsets = shared.has(groupId)
       ? orThrow(shared.get(groupId)!)
       : orThrow(committed.get(groupId)!)

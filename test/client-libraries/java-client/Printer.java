@@ -11,7 +11,11 @@ public class Printer {
     properties.put("bootstrap.servers", args[0]);
     properties.put("group.id", args[2]);
     properties.put("group.protocol", args[3]);
-    properties.put("auto.offset.reset", "earliest");
+    String mode = System.getenv().getOrDefault("PRINTER", "");
+    properties.put("auto.offset.reset", mode.equals("latest") ? "latest" : "earliest");
+    if (mode.equals("static")) {
+      properties.put("group.instance.id", "printer");
+    }
     var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer());
     consumer.subscribe(List.of(args[1]));
     while (true) {

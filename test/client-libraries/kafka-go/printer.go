@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"os"
 	"strings"
 
 	"github.com/segmentio/kafka-go"
@@ -11,7 +12,11 @@ import (
 
 // printer prints each value, with the library's default settings.
 func printer(brokers, topic, group string) {
-	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: strings.Split(brokers, ","), Topic: topic, GroupID: group})
+	config := kafka.ReaderConfig{Brokers: strings.Split(brokers, ","), Topic: topic, GroupID: group}
+	if os.Getenv("PRINTER") == "latest" {
+		config.StartOffset = kafka.LastOffset
+	}
+	reader := kafka.NewReader(config)
 	for {
 		message, err := reader.ReadMessage(context.Background())
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"os"
 	"strings"
 
 	"github.com/IBM/sarama"
@@ -27,6 +28,13 @@ func (printHandler) ConsumeClaim(session sarama.ConsumerGroupSession, claim sara
 func printer(brokers, topic, group string) {
 	settings := sarama.NewConfig()
 	settings.Consumer.Offsets.Initial = sarama.OffsetOldest
+	switch os.Getenv("PRINTER") {
+	case "latest":
+		settings.Consumer.Offsets.Initial = sarama.OffsetNewest
+	case "static":
+		settings.Version = sarama.V2_8_0_0
+		settings.Consumer.Group.InstanceId = "printer"
+	}
 	consumer, err := sarama.NewConsumerGroup(strings.Split(brokers, ","), group, settings)
 	for err == nil {
 		err = consumer.Consume(context.Background(), []string{topic}, printHandler{})

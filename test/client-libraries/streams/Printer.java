@@ -12,6 +12,14 @@ public class Printer {
     properties.put("bootstrap.servers", args[0]);
     properties.put("application.id", args[2]);
     properties.put("state.dir", System.getProperty("java.io.tmpdir") + "/" + ProcessHandle.current().pid());
+    String mode = System.getenv().getOrDefault("PRINTER", "");
+    properties.put("auto.offset.reset", mode.equals("latest") ? "latest" : "earliest");
+    if (mode.equals("static")) {
+      properties.put("group.instance.id", "printer");
+    }
+    if (mode.equals("exactly-once")) {
+      properties.put("processing.guarantee", "exactly_once_v2");
+    }
     StreamsBuilder builder = new StreamsBuilder();
     builder.stream(args[1], Consumed.with(Serdes.String(), Serdes.String()))
         .selectKey((key, value) -> value)

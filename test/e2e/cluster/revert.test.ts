@@ -187,7 +187,7 @@ test('share groups follow the same rule', async () => {
 })
 
 test('an open transaction is aborted, and an idempotent producer continues its sequence', async () => {
-  const { kafka, client, read, run } = await begin()
+  const { kafka, client, read, session } = await begin()
   const idempotent = client.producer({ idempotent: true })
   const transactional = client.producer({ transactionalId: 't' })
   await Promise.all([idempotent.connect(), transactional.connect()])
@@ -197,10 +197,48 @@ test('an open transaction is aborted, and an idempotent producer continues its s
   await send('x')
   const transaction = await transactional.transaction()
   await transaction.send({ topic: 'seeded', messages: [{ value: 'open' }] })
-  expect(await run('jackdaw revert')).toBe('Reverted to the checkpoint.\n')
+  expect(await session.sh('jackdaw revert')).toEqual({
+    code: 0,
+    stdout: 'Reverted to the checkpoint.\n',
+    stderr: expect.stringContaining('transactional ID "t" (client "kafkajs")'),
+  })
   await send('new')
   await Promise.all([idempotent.disconnect(), transactional.disconnect()])
   expect(await read('seeded')).toEqual(['0 a', '1 b', '2 c', '3 d', '7 new'])
+})
+
+test.each(['revert', 'rollback'] as const)('a %s lets a processor commit first', async (reset) => {
+  const { kafka, client, read } = await begin()
+  await kafka.checkpoint()
+  const member = client.consumer({ groupId: 'processor', maxWaitTimeInMs: 50 })
+  await member.subscribe({ topics: ['seeded'] })
+  await member.run({ eachMessage: async () => {} })
+  const producer = client.producer({ transactionalId: 't' })
+  await producer.connect()
+  const transaction = await producer.transaction()
+  await transaction.send({ topic: 'empty', messages: [{ value: 'open' }] })
+  // The hits of a fault that changes nothing show that the reset has looked more than once.
+  const polls = await kafka.fail({ api: 'ListTransactions', delayMs: 1, times: 1000 })
+  const finished = kafka[reset]()
+  await until(async () => expect(await polls.hits()).toBeGreaterThan(1))
+  await transaction.commit()
+  await finished
+  await Promise.all([producer.disconnect(), member.disconnect()])
+  expect(await read('empty')).toEqual([])
+})
+
+test('a fetch from a reverted offset continues at the log start, unless records were deleted', async () => {
+  const { kafka, admin, write, session } = await begin()
+  await kafka.checkpoint()
+  await write('empty', 'x', 'y')
+  await kafka.revert()
+  await write('empty', 'a', 'b')
+  const line = 'console-consumer --topic empty --partition 0 --offset 1 --max-messages 1'
+  const consume = () => session.sh(`${line} --command-property auto.offset.reset=none`)
+  expect(await consume()).toMatchObject({ stdout: 'a\n' })
+  await admin.fetchTopicOffsets('empty')
+  await admin.deleteTopicRecords({ topic: 'empty', partitions: [{ partition: 0, offset: '3' }] })
+  expect(await consume()).toMatchObject({ stdout: '' })
 })
 
 test.each([

@@ -3,7 +3,7 @@
  * exactly each test's records. `JACKDAW_REVERTS=all` runs every setup at its full length.
  */
 import { join } from 'node:path'
-import { beforeAll, describe, expect, test } from 'vitest'
+import { beforeAll, describe, expect, type TestContext, test } from 'vitest'
 import { startKafka } from '../../../src/library/kafka.ts'
 import { SeededRandom } from '../../sim/random.ts'
 import { mavenClasspath } from '../../support/apache-tools.ts'
@@ -30,25 +30,34 @@ const printers = [
   { name: 'Java, classic protocol', prepare: prepare('java-client-4.3'), args: ['classic'] },
   { name: 'Java, consumer protocol', prepare: prepare('java-client-4.3'), args: ['consumer'] },
   { name: 'Kafka Streams', prepare: prepareStreams, args: [] },
-  ...['confluent-kafka', 'kafka-python', 'kafkajs', 'franz-go', 'sarama', 'kafka-go'].map(
-    (name) => ({
-      name,
-      prepare: prepare(name),
-      args: [],
-    }),
-  ),
+  ...[
+    'confluent-kafka',
+    'kafka-python',
+    'aiokafka',
+    'kafkajs',
+    'franz-go',
+    'sarama',
+    'kafka-go',
+  ].map((name) => ({
+    name,
+    prepare: prepare(name),
+    args: [],
+  })),
 ]
 
+const isFull = process.env.JACKDAW_REVERTS === 'all'
 const plain = { brokers: 1, hasSeeds: false, latencyMs: 0, tests: 12 }
-const setups =
-  process.env.JACKDAW_REVERTS === 'all'
-    ? [
-        { ...plain, title: 'an empty checkpoint', tests: 50 },
-        { ...plain, title: 'seed records', hasSeeds: true },
-        { ...plain, title: 'three brokers', brokers: 3 },
-        { ...plain, title: '400 ms of latency', latencyMs: 400 },
-      ]
-    : [{ ...plain, title: 'seed records', hasSeeds: true, tests: 4 }]
+const setups = isFull
+  ? [
+      { ...plain, title: 'an empty checkpoint', tests: 50 },
+      { ...plain, title: 'seed records', hasSeeds: true },
+      { ...plain, title: 'three brokers', brokers: 3 },
+      { ...plain, title: '400 ms of latency', latencyMs: 400 },
+    ]
+  : [{ ...plain, title: 'seed records', hasSeeds: true, tests: 4 }]
+const rounds = isFull ? 5 : 2
+/** All printers, or in CI the named ones. */
+const sample = (...names: string[]) => printers.filter(({ name }) => isFull || names.includes(name))
 
 const partitions = 3
 
@@ -58,46 +67,45 @@ beforeAll(() => {
   for (const { name, prepare } of printers) commands.set(name, prepare())
 }, 900_000)
 
+const readLines = (running: Running) => running.stdout().toString().split('\n').slice(0, -1)
+/** Values that start with "unread" may or may not reach a consumer. */
+const expectLines = (running: Running, values: readonly string[]) =>
+  until(() => {
+    const lines = readLines(running).filter((line) => !line.startsWith('unread'))
+    expect(lines.sort(), running.stderr().toString().slice(-2000)).toEqual(values.toSorted())
+  })
+
+async function begin(printer: (typeof printers)[number], context: TestContext, brokers = 1) {
+  const command = commands.get(printer.name)!
+  if (!command.ok) return context.skip(command.reason)
+  const kafka = await startKafka({ brokers, topics: { orders: { partitions, replicas: brokers } } })
+  context.onTestFinished(() => kafka.stop())
+  const sent: string[] = []
+  return {
+    kafka,
+    sent,
+    startPrinter(group: string, mode = '') {
+      const args = [...command.value.args, kafka.bootstrapServers, 'orders', group, ...printer.args]
+      const env = { ...command.value.env, PRINTER: mode }
+      const running = start({ ...command.value, args, env }, { timeoutMs: 600_000 })
+      context.onTestFinished(async () => void (await end(running, 'SIGKILL')))
+      return running
+    },
+    async produce(label: string, targets: readonly number[] = [0, 1, 2]) {
+      const records = targets.map((partition, index) => ({ value: `${label}/${index}`, partition }))
+      await kafka.produce('orders', records)
+      const values = records.map(({ value }) => value)
+      if (label !== 'unread') sent.push(...values)
+      return values
+    },
+  }
+}
+
 describe.each(setups)('with $title', ({ brokers, hasSeeds, latencyMs, tests }) => {
   test.concurrent.for(printers)(
     `$name gets exactly the records of ${tests} tests`,
     async (printer, context) => {
-      const command = commands.get(printer.name)!
-      if (!command.ok) return context.skip(command.reason)
-      const kafka = await startKafka({
-        brokers,
-        topics: { orders: { partitions, replicas: brokers } },
-      })
-      context.onTestFinished(() => kafka.stop())
-      const startPrinter = (group: string) => {
-        const args = [
-          ...command.value.args,
-          kafka.bootstrapServers,
-          'orders',
-          group,
-          ...printer.args,
-        ]
-        const running = start({ ...command.value, args }, { timeoutMs: 600_000 })
-        context.onTestFinished(async () => void (await end(running, 'SIGKILL')))
-        return running
-      }
-      const expectLines = (running: Running, values: readonly string[]) =>
-        until(() => {
-          const lines = running.stdout().toString().split('\n').slice(0, -1)
-          expect(lines.sort(), running.stderr().toString().slice(-2000)).toEqual(values.toSorted())
-        })
-      const sent: string[] = []
-      const produce = async (label: string, targets: readonly number[]) => {
-        const records = targets.map((partition, index) => ({
-          value: `${label}/${index}`,
-          partition,
-        }))
-        await kafka.produce('orders', records)
-        const values = records.map(({ value }) => value)
-        sent.push(...values)
-        return values
-      }
-
+      const { kafka, sent, startPrinter, produce } = await begin(printer, context, brokers)
       if (!hasSeeds) await kafka.checkpoint()
       const first = await produce('first', [0, 1, 2, 0, 1, 2, 0])
       const connected = startPrinter('connected')
@@ -118,14 +126,85 @@ describe.each(setups)('with $title', ({ brokers, hasSeeds, latencyMs, tests }) =
       if (!hasSeeds || printer.name === 'kafka-go') return
 
       // Only a consumer that starts before the gap has to cross it.
-      await produce('gap', [0, 1, 2])
+      await produce('gap')
       await expectLines(connected, sent)
       await kafka.revert()
       const late = startPrinter('late')
       await expectLines(late, first)
-      const last = await produce('last', [0, 1, 2])
+      const last = await produce('last')
       await expectLines(late, [...first, ...last])
       await expectLines(connected, sent)
     },
   )
 })
+
+describe.each(isFull ? ['earliest', 'latest'] : ['latest'])(
+  'with unread records and %s',
+  (mode) => {
+    test.concurrent.for(sample('aiokafka', 'confluent-kafka', 'franz-go'))(
+      '$name gets the records of each test, and so does a new consumer',
+      async (printer, context) => {
+        const { kafka, sent, startPrinter, produce } = await begin(printer, context)
+        await kafka.checkpoint()
+        const connected = startPrinter('connected', mode)
+        await until(async () => {
+          await produce('unread')
+          expect(new Set(readLines(connected)).size).toBe(partitions)
+        })
+        const leaveUnread = async () => {
+          connected.child.kill('SIGSTOP')
+          // The first ones answer the fetches that are waiting.
+          for (let count = 0; count < 3; count++) await produce('unread')
+          await kafka.revert()
+        }
+        for (let round = 0; round < rounds; round++) {
+          await leaveUnread()
+          // In one partition, the consumer finds no record until the next round.
+          await produce(`test ${round}`, [round % partitions, (round + 1) % partitions])
+          connected.child.kill('SIGCONT')
+          await expectLines(connected, sent)
+        }
+        await leaveUnread()
+        connected.child.kill('SIGCONT')
+        const late = startPrinter('late')
+        const first = await produce('first', [0])
+        await expectLines(late, first)
+        await expectLines(late, [...first, ...(await produce('last'))])
+        await expectLines(connected, sent)
+        expect(readLines(late)).toHaveLength(4)
+      },
+    )
+  },
+)
+
+// KafkaJS and kafka-go have no static membership. In the consumer protocol, a killed member keeps
+// its instance ID until it expires.
+const notStatic = /kafkajs|kafka-go|consumer protocol/
+test.concurrent.for(sample('confluent-kafka').filter(({ name }) => !notStatic.test(name)))(
+  'a static member of $name that each test starts and ends reads the seed records each time',
+  async (printer, context) => {
+    const { kafka, startPrinter, produce } = await begin(printer, context)
+    const seeds = await produce('seed')
+    await kafka.checkpoint()
+    for (let round = 0; round < rounds; round++) {
+      const member = startPrinter('static', 'static')
+      await expectLines(member, seeds)
+      await end(member, 'SIGKILL')
+      await kafka.revert()
+    }
+  },
+)
+
+test.for(sample().filter(({ name }) => name === 'Kafka Streams'))(
+  'an exactly-once application of $name gets the records of each test',
+  async (printer, context) => {
+    const { kafka, sent, startPrinter, produce } = await begin(printer, context)
+    await kafka.checkpoint()
+    const application = startPrinter('application', 'exactly-once')
+    for (let round = 0; round < 12; round++) {
+      await produce(`test ${round}`)
+      await expectLines(application, sent)
+      await kafka.revert()
+    }
+  },
+)

@@ -38,7 +38,8 @@ export async function revert(context: Context, { yes = false }: Confirmation): P
   const { machine, host, home } = context
   if (!(await confirmAge(context, 'revert', yes))) throw new ClusterError('nothing was reverted')
   const reverts = await import('../../../client/admin/revert.ts')
-  await withBrokers(host, home, (brokers) => reverts.revert(brokers))
+  const warn = (warning: string) => warnAboutData(machine, 'jackdaw revert', warning)
+  await withBrokers(host, home, (brokers) => reverts.revert(brokers, {}, warn))
   machine.stdout.write('Reverted to the checkpoint.\n')
 }
 
@@ -46,7 +47,8 @@ export async function rollback(context: Context, { yes = false }: Confirmation):
   const { machine, host, home } = context
   if (!(await confirmAge(context, 'rollback', yes)))
     throw new ClusterError('nothing was rolled back')
-  await withBrokers(host, home, (brokers) => rollBack(brokers))
+  const warn = (warning: string) => warnAboutData(machine, 'jackdaw rollback', warning)
+  await withBrokers(host, home, (brokers) => rollBack(brokers, {}, warn))
   machine.stdout.write('Rolled back to the checkpoint.\n')
 }
 

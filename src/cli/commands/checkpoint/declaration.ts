@@ -19,7 +19,7 @@ export const revertCommand: Command = {
   group: 'Testing',
   summary: 'Undo everything since the last checkpoint',
   details: [
-    'Offsets keep growing, so any client can stay connected. Topics that were created since are emptied.',
+    'Offsets keep growing, so clients can stay connected. Topics that were created since are emptied.',
     'At a terminal, you are asked for confirmation if the checkpoint is more than 10 minutes old.',
   ],
   options: [{ flags: '--yes', aliases: ['-y'], description: "Don't ask for confirmation" }],

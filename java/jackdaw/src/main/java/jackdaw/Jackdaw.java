@@ -269,11 +269,10 @@ public final class Jackdaw implements AutoCloseable {
 
   /**
    * Ends all faults, restarts stopped brokers and undoes everything since the checkpoint, without
-   * moving offsets back. Topics created since then are emptied. Any client can stay connected.
+   * moving offsets back. Topics created since then are emptied. Clients can stay connected.
    */
   public void revert() {
-    call("recover");
-    call("revert");
+    reset("revert");
   }
 
   /**
@@ -281,8 +280,15 @@ public final class Jackdaw implements AutoCloseable {
    * Clients stay connected, but not all of them handle that as Kafka's Java client does.
    */
   public void rollback() {
+    reset("rollback");
+  }
+
+  private void reset(String command) {
     call("recover");
-    call("rollback");
+    Object warning = call(command, Map.of()).get("warning");
+    if (warning != null) {
+      System.err.println("jackdaw: " + warning);
+    }
   }
 
   /** Returns the output of {@code jackdaw why}, which diagnoses why records aren't arriving. */
