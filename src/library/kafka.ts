@@ -160,18 +160,22 @@ export class AttachedKafka implements Kafka {
   }
 
   revert(): Promise<void> {
-    return this.reset('revert', emitWarning)
+    return this.reset('revert', emitWarning, hookWaitMaxMs)
   }
 
   rollback(): Promise<void> {
-    return this.reset('rollback', emitWarning)
+    return this.reset('rollback', emitWarning, hookWaitMaxMs)
   }
 
-  async reset(how: 'revert' | 'rollback', warn: (warning: string) => void): Promise<void> {
+  async reset(
+    how: 'revert' | 'rollback',
+    warn: (warning: string) => void,
+    waitMaxMs?: number,
+  ): Promise<void> {
     const reset = how === 'revert' ? (await import('../client/admin/revert.ts')).revert : rollBack
     return this.#untilStopped(() =>
       this.#cluster.withBrokers((brokers) =>
-        reset(brokers, {}, (text) => warn(`the ${how} ${text}`)),
+        reset(brokers, {}, { warn: (text) => warn(`the ${how} ${text}`), waitMaxMs }),
       ),
     )
   }
@@ -203,6 +207,9 @@ export class AttachedKafka implements Kafka {
     return { bootstrap: parseBootstrap(this.bootstrapServers), clientId: 'jackdaw-test' }
   }
 }
+
+/** Resets run in a test framework's hook, which Jest fails after 5 seconds by default. */
+const hookWaitMaxMs = 4000
 
 const emitWarning = (warning: string): void => process.emitWarning(warning, 'JackdawWarning')
 

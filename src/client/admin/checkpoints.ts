@@ -18,7 +18,7 @@ import { describeTopics } from './describe-topics.ts'
 import { groupOffsets } from './group-offsets.ts'
 import { listGroups } from './list-groups.ts'
 import { listOffsets } from './offsets.ts'
-import { awaitTransactions, describeAborted } from './quiet-cluster.ts'
+import { awaitTransactions, describeAborted, type ResetOptions } from './quiet-cluster.ts'
 import { listTopics } from './topics.ts'
 
 type SavedGroups = RequestOf<typeof saveCheckpoint>['groups']
@@ -138,22 +138,19 @@ async function committedOffsets(cluster: Cluster, ids: string[]): Promise<SavedG
   }))
 }
 
-/**
- * Resolves when every running broker has gone back to the checkpoint. Calls `warn` if it has to
- * abort a transaction.
- */
+/** Resolves when every running broker has gone back to the checkpoint. */
 export async function rollBack(
   brokers: readonly BrokerSocket[],
   settings: Partial<ClientSettings> = {},
-  warn: (warning: string) => void = () => {},
+  { warn, waitMaxMs }: ResetOptions = {},
 ): Promise<void> {
   ensureRunning(brokers)
   await withConnections(brokers, settings, async (connections) => {
     const { random } = connections[0]!.cluster.settings.host
     const rollbackId = uuidFrom(random)
-    const open = await awaitTransactions(connections)
+    const open = await awaitTransactions(connections, waitMaxMs)
     const { latest, changed, brokerIds, aborted } = await prepare(connections, rollbackId)
-    if (aborted > 0) warn(describeAborted(open, aborted))
+    if (aborted > 0) warn?.(describeAborted(open, aborted))
     const { metadata, groups, shareGroups } = latest
     const { connection } = connections[0]!
     const request = { rollbackId, metadata, changed, brokerIds }

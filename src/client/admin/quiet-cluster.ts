@@ -17,6 +17,13 @@ export interface OpenTransaction {
   readonly clientId: string | null
 }
 
+export interface ResetOptions {
+  /** Called if a transaction has to be aborted. */
+  readonly warn?: (warning: string) => void
+  /** Shortens the wait for open transactions. */
+  readonly waitMaxMs?: number | undefined
+}
+
 /** A producer that is in the middle of a transaction needs no longer. */
 const producerWaitMs = 1000
 /** Stream processors commit on a timer, which is at most 5 seconds in common frameworks. */
@@ -24,7 +31,10 @@ const processorWaitMs = 8000
 const pollMs = 20
 
 /** Waits for the transactions that may end by themselves. Returns those that are still open. */
-export async function awaitTransactions(brokers: Brokers): Promise<OpenTransaction[]> {
+export async function awaitTransactions(
+  brokers: Brokers,
+  waitMaxMs = processorWaitMs,
+): Promise<OpenTransaction[]> {
   const { clock } = brokers[0]!.cluster.settings.host
   const startedAt = clock.monotonic()
   for (;;) {
@@ -36,8 +46,7 @@ export async function awaitTransactions(brokers: Brokers): Promise<OpenTransacti
       return { transactionalId, clientId: producer?.clientId ?? null }
     })
     const hasConsumers = clients.some(({ memberships }) => memberships.length > 0)
-    const isLate =
-      clock.monotonic() - startedAt >= (hasConsumers ? processorWaitMs : producerWaitMs)
+    const isLate = clock.monotonic() - startedAt >= (hasConsumers ? waitMaxMs : producerWaitMs)
     if (isLate || open.every(({ clientId }) => clientId === null)) return open
     await pause(clock, pollMs)
   }

@@ -22,23 +22,27 @@ import {
 } from './checkpoints.ts'
 import { groupOffsets } from './group-offsets.ts'
 import { isShareGroup, listGroups, readsTopics } from './list-groups.ts'
-import { awaitTransactions, describeAborted, findDisconnected } from './quiet-cluster.ts'
+import {
+  awaitTransactions,
+  describeAborted,
+  findDisconnected,
+  type ResetOptions,
+} from './quiet-cluster.ts'
 import { type CurrentGroup, type LogsPlan, planGroups, planLogs } from './revert-plan.ts'
 import { shareGroupOffsets } from './share-groups.ts'
 
-/** Calls `warn` if it has to abort a transaction. */
 export async function revert(
   brokers: readonly BrokerSocket[],
   settings: Partial<ClientSettings> = {},
-  warn: (warning: string) => void = () => {},
+  { warn, waitMaxMs }: ResetOptions = {},
 ): Promise<void> {
   ensureRunning(brokers)
   await withConnections(brokers, settings, async (connections) => {
     const { cluster, connection } = connections[0]!
     await prepare(connections, { begins: false })
-    const open = await awaitTransactions(connections)
+    const open = await awaitTransactions(connections, waitMaxMs)
     const { plan, aborted } = await prepare(connections, { begins: true })
-    if (aborted > 0) warn(describeAborted(open, aborted))
+    if (aborted > 0) warn?.(describeAborted(open, aborted))
     const { takenAt, metadata } = plan.checkpoint
     const partitions = plan.partitions.filter(({ from, to }) => from < to)
     await callAll(connections, (on) => on.call(revertLogs, { takenAt, timeoutMs, partitions }))

@@ -39,7 +39,7 @@ export async function revert(context: Context, { yes = false }: Confirmation): P
   if (!(await confirmAge(context, 'revert', yes))) throw new ClusterError('nothing was reverted')
   const reverts = await import('../../../client/admin/revert.ts')
   const warn = (warning: string) => warnAboutData(machine, 'jackdaw revert', warning)
-  await withBrokers(host, home, (brokers) => reverts.revert(brokers, {}, warn))
+  await withBrokers(host, home, (brokers) => reverts.revert(brokers, {}, { warn }))
   machine.stdout.write('Reverted to the checkpoint.\n')
 }
 
@@ -48,7 +48,7 @@ export async function rollback(context: Context, { yes = false }: Confirmation):
   if (!(await confirmAge(context, 'rollback', yes)))
     throw new ClusterError('nothing was rolled back')
   const warn = (warning: string) => warnAboutData(machine, 'jackdaw rollback', warning)
-  await withBrokers(host, home, (brokers) => rollBack(brokers, {}, warn))
+  await withBrokers(host, home, (brokers) => rollBack(brokers, {}, { warn }))
   machine.stdout.write('Rolled back to the checkpoint.\n')
 }
 
