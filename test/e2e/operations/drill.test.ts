@@ -1,5 +1,13 @@
 /** `jackdaw drill` with real services. `npm run drills` runs every pair with every drill. */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
@@ -114,6 +122,42 @@ test('results that --reset leaves in place are refused, because they would hide 
   const { code, stdout } = await drill(...reads, '--check', 'echo row', '--', ...relay, 'read-only')
   expect(stdout).toContain('--check gives the same result before and after the input is sent')
   expect(code).toBe(2)
+})
+
+describe('an example whose copies would hide a loss', () => {
+  const change = {
+    key: { id: 1004 },
+    value: { before: { id: 1004 }, after: { id: 1004 }, source: { txId: 556 } },
+  }
+
+  function drillSink(example: object, options: string[], ...tenant: string[]) {
+    const own = mkdtempSync(join(directory, 'sink-'))
+    const [file, rows] = [join(own, 'example.json'), join(own, 'rows')]
+    writeFileSync(file, JSON.stringify(example))
+    return drill(
+      ...['--reads', `orders=${file}`, '--only', 'tombstone', ...options],
+      ...['--reset', `rm -rf '${rows}'; mkdir '${rows}'`],
+      ...['--check', `find '${rows}' -type f -exec cat {} +`],
+      ...['--', process.execPath, join(servicesDirectory, 'upsert.cjs'), rows, ...tenant],
+    )
+  }
+
+  test.concurrent.for([
+    ['an upsert', change, []],
+    ['a filter on a tenant', { value: { id: 'evt-1', tenant_id: 'acme-1' } }, ['acme-1']],
+  ] as const)('is expanded with other fields for %s', async ([, example, tenant], { expect }) => {
+    const { code, stdout } = await drillSink(example, [], ...tenant)
+    expect(stdout).toMatch(/^ok +baseline +200 of 200 records$/m)
+    expect(code).toBe(0)
+  })
+
+  test.concurrent('keeps the fields of --vary, and the exit code is 2', async ({ expect }) => {
+    const { code, stdout } = await drillSink(change, ['--vary', '$.source.txId'])
+    expect(stdout).toContain('new values in $.source.txId')
+    expect(stdout).toMatch(/^inconclusive +baseline .* can't judge losses/m)
+    expect(stdout).not.toMatch(/^ok /m)
+    expect(code).toBe(2)
+  })
 })
 
 describe('a service that never connects', () => {
