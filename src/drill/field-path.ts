@@ -9,7 +9,7 @@ export type Step = string | number
 export type Pattern = readonly (Step | null)[]
 
 export function formatPath([part, ...steps]: Pattern): string {
-  const simpleName = part === 'headers' ? /^[\w.:-]+$/ : /^[\w-]+$/
+  const simpleName = part === 'headers' || part === 'topic' ? /^[\w.:-]+$/ : /^[\w-]+$/
   let path = part === 'value' ? '$' : part === 'headers' ? 'header' : `${part}`
   for (const step of steps) {
     if (typeof step !== 'string') path += `[${step ?? '*'}]`
@@ -47,6 +47,13 @@ export function readPath(path: string): Pattern | null {
     }
   }
   return steps
+}
+
+/** A field, or what else a snapshot has: `partition`, `order`, `topic` and `topic.NAME`. */
+export function readSnapshotPath(path: string): Pattern | null {
+  if (['partition', 'order', 'topic'].includes(path)) return [path]
+  const topic = /^topic\.([\w.-]+)$/.exec(path)?.[1]
+  return topic === undefined ? readPath(path) : ['topic', topic]
 }
 
 export function parsePathOption(option: string, path: string): Pattern {

@@ -4,6 +4,7 @@ import { Consumer } from '../client/consumer.ts'
 import type { ClientOptions } from '../client/settings.ts'
 import type { TopicPartition } from '../client/topic-partition.ts'
 import { type NewDecoder, type ReadRecord, recordOf } from '../library/read.ts'
+import type { CurrentRecord } from '../protocol/batch/cursor.ts'
 import { mayHaveSchema, type RecordDecoder } from '../record-json/record-view.ts'
 import { toText } from './input.ts'
 import { type ExactContent, type Placed, partitionName } from './judge/recording.ts'
@@ -69,8 +70,11 @@ export class OutputReader {
         const record = await recordOf(run, hasSchema ? decoder : null)
         const { topic, partition, offset } = record
         const key = chooseText(record.key, record.keyBytes)
+        const exact = describeExactly(record)
+        const isFramed = exact.hasKeySchema || exact.schema !== null
+        const ids = isFramed ? { schemaIds: await readSchemaIds(run.cursor, exact) } : {}
         this.#records.push({
-          exact: describeExactly(record),
+          exact: { ...exact, ...ids },
           topic,
           partition,
           offset,
@@ -102,6 +106,14 @@ function describeExactly(record: ReadRecord): ExactContent {
     headers: record.headerList,
     hasKeySchema: isDecoded(record.key, record.keyBytes),
     schema: record.schema?.replace(/ v\d+$/, '') ?? null,
+  }
+}
+
+async function readSchemaIds(cursor: CurrentRecord, { hasKeySchema, schema }: ExactContent) {
+  const { framedPartOf } = await import('../registry/client/record-schemas.ts')
+  return {
+    keySchema: hasKeySchema ? framedPartOf(cursor, 'key')?.schema : undefined,
+    schema: schema === null ? undefined : framedPartOf(cursor, 'value')?.schema,
   }
 }
 

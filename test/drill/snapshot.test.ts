@@ -1,12 +1,15 @@
 /** Saves and compares simulated output, in which the affected inputs are known by construction. */
 import { describe, expect, test } from 'vitest'
-import { parsePathOption } from '../../src/drill/field-path.ts'
+import { readSnapshotPath } from '../../src/drill/field-path.ts'
 import { parseRecord } from '../../src/drill/input.ts'
 import { parseParts, sortMembers } from '../../src/drill/record-tree.ts'
 import { Evaluator, NotRepeatable } from '../../src/drill/snapshot/evaluate.ts'
 import { formatSnapshot, parseSnapshot } from '../../src/drill/snapshot/file.ts'
-import { listNoiseNotes } from '../../src/drill/snapshot/notes.ts'
+import { listClockNotes, listNoiseNotes } from '../../src/drill/snapshot/notes.ts'
+import { compareOtherTopics, listOtherTopics } from '../../src/drill/snapshot/other-topics.ts'
 import { placeInput } from '../../src/drill/snapshot/run-snapshot.ts'
+import { describeStructure } from '../../src/drill/snapshot/structure.ts'
+import { formatOf } from '../../src/schemas/formats.ts'
 import { SeededRandom } from '../sim/random.ts'
 
 /** Set SNAPSHOT_SEEDS for a longer search. */
@@ -18,7 +21,13 @@ const orders = Array.from({ length: 60 }, (_, i) => ({
   cents: 1000 + ((i * 37) % 11),
 }))
 type Order = (typeof orders)[number]
-type Output = { key?: string; value: string | Buffer | null; headers?: [string, string][] }
+type Output = {
+  key?: string
+  value: string | Buffer | null
+  headers?: [string, string][]
+  partition?: number
+  schema?: string
+}
 type Service = (order: Order, noise: () => number, at?: Moment) => Output[]
 type Moment = { run: number; position: number }
 
@@ -39,9 +48,14 @@ function evaluate(service: Service, random: SeededRandom, ignored: string[] = []
         headers: headers.map(([name, text]) => [name, Buffer.from(text)]),
       }),
     )
-    return new Map([['invoices', trees.map(sortMembers)]])
+    const written = outputs.map(({ partition = 0, schema }, i) => ({
+      ...sortMembers(trees[i]!),
+      partition,
+      structures: { ...(schema && { schema }) },
+    }))
+    return new Map([['invoices', written.sort((a, b) => a.partition - b.partition)]])
   }
-  const patterns = ignored.map((path) => parsePathOption('--ignore', path))
+  const patterns = ignored.map((path) => readSnapshotPath(path)!)
   return new Evaluator(inputs, [runOnce(0, [0, 1, 2]), runOnce(1, [2, 1, 0])], patterns)
 }
 
@@ -52,9 +66,9 @@ const save = (service: Service, random: SeededRandom) =>
     ignored: [],
   })
 
-function compare(before: Service, after: Service, random: SeededRandom) {
+function compare(before: Service, after: Service, random: SeededRandom, ignored: string[] = []) {
   const saved = parseSnapshot(save(before, random), 'a.snap').writes.get('invoices')!
-  return evaluate(after, random).compare('invoices', saved).changes
+  return evaluate(after, random, ignored).compare('invoices', saved).changes
 }
 
 const json = (value: object, key?: string): Output[] => [
@@ -256,6 +270,185 @@ describe('a field that varies in some records only', () => {
       expected.map((text) => expect.stringContaining(text)),
     )
   })
+})
+
+describe('what both runs agree on', () => {
+  const isHit = (order: Order) => orders.indexOf(order) % 10 === 0
+  const shuffle = <T>(items: T[], noise: () => number) =>
+    items
+      .map((item) => ({ item, rank: noise() }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ item }) => item)
+  /** `make` gives the old version of a service, or the changed one. */
+  type Make = (isChanged: boolean) => Service
+  const withField =
+    (make: (isChanged: boolean, order: Order, noise: () => number) => unknown): Make =>
+    (isChanged) =>
+    (order, noise) =>
+      json({ id: order.id, field: make(isChanged, order, noise) }, order.customer)
+  const millis = (noise: () => number) => 1_800_000_000_000 + noise()
+
+  const planted: [name: string, path: string, count: number, make: Make][] = [
+    [
+      'a member of a shuffled array',
+      '$.field',
+      6,
+      withField((isChanged, o, noise) =>
+        shuffle(['a', 'b', 'c', 'd', isChanged && isHit(o) ? 'x' : 'e'], noise),
+      ),
+    ],
+    [
+      'the only member of an array that is shuffled in other records',
+      '$.field',
+      6,
+      withField((isChanged, o, noise) =>
+        isHit(o) ? [isChanged ? 'X' : 'x'] : shuffle([o.id, o.customer, `${o.cents}`], noise),
+      ),
+    ],
+    [
+      'a shuffled array of objects with random IDs',
+      '$.field',
+      6,
+      withField((isChanged, o, noise) =>
+        shuffle([1, 2, isChanged && isHit(o) ? 4 : 3], noise).map((n) => ({ id: noise(), n })),
+      ),
+    ],
+    [
+      'the unit of a timestamp',
+      '$.field',
+      60,
+      withField((isChanged, _, noise) => Math.floor(millis(noise) / (isChanged ? 1000 : 1))),
+    ],
+    [
+      'a timestamp that becomes empty',
+      '$.field',
+      6,
+      withField((isChanged, o, noise) =>
+        isChanged && isHit(o) ? '' : new Date(millis(noise)).toISOString(),
+      ),
+    ],
+    [
+      'an amount next to a random ID',
+      '$.field',
+      6,
+      withField(
+        (isChanged, o, noise) => `You owe ${o.cents + +(isChanged && isHit(o))} at /pay/${noise()}`,
+      ),
+    ],
+    [
+      "a key's partition",
+      'partition',
+      9,
+      (isChanged) => (o) =>
+        json(o, o.customer).map((record) => ({
+          ...record,
+          partition: +(isChanged && o.customer === 'c0'),
+        })),
+    ],
+    [
+      "the order of a key's records",
+      'order',
+      12,
+      (isChanged) => (o) =>
+        (isChanged && isHit(o) ? ['PAID', 'PENDING'] : ['PENDING', 'PAID']).flatMap((status) =>
+          json({ id: o.id, status }, o.id),
+        ),
+    ],
+    [
+      "a schema's structure",
+      'schema',
+      60,
+      (isChanged) => (o) => [{ ...json(o)[0]!, schema: isChanged ? '"long"' : '"int"' }],
+    ],
+  ]
+
+  test.each(planted)('%s is a change at %s, unless it is ignored', (_, path, count, make) => {
+    const random = new SeededRandom(1)
+    expect(compare(make(false), make(true), random)).toMatchObject([
+      { kind: 'changed', path, count },
+    ])
+    expect(compare(make(false), make(true), random, [path])).toEqual([])
+    expect(save(make(false), random)).toBe(save(make(false), random))
+  })
+
+  test.each<[string, Service]>([
+    ...planted.map(([name, , , make]): [string, Service] => [name, make(false)]),
+    ['random partitions', (o, noise) => [{ ...json(o, o.id)[0]!, partition: noise() % 3 }]],
+    [
+      'a random order',
+      (o, noise) => shuffle([1, 2], noise).flatMap((n) => json({ id: o.id, n }, o.id)),
+    ],
+    ['one key for all input partitions', (o) => json({ cents: o.cents }, 'all')],
+    ['a random word', withField((_, __, noise) => `${'ab'[noise() % 2]} ${noise()} ok`)(false)],
+  ])('an unchanged service shows no difference: %s', (_, service) => {
+    for (const seed of seeds) expect(compare(service, service, new SeededRandom(seed))).toEqual([])
+  })
+
+  test.each<[string, (time: Date, id: number) => string]>([
+    ['an HTTP date', (time) => time.toUTCString()],
+    ['a date next to a random ID', (time, id) => `${id} sent ${time.toISOString().slice(0, 10)}`],
+  ])('%s is unchanged in another month', (_, format) => {
+    const at = (start: number) =>
+      withField((_, __, noise) => format(new Date(start + (noise() % 1e7)), noise()))(false)
+    expect(
+      compare(at(Date.UTC(2026, 0, 1)), at(Date.UTC(2027, 4, 9)), new SeededRandom(1)),
+    ).toEqual([])
+  })
+
+  test("records whose keys differ in an ignored member aren't taken for one key's", () => {
+    const service: Service = (o) => [
+      { ...json({ ok: true }, JSON.stringify({ id: o.id }))[0]!, partition: o.cents % 3 },
+    ]
+    const moved: Service = (o, noise) => [{ ...service(o, noise)[0]!, partition: 0 }]
+    expect(compare(service, moved, new SeededRandom(1), ['key.id'])).toEqual([])
+  })
+
+  test("the report names what the runs don't agree on", () => {
+    const service: Service = (o, noise) => [
+      { ...json({ id: o.id, tags: shuffle([1, 2, 3], noise) }, o.id)[0]!, partition: noise() % 3 },
+    ]
+    expect(evaluate(service, new SeededRandom(1)).save('invoices').report.uncompared).toEqual([
+      'the order in $.tags',
+      "the records' partition",
+    ])
+  })
+
+  test.each([
+    ['a new topic', ['', ''], ['a.b', 'a.b'], [], ['a.b']],
+    ['a topic that is gone', ['a.b', 'a.b'], ['', ''], [], ['a.b']],
+    ['a topic that only one run wrote', ['a.b', ''], ['', ''], [], []],
+    ['an ignored topic', ['old', 'old'], ['a.b', 'a.b'], ['topic.a.b'], ['old']],
+    ['all topics ignored', ['old', 'old'], ['a.b', 'a.b'], ['topic'], []],
+  ])('the set of topics: %s', (_, before, after, ignored, expected) => {
+    const list = ([one, other]: string[]) =>
+      listOtherTopics([new Map([[one!, []]]), new Map([[other!, []]])], [''])
+    const patterns = ignored.map((path) => readSnapshotPath(path)!)
+    const reports = compareOtherTopics(list(before), list(after), patterns)
+    expect(reports.map(({ topic }) => topic)).toEqual(expected)
+  })
+
+  const avro = (field: string) => `{"type":"record","name":"A","fields":[{"name":"n",${field}}]}`
+  const proto = (fields: string) => `syntax = "proto3"; message A { ${fields} }`
+  test.each([
+    ['AVRO', avro('"type":"int"'), avro('"type":"long"'), false],
+    ['AVRO', avro('"type":"int"'), avro('"doc":"a","default":1,"type":"int"'), true],
+    ['PROTOBUF', proto('int32 a = 1; int32 b = 2;'), proto('int32 a = 2; int32 b = 1;'), false],
+    ['PROTOBUF', proto('int32 a = 1; int32 b = 2;'), proto('int32 b=2; /* a */ int32 a=1;'), true],
+    ['JSON', '{"properties":{"title":{}}}', '{"properties":{}}', false],
+    ['JSON', '{"properties":{"a":{"title":"A"}}}', '{"properties":{"a":{}}}', true],
+  ] as const)('the structures of %s %s and %s are equal: %s', (type, one, other, isEqual) => {
+    const [a, b] = [one, other].map((text) => describeStructure(formatOf(type).parse(text)))
+    expect(a === b).toBe(isEqual)
+  })
+})
+
+test("a date that isn't in the input gets a note", () => {
+  const service: Service = ({ id }) => json({ id, due: '2027-01-27' })
+  const { saved } = evaluate(service, new SeededRandom(1)).save('invoices')
+  const list = (given: typeof inputs) =>
+    listClockNotes('invoices', saved, '2026-12-28T12:00:00.000Z', given)
+  expect(list(inputs)).toEqual([expect.stringMatching(/isn't in the input.*--ignore '\$\.due'/)])
+  expect(list([{ ...inputs[0]!, tree: saved.records[0]!.tree }])).toEqual([])
 })
 
 describe('the file', () => {

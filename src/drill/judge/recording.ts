@@ -22,6 +22,8 @@ export interface ExactContent {
   readonly hasKeySchema: boolean
   /** The name of the value's schema, without its version. */
   readonly schema: string | null
+  /** The ID or GUID in the registry, for each part that was decoded. */
+  readonly schemaIds?: { readonly [part in 'keySchema' | 'schema']: number | string | undefined }
 }
 
 export interface Sent extends Placed {

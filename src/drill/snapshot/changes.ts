@@ -26,7 +26,9 @@ export function listDifferences(
   saved: readonly Output[],
   runs: readonly (readonly Output[])[],
   noise: readonly Mask[],
+  shuffled: readonly Pattern[],
 ): Difference[] {
+  const wholes = new Set(shuffled.map(formatPath))
   const differences: Difference[] = []
   const reported = new Map<Output, Set<string | null>>()
   // A field that now varies may happen to have its old value in the first run.
@@ -50,6 +52,7 @@ export function listDifferences(
         fresh.tree,
         [],
         [],
+        wholes,
       )) {
         const path = formatPath(general)
         if (paths.has(path) || paths.has(null)) continue
@@ -69,21 +72,24 @@ export function listDifferences(
   return differences
 }
 
+/** The arrays at the paths in `wholes` aren't compared by position. */
 function* compareNodes(
   before: Node | undefined,
   after: Node | undefined,
   pattern: Pattern,
   general: Pattern,
+  wholes: ReadonlySet<string>,
 ): Generator<FieldChange> {
   if (before && after && formatJson(before) === formatJson(after)) return
   const describe = ({ type, isQuoted, separators }: Node) =>
     JSON.stringify([type, isQuoted, separators])
-  if (!before?.children || !after?.children || describe(before) !== describe(after))
+  const isWhole = wholes.has(formatPath(general))
+  if (isWhole || !before?.children || !after?.children || describe(before) !== describe(after))
     return yield { pattern, general, before, after }
   const isList = before.type === 'array' && pattern[0] !== 'headers'
   for (const step of new Set([...before.children.keys(), ...after.children.keys()])) {
     const [one, other] = [before.children.get(step), after.children.get(step)]
-    yield* compareNodes(one, other, [...pattern, step], [...general, isList ? null : step])
+    yield* compareNodes(one, other, [...pattern, step], [...general, isList ? null : step], wholes)
   }
 }
 

@@ -3,7 +3,7 @@ import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { formatPath, isWithin, type Pattern } from '../field-path.ts'
 import { splitFields } from '../judge/fields.ts'
-import { type Placed, recordName } from '../judge/recording.ts'
+import { checkTopic, type Placed, recordName } from '../judge/recording.ts'
 import {
   formatJson,
   makeObject,
@@ -20,7 +20,9 @@ import { applyMasks, type Mask, placeholder } from './mask.ts'
 import { learnNoise } from './noise.ts'
 import type { Output } from './pair.ts'
 import type { Change, TopicReport } from './report.ts'
+import { findShuffledArrays, sortArrays } from './shuffled-arrays.ts'
 import { type Input, Tracer, toContent } from './sources.ts'
+import { compareTraits, learnTraits, type Seen, type Written } from './traits.ts'
 import { describeAgreement, formatIgnore } from './wording.ts'
 
 /** Its message says how the two runs differ. */
@@ -28,9 +30,12 @@ export class NotRepeatable extends Error {}
 
 /** Each run's records by topic, in offset order within a partition. */
 export type Runs = readonly [
-  ReadonlyMap<string, readonly Node[]>,
-  ReadonlyMap<string, readonly Node[]>,
+  ReadonlyMap<string, readonly Written[]>,
+  ReadonlyMap<string, readonly Written[]>,
 ]
+
+/** One topic's records in each run. */
+type Records = readonly (readonly Written[])[]
 
 export function parseOutput({ key, value, exact }: Placed): Node {
   const toBytes = (text: string | null) => (text === null ? null : Buffer.from(text))
@@ -64,32 +69,60 @@ export class Evaluator {
   }
 
   save(topic: string): { saved: SavedTopic; report: TopicReport } {
-    const { noise, sources } = this.#study(topic, [])
-    const [first, second] = this.#select(topic)
-    const trees = this.#hide(applyMasks(first, noise))
-    if (noise.some(({ pattern }) => pattern[0] === 'value') && !trees.some(hasStableValue)) {
+    const written = this.#select(topic)
+    const saved = this.#saveSorted(topic) ?? this.#saveRuns(topic, written, [])
+    return { saved, report: this.#describe(topic, saved, written.flat(), []) }
+  }
+
+  /** Null unless sorting some arrays gives a snapshot that both runs match. */
+  #saveSorted(topic: string): SavedTopic | null {
+    const written = this.#select(topic)
+    const { shuffled, noise } = findShuffledArrays(written.map((records) => this.#hide(records)))
+    if (shuffled.length === 0) return null
+    try {
+      const sorted = written.map((records) => this.#sort(records, shuffled, noise))
+      const saved = this.#saveRuns(topic, sorted, shuffled)
+      return this.compare(topic, saved).changes.length === 0 ? saved : null
+    } catch (error) {
+      if (error instanceof NotRepeatable) return null
+      throw error
+    }
+  }
+
+  #saveRuns(topic: string, written: Records, shuffled: readonly Pattern[]): SavedTopic {
+    const { noise, sources } = this.#study(topic, written, [])
+    const runs = this.#observe(written, noise, sources)
+    const hasValues = runs[0]!.some(({ tree }) => hasStableValue(tree))
+    if (noise.some(({ pattern }) => pattern[0] === 'value') && !hasValues) {
       throw new NotRepeatable(
         `no part of the values in ${topic} is the same in both runs. If they have a schema, declare it with --apply. To compare only keys and headers, add --ignore '$'`,
       )
     }
-    const partlyStable = this.findPartlyStable(topic, noise)
+    const partlyStable = this.findPartlyStable(topic, noise, written)
     if (partlyStable.length > 0) throw new NotRepeatable(explainPartlyStable(topic, partlyStable))
-    const records = trees.map((tree, i) => ({ tree, input: sources[0]![i]! }))
-    const report = this.#describe(topic, { noise, records }, [...first, ...second], [])
-    return { saved: { noise, records }, report }
+    const { records, ...traits } = learnTraits(runs, (part) => this.#isSkipped(part))
+    return { noise, records, traits: { ...traits, shuffled } }
   }
 
   compare(topic: string, saved: SavedTopic): TopicReport {
-    const { noise, sources } = this.#study(topic, saved.noise)
-    const runs = this.#select(topic).map((records, run) =>
-      this.#hide(applyMasks(records, saved.noise)).map((tree, i) => ({
-        tree,
-        input: sources[run]![i]!,
-      })),
-    )
+    const shuffled = saved.traits?.shuffled ?? []
+    const written = this.#select(topic).map((records) => this.#sort(records, shuffled, saved.noise))
+    const { noise, sources } = this.#study(topic, written, saved.noise)
+    const runs = this.#observe(written, saved.noise, sources)
     const savedTrees = saved.records.map(({ tree }) => tree)
-    const before = this.#hide(savedTrees).map((tree, i) => ({ ...saved.records[i]!, tree }))
-    const differences = dropGuesses(listDifferences(before, runs, noise), before)
+    const before = this.#hide(this.#sort(savedTrees, shuffled, saved.noise)).map((tree, i) => ({
+      ...saved.records[i]!,
+      tree,
+    }))
+    const differences = dropGuesses(listDifferences(before, runs, noise, shuffled), before)
+    if (saved.traits !== undefined) {
+      // If some of several equal records have changed, nothing shows which ones are left.
+      const reported = new Set(differences.map(({ record }) => formatJson(record.tree)))
+      const rest = before.filter(({ tree }) => !reported.has(formatJson(tree)))
+      const isIgnored = (part: string) => this.#isSkipped(part)
+      for (const found of compareTraits(rest, saved.traits, runs, isIgnored))
+        differences.push(found)
+    }
     const destinations = differences.some(({ kind }) => kind === 'missing')
       ? this.#findDestinations(topic, runs[0]!)
       : new Map<string | null, string>()
@@ -102,26 +135,60 @@ export class Evaluator {
   }
 
   /** The masks that hide stable values which the user hasn't chosen to ignore. */
-  findPartlyStable(topic: string, noise: readonly Mask[]): PartlyStable[] {
+  findPartlyStable(
+    topic: string,
+    noise: readonly Mask[],
+    written: Records = this.#select(topic),
+  ): PartlyStable[] {
     const masks = noise.filter((mask) => !this.#ignored.some((one) => isWithin(mask.pattern, one)))
-    const runs = this.#select(topic).map((records) => this.#hide(records))
+    const runs = written.map((records) => this.#hide(records))
     return findPartlyStable(runs, masks)
   }
 
-  #select(topic: string): [readonly Node[], readonly Node[]] {
+  #select(topic: string): [readonly Written[], readonly Written[]] {
     return [this.#runs[0].get(topic) ?? [], this.#runs[1].get(topic) ?? []]
   }
 
   #hide(records: readonly Node[]): readonly Node[] {
-    return applyMasks(
-      records,
-      this.#ignored.map((pattern) => ({ pattern, type: 'any' })),
-    )
+    return applyMasks(records, this.#listIgnoredMasks())
+  }
+
+  #listIgnoredMasks(): Mask[] {
+    return this.#ignored.map((pattern) => ({ pattern, type: 'any' }))
+  }
+
+  #isIgnored(path: string): boolean {
+    return this.#ignored.some((pattern) => formatPath(pattern) === path)
+  }
+
+  /** Without the whole key, the records of different keys would be mixed up. */
+  #isSkipped(path: string): boolean {
+    const needsKey = path === 'partition' || path === 'order'
+    return this.#isIgnored(path) || (needsKey && this.#ignored.some(([part]) => part === 'key'))
+  }
+
+  #sort(records: readonly Node[], shuffled: readonly Pattern[], noise: readonly Mask[]) {
+    return sortArrays(records, shuffled, [...noise, ...this.#listIgnoredMasks()])
+  }
+
+  #observe(written: Records, noise: readonly Mask[], sources: (string | null)[][]): Seen[][] {
+    return written.map((records, run) => {
+      const trees = this.#hide(applyMasks(records, noise))
+      return this.#hide(records).map((own, i) => ({
+        tree: trees[i]!,
+        input: sources[run]![i]!,
+        written: own,
+      }))
+    })
   }
 
   /** Learns the noise beyond what is `known`, and traces both runs. Throws `NotRepeatable`. */
-  #study(topic: string, known: readonly Mask[]): { noise: Mask[]; sources: (string | null)[][] } {
-    const runs = this.#select(topic).map((records) => applyMasks(records, known))
+  #study(
+    topic: string,
+    written: Records,
+    known: readonly Mask[],
+  ): { noise: Mask[]; sources: (string | null)[][] } {
+    const runs = written.map((records) => applyMasks(records, known))
     const [one, other] = runs.map((records) => this.#hide(records))
     if (one!.length !== other!.length) {
       throw new NotRepeatable(
@@ -176,6 +243,7 @@ export class Evaluator {
           if (isWithin(steps, pattern)) ignored.add(formatPath(pattern))
       })
     }
+    for (const part of ['partition', 'order']) if (this.#isIgnored(part)) ignored.add(part)
     for (const path of ignored) this.#usedPaths.add(path)
     const affected = groupBy(
       differences.filter(({ kind }) => kind !== 'extra'),
@@ -187,8 +255,23 @@ export class Evaluator {
       unchanged: saved.records.length - affected.size,
       varying: [...new Set(saved.noise.map(({ pattern }) => formatPath(pattern)))].sort(),
       ignored: [...ignored].sort(),
+      uncompared: this.#listUncompared(topic, saved),
       changes: groupDifferences(differences).map((group) => this.#describeChange(group)),
     }
+  }
+
+  #listUncompared(topic: string, { records, traits }: SavedTopic): string[] {
+    if (traits === undefined) return []
+    const parts = topic === checkTopic ? [] : (['partition', 'order'] as const)
+    const lacking = parts.flatMap((part) => {
+      const hasNoKeys = this.#isSkipped(part)
+      const count = records.filter((record) => hasNoKeys || record[part] === undefined).length
+      if (count === 0 || this.#isIgnored(part)) return []
+      return count === records.length
+        ? `the records' ${part}`
+        : `the ${part} of ${plural(count, 'record')}`
+    })
+    return [...traits.shuffled.map((array) => `the order in ${formatPath(array)}`), ...lacking]
   }
 
   #describeChange(group: readonly Difference[]): Change {

@@ -5,7 +5,7 @@ import { groupBy } from '../../base/group-by.ts'
 import { UserError } from '../../base/user-error.ts'
 import { membersOf } from '../../record-json/json-text.ts'
 import { base64In } from '../../record-json/record-json.ts'
-import { formatPath, type Pattern, readPath } from '../field-path.ts'
+import { formatPath, type Pattern, readSnapshotPath } from '../field-path.ts'
 import type { InputRecord } from '../input.ts'
 import {
   formatJson,
@@ -19,13 +19,20 @@ import {
 } from '../record-tree.ts'
 import type { Mask } from './mask.ts'
 import type { Output } from './pair.ts'
+import { isShape } from './shapes.ts'
+import type { SchemaPart } from './structure.ts'
 
 export interface Snapshot {
   readonly reads: ReadonlyMap<string, SavedInput>
   readonly writes: ReadonlyMap<string, SavedTopic>
   /** The `--ignore` paths with which it was saved. Their fields aren't in it. */
   readonly ignored: readonly Pattern[]
+  /** Absent from the snapshots of 0.1.0, as are the traits of topics and records. */
+  readonly otherTopics?: OtherTopics | undefined
 }
+
+/** Whether both runs wrote to the topic, or only one. */
+export type OtherTopics = ReadonlyMap<string, 'always' | 'sometimes'>
 
 export interface SavedInput {
   readonly records: number
@@ -35,7 +42,31 @@ export interface SavedInput {
 
 export interface SavedTopic {
   readonly noise: readonly Mask[]
-  readonly records: readonly Output[]
+  readonly records: readonly SavedRecord[]
+  readonly traits?: TopicTraits | undefined
+}
+
+export interface TopicTraits {
+  /** The arrays whose order varies. They are saved sorted. */
+  readonly shuffled: readonly Pattern[]
+  /** By the path of a varying value. */
+  readonly shapes: Readonly<Record<string, string>>
+  readonly structures: { readonly [part in SchemaPart]?: readonly string[] }
+}
+
+/** A trait is absent if the runs don't agree on it. */
+export interface SavedRecord extends Output {
+  readonly partition?: number | undefined
+  /** Its position, from 1, among its key's records from the same input partition. */
+  readonly order?: number | undefined
+  /** By path, the stable words of varying texts. */
+  readonly words?: Readonly<Record<string, readonly string[]>> | undefined
+}
+
+interface TopicHeader extends Partial<Omit<TopicTraits, 'shuffled'>> {
+  readonly records: number
+  readonly varies: Record<string, Mask['type'][]>
+  readonly shuffled?: readonly string[]
 }
 
 const formatName = 'jackdaw-drill-snapshot'
@@ -69,15 +100,23 @@ export function formatRecord({ children }: Node): string {
 }
 
 /** It has no time and no varying value, so saving the same output again gives the same file. */
-export function formatSnapshot({ reads, writes, ignored }: Snapshot): string {
+export function formatSnapshot({ reads, writes, ignored, otherTopics }: Snapshot): string {
   const sorted = <T>(map: ReadonlyMap<string, T>) => [...map].sort(([a], [b]) => (a < b ? -1 : 1))
-  const describeTopic = ({ records, noise }: SavedTopic) => {
+  const describeTopic = ({ records, noise, traits }: SavedTopic): TopicHeader => {
     const byPath = sorted(groupBy(noise, ({ pattern }) => formatPath(pattern)))
     const types = byPath.map(([path, masks]) => [
       path,
       [...new Set(masks.map(({ type }) => type))].sort(),
     ])
-    return { records: records.length, varies: Object.fromEntries(types) }
+    return {
+      records: records.length,
+      varies: Object.fromEntries(types),
+      ...(traits && {
+        shuffled: traits.shuffled.map(formatPath).sort(),
+        shapes: traits.shapes,
+        structures: traits.structures,
+      }),
+    }
   }
   const header = {
     format: formatName,
@@ -85,11 +124,16 @@ export function formatSnapshot({ reads, writes, ignored }: Snapshot): string {
     reads: Object.fromEntries(sorted(reads)),
     writes: Object.fromEntries(sorted(writes).map(([name, topic]) => [name, describeTopic(topic)])),
     ignored: ignored.map(formatPath).sort(),
+    otherTopics: otherTopics && Object.fromEntries(otherTopics),
   }
   const lines = sorted(writes).flatMap(([topic, { records }]) =>
     records
-      .map(({ input, tree }) => {
-        const members = [JSON.stringify({ topic, input }).slice(1, -1), formatRecord(tree)]
+      .map(({ input, tree, partition, order, words }) => {
+        const members = [
+          JSON.stringify({ topic, input }).slice(1, -1),
+          formatRecord(tree),
+          JSON.stringify({ partition, order, words }).slice(1, -1),
+        ]
         const line = `{${members.filter(Boolean).join(',')}}`
         return {
           line,
@@ -120,24 +164,24 @@ export function parseSnapshot(text: string, file: string): Snapshot {
     }
     const reads = new Map(Object.entries<SavedInput>(header.reads))
     ensure([...reads.values()].every(({ records, sha256 }) => records > 0 && sha256.length > 0))
-    const declared = Object.entries<{ records: number; varies: Record<string, Mask['type'][]> }>(
-      header.writes,
-    )
+    const declared = Object.entries<TopicHeader>(header.writes)
     const writes = new Map(
-      declared.map(([topic, { varies }]) => {
+      declared.map(([topic, { varies, shuffled, shapes = {}, structures = {} }]) => {
         const noise = Object.entries(varies).flatMap(([path, types]) =>
           types.map((type) => ({ pattern: parsePath(path), type })),
         )
-        return [topic, { noise, records: [] as Output[] }]
+        ensure(Object.values(shapes).every(isShape))
+        const traits = shuffled && { shuffled: shuffled.map(parsePath), shapes, structures }
+        return [topic, { noise, traits, records: [] as SavedRecord[] }]
       }),
     )
     const ignored = (header.ignored as string[]).map(parsePath)
     for (number = 2; number <= lines.length; number++) {
       const line = lines[number - 1]!
       if (line === '') continue
-      const { topic, input } = JSON.parse(line)
+      const { topic, input, partition, order, words } = JSON.parse(line)
       ensure(input === null || typeof input === 'string')
-      writes.get(topic)!.records.push({ input, tree: parseRecord(line) })
+      writes.get(topic)!.records.push({ input, tree: parseRecord(line), partition, order, words })
     }
     for (const [topic, { records }] of declared) {
       const { length } = writes.get(topic)!.records
@@ -146,7 +190,8 @@ export function parseSnapshot(text: string, file: string): Snapshot {
         `${file} should have ${plural(records, 'record')} of ${topic}, but has ${length}; save the snapshot again`,
       )
     }
-    return { reads, writes, ignored }
+    const otherTopics = header.otherTopics && new Map(Object.entries(header.otherTopics))
+    return { reads, writes, ignored, otherTopics }
   } catch (error) {
     if (!(error instanceof SyntaxError || error instanceof TypeError)) throw error
     throw new UserError(`${file}, line ${number} is damaged; save the snapshot again`)
@@ -158,7 +203,7 @@ function ensure(isValid: boolean): void {
 }
 
 function parsePath(path: string): Pattern {
-  const pattern = readPath(path)
+  const pattern = readSnapshotPath(path)
   ensure(pattern !== null)
   return pattern!
 }

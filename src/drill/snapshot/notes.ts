@@ -1,9 +1,10 @@
 /** Points out what a snapshot or a comparison may fail to show. */
 import { formatPath, type Pattern } from '../field-path.ts'
-import { walk } from '../record-tree.ts'
+import { formatJson, walk } from '../record-tree.ts'
 import type { Evaluator } from './evaluate.ts'
 import type { SavedTopic } from './file.ts'
 import type { PartlyStable } from './hidden-values.ts'
+import type { Input } from './sources.ts'
 import { describeAgreement, formatIgnore } from './wording.ts'
 
 const notesMax = 5
@@ -17,11 +18,14 @@ export const listNoiseNotes = (topic: string, fields: readonly PartlyStable[]): 
         `${field.path} in ${topic} isn't compared because it varied, but now ${describeAgreement(field)}.`,
     )
 
-/** Two runs on the same day can't tell the date of the run from a date in the input. */
+const listDates = (text: string): string[] => text.match(/\b\d{4}-\d\d-\d\d(?!\d)/g) ?? []
+
+/** Two runs on the same day can't tell a date from the clock from a constant. */
 export function listClockNotes(
   topic: string,
   { records }: SavedTopic,
   startedAt: string,
+  inputs: readonly Input[],
 ): string[] {
   const now = new Date(startedAt)
   const local = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString()
@@ -29,24 +33,30 @@ export function listClockNotes(
     time.slice(0, 10),
     time.slice(0, 10).replaceAll('-', ''),
   ])
-  const paths = new Set<string>()
+  const given = new Set(inputs.flatMap(({ tree }) => listDates(formatJson(tree))))
+  const paths = new Map<string, string>()
   for (const { tree } of records) {
     walk(tree, ({ text }, steps) => {
-      if (dates.some((date) => text.includes(date))) paths.add(formatPath(steps))
+      if (dates.some((date) => text.includes(date))) paths.set(formatPath(steps), "today's date")
+      else if (listDates(text).some((date) => !given.has(date)) && !paths.has(formatPath(steps)))
+        paths.set(formatPath(steps), "a date that isn't in the input")
     })
   }
   return [...paths]
     .slice(0, notesMax)
     .map(
-      (path) =>
-        `${path} in ${topic} has today's date. If that comes from the clock, add ${formatIgnore(path)}.`,
+      ([path, what]) =>
+        `${path} in ${topic} has ${what}. If that comes from the clock, add ${formatIgnore(path)}.`,
     )
 }
+
+export const oldSnapshotNote =
+  'This snapshot has no partitions, order, schema structure, shapes of varying values or list of topics. To compare those too, save it again.'
 
 /** Call it after the evaluator has seen every topic. */
 export const listIgnoreNotes = (ignored: readonly Pattern[], evaluator: Evaluator): string[] =>
   ignored
-    .filter((pattern) => !evaluator.hasUsed(pattern))
+    .filter((pattern) => pattern[0] !== 'topic' && !evaluator.hasUsed(pattern))
     .map((pattern) => `--ignore ${formatPath(pattern)} matches no field.`)
 
 /** The expected topics that got no output, and the others that did. */

@@ -3,7 +3,7 @@ import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { UserError } from '../../base/user-error.ts'
 import { fileExists, isFile } from '../../host/files.ts'
-import { type Pattern, parsePathOption } from '../field-path.ts'
+import { type Pattern, parsePathOption, readSnapshotPath } from '../field-path.ts'
 import { readText } from '../input.ts'
 import { checkTopic } from '../judge/recording.ts'
 import type { DrillOptions, Plan } from '../plan.ts'
@@ -30,7 +30,9 @@ export function planSnapshot(
   const topics = [...writes, ...(check === null ? [] : [checkTopic])]
   if (topics.length === 0)
     throw new UserError(`--${options.save ? 'save' : 'compare'} requires --writes or --check`)
-  const ignored = (options.ignore ?? []).map((path) => parsePathOption('--ignore', path))
+  const ignored = (options.ignore ?? []).map(
+    (path) => readSnapshotPath(path) ?? parsePathOption('--ignore', path),
+  )
   const settleMs = options.patience === undefined ? defaultSettleMs : patienceMs
   if (options.save !== undefined) {
     ensureReplaceable(file)

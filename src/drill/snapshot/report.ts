@@ -28,6 +28,8 @@ export interface TopicReport {
   readonly varying: readonly string[]
   /** The paths of `--ignore` that occur in this topic. */
   readonly ignored: readonly string[]
+  /** What else isn't compared, such as `the order of $.tags`. */
+  readonly uncompared: readonly string[]
   readonly changes: readonly Change[]
 }
 
@@ -36,7 +38,7 @@ export type ChangeKind = 'changed' | 'varies' | 'missing' | 'extra'
 
 export interface Change {
   readonly kind: ChangeKind
-  /** Null for a whole record. */
+  /** Null for a whole record. It may also be `partition`, `order` or `topic`. */
   readonly path: string | null
   /** The topic that missing records go to instead. */
   readonly movedTo: string | null

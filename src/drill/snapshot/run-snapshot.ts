@@ -5,10 +5,9 @@ import type { Disk } from '../../host/disk.ts'
 import { readPrefix } from '../../registry/client/frames.ts'
 import { choosePartition, type InputRecord } from '../input.ts'
 import { selectTopic } from '../judge/baseline.ts'
-import { checkTopic, partitionName, type Recording } from '../judge/recording.ts'
+import { checkTopic, type Placed, partitionName, type Recording } from '../judge/recording.ts'
 import type { Plan } from '../plan.ts'
 import { prepareInput } from '../prepare-input.ts'
-import type { Node } from '../record-tree.ts'
 import { NotReading, type Run, type Setup } from '../run.ts'
 import { NoBaseline, observe, suggestReset } from '../run-baseline.ts'
 import type { Surroundings } from '../run-drills.ts'
@@ -16,10 +15,19 @@ import { selectEnd } from '../service-log.ts'
 import { TemporaryCluster } from '../temporary-cluster.ts'
 import { Evaluator, NotRepeatable, parseOutput, type Runs } from './evaluate.ts'
 import { formatSnapshot, hashInput, parseInput, type Snapshot } from './file.ts'
-import { listClockNotes, listIgnoreNotes, listNoiseNotes, listTopicNotes } from './notes.ts'
+import {
+  listClockNotes,
+  listIgnoreNotes,
+  listNoiseNotes,
+  listTopicNotes,
+  oldSnapshotNote,
+} from './notes.ts'
+import { compareOtherTopics, listOtherTopics } from './other-topics.ts'
 import type { SnapshotPlan } from './plan.ts'
 import type { SnapshotReport } from './report.ts'
 import type { Input } from './sources.ts'
+import { fetchStructures } from './structure.ts'
+import type { Written } from './traits.ts'
 
 type Outcome = Pick<SnapshotReport, 'notes' | 'baseline' | 'topics'>
 type Evaluated = Omit<Outcome, 'baseline'>
@@ -51,7 +59,7 @@ export async function runSnapshot(
     const prepared = await prepareInput(plan, surroundings.cluster.registryUrl)
     notes.push(...checkSchemaIds(plan.input, prepared.input))
     const setup = { ...plan, ...surroundings, ...prepared, cluster }
-    const observed = await runTwice(plan, snapshot, setup, runs)
+    const observed = await runTwice(plan, snapshot, setup, runs, surroundings.cluster.registryUrl)
     const evaluated =
       snapshot.saved === null
         ? saveOutput(plan, snapshot, observed, { disk, startedAt })
@@ -74,13 +82,15 @@ async function runTwice(
   snapshot: SnapshotPlan,
   setup: Setup,
   runs: Run[],
+  registryUrl: string | null,
 ): Promise<Observed> {
   await setup.cluster.prepare([...plan.reads, ...plan.writes])
   const partitionCounts = await countPartitions(setup.cluster, plan, snapshot)
   const inputs = placeInput(plan.input, setup.input, partitionCounts)
   const first = await record(setup, inputs, { runs, earlier: null, snapshot })
   const second = await record(setup, inputs, { runs, earlier: first, snapshot })
-  return { partitionCounts, inputs, output: [parseRecording(first), parseRecording(second)] }
+  const parse = (recording: Recording) => parseRecording(recording, registryUrl)
+  return { partitionCounts, inputs, output: [await parse(first), await parse(second)] }
 }
 
 function saveOutput(
@@ -93,12 +103,13 @@ function saveOutput(
   const results = topics.map((topic) => evaluator.save(topic))
   const writes = new Map(results.map(({ saved, report }) => [report.topic, saved]))
   const reads = describeInput(plan.input, partitionCounts)
-  disk.replaceFile(file, Buffer.from(formatSnapshot({ reads, writes, ignored })))
+  const otherTopics = listOtherTopics(output, topics)
+  disk.replaceFile(file, Buffer.from(formatSnapshot({ reads, writes, ignored, otherTopics })))
   return {
     topics: results.map(({ report }) => report),
     notes: [
       ...listIgnoreNotes(ignored, evaluator),
-      ...[...writes].flatMap(([topic, saved]) => listClockNotes(topic, saved, startedAt)),
+      ...[...writes].flatMap(([topic, saved]) => listClockNotes(topic, saved, startedAt, inputs)),
     ],
   }
 }
@@ -108,11 +119,16 @@ function compareOutput(
   saved: Snapshot,
   { inputs, output }: Observed,
 ): Evaluated {
-  const evaluator = new Evaluator(inputs, output, [...saved.ignored, ...ignored])
+  const allIgnored = [...saved.ignored, ...ignored]
+  const evaluator = new Evaluator(inputs, output, allIgnored)
   const reports = topics.map((topic) => evaluator.compare(topic, saved.writes.get(topic)!))
+  const { otherTopics } = saved
+  if (otherTopics !== undefined)
+    reports.push(...compareOtherTopics(otherTopics, listOtherTopics(output, topics), allIgnored))
   return {
     topics: reports,
     notes: [
+      ...(otherTopics === undefined ? [oldSnapshotNote] : []),
       ...listIgnoreNotes(ignored, evaluator),
       ...[...saved.writes].flatMap(([topic, { noise }]) =>
         listNoiseNotes(topic, evaluator.findPartlyStable(topic, noise)),
@@ -219,8 +235,17 @@ async function record(
     .recording
 }
 
-function parseRecording(recording: Recording): Map<string, Node[]> {
+async function parseRecording(
+  recording: Recording,
+  registryUrl: string | null,
+): Promise<Map<string, Written[]>> {
+  const findStructures = await fetchStructures(recording.written, registryUrl)
+  const parse = (record: Placed): Written => ({
+    ...parseOutput(record),
+    partition: record.partition,
+    structures: findStructures(record),
+  })
   const byTopic = groupBy(recording.written, ({ topic }) => topic)
   if (byTopic.has(checkTopic)) byTopic.set(checkTopic, selectTopic(recording, checkTopic))
-  return new Map([...byTopic].map(([topic, records]) => [topic, records.map(parseOutput)]))
+  return new Map([...byTopic].map(([topic, records]) => [topic, records.map(parse)]))
 }

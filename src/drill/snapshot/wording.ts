@@ -1,5 +1,5 @@
 /** The sentences that the terminal and the reports share. */
-import { exactText, plural } from '../../base/format.ts'
+import { exactText, joinWords, plural } from '../../base/format.ts'
 import { joinPaths } from '../field-path.ts'
 import type { PartlyStable } from './hidden-values.ts'
 import type { Change, ChangedRecord, SnapshotReport, TopicReport } from './report.ts'
@@ -16,7 +16,11 @@ export const describeAgreement = ({ equal, total }: PartlyStable): string =>
   `${exactText(equal)} of its ${plural(total, 'value')} ${equal === 1 ? 'is' : 'are'} the same in both runs`
 
 export function describeTopic({ action, snapshot }: SnapshotReport, report: TopicReport): string {
-  const { topic, records, unchanged, varying, ignored } = report
+  const { topic, records, unchanged, varying, ignored, uncompared, changes } = report
+  if (changes[0]?.path === 'topic') {
+    const isNew = changes[0].records[0]!.before === null
+    return `${topic}: the service ${isNew ? 'now' : 'no longer'} writes to this topic`
+  }
   const hidden = [
     ignored.length > 0 && joinPaths(ignored, pathsMax),
     varying.length > 0 &&
@@ -26,7 +30,8 @@ export function describeTopic({ action, snapshot }: SnapshotReport, report: Topi
     action === 'save'
       ? `saved ${plural(records, 'record')} to ${snapshot}`
       : `${exactText(unchanged)} of ${plural(records, 'record')} ${unchanged === 1 ? 'is' : 'are'} unchanged`
-  return `${topic}: ${result}${hidden.length > 0 ? ` (ignoring ${hidden.join(', and ')})` : ''}`
+  const rest = uncompared.length > 0 ? `; not compared: ${joinWords(uncompared)}` : ''
+  return `${topic}: ${result}${hidden.length > 0 ? ` (ignoring ${hidden.join(', and ')})` : ''}${rest}`
 }
 
 export function describeRecord(
@@ -52,7 +57,9 @@ const shorten = (text: string, start: number, width: number): string =>
   `${start > 0 ? '…' : ''}${text.slice(start, start + width)}${text.length > start + width ? '…' : ''}`
 
 export const describeChange = ({ kind, path, count }: Change): string =>
-  `${kind.toUpperCase()}: ${plural(count, 'record')}${path === null ? '' : ` at ${path}`}`
+  path === 'topic'
+    ? 'CHANGED: the set of topics'
+    : `${kind.toUpperCase()}: ${plural(count, 'record')}${path === null ? '' : ` at ${path}`}`
 
 /** The JSON report has all of them. */
 export const shownRecordsMax = 50

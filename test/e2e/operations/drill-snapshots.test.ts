@@ -5,7 +5,7 @@
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { SnapshotReport } from '../../../src/drill/snapshot/report.ts'
 import { preparePython, servicesDirectory } from '../../drill/prepare.ts'
@@ -15,7 +15,7 @@ import { run } from '../../support/processes.ts'
 const isWhole = process.env.JACKDAW_SNAPSHOTS === 'all'
 const directory = mkdtempSync(join(tmpdir(), 'drill-snapshots-'))
 afterAll(() => rmSync(directory, { recursive: true }))
-const at = (name: string) => join(directory, name)
+const at = (name: string) => resolve(directory, name)
 
 const orders = Array.from({ length: isWhole ? 2000 : 200 }, (_, i) => ({
   key: `${i % 11 === 0 ? 'C' : 'c'}ustomer-${i % 37}`,
@@ -53,8 +53,9 @@ const planted: Record<string, Record<string, (order: Order) => boolean>> = {
   sorted: { 'changed $.skus[*]': ({ skus }) => skus[0]! > skus[1]! },
   varies: { 'varies $.terms': ({ country }) => country === 'CH' },
   'avro-default': { 'changed $.currency': ({ country }) => country === 'FR' },
+  'avro-union': { 'changed schema': () => true },
 }
-const sample = ['int64', 'dead-letter', 'avro-default']
+const sample = ['int64', 'dead-letter', 'avro-default', 'avro-union']
 
 async function drill(options: string[], service: string[], input = 'orders.jsonl') {
   const args = ['--reads', `orders=${at(input)}`, '--writes', 'invoices', ...options]
@@ -91,6 +92,8 @@ describe.skipIf(!python.ok)('a Python service', () => {
         orders.flatMap((order, i) => (isAffected(order) ? [i + 1] : [])),
       ])
       expect(Object.fromEntries(found)).toEqual(Object.fromEntries(expected))
+      const others = report.topics.slice(1).map(({ topic }) => topic)
+      expect(others).toEqual(name === 'dead-letter' ? ['invoices-dlt'] : [])
       expect(code).toBe(1)
     },
   )
@@ -122,6 +125,26 @@ describe.skipIf(!python.ok)('a Python service', () => {
     expect(readFileSync(at('changes.html'), 'utf8')).toContain('ord-1006')
     expect(code).toBe(1)
   })
+
+  test.concurrent('another partitioner is a change', async ({ expect }) => {
+    const { code, stdout } = await drill(['--compare', at('none.snap')], billing('partitioner'))
+    expect(stdout).toMatch(/\nCHANGED +[\d,]+ +partition +orders .*: \d -> \d\n$/)
+    expect(code).toBe(1)
+  })
+
+  test.concurrent.for([
+    ['none', 'partitioner', 0, '24 of 24 records are unchanged'],
+    ['avro', 'avro-default', 1, '$.currency'],
+  ] as const)(
+    'the snapshot %s of 0.1.0 compares only its fields with "%s"',
+    async ([name, change, code, text], { expect }) => {
+      const released = (file: string) => join(servicesDirectory, '..', 'released', file)
+      const options = ['--compare', released(`${name}.snap`)]
+      const result = await drill(options, billing(change), released('orders.jsonl'))
+      expect(result).toMatchObject({ code, stdout: expect.stringContaining(text) })
+      expect(result.stdout).toContain('To compare those too, save it again')
+    },
+  )
 
   test('a snapshot of other input is refused', async () => {
     writeFileSync(at('fewer.jsonl'), orders.slice(1).map(formatOrder).join(''))

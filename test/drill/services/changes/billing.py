@@ -18,7 +18,8 @@ cluster = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
 consumer = Consumer(
     {**cluster, "group.id": "billing", "auto.offset.reset": "earliest", "enable.auto.commit": False}
 )
-producer = Producer({**cluster, "enable.idempotence": True})
+partitioner = "murmur2" if change == "partitioner" else "consistent_random"
+producer = Producer({**cluster, "enable.idempotence": True, "partitioner": partitioner})
 stopping = threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: stopping.set())
 sequence = 0
@@ -54,7 +55,7 @@ def create_avro_serializer():
 
     default = "USD" if change == "avro-default" else "EUR"
     fields = [
-        {"name": "order", "type": "string"},
+        {"name": "order", "type": ["null", "string"] if change == "avro-union" else "string"},
         {"name": "created_at", "type": "long"},
         {"name": "currency", "type": "string", "default": default},
     ]

@@ -1,0 +1,102 @@
+/** What stays the same in a value that varies: its format, and the stable words of a text. */
+import { groupBy } from '../../base/group-by.ts'
+import { placeholder } from './mask.ts'
+
+/** From 2001 to 2096. */
+const isEpoch = (perSecond: number) => (text: string) =>
+  Number(text) >= 1e9 * perSecond && Number(text) < 4e9 * perSecond
+const matches = (pattern: RegExp) => (text: string) => pattern.test(text)
+
+/** By the name in the snapshot, the narrowest first. */
+const shapes = new Map<string, (text: string) => boolean>([
+  ['epoch seconds', isEpoch(1)],
+  ['epoch milliseconds', isEpoch(1e3)],
+  ['epoch microseconds', isEpoch(1e6)],
+  ['epoch nanoseconds', isEpoch(1e9)],
+  ['UUID', matches(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i)],
+  ['ISO time with a zone', matches(/^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:?\d\d)$/)],
+  ['ISO time without a zone', matches(/^\d{4}-\d\d-\d\dT[\d:.]+$/)],
+  ['not empty', (text) => text !== ''],
+])
+
+/** Random numbers can be as large as a time, but aren't this close to each other. */
+const epochSpreadMax = 1.02
+/** A few values that aren't empty say little about the next one. */
+const evidenceMin = 10
+
+export const isShape = (name: string): boolean => shapes.has(name)
+export const hasShape = (text: string, name: string): boolean => shapes.get(name)!(text)
+
+export function learnShape(texts: readonly string[]): string | null {
+  const numbers = texts.map(Number).sort((a, b) => a - b)
+  const isCredible = (name: string) =>
+    name.startsWith('epoch')
+      ? numbers.at(-1)! <= numbers[0]! * epochSpreadMax
+      : name !== 'not empty' || texts.length >= evidenceMin
+  const fits = (name: string) => isCredible(name) && texts.every((text) => hasShape(text, name))
+  return texts.length < 2 ? null : ([...shapes.keys()].find(fits) ?? null)
+}
+
+export interface Text {
+  /** The same for the texts that may correspond to each other in the two runs. */
+  readonly place: string
+  readonly text: string
+}
+
+const splitWords = (text: string): string[] => text.trim().split(/\s+/)
+/** Each position costs a pass over the topic. */
+const wordsMax = 500
+const timeOfDay = /\d:\d\d/
+const date = /\d[-/.]\d\d?[-/.]\d/
+
+/**
+ * For each text of the first run, its words with a placeholder for those that may vary. Null if no
+ * word is stable. Two runs agree on much that comes from the clock or the host, so dates are never
+ * stable, nor are the words of most texts that have a digit or stand next to a time.
+ */
+export function learnWords([first, second]: readonly (readonly Text[])[]): string[] | null {
+  const runs = [first!, second!].map((texts) =>
+    texts.map(({ place, text }) => ({ place, words: splitWords(text), text })),
+  )
+  const agrees = (describe: (words: readonly string[]) => unknown) => {
+    const [one, other] = runs.map((texts) =>
+      texts.map(({ place, words }) => `${place} ${describe(words)}`).sort(),
+    )
+    return one!.join('\n') === other!.join('\n')
+  }
+  const length = runs[0]!.reduce((most, { words }) => Math.max(most, words.length), 0)
+  if (length < 2 || length > wordsMax || !agrees((words) => words.length)) return null
+  const isStable = Array.from({ length }, (_, i) => agrees((words) => words[i]))
+  if (!agrees((words) => words.filter((_, i) => isStable[i]))) return null
+  const uses = groupBy(
+    runs[0]!.flatMap(({ words }) => [...new Set(words)]),
+    (word) => word,
+  )
+  const timedCount = first!.filter(({ text }) => timeOfDay.test(text)).length
+  const templates = runs[0]!.map(({ words, text }) =>
+    words.map((word, i) => {
+      if (!isStable[i] || timeOfDay.test(word) || date.test(word)) return placeholder
+      const count = uses.get(word)!.length
+      const isDoubtful = timeOfDay.test(text)
+        ? count > timedCount / 2
+        : count > first!.length / 2 && /\d/.test(word)
+      return isDoubtful ? placeholder : word
+    }),
+  )
+  if (templates.flat().every((word) => word === placeholder)) return null
+  return templates.map((words) => words.join(' '))
+}
+
+/** Returns a test for whether any of the texts has the stable words of a template. */
+export function createWordMatcher(texts: readonly string[]): (template: string) => boolean {
+  const byGaps = new Map<string, Set<string>>()
+  return (template) => {
+    const isGap = splitWords(template).map((word) => word === placeholder)
+    const hide = (text: string) =>
+      splitWords(text)
+        .map((word, i) => (isGap[i] ? placeholder : word))
+        .join(' ')
+    if (!byGaps.has(`${isGap}`)) byGaps.set(`${isGap}`, new Set(texts.map(hide)))
+    return byGaps.get(`${isGap}`)!.has(template)
+  }
+}
