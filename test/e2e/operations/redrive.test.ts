@@ -12,6 +12,7 @@ import { redrive as runEngine } from '../../../src/operations/redrive/redrive.ts
 import { sendBack } from '../../../src/operations/redrive/send-back.ts'
 import type { Header } from '../../../src/protocol/batch/headers.ts'
 import { createTopic, readCommitted, springHeaders, toHeaders } from '../../support/dead-letters.ts'
+import { startJackdaw } from '../../support/jackdaw-cluster.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -711,4 +712,39 @@ test('a journal that retention can delete is refused', async () => {
   expect(stderr).toContain('retention would delete the records of _jackdaw_redrives')
   expect(code).toBe(1)
   expect(await readValues('risky')).toEqual([])
+})
+
+test('an ACL that denies WRITE on the journal or the target stops a run before its first record', async () => {
+  const secured = await startJackdaw({
+    config: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': 'true',
+    },
+  })
+  const client = new Cluster({ bootstrap: parseBootstrap(secured.bootstrap) })
+  onTestFinished(() => {
+    client.close()
+    return secured.stop()
+  })
+  const say = async (line: string) => {
+    const result = await session.sh(`${line} --bootstrap-server ${secured.bootstrap}`)
+    return { code: result.code, text: result.stdout + result.stderr }
+  }
+  for (const topic of ['guarded', 'guarded-dlt']) await createTopic(client, topic)
+  const records = [record('k', 'v', springHeaders({ topic: 'guarded' }))]
+  await writeRecords(client, [{ topic: 'guarded-dlt', records }])
+  for (const topic of ['guarded', '_jackdaw_redrives']) {
+    for (const rule of [
+      '--allow-principal User:ANONYMOUS',
+      '--deny-principal User:ANONYMOUS --operation Write',
+    ])
+      expect(await say(`acls --add --topic ${topic} ${rule}`)).toMatchObject({ code: 0 })
+    const text = expect.stringMatching(`you need WRITE on ${topic}`)
+    expect(await say('jackdaw redrive guarded-dlt')).toEqual({ code: 0, text })
+    const refused = await say('jackdaw redrive guarded-dlt --execute --no-transactions')
+    expect(refused).toEqual({ code: 1, text })
+    expect(refused.text).not.toContain('again')
+    expect(await say(`acls --remove --force --topic ${topic}`)).toMatchObject({ code: 0 })
+    expect(await readCommitted(client, 'guarded')).toEqual([])
+  }
 })
