@@ -1,5 +1,4 @@
 /** The structure of the schemas that the service has written with. */
-import type { Schema } from '../../schemas/format.ts'
 import type { Placed } from '../judge/recording.ts'
 
 export const schemaParts = ['keySchema', 'schema'] as const
@@ -12,6 +11,11 @@ export type Structures = { readonly [part in SchemaPart]?: string }
 const annotations = {
   AVRO: ['doc', 'default', 'aliases'],
   JSON: ['title', 'description', '$comment', 'examples', 'default'],
+}
+
+interface Schema {
+  readonly type: 'AVRO' | 'JSON' | 'PROTOBUF'
+  readonly normalized: string
 }
 
 export function describeStructure({ type, normalized }: Schema): string {
