@@ -35,8 +35,8 @@ async function holderElsewhere(): Promise<Running> {
   const url = (path: string) => JSON.stringify(pathToFileURL(join(projectRoot, path)).href)
   const script = `
     await import(${url('scripts/ts.mjs')})
-    // Containers do not share abstract sockets.
-    Object.defineProperty(process, 'platform', { value: 'darwin' })
+    // Containers share neither Linux's abstract sockets nor macOS's file locks.
+    Object.defineProperty(process, 'platform', { value: 'freebsd' })
     const { lockDirectory } = await import(${url('src/host/directory-lock.ts')})
     lockDirectory(${JSON.stringify(folder)}, { place: 'another-container', renewalMs: 20 })
     console.log('held')

@@ -10,7 +10,7 @@ Object.defineProperty(process, 'platform', { get: () => platform })
 const load = Module._load
 Module._load = function (name, ...rest) {
   const before = platform
-  if (/^(@node-rs\/|snappy$|lz4-napi$|@toondepauw\/)/.test(name)) platform = 'linux'
+  if (/^(@node-rs\/|snappy$|lz4-napi$|@toondepauw\/|esbuild$)/.test(name)) platform = 'linux'
   try {
     return load.call(this, name, ...rest)
   } finally {

@@ -12,7 +12,7 @@ export const isSimulated = process.platform === 'linux'
 export const canRunAsMacOs = isSimulated ? which('cc') !== null : process.platform === 'darwin'
 
 /** Returns the assignment that puts a command into a sandbox, where `ps` and `lsof` can't run. */
-export function runAsMacOs({ folder, env }: Session): { sandbox: string } {
+export function runAsMacOs({ folder, env }: Pick<Session, 'folder' | 'env'>): { sandbox: string } {
   const blocked = join(folder, 'sandbox')
   mkdirSync(blocked)
   for (const name of ['ps', 'lsof']) {

@@ -5,6 +5,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -18,7 +19,8 @@ import { projectRoot } from '../support/project.ts'
 
 let folder: string
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'an archive '))
+  // The launcher resolves links, and a Mac's TMPDIR is behind one.
+  folder = realpathSync(mkdtempSync(join(tmpdir(), 'an archive ')))
 })
 afterAll(() => rmSync(folder, { recursive: true }))
 

@@ -1,5 +1,6 @@
 /** PEM files in the forms in which users save them, and certificates that TLS cannot use. */
 import { X509Certificate } from 'node:crypto'
+import { createSecureContext } from 'node:tls'
 import { describe, expect, test } from 'vitest'
 import { decodeProperties, parseProperties } from '../../src/base/properties.ts'
 import { authoritiesOf, identityOf } from '../../src/security/key-stores/key-stores.ts'
@@ -59,11 +60,9 @@ test.each([
 })
 
 describe('an unusable key store is refused with its file and a solution', () => {
-  const unknown = issue('old', root, { signedWith: 'sha1' })
   const short = issue('short', root, { keyBits: 512 })
   const damaged = client.certificate.replace(/MI.{20}/, 'MI')
   test.each([
-    ['SHA-1', unknown.certificate + unknown.key, /signed with SHA-1 .* signed again with SHA-256/],
     ['a weak key', short.certificate + short.key, /its key is too short; generate a new one/],
     [
       'another key',
@@ -86,6 +85,20 @@ describe('an unusable key store is refused with its file and a solution', () => 
     const read = () => identityOf(configsOf(values), () => Buffer.from(content))
     expect(read).toThrow(says)
     expect(read).toThrow('/etc/own')
+  })
+
+  // The OpenSSL of Node.js 20 refuses to present such a certificate. That of Node.js 24 leaves the
+  // decision to the peer, as Java does.
+  test('SHA-1, exactly if this Node.js refuses it', () => {
+    const { certificate, key } = issue('old', root, { signedWith: 'sha1' })
+    const configs = configsOf(new Map([['ssl.keystore.location', '/etc/own']]))
+    const read = () => identityOf(configs, () => Buffer.from(certificate + key))
+    try {
+      createSecureContext({ cert: certificate, key })
+    } catch {
+      return expect(read).toThrow(/\/etc\/own.* signed with SHA-1 .* signed again with SHA-256/)
+    }
+    expect(new X509Certificate(read()!.chain).subject).toBe('CN=old')
   })
 
   test('a wrong password for the key', () => {
