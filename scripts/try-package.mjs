@@ -41,7 +41,9 @@ import {
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const { name: packageName, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-const tarballBytesMax = 2_200_000
+// This catches files that are packed by mistake, such as docs/images or dist/compiled. It leaves
+// room for ordinary growth: the tarball has about 2.2 MB.
+const tarballBytesMax = 2_600_000
 const archiveBytesMax = 55_000_000
 const imageMegabytesMax = 160
 const nodes = ['22', '24']
@@ -68,7 +70,7 @@ await report()
 
 async function tryTarball() {
   let tarball
-  const isPacked = await check('npm pack makes a tarball of less than 2.2 MB', async () => {
+  const isPacked = await check(`npm pack makes a tarball of less than ${tarballBytesMax / 1e6} MB`, async () => {
     await obtain(temporary, '.tgz', () =>
       run(root, 'npm', ['pack', '--pack-destination', temporary]),
     )
