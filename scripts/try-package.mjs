@@ -70,17 +70,20 @@ await report()
 
 async function tryTarball() {
   let tarball
-  const isPacked = await check(`npm pack makes a tarball of less than ${tarballBytesMax / 1e6} MB`, async () => {
-    await obtain(temporary, '.tgz', () =>
-      run(root, 'npm', ['pack', '--pack-destination', temporary]),
-    )
-    tarball = join(
-      temporary,
-      readdirSync(temporary).find((name) => name.endsWith('.tgz')),
-    )
-    const { size } = statSync(tarball)
-    if (size > tarballBytesMax) throw new Error(`it has ${size} bytes`)
-  })
+  const isPacked = await check(
+    `npm pack makes a tarball of less than ${tarballBytesMax / 1e6} MB`,
+    async () => {
+      await obtain(temporary, '.tgz', () =>
+        run(root, 'npm', ['pack', '--pack-destination', temporary]),
+      )
+      tarball = join(
+        temporary,
+        readdirSync(temporary).find((name) => name.endsWith('.tgz')),
+      )
+      const { size } = statSync(tarball)
+      if (size > tarballBytesMax) throw new Error(`it has ${size} bytes`)
+    },
+  )
   if (!isPacked) return
   const folder = emptyFolder('tarball')
   const isInstalled = await check('the tarball installs', () => install(folder, [tarball]))
