@@ -26,6 +26,8 @@ export type ProducerSettings = {
   isAdaptive: boolean
   /** As Kafka's RoundRobinPartitioner, which ignores keys. */
   roundRobin: boolean
+  /** Replaces Kafka's hash of the key. */
+  partitioner: KeyPartitioner | null
   /** Called for every batch that has failed, and for every record that is too large. */
   onFailure: (failure: DeliveryFailure) => void
   /** Called for every delivered batch. The offset is −1 with acks = 0 and for duplicates. */
@@ -96,6 +98,7 @@ export function producerSettings(
     ignoreKeys: false,
     isAdaptive: true,
     roundRobin: false,
+    partitioner: null,
     onFailure: () => {},
     onDelivered: () => {},
     transactionalId: null,
@@ -141,3 +144,6 @@ function ensureConsistent(settings: ProducerSettings): void {
 function invalid(message: string): KafkaError {
   return new KafkaError('INVALID_CONFIG', message)
 }
+
+/** Returns null to leave the record to the sticky partition. */
+export type KeyPartitioner = (key: Uint8Array | null, partitionCount: number) => number | null
