@@ -82,6 +82,7 @@ export function withFormats(
       if (problem !== undefined) return `The ${problem}`
       return value.text === undefined ? (fallback?.problemOf(record) ?? null) : null
     },
+    findFailure: () => fallback?.findFailure?.() ?? null,
     refresh: () => fallback?.refresh(),
   }
 }

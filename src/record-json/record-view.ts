@@ -64,6 +64,11 @@ export interface RecordDecoder {
    * it names none, or was decoded. Call `decode` first.
    */
   problemOf(record: RecordView): string | null
+  /**
+   * The error of a registry that has left a record undecoded, or null. A search that has one may
+   * have missed matches.
+   */
+  findFailure?(): string | null
   /** Forgets schemas that were fetched long ago. For consoles, which run for days. */
   refresh(): void
 }
@@ -156,4 +161,10 @@ const sizeOf = (part: Part): number =>
 function write(bytes: Buffer, at: number, part: Part): void {
   if (typeof part === 'string') bytes.write(part, at)
   else if (part !== null) copyInto(bytes, at, part, 0, part.length)
+}
+
+/** Says that a search with this decoder is incomplete. Null if no registry has failed it. */
+export function describeUndecoded(decoder: RecordDecoder | undefined): string | null {
+  const failure = decoder?.findFailure?.() ?? null
+  return failure && `the search is incomplete, because some records couldn't be decoded: ${failure}`
 }
