@@ -1,6 +1,6 @@
 /** Registers the schema of a request, or looks it up. */
 import type { JsonValue } from '../../../schemas/json-value.ts'
-import { type GivenSchema, readGivenSchema } from '../given-schema.ts'
+import { canonicalize, type GivenSchema, readGivenSchema } from '../given-schema.ts'
 import { lookUp } from '../look-up.ts'
 import { invalidSubject, Refusal, schemaNotFound, subjectNotFound } from '../refusal.ts'
 import { type Registration, register } from '../register.ts'
@@ -59,7 +59,14 @@ function findGiven(
   const given: GivenSchema = readGivenSchema(subject, request)
   return findInAnyContext(call.state, subject, (each) => {
     try {
-      return lookUp(call.state, { ...given, subject: each }, options)
+      const found = lookUp(call.state, { ...given, subject: each }, options)
+      // Avro can inline a reference, but a Protobuf file is invalid without those of its imports.
+      const lacksImports =
+        given.schemaType === 'PROTOBUF' &&
+        given.references.length < (found?.schema.references.length ?? 0)
+      if (lacksImports)
+        canonicalize(call.state, { ...given, subject: each }, { ...options, isNew: true })
+      return found
     } catch (error) {
       // In another context, a reference may be missing.
       if (each !== subject && error instanceof Refusal) return undefined
