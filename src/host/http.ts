@@ -1,18 +1,9 @@
-/** The only access to Node's HTTP server and client. */
+/** The only access to Node's HTTP server. */
 
-import http, {
-  type IncomingMessage,
-  type OutgoingHttpHeaders,
-  type RequestListener,
-} from 'node:http'
+import http, { type IncomingMessage, type RequestListener } from 'node:http'
 import https from 'node:https'
-import { isIP } from 'node:net'
-import type { Duplex } from 'node:stream'
-import { connect as connectTls } from 'node:tls'
 import { systemClock } from './clock.ts'
 import { takeSockets } from './handed-sockets.ts'
-import type { Dial } from './routes/dial.ts'
-import { contextOptions, type TlsOptions } from './tls.ts'
 
 export interface HttpServer {
   readonly port: number
@@ -96,57 +87,3 @@ export async function readBody(request: IncomingMessage, bytesMax: number): Prom
   })
   return null
 }
-
-/**
- * Sends one request and follows no redirection. Rejects with the error of the socket. The time
- * limit includes the body of the response. `isTimeout` knows its error.
- */
-export async function requestHttp(
-  url: string,
-  {
-    body,
-    timeoutMs,
-    tls,
-    dial,
-    ...options
-  }: {
-    readonly method: string
-    readonly headers: OutgoingHttpHeaders
-    readonly body: string
-    readonly timeoutMs: number
-    readonly tls?: TlsOptions | undefined
-    readonly dial?: Dial | undefined
-  },
-): Promise<IncomingMessage> {
-  const signal = AbortSignal.timeout(timeoutMs)
-  const { request } = url.startsWith('https:') ? https : http
-  const security = tls && {
-    ...contextOptions(tls),
-    ...(!tls.checksHost && { checkServerIdentity: () => undefined }),
-  }
-  const stream = dial && (await dialUrl(new URL(url), dial, security))
-  const route = stream && {
-    createConnection: () => stream as never,
-    headers: { ...options.headers, host: new URL(url).host },
-  }
-  return new Promise((resolve, reject) => {
-    request(url, { ...options, ...security, ...route, signal }, (response) => {
-      // Otherwise the body ends as if the server had closed the connection.
-      signal.addEventListener('abort', () => response.destroy(signal.reason))
-      resolve(response)
-    })
-      .on('error', reject)
-      .end(body)
-  })
-}
-
-async function dialUrl(url: URL, dial: Dial, security: object | undefined): Promise<Duplex> {
-  const isTls = url.protocol === 'https:'
-  const host = url.hostname.replace(/^\[|\]$/g, '')
-  const socket = await dial({ host, port: Number(url.port || (isTls ? 443 : 80)) })
-  if (!isTls) return socket
-  return connectTls({ ...security, socket, host, ...(isIP(host) === 0 && { servername: host }) })
-}
-
-export const isTimeout = (error: unknown): boolean =>
-  error instanceof Error && (error.name === 'AbortError' || error.name === 'TimeoutError')

@@ -12,6 +12,7 @@ import {
   systemNet,
 } from './net.ts'
 import { type Dial, RouteFailed } from './routes/dial.ts'
+import { listSystemAuthorities } from './system-authorities.ts'
 
 export type Identity = {
   readonly chain: string
@@ -38,6 +39,8 @@ export type TlsOptions = TlsContext & {
   readonly checksHost: boolean
   /** False accepts any certificate. */
   readonly checksCertificate?: boolean
+  /** Trusted along with the system's authorities, if `authorities` is null. */
+  readonly furtherAuthorities?: readonly string[]
 }
 
 /** All supported versions, as both Java and Node name them. */
@@ -51,14 +54,16 @@ export function contextOptions({
   cipherSuites = [],
   versions,
 }: TlsContext): tls.SecureContextOptions {
+  const openSslList = findOpenSslList(cipherSuites)
+  const ciphers = openSslList ?? cipherSuites.map(cipherName).join(':')
   return {
     // As in Java, any trusted certificate ends the chain, not only a self-signed one.
     ...(authorities === null ? {} : { ca: [...authorities], allowPartialTrustChain: true }),
-    ...(cipherSuites.length === 0 ? {} : { ciphers: cipherSuites.map(cipherName).join(':') }),
+    ...(ciphers === '' ? {} : { ciphers }),
     ...(versions === undefined ? {} : { minVersion: versions.least }),
     // Node keeps its suites of TLS 1.3 if the list names none, so limit the version instead.
     maxVersion:
-      cipherSuites.length === 0 || cipherSuites.some(isOfTls13)
+      ciphers === '' || openSslList !== null || cipherSuites.some(isOfTls13)
         ? (versions?.most ?? 'TLSv1.3')
         : 'TLSv1.2',
     ...(identity === null ? {} : { cert: identity.chain, key: identity.key }),
@@ -71,11 +76,24 @@ export function ensureUsable(context: TlsContext): void {
   tls.createSecureContext(contextOptions(context))
 }
 
+export function createClientContext({
+  furtherAuthorities = [],
+  ...context
+}: TlsContext & Pick<TlsOptions, 'furtherAuthorities'>): tls.SecureContext {
+  return tls.createSecureContext({
+    ...contextOptions(context),
+    ...(context.authorities === null && {
+      ca: [...listSystemAuthorities(), ...furtherAuthorities],
+      allowPartialTrustChain: furtherAuthorities.length > 0,
+    }),
+  })
+}
+
 export function tlsNet(
   { checksHost, checksCertificate = true, ...options }: TlsOptions,
   dial?: Dial,
 ): Net {
-  const context = tls.createSecureContext(contextOptions(options))
+  const context = createClientContext(options)
   const connect = async (address: Address, events: SocketEvents): Promise<Socket> => {
     const socket = dial && 'host' in address ? await dial(address) : undefined
     return new Promise((resolve, reject) => {
@@ -133,7 +151,23 @@ const weakSignature =
 function refused(cause: Error): HandshakeFailed {
   const reason = reasonOf(cause)
   const advice = reason.endsWith('digest algorithm too weak') ? `: ${weakSignature}` : ''
-  return new HandshakeFailed(reason + advice, { cause })
+  return new HandshakeFailed(reason + (advice || adviseOnCertificate(cause)), { cause })
+}
+
+const unknownIssuer =
+  /^(UNABLE_TO_(GET_ISSUER_CERT|VERIFY_LEAF_SIGNATURE)|(DEPTH_ZERO_)?SELF_SIGNED_CERT|CERT_UNTRUSTED)/
+
+/**
+ * Continues the message of a rejected certificate with the setting that fixes it, or is empty.
+ * `prefix` precedes the names of the settings, and `place` follows them.
+ */
+export function adviseOnCertificate(error: unknown, { prefix = '', place = '' } = {}): string {
+  const { code = '' } = error as NodeJS.ErrnoException
+  if (unknownIssuer.test(code)) {
+    return `; set ${prefix}ssl.truststore.location${place} to a file with the certificate of the server's CA`
+  }
+  if (code !== 'ERR_TLS_CERT_ALTNAME_INVALID') return ''
+  return `; connect by a name in the certificate, or set ${prefix}ssl.endpoint.identification.algorithm${place} to an empty value to skip this check`
 }
 
 /** OpenSSL puts its reason between a thread id and a line of its source. */
@@ -145,6 +179,19 @@ const isAlert = (error: Error): boolean =>
   'code' in error && /^ERR_SSL_.*ALERT/.test(String(error.code))
 
 const isOfTls13 = (suite: string): boolean => /^TLS_(AES|CHACHA)/.test(suite)
+
+/** librdkafka takes OpenSSL's notation, such as `HIGH:!aNULL`. It never restricts TLS 1.3. */
+function findOpenSslList(suites: readonly string[]): string | null {
+  const isSuite = (text: string) => tls.getCiphers().includes(text.toLowerCase())
+  if (suites.every(isSuite) || suites.some((text) => /^(TLS|SSL)_\w+$/.test(text))) return null
+  const ciphers = suites.join(':').replaceAll(' ', ':')
+  try {
+    tls.createSecureContext({ ciphers, ca: [] })
+    return ciphers
+  } catch {
+    return null
+  }
+}
 
 /**
  * OpenSSL has its own names for the suites before TLS 1.3. Throws for a suite that it does not

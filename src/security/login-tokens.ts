@@ -82,7 +82,6 @@ export interface FetchOptions extends Pick<LoginTokenOptions, 'now' | 'fetchText
 /** Connections share a token until it is time for the next one. */
 export function fetchedTokens(url: string, options: FetchOptions): NewToken {
   const { now, fetchText, createRequest, allowsOpaque = false } = options
-  // The errors of `fetch` for such URLs would quote them.
   if (/^\w+:\/\/[^/]*@/.test(url)) throw invalid("the token endpoint's URL must not have a login")
   if (!/^https?:/.test(url) || !URL.canParse(url)) {
     throw invalid("the token endpoint's URL must have the form https://HOST/PATH")
@@ -165,14 +164,11 @@ const busyStatuses = [408, 429]
 /** Clients retry after a failure of the network or the server, and not with refused credentials. */
 function asLoginError(error: unknown, url: string): Error {
   if (error instanceof KafkaError) return error
-  const { message, cause } = error as Error & { readonly cause?: NodeJS.ErrnoException }
+  const { message: reason } = error as Error
   if (error instanceof HttpStatusError) {
     const isRefusal = error.status < 500 && !busyStatuses.includes(error.status)
-    if (isRefusal) return refused(`cannot get an OAuth token: ${message}`)
+    if (isRefusal) return refused(`cannot get an OAuth token: ${reason}`)
   }
-  // The error of `fetch` has the reason as its cause, which has only a code if a name has several
-  // addresses.
-  const reason = cause?.message || cause?.code || message
   const where = reason.includes(url) ? '' : `${url}: `
   return new TokenFailure('NETWORK_EXCEPTION', `cannot get an OAuth token: ${where}${reason}`, {
     cause: error,

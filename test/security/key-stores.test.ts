@@ -1,5 +1,5 @@
 /** PEM files in the forms in which users save them, and certificates that TLS cannot use. */
-import { X509Certificate } from 'node:crypto'
+import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
 import { describe, expect, test } from 'vitest'
 import { decodeProperties, parseProperties } from '../../src/base/properties.ts'
@@ -101,15 +101,18 @@ describe('an unusable key store is refused with its file and a solution', () => 
     expect(new X509Certificate(read()!.chain).subject).toBe('CN=old')
   })
 
-  test('a wrong password for the key', () => {
+  test("a wrong password for the key, unless the store's own password decrypts it", () => {
     const store = pkcs12(client.key, [client.certificate], 'secret')
     const values = new Map([
       ['ssl.keystore.location', '/etc/own'],
       ['ssl.keystore.password', 'secret'],
       ['ssl.key.password', 'wrong'],
     ])
-    expect(() => identityOf(configsOf(values), () => store)).toThrow(
-      /^\/etc\/own \(ssl.keystore.location\): ssl.key.password does not decrypt/,
-    )
+    expect(identityOf(configsOf(values), () => store)).not.toBeNull()
+    const encryption = { cipher: 'aes-256-cbc', passphrase: 'other' }
+    const key = createPrivateKey(client.key).export({ type: 'pkcs8', format: 'pem', ...encryption })
+    expect(() =>
+      identityOf(configsOf(values), () => Buffer.from(client.certificate + key)),
+    ).toThrow(/^\/etc\/own \(ssl.keystore.location\): ssl.key.password does not decrypt/)
   })
 })

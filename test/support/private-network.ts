@@ -1,9 +1,7 @@
 /** Stand-ins on loopback for the ways into a private network, whose names only they resolve. */
-import { generateKeyPairSync } from 'node:crypto'
 import http from 'node:http'
 import net from 'node:net'
 import type { Duplex } from 'node:stream'
-import ssh2 from 'ssh2'
 
 /** The local port for a `HOST:PORT`. */
 export type Resolve = (address: string) => number | undefined
@@ -66,19 +64,3 @@ export const httpProxy = (resolve: Resolve, login: string) =>
     }
     relay(resolve(url!), accept, () => client.end('HTTP/1.1 502 Bad Gateway\r\n\r\n'))
   })
-
-/** Lets the user `ann` in, and runs no commands. */
-export function sshServer(resolve: Resolve) {
-  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
-  const hostKey = privateKey.export({ type: 'sec1', format: 'pem' }) as string
-  const server = new ssh2.Server({ hostKeys: [hostKey] }, (client) => {
-    client.on('authentication', (login) =>
-      login.username === 'ann' ? login.accept() : login.reject(['publickey']),
-    )
-    client.on('tcpip', (accept, reject, { destIP, destPort }) =>
-      relay(resolve(`${destIP}:${destPort}`), accept, reject),
-    )
-  })
-  const key = ssh2.utils.parseKey(hostKey) as ssh2.ParsedKey
-  return { server, publicKey: `${key.type} ${key.getPublicSSH().toString('base64')}` }
-}

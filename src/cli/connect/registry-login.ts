@@ -1,9 +1,10 @@
 /** The sources of a registry's credentials that Confluent's clients have, such as OAuth. */
 import { systemHost } from '../../client/settings.ts'
-import { fetchText } from '../../host/fetch-text.ts'
+import { createFetchText } from '../../host/fetch-text.ts'
 import { RegistryError } from '../../registry/client/schema-registry.ts'
 import { parseJaas } from '../../security/jaas.ts'
 import { fetchedTokens, tokenRequest } from '../../security/login-tokens.ts'
+import { readJavaTrustStore } from './settings/security/java-trust.ts'
 
 type Read = (name: string) => string | undefined
 type Authorize = () => Promise<string> | string
@@ -65,7 +66,17 @@ function createOauth(read: Read): Authorize {
     createRequest: () => tokenRequest({ scope: read('bearer.auth.scope') }, `${id}:${secret}`),
     allowsOpaque: true,
     now: () => systemHost.clock.now(),
-    fetchText,
+    fetchText: createFetchText({
+      env: process.env,
+      tls: {
+        authorities: null,
+        identity: null,
+        checksHost: true,
+        furtherAuthorities: readJavaTrustStore(() => {}),
+      },
+      connectTimeoutMs: Number(read('sasl.login.connect.timeout.ms')),
+      readTimeoutMs: Number(read('sasl.login.read.timeout.ms')),
+    }),
   })
   return async () => `Bearer ${await newToken()}`
 }

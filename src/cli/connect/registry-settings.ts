@@ -1,12 +1,7 @@
 /** The addresses, credentials and TLS settings of a registry, named as in Confluent's clients. */
 
 import { refused } from '../../compat/tool-error.ts'
-import { readBinaryFile } from '../../host/files.ts'
-import type { TlsOptions } from '../../host/tls.ts'
-import { KafkaError } from '../../protocol/errors.ts'
 import type { RegistryServer } from '../../registry/client/schema-registry.ts'
-import type { SslConfigs } from '../../security/ssl-configs.ts'
-import { readNamed } from './settings/file.ts'
 
 export type Settings = ReadonlyMap<string, string>
 
@@ -63,7 +58,7 @@ export async function secureServers(
     ? (await import('./registry-login.ts')).createLoginHeaders(read)
     : undefined
   const tls = servers.some(({ url }) => url.startsWith('https:'))
-    ? await readTls(settings)
+    ? await readTls(settings, warn)
     : undefined
   if (tls?.checksHost === false) {
     warn(
@@ -76,22 +71,19 @@ export async function secureServers(
     token,
     getHeaders,
     tls,
+    connectTimeoutMs: parseTimeout(read, 'http.connect.timeout.ms'),
+    readTimeoutMs: parseTimeout(read, 'http.read.timeout.ms'),
   }))
 }
 
-async function readTls(settings: Settings): Promise<TlsOptions | undefined> {
-  if (![...settings.keys()].some((name) => name.startsWith(`${prefix}ssl.`))) return undefined
-  const { authoritiesOf, identityOf } = await import('../../security/key-stores/key-stores.ts')
-  const configs = { get: (name: string) => settings.get(prefix + name) ?? null } as SslConfigs
-  const readFile = (path: string) => readNamed(path, readBinaryFile)
-  try {
-    return {
-      authorities: authoritiesOf(configs, readFile),
-      identity: identityOf(configs, readFile),
-      checksHost: configs.get('ssl.endpoint.identification.algorithm') !== '',
-    }
-  } catch (error) {
-    if (!(error instanceof KafkaError)) throw error
-    throw refused(error.message.replace(/(^|[ (])ssl\./g, `$1${prefix}ssl.`))
-  }
+function parseTimeout(read: (name: string) => string | undefined, name: string) {
+  const timeoutMs = Number(read(name))
+  return timeoutMs > 0 ? Math.min(timeoutMs, 2 ** 31 - 1) : undefined
+}
+
+async function readTls(settings: Settings, warn: (text: string) => void) {
+  const names = [...settings.keys()]
+  if (!names.some((name) => name.startsWith(`${prefix}ssl.`)) && !process.env.KAFKA_OPTS)
+    return undefined
+  return (await import('./settings/security/registry-tls.ts')).readRegistryTls(settings, warn)
 }

@@ -4,13 +4,7 @@ import http from 'node:http'
 import type { Duplex } from 'node:stream'
 import { SocksClient } from 'socks'
 import { type Dial, formatTcpAddress, RouteFailed, type TcpAddress } from './dial.ts'
-
-export interface ProxyServer extends TcpAddress {
-  readonly kind: 'socks' | 'http'
-  /** Without the login. */
-  readonly name: string
-  readonly login: { readonly user: string; readonly password: string } | null
-}
+import type { ProxyServer } from './proxy-settings.ts'
 
 const timeoutMs = 10_000
 

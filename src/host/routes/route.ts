@@ -2,8 +2,10 @@
 import net from 'node:net'
 import { attach, type Net, systemNet } from '../net.ts'
 import { type Dial, formatTcpAddress, type TcpAddress } from './dial.ts'
-import { dialOverProxy, type ProxyServer } from './proxy.ts'
+import { dialOverProxy } from './proxy.ts'
+import type { ProxyServer } from './proxy-settings.ts'
 import { dialOverSsh } from './ssh.ts'
+import { logIn } from './ssh-login.ts'
 
 export interface RoutePlan {
   readonly ssh: string | null
@@ -21,7 +23,9 @@ export interface Route {
   redirect(address: TcpAddress): TcpAddress
 }
 
-export function createRoute({ ssh, proxy, redirects }: RoutePlan): Route {
+/** Logs in to an SSH server now, so that no timeout includes a prompt. `dial` reports a failure. */
+export async function createRoute({ ssh, proxy, redirects }: RoutePlan): Promise<Route> {
+  if (ssh) await logIn(ssh).catch(() => {})
   const open = ssh ? dialOverSsh(ssh) : proxy ? dialOverProxy(proxy) : dialDirectly
   const redirect = (address: TcpAddress) =>
     redirects.get(formatTcpAddress(address).toLowerCase()) ?? address

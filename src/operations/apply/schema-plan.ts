@@ -2,6 +2,7 @@
 import { groupBy } from '../../base/group-by.ts'
 import { inParallel } from '../../base/in-parallel.ts'
 import { findBrokenVersions } from '../../registry/client/find-faults.ts'
+import { isDeclined } from '../../registry/client/registry-error.ts'
 import {
   RegistryError,
   type SchemaRegistry,
@@ -137,8 +138,8 @@ export class SchemaPlan {
   async #findFaults(step: Step, schema: Schema, next: readonly Schema[]): Promise<string[]> {
     const { subject } = step.schema
     const mode = await this.#registry.getMode(subject).catch((error) => {
-      // Some registries have no modes.
-      if (error instanceof RegistryError && error.errorCode !== null) return 'READWRITE'
+      // A user may be allowed to register schemas, but not to read modes.
+      if (isDeclined(error)) return 'READWRITE'
       throw error
     })
     if (mode !== 'READWRITE') return [`the subject is in ${mode} mode`]

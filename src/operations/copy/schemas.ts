@@ -5,6 +5,7 @@
 
 import { inParallel } from '../../base/in-parallel.ts'
 import { prepareContent } from '../../registry/client/parse-schema.ts'
+import { isDeclined } from '../../registry/client/registry-error.ts'
 import {
   type Registration,
   RegistryError,
@@ -200,7 +201,7 @@ export class Schemas {
       await target.setMode(name, 'IMPORT', { force })
       return true
     } catch (error) {
-      if (codeOf(error) === null) throw error
+      if (!isDeclined(error)) throw error
       return false
     }
   }

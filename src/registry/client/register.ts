@@ -41,8 +41,11 @@ export async function checkContent(
   subject: string,
   content: SchemaContent,
 ): Promise<readonly string[]> {
-  const { isCompatible, messages } = await registry.checkCompatibility(subject, content)
-  if (isCompatible) return []
+  const { isCompatible, isUnchecked, messages } = await registry.checkCompatibility(
+    subject,
+    content,
+  )
+  if (isCompatible && !isUnchecked) return []
   const faults = await findFaults(registry, { ...content, subject })
   return faults.length === 0 ? messages : faults
 }

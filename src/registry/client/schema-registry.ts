@@ -1,14 +1,49 @@
-/** A client of a schema registry: that of Jackdaw, or Confluent's. */
+/** A client of a schema registry: Jackdaw's, Confluent's, or one that has a part of their API. */
 
+import { inParallel } from '../../base/in-parallel.ts'
 import { ReadOnlyError } from '../../base/read-only-error.ts'
-import { terminalText } from '../../base/terminal-text.ts'
-import { UserError } from '../../base/user-error.ts'
-import { isTimeout, readBody, requestHttp } from '../../host/http.ts'
+import { HttpClient, type HttpEndpoint, HttpFailure } from '../../host/http-client.ts'
 import type { Dial } from '../../host/routes/dial.ts'
 import type { TlsOptions } from '../../host/tls.ts'
 import type { CompatibilityLevel } from '../../schemas/compatibility.ts'
-import type { Metadata, RuleSet, SchemaReference } from '../../schemas/guid.ts'
-import { reasonOf } from '../../wire/reasons.ts'
+import {
+  explainFailure,
+  explainResponse,
+  isDeclined,
+  isUnsupported,
+  RegistryError,
+} from './registry-error.ts'
+import {
+  fieldOf,
+  type IdentifiedSchema,
+  listOf,
+  type Read,
+  type Registration,
+  readAnything,
+  readContextId,
+  readNumber,
+  readRegistration,
+  readSchema,
+  readSettings,
+  readText,
+  readVerdict,
+  readVersionNumbers,
+  type SchemaContent,
+  type SchemaVersion,
+  type SubjectSettings,
+  type Verdict,
+  versionOf,
+} from './responses.ts'
+
+export type {
+  IdentifiedSchema,
+  Registration,
+  SchemaContent,
+  SchemaVersion,
+  SubjectSettings,
+  Verdict,
+}
+export { RegistryError }
 
 export interface RegistryServer {
   /** Without a login, and without a slash at the end. */
@@ -21,92 +56,45 @@ export interface RegistryServer {
   readonly getHeaders?: (() => Promise<Record<string, string>>) | undefined
   readonly tls?: TlsOptions | undefined
   readonly dial?: Dial | undefined
+  readonly connectTimeoutMs?: number | undefined
+  readonly readTimeoutMs?: number | undefined
   /** The cluster profile that forbids writes to this registry. */
   readonly readOnlyProfile?: string | undefined
-}
-
-export interface SchemaContent {
-  readonly schema: string
-  /** AVRO, JSON or PROTOBUF. Other registries may know more. */
-  readonly schemaType: string
-  readonly references: readonly SchemaReference[]
-  readonly metadata?: Metadata | undefined
-  readonly ruleSet?: RuleSet | undefined
-}
-
-export interface SchemaVersion extends SchemaContent {
-  readonly subject: string
-  readonly version: number
-  readonly id: number
-}
-
-/** Older registries do not name the subject and the version. */
-export interface IdentifiedSchema extends SchemaContent {
-  readonly subject?: string
-  readonly version?: number
-}
-
-export interface Registration {
-  readonly id: number
-  readonly version: number
-  /** Registries before 8.0 have none. */
-  readonly guid?: string
-}
-
-export interface SubjectSettings {
-  readonly compatibilityLevel: string
-  readonly compatibilityPolicy?: string
-  readonly compatibilityGroup?: string
-}
-
-export interface Verdict {
-  readonly isCompatible: boolean
-  /** The reasons in the words of the registry, which are for programs. */
-  readonly messages: readonly string[]
-}
-
-/** The message is a sentence for a person, and safe for a terminal. */
-export class RegistryError extends UserError {
-  override name = 'RegistryError'
-  /** The registry's own code, such as 40401. Null if there is no answer of a registry. */
-  readonly errorCode: number | null
-  /** The address of the request. */
-  readonly url: string | null
-
-  constructor(
-    message: string,
-    errorCode: number | null,
-    { url, cause }: { readonly url?: string; readonly cause?: unknown } = {},
-  ) {
-    super(message, { cause })
-    this.errorCode = errorCode
-    this.url = url ?? null
-  }
 }
 
 export const subjectMissing = 40401
 export const versionMissing = 40402
 /** The subject exists, but has other schemas. */
 export const schemaMissing = 40403
+const settingsMissing = 40408
+const modeMissing = 40409
 
 const usualTimeoutMs = 10_000
 /** More than the largest schema with each character escaped. */
 const answerBytesMax = 64 * 1024 * 1024
-const messageMax = 1000
 const pageSize = 200
 const mediaType = 'application/vnd.schemaregistry.v1+json'
 
+interface RequestOptions {
+  readonly body?: object
+  /** Names the request in the error of a registry that lacks it. */
+  readonly feature?: string
+  /** By default, everything but a deletion is: registering a schema again returns the same ID. */
+  readonly isRepeatable?: boolean
+}
+
 export class SchemaRegistry {
   readonly #servers: readonly RegistryServer[]
-  readonly #timeoutMs: number
+  readonly #http: HttpClient
 
-  /** Uses the first server at which something listens. */
+  /** `timeoutMs` applies to the servers that have no limits of their own. */
   constructor(
     servers: readonly RegistryServer[],
     { timeoutMs = usualTimeoutMs }: { readonly timeoutMs?: number } = {},
   ) {
     this.#servers = servers
-    this.#timeoutMs = timeoutMs
+    const endpoints = servers.map((server) => toEndpoint(server, timeoutMs))
+    this.#http = new HttpClient(endpoints, { bytesMax: answerBytesMax })
   }
 
   /** The Kafka cluster that stores the schemas. Null if the registry doesn't name one. */
@@ -119,40 +107,71 @@ export class SchemaRegistry {
   }
 
   listSubjects(): Promise<string[]> {
-    return this.#send('GET', '/subjects', isTexts)
+    return this.#send('GET', '/subjects', listOf(readText))
   }
 
   /** The versions of all subjects in all contexts, including deleted ones. */
   async listAllVersions(): Promise<SchemaVersion[]> {
-    const versions: SchemaVersion[] = []
-    for (let isFull = true; isFull; ) {
-      const query = `subjectPrefix=:*:&deleted=true&offset=${versions.length}&limit=${pageSize}`
-      const page = await this.#send('GET', `/schemas?${query}`, areVersions)
-      versions.push(...page.map((version) => ({ ...defaults, ...version })))
-      isFull = page.length === pageSize
+    const paged = await this.#listPages().catch(ifUnsupported(() => null))
+    // A registry without contexts may take `:*:` literally, and find nothing.
+    return paged === null || paged.length === 0 ? this.#listBySubject() : paged
+  }
+
+  /** Null if the pages may not be all there is. A short one doesn't prove that it's the last. */
+  async #listPages(): Promise<SchemaVersion[] | null> {
+    const found = new Map<string, SchemaVersion>()
+    for (let offset = 0; ; ) {
+      const query = `subjectPrefix=:*:&deleted=true&offset=${offset}&limit=${pageSize}`
+      const page = await this.#send('GET', `/schemas?${query}`, listOf(versionOf()))
+      const known = found.size
+      for (const version of page) found.set(`${version.version} ${version.subject}`, version)
+      if (page.length === 0 || page.length > pageSize) return [...found.values()]
+      // The registry ignores `offset`, but it may still limit the size of a page.
+      if (found.size === known) return null
+      offset += page.length
     }
-    return versions
+  }
+
+  async #listBySubject(): Promise<SchemaVersion[]> {
+    const list = (query: string) => this.#send('GET', `/subjects?${query}`, listOf(readText))
+    const subjects = new Set([
+      ...(await list('deleted=true')),
+      ...(await list('deleted=true&subjectPrefix=:*:')),
+    ])
+    const places = await inParallel([...subjects], async (subject) =>
+      (await this.listVersions(subject, { withDeleted: true })).map((version) => ({
+        subject,
+        version,
+      })),
+    )
+    return inParallel(places.flat(), ({ subject, version }) =>
+      this.#send('GET', `${pathOf(subject)}/versions/${version}?deleted=true`, versionOf(subject)),
+    )
   }
 
   listVersions(subject: string, { withDeleted = false } = {}): Promise<number[]> {
     const query = withDeleted ? '?deleted=true' : ''
-    return this.#send('GET', `${pathOf(subject)}/versions${query}`, isNumbers)
+    return this.#send('GET', `${pathOf(subject)}/versions${query}`, readVersionNumbers)
   }
 
   async getVersion(subject: string, version: number | 'latest'): Promise<SchemaVersion> {
-    const path = `${pathOf(subject)}/versions/${version}`
-    return { ...defaults, ...(await this.#send('GET', path, isVersion)) }
+    return this.#send('GET', `${pathOf(subject)}/versions/${version}`, versionOf(subject))
   }
 
   /** The subject decides between the contexts of the registry, and which version is named. */
-  async getSchema(id: number, subject: string): Promise<IdentifiedSchema> {
-    const path = `/schemas/ids/${id}?subject=${encodeURIComponent(subject)}`
-    return { ...defaults, ...(await this.#send('GET', path, isSchema)) }
+  getSchema(id: number, subject: string): Promise<IdentifiedSchema> {
+    return this.#send(
+      'GET',
+      `/schemas/ids/${id}?subject=${encodeURIComponent(subject)}`,
+      readSchema,
+    )
   }
 
   /** The ids that a schema has in the contexts of the registry. */
   listIds(guid: string): Promise<{ readonly context: string; readonly id: number }[]> {
-    return this.#send('GET', `/schemas/guids/${guid}/ids`, areIds)
+    return this.#send('GET', `/schemas/guids/${guid}/ids`, listOf(readContextId), {
+      feature: 'look up a schema by its GUID',
+    })
   }
 
   /** Finds the version of the subject that has this schema. */
@@ -162,7 +181,7 @@ export class SchemaRegistry {
     options: RegistrationOptions = {},
   ): Promise<SchemaVersion & Registration> {
     const path = pathOf(subject) + queryOf(options)
-    return { ...defaults, ...(await this.#send('POST', path, isVersion, content)) }
+    return this.#send('POST', path, versionOf(subject), { body: content })
   }
 
   /** In the mode `IMPORT`, a schema has the id and version that it will get. */
@@ -172,7 +191,7 @@ export class SchemaRegistry {
     options: RegistrationOptions = {},
   ): Promise<Registration> {
     const path = `${pathOf(subject)}/versions${queryOf(options)}`
-    const registered = await this.#send('POST', path, isRegistration, content)
+    const registered = await this.#send('POST', path, readRegistration, { body: content })
     // Registries before 7.5 only answer the id.
     const version = registered.version ?? (await this.lookUp(subject, content, options)).version
     return { ...registered, version }
@@ -183,48 +202,84 @@ export class SchemaRegistry {
     const query = `resourceType=topic&associationType=${side}`
     const path = `/associations/resources/-/${encodeURIComponent(topic)}?${query}`
     try {
-      return (await this.#send('GET', path, areAssociations)).map(({ subject }) => subject)
+      return await this.#send('GET', path, listOf(fieldOf('subject', readText)))
     } catch (error) {
       // Older registries do not know the request.
-      if (error instanceof RegistryError && error.cause === undefined) return []
+      if (isDeclined(error)) return []
       throw error
     }
   }
 
   /** Compares with the versions that the level of the subject names. */
   async checkCompatibility(subject: string, content: SchemaContent): Promise<Verdict> {
-    const path = `/compatibility${pathOf(subject)}/versions?verbose=true`
-    const answer = await this.#send('POST', path, isVerdict, content)
-    return { isCompatible: answer.is_compatible, messages: answer.messages ?? [] }
+    const compare = (suffix: string) =>
+      this.#send(
+        'POST',
+        `/compatibility${pathOf(subject)}/versions${suffix}?verbose=true`,
+        readVerdict,
+        {
+          body: content,
+          feature: 'check compatibility',
+        },
+      )
+    const verdict = await compare('').catch(
+      ifUnsupported(async (): Promise<Verdict> => {
+        const versions = await this.listVersions(subject).catch(ifMissing(() => []))
+        if (versions.length === 0) return { isCompatible: true, messages: [], isUnchecked: true }
+        const { compatibilityLevel } = await this.getSettings(subject)
+        const compared = compatibilityLevel.endsWith('_TRANSITIVE') ? versions : versions.slice(-1)
+        const verdicts = await inParallel(compared, (version) => compare(`/${version}`))
+        return {
+          isCompatible: verdicts.every(({ isCompatible }) => isCompatible),
+          messages: [...new Set(verdicts.flatMap(({ messages }) => messages))],
+        }
+      }),
+    )
+    if (verdict.isCompatible || verdict.messages.length > 0) return verdict
+    return { ...verdict, messages: ['the registry finds it incompatible, and gives no reason'] }
   }
 
   /** The settings that hold for the subject, its own or those of all. */
-  getSettings(subject: string): Promise<SubjectSettings> {
-    const path = pathOf(subject).replace('/subjects', '/config')
-    return this.#send('GET', `${path}?defaultToGlobal=true`, isSettings)
+  async getSettings(subject: string): Promise<SubjectSettings> {
+    const get = (path: string) =>
+      this.#send('GET', path, readSettings, { feature: 'report compatibility levels' })
+    // Some registries ignore `defaultToGlobal`, at least for a subject that they don't have.
+    return get(`${pathOf(subject, 'config')}?defaultToGlobal=true`).catch(
+      ifMissing(() => get('/config')),
+    )
   }
 
   /** `IMPORT` takes schemas with their ids, and `READONLY` none. */
   async getMode(subject: string): Promise<string> {
-    const path = pathOf(subject).replace('/subjects', '/mode')
-    return (await this.#send('GET', `${path}?defaultToGlobal=true`, isMode)).mode
+    const get = (path: string) => this.#send('GET', path, fieldOf('mode', readText))
+    return get(`${pathOf(subject, 'mode')}?defaultToGlobal=true`)
+      .catch(ifMissing(() => get('/mode')))
+      .catch(ifUnsupported(() => 'READWRITE'))
   }
 
   /** Null: the mode of all subjects. Only `force` allows an import into a subject with versions. */
   async setMode(subject: string, mode: 'IMPORT' | null, { force = false } = {}): Promise<void> {
-    const path = pathOf(subject).replace('/subjects', '/mode')
-    if (mode === null) await this.#send('DELETE', path, isObject)
-    else await this.#send('PUT', force ? `${path}?force=true` : path, isObject, { mode })
+    const path = pathOf(subject, 'mode')
+    const options = { feature: 'set a mode', isRepeatable: true }
+    if (mode === null) {
+      await this.#send('DELETE', path, readAnything, options).catch(ifMissing(() => {}))
+    } else {
+      const query = force ? '?force=true' : ''
+      await this.#send('PUT', path + query, readAnything, { ...options, body: { mode } })
+    }
   }
 
   async setCompatibility(subject: string, compatibility: CompatibilityLevel): Promise<void> {
-    const path = pathOf(subject).replace('/subjects', '/config')
-    await this.#send('PUT', path, isObject, { compatibility })
+    await this.#send('PUT', pathOf(subject, 'config'), readAnything, {
+      body: { compatibility },
+      feature: "set a subject's compatibility level",
+    })
   }
 
   /** Returns the deleted versions. A permanent deletion needs a usual one before. */
   deleteSubject(subject: string, { isPermanent = false } = {}): Promise<number[]> {
-    return this.#send('DELETE', `${pathOf(subject)}?permanent=${isPermanent}`, isNumbers)
+    const path = `${pathOf(subject)}?permanent=${isPermanent}`
+    return this.#send('DELETE', path, readVersionNumbers, { feature: 'delete subjects' })
   }
 
   async deleteVersion(
@@ -233,74 +288,67 @@ export class SchemaRegistry {
     { isPermanent = false } = {},
   ): Promise<number> {
     const path = `${pathOf(subject)}/versions/${version}?permanent=${isPermanent}`
-    return this.#send('DELETE', path, isNumber)
+    return this.#send('DELETE', path, readNumber, { feature: 'delete versions' })
   }
 
   async #send<T>(
     method: string,
     path: string,
-    isExpected: (answer: unknown) => answer is T,
-    body?: object,
+    read: Read<T>,
+    { body, feature, isRepeatable = method !== 'DELETE' }: RequestOptions = {},
   ): Promise<T> {
-    const text = body === undefined ? '' : JSON.stringify(body)
-    for (const [index, server] of this.#servers.entries()) {
-      if (server.readOnlyProfile !== undefined && !isRead(method, path)) {
-        const outcome = `nothing was ${method === 'DELETE' ? 'deleted' : 'changed'}`
-        throw new ReadOnlyError(server.readOnlyProfile, outcome)
-      }
-      try {
-        return await this.#sendTo(server, { method, path, text }, isExpected)
-      } catch (error) {
-        const isLast = index === this.#servers.length - 1
-        if (isLast || !isRefusedConnection(error)) {
-          throw errorFor(server, { path, error, timeoutMs: this.#timeoutMs })
-        }
-      }
+    if (this.#servers.length === 0)
+      throw new RegistryError('no schema registry is configured', null)
+    const profile = this.#servers.find((server) => server.readOnlyProfile)?.readOnlyProfile
+    if (profile !== undefined && !isRead(method, path)) {
+      throw new ReadOnlyError(profile, `nothing was ${method === 'DELETE' ? 'deleted' : 'changed'}`)
     }
-    throw new RegistryError('no schema registry is configured', null)
-  }
-
-  async #sendTo<T>(
-    { url, login, token, getHeaders, tls, dial }: RegistryServer,
-    { method, path, text }: { method: string; path: string; text: string },
-    isExpected: (answer: unknown) => answer is T,
-  ): Promise<T> {
-    const response = await requestHttp(url + path, {
-      method,
-      headers: {
-        accept: mediaType,
-        'content-length': Buffer.byteLength(text),
-        ...(text !== '' && { 'content-type': mediaType }),
-        ...(login !== undefined && {
-          authorization: `Basic ${Buffer.from(login).toString('base64')}`,
-        }),
-        ...(token !== undefined && { authorization: `Bearer ${token}` }),
-        ...(await getHeaders?.()),
-      },
-      tls,
-      dial,
-      body: text,
-      timeoutMs: this.#timeoutMs,
+    const headers = { accept: mediaType, ...(body && { 'content-type': mediaType }) }
+    const request = { method, path, headers, body: body ? JSON.stringify(body) : '', isRepeatable }
+    const response = await this.#http.send(request).catch((error) => {
+      throw error instanceof HttpFailure ? explainFailure(error, path) : error
     })
-    const status = response.statusCode ?? 0
-    const answer = parsed(await readBody(response, answerBytesMax))
-    if (status >= 200 && status < 300 && isExpected(answer)) return answer
-    if (isRefusal(answer)) {
-      const message = terminalText(answer.message.slice(0, messageMax))
-      throw new RegistryError(`the registry rejected the request: ${message}`, answer.error_code)
-    }
-    throw new RegistryError(
-      strangeAnswer(url, status, (login ?? token ?? getHeaders) !== undefined),
-      null,
-    )
+    const json = parseJson(response.text)
+    const value = response.status >= 200 && response.status < 300 ? read(json) : undefined
+    if (value !== undefined) return value
+    const { login, token, getHeaders } = this.#servers.find(({ url }) => url === response.url)!
+    const hasLogin = (login ?? token ?? getHeaders) !== undefined
+    throw explainResponse(response, json, { hasLogin, feature })
   }
 }
+
+function toEndpoint(server: RegistryServer, timeoutMs: number): HttpEndpoint {
+  const { url, login, token, getHeaders, tls, dial } = server
+  const { connectTimeoutMs = timeoutMs, readTimeoutMs = timeoutMs } = server
+  const headers = {
+    ...(login !== undefined && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
+    ...(token !== undefined && { authorization: `Bearer ${token}` }),
+  }
+  return {
+    ...{ url, tls, dial, connectTimeoutMs, readTimeoutMs, env: process.env },
+    getHeaders: async () => ({ ...headers, ...(await getHeaders?.()) }),
+  }
+}
+
+/** A handler for `catch` that only takes some errors. */
+const recoverFrom =
+  (isHandled: (error: unknown) => boolean) =>
+  <T>(recover: () => T) =>
+  (error: unknown): T => {
+    if (isHandled(error)) return recover()
+    throw error
+  }
+
+const ifUnsupported = recoverFrom(isUnsupported)
+const ifMissing = recoverFrom(
+  (error) =>
+    error instanceof RegistryError &&
+    [subjectMissing, settingsMissing, modeMissing].includes(error.errorCode ?? 0),
+)
 
 /** Looking up a schema and checking its compatibility use POST, but change nothing. */
 const isRead = (method: string, path: string): boolean =>
   method === 'GET' || (method === 'POST' && /^\/(subjects\/[^/]+$|compatibility\/)/.test(path))
-
-const defaults = { schemaType: 'AVRO', references: [] }
 
 export interface RegistrationOptions {
   /** Whether schemas are equal that differ only in their order or notation. */
@@ -310,114 +358,18 @@ export interface RegistrationOptions {
 const queryOf = ({ normalize = false }: RegistrationOptions): string =>
   normalize ? '?normalize=true' : ''
 
-function pathOf(subject: string): string {
+function pathOf(subject: string, resource = 'subjects'): string {
   // An URL with such a part means another path.
   if (/^\.{0,2}$/.test(subject)) {
     throw new RegistryError(`a subject cannot have the name "${subject}"`, null)
   }
-  return `/subjects/${encodeURIComponent(subject)}`
+  return `/${resource}/${encodeURIComponent(subject)}`
 }
 
-function strangeAnswer(url: string, status: number, hasLogin: boolean): string {
-  if ((status === 401 || status === 403) && hasLogin) return `${url} rejected the credentials`
-  if (status === 401 || status === 403) {
-    return `${url} requires authentication: use http://USER:PASSWORD@HOST:PORT, or set basic.auth.user.info`
-  }
-  if (status >= 300 && status < 400) return `${url} has moved: it returned HTTP ${status}`
-  return `${url} returned HTTP ${status}; check that it's a schema registry`
-}
-
-const isRefusedConnection = (error: unknown): boolean => codeOf(error) === 'ECONNREFUSED'
-
-/** Node tries all addresses of a host name. The error of all has the code of the first. */
-const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code
-
-function errorFor(
-  { url }: RegistryServer,
-  { path, error, timeoutMs }: { path: string; error: unknown; timeoutMs: number },
-): RegistryError {
-  if (error instanceof RegistryError) return error
-  const sentence = sentenceFor(url, error, timeoutMs)
-  return new RegistryError(sentence, null, { url: url + path, cause: error })
-}
-
-function sentenceFor(url: string, error: unknown, timeoutMs: number): string {
-  const code = String(codeOf(error))
-  if (code === 'ECONNREFUSED') return `no schema registry is listening on ${url}${startHint(url)}`
-  if (isTimeout(error)) return `${url} did not respond within ${timeoutMs / 1000} seconds`
-  if (code === 'ECONNRESET') return `${url} closed the connection: is it a schema registry?`
-  if (code === 'EPROTO') return `${url} does not use TLS; try http:// instead`
-  if (code.startsWith('HPE_')) return `${url} is not a schema registry: it does not use HTTP`
-  const message = terminalText(error instanceof Error ? error.message : String(error))
-  return reasonOf(error) ?? `${url} cannot be used: ${message}`
-}
-
-function startHint(url: string): string {
-  const { hostname, port } = new URL(url)
-  if (!['127.0.0.1', 'localhost', '[::1]'].includes(hostname)) return ''
-  return `; "jackdaw schemas serve${port === '8081' ? '' : ` --port ${port || 80}`}" starts one`
-}
-
-function parsed(text: string | null): unknown {
+function parseJson(text: string | null): unknown {
   try {
     return JSON.parse(text ?? '')
   } catch {
     return undefined
   }
 }
-
-type Fields = { readonly [name: string]: unknown }
-
-const isNumber = (answer: unknown): answer is number => typeof answer === 'number'
-
-const isNumbers = (answer: unknown): answer is number[] =>
-  Array.isArray(answer) && answer.every(isNumber)
-
-const isTexts = (answer: unknown): answer is string[] =>
-  Array.isArray(answer) && answer.every((each) => typeof each === 'string')
-
-const isObject = (answer: unknown): answer is Fields =>
-  typeof answer === 'object' && answer !== null
-
-const isRefusal = (answer: unknown): answer is { error_code: number; message: string } =>
-  isObject(answer) && isNumber(answer.error_code) && typeof answer.message === 'string'
-
-type SentVersion = Omit<SchemaVersion, 'schemaType' | 'references'> & Partial<SchemaContent>
-
-const isVersion = (answer: unknown): answer is SentVersion =>
-  isObject(answer) &&
-  typeof answer.schema === 'string' &&
-  isNumber(answer.version) &&
-  isNumber(answer.id)
-
-const areVersions = (answer: unknown): answer is SentVersion[] =>
-  Array.isArray(answer) && answer.every(isVersion)
-
-type SentSchema = Partial<IdentifiedSchema> & Pick<SchemaContent, 'schema'>
-
-const isSchema = (answer: unknown): answer is SentSchema =>
-  isObject(answer) && typeof answer.schema === 'string'
-
-const areIds = (answer: unknown): answer is { context: string; id: number }[] =>
-  Array.isArray(answer) &&
-  answer.every((each) => isObject(each) && typeof each.context === 'string' && isNumber(each.id))
-
-type SentRegistration = Omit<Registration, 'version'> & Partial<Registration>
-
-const isRegistration = (answer: unknown): answer is SentRegistration =>
-  isObject(answer) && isNumber(answer.id)
-
-const areAssociations = (answer: unknown): answer is { subject: string }[] =>
-  Array.isArray(answer) &&
-  answer.every((each) => isObject(each) && typeof each.subject === 'string')
-
-const isVerdict = (answer: unknown): answer is { is_compatible: boolean; messages?: string[] } =>
-  isObject(answer) &&
-  typeof answer.is_compatible === 'boolean' &&
-  (answer.messages === undefined || isTexts(answer.messages))
-
-const isMode = (answer: unknown): answer is { mode: string } =>
-  isObject(answer) && typeof answer.mode === 'string'
-
-const isSettings = (answer: unknown): answer is SubjectSettings =>
-  isObject(answer) && typeof answer.compatibilityLevel === 'string'

@@ -4,7 +4,7 @@
  */
 import type { Cluster } from '../../client/cluster.ts'
 import { within } from '../../client/within.ts'
-import { readBody, requestHttp } from '../../host/http.ts'
+import { HttpClient, HttpFailure } from '../../host/http-client.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
 import { answer, refusalResponse } from '../core/answer.ts'
 import { chooseType } from '../core/media-types.ts'
@@ -120,7 +120,7 @@ export class LiveRegistry {
       } catch (error) {
         leadership.forgetLeader()
         // A leader that has ended did not get the request, and the group chooses another one.
-        const hasEnded = (error as NodeJS.ErrnoException).code === 'ECONNREFUSED'
+        const hasEnded = error instanceof HttpFailure && error.code === 'ECONNREFUSED'
         if (hasEnded && !isRetry) continue
         const reason = error instanceof Error ? error.message : String(error)
         throw new Refusal(50003, `The registry ${leader} leads and does not answer: ${reason}`)
@@ -158,22 +158,23 @@ function refusalOf(error: unknown): Refusal {
 /** Confluent's registries know such a request by its header. */
 async function forward(leader: string, request: LiveRequest): Promise<RegistryResponse> {
   const { method, path, accept, contentType, body = '' } = request
-  const response = await requestHttp(leader + path, {
+  const limits = { connectTimeoutMs: forwardTimeoutMs, readTimeoutMs: forwardTimeoutMs }
+  // Retrying is up to the registry's client.
+  const options = { bytesMax: forwardedBytesMax, retriesMax: 0 }
+  const { status, headers, text } = await new HttpClient(
+    [{ url: leader, ...limits }],
+    options,
+  ).send({
     method,
+    path,
     headers: {
       'x-forward': 'true',
-      'content-length': Buffer.byteLength(body),
       ...(accept !== undefined && { accept }),
       ...(contentType !== undefined && { 'content-type': contentType }),
     },
     body,
-    timeoutMs: forwardTimeoutMs,
+    isRepeatable: false,
   })
-  const { statusCode: status = 500, headers } = response
   const type = headers['content-type']
-  return {
-    status,
-    ...(type !== undefined && { contentType: type }),
-    body: (await readBody(response, forwardedBytesMax)) ?? '',
-  }
+  return { status, ...(type !== undefined && { contentType: type }), body: text ?? '' }
 }

@@ -62,7 +62,15 @@ export function readPkcs12(
       .flatMap((entry) => (entry.isTrusted ? entry : (certificateOf(entry, links) ?? [])))
       .map(certificateIn),
     certificates: certificates.map(certificateIn),
-    key: () => (keys[0] === undefined ? null : keyIn(keys[0], keyPassword)),
+    key() {
+      if (keys[0] === undefined) return null
+      try {
+        return keyIn(keys[0], keyPassword)
+      } catch {
+        // librdkafka decrypts the key with the store's password, whatever ssl.key.password is.
+        return keyIn(keys[0], password ?? keyPassword)
+      }
+    },
   }
 }
 

@@ -82,7 +82,7 @@ test('schemas of all types are registered, listed and shown', async () => {
   ] as const) {
     const registered = await run((machine) => registerSchema(machine, file, { subject: to }))
     expect(registered.out).toMatch(
-      new RegExp(`^already registered under ${to} as version 1, with id \\d\\n$`),
+      new RegExp(`^registered under ${to} as version 1, with id \\d\\n$`),
     )
   }
   expect((await run((machine) => listSchemas(machine, {}))).out).toBe(`\

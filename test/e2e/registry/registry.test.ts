@@ -188,7 +188,7 @@ test('jackdaw schemas registers a file, and refuses one that breaks readers', as
     ]
     const registered = await schemas('register', first, ...subject, '--registry', url)
     expect(registered.stdout.toString()).toMatch(
-      /^already registered under files-value as version 1, with id \d+\n$/,
+      /^registered under files-value as version 1, with id \d+\n$/,
     )
     const checked = await schemas('--registry', url, 'check', broken, ...subject)
     expect(checked.code).toBe(1)

@@ -18,7 +18,7 @@ let address: string
 beforeAll(async () => {
   mkdirSync(join(session.folder, 'bin'))
   // Like an ssh whose bastion doesn't answer, it ignores the end of its input.
-  const ssh = `#!/bin/sh\nhead -c 1 > /dev/null\necho $$ >> ${pidFile}\nexec sleep 200\n`
+  const ssh = `#!/bin/sh\ncase "$*" in *-G*) echo controlmaster false; exit; esac\necho $$ >> ${pidFile}\nexec sleep 200\n`
   writeFileSync(join(session.folder, 'bin/ssh'), ssh, { mode: 0o700 })
   const setUp = `jackdaw produce orders a && jackdaw clusters add hung 127.0.0.1:1 --ssh b ${timeouts}`
   expect(await session.sh(setUp)).toMatchObject({ code: 0 })

@@ -1,6 +1,6 @@
 /** Three brokers that advertise names which don't resolve here, reached by each kind of route. */
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { Server } from 'node:net'
 import { join } from 'node:path'
@@ -8,14 +8,8 @@ import tls from 'node:tls'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { issue } from '../../support/certificates.ts'
 import { freePorts } from '../../support/ports.ts'
-import {
-  httpProxy,
-  listenOnLoopback,
-  relay,
-  socksProxy,
-  sshServer,
-} from '../../support/private-network.ts'
-import { which } from '../../support/project.ts'
+import { httpProxy, listenOnLoopback, relay, socksProxy } from '../../support/private-network.ts'
+import { hasSshd, startSshd, wrapSsh } from '../../support/sshd.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { until } from '../../support/until.ts'
 import { newSession, type Session } from '../session.ts'
@@ -23,11 +17,11 @@ import { newSession, type Session } from '../session.ts'
 const ids = [1, 2, 3]
 const names = ids.map((id) => `b${id}.kafka.invalid`)
 const bootstrap = names.map((name) => `${name}:9092`).join(',')
-const ssh = process.platform === 'linux' ? which('ssh') : null
 const servers: { close(): void }[] = []
 const flags: Record<string, string> = {}
 let session: Session
 let ports: number[]
+let bastion: string
 
 const write = (name: string, text: string, mode = 0o600) =>
   writeFileSync(join(session.folder, name), text, { mode })
@@ -48,21 +42,26 @@ async function serve(server: Server) {
 /** Starts the four routes to the ports in `targets`, and saves their flags under `prefix`. */
 async function addRoutes(prefix: string, targets: Record<string, number>) {
   const resolve = (address: string) => targets[address]
-  const { server, publicKey } = sshServer(resolve)
-  const port = await serve(server)
-  write(`${prefix}.hosts`, `[127.0.0.1]:${port} ${publicKey}\n`)
-  flags[`${prefix}ssh`] = `--ssh ssh://ann@127.0.0.1:${port}`
+  // sshd connects to the targets itself, so it needs their real ports.
+  const redirects = Object.entries(targets)
+    .map(([address, port]) => `--connect-to ${address}=127.0.0.1:${port}`)
+    .join(' ')
+  flags[`${prefix}forward`] = redirects
+  flags[`${prefix}ssh`] = `--ssh ${bastion} ${redirects}`
   flags[`${prefix}socks`] = `--proxy socks5://127.0.0.1:${await serve(socksProxy(resolve))}`
   const http = await serve(httpProxy(resolve, 'ann:s3cr@t'))
   flags[`${prefix}http`] = `--proxy http://ann:s3cr%40t@127.0.0.1:${http}`
-  flags[`${prefix}forward`] = Object.entries(targets)
-    .map(([address, port]) => `--connect-to ${address}=127.0.0.1:${port}`)
-    .join(' ')
 }
 
 beforeAll(async () => {
   session = newSession()
   ports = await freePorts(3)
+  if (hasSshd) {
+    const sshd = await startSshd(session.folder)
+    servers.push(sshd)
+    bastion = sshd.destination
+    wrapSsh(session.folder, 'BatchMode yes')
+  }
   await run('jackdaw start --brokers 3 --no-registry && jackdaw stop')
   for (const [i, id] of ids.entries()) {
     const listeners = `listeners=PLAINTEXT://127.0.0.1:${ports[i]} advertised.listeners=PLAINTEXT://${names[i]}:9092`
@@ -103,25 +102,13 @@ beforeAll(async () => {
     `security.protocol=SSL\n${trust}${trust.replace(/^ssl/gm, 'schema.registry.ssl')}schema.registry.url=https://registry.invalid:8081\n`,
   )
   write('client', 'schema.registry.url=http://registry.invalid:8081\n')
-  // ssh ignores HOME, so a wrapper keeps it away from the user's own files.
-  mkdirSync(join(session.folder, 'bin'))
-  const at = session.folder
-  write(
-    'ssh.config',
-    `UserKnownHostsFile ${at}/.hosts ${at}/tls-.hosts\nGlobalKnownHostsFile /dev/null\nIdentityFile none\nIdentityAgent none\nBatchMode yes\n`,
-  )
-  write(
-    'bin/ssh',
-    `#!/bin/sh\necho $$ >> ${at}/ssh.pids\nexec ${ssh} -F ${at}/ssh.config "$@"\n`,
-    0o700,
-  )
 }, 120_000)
 afterAll(async () => {
   await session.end()
   for (const server of servers) server.close()
 })
 
-const routes = ['socks', 'http', 'forward', ...(ssh === null ? [] : ['ssh'])].flatMap((route) => [
+const routes = ['socks', 'http', 'forward', ...(hasSshd ? ['ssh'] : [])].flatMap((route) => [
   route,
   `tls-${route}`,
 ])
@@ -196,7 +183,7 @@ test.each([
   expect(stderr).not.toContain('hunter2')
 })
 
-describe.skipIf(ssh === null)('ssh', () => {
+describe.skipIf(!hasSshd)('ssh', () => {
   test.each([
     ['an unknown user', (line: string) => line.replace('ann@', 'bob@'), 'Permission denied'],
     [
@@ -213,8 +200,9 @@ describe.skipIf(ssh === null)('ssh', () => {
   })
 
   test('doctor tells a working bastion from an address that it cannot reach', async () => {
-    const { stdout } = await sh(`jackdaw doctor other.invalid:9092 ${flags.ssh}`)
-    expect(stdout).toMatch(/^ok ssh .*\nNO ssh .* can't reach other\.invalid:9092/)
+    const [closed] = await freePorts(1)
+    const { stdout } = await sh(`jackdaw doctor 127.0.0.1:${closed} --ssh ${bastion}`)
+    expect(stdout).toMatch(/^ok ssh .*\nNO ssh .* can't reach 127.0.0.1:\d+: .*Connection refused/)
   })
 
   test.each(['SIGINT', 'SIGKILL'] as const)('%s leaves no ssh behind', async (signal) => {
@@ -240,7 +228,7 @@ describe.skipIf(ssh === null)('ssh', () => {
   test.skipIf(!hasTerminals)('at a terminal, clusters add checks each step', async () => {
     const line = `PATH="$PWD/bin:$PATH"; ${add('prod', 'tls-ssh')} --read-only`
     expect((await atTerminal(session, line)).text.trim().split('\n')).toEqual([
-      `ok  ${flags['tls-ssh']!.slice(2)}`,
+      `ok  ssh ${bastion}`,
       `ok  TLS: the certificate matches ${names[0]}`,
       'ok  3 of 3 brokers respond',
       'Saved prod (read-only).',

@@ -130,7 +130,7 @@ test('records that name no schema cause no request', async () => {
   expect(served.requests).toEqual([])
 })
 
-test('a registry that does not answer is asked once', async () => {
+test('a registry that does not answer is asked for only the first record', async () => {
   let connections = 0
   const broken = createServer().on('connection', (socket) => {
     connections++
@@ -144,9 +144,11 @@ test('a registry that does not answer is asked once', async () => {
     expect(await decoder.decode(record)).toBe(record)
   }
   expect({ connections, reasons }).toEqual({
-    connections: 1,
+    // One request and its three retries.
+    connections: 4,
     reasons: [expect.stringContaining('closed the connection')],
   })
+  expect(decoder.findFailure?.()).toContain('closed the connection')
   const asked = await newDecoder('', { registry: url })
   await asked.decoder.decode(recordOf({ value: framed(1, Buffer.of(1)) }))
   expect(asked.reasons).toHaveLength(1)

@@ -2,6 +2,8 @@
 import { terminalText } from '../../../base/terminal-text.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import { systemHost } from '../../../client/settings.ts'
+import type { Address } from '../../../host/net.ts'
+import type { Route } from '../../../host/routes/route.ts'
 import { adminConfigs } from '../../../protocol/configs/admin.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
@@ -35,16 +37,13 @@ export async function checkProfile(profile: NamedCluster, machine: Machine): Pro
   try {
     for await (const finding of examineProfile(profile, machine)) print(finding)
   } catch (error) {
-    const isUnreachable = error instanceof KafkaError && error.error === 'NETWORK_EXCEPTION'
-    const advice = isUnreachable && profile.route === undefined && { advice: routeAdvice }
+    const advice = isUnreachable(error) && profile.route === undefined && { advice: routeAdvice }
     print({ verdict: 'bad', text: reasonOf(error) ?? describeError(error), ...advice })
   }
 }
 
 async function* examineProfile(profile: NamedCluster, machine: Machine): AsyncGenerator<Finding> {
   const bootstrap = parseAddresses(profile.addresses)
-  const address = bootstrap[0]!
-  const host = 'host' in address ? address.host : address.path
   const route = await openRoute(profile.route)
   const settings = withClientLogin(resolveVariables(profile.settings, machine), machine)
   const configs = new ClientConfigs(adminConfigs, settings)
@@ -53,13 +52,14 @@ async function* examineProfile(profile: NamedCluster, machine: Machine): AsyncGe
   const options = { isTls, isSasl, route, flags: profile.login }
   const { login, warnings, ...protection } = protectionOf(configs, options)
   for (const warning of warnings) machine.stderr.write(`jackdaw: ${terminalText(warning)}\n`)
-  const hops = 'host' in address ? await examineHop(route, address) : []
-  yield* hops
-  if (hops.some(({ verdict }) => verdict === 'bad')) return
   const { net, clock } = protection.host ?? systemHost
   const limits = { connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
-  const connecting = { net, clock, address, clientId: 'jackdaw', isReadOnly: true, ...limits }
-  ;(await Connection.open(connecting)).close()
+  const connecting = { net, clock, clientId: 'jackdaw', isReadOnly: true, ...limits }
+  const address = yield* findWorkingAddress(bootstrap, route, async (address) =>
+    (await Connection.open({ ...connecting, address })).close(),
+  )
+  if (address === null) return
+  const host = 'host' in address ? address.host : address.path
   if (isTls) {
     const isChecked = !warnings.some((warning) => warning.includes('not verified'))
     yield good(
@@ -68,7 +68,9 @@ async function* examineProfile(profile: NamedCluster, machine: Machine): AsyncGe
   }
   if (login !== null) {
     await login.prepare?.()
-    ;(await Connection.open({ ...connecting, authenticate: protection.authenticate! })).close()
+    ;(
+      await Connection.open({ ...connecting, address, authenticate: protection.authenticate! })
+    ).close()
     yield good(login.describe(host))
   }
   const cluster = new Cluster({ ...protection, bootstrap, isReadOnly: true, retries: 0 })
@@ -82,5 +84,34 @@ async function* examineProfile(profile: NamedCluster, machine: Machine): AsyncGe
     cluster.close()
   }
 }
+
+/** Like a client, takes any address that works. If none does, the last one's failure counts. */
+async function* findWorkingAddress(
+  addresses: readonly Address[],
+  route: Route | undefined,
+  connect: (address: Address) => Promise<void>,
+): AsyncGenerator<Finding, Address | null> {
+  for (const address of addresses) {
+    const isLast = address === addresses.at(-1)
+    const hops = 'host' in address ? await examineHop(route, address) : []
+    if (hops.some(({ verdict }) => verdict === 'bad')) {
+      if (isLast) yield* hops
+      continue
+    }
+    try {
+      await connect(address)
+    } catch (error) {
+      if (!isLast && isUnreachable(error)) continue
+      yield* hops
+      throw error
+    }
+    yield* hops
+    return address
+  }
+  return null
+}
+
+const isUnreachable = (error: unknown): boolean =>
+  error instanceof KafkaError && error.error === 'NETWORK_EXCEPTION'
 
 const good = (text: string): Finding => ({ verdict: 'good', text })

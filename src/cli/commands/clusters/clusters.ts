@@ -16,6 +16,7 @@ import { parseAddresses } from '../../connect/addresses.ts'
 import { tryCluster } from '../../connect/cluster.ts'
 import { ClientConfigs } from '../../connect/settings/client-configs.ts'
 import { findBootstrapServers, parsePairs, readProperties } from '../../connect/settings/file.ts'
+import { translateLibrdkafkaSettings } from '../../connect/settings/librdkafka-settings.ts'
 import type { LoginFlags } from '../../connect/settings/login-flags.ts'
 import {
   clustersFile,
@@ -26,7 +27,7 @@ import {
   writeClusters,
 } from '../../connect/settings/named-clusters.ts'
 import { resolveVariables } from '../../connect/settings/providers.ts'
-import { type RouteFlags, selectRouteFlags } from '../../connect/settings/route-flags.ts'
+import { openRoute, type RouteFlags, selectRouteFlags } from '../../connect/settings/route-flags.ts'
 import { columns } from '../../output/columns.ts'
 import type { Context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -34,7 +35,7 @@ import { applyLogin, selectLoginFlag } from './login.ts'
 
 /** How long a cluster may take to answer. All clusters are asked at the same time. */
 const answerLimitMs = 3000
-/** Logging in to an SSH server takes time too. */
+/** A hop adds round trips, and on Windows an SSH login for each connection. */
 const routedLimitMs = 10_000
 
 type Tried = {
@@ -52,6 +53,8 @@ export async function listClusters(
   { json = false }: { json?: boolean },
 ): Promise<void> {
   const clusters = [...readClusters(machine).values()]
+  // One at a time and before the time limits, because ssh may prompt.
+  for (const { route } of clusters) await openRoute(route).catch(() => {})
   const all = await Promise.all(clusters.map((each) => tryToReach(each, machine)))
   if (json) return machine.stdout.write(`${JSON.stringify(all)}\n`)
   if (machine.stdout.isTerminal) machine.stdout.write(localClusters({ host, home }))
@@ -128,7 +131,7 @@ export async function addCluster(
   }
   const settings = new Map([
     ...(config === undefined ? [] : readProperties(config)),
-    ...parsePairs(property),
+    ...translateLibrdkafkaSettings(parsePairs(property)),
   ])
   const address = addresses ?? findBootstrapServers(settings)
   if (address === undefined) {
@@ -173,7 +176,7 @@ function reportUnknown(settings: ReadonlyMap<string, string>, machine: Machine):
 /** Makes paths absolute, because the tools can run in any folder. */
 function withWholePaths(settings: ReadonlyMap<string, string>): Map<string, string> {
   const isPath = (name: string, value: string) =>
-    /^(ssl|https)\..*\.location$|^sasl\.oauthbearer\..*\.file$/.test(name) &&
+    /^(schema\.registry\.)?(ssl|https)\..*\.location$|^sasl\.oauthbearer\..*\.file$/.test(name) &&
     !['', 'probe'].includes(value) &&
     !isAbsolute(value) &&
     !value.includes('${')

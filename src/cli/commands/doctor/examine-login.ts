@@ -157,9 +157,8 @@ function adviceFor(why: string, protocol: string): string | undefined {
   if (/certificate required|did not return a certificate/.test(why)) {
     return 'the broker requires a client certificate: set ssl.keystore.location'
   }
-  if (/certificate/.test(why)) {
-    return 'ssl.truststore.location must contain the certificate of the CA that signed it'
-  }
+  // The reason names the setting.
+  if (/certificate/.test(why)) return undefined
   if (protocol.endsWith('SSL')) {
     return 'the broker may have rejected the client certificate; check its log for the reason'
   }

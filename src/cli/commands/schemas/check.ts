@@ -2,7 +2,8 @@
 
 import { basename } from 'node:path'
 import { terminalText } from '../../../base/terminal-text.ts'
-import { checkFile, registerFile } from '../../../registry/client/register.ts'
+import { checkFile, isRegistered, registerFile } from '../../../registry/client/register.ts'
+import { isDeclined } from '../../../registry/client/registry-error.ts'
 import { parseReference, readSchemaFile } from '../../../registry/client/schema-file.ts'
 import { missingText, summarize } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
@@ -20,16 +21,20 @@ export async function registerSchema(
 ): Promise<number> {
   const local = readSchemaFile(file, subject, { registered: reference.map(parseReference) })
   const registry = await findRegistry(options, machine)
+  const wasRegistered = await isRegistered(registry, local).catch((error) => {
+    // Registering explains what is wrong, and may be allowed where reading isn't.
+    if (isDeclined(error)) return false
+    throw error
+  })
   const registered = await registerFile(registry, local)
   if ('faults' in registered) {
     reportFaults(machine, { file, subject }, registered.faults)
     return 1
   }
   const { id, version } = registered
-  machine.stdout.write(
-    terminalText(`already registered under ${subject} as version ${version}, with id ${id}`),
-  )
-  machine.stdout.write('\n')
+  const outcome = wasRegistered ? 'already registered' : 'registered'
+  const text = `${outcome} under ${subject} as version ${version}, with id ${id}`
+  machine.stdout.write(`${terminalText(text)}\n`)
   return 0
 }
 

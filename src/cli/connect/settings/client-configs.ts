@@ -7,7 +7,7 @@ import {
   parseConfig,
   type ValueOfConfig,
 } from '../../../protocol/configs.ts'
-import { librdkafkaMarks } from './file.ts'
+import { isLibrdkafkaName, relaxLibrdkafkaTuning } from './librdkafka-settings.ts'
 
 /** The configurations that all clients share. */
 export type CommonConfigs = typeof commonClientConfigs & {
@@ -27,9 +27,9 @@ export class ClientConfigs<C extends Configs> {
 
   constructor(table: C, properties: ReadonlyMap<string, string>) {
     this.#table = table
-    this.properties = properties
+    this.properties = relaxLibrdkafkaTuning(properties)
     for (const config of Object.values(table)) {
-      const text = properties.get(config.name)
+      const text = this.properties.get(config.name)
       if (text === undefined) continue
       const parsed = parseConfig<ConfigValue>(config, text)
       if (!parsed.ok) throw configError(parsed.message)
@@ -50,14 +50,14 @@ export class ClientConfigs<C extends Configs> {
 
   /**
    * Unknown names. Names under `config.providers.` are chosen by the user, and serializers have
-   * settings for their schema registry, so both are not reported. Nor are librdkafka's logins.
+   * settings for their schema registry, so both are not reported. Nor are librdkafka's.
    */
   unknown(): string[] {
     return [...this.properties.keys()].filter(
       (name) =>
         !Object.hasOwn(this.#table, name) &&
         !/^(config\.providers|schema\.registry|(basic|bearer)\.auth)\./.test(name) &&
-        !librdkafkaMarks.test(name),
+        !isLibrdkafkaName(name),
     )
   }
 
@@ -88,7 +88,11 @@ const knownClasses =
 function ensureKnownClass({ name, type }: Config, value: ConfigValue): void {
   const isOfSecurity = type === 'class' && /^s(as|s)l\./.test(name)
   if (!isOfSecurity || value === null || knownClasses.test(String(value))) return
+  const wayOut =
+    name === 'sasl.login.callback.handler.class'
+      ? ' Jackdaw can\'t load Java classes: remove this setting, and get the token with "jackdaw clusters add --token-command COMMAND".'
+      : ''
   throw configError(
-    `Invalid value ${value} for configuration ${name}: Class ${value} could not be found.`,
+    `Invalid value ${value} for configuration ${name}: Class ${value} could not be found.${wayOut}`,
   )
 }

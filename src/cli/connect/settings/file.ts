@@ -3,39 +3,38 @@ import { findSwallowedSecret } from '../../../base/secret-settings.ts'
 import { illegalArgument, isException, javaError, noSuchFile } from '../../../compat/exceptions.ts'
 import type { ToolError } from '../../../compat/tool-error.ts'
 import { isNamedPipe, readBinaryFile, readTextFile } from '../../../host/files.ts'
+import { librdkafkaMarks, translateLibrdkafkaSettings } from './librdkafka-settings.ts'
 
 /** A pipe such as `<(…)` can be read only once, but the registry's client needs the file too. */
 const piped = new Map<string, Uint8Array>()
 
-/** Settings that show that a file was written for librdkafka or kcat. */
-export const librdkafkaMarks =
-  /^(metadata\.broker\.list|sasl\.(mechanisms|username|password|oauthbearer\.(method|extensions|grant\.type|client\.(id|secret)))|(ssl|https)\.(ca|certificate|key)\.(location|pem)|enable\.ssl\.certificate\.verification)$/
-
 /**
  * Reads a client's settings from a file that the command line names: a .properties file, or one of
- * kcat's, in which a backslash is an ordinary character. Throws Java's exception if it cannot be
+ * kcat's, in which a backslash only escapes `=` and `:`. Throws Java's exception if it cannot be
  * read.
  */
 export const readProperties = (path: string): Map<string, string> =>
-  readSettings(path, (text) => {
-    const lines = text.split('\n').flatMap((line) => {
-      // Dropping a line with one of Java's other separators could turn TLS off.
-      const [, name, value] =
-        /^([\w.-]+)(?:\s*:\s*|\s+(?![\s=]))(.*)$/.exec(line.trim()) ??
-        /^([^#=]+?)(?:\s+=\s*|=)(.*)$/.exec(line.trim()) ??
-        []
-      return name === undefined ? [] : [[name, value!] as const]
-    })
-    const has = (names: RegExp) => lines.some(([name]) => names.test(name))
-    const isLiteral = has(librdkafkaMarks) && !has(/^(sasl\.jaas\.config|ssl\.truststore\.)/)
-    if (isLiteral) return new Map(lines)
-    const settings = parseProperties(text)
-    const [name, secret] = findSwallowedSecret(text, settings) ?? []
-    if (name === undefined) return settings
-    throw new SyntaxError(
-      `${path}: the line of ${secret} is part of ${name}; remove the \\ that ends the line before it`,
-    )
+  translateLibrdkafkaSettings(readSettings(path, (text) => parseEitherFormat(text, path)))
+
+function parseEitherFormat(text: string, path: string): Map<string, string> {
+  const lines = text.split('\n').flatMap((line) => {
+    // Dropping a line with one of Java's other separators could turn TLS off.
+    const [, name, value] =
+      /^([\w.-]+)(?:\s*:\s*|\s+(?![\s=]))(.*)$/.exec(line.trim()) ??
+      /^([^#=]+?)(?:\s+=\s*|=)(.*)$/.exec(line.trim()) ??
+      []
+    return name === undefined ? [] : [[name, value!.replace(/\\+([:=])/g, '$1')] as const]
   })
+  const has = (names: RegExp) => lines.some(([name]) => names.test(name))
+  const isLiteral = has(librdkafkaMarks) && !has(/^(sasl\.jaas\.config|ssl\.truststore\.)/)
+  if (isLiteral) return new Map(lines)
+  const settings = parseProperties(text)
+  const [name, secret] = findSwallowedSecret(text, settings) ?? []
+  if (name === undefined) return settings
+  throw new SyntaxError(
+    `${path}: the line of ${secret} is part of ${name}; remove the \\ that ends the line before it`,
+  )
+}
 
 /** `metadata.broker.list` is librdkafka's alias for `bootstrap.servers`. */
 export const findBootstrapServers = (settings: ReadonlyMap<string, string>): string | undefined =>

@@ -14,6 +14,7 @@ import { readTextFile } from '../../../host/files.ts'
 import { isPrivateFile } from '../../../host/private-folder.ts'
 import { JaasError, parseJaas } from '../../../security/jaas.ts'
 import type { Machine } from '../../run/machine.ts'
+import { translateLibrdkafkaSettings } from './librdkafka-settings.ts'
 import { type LoginFlags, loginFlagNames } from './login-flags.ts'
 import type { RouteFlags } from './route-flags.ts'
 
@@ -143,7 +144,9 @@ export function clusterNamed(
   const cluster = clusters.get(name)
   if (cluster === undefined) throw unknownCluster(name, clusters)
   ensureLogin(cluster.settings, `${clustersFile(machine.env)}, "${name}"`)
-  return allowWrites ? { ...cluster, isReadOnly: false } : cluster
+  // The file may have been edited, or saved by a release that didn't translate.
+  const settings = translateLibrdkafkaSettings(cluster.settings)
+  return { ...cluster, settings, ...(allowWrites && { isReadOnly: false }) }
 }
 
 export function unknownCluster(

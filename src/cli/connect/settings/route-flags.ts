@@ -1,7 +1,7 @@
 /** `--ssh`, `--proxy` and `--connect-to`. Like the login flags, no properties file can set them. */
 import { refused } from '../../../compat/tool-error.ts'
 import { formatTcpAddress, type TcpAddress } from '../../../host/routes/dial.ts'
-import type { ProxyServer } from '../../../host/routes/proxy.ts'
+import { type ProxyServer, parseProxyUrl } from '../../../host/routes/proxy-settings.ts'
 import type { Route, RoutePlan } from '../../../host/routes/route.ts'
 
 export interface RouteFlags {
@@ -54,27 +54,13 @@ function parseTcpAddress(text: string): TcpAddress | null {
 }
 
 function parseProxy(text: string): ProxyServer {
+  const proxy = parseProxyUrl(text)
+  if (proxy !== null) return proxy
   // The text may have a password, so the error doesn't repeat it.
-  const invalid = refused(
+  throw refused(
     '--proxy takes socks5://HOST:PORT or http://HOST:PORT\n' +
       'Put a login before the host, as a percent-encoded USER:PASSWORD@.',
   )
-  const isValid = /^(socks5h?|http):\/\/[^/?#]+\/?$/i.test(text) && URL.canParse(text)
-  if (!isValid) throw invalid
-  const { protocol, host, hostname, port, username, password } = new URL(text)
-  const kind = protocol === 'http:' ? 'http' : 'socks'
-  try {
-    const login = { user: decodeURIComponent(username), password: decodeURIComponent(password) }
-    return {
-      kind,
-      name: `${protocol}//${host}`,
-      host: hostname.replace(/^\[|\]$/g, ''),
-      port: Number(port || (kind === 'http' ? 80 : 1080)),
-      login: username === '' ? null : login,
-    }
-  } catch {
-    throw invalid
-  }
 }
 
 /** Describes two brokers whose addresses lead to the same place. Null if there are none. */

@@ -92,11 +92,16 @@ const findHost = ({ address }: Connection): string =>
 /** After the first line, AWS's errors may quote the signed request with its session token. */
 const firstLine = (text: string): string => text.split('\n')[0]!.trim()
 
+const mfaWayOut =
+  'it has mfa_serial, and Jackdaw can\'t prompt for a code; get temporary credentials with "aws configure export-credentials --profile NAME --format env", and use those instead of the profile'
+
 /** The SDK's error isn't kept as the cause, because it may quote a `credential_process`. */
 function explainMissingCredentials(error: NodeJS.ErrnoException, who: string): KafkaError {
   const reason = /Command failed/.test(error.message)
     ? 'its credential_process failed'
-    : firstLine(error.message) || error.code
+    : /MFA code/.test(error.message)
+      ? mfaWayOut
+      : firstLine(error.message) || error.code
   const isTemporary = error.name === 'TimeoutError' || /^E[A-Z_]+$/.test(error.code ?? '')
   return new TokenFailure(
     isTemporary ? 'NETWORK_EXCEPTION' : 'SASL_AUTHENTICATION_FAILED',

@@ -4,7 +4,7 @@ import { configError, illegalArgument } from '../../../../compat/exceptions.ts'
 import { systemDisk } from '../../../../host/disk.ts'
 import { isFile, readBinaryFile } from '../../../../host/files.ts'
 import { formatJaas, loginModules, parseJaas } from '../../../../security/jaas.ts'
-import { readNamed } from '../file.ts'
+import { parsePairs, readNamed } from '../file.ts'
 import { translateErrors } from './given-settings.ts'
 
 /** Covers the security settings that only librdkafka has. */
@@ -57,6 +57,8 @@ export function readAuthorities(path: string): string {
 function translateTls(settings: Settings): void {
   // This value asks for the system's certificates, which are the default.
   if (settings.get('ssl.ca.location') === 'probe') settings.delete('ssl.ca.location')
+  if (settings.get('ssl.ca.certificate.stores') === 'Root')
+    settings.delete('ssl.ca.certificate.stores')
   rename(settings, 'ssl.ca.location', 'ssl.truststore.certificates', readAuthorities)
   rename(settings, 'ssl.ca.pem', 'ssl.truststore.certificates')
   rename(settings, 'ssl.certificate.location', 'ssl.keystore.certificate.chain', readPemFile)
@@ -69,7 +71,11 @@ function translateTls(settings: Settings): void {
 
 function translateSasl(settings: Settings): void {
   rename(settings, 'sasl.mechanisms', 'sasl.mechanism')
+  const isUnsecured = /^(true|t|1)$/i.test(remove(settings, `enable.${oauth}unsecure.jwt`) ?? '')
+  if (/^default$/i.test(settings.get(`${oauth}method`) ?? '')) settings.delete(`${oauth}method`)
   if (settings.get('sasl.mechanism') === 'OAUTHBEARER') {
+    if (isUnsecured)
+      addOptions(settings, loginModules.OAUTHBEARER, `${oauth}config`, parseUnsecuredConfig)
     translateOidc(settings)
     addOptions(settings, loginModules.OAUTHBEARER, `${oauth}extensions`, parseExtensionList)
     return
@@ -80,7 +86,7 @@ function translateSasl(settings: Settings): void {
 }
 
 function translateOidc(settings: Settings): void {
-  if (/^(oidc|default)$/i.test(settings.get(`${oauth}method`) ?? '')) {
+  if (/^oidc$/i.test(settings.get(`${oauth}method`) ?? '')) {
     settings.delete(`${oauth}method`)
   }
   rename(settings, `${oauth}client.id`, `${oauth}client.credentials.client.id`)
@@ -101,6 +107,30 @@ function parseExtensionList(text: string): [string, string][] {
       throw configError(`${oauth}extensions must have the form NAME=VALUE,NAME=VALUE`)
     }
     return [`extension_${name}`, value!.replaceAll('\\,', ',').trim()]
+  })
+}
+
+/** Such as `principal=ann scope=read,write lifeSeconds=600`. */
+function parseUnsecuredConfig(text: string): [string, string][] {
+  const pairs = parsePairs(text.trim().split(/ +/))
+  const [principal, scope] = [
+    pairs.get('principalClaimName') ?? 'sub',
+    pairs.get('scopeClaimName') ?? 'scope',
+  ]
+  const options = new Map([
+    ['principalClaimName', 'unsecuredLoginPrincipalClaimName'],
+    ['principal', `unsecuredLoginStringClaim_${principal}`],
+    ['scopeClaimName', 'unsecuredLoginScopeClaimName'],
+    ['scope', `unsecuredLoginListClaim_${scope}`],
+    ['lifeSeconds', 'unsecuredLoginLifetimeSeconds'],
+  ])
+  return [...pairs].map(([name, value]) => {
+    const option = name.startsWith('extension_') ? name : options.get(name)
+    if (option === undefined) {
+      throw configError(`${oauth}config takes ${[...options.keys()].join(', ')} and extension_NAME`)
+    }
+    // The first character of Java's list is its separator.
+    return [option, name === 'scope' ? `,${value}` : value]
   })
 }
 

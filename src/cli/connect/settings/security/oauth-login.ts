@@ -47,9 +47,25 @@ export function createOauthLogin(
     return createCommandLogin({ flag: '--token-command', command }, description, toMechanism)
   }
   const newToken = translateErrors(configError, () =>
-    isStrimzi ? createStrimziTokens(options, warnings) : createTokens(settings, warnings),
+    isStrimzi ? createStrimziTokens(settings, warnings) : createTokens(settings, warnings),
   )
-  return { describe: () => 'OAuth', createMechanism: async () => toMechanism(await newToken()) }
+  // The provider has its own timeouts, so the first token is fetched before any connection opens.
+  // The first connection reports a failure, and decides whether to try again.
+  let failed: Promise<string> | undefined
+  return {
+    describe: () => 'OAuth',
+    async prepare() {
+      const token = (async () => newToken())()
+      await token.catch(() => {
+        failed = token
+      })
+    },
+    async createMechanism() {
+      const token = failed ?? newToken()
+      failed = undefined
+      return toMechanism(await token)
+    },
+  }
 }
 
 function createTokens(settings: GivenSettings, warnings: string[]): NewToken {
@@ -72,7 +88,7 @@ function createTokens(settings: GivenSettings, warnings: string[]): NewToken {
       jaasOptions.get('clientSecret'),
     configs.get('sasl.oauthbearer.scope') ?? jaasOptions.get('scope'),
   ]
-  const fetchText = createProviderFetch({ options, prefix: '', settings }, warnings)
+  const fetchText = createProviderFetch(settings, '', warnings)
   const has = (name: string) => !!settings.peek(assertion + name)
   const hasAssertion =
     has('file') || has('claim.iss') || (secret === undefined && has('private.key.file'))

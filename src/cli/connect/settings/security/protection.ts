@@ -25,6 +25,7 @@ import type { ClientConfigs, CommonConfigs } from '../client-configs.ts'
 import { readNamed } from '../file.ts'
 import type { LoginFlags } from '../login-flags.ts'
 import { GivenSettings, translateErrors } from './given-settings.ts'
+import { readJavaTrustStore } from './java-trust.ts'
 import { librdkafkaNames, translateLibrdkafka } from './librdkafka.ts'
 import { type Login, notCreated } from './login.ts'
 import { selectLogin } from './select-login.ts'
@@ -110,6 +111,8 @@ function throughTls(
   const verification = 'enable.ssl.certificate.verification'
   const options = {
     authorities,
+    furtherAuthorities:
+      authorities === null ? readJavaTrustStore((text) => warnings.push(text)) : [],
     identity: translateErrors(
       (message) => notCreated(illegalArgument(message)),
       () => identityOf(configs, readFile),

@@ -7,15 +7,19 @@ import {
   type NewToken,
   tokenRequest,
 } from '../../../../security/login-tokens.ts'
-import type { GivenOptions } from './given-settings.ts'
+import type { GivenOptions, GivenSettings } from './given-settings.ts'
 import { createProviderFetch, readTrimmed } from './provider-access.ts'
 
 export const strimziHandler =
   /^io\.strimzi\.kafka\.oauth\.client\.JaasClientOauthLoginCallbackHandler$/
 
-/** Timeouts, metrics, and how the client reads its own token. The broker sees none of them. */
+/** Timing, metrics, and how the client reads its own token. The broker sees none of them. */
 const withoutEffect =
   /^oauth\.((connect|read)\.timeout\.seconds|http\.retr.*|config\.id|enable\.metrics|include\.accept\.header|(fallback\.)?username\.(claim|prefix)|force\.jsonpath\..*|access\.token\.is\.jwt|tokens\.not\.jwt|max\.token\.expiry\.seconds)$/
+
+/** How a broker validates tokens. A file that was copied from a broker's may still have these. */
+const ofBrokers =
+  /^oauth\.(valid\.(issuer\.uri|token\.type)|jwks\..*|(introspection|userinfo)\.endpoint\.uri|check\.(issuer|audience|access\.token\.type)|custom\.claim\.check|groups\.claim(\.delimiter)?|server\.bearer\.token(\.location)?|fail\.fast)$/
 
 /** Under the names of Kafka's own options. */
 export function takeStrimziExtensions(options: GivenOptions): [string, string][] {
@@ -26,8 +30,10 @@ export function takeStrimziExtensions(options: GivenOptions): [string, string][]
   ])
 }
 
-export function createStrimziTokens(options: GivenOptions, warnings: string[]): NewToken {
+export function createStrimziTokens(settings: GivenSettings, warnings: string[]): NewToken {
+  const { options } = settings.jaas
   options.takeAll(withoutEffect)
+  options.takeAll(ofBrokers)
   const accessToken = takeSecret(options, 'oauth.access.token')
   if (accessToken !== null) return accessToken
   const url = options.take('oauth.token.endpoint.uri')
@@ -47,7 +53,7 @@ export function createStrimziTokens(options: GivenOptions, warnings: string[]): 
         : tokenRequest({ ...createFields(), ...shared }, `${clientId}:${secret}`),
     allowsOpaque: true,
     now: () => systemHost.clock.now(),
-    fetchText: createProviderFetch({ options, prefix: 'oauth.' }, warnings),
+    fetchText: createProviderFetch(settings, 'oauth.', warnings),
   })
 }
 

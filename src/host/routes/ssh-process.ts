@@ -1,0 +1,103 @@
+/** Runs the system's `ssh`, ends it with this process, and explains its failures. */
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { rmSync } from 'node:fs'
+import type { Socket } from 'node:net'
+import { terminalText } from '../../base/terminal-text.ts'
+import { isWindows } from '../platform.ts'
+import { RouteFailed } from './dial.ts'
+
+export interface SshProcess {
+  readonly child: ChildProcessWithoutNullStreams
+  /** Resolves when ssh has ended and its output has been read. */
+  readonly ended: Promise<void>
+  /** Explains an exit before the login was complete. */
+  explainExit(): RouteFailed
+  /** The end of its stderr. */
+  readLog(): string
+  /** Lets this process end while ssh is still running. */
+  unref(): void
+}
+
+export interface SshOptions {
+  /** Removed when ssh ends. */
+  readonly directory?: string | undefined
+  /** Ctrl-C reaches all processes of a terminal, but a consumer still has offsets to commit. */
+  readonly survivesInterrupt?: boolean
+}
+
+const cleanUps = new Set<() => void>()
+const logCharactersMax = 4096
+
+process.on('exit', () => {
+  for (const cleanUp of cleanUps) cleanUp()
+})
+
+export function startSsh(
+  destination: string,
+  options: readonly string[],
+  { directory, survivesInterrupt = false }: SshOptions = {},
+): SshProcess {
+  // At a lower log level, ssh wouldn't say why the server can't reach a target.
+  const args = ['-o', 'LogLevel=INFO', ...options, '--', destination]
+  const child = survivesInterrupt
+    ? spawn('/bin/sh', ['-c', 'trap "" INT; exec ssh "$@"', 'ssh', ...args])
+    : spawn('ssh', args, { windowsHide: true })
+  const watcher = endWithThisProcess(child, directory)
+  const cleanUp = () => {
+    cleanUps.delete(cleanUp)
+    child.kill()
+    watcher?.kill('SIGKILL')
+    if (directory !== undefined) rmSync(directory, { recursive: true, force: true })
+  }
+  cleanUps.add(cleanUp)
+  let log = ''
+  let startFailure: RouteFailed | undefined
+  child.stdin.on('error', () => {})
+  child.stderr.on('data', (chunk) => {
+    log = (log + chunk).slice(-logCharactersMax)
+  })
+  child.on('error', ({ code }: NodeJS.ErrnoException) => {
+    const text = `ssh could not be started (${code}): is OpenSSH installed?`
+    startFailure = new RouteFailed(text, 'refused')
+    cleanUp()
+  })
+  child.on('exit', () => {
+    cleanUp()
+    // A ProxyCommand or a ControlPersist master can keep stderr open after ssh has ended.
+    setTimeout(() => child.stderr.destroy(), 200).unref()
+  })
+  return {
+    child,
+    ended: new Promise((resolve) => child.on('close', () => resolve())),
+    explainExit: () => startFailure ?? explainLog(log, destination),
+    readLog: () => log,
+    unref() {
+      child.unref()
+      for (const pipe of [child.stdin, child.stdout, child.stderr]) (pipe as Socket).unref()
+    },
+  }
+}
+
+/**
+ * A signal without a handler ends this process without an `exit` event, and an ssh that is still
+ * connecting doesn't notice that its input has closed. So a shell waits for that on its behalf.
+ * Handling the signals here instead would postpone Ctrl-C during a prompt, which blocks.
+ */
+function endWithThisProcess(child: ChildProcess, directory = ''): ChildProcess | null {
+  // Windows ends a process's children with it.
+  if (isWindows || child.pid === undefined) return null
+  const script = 'trap "" HUP INT QUIT TERM; read -r line; kill "$1"; [ -z "$2" ] || rm -rf "$2"'
+  const watcher = spawn('/bin/sh', ['-c', script, 'sh', String(child.pid), directory], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+  })
+  watcher.on('error', () => {}).unref()
+  ;(watcher.stdin as Socket).unref()
+  return watcher
+}
+
+function explainLog(log: string, destination: string): RouteFailed {
+  const lines = log.split(/[\r\n]+/).filter((line) => line.trim() !== '')
+  const text = terminalText(lines.at(-1)?.replace(/^ssh: /, '') ?? 'it ended without a reason')
+  const isRefused = /Permission denied|Host key verification|authentication failures|Bad /.test(log)
+  return new RouteFailed(`ssh ${destination} failed: ${text}`, isRefused ? 'refused' : 'hop')
+}

@@ -1,0 +1,200 @@
+/** The tools through a real SSH server, through a busy registry, and with kcat's files. */
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
+import { listenOnLoopback } from '../../support/private-network.ts'
+import { which } from '../../support/project.ts'
+import { hasSshd, passphrase, startSshd, wrapSsh } from '../../support/sshd.ts'
+import { atTerminal, hasTerminals } from '../../support/terminal.ts'
+import { newSession } from '../session.ts'
+
+const session = newSession()
+const { folder } = session
+const withSsh = 'export PATH="$PWD/bin:$PATH" TMPDIR="$PWD/tmp";'
+const write = (name: string, text: string) => writeFileSync(join(folder, name), text)
+let address: string
+let registryUrl: string
+
+async function run(line: string): Promise<string> {
+  const { code, stdout, stderr } = await session.sh(`${withSsh} ${line}`)
+  expect(code, `${line}\n${stderr}`).toBe(0)
+  return stdout
+}
+
+beforeAll(async () => {
+  mkdirSync(join(folder, 'tmp'))
+  write('order.avsc', '{"type":"record","name":"Order","fields":[{"name":"id","type":"int"}]}')
+  await session.sh(`echo '{"id":7}' | jackdaw produce orders --schema order.avsc`)
+  address = (await session.status()).brokers[0]!.address
+  registryUrl = /http:\/\/[\d.:]+/.exec(await run('jackdaw status'))![0]
+  const registry = new SchemaRegistry([{ url: registryUrl }])
+  for (let number = 1; number < 200; number++) {
+    await registry.register(`s${number}`, { schema: '"int"', schemaType: 'AVRO', references: [] })
+  }
+})
+afterAll(() => session.end())
+
+describe.skipIf(!hasSshd)('a bastion', () => {
+  async function addBastion(settings?: string) {
+    const sshd = await startSshd(folder, settings)
+    onTestFinished(sshd.close)
+    await run(
+      `jackdaw clusters add far ${address} --replace --ssh ${sshd.destination} --property schema.registry.url=${registryUrl}`,
+    )
+    return sshd
+  }
+
+  test.skipIf(!hasTerminals).each([
+    ['schemas --json', /("subject".*){200}/s],
+    ['consume orders -n 1 --from-beginning', /"id": ?7/],
+  ])('"%s" prompts and logs in once, and leaves no socket', async (command, output) => {
+    const sshd = await addBastion()
+    wrapSsh(folder, '', 'locked')
+    const typed = [{ prompt: 'Enter passphrase', keys: `${passphrase}\r` }]
+    const line = `${withSsh} jackdaw ${command} --cluster far`
+    const { code, text } = await atTerminal(session, line, typed)
+    expect([code, text]).toEqual([0, expect.stringMatching(output)])
+    expect([text.split('Enter passphrase').length - 1, sshd.countLogins()]).toEqual([1, 1])
+    expect(readdirSync(join(folder, 'tmp')).filter((name) => name.includes('ssh'))).toEqual([])
+  })
+
+  test("the user's persistent master serves one command after another", async () => {
+    const sshd = await addBastion()
+    wrapSsh(folder, `ControlMaster auto\nControlPath ${folder}/mux\nControlPersist 60`)
+    await run('jackdaw topics --list --cluster far && jackdaw topics --list --cluster far')
+    await run(`ssh -O exit ${sshd.destination}`)
+    expect(sshd.countLogins()).toBe(1)
+  })
+
+  test('a forbidden forward ends the command after one login', async () => {
+    const sshd = await addBastion('AllowTcpForwarding no')
+    wrapSsh(folder, '')
+    const { code, stderr } = await session.sh(`${withSsh} jackdaw lag --cluster far`)
+    expect([code, stderr]).toEqual([1, expect.stringContaining('AllowTcpForwarding')])
+    expect(sshd.countLogins()).toBe(1)
+  })
+})
+
+type Override = (method: string, path: string) => [status: number, body: unknown] | undefined
+
+/** The local registry, except where `override` responds. */
+async function serveFront(override: Override): Promise<string> {
+  const front = await listenOnLoopback(
+    createServer(async (request, response) => {
+      const { method = '', url = '' } = request
+      let body = ''
+      for await (const chunk of request) body += chunk
+      const own = override(method, url)
+      if (own !== undefined) return void response.writeHead(own[0]).end(JSON.stringify(own[1]))
+      const headers = { 'content-type': 'application/json' }
+      const real = await fetch(registryUrl + url, { method, headers, body: body || null })
+      response.writeHead(real.status).end(await real.text())
+    }),
+  )
+  onTestFinished(front.close)
+  return `http://127.0.0.1:${front.port}`
+}
+
+const search = (url: string) =>
+  `jackdaw consume orders --from-beginning --to end --output jsonl --where '$.id == 7' --registry ${url}`
+
+test('results are complete if every third request gets 429 or 503', async () => {
+  let requests = 0
+  const url = await serveFront(() =>
+    ++requests % 3 === 0 ? [requests % 2 ? 429 : 503, {}] : undefined,
+  )
+  await run(`jackdaw clusters add busy ${address} --property schema.registry.url=${url}`)
+  expect(JSON.parse(await run('jackdaw schemas --json --cluster busy'))).toHaveLength(200)
+  expect(await run(search(url))).toContain('"id":7')
+  const exported = await run('jackdaw export orders --cluster busy')
+  expect(exported).toBe(await run('jackdaw export orders'))
+  write('topics.yaml', exported.replace('orders:', 'applied:'))
+  await run('jackdaw apply topics.yaml --cluster busy')
+  await run('jackdaw copy orders --as copied --from-cluster busy --to-cluster busy --yes')
+  const subjects = await new SchemaRegistry([{ url: registryUrl }]).listSubjects()
+  expect(subjects).toEqual(expect.arrayContaining(['applied-value', 'copied-value']))
+})
+
+test.each([
+  ['consume', 1, search],
+  ['find', 2, (url: string) => `jackdaw find orders --where '$.id == 7' --registry ${url}`],
+])('%s exits with %i if the registry keeps failing', async (_, exitCode, toLine) => {
+  const url = await serveFront(() => [429, { error_code: 42901, message: 'Too many requests' }])
+  const { code, stderr } = await session.sh(toLine(url))
+  expect([code, stderr]).toEqual([exitCode, expect.stringMatching(/incomplete.*Too many requests/)])
+})
+
+test.each<[string, (all: object[]) => [number, unknown]]>([
+  [
+    'has null references and no paging',
+    (all) => [200, all.map((v) => ({ ...v, references: null }))],
+  ],
+  ['repeats its first page', (all) => [200, all.slice(0, 150)]],
+  ['is missing', () => [404, { error_code: 404, message: 'Not found' }]],
+])('all versions are listed if GET /schemas %s', async (_, respond) => {
+  const list = async (url: string) =>
+    (await new SchemaRegistry([{ url }]).listAllVersions())
+      .map(({ subject, version, id, references }) => ({ subject, version, id, references }))
+      .sort((a, b) => a.subject.localeCompare(b.subject))
+  const all = await new SchemaRegistry([{ url: registryUrl }]).listAllVersions()
+  const url = await serveFront((_, path) =>
+    path.startsWith('/schemas?') ? respond(all) : undefined,
+  )
+  expect(await list(url)).toEqual(await list(registryUrl))
+})
+
+test('compatibility is checked by version if the registry has no other way', async () => {
+  const url = await serveFront((_, path) =>
+    /^\/compatibility\/.*\/versions\?/.test(path) ? [404, { detail: 'Not Found' }] : undefined,
+  )
+  write('string.avsc', '"string"')
+  write('broken.avsc', '{"type":"nothing"}')
+  const check = async (file: string, subject: string) =>
+    (await session.sh(`jackdaw schemas check ${file} --subject ${subject} --registry ${url}`)).code
+  expect(await check('order.avsc', 'orders-value')).toBe(0)
+  expect(await check('string.avsc', 'orders-value')).toBe(1)
+  expect(await check('string.avsc', 'new-value')).toBe(0)
+  expect(await check('broken.avsc', 'new-value')).toBe(1)
+})
+
+test('a Protobuf schema is not found without the references of its imports', async () => {
+  const registry = new SchemaRegistry([{ url: registryUrl }])
+  const proto = (text: string) => ({ schema: `syntax = "proto3"; ${text}`, schemaType: 'PROTOBUF' })
+  await registry.register('b.proto', { ...proto('message B {}'), references: [] })
+  const importing = proto('import "b.proto"; message A { B b = 1; }')
+  const references = [{ name: 'b.proto', subject: 'b.proto', version: 1 }]
+  await registry.register('a', { ...importing, references })
+  expect(await registry.lookUp('a', { ...importing, references })).toMatchObject({ version: 1 })
+  await expect(registry.lookUp('a', { ...importing, references: [] })).rejects.toMatchObject({
+    errorCode: 42201,
+  })
+})
+
+describe.skipIf(which('kcat') === null)("kcat's files", () => {
+  test.each(['consistent_random', 'murmur2', 'fnv1a'])(
+    'partitioner=%s puts each key where kcat does',
+    async (name) => {
+      write(
+        'kcat.conf',
+        `bootstrap.servers=${address}\ntopic.partitioner=${name}\nauto.offset.reset=smallest\nenable.auto.commit=0\npartition.assignment.strategy=cooperative-sticky\napi.version.request=true\nmax.in.flight=1000000\nmessage.timeout.ms=0\nlinger.ms=0.5\ncompression.codec=gzip\n`,
+      )
+      await run(`jackdaw clusters add kcat --replace --config kcat.conf`)
+      await run(`jackdaw topics --create --topic ${name} --partitions 7`)
+      const input = "seq 20 | sed 's/.*/key&:v/'"
+      await run(`${input} | kcat -F kcat.conf -P -t ${name} -K:`)
+      await run(
+        `${input} | jackdaw console-producer --cluster kcat --topic ${name} --reader-property parse.key=true --reader-property key.separator=:`,
+      )
+      const read = await run(
+        `jackdaw consume ${name} --cluster kcat --group ${name} -n 40 --output jsonl`,
+      )
+      const records = read
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line))
+      expect(new Set(records.map(({ key, partition }) => `${key} ${partition}`)).size).toBe(20)
+    },
+  )
+})

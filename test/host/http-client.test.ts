@@ -1,0 +1,110 @@
+/** What the HTTP client repeats, follows and trusts. All servers are on loopback. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import http, { type OutgoingHttpHeaders } from 'node:http'
+import https from 'node:https'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { createFetchText } from '../../src/host/fetch-text.ts'
+import { HttpClient } from '../../src/host/http-client.ts'
+import { findEnvironmentProxy } from '../../src/host/routes/proxy-settings.ts'
+import { issue } from '../support/certificates.ts'
+import { listenOnLoopback } from '../support/private-network.ts'
+
+type Reply = [status: number, headers?: OutgoingHttpHeaders, body?: string]
+
+/** Repeats the last reply. */
+async function serve(...replies: Reply[]) {
+  const seen = { requests: 0, connections: 0 }
+  const server = http.createServer((_, response) => {
+    const [status, headers, body] = replies[seen.requests++] ?? replies.at(-1)!
+    response.writeHead(status, headers).end(body)
+  })
+  const { port, close } = await listenOnLoopback(server.on('connection', () => seen.connections++))
+  onTestFinished(close)
+  return { url: `http://127.0.0.1:${port}`, seen }
+}
+
+const connect = (...urls: string[]) =>
+  new HttpClient(
+    urls.map((url) => ({ url, connectTimeoutMs: 60_000, readTimeoutMs: 60_000 })),
+    { bytesMax: 1000, retriesMax: 1 },
+  )
+const get = { method: 'GET', path: '/', isRepeatable: true }
+
+test.each<[string, string, Reply, status: number, requests: number]>([
+  ['repeats a read after 503', 'GET', [503], 200, 2],
+  ['repeats a deletion after 429', 'DELETE', [429], 200, 2],
+  ["doesn't repeat a deletion that may have happened", 'DELETE', [503], 503, 1],
+  ["doesn't repeat a refusal", 'GET', [401], 401, 1],
+  ['follows a redirect within the origin', 'POST', [307, { location: '/b' }], 200, 2],
+  ["doesn't turn a POST into a GET", 'POST', [302, { location: '/b' }], 302, 1],
+])('the client %s', async (_, method, first, status, requests) => {
+  const { url, seen } = await serve(first, [200])
+  const response = await connect(url).send({ method, path: '/', isRepeatable: method !== 'DELETE' })
+  expect([response.status, seen.requests]).toEqual([status, requests])
+})
+
+test('a redirect to another origin is not followed', async () => {
+  const other = await serve([200])
+  const { url } = await serve([307, { location: other.url }])
+  expect([(await connect(url).send(get)).status, other.seen.requests]).toEqual([307, 0])
+})
+
+test('a long Retry-After holds back later requests too', async () => {
+  const { url, seen } = await serve([429, { 'retry-after': '3600' }], [200])
+  const client = connect(url)
+  const statuses = [(await client.send(get)).status, (await client.send(get)).status]
+  expect([statuses, seen.requests]).toEqual([[429, 429], 1])
+})
+
+test('requests stay with the second server after the first has failed', async () => {
+  const [down, up] = [await serve([503]), await serve([200])]
+  const client = connect(down.url, up.url)
+  await client.send(get)
+  await Promise.all(Array.from({ length: 100 }, () => client.send(get)))
+  expect([down.seen.requests, up.seen.requests]).toEqual([1, 101])
+  expect(up.seen.connections).toBeLessThanOrEqual(8)
+})
+
+test("a provider's error is quoted without the client's secret", async () => {
+  const body = '{"error":"invalid_scope","error_description":"no such scope for hunter2"}'
+  const { url } = await serve([400, {}, body])
+  const headers = { authorization: `Basic ${btoa('ann:hunter2')}` }
+  await expect(createFetchText({})(url, { headers, body: new URLSearchParams() })).rejects.toThrow(
+    'status 400: invalid_scope: no such scope for …',
+  )
+})
+
+test('the authority in SSL_CERT_FILE is trusted', async () => {
+  const authority = issue('company', null, { isAuthority: true })
+  const { certificate: cert, key } = issue('server', authority, { names: ['localhost'] })
+  const server = await listenOnLoopback(https.createServer({ cert, key }, (_, out) => out.end('a')))
+  const folder = mkdtempSync(join(tmpdir(), 'jackdaw-ca-'))
+  onTestFinished(() => {
+    vi.unstubAllEnvs()
+    server.close()
+    rmSync(folder, { recursive: true })
+  })
+  const url = `https://localhost:${server.port}`
+  await expect(createFetchText({})(url)).rejects.toThrow('certificate')
+  writeFileSync(join(folder, 'ca.pem'), authority.certificate)
+  vi.stubEnv('SSL_CERT_FILE', join(folder, 'ca.pem'))
+  expect(await createFetchText({})(url)).toBe('a')
+})
+
+test.each([
+  ['https://a.example', '', true],
+  ['http://a.example', '', false],
+  ['https://localhost', '', false],
+  ['https://127.1.2.3', '', false],
+  ['https://[::1]', '', false],
+  ['https://a.example', '*', false],
+  ['https://a.example', 'b, .example', false],
+  ['https://a.example', 'ample', true],
+  ['https://a.example', 'a.example:8443', true],
+  ['https://10.1.2.3', '10.0.0.0/8', false],
+])('%s with no_proxy="%s" uses https_proxy: %s', (url, exceptions, isUsed) => {
+  const env = { https_proxy: 'proxy.example:3128', NO_PROXY: exceptions }
+  expect(findEnvironmentProxy(new URL(url), env) !== null).toBe(isUsed)
+})
