@@ -6,6 +6,7 @@ import { KafkaError } from '../../protocol/errors.ts'
 import { isOfParser } from './server.ts'
 import { ClientConfigs } from './settings/client-configs.ts'
 import { classMissing } from './settings/cluster-options.ts'
+import { findPartitioner } from './settings/librdkafka-partitioners.ts'
 import { withClientLogin } from './settings/login-file.ts'
 import { type ProviderContext, resolveVariables } from './settings/providers.ts'
 
@@ -122,6 +123,7 @@ export function producerOptions(
     ignoreKeys: configs.get('partitioner.ignore.keys'),
     isAdaptive: configs.get('partitioner.adaptive.partitioning.enable'),
     roundRobin: configs.get('partitioner.class') === roundRobin,
+    partitioner: findPartitioner(configs.properties),
     ...(level === undefined ? {} : { compressionLevel: level }),
   }
 }

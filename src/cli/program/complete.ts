@@ -5,6 +5,7 @@ import { listGroups } from '../../client/admin/list-groups.ts'
 import { listTopics } from '../../client/admin/topics.ts'
 import { parseBootstrap } from '../../client/bootstrap.ts'
 import { Cluster } from '../../client/cluster.ts'
+import { within } from '../../client/within.ts'
 import { brokerIds } from '../../cluster/brokers.ts'
 import { findOrStartLocal } from '../../cluster/local.ts'
 import { clusterHost } from '../../cluster/system-host.ts'
@@ -33,7 +34,13 @@ const timeoutMs = 1500
  */
 export async function complete(machine: Machine, words: readonly string[]): Promise<void> {
   const [command = '', ...rest] = words
-  const found = await candidates(machine, named(command, rest))
+  // An SSH login and a registry's Retry-After aren't covered by the timeout of a request.
+  const asked = await within(
+    machine.clock,
+    3 * timeoutMs,
+    candidates(machine, named(command, rest)),
+  )
+  const found = asked.ended ? asked.value : []
   if (found === 'file') {
     machine.stdout.write(':file\n')
     return

@@ -6,6 +6,7 @@ import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { defaultMaxAttempts, redrive, type Selection } from '../../../operations/redrive/redrive.ts'
 import { listWarnings } from '../../../operations/redrive/summary.ts'
 import { findReaders } from '../../../operations/redrive/targets.ts'
+import { describeUndecoded } from '../../../record-json/record-view.ts'
 import { ConditionError, parseWhere } from '../../../record-json/where.ts'
 import { framedPartOf } from '../../../registry/client/record-schemas.ts'
 import { withNamedCluster, withReadOnlyCluster } from '../../connect/cluster.ts'
@@ -118,6 +119,8 @@ async function parseConditions(
   let hasWarned = false
   return async (record) => {
     const decoded = await decoder.decode(record)
+    const undecoded = describeUndecoded(decoder)
+    if (undecoded !== null && readsFields) throw new UserError(undecoded)
     const isMatch = conditions.every((condition) => condition(decoded))
     if (!readsFields || decoded.schema || framedPartOf(record.cursor, 'value') === null)
       return isMatch
