@@ -5,7 +5,7 @@ import { type Dial, formatTcpAddress, type TcpAddress } from './dial.ts'
 import { dialOverProxy } from './proxy.ts'
 import type { ProxyServer } from './proxy-settings.ts'
 import { dialOverSsh } from './ssh.ts'
-import { logIn } from './ssh-login.ts'
+import { waitForLogin } from './ssh-login.ts'
 
 export interface RoutePlan {
   readonly ssh: string | null
@@ -25,7 +25,7 @@ export interface Route {
 
 /** Logs in to an SSH server now, so that no timeout includes a prompt. `dial` reports a failure. */
 export async function createRoute({ ssh, proxy, redirects }: RoutePlan): Promise<Route> {
-  if (ssh) await logIn(ssh).catch(() => {})
+  if (ssh) await waitForLogin(ssh)
   const open = ssh ? dialOverSsh(ssh) : proxy ? dialOverProxy(proxy) : dialDirectly
   const redirect = (address: TcpAddress) =>
     redirects.get(formatTcpAddress(address).toLowerCase()) ?? address

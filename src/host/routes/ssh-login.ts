@@ -1,6 +1,7 @@
 /** One SSH login, which all streams of this process share through a control socket. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { deferred } from '../../base/deferred.ts'
 import { pause, systemClock } from '../clock.ts'
 import { isWindows } from '../platform.ts'
 import { makeTemporaryFolder } from '../private-folder.ts'
@@ -35,6 +36,25 @@ export function logIn(destination: string): Promise<SshLogin> {
   )
   logins.set(destination, login)
   return login
+}
+
+let isStopping = false
+
+/**
+ * Resolves when the login has succeeded or failed, or when a command has handled a signal and needs
+ * to stop. Listening to any other signal would keep it from ending the process.
+ */
+export async function waitForLogin(destination: string): Promise<void> {
+  if (isStopping) return
+  const signals = ['SIGHUP', 'SIGINT', 'SIGTERM'].filter((name) => process.listenerCount(name) > 0)
+  const stopped = deferred<void>()
+  const stop = () => {
+    isStopping = true
+    stopped.resolve()
+  }
+  for (const name of signals) process.on(name, stop)
+  await Promise.race([logIn(destination).catch(() => {}), stopped.promise])
+  for (const name of signals) process.off(name, stop)
 }
 
 const separateLogins: SshLogin = { options: [], master: null }
