@@ -1,6 +1,7 @@
 /** All schema versions of a registry, to look up IDs without a request for each. */
 
 import { groupBy } from '../../base/group-by.ts'
+import { toComparableText } from '../../registry/client/comparable-text.ts'
 import type { SchemaContent, SchemaVersion } from '../../registry/client/schema-registry.ts'
 import { contextOf, defaultContext, parseSubject } from '../../registry/core/subject-name.ts'
 
@@ -50,7 +51,9 @@ export class SchemaCatalog {
 }
 
 export const isSameSchema = (a: SchemaContent, b: SchemaContent): boolean =>
-  a.schema === b.schema && a.schemaType === b.schemaType && listReferences(a) === listReferences(b)
+  a.schemaType === b.schemaType &&
+  listReferences(a) === listReferences(b) &&
+  (a.schema === b.schema || toComparableText(a) === toComparableText(b))
 
 const listReferences = ({ references }: SchemaContent): string =>
   JSON.stringify(references.map(({ name, subject, version }) => [name, subject, version]))

@@ -1,7 +1,9 @@
 /** Compares two schema registries, and tells which schema an ID in a record refers to. */
+
 import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { inParallel } from '../../base/in-parallel.ts'
+import { toComparableText } from '../../registry/client/comparable-text.ts'
 import type { SchemaRegistry, SchemaVersion } from '../../registry/client/schema-registry.ts'
 import { versionsOf } from '../../registry/client/versions.ts'
 import {
@@ -51,7 +53,7 @@ class Inventory {
       const found = candidates?.find((candidate) => candidate.version === wanted)
       return [name, found === undefined ? [subject, wanted] : this.number(found)]
     })
-    const content = JSON.stringify([version.schemaType, version.schema, references])
+    const content = JSON.stringify([version.schemaType, toComparableText(version), references])
     if (!this.#numbers.has(content)) this.#numbers.set(content, this.#numbers.size + 1)
     this.#known.set(version, this.#numbers.get(content)!)
     return this.#numbers.get(content)!
