@@ -336,7 +336,7 @@ describe('code that few need does not load at a start', () => {
       start: 'a tool',
       paths: [...tools.map((name) => `src/cli/tools/${name}/${name}.ts`), ...inCli('main')],
       unwanted:
-        /^src\/(schemas|registry|broker\/node)|records\/registry|streams|settings\/security|aws-|^(?!src\/|node:)/,
+        /^src\/(schemas|registry|broker\/node)|records\/registry|streams|settings\/security|aws-|host\/(http-c|system-auth|routes\/ssh)|^(?!src\/|node:)/,
     },
   ])('$start', ({ paths, unwanted }) => {
     const loaded = loadedBy(paths)
