@@ -9,7 +9,7 @@ import { createFetchText } from '../../src/host/fetch-text.ts'
 import { HttpClient } from '../../src/host/http-client.ts'
 import { findEnvironmentProxy } from '../../src/host/routes/proxy-settings.ts'
 import { issue } from '../support/certificates.ts'
-import { listenOnLoopback } from '../support/private-network.ts'
+import { httpProxy, listenOnLoopback } from '../support/private-network.ts'
 
 type Reply = [status: number, headers?: OutgoingHttpHeaders, body?: string]
 
@@ -74,6 +74,26 @@ test("a provider's error is quoted without the client's secret", async () => {
   await expect(createFetchText({})(url, { headers, body: new URLSearchParams() })).rejects.toThrow(
     'status 400: invalid_scope: no such scope for …',
   )
+})
+
+test('a provider may respond with 201', async () => {
+  expect(await createFetchText({})((await serve([201, {}, 'a'])).url)).toBe('a')
+})
+
+test('the configured timeout ends a request to a silent provider', async () => {
+  const { port, close } = await listenOnLoopback(http.createServer(() => {}))
+  onTestFinished(close)
+  await expect(createFetchText({ readTimeoutMs: 20 })(`http://127.0.0.1:${port}`)).rejects.toThrow(
+    'no response within 0.02 seconds',
+  )
+})
+
+test("a provider is reached through the environment's proxy", async () => {
+  const port = Number(new URL((await serve([200, {}, 'a'])).url).port)
+  const proxy = await listenOnLoopback(httpProxy(() => port, 'ann:secret'))
+  onTestFinished(proxy.close)
+  const env = { http_proxy: `http://ann:secret@127.0.0.1:${proxy.port}` }
+  expect(await createFetchText({ env })('http://login.invalid/token')).toBe('a')
 })
 
 test('the authority in SSL_CERT_FILE is trusted', async () => {

@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { secureServers } from '../../../src/cli/connect/registry-settings.ts'
+import { ClientConfigs } from '../../../src/cli/connect/settings/client-configs.ts'
 import { readJavaProperties, readProperties } from '../../../src/cli/connect/settings/file.ts'
 import type { LoginFlags } from '../../../src/cli/connect/settings/login-flags.ts'
 import { protectionOf } from '../../../src/cli/connect/settings/security/protection.ts'
+import { adminConfigs } from '../../../src/protocol/configs/admin.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import { SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
 import { parseRegion, presignConnect } from '../../../src/security/sasl/aws-iam.ts'
@@ -73,6 +75,28 @@ test.each<[Settings, RegExp[]]>([
   )
 })
 
+const strimzi = { [handler]: 'io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler' }
+
+test.each<[string, Settings]>([
+  ["OpenSSL's cipher list", { ...ann, 'ssl.cipher.suites': 'HIGH:!aNULL' }],
+  ["OpenSSL's name of a suite", { ...ann, 'ssl.cipher.suites': 'ECDHE-RSA-AES256-GCM-SHA384' }],
+  ['unsecured tokens turned off', { ...ann, 'enable.sasl.oauthbearer.unsecure.jwt': 'false' }],
+  [
+    "the options of Strimzi's brokers",
+    {
+      ...oauth('oauth.access.token="a" oauth.valid.issuer.uri="b" oauth.jwks.endpoint.uri="c"'),
+      ...strimzi,
+    },
+  ],
+])('a login accepts %s without a warning', (_, settings) => {
+  expect(protect(settings).warnings).toEqual([])
+})
+
+test('a login handler that is a Java class is refused with a way out', () => {
+  const settings = new Map([[handler, 'com.example.CustomAuthenticateCallbackHandler']])
+  expect(() => new ClientConfigs(adminConfigs, settings)).toThrow('--token-command')
+})
+
 test("a backslash is literal in kcat's format, but not in a config provider's file", () => {
   const folder = mkdtempSync(join(tmpdir(), 'jackdaw-kcat-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -80,6 +104,8 @@ test("a backslash is literal in kcat's format, but not in a config provider's fi
   writeFileSync(file, '# a=b\r\nsasl.password=a\\tb=\r\n')
   expect([...readProperties(file)]).toEqual([['sasl.password', 'a\\tb=']])
   expect([...readJavaProperties(file)]).toEqual([['sasl.password', 'a\tb=']])
+  writeFileSync(file, 'sasl.password=a\\=b\n')
+  expect([...readProperties(file)]).toEqual([['sasl.password', 'a=b']])
 })
 
 test("a signature equals that of AWS's Python signer", () => {

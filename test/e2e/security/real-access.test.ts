@@ -1,9 +1,12 @@
 /** The tools through a real SSH server, through a busy registry, and with kcat's files. */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
+import { createServer as createTlsServer } from 'node:https'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
+import { issue } from '../../support/certificates.ts'
+import { freePorts } from '../../support/ports.ts'
 import { listenOnLoopback } from '../../support/private-network.ts'
 import { which } from '../../support/project.ts'
 import { hasSshd, passphrase, startSshd, wrapSsh } from '../../support/sshd.ts'
@@ -37,25 +40,25 @@ beforeAll(async () => {
 afterAll(() => session.end())
 
 describe.skipIf(!hasSshd)('a bastion', () => {
-  async function addBastion(settings?: string) {
+  async function addBastion(settings = '', urls = registryUrl) {
     const sshd = await startSshd(folder, settings)
     onTestFinished(sshd.close)
     await run(
-      `jackdaw clusters add far ${address} --replace --ssh ${sshd.destination} --property schema.registry.url=${registryUrl}`,
+      `jackdaw clusters add far ${address} --replace --ssh ${sshd.destination} --property schema.registry.url=${urls}`,
     )
     return sshd
   }
 
   test.skipIf(!hasTerminals).each([
-    ['schemas --json', /("subject".*){200}/s],
-    ['consume orders -n 1 --from-beginning', /"id": ?7/],
-  ])('"%s" prompts and logs in once, and leaves no socket', async (command, output) => {
+    ['schemas --json', /"subject"/g, 200],
+    ['consume orders -n 1 --from-beginning', /"id": ?7/g, 1],
+  ])('"%s" prompts and logs in once, and leaves no socket', async (command, output, count) => {
     const sshd = await addBastion()
     wrapSsh(folder, '', 'locked')
     const typed = [{ prompt: 'Enter passphrase', keys: `${passphrase}\r` }]
     const line = `${withSsh} jackdaw ${command} --cluster far`
     const { code, text } = await atTerminal(session, line, typed)
-    expect([code, text]).toEqual([0, expect.stringMatching(output)])
+    expect([code, text.match(output)?.length], text).toEqual([0, count])
     expect([text.split('Enter passphrase').length - 1, sshd.countLogins()]).toEqual([1, 1])
     expect(readdirSync(join(folder, 'tmp')).filter((name) => name.includes('ssh'))).toEqual([])
   })
@@ -68,6 +71,13 @@ describe.skipIf(!hasSshd)('a bastion', () => {
     expect(sshd.countLogins()).toBe(1)
   })
 
+  test("the registry's second URL is tried if the bastion can't reach the first", async () => {
+    const [closed] = await freePorts(1)
+    await addBastion('', `http://127.0.0.1:${closed},${registryUrl}`)
+    wrapSsh(folder, '')
+    expect(JSON.parse(await run('jackdaw schemas --json --cluster far'))).toHaveLength(200)
+  })
+
   test('a forbidden forward ends the command after one login', async () => {
     const sshd = await addBastion('AllowTcpForwarding no')
     wrapSsh(folder, '')
@@ -75,6 +85,35 @@ describe.skipIf(!hasSshd)('a bastion', () => {
     expect([code, stderr]).toEqual([1, expect.stringContaining('AllowTcpForwarding')])
     expect(sshd.countLogins()).toBe(1)
   })
+})
+
+test.skipIf(!hasTerminals)(
+  'clusters add checks the second address if the first is down',
+  async () => {
+    const [closed] = await freePorts(1)
+    const { text } = await atTerminal(
+      session,
+      `jackdaw clusters add two 127.0.0.1:${closed},${address}`,
+    )
+    expect(text).toMatch(/^ok .*broker/m)
+    expect(text).not.toMatch(/^NO/m)
+  },
+)
+
+test("a registry's private CA can be named in each client's way, from any directory", async () => {
+  const authority = issue('company', null, { isAuthority: true })
+  const { certificate: cert, key } = issue('server', authority, { names: ['localhost'] })
+  const server = await listenOnLoopback(createTlsServer({ cert, key }, (_, out) => out.end('[]')))
+  onTestFinished(server.close)
+  write('ca.pem', authority.certificate)
+  const add = `jackdaw clusters add tls ${address} --replace --property schema.registry.url=https://localhost:${server.port}`
+  const list = 'jackdaw schemas --json --cluster tls'
+  const { stderr } = await session.sh(`${add} && ${list}`)
+  expect(stderr).toContain('set schema.registry.ssl.truststore.location')
+  await run(`KAFKA_OPTS=-Djavax.net.ssl.trustStore=ca.pem ${list}`)
+  for (const name of ['ca', 'truststore']) {
+    await run(`${add} --property schema.registry.ssl.${name}.location=ca.pem && cd tmp && ${list}`)
+  }
 })
 
 type Override = (method: string, path: string) => [status: number, body: unknown] | undefined
@@ -98,7 +137,7 @@ async function serveFront(override: Override): Promise<string> {
 }
 
 const search = (url: string) =>
-  `jackdaw consume orders --from-beginning --to end --output jsonl --where '$.id == 7' --registry ${url}`
+  `jackdaw consume orders --from-beginning --to end --output objects --where '$.id=7' --registry ${url}`
 
 test('results are complete if every third request gets 429 or 503', async () => {
   let requests = 0
@@ -108,8 +147,8 @@ test('results are complete if every third request gets 429 or 503', async () => 
   await run(`jackdaw clusters add busy ${address} --property schema.registry.url=${url}`)
   expect(JSON.parse(await run('jackdaw schemas --json --cluster busy'))).toHaveLength(200)
   expect(await run(search(url))).toContain('"id":7')
-  const exported = await run('jackdaw export orders --cluster busy')
-  expect(exported).toBe(await run('jackdaw export orders'))
+  const exported = await run('jackdaw export --cluster busy')
+  expect(exported).toBe(await run('jackdaw export'))
   write('topics.yaml', exported.replace('orders:', 'applied:'))
   await run('jackdaw apply topics.yaml --cluster busy')
   await run('jackdaw copy orders --as copied --from-cluster busy --to-cluster busy --yes')
@@ -119,7 +158,7 @@ test('results are complete if every third request gets 429 or 503', async () => 
 
 test.each([
   ['consume', 1, search],
-  ['find', 2, (url: string) => `jackdaw find orders --where '$.id == 7' --registry ${url}`],
+  ['find', 2, (url: string) => `jackdaw find orders --where '$.id=7' --registry ${url}`],
 ])('%s exits with %i if the registry keeps failing', async (_, exitCode, toLine) => {
   const url = await serveFront(() => [429, { error_code: 42901, message: 'Too many requests' }])
   const { code, stderr } = await session.sh(toLine(url))
@@ -188,12 +227,13 @@ describe.skipIf(which('kcat') === null)("kcat's files", () => {
         `${input} | jackdaw console-producer --cluster kcat --topic ${name} --reader-property parse.key=true --reader-property key.separator=:`,
       )
       const read = await run(
-        `jackdaw consume ${name} --cluster kcat --group ${name} -n 40 --output jsonl`,
+        `jackdaw consume ${name} --cluster kcat --group ${name} -n 40 --timeout-ms 60000 --output jsonl`,
       )
       const records = read
         .trim()
         .split('\n')
         .map((line) => JSON.parse(line))
+      expect(records).toHaveLength(40)
       expect(new Set(records.map(({ key, partition }) => `${key} ${partition}`)).size).toBe(20)
     },
   )
