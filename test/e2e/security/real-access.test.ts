@@ -140,18 +140,24 @@ const search = (url: string) =>
   `jackdaw consume orders --from-beginning --to end --output objects --where '$.id=7' --registry ${url}`
 
 test('results are complete if every third request gets 429 or 503', async () => {
-  let requests = 0
-  const url = await serveFront(() =>
-    ++requests % 3 === 0 ? [requests % 2 ? 429 : 503, {}] : undefined,
-  )
-  await run(`jackdaw clusters add busy ${address} --property schema.registry.url=${url}`)
+  async function addBusyProfile(name: string): Promise<string> {
+    let requests = 0
+    const url = await serveFront(() =>
+      ++requests % 3 === 0 ? [requests % 2 ? 429 : 503, {}] : undefined,
+    )
+    await run(`jackdaw clusters add ${name} ${address} --property schema.registry.url=${url}`)
+    return url
+  }
+  const url = await addBusyProfile('busy')
+  // A copy only registers schemas if its target has another registry.
+  await addBusyProfile('other')
   expect(JSON.parse(await run('jackdaw schemas --json --cluster busy'))).toHaveLength(200)
   expect(await run(search(url))).toContain('"id":7')
   const exported = await run('jackdaw export --cluster busy')
   expect(exported).toBe(await run('jackdaw export'))
   write('topics.yaml', exported.replace('orders:', 'applied:'))
   await run('jackdaw apply topics.yaml --cluster busy')
-  await run('jackdaw copy orders --as copied --from-cluster busy --to-cluster busy --yes')
+  await run('jackdaw copy orders --as copied --from-cluster busy --to-cluster other --yes')
   const subjects = await new SchemaRegistry([{ url: registryUrl }]).listSubjects()
   expect(subjects).toEqual(expect.arrayContaining(['applied-value', 'copied-value']))
 })
