@@ -75,6 +75,8 @@ const answerBytesMax = 64 * 1024 * 1024
 const pageSize = 200
 const mediaType = 'application/vnd.schemaregistry.v1+json'
 
+type Identity = { scope?: { clusters?: Record<string, unknown> } }
+
 interface RequestOptions {
   readonly body?: object
   /** Names the request in the error of a registry that lacks it. */
@@ -99,10 +101,10 @@ export class SchemaRegistry {
 
   /** The Kafka cluster that stores the schemas. Null if the registry doesn't name one. */
   async getKafkaClusterId(): Promise<string | null> {
-    type Identity = { scope?: { clusters?: Record<string, unknown> } }
-    const isIdentity = (answer: unknown): answer is Identity => isObject(answer)
-    const { scope } = await this.#send('GET', '/v1/metadata/id', isIdentity)
-    const id = scope?.clusters?.['kafka-cluster']
+    const read: Read<{ id: unknown }> = (json) => ({
+      id: (json as Identity | null)?.scope?.clusters?.['kafka-cluster'],
+    })
+    const { id } = await this.#send('GET', '/v1/metadata/id', read)
     return typeof id === 'string' && id !== '' ? id : null
   }
 

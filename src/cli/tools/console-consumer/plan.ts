@@ -70,6 +70,12 @@ export function planConsume(
   const avoidsGroups =
     isOwnCommand || isSelected || findReadOnlyProfile(target.server) !== undefined
   const isReadOnly = hasGroup ? startsAtGroup : avoidsGroups
+  // A profile's choice of records replaces the tool's defaults, but never an option.
+  const hasStart = options.has('from-beginning') || selection !== null
+  for (const name of ['isolation.level', ...(hasStart ? [] : ['auto.offset.reset'])]) {
+    const saved = target.server.kind === 'given' ? target.server.settings?.get(name) : undefined
+    if (saved !== undefined && !properties.merged.has(name)) properties.merged.set(name, saved)
+  }
   const merged = withDefaults(options, properties.merged, { group, selection }, random)
   if (isReadOnly || ownStart !== undefined) merged.set('enable.auto.commit', 'false')
   if (isReadOnly || isOwnCommand) merged.set('allow.auto.create.topics', 'false')
