@@ -242,7 +242,7 @@ It will skip:
   orders-0 from offset N, where a transaction is still open
   the topic __odd, which looks internal; specify it by name to copy it
   the cluster-wide broker configs: max.connections=900
-  the password of ann, which cannot be read. To set one: jackdaw configs --cluster staging --alter --user=ann --add-config 'SCRAM-SHA-256=[password=…]'
+  the password of ann, which cannot be read. To set one: jackdaw configs --alter --user=ann --add-config 'SCRAM-SHA-256=[password=…]' --cluster staging
 `,
     )
     expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('Add --yes') })
@@ -358,7 +358,7 @@ set the quota of each user with client-id filed: request_percentage=12.5
 add the ACL: deny User:bob DESCRIBE_CONFIGS on topic filed- (prefix) from 10.0.0.7
 applied settings.yaml
 `,
-    stderr: `jackdaw: bob needs a password: jackdaw configs --cluster staging --alter --user=bob --add-config 'SCRAM-SHA-512=[password=…]'\n`,
+    stderr: `jackdaw: bob needs a password: jackdaw configs --alter --user=bob --add-config 'SCRAM-SHA-512=[password=…]' --cluster staging\n`,
   })
   await sh(`configs --cluster staging --alter --user=bob --add-config 'SCRAM-SHA-512=[password=b]'`)
   const { stdout: exported } = await sh('jackdaw export --all --cluster staging')
