@@ -1,6 +1,6 @@
 /** The broker's process: its arguments, properties file, signals and status file. */
 
-import { dirname, resolve, sep } from 'node:path'
+import { resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
 import { parseProperties } from '../base/properties.ts'
 import { systemClock } from '../host/clock.ts'
@@ -113,7 +113,7 @@ async function serve(
   let registry: RegistryPort | null = null
   const { disk } = tenancy
   const node = await BrokerNode.open({ host: { ...host, disk, isPaused }, loggers, properties })
-  const directories = tenancy.begin(dirname(node.logs.metadataLog().directory))
+  const directories = tenancy.begin(node.logs.metadataPath)
   const identity = systemProcesses.identity(process.pid)
   let state: BrokerProcess['state'] = 'starting'
   const writeStatus = (next: BrokerProcess['state']) => {

@@ -3,7 +3,7 @@
  * It reaches the machine only through `host`, so that a simulation can run many brokers.
  */
 
-import { dirname, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { assert } from '../base/assert.ts'
 import { type Deferred, deferred } from '../base/deferred.ts'
 import { isSocketPath } from '../base/socket-path.ts'
@@ -13,6 +13,7 @@ import type { Disk } from '../host/disk.ts'
 import type { Net } from '../host/net.ts'
 import type { Random } from '../host/random.ts'
 import { LogManager } from '../log/log-manager.ts'
+import type { PartitionLog } from '../log/partition-log.ts'
 import { type BrokerImage, configsOf, emptyImage, type MetadataImage } from '../metadata/image.ts'
 import { compressionOf } from '../protocol/batch/compression/codecs.ts'
 import type { BrokerConfigs, Properties } from '../protocol/configs/effective.ts'
@@ -65,6 +66,11 @@ import type { Authorize } from './quorum/options.ts'
 import { QuorumPeers } from './quorum/peers.ts'
 import { diskFiles } from './quorum/quorum-files.ts'
 import { ClientQuotas } from './quotas/client-quotas.ts'
+import { IncidentLog } from './recovery/incident-log.ts'
+import { incidentsPath } from './recovery/incidents.ts'
+import { MetadataRecovery } from './recovery/metadata-recovery.ts'
+import { ReplicaRecovery } from './recovery/replica-recovery.ts'
+import { RollbackEpochs } from './recovery/rollback-epochs.ts'
 import { HandOver } from './replication/hand-over.ts'
 import { LeaderCatchUp } from './replication/leader-catch-up.ts'
 import { Replicas } from './replication/replicas.ts'
@@ -112,6 +118,8 @@ export class BrokerNode implements Broker {
   readonly settings: Settings
   readonly logs: LogManager
   readonly replicas: Replicas
+  readonly incidents: IncidentLog
+  readonly recovery: ReplicaRecovery
   readonly leaderCatchUp: LeaderCatchUp
   readonly handOver: HandOver
   readonly groups: GroupCoordinator
@@ -211,6 +219,25 @@ export class BrokerNode implements Broker {
       image,
       replica,
     })
+    const historyPath = own(properties, 'jackdaw.history.file')
+    this.incidents = new IncidentLog({
+      disk,
+      clock,
+      logger: loggers.get('logs'),
+      path: incidentsPath(historyPath ?? `${logs.metadataPath}/.jackdaw`),
+    })
+    this.recovery = new ReplicaRecovery({
+      brokerId,
+      logs,
+      settings,
+      image,
+      incidents: this.incidents,
+      rollbacks: new RollbackEpochs(disk, logs.metadataPath),
+      findCheckpointEnd: ({ topic, partition }) =>
+        folder?.latest?.logs.find((log) => log.topic === topic && log.partition === partition)
+          ?.logEndOffset,
+      onLeaderless: () => this.quorum.logsChanged(),
+    })
     this.replicas = new Replicas({
       brokerId,
       logs,
@@ -219,6 +246,7 @@ export class BrokerNode implements Broker {
       settings,
       image,
       rollback: this.rollback,
+      recovery: this.recovery,
       onLeadership: (topic, partition, leaderEpoch) =>
         this.#leadershipChanged(topic, partition, leaderEpoch),
       onEffects: (hosted, effects) => this.replication.perform(hosted, effects),
@@ -264,12 +292,12 @@ export class BrokerNode implements Broker {
       logs,
       hosted: () => this.replicas.all(),
       isCreating: () => this.replicas.isCreating,
+      beforeTruncation: (log, offset) => this.recovery.beforeTruncation(log, offset),
     })
     const slots = settings.get('max.incremental.fetch.session.cache.slots')
     this.fetchSessions = new FetchSessions({ slots, random, clock })
     this.pacesBacklogs = own(properties, 'jackdaw.backlog.pacing')
     this.producerIds = new ProducerIds(() => producerIdBlock(this.quorum, this.id))
-    const historyPath = own(properties, 'jackdaw.history.file')
     this.givenUpFile =
       historyPath === null
         ? null
@@ -379,18 +407,60 @@ export class BrokerNode implements Broker {
   /** Joins the quorum, registers the broker and opens its replicas. Then clients are served. */
   async start(): Promise<void> {
     const { host, loggers, properties } = this.#options
-    const log = this.logs.metadataLog()
-    const hasMetadata = log.logEndOffset > 0n
+    const { logs, incidents, settings, id: nodeId } = this
+    const recovery = new MetadataRecovery({ disk: host.disk, logs, incidents })
+    const { bootstrapIds } = quorumConfig(properties, settings, { nodeId, endpoints: [] })
+    const others = { knowsOthers: bootstrapIds.some((id) => id !== nodeId) }
+    const hasMetadata = await recovery.withLog((log) => log.logEndOffset > 0n, others)
     await this.#listeners.bind({ hasMetadata })
-    const root = dirname(log.directory)
+    const quorum = await recovery.withLog((log) => this.#openQuorum(log, recovery), others)
+    this.#quorum = quorum
+    this.#metadata.image = quorum.image
+    this.settings.refresh()
+    this.authorizer?.follow(quorum)
+    this.#quorumReady.resolve()
+    await this.#openLogs()
+    await quorum.join(() => {
+      this.settings.refresh()
+      this.recovery.inspect()
+      applyAll(this, this.image)
+      this.expiry.start({ isRestart: hasMetadata || incidents.all().length > 0 })
+      this.logs.startMaintenance({
+        keeps: this.expiry.keeps,
+        onDeleted: (deletion) => this.deletions?.append(deletion),
+      })
+      void this.#updateListeners()
+      quorum.onCommitted((delta) => {
+        applyChanges(this, this.image, delta)
+        if (delta.snapshot || delta.configs.has(resourceTypes.broker)) quorum.configsChanged()
+        if (delta.snapshot || delta.configs.has(resourceTypes.broker)) void this.#updateListeners()
+        else if (delta.clientQuotas) void this.#listeners.limitsChanged()
+      })
+    })
+    await this.#listeners.open()
+    // Before this point the metadata may lack topics that exist.
+    this.replicas.putStraysAside()
+    this.replication.start()
+    for (const incident of this.incidents.all()) {
+      if (incident.kind === 'exit') this.incidents.remove(incident)
+    }
+    this.incidents.save()
+    this.#ready.resolve()
+    loggers.get('node').info({ endpoints: this.#listeners.endpoints() }, 'ready')
+  }
+
+  #openQuorum(log: PartitionLog, recovery: MetadataRecovery): Promise<MetadataQuorum> {
+    const { host, loggers, properties } = this.#options
+    const root = this.logs.metadataPath
     // A failure takes the log directory offline. Otherwise the stop would mark it as clean.
     const { handleDiskError: failed } = log.store.context
     const controllerEndpoints = this.#listeners.endpoints('controller')
-    const quorum = await MetadataQuorum.open({
+    return MetadataQuorum.open({
       clock: host.clock,
       random: host.random,
       logger: loggers.get('quorum'),
-      log,
+      log: recovery.watch(log),
+      recovery,
       files: diskFiles(host.disk, log.directory, failed),
       rootFiles: diskFiles(host.disk, root, failed),
       nodeId: this.id,
@@ -412,33 +482,6 @@ export class BrokerNode implements Broker {
       authorize: this.#authorize(),
       onFailure: (cause) => this.#failure.resolve(cause),
     })
-    this.#quorum = quorum
-    this.#metadata.image = quorum.image
-    this.settings.refresh()
-    this.authorizer?.follow(quorum)
-    this.#quorumReady.resolve()
-    await this.#openLogs()
-    await quorum.join(() => {
-      applyAll(this, this.image)
-      this.expiry.start({ isRestart: hasMetadata })
-      this.logs.startMaintenance({
-        keeps: this.expiry.keeps,
-        onDeleted: (deletion) => this.deletions?.append(deletion),
-      })
-      void this.#updateListeners()
-      quorum.onCommitted((delta) => {
-        applyChanges(this, this.image, delta)
-        if (delta.snapshot || delta.configs.has(resourceTypes.broker)) quorum.configsChanged()
-        if (delta.snapshot || delta.configs.has(resourceTypes.broker)) void this.#updateListeners()
-        else if (delta.clientQuotas) void this.#listeners.limitsChanged()
-      })
-    })
-    await this.#listeners.open()
-    // Before this point the metadata may lack topics that exist.
-    this.replicas.putStraysAside()
-    this.replication.start()
-    this.#ready.resolve()
-    loggers.get('node').info({ endpoints: this.#listeners.endpoints() }, 'ready')
   }
 
   async #openLogs(): Promise<void> {
@@ -497,6 +540,7 @@ export class BrokerNode implements Broker {
       onDirectoryFailed: (listener) => logs.onDirectoryOffline(listener),
       cordonedLogDirs: () =>
         logs.directoryPlaces().flatMap(({ id, cordoned }) => (cordoned ? [id] : [])),
+      replicaLogs: () => this.recovery.listLogs(),
       ...(previousBrokerEpoch === null ? {} : { previousBrokerEpoch }),
     }
   }
@@ -521,6 +565,8 @@ export class BrokerNode implements Broker {
     this.expiry.close()
     await this.logs.close({ brokerEpoch })
     this.deletions?.close()
+    this.incidents.save()
+    this.incidents.close()
   }
 
   /** Opens new listeners before their endpoints are registered. */
@@ -602,8 +648,10 @@ export class BrokerNode implements Broker {
   /** A broker cannot run without its metadata log, or with every log directory offline. */
   #directoryFailed(cause: KafkaError): void {
     const { logs } = this
-    const hasDirectory = logs.directoryPlaces().some(({ online }) => online)
-    if (!hasDirectory || logs.metadataLog().offline) this.#failure.resolve(cause)
+    const hasMetadata = logs
+      .directoryPlaces()
+      .some(({ path, online }) => online && path === logs.metadataPath)
+    if (!hasMetadata) this.#failure.resolve(cause)
     // Requests that wait for an offline partition must fail.
     for (const hosted of this.replicas.all()) hosted.notify()
   }

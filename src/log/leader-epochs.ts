@@ -48,12 +48,26 @@ export class LeaderEpochs {
     this.#savedEntries = entries
   }
 
-  static open(disk: Disk, path: string): LeaderEpochs {
-    return new LeaderEpochs(
-      disk,
-      path,
-      parseEpochs(Buffer.from(disk.readFile(path)).toString(), path),
-    )
+  /** Null if the file is malformed. */
+  static open(disk: Disk, path: string): LeaderEpochs | null {
+    const text = Buffer.from(disk.readFile(path)).toString()
+    try {
+      return new LeaderEpochs(disk, path, parseEpochs(text, path))
+    } catch (error) {
+      if (error instanceof KafkaError) return null
+      throw error
+    }
+  }
+
+  /** Replaces the entries if they differ below the offset. Returns whether they did. */
+  restore(entries: readonly EpochStart[], logEndOffset: bigint): boolean {
+    const wanted = startingBefore(logEndOffset, entries)
+    this.truncateFromStart(wanted[0]?.startOffset ?? logEndOffset)
+    const own = startingBefore(logEndOffset, this.#entries)
+    if (formatEpochs(own) === formatEpochs(wanted)) return false
+    this.#entries = wanted
+    this.saveNow()
+    return true
   }
 
   /**
@@ -301,6 +315,6 @@ function entryOf(line: string, path: string): EpochStart {
 function malformed(path: string): KafkaError {
   return new KafkaError(
     'KAFKA_STORAGE_ERROR',
-    `${path} is malformed: expected "0", the number of entries, and one "epoch startOffset" line per entry; move it away, and the broker will create a new one`,
+    `${path} is malformed: expected "0", the number of entries, and one "epoch startOffset" line per entry`,
   )
 }

@@ -18,6 +18,8 @@ import type { LogConfig } from './log-config.ts'
 import { Maintenance } from './maintenance.ts'
 import { openMetadataLog } from './metadata-log.ts'
 import type { PartitionLog } from './partition-log.ts'
+import type { MissingRecords } from './recovery/log-damage.ts'
+import { findMissingEnd } from './recovery/missing-records.ts'
 import type { RetentionHooks } from './retention.ts'
 import { fillLog, hasOnlyGrown, type SavedLog } from './saved-log.ts'
 import { OpenFiles } from './segments/open-files.ts'
@@ -72,6 +74,10 @@ export class LogManager {
   readonly #deletion: SlicedWork
   #metadataLog: PartitionLog | null = null
   #loaded = false
+  /** The logs were opened with damage that nobody has acted on yet. */
+  #keepsEvidence = false
+  /** Deleted logs that may still have lines in the checkpoints. */
+  readonly #deleted: string[] = []
 
   /**
    * Locks the directories and checks their owner. Throws KafkaError if the broker cannot start with
@@ -136,15 +142,43 @@ export class LogManager {
     return epochs.every((each) => each !== null && each === epochs[0]) ? (epochs[0] ?? null) : null
   }
 
-  /** Opens `__cluster_metadata-0`, or creates it. */
-  metadataLog(): PartitionLog {
+  /** The log directory that has `__cluster_metadata-0`. */
+  get metadataPath(): string {
+    return this.#metadataDirectory.path
+  }
+
+  /**
+   * Opens `__cluster_metadata-0`, or creates it. Throws DamagedMetadata rather than cut anything
+   * below `flushedTo`.
+   */
+  metadataLog(flushedTo = 0n): PartitionLog {
     this.#metadataLog ??= openMetadataLog({
       folders: this.#folders,
       directory: this.#metadataDirectory,
-      directories: this.#online,
       settings: this.settings,
+      flushedTo,
     })
     return this.#metadataLog
+  }
+
+  /** Keeps `__cluster_metadata-0` as `-stray`, so that a new one is created. Returns its path. */
+  putMetadataAside(): string | null {
+    const directory = this.#metadataDirectory
+    const { disk } = this.#options
+    const folder = `${metadataTopic}-0`
+    this.#metadataLog?.close()
+    this.#metadataLog = null
+    if (disk.stat(`${directory.path}/${folder}`) === null) return null
+    const path = this.#folders.renameTo(directory, folder, 'stray')
+    disk.syncDirectory(directory.path)
+    return path
+  }
+
+  /** Call this if the broker refuses to start before it has changed anything. */
+  restoreCleanMarks(): void {
+    for (const directory of this.#online) {
+      if (directory.stoppedAtEpoch !== null) directory.markClean(directory.stoppedAtEpoch)
+    }
   }
 
   /**
@@ -155,8 +189,10 @@ export class LogManager {
     if (this.#loaded) return
     this.#loaded = true
     await takeInSlices(this.#openAll(options), { clock: this.#options.clock, sliceMs })
+    this.#keepsEvidence =
+      [...this.all()].some(({ damage }) => damage.missing.length > 0) ||
+      this.#lacksCheckpointedLog()
     for (const directory of this.#online) {
-      directory.closedLogs = null
       directory.limitCleanedUpTo()
       // All logs of a clean stop are flushed. A copy of the directory may have older recovery
       // points. After a crash, damage from before the copy would then take the records after it as
@@ -164,6 +200,41 @@ export class LogManager {
       if (directory.stoppedAtEpoch !== null) this.#maintenance.checkpointRecoveryPoints(directory)
     }
     this.#ensureUsable()
+  }
+
+  #lacksCheckpointedLog(): boolean {
+    const isOpen = (name: string) => this.#online.some(({ logs }) => logs.has(name))
+    return this.#online.some(({ checkpoints }) =>
+      [...checkpoints.highWatermark].some(([name, offset]) => offset > 0n && !isOpen(name)),
+    )
+  }
+
+  /** What the last run's files say about a log of this topic that wasn't found. */
+  findMissingLog(logName: string, topicId: string): MissingRecords | null {
+    for (const { closedLogs, checkpoints } of this.#online) {
+      const lastStop = closedLogs?.find(logName) ?? null
+      if (lastStop !== null && lastStop.topicId !== topicId) continue
+      const start = BigInt(lastStop?.logStartOffset ?? checkpoints.logStart.get(logName) ?? 0n)
+      const missing = findMissingEnd(start, {
+        lastStop,
+        recoveryPoint: checkpoints.recoveryPoint.get(logName) ?? null,
+        highWatermark: checkpoints.highWatermark.get(logName) ?? null,
+      })
+      if (missing !== null) return missing
+    }
+    return null
+  }
+
+  /**
+   * Call this once the damage of all logs is on record. Until then, a stop doesn't count as clean
+   * and keeps the checkpoints, so that the next start finds the damage again.
+   */
+  dropEvidence(): void {
+    for (const directory of this.#online) {
+      directory.closedLogs = null
+      if (this.#keepsEvidence) this.#maintenance.checkpointAll(directory)
+    }
+    this.#keepsEvidence = false
   }
 
   /**
@@ -200,8 +271,7 @@ export class LogManager {
         log.setTopicId(topicId)
         return log
       }
-      // A log without an id may belong to an older topic too. A power cut took the id before it was
-      // flushed, so no record was flushed either.
+      // A log without an id may belong to an older topic too.
       this.putAside(topic, partition)
       return undefined
     }
@@ -276,6 +346,7 @@ export class LogManager {
     if (directory === undefined || log === undefined) return
     directory.logs.delete(name)
     log.close()
+    if (log.highWatermark > 0n || log.recoveryPoint > 0n) this.#forgetSoon(name)
     this.#deletion.add(name, () => {
       if (!directory.online) return
       attempt(directory, () => {
@@ -286,17 +357,33 @@ export class LogManager {
   }
 
   /**
-   * Closes the log and keeps its folder as `-stray`, for a partition that the metadata does not
-   * assign to this broker.
+   * After a crash, the lines of a deleted log would make a new topic with its name look like a
+   * loss. All logs that are deleted together share one write.
    */
-  putAside(topic: string, partition: number): void {
+  #forgetSoon(logName: string): void {
+    if (this.#deleted.push(logName) > 1) return
+    queueMicrotask(() => {
+      try {
+        this.removeFromCheckpoints(this.#deleted.splice(0))
+      } catch (error) {
+        // The disk is full, or the directory has gone offline.
+        if (!(error instanceof KafkaError)) throw error
+      }
+    })
+  }
+
+  /**
+   * Closes the log and keeps its folder as `-stray`, for a partition that the metadata does not
+   * assign to this broker. Returns the folder's new path.
+   */
+  putAside(topic: string, partition: number): string | null {
     const name = `${topic}-${partition}`
     const directory = this.#directories.find(({ logs }) => logs.has(name))
     const log = directory?.logs.get(name)
-    if (directory === undefined || log === undefined) return
+    if (directory === undefined || log === undefined) return null
     directory.logs.delete(name)
     log.close()
-    if (directory.online) this.#folders.putAside(directory, name, log.topicId === '')
+    return directory.online ? this.#folders.putAside(directory, name, log.topicId === '') : null
   }
 
   *all(): Iterable<PartitionLog> {
@@ -395,6 +482,7 @@ export class LogManager {
     // If the partitions were never opened, their checkpoints must stay as they are.
     if (
       !this.#loaded ||
+      this.#keepsEvidence ||
       logs.some(({ recoveryPoint, logEndOffset }) => recoveryPoint < logEndOffset)
     ) {
       return

@@ -3,21 +3,19 @@
 import { metadataTopicId } from '../base/uuid.ts'
 import { DirectorySyncError, type Disk } from '../host/disk.ts'
 import type { BrokerConfigs } from '../protocol/configs/effective.ts'
-import { KafkaError } from '../protocol/errors.ts'
 import { parseQuorumState } from '../protocol/records/files.ts'
-import { cleanShutdownFile } from './directories/directory-files.ts'
 import type { LogDirectory } from './directories/log-directory.ts'
 import { metadataTopic } from './directories/names.ts'
 import type { PartitionFolders } from './directories/partition-folders.ts'
 import { type LogConfig, logConfig } from './log-config.ts'
 import type { PartitionLog } from './partition-log.ts'
+import { DamagedMetadata } from './segments/damage.ts'
 
 interface MetadataLogOptions {
   readonly folders: PartitionFolders
   readonly directory: LogDirectory
-  /** All directories that are online. */
-  readonly directories: readonly LogDirectory[]
   readonly settings: BrokerConfigs
+  readonly flushedTo: bigint
 }
 
 /** Opens the metadata log, or creates it. */
@@ -34,17 +32,11 @@ export function openMetadataLog(options: MetadataLogOptions): PartitionLog {
     return log
   }
   try {
-    const log = folders.load(directory, folder, at, config)
+    const log = folders.load(directory, folder, at, config, options.flushedTo)
     checkEnd(log, directory)
     return log
   } catch (error) {
-    const cause = error instanceof DirectorySyncError ? directory.handleDiskError(error) : error
-    // Nothing was written yet. Restore the marks of a clean stop for the next start, except in a
-    // directory that has failed.
-    for (const each of options.directories) {
-      if (each.stoppedAtEpoch !== null) each.markClean(each.stoppedAtEpoch)
-    }
-    throw cause
+    throw error instanceof DirectorySyncError ? directory.handleDiskError(error) : error
   }
 }
 
@@ -73,10 +65,7 @@ function checkEnd(
     )
     return
   }
-  throw new KafkaError(
-    'KAFKA_STORAGE_ERROR',
-    `${what}: some of the topics and configurations are lost. Restore the directory from a backup, or remove ${cleanShutdownFile} from the log directory to continue with the remaining metadata, which renames the directories of unknown topics to -stray`,
-  )
+  throw new DamagedMetadata(what)
 }
 
 /** The leader in `quorum-state`; null if unknown. The quorum checks the file itself later. */

@@ -21,6 +21,8 @@ import type { LogConfig } from './log-config.ts'
 import type { LogOffsets } from './log-offsets.ts'
 import type { ProducerState } from './producers/producer-state.ts'
 import { type ReadOptions, readBatches, type Slice } from './read.ts'
+import type { LogDamage } from './recovery/log-damage.ts'
+import { findTail, setAside } from './recovery/set-aside.ts'
 import type { Segment } from './segments/segment.ts'
 import type { SegmentStore } from './segments/segment-store.ts'
 import {
@@ -28,7 +30,13 @@ import {
   offsetOfMaxTimestamp,
   type TimedOffset,
 } from './segments/time-lookup.ts'
-import { restartAt, type TruncatableLog, truncateAtOnce, truncateTo } from './truncation.ts'
+import {
+  restartAt,
+  type TruncatableLog,
+  truncateAtOnce,
+  truncateDamaged,
+  truncateTo,
+} from './truncation.ts'
 
 /** What `loadPartition` found in the partition's folder. */
 export interface LogParts {
@@ -43,6 +51,7 @@ export interface LogParts {
   readonly logEndOffset: bigint
   readonly highWatermark: bigint
   readonly recoveryPoint: bigint
+  readonly damage: LogDamage
 }
 
 /** A log with more records than this always gets a producer snapshot at a clean stop. */
@@ -56,6 +65,7 @@ export class PartitionLog {
   readonly store: SegmentStore
   readonly epochs: LeaderEpochs
   readonly producers: ProducerState
+  readonly damage: LogDamage
   /**
    * The cleaner is compacting this log. Retention waits until it is done. A truncation, a close or
    * a change of `cleanup.policy` ends the compaction.
@@ -87,6 +97,7 @@ export class PartitionLog {
     this.store = store
     this.epochs = epochs
     this.producers = producers
+    this.damage = parts.damage
     this.#context = context
     this.#offsets = offsets
     this.#flushing = flushing
@@ -261,6 +272,17 @@ export class PartitionLog {
     if (offset >= this.#offsets.logEndOffset) return
     if (offset < this.#offsets.logStartOffset) return this.restartAt(offset)
     truncateTo(offset, this.#truncatable())
+  }
+
+  /** Removes all records from the offset on, where the log is damaged. */
+  truncateDamaged(offset: bigint): void {
+    if (offset <= this.#offsets.logStartOffset) this.restartAt(offset)
+    else truncateDamaged(offset, this.#truncatable())
+  }
+
+  /** Copies the records from the offset on, before they're cut. Returns what `setAside` says. */
+  setAside(offset: bigint): string | null {
+    return this.#guarded(() => setAside(this.store, findTail(this.store, offset)))
   }
 
   /** Removes the records from the offset on, for a rollback to a checkpoint. */

@@ -9,6 +9,8 @@ import type { LogOffsets } from './log-offsets.ts'
 import type { ProducerState } from './producers/producer-state.ts'
 import { markRestart, unmarkRestart } from './recovery/interrupted-restart.ts'
 import { restoreProducers } from './recovery/recovery.ts'
+import { findTail } from './recovery/set-aside.ts'
+import { replaceIndexes } from './segments/segment-indexes.ts'
 import type { SegmentStore } from './segments/segment-store.ts'
 
 export interface TruncatableLog {
@@ -26,7 +28,9 @@ export function truncateTo(offset: bigint, log: TruncatableLog): void {
   const { name, store, epochs, flushing, config } = log
   const { context, segments } = store
   ensureReadable(offset, log)
-  if (offset < flushing.flushedTo) context.lowerCheckpoints(name, offset)
+  if (offset < flushing.flushedTo || offset < log.offsets.highWatermark) {
+    context.lowerCheckpoints(name, offset)
+  }
   context.lowerCleanedUpTo(name, offset)
   try {
     epochs.truncateFromEndNow(offset)
@@ -53,13 +57,14 @@ export function truncateTo(offset: bigint, log: TruncatableLog): void {
 
 /**
  * Like `truncateTo`, but does not wait for the disk, so that many logs can be truncated at once.
- * The recovery point of the log must not be in the checkpoint of its directory. A power cut within
- * the next moment can bring the records back.
+ * Remove them from the checkpoints together first, or each one rewrites those files. A power cut
+ * within the next moment can bring the records back.
  */
 export function truncateAtOnce(offset: bigint, log: TruncatableLog): void {
   const { store, config, epochs } = log
   const { context, segments } = store
   ensureReadable(offset, log)
+  context.removeFromCheckpoints(log.name)
   context.lowerCleanedUpTo(log.name, offset)
   try {
     epochs.truncateFromEndNow(offset)
@@ -72,6 +77,22 @@ export function truncateAtOnce(offset: bigint, log: TruncatableLog): void {
     throw context.handleDiskError(error, { final: true })
   }
   segments.active.log.sync().catch((error) => context.handleDiskError(error, { final: true }))
+}
+
+/**
+ * Like `truncateTo`, but also works if the records at the offset are damaged: everything after the
+ * intact batches of that segment goes.
+ */
+export function truncateDamaged(offset: bigint, log: TruncatableLog): void {
+  const { name, store, config } = log
+  const { segment, position } = findTail(store, offset)
+  store.context.lowerCheckpoints(name, offset)
+  orGoOffline(log, () => {
+    segment.resize(position)
+    segment.log.syncNow()
+    replaceIndexes(segment, config.indexIntervalBytes)
+  })
+  truncateTo(offset, log)
 }
 
 /**
@@ -101,7 +122,7 @@ export function restartAt(offset: bigint, log: TruncatableLog): void {
   }
   // Not before the marker is flushed: without the old start, records below it would be back after a
   // crash.
-  if (offset < flushing.flushedTo || offset < offsets.logStartOffset) {
+  if (offset < flushing.flushedTo || offset < offsets.highWatermark) {
     try {
       context.lowerCheckpoints(log.name, offset)
     } catch (error) {

@@ -1,6 +1,13 @@
 /** Changes partitions when a broker joins, leaves, or may have lost records (KIP-631, 841, 966). */
 import { defaultDirectory, isActive } from './assignments.ts'
-import { addRecord, brokerConfigs, minInSyncReplicas, type Step } from './controller-state.ts'
+import type { KnownLog } from './best-replica.ts'
+import {
+  addRecord,
+  brokerConfigs,
+  formatLogKey,
+  minInSyncReplicas,
+  type Step,
+} from './controller-state.ts'
 import { recordVersions } from './features.ts'
 import {
   configsOf,
@@ -38,7 +45,7 @@ export function alterPartition(
 ): boolean {
   const change = (wanted: PartitionTarget): boolean => {
     const partition = topic.partitions[partitionId]!
-    const rules = rulesFor(step, topic, partition, wanted.directories, exceptions)
+    const rules = rulesFor(step, topic, partitionId, wanted.directories, exceptions)
     const made = partitionChange({ topicId: topic.id, partitionId }, partition, wanted, rules)
     if (made !== null) addRecord(step, made)
     return made !== null
@@ -53,11 +60,12 @@ export function alterPartition(
 function rulesFor(
   step: Step,
   topic: TopicImage,
-  partition: PartitionImage,
+  partitionId: number,
   moved: ReadonlyMap<number, string> | undefined,
   { leaving, coming }: Exceptions,
 ): PartitionRules {
   const { image } = step
+  const partition = topic.partitions[partitionId]!
   const { partition: recordVersion, directories, epochBumpOnShrink } = recordVersions(image)
   const minInSync = Math.min(
     minInSyncReplicas(step, topic.name),
@@ -68,6 +76,7 @@ function rulesFor(
       id !== leaving &&
       (id === coming || isActive(image, id)) &&
       isOnline(image, id, moved?.get(id) ?? directoryOf(partition, id)),
+    findLog: (id) => findLog(step, topic, partitionId, id),
     recordVersion,
     minInSync,
     elr: elrEnabled(image),
@@ -75,6 +84,24 @@ function rulesFor(
     epochBumpOnShrink,
     defaultDirectory: (id) => defaultDirectory(image, id),
   }
+}
+
+function findLog(
+  { image, controller }: Step,
+  topic: TopicImage,
+  partitionId: number,
+  brokerId: number,
+): KnownLog {
+  const partition = topic.partitions[partitionId]!
+  const broker = image.brokers.get(brokerId)
+  if (broker === undefined) return 'offline'
+  const logs = controller.sessions.get(brokerId)?.logs
+  if (logs === null) return 'foreign'
+  const log = logs?.get(formatLogKey(topic.id, partitionId))
+  // A log only stands still while its partition has no leader.
+  if (partition.leader === noLeader && log?.leaderEpoch === partition.leaderEpoch) return log
+  if (broker.fenced && controller.settings.isForeign?.(broker)) return 'foreign'
+  return isOnline(image, brokerId, directoryOf(partition, brokerId)) ? 'awaited' : 'offline'
 }
 
 /** Undefined if the broker has no replica. */

@@ -10,18 +10,21 @@
 import type { brokerHeartbeat } from '../protocol/apis/broker-heartbeat.ts'
 import type { RequestOf, SentResponseOf } from '../protocol/schema.ts'
 import {
+  alterPartition,
   changeBroker,
+  electionOf,
   enterControlledShutdown,
   fence,
   leadsAnything,
   unfence,
 } from './broker-changes.ts'
 import { checkEpoch } from './broker-registration.ts'
-import { newSession, type Session, type Step } from './controller-state.ts'
+import { formatLogKey, newSession, type Session, type Step } from './controller-state.ts'
 import { markOffline } from './directories.ts'
 import { attempt } from './faults.ts'
 import { recordVersions } from './features.ts'
 import type { BrokerImage } from './image.ts'
+import { noLeader } from './partition-change.ts'
 
 type Request = RequestOf<typeof brokerHeartbeat>
 type Response = SentResponseOf<typeof brokerHeartbeat>
@@ -48,6 +51,8 @@ function alive(step: Step, request: Request): Response {
   const session = touch(step, request)
   const isCaughtUp = currentMetadataOffset >= broker.epoch
   const next = nextState(step, broker, session, request)
+  // Before the broker is unfenced, so that a damaged replica is never elected as an eligible one.
+  considerLogs(step, session, request)
   move(step, broker, session, next)
   changeDirectories(step, brokerId, request)
   const isFenced = next === 'fenced' || next === 'shutdown-now'
@@ -66,6 +71,23 @@ function touch({ controller, now }: Step, { brokerId, currentMetadataOffset }: R
   session.lastContactAt = now
   session.metadataOffset = currentMetadataOffset
   return session
+}
+
+/** A damaged replica stops being eligible, and each report may complete an election. */
+function considerLogs(step: Step, session: Session, { brokerId, replicaLogs }: Request): void {
+  session.logs =
+    replicaLogs &&
+    new Map(replicaLogs.map((log) => [formatLogKey(log.topicId, log.partitionIndex), log]))
+  for (const { topicId, partitionIndex, isDamaged } of replicaLogs ?? []) {
+    const topic = step.image.topicsById.get(topicId)
+    const partition = topic?.partitions[partitionIndex]
+    if (topic === undefined || partition === undefined) continue
+    const resigns = isDamaged && partition.elr.includes(brokerId)
+    if (!resigns && partition.leader !== noLeader) continue
+    const election = electionOf(step, topic.name)
+    const uncleanShutdown = resigns ? [brokerId] : []
+    alterPartition(step, topic, partitionIndex, { election, uncleanShutdown })
+  }
 }
 
 function stateOf({ fenced, inControlledShutdown }: BrokerImage): State {

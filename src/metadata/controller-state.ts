@@ -8,9 +8,16 @@ import { resourceTypes } from '../protocol/configs/resource-types.ts'
 import type { Requester } from '../protocol/principal.ts'
 import type { AclIndex } from './acl-index.ts'
 import { applyRecord } from './apply.ts'
+import type { ReplicaLog } from './best-replica.ts'
 import type { CollidingNames } from './colliding-names.ts'
 import type { MetadataDelta } from './delta.ts'
-import { configsOf, elrEnabled, type MetadataImage, type PartitionImage } from './image.ts'
+import {
+  type BrokerImage,
+  configsOf,
+  elrEnabled,
+  type MetadataImage,
+  type PartitionImage,
+} from './image.ts'
 import type { MetadataRecord, RecordKind, RecordOf } from './records.ts'
 import type { TokenBucket } from './token-bucket.ts'
 
@@ -33,6 +40,11 @@ export interface Session {
    * offset.
    */
   shutdownOffset: bigint | null
+  /**
+   * The logs in the last heartbeat, by `formatLogKey`. Null if the broker never reports them. A new
+   * registration starts a new session, so none are from an earlier broker epoch.
+   */
+  logs: ReadonlyMap<string, ReplicaLog> | null
 }
 
 export interface ControllerSettings {
@@ -47,6 +59,8 @@ export interface ControllerSettings {
    * brokers of a migration that may still be rolled back without the new ones.
    */
   readonly anchorIds?: () => readonly number[]
+  /** Whether a broker may be Apache Kafka's, judging by its registration alone. */
+  readonly isForeign?: (broker: BrokerImage) => boolean
   /** The limits of this machine's file system, which all brokers of a local cluster share. */
   readonly fileNames?: FileNameRules | undefined
 }
@@ -109,7 +123,11 @@ export const newSession = (now: number): Session => ({
   lastContactAt: now,
   metadataOffset: -1n,
   shutdownOffset: null,
+  logs: new Map(),
 })
+
+export const formatLogKey = (topicId: string, partitionId: number): string =>
+  `${topicId} ${partitionId}`
 
 /**
  * Applies the record to the image and adds it to the records to write. Nothing else changes the

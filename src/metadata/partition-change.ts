@@ -2,8 +2,9 @@
  * Changes one partition: completes reassignments, updates the eligible leader replicas, and elects
  * a leader (KIP-455, 704, 841, 966). All changes of partitions use this code. So a leader always
  * comes from the in-sync set or from the eligible replicas, unless an unclean election is allowed
- * or the last known leader returns.
+ * or both are empty. Then the replicas' logs decide.
  */
+import { findBestReplica, type KnownLog } from './best-replica.ts'
 import type { PartitionImage } from './image.ts'
 import { type RecordOf, record } from './records.ts'
 
@@ -13,8 +14,8 @@ const recovering = 1
 
 /**
  * Which replicas may lead. `online`: the current leader, or another replica with all acknowledged
- * records. `preferred`: the first replica, if it has them. `unclean`: if there is none, any live
- * replica, except those that a reassignment is adding, which may be empty. `last-resort`: also
+ * records. `preferred`: the first replica, if it has them. `unclean`: if there is none, the best
+ * live replica, except those that a reassignment is adding, which may be empty. `last-resort`: also
  * these.
  */
 export type Election = 'online' | 'preferred' | 'unclean' | 'last-resort'
@@ -37,6 +38,7 @@ export interface PartitionTarget {
 export interface PartitionRules {
   /** Whether a broker is active and the replica's directory is online. */
   readonly acceptable: (brokerId: number) => boolean
+  readonly findLog: (brokerId: number) => KnownLog
   readonly recordVersion: number
   readonly minInSync: number
   readonly elr: boolean
@@ -173,7 +175,7 @@ function elected(
   partition: PartitionImage,
   { isr, elr, replicas, adding, lastKnownElr }: Draft,
   election: Election,
-  { acceptable, ...rules }: PartitionRules,
+  { acceptable, findLog, ...rules }: PartitionRules,
 ): { leader: number; unclean: boolean } {
   const valid = (id: number) =>
     (isr.includes(id) || (isr.length === 0 && elr.includes(id))) && acceptable(id)
@@ -184,16 +186,21 @@ function elected(
   if (valid(partition.leader)) return clean(partition.leader)
   const online = replicas.find(valid)
   if (online !== undefined) return clean(online)
-  const [last, ...more] = lastKnownElr
-  const abandoned = isr.length === 0 && elr.length === 0
-  if (rules.elr && abandoned && last !== undefined && more.length === 0 && acceptable(last)) {
-    return { leader: last, unclean: true }
+  const last = lastKnownElr.length === 1 ? lastKnownElr[0] : undefined
+  const comparesLogs = replicas.length > 1 && replicas.every((id) => findLog(id) !== 'foreign')
+  if (rules.elr && isr.length === 0 && elr.length === 0) {
+    const best = comparesLogs ? findBestReplica(replicas, findLog, last) : last
+    if (best !== undefined && acceptable(best)) return { leader: best, unclean: true }
   }
   if (election !== 'unclean' && election !== 'last-resort') return clean(noLeader)
   const live = replicas.filter(acceptable)
-  const any =
-    live.find((id) => !adding.includes(id)) ?? (election === 'last-resort' ? live[0] : undefined)
-  return any === undefined ? clean(noLeader) : { leader: any, unclean: true }
+  const settled = live.filter((id) => !adding.includes(id))
+  const candidates = settled.length === 0 && election === 'last-resort' ? live : settled
+  const chosen =
+    comparesLogs && candidates.length > 1
+      ? findBestReplica(candidates, findLog, last)
+      : candidates[0]
+  return chosen === undefined ? clean(noLeader) : { leader: chosen, unclean: true }
 }
 
 function bumpOnShrink(

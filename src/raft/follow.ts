@@ -28,7 +28,7 @@ import {
 } from './node.ts'
 import { abandonLeader, waitForElection, waitForTimeSlot } from './unattached.ts'
 import { addVoterSets, truncateVoters, voterSetsOf } from './voter-history.ts'
-import { isSame } from './voters.ts'
+import { isSame, type ReplicaKey } from './voters.ts'
 
 type BeginEpoch = Extract<RaftRequest, { kind: 'begin-epoch' }>
 type EndEpoch = Extract<RaftRequest, { kind: 'end-epoch' }>
@@ -170,18 +170,23 @@ function nextRequest(node: RaftNode): Fetch | FetchSnapshot {
   const snapshot = node.following?.snapshot
   if (snapshot === null || snapshot === undefined) return fetchOf(node)
   const { endOffset, epoch, position } = snapshot
-  const { key: replica, epoch: leaderEpoch } = node
+  const { epoch: leaderEpoch } = node
+  const replica = chooseFetchKey(node)
   const snapshotId = { endOffset, epoch }
   const id = ++node.lastFetchId
   return { kind: 'fetch-snapshot', id, epoch: leaderEpoch, replica, snapshotId, position }
 }
+
+/** A static voter is known by its id alone, so a node that must not count leaves that out. */
+const chooseFetchKey = ({ key, isRejoining }: RaftNode): ReplicaKey =>
+  isRejoining ? { ...key, id: -1 } : key
 
 function fetchOf(node: RaftNode): Fetch {
   return {
     kind: 'fetch',
     id: ++node.lastFetchId,
     epoch: node.epoch,
-    replica: node.key,
+    replica: chooseFetchKey(node),
     fetchOffset: node.log.endOffset,
     lastFetchedEpoch: lastEpoch(node.log),
     highWatermark: node.highWatermark,

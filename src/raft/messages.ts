@@ -126,6 +126,8 @@ export type RaftEvent =
     }
   /** The records of an `append-voters` effect are in the log. */
   | { kind: 'voters-appended'; voterSet: VoterSet; endOffset: bigint }
+  /** A node that had lost state has a record that the others have committed since, without it. */
+  | { kind: 'rejoined' }
   /** The node is about to stop. A leader hands over its leadership. */
   | { kind: 'resign' }
 

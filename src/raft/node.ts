@@ -114,6 +114,11 @@ export interface RaftNode {
   unreachable: Set<number>
   leading: Leading | null
   following: Following | null
+  /**
+   * This node has lost votes or records that others may rely on. Like a node with a new disk, it
+   * only observes: it neither votes nor stands, and its fetches don't count towards a majority.
+   */
+  isRejoining: boolean
   /** The id of the last fetch that this node sent. */
   lastFetchId: number
   /** The state of the random number generator, so that a run can be repeated. */
@@ -190,7 +195,8 @@ export function beginEpoch(node: RaftNode, epoch: number): void {
  * until it knows that its removal is committed: it may be the only node that has this record, and
  * then no voter with a shorter log can win. It does not count its own vote (Raft thesis, §4.2.2).
  */
-export function mayBeCandidate({ key, voterSets, highWatermark }: RaftNode): boolean {
+export function mayBeCandidate({ key, voterSets, highWatermark, isRejoining }: RaftNode): boolean {
+  if (isRejoining) return false
   const current = voterSets.at(-1)!
   if (isVoter(current.voters, key)) return true
   const before = voterSets.at(-2)

@@ -55,7 +55,7 @@ import {
   type Step,
   type Timing,
 } from './node.ts'
-import { becomeUnattached, waitForTimeSlot } from './unattached.ts'
+import { becomeUnattached, waitForElection, waitForTimeSlot } from './unattached.ts'
 import { currentVoters, replaceVoters } from './voter-history.ts'
 import type { ReplicaKey, VoterSet } from './voters.ts'
 
@@ -76,6 +76,7 @@ export function newNode(options: {
   return {
     ...given,
     bootstrap,
+    isRejoining: false,
     voterSets: [...voterSets],
     voters: currentVoters({ voterSets: [...voterSets] }).voters,
     role: 'unattached',
@@ -140,6 +141,9 @@ function handleEvent(step: Step, event: RaftEvent): void {
       return handleChangeRequest(step, event)
     case 'voters-appended':
       return handleVotersAppended(step, event)
+    case 'rejoined':
+      node.isRejoining = false
+      return node.role === 'unattached' ? waitForElection(step) : undefined
     case 'resign':
       return node.role === 'leader' ? resign(step) : undefined
   }

@@ -27,6 +27,7 @@ test('topics that are created again together cost one write of each checkpoint',
     logs,
     replicas: { topicChanged: (name: string) => logs.create(name, 0, topicId, defaults) },
     groups: { onMetadata: nothing },
+    recovery: { dropDeleted: nothing },
     configWarnings: { check: nothing },
   } as unknown as MetadataUsers
   applyChanges(users, emptyImage(), delta)

@@ -160,12 +160,12 @@ test.each<{ what: string; damage: (batch: Buffer) => void; says: RegExp }>([
   {
     what: 'zeros',
     damage: (batch) => batch.fill(0),
-    says: /0{20}\.log ends with a batch of 0 bytes.*Restore the file from a backup/,
+    says: /0{20}\.log ends with a batch of 0 bytes/,
   },
   {
     what: 'a flipped bit',
     damage: (batch) => batch.writeUInt8(batch[70]! ^ 1, 70),
-    says: /the checksum of the batch at offset \d+ is wrong.*Restore the file from a backup/,
+    says: /the checksum of the batch at offset \d+ is wrong/,
   },
 ])('a node does not start with $what in the middle of its metadata log', async (row) => {
   const path = folder()

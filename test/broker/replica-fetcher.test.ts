@@ -85,6 +85,7 @@ async function follower() {
     brokerEpoch: () => 1n,
     connections,
     isCreating: () => false,
+    beforeTruncation: () => {},
     logger: listeningLogger(),
     throttle: new ReplicationThrottle({ ...of, side: 'follower', image: () => image }),
   })

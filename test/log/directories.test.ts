@@ -10,7 +10,16 @@ import { systemDisk } from '../../src/host/disk.ts'
 import { KafkaError } from '../../src/protocol/errors.ts'
 import { FolderNode, SimDisk } from '../sim/disk.ts'
 import { SeededRandom } from '../sim/random.ts'
-import { append, batch, contents, defaults, listeningLogger, topicId, world } from './support.ts'
+import {
+  append,
+  batch,
+  contents,
+  defaults,
+  listeningLogger,
+  openMetadata,
+  topicId,
+  world,
+} from './support.ts'
 
 async function written(): Promise<SimDisk> {
   const { disk, logs } = await world(new SimDisk(), { clusterId: 'ours' })
@@ -82,17 +91,6 @@ describe('a start is refused because it finds', () => {
           Buffer.from(`version: 9\ntopic_id: ${'x'.repeat(22)}`),
         ),
       says: /^\/data\/t-0\/partition\.metadata has version 9; only version 0 is supported, so a newer Kafka release must have written it$/,
-    },
-    {
-      what: 'a partition.metadata with other text',
-      damage: (disk) =>
-        disk.writeFile('/data/t-0/partition.metadata', Buffer.from('something else'.repeat(5))),
-      says: /^\/data\/t-0\/partition\.metadata is malformed: .*move it away/,
-    },
-    {
-      what: 'a leader-epoch-checkpoint with garbage',
-      damage: (disk) => disk.writeFile('/data/t-0/leader-epoch-checkpoint', Buffer.from('garbage')),
-      says: /^\/data\/t-0\/leader-epoch-checkpoint is malformed: .*move it away/,
     },
   ])('$what', async ({ damage, says }) => {
     const disk = await written()
@@ -167,11 +165,10 @@ test('a start refuses a metadata log that ends in the middle of a batch after a 
   left.writeFile(path, whole.subarray(0, whole.length - 5))
   const opening = async () => {
     left = left.afterKill()
-    const { logs } = await world(left)
-    return logs.metadataLog().logEndOffset
+    return (await openMetadata(await world(left))).logEndOffset
   }
   const refusal =
-    /^\/data\/__cluster_metadata-0\/0+\.log ends with a truncated batch \(\d+ of \d+ bytes\), .*Restore the file from a backup, or remove \.kafka_cleanshutdown/
+    /^\/data\/__cluster_metadata-0\/0+\.log ends with a truncated batch \(\d+ of \d+ bytes\), .*Restore \/data from a backup, or remove \.kafka_cleanshutdown/
   for (let i = 0; i < 2; i++) await expect(opening()).rejects.toThrow(refusal)
   expect(left.readFile(path)).toHaveLength(whole.length - 5)
   left.remove('/data/.kafka_cleanshutdown')

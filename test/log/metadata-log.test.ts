@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { batches } from '../../src/protocol/batch/layout.ts'
 import { SimDisk } from '../sim/disk.ts'
-import { batch, listeningLogger, world } from './support.ts'
+import { batch, listeningLogger, openMetadata, world } from './support.ts'
 
 const folder = '/data/__cluster_metadata-0'
 const path = `${folder}/00000000000000000000.log`
@@ -28,8 +28,7 @@ async function stopped({ lost, leaderId }: { lost: number; leaderId: number }): 
 
 async function opened(disk: SimDisk): Promise<string> {
   const logger = listeningLogger()
-  const { logs } = await world(disk, { logger })
-  logs.metadataLog()
+  await openMetadata(await world(disk, { logger }))
   return logger.lines.join('\n')
 }
 

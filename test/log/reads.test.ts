@@ -56,7 +56,7 @@ function fill(log: PartitionLog, { count, batch = 1 }: { count: number; batch?: 
   log.advanceHighWatermark(log.logEndOffset)
 }
 
-test('a recovery reads nothing below the recovery point except the end of the segment before it', async () => {
+test('a recovery reads nothing below the recovery point except the end of each segment', async () => {
   const { disk, logs, clock } = await world(new SimDisk(), { config: () => config })
   const log = logs.create('t', 0, topicId, config)
   fill(log, { count: 1000 })
@@ -75,9 +75,9 @@ test('a recovery reads nothing below the recovery point except the end of the se
   const { logs: again } = await world(killed, { config: () => config })
   expect(again.get('t', 0)!.logEndOffset).toBe(1250n)
   const read = killed.logs()
-  const before = bases[bases.indexOf(first) - 1]!
-  expect([...read.keys()].filter((base) => base < before)).toEqual([])
-  expect(read.get(before)).toBeLessThanOrEqual(2 * chunkBytes)
+  for (const base of bases.filter((each) => each < first)) {
+    expect(read.get(base)).toBeLessThanOrEqual(2 * chunkBytes)
+  }
   // The following segments are read once.
   for (const base of bases.filter((each) => each >= first)) {
     expect(read.get(base)).toBe(sizes.get(base))

@@ -1,5 +1,7 @@
 /** Logs on a simulated disk, and batches for them. */
 
+import { IncidentLog } from '../../src/broker/recovery/incident-log.ts'
+import { MetadataRecovery } from '../../src/broker/recovery/metadata-recovery.ts'
 import type { Appended } from '../../src/log/appended.ts'
 import type { Cleaned, Work } from '../../src/log/cleaner/clean.ts'
 import type { Logger } from '../../src/log/context.ts'
@@ -71,6 +73,13 @@ export async function world(
   await logs.load({ config })
   logs.startMaintenance()
   return { disk, clock, logs }
+}
+
+/** Opens the metadata log as a broker without other controllers does. */
+export function openMetadata({ disk, clock, logs }: World): Promise<PartitionLog> {
+  const incidents = new IncidentLog({ disk, clock, logger: silent, path: '/incidents' })
+  const recovery = new MetadataRecovery({ disk, logs, incidents })
+  return recovery.withLog((log) => log, { knowsOthers: false })
 }
 
 export interface Sent extends BatchFields {

@@ -101,6 +101,7 @@ export class Cluster {
       wantShutDown: false,
       offlineLogDirs: [],
       cordonedLogDirs: null,
+      replicaLogs: null,
       ...options,
     })
   }

@@ -20,6 +20,7 @@ const partition: PartitionImage = {
 
 const rules: PartitionRules = {
   acceptable: () => false,
+  findLog: () => 'foreign',
   recordVersion: 2,
   minInSync: 1,
   elr: true,

@@ -3,6 +3,7 @@ import { playGroupsSeed } from './groups-play.ts'
 import { playLogsSeed } from './logs/logs-play.ts'
 import { playRaftSeed } from './raft-play.ts'
 import type { Trace } from './trace.ts'
+import { playDamageSeed } from './world/damage-play.ts'
 import { playHandoversSeed } from './world/handovers-play.ts'
 import { playOffsetsSeed } from './world/offsets-play.ts'
 import { playOutagesSeed } from './world/outages-play.ts'
@@ -24,6 +25,7 @@ export type Sim =
   | 'logs'
   | 'replicas'
   | 'handovers'
+  | 'damage'
 
 type Play = (seed: number, trace?: Trace) => string | null | Promise<string | null>
 
@@ -52,4 +54,6 @@ export const plays: Record<Sim, Play> = {
   replicas: playReplicasSeed,
   /** Whole brokers that take over before they are ready, and batches that are split. */
   handovers: playHandoversSeed,
+  /** Whole brokers, one of which has a damaged file after a full outage. */
+  damage: playDamageSeed,
 }

@@ -2,6 +2,7 @@
  * Kafka's schemas (messages.json, records.json) and our declarations, both in the same form for one
  * version.
  */
+import { firstOwnTag } from '../../src/protocol/apis/broker-heartbeat.ts'
 import type { Message, Shape, Type } from '../../src/protocol/schema.ts'
 
 export interface FactField {
@@ -83,7 +84,8 @@ type AnyField = Type<unknown> & {
 }
 
 export function drawDeclared(message: Message, version: number, shape?: Shape): Drawn[] {
-  const fields = Object.entries(shape ?? message.fields) as [string, AnyField][]
+  const declared = Object.entries(shape ?? message.fields) as [string, AnyField][]
+  const fields = declared.filter(([, { tag = 0 }]) => tag < firstOwnTag)
   return tagsLast(fields, ([, field]) => field.tag).map(([name, field]) => {
     if (version < (field.from ?? 0) || version > (field.to ?? Number.POSITIVE_INFINITY)) {
       return { name, there: false, ignorable: field.ignorable ?? false }

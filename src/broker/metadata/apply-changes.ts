@@ -9,6 +9,7 @@ import { resourceTypes } from '../../protocol/configs/resource-types.ts'
 import type { ConfigWarnings } from '../configs/config-warnings.ts'
 import type { Settings } from '../configs/settings.ts'
 import type { GroupCoordinator } from '../groups/group-coordinator.ts'
+import type { ReplicaRecovery } from '../recovery/replica-recovery.ts'
 import type { Replicas } from '../replication/replicas.ts'
 import type { Replication } from '../replication/replication.ts'
 import type { ShareStates } from '../share/state/share-states.ts'
@@ -17,6 +18,7 @@ import type { ClientTimeline } from '../timeline/timeline.ts'
 export interface MetadataUsers {
   readonly settings: Settings
   readonly replicas: Replicas
+  readonly recovery: Pick<ReplicaRecovery, 'dropDeleted'>
   readonly groups: GroupCoordinator
   readonly shareStates: Pick<ShareStates, 'topicsDeleted'>
   readonly logs: Pick<LogManager, 'settings' | 'removeFromCheckpoints'>
@@ -53,6 +55,7 @@ export function applyChanges(
   })
   if (created.length > 0) logs.removeFromCheckpoints(created)
   for (const [name, partitions] of delta.partitions) replicas.topicChanged(name, partitions)
+  if (deleted.length > 0 || delta.partitions.size > 0) users.recovery.dropDeleted()
   if (delta.brokers.size > 0) replicas.brokersChanged()
   if (delta.features) replication.featuresChanged()
   const reconfigured = brokerChanged ? image.topicsByName.keys() : topics

@@ -5,6 +5,7 @@
  *   new ──register──▶ registered ──caught up──▶ running ──leave──▶ leaving ──▶ stopped
  */
 import type { Cancel, Clock } from '../../host/clock.ts'
+import type { ReplicaLog } from '../../metadata/best-replica.ts'
 import { recordVersions, supportedFeatures } from '../../metadata/features.ts'
 import type { Endpoint, MetadataImage } from '../../metadata/image.ts'
 import { brokerHeartbeat } from '../../protocol/apis/broker-heartbeat.ts'
@@ -25,6 +26,8 @@ export interface Registration {
   readonly onDirectoryFailed?: (listener: () => void) => void
   /** The log directories that accept no new replicas (KIP-1066). */
   readonly cordonedLogDirs?: () => readonly string[]
+  /** The replicas that are damaged or have no leader. */
+  readonly replicaLogs?: () => ReplicaLog[]
   /** The epoch before a clean stop. It proves that no acknowledged record was lost. */
   readonly previousBrokerEpoch?: bigint
 }
@@ -73,6 +76,7 @@ export class BrokerLifecycle {
   #isHeartbeatPending = false
   /** Something to report came up during a heartbeat, so the next one must follow at once. */
   #isHeartbeatDue = false
+  #isReportDue = false
   /** An operator has unregistered this broker. */
   #isUnregistered = false
 
@@ -100,7 +104,9 @@ export class BrokerLifecycle {
       await this.#pause(retryDelayMs)
     }
     this.#phase = 'running'
-    this.#scheduleHeartbeat()
+    // A partition may have lost its leader during the last heartbeat.
+    if (this.#options.registration.replicaLogs?.().length) this.#sendHeartbeat()
+    else this.#scheduleHeartbeat()
   }
 
   /**
@@ -177,6 +183,16 @@ export class BrokerLifecycle {
     if (!isKnown) this.#heartbeatNow()
   }
 
+  /** An election may be waiting for a report. All partitions of one change share it. */
+  logsChanged(): void {
+    if (this.#isReportDue) return
+    this.#isReportDue = true
+    queueMicrotask(() => {
+      this.#isReportDue = false
+      if (!this.#stopped) this.#heartbeatNow()
+    })
+  }
+
   #heartbeatNow(): void {
     this.#isHeartbeatDue = this.#isHeartbeatPending
     this.brokersChanged()
@@ -237,6 +253,7 @@ export class BrokerLifecycle {
       wantShutDown,
       offlineLogDirs: [...registration.offlineLogDirs()],
       cordonedLogDirs: cordoned === undefined ? null : [...cordoned],
+      replicaLogs: registration.replicaLogs?.() ?? null,
     }
     const response = await callController(brokerHeartbeat, request, timeoutMs)
     if (response.errorCode !== 0) throw new KafkaError(errorName(response.errorCode))

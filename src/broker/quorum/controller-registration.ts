@@ -49,6 +49,12 @@ export class ControllerRegistration {
     if (error !== 'NONE' && !this.#isPostponed) throw new KafkaError(error, errorMessage)
   }
 
+  /** Whether the image has this process's registration, or can't have one. */
+  get isApplied(): boolean {
+    const { image, nodeId } = this.#options
+    return this.#isPostponed || image.controllers.get(nodeId)?.incarnationId === this.#incarnationId
+  }
+
   /** Called when the level of a feature has changed, perhaps that of metadata.version. */
   featuresChanged(): void {
     if (this.#isPostponed && recordVersions(this.#options.image).controllers) {

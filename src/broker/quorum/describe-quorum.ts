@@ -58,7 +58,9 @@ export function describe(
   }
   const observers = [...leading.replicas.values()]
     .filter(({ key, lastFetchAt }) => {
-      return !isVoter(node.voters, key) && now.monotonic - lastFetchAt < observerSessionMs
+      return (
+        key.id >= 0 && !isVoter(node.voters, key) && now.monotonic - lastFetchAt < observerSessionMs
+      )
     })
     .map(({ key }) => key)
   const partition = {

@@ -1,4 +1,5 @@
 /** The log of `__cluster_metadata-0`: what the quorum needs of it, and how its batches are read. */
+import { DamagedMetadata } from '../../log/segments/damage.ts'
 import { isIntact } from '../../protocol/batch/integrity.ts'
 import { baseOffsetOf, batches } from '../../protocol/batch/layout.ts'
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
@@ -38,7 +39,7 @@ export function readLog(
 
 /**
  * Some of the batches from the offset on, or none at the end of the log. Like Kafka, this checks
- * their checksums. Throws KAFKA_STORAGE_ERROR for damaged batches: a node must not run without a
+ * their checksums. Throws DamagedMetadata for damaged batches: a node must not run without a
  * topic that all other nodes know.
  */
 export function readIntact(
@@ -54,11 +55,7 @@ export function readIntact(
     return bytes
   } catch (cause) {
     if (!(cause instanceof KafkaError && cause.error === 'CORRUPT_MESSAGE')) throw cause
-    throw new KafkaError(
-      'KAFKA_STORAGE_ERROR',
-      `${cause.message}: some of the topics and configurations cannot be read. Restore the file from a backup. If there are other controllers, move the __cluster_metadata-0 directory away instead, and this node will fetch the metadata from them`,
-      { cause },
-    )
+    throw new DamagedMetadata(cause.message, { cause })
   }
 }
 

@@ -15,6 +15,7 @@ import { hasLostMajority } from '../../raft/elect.ts'
 import type { RaftRequest, RaftResponse } from '../../raft/messages.ts'
 import { currentVoters, votersBelow } from '../../raft/voter-history.ts'
 import { isVoter } from '../../raft/voters.ts'
+import { unixListener } from '../network/listener-addresses.ts'
 import { bootstrapQuorum } from './bootstrap-quorum.ts'
 import { BrokerLifecycle, isShutdownPending } from './broker-lifecycle.ts'
 import { ChangeNotifier } from './change-notifier.ts'
@@ -70,8 +71,8 @@ export class MetadataQuorum {
   static async open(options: QuorumOptions): Promise<MetadataQuorum> {
     const quorum = new MetadataQuorum(options)
     quorum.#raft.handle({ kind: 'started' })
-    const { voters, key } = quorum.#raft.node
-    const isOnlyVoter = voters.length === 1 && isVoter(voters, key)
+    const { voters, key, isRejoining } = quorum.#raft.node
+    const isOnlyVoter = voters.length === 1 && isVoter(voters, key) && !isRejoining
     if (isOnlyVoter) await quorum.#changes.until(() => quorum.isActive)
     return quorum
   }
@@ -108,6 +109,7 @@ export class MetadataQuorum {
         configs: settings(),
         files,
         random,
+        recovery: options.recovery,
       }),
       log,
       files,
@@ -255,10 +257,16 @@ export class MetadataQuorum {
     })
     const caughtUp = () => {
       this.#hasCaughtUp = true
+      // The others have committed this registration without a rejoining node. So their leader is
+      // the current one, and has everything that the node may have acknowledged before.
+      this.#options.recovery?.complete()
+      if (this.#raft.node.isRejoining) this.#raft.handle({ kind: 'rejoined' })
       onCaughtUp()
     }
     if (isBroker) return this.#lifecycle.join(caughtUp)
-    await this.until(() => this.hasCaughtUp)
+    const isRegistered = () =>
+      !this.#raft.node.isRejoining || this.#controllerRegistration.isApplied
+    await this.until(() => this.hasCaughtUp && isRegistered())
     caughtUp()
   }
 
@@ -270,6 +278,11 @@ export class MetadataQuorum {
   /** Called when the broker has applied a change of its dynamic configurations. */
   configsChanged(): void {
     this.#lifecycle.configsChanged()
+  }
+
+  /** Called when one of this broker's partitions has lost its leader. */
+  logsChanged(): void {
+    this.#lifecycle.logsChanged()
   }
 
   /** Gives the quorum the current endpoints of this node's controller. */
@@ -515,6 +528,9 @@ export class MetadataQuorum {
         kraftVersion: () => this.kraftVersion,
         anchorIds: () => this.#findAnchors(),
         fileNames: this.#options.fileNames,
+        // Every broker of a local cluster has a unix socket.
+        isForeign: ({ endpoints }) =>
+          this.#options.isLocal === true && endpoints.every(({ name }) => name !== unixListener),
       },
       committed: this.image,
       epoch: node.epoch,

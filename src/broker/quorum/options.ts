@@ -5,6 +5,7 @@ import type { BrokerConfigs } from '../../protocol/configs/effective.ts'
 import type { Requester } from '../../protocol/principal.ts'
 import type { AnyApi, RequestOf, ResponseOf } from '../../protocol/schema.ts'
 import type { Logger } from '../logger.ts'
+import type { MetadataRecovery } from '../recovery/metadata-recovery.ts'
 import type { Registration } from './broker-lifecycle.ts'
 import type { MetadataLog } from './metadata-log.ts'
 import type { Peers } from './peers.ts'
@@ -54,6 +55,7 @@ export interface QuorumOptions {
   /** Whether `process.roles` includes the broker. Otherwise the node has no replicas. */
   readonly isBroker?: boolean
   readonly registration: Registration
+  readonly recovery?: Pick<MetadataRecovery, 'check' | 'complete'>
   readonly peers?: Peers
   /** Whether another node is suspended. Absent: the machine does not tell. */
   readonly isPaused?: ((nodeId: number) => boolean) | undefined

@@ -11,10 +11,10 @@ import type { QuorumFiles } from './quorum-files.ts'
 
 const name = 'quorum-state'
 
+/** Null if the file is missing or damaged. */
 export function readQuorumState(files: QuorumFiles): QuorumState | null {
-  const bytes = files.read(name)
-  if (bytes === null || bytes.length === 0) return null
-  const { value } = parseState(Buffer.from(bytes).toString())
+  const value = readState(files)
+  if (value === null) return null
   const { leaderId, leaderEpoch, votedId, votedDirectoryId } = value
   const votedFor = votedId < 0 ? null : { id: votedId, directoryId: votedDirectoryId ?? zeroUuid }
   return { leaderId, leaderEpoch, votedFor }
@@ -22,19 +22,22 @@ export function readQuorumState(files: QuorumFiles): QuorumState | null {
 
 /** The static voters of the last start. Empty if they are unknown. */
 export function staticVoterIds(files: QuorumFiles): number[] {
-  const bytes = files.read(name)
-  if (bytes === null || bytes.length === 0) return []
-  const { value } = parseState(Buffer.from(bytes).toString())
-  return (value.currentVoters ?? []).map(({ voterId }) => voterId)
+  return (readState(files)?.currentVoters ?? []).map(({ voterId }) => voterId)
 }
 
-function parseState(text: string): ReturnType<typeof parseQuorumState> {
+function readState(files: QuorumFiles): ReturnType<typeof parseQuorumState>['value'] | null {
+  const bytes = files.read(name)
+  if (bytes === null) return null
+  const text = Buffer.from(bytes).toString()
   try {
-    return parseQuorumState(text)
+    const { value } = parseQuorumState(text)
+    return [value.leaderId, value.leaderEpoch, value.votedId].every(Number.isInteger) ? value : null
   } catch (cause) {
+    const isNewer = cause instanceof KafkaError && /"data_version":\s*\d/.test(text)
+    if (!isNewer) return null
     throw new KafkaError(
       'KAFKA_STORAGE_ERROR',
-      `__cluster_metadata-0/${name} in the metadata log directory cannot be read: ${(cause as Error).message}; restore the file from a backup, or move it away if this is the only controller`,
+      `__cluster_metadata-0/${name} in the metadata log directory cannot be read: ${cause.message}; restore the file from a backup, or move it away`,
       { cause },
     )
   }

@@ -1,7 +1,9 @@
 /** Creates the raft core of this node from its configuration and its files. */
 import type { BrokerConfigs } from '../../protocol/configs/effective.ts'
+import { lastEpoch } from '../../raft/log-view.ts'
 import type { RaftNode, Timing } from '../../raft/node.ts'
 import { newNode } from '../../raft/raft.ts'
+import type { QuorumOptions } from './options.ts'
 import type { QuorumFiles } from './quorum-files.ts'
 import { readQuorumState } from './quorum-state.ts'
 import type { Recovered } from './recovery.ts'
@@ -18,19 +20,26 @@ export function raftNode(
     configs: BrokerConfigs
     files: QuorumFiles
     random: { number(): number }
+    recovery: QuorumOptions['recovery']
   },
 ): RaftNode {
   const { nodeId, directoryId, bootstrap, configs, files, random } = options
-  return newNode({
+  const saved = readQuorumState(files)
+  // The epoch is written before any of its records.
+  const leaderEpoch = lastEpoch(view)
+  const hasLostState = (saved?.leaderEpoch ?? 0) < leaderEpoch
+  const node = newNode({
     key: { id: nodeId, directoryId },
     voterSets,
     bootstrap,
     timing: timingOf(configs),
     log: view,
-    state: readQuorumState(files),
+    state: hasLostState ? { leaderId: -1, leaderEpoch, votedFor: null } : saved,
     highWatermark: loader.image.offset > 0n ? loader.image.offset : -1n,
     seed: Math.floor(random.number() * 2 ** 31) + 1,
   })
+  options.recovery?.check(node, { hasLostState })
+  return node
 }
 
 function timingOf(configs: BrokerConfigs): Timing {

@@ -1,8 +1,8 @@
 /** Reads the newest snapshot and the metadata log after it when a node starts. */
 
+import { DamagedMetadata } from '../../log/segments/damage.ts'
 import { ImageLoader } from '../../metadata/image-loader.ts'
-import { baseOffsetOf, batches, sizeOf } from '../../protocol/batch/layout.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { baseOffsetOf, batches, lastOffsetOf, sizeOf } from '../../protocol/batch/layout.ts'
 import { type LogView, lastEpoch, type OffsetAndEpoch } from '../../raft/log-view.ts'
 import type { VoterControlRecord } from '../../raft/messages.ts'
 import { voterSetsOf } from '../../raft/voter-history.ts'
@@ -47,9 +47,9 @@ export function recover(log: MetadataLog, files: QuorumFiles, configured: VoterS
   if (newest !== undefined && log.logEndOffset < newest.endOffset) log.restartAt(newest.endOffset)
   const known = newest?.endOffset ?? 0n
   if (log.logStartOffset > known) {
-    throw new KafkaError(
-      'KAFKA_STORAGE_ERROR',
-      `the log __cluster_metadata-0 starts at offset ${log.logStartOffset}, but there is no complete snapshot (.checkpoint file) up to this offset: restore the snapshot from a backup. If there are other controllers, move the directory away instead, and this node will fetch the metadata from them`,
+    throw new DamagedMetadata(
+      `the log __cluster_metadata-0 starts at offset ${log.logStartOffset}, but there is no complete snapshot (.checkpoint file) up to this offset`,
+      { hasIntactStart: false },
     )
   }
   let scanned = scan(log, newest ?? null)
@@ -106,10 +106,16 @@ function scan(
       if (view.epochs.at(-1)?.epoch !== each.epoch) view.epochs.push(each)
     }
     for (const at of batches(bytes)) {
+      // No checksum covers a batch's offset, but this log has no gaps.
+      if (
+        offset > startOffset ? baseOffsetOf(bytes, at) !== offset : baseOffsetOf(bytes, at) > offset
+      ) {
+        throw new DamagedMetadata(`__cluster_metadata-0 has no batch at offset ${offset}`)
+      }
+      offset = lastOffsetOf(bytes, at) + 1n
       if (baseOffsetOf(bytes, at) >= snapshotEnd) bytesSinceSnapshot += sizeOf(bytes, at)
     }
     voterRecords.push(...found.voterRecords.filter((each) => each.offset >= snapshotEnd))
-    offset = found.endOffset
   }
   return { view, bytesSinceSnapshot, voterRecords }
 }

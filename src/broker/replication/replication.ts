@@ -14,7 +14,7 @@ import type { NodeConnections } from '../network/node-connections.ts'
 import type { MetadataQuorum } from '../quorum/metadata-quorum.ts'
 import type { HostedReplica } from './hosted-replica.ts'
 import { InSyncProposals } from './in-sync-proposals.ts'
-import { ReplicaFetcher } from './replica-fetcher.ts'
+import { type FetcherOptions, ReplicaFetcher } from './replica-fetcher.ts'
 import { ReplicationThrottle } from './replication-throttle.ts'
 
 export interface ReplicationOptions {
@@ -29,6 +29,7 @@ export interface ReplicationOptions {
   readonly hosted: () => Iterable<HostedReplica>
   /** Whether further replicas are about to be created. */
   readonly isCreating: () => boolean
+  readonly beforeTruncation: FetcherOptions['beforeTruncation']
 }
 
 export class Replication {
@@ -133,6 +134,7 @@ export class Replication {
       settings,
       throttle: this.#followerThrottle,
       isCreating,
+      beforeTruncation: this.#options.beforeTruncation,
     })
     this.#fetchers.set(leaderId, fetcher)
     return fetcher

@@ -8,6 +8,7 @@ import type { Disk, Stat } from '../../host/disk.ts'
 import { formatEpochs, leaderEpochFile } from '../leader-epochs.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { Segment } from '../segments/segment.ts'
+import { formatChecked, readChecked } from './checked-json.ts'
 import { partitionMetadataFile } from './directory-files.ts'
 import * as names from './names.ts'
 
@@ -19,6 +20,8 @@ export interface ClosedLog {
   /** Those of `filesOf`. */
   readonly files: readonly FileState[]
   readonly topicId: string
+  /** Absent in files of earlier releases. */
+  readonly logStartOffset?: string
   readonly logEndOffset: string
   /** Base offsets in 20 digits, as in the names of the files. */
   readonly segments: readonly string[]
@@ -53,8 +56,8 @@ export class ClosedLogs {
   static read(disk: Disk, directory: string, brokerEpoch: bigint): ClosedLogs | null {
     const path = `${directory}/${closedLogsFile}`
     // A broker that stops before it is registered has no epoch to tell the stop by.
-    if (disk.stat(path) === null || brokerEpoch < 0n) return null
-    const content = parse(disk.readFile(path))
+    if (brokerEpoch < 0n) return null
+    const content = readChecked<Content>(disk, path)
     if (content?.version !== version || content.brokerEpoch !== String(brokerEpoch)) return null
     return new ClosedLogs(disk, directory, content.logs)
   }
@@ -63,6 +66,11 @@ export class ClosedLogs {
     this.#disk = disk
     this.#directory = directory
     this.#logs = logs
+  }
+
+  /** The log in this folder as the stop left it, whatever has happened to it since. */
+  find(folder: string): ClosedLog | null {
+    return this.#logs[folder] ?? null
   }
 
   /** The log in this folder. Null if it is unknown, or if one of its files has changed. */
@@ -100,6 +108,13 @@ function filesOf(
   ]
 }
 
+/** The size that each segment's `.log` file had, by base offset. */
+export function listSegmentSizes(log: ClosedLog): Map<bigint, number> {
+  const files = filesOf('', log)
+  const first = files.findIndex((path) => path.endsWith(names.logSuffix))
+  return new Map(log.segments.map((name, index) => [BigInt(name), log.files[first + index]![1]]))
+}
+
 /** Call this after the logs are flushed and closed, and before the mark of the stop is written. */
 export function writeClosedLogs(
   disk: Disk,
@@ -116,13 +131,14 @@ export function writeClosedLogs(
     if (files.length === stats.length) logs[log.name] = { ...known, files }
   }
   const content: Content = { version, brokerEpoch: String(brokerEpoch), logs }
-  disk.replaceFile(`${directory}/${closedLogsFile}`, Buffer.from(JSON.stringify(content)))
+  disk.replaceFile(`${directory}/${closedLogsFile}`, formatChecked(content))
 }
 
 const fileState = ({ changedMs, size }: Stat): FileState => [changedMs, size]
 
 function closedLog({
   topicId,
+  logStartOffset,
   logEndOffset,
   store,
   epochs,
@@ -132,6 +148,7 @@ function closedLog({
   const withAborted = segments.filter(({ transactionIndex }) => transactionIndex.count > 0)
   return {
     topicId,
+    logStartOffset: String(logStartOffset),
     logEndOffset: String(logEndOffset),
     segments: segments.map(nameOf),
     segmentsWithAborted: withAborted.map(nameOf),
@@ -142,11 +159,3 @@ function closedLog({
 }
 
 const nameOf = ({ baseOffset }: Segment) => names.offsetName(baseOffset)
-
-function parse(bytes: Uint8Array): Content | null {
-  try {
-    return JSON.parse(Buffer.from(bytes).toString()) as Content
-  } catch {
-    return null
-  }
-}

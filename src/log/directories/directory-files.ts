@@ -92,7 +92,7 @@ export function formatCleanShutdown(brokerEpoch: bigint): string {
   return `{"version":0,"brokerEpoch":${brokerEpoch}}`
 }
 
-/** The topic id. Null if a power cut left the file incomplete: too short, or with zeros. */
+/** The topic id. Null if the file is incomplete or damaged. */
 export function readTopicId(disk: Disk, folder: string): string | null {
   const path = `${folder}/${partitionMetadataFile}`
   const text = Buffer.from(disk.readFile(path)).toString()
@@ -100,11 +100,10 @@ export function readTopicId(disk: Disk, folder: string): string | null {
   const match = /^version: 0\ntopic_id: (\S{22})\n?$/.exec(text)
   if (match !== null) return match[1]!
   const version = /^version: (\d+)\n/.exec(text)?.[1]
+  if (version === undefined || version === '0') return null
   throw new KafkaError(
     'KAFKA_STORAGE_ERROR',
-    version !== undefined && version !== '0'
-      ? `${path} has version ${version}; only version 0 is supported, so a newer Kafka release must have written it`
-      : `${path} is malformed: expected "version: 0", then "topic_id: " and the 22-character topic ID (dump-log --cluster-metadata-decoder shows it). Correct the file, or move it away to have the partition renamed to -stray`,
+    `${path} has version ${version}; only version 0 is supported, so a newer Kafka release must have written it`,
   )
 }
 

@@ -13,6 +13,7 @@ import type { LogContext } from '../context.ts'
 import { FlushRounds } from '../flushing/flush-rounds.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import { DamagedRecords } from '../segments/damage.ts'
+import { AbortedChecksums } from './aborted-checksums.ts'
 import { CheckpointFiles } from './checkpoint-files.ts'
 import {
   type Checkpoint,
@@ -54,9 +55,10 @@ export class LogDirectory {
   /** Future logs: copies that will replace a log in another directory. */
   readonly futures = new Map<string, PartitionLog>()
   readonly trash: Trash
+  readonly abortedChecksums: AbortedChecksums
   /** The broker epoch at the last clean stop. Null after a crash, and in a new directory. */
   stoppedAtEpoch: bigint | null = null
-  /** Null after the logs were opened, or if nothing is known of the last stop. */
+  /** Null once the logs are compared with the metadata, or if nothing is known of the last stop. */
   closedLogs: ClosedLogs | null = null
   /** The checkpoints as they were at the start. */
   checkpoints: { [name in CheckpointName]: Checkpoint } = noCheckpoints()
@@ -76,6 +78,7 @@ export class LogDirectory {
     this.path = path
     this.#onOffline = onOffline
     this.trash = new Trash(host)
+    this.abortedChecksums = new AbortedChecksums(host.disk, path)
     const rounds = new FlushRounds()
     this.#files = new CheckpointFiles({ disk: host.disk, rounds }, path)
     this.context = {
@@ -162,6 +165,7 @@ export class LogDirectory {
       this.checkpoints[name] = this.#readCheckpoint(name)
       this.#files.remember(name, this.checkpoints[name])
     }
+    this.abortedChecksums.read()
     if (this.stoppedAtEpoch !== null) {
       this.closedLogs = ClosedLogs.read(disk, this.path, this.stoppedAtEpoch)
       disk.remove(`${this.path}/${cleanShutdownFile}`)
@@ -195,6 +199,7 @@ export class LogDirectory {
   }
 
   #replaceCheckpoint(name: CheckpointName, offsetOf: (log: PartitionLog) => bigint | null): void {
+    if (name === 'recoveryPoint') this.abortedChecksums.write(this.logs.values())
     this.#files.write(name, this.#checkpointEntries(offsetOf))
   }
 
@@ -239,6 +244,12 @@ export class LogDirectory {
       this.#replaceCheckpoint('recoveryPoint', (each) =>
         each === log ? smaller(offset, log.recoveryPoint) : each.recoveryPoint,
       )
+      // The next start would take a high watermark beyond the end of the log for a loss.
+      if (offset < log.highWatermark) {
+        this.#replaceCheckpoint('highWatermark', (each) =>
+          each === log ? offset : each.highWatermark,
+        )
+      }
       if (offset < log.logStartOffset) {
         this.#replaceCheckpoint('logStart', (each) => (each === log ? null : startToWrite(each)))
       }
@@ -293,6 +304,8 @@ export class LogDirectory {
     })
     try {
       writeClosedLogs(this.context.disk, this.path, brokerEpoch, known)
+      // That has read the indexes that an earlier release left without a checksum.
+      this.abortedChecksums.write(this.logs.values())
     } catch (error) {
       // Without the file the next start only takes longer.
       this.context.handleDiskError(error)

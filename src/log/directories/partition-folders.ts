@@ -98,19 +98,21 @@ export class PartitionFolders {
   }
 
   /**
-   * Renames the folder to `-stray`. `isWithoutId`: a power cut took the topic id, so the topic is
-   * unknown.
+   * Renames the folder to `-stray`, and returns its path unless the disk fails. `isWithoutId`: the
+   * topic id is lost, so the topic is unknown.
    */
-  putAside(directory: LogDirectory, folder: string, isWithoutId = false): void {
+  putAside(directory: LogDirectory, folder: string, isWithoutId = false): string | null {
+    let path: string | null = null
     attempt(directory, () => {
-      const path = this.renameTo(directory, folder, 'stray')
+      path = this.renameTo(directory, folder, 'stray')
       this.#host.logger.warn(
         { path },
         isWithoutId
-          ? 'this partition has no topic ID, and may belong to an earlier topic with the same name; none of it was flushed'
+          ? 'this partition has no topic ID, and may belong to an earlier topic with the same name'
           : 'the partition is not assigned to this broker',
       )
     })
+    return path
   }
 
   load(
@@ -118,9 +120,12 @@ export class PartitionFolders {
     folder: string,
     { topic, partition, topicId }: { topic: string; partition: number; topicId?: string },
     config: LogConfig,
+    flushedTo = 0n,
   ): PartitionLog {
     const { checkpoints, stoppedAtEpoch } = directory
     const name = `${topic}-${partition}`
+    const lastStop = directory.closedLogs?.find(folder) ?? null
+    const start = lastStop?.logStartOffset
     return loadPartition({
       topic,
       partition,
@@ -130,10 +135,14 @@ export class PartitionFolders {
       config,
       clean: stoppedAtEpoch !== null,
       recoveryPoint: checkpoints.recoveryPoint.get(name) ?? null,
-      logStartOffset: checkpoints.logStart.get(name) ?? null,
+      logStartOffset:
+        start === undefined ? (checkpoints.logStart.get(name) ?? null) : BigInt(start),
       highWatermark: checkpoints.highWatermark.get(name) ?? null,
       cleanedUpTo: checkpoints.cleaner.get(name) ?? null,
       closed: directory.closedLogs?.unchanged(folder) ?? null,
+      lastStop,
+      abortedChecksums: directory.abortedChecksums.find(name),
+      flushedTo,
     })
   }
 

@@ -4,27 +4,35 @@
  * After a clean stop only the batches after the last index entry of each segment are read, and none
  * of a log whose files have not changed since.
  */
+import { basename } from 'node:path'
 import { larger, smaller } from '../../base/bigint.ts'
-import { KafkaError } from '../../protocol/errors.ts'
 import type { LogContext } from '../context.ts'
+import type { IndexChecksums } from '../directories/aborted-checksums.ts'
 import type { ClosedLog } from '../directories/closed-logs.ts'
-import {
-  cleanShutdownFile,
-  partitionMetadataFile,
-  readTopicId,
-} from '../directories/directory-files.ts'
+import { partitionMetadataFile, readTopicId } from '../directories/directory-files.ts'
 import * as names from '../directories/names.ts'
 import { LeaderEpochs, leaderEpochFile, parseEpochs } from '../leader-epochs.ts'
 import type { LogConfig } from '../log-config.ts'
 import { PartitionLog } from '../partition-log.ts'
 import { ProducerState } from '../producers/producer-state.ts'
+import { DamagedMetadata } from '../segments/damage.ts'
 import { Segment } from '../segments/segment.ts'
 import { indexFault, replaceIndexes } from '../segments/segment-indexes.ts'
 import { SegmentStore } from '../segments/segment-store.ts'
 import type { Segments } from '../segments/segments.ts'
 import { finishRestart, interruptedRestart } from './interrupted-restart.ts'
 import { cleanUpFolder, type FolderContents } from './leftovers.ts'
-import { rebuildTransactionIndex, recoverSegment, restoreProducers } from './recovery.ts'
+import type { LogDamage } from './log-damage.ts'
+import { findGap, findMissingEnd, findMissingSegments } from './missing-records.ts'
+import {
+  findIntactEnd,
+  type Recovered,
+  rebuildEpochs,
+  rebuildTransactionIndex,
+  recoverSegment,
+  restoreProducers,
+} from './recovery.ts'
+import { setAside, type Tail } from './set-aside.ts'
 
 export interface LoadOptions {
   readonly context: LogContext
@@ -49,6 +57,11 @@ export interface LoadOptions {
   readonly cleanedUpTo: bigint | null
   /** What the last stop knew of the log, if that still holds. */
   readonly closed?: ClosedLog | null
+  /** The same, even if files have changed since. */
+  readonly lastStop?: ClosedLog | null
+  readonly abortedChecksums?: IndexChecksums
+  /** For the metadata log: throws DamagedMetadata rather than cut anything below this offset. */
+  readonly flushedTo?: bigint
 }
 
 /** What the folder of a partition has, and the end of its log. */
@@ -59,19 +72,19 @@ interface Found {
   readonly logEndOffset: bigint
   /** All of the log is flushed. */
   readonly isClean: boolean
+  readonly damage: LogDamage
 }
 
 /** Reads the folder with these files, and recovers the log if necessary. */
 function readFolder(options: LoadOptions, present: readonly string[]): Found {
   const { context, folder } = options
   const { disk } = context
-  // Read these files first: if one of them is damaged, this throws before anything is changed.
+  // Read this file first: if a newer release wrote it, this throws before anything is changed.
   const ownTopicId = present.includes(partitionMetadataFile) ? readTopicId(disk, folder) : null
   const topicId = ownTopicId ?? options.topicId ?? ''
   const epochFile = `${folder}/${leaderEpochFile}`
-  const epochs = present.includes(leaderEpochFile)
-    ? LeaderEpochs.open(disk, epochFile)
-    : new LeaderEpochs(disk, epochFile)
+  const saved = present.includes(leaderEpochFile) ? LeaderEpochs.open(disk, epochFile) : null
+  const epochs = saved ?? new LeaderEpochs(disk, epochFile)
   const contents = cleanUpFolder(context, folder, {
     present,
     lastOffsetOf: (name) => lastOffsetIn(context, folder, name),
@@ -79,11 +92,55 @@ function readFolder(options: LoadOptions, present: readonly string[]): Found {
   const store = new SegmentStore(context, folder, { topicId, snapshots: contents.snapshots })
   for (const baseOffset of contents.segments) store.open(baseOffset)
   const producers = new ProducerState()
-  const loaded = { options, store, contents, epochs, producers }
-  if (store.segments.count === 0) store.create(options.logStartOffset ?? 0n)
+  const damage: LogDamage = { missing: [], repairs: [], keptCopy: null }
+  const loaded = { options, store, contents, epochs, producers, damage }
+  const { lastStop = null } = options
+  const logStartOffset = options.logStartOffset ?? 0n
+  if (store.segments.count === 0) store.create(logStartOffset)
+  const { segments } = store
   const cleanEndOffset = options.clean ? openClean(loaded) : null
   const logEndOffset = cleanEndOffset ?? recover(loaded)
-  return { store, epochs, producers, logEndOffset, isClean: cleanEndOffset !== null }
+  if (options.topic !== names.metadataTopic) {
+    damage.missing.unshift(...findMissingSegments({ segments, present, lastStop, logStartOffset }))
+    ensureEpochs(loaded, {
+      logEndOffset,
+      isLost: saved === null && !contents.segments.every(isNew),
+    })
+  }
+  return { store, epochs, producers, logEndOffset, isClean: cleanEndOffset !== null, damage }
+
+  // The file of a new log is only written by its first flush.
+  function isNew(baseOffset: bigint): boolean {
+    return !options.clean && baseOffset === contents.segments[0] && contents.segments.length === 1
+  }
+}
+
+/** Replicas compare their logs by these epochs, so a wrong one could cost the best copy. */
+function ensureEpochs(
+  { options, store, epochs, damage }: Loaded,
+  { logEndOffset, isLost }: { logEndOffset: bigint; isLost: boolean },
+): void {
+  const last = [...store.segments].findLast(({ size }) => size > 0)
+  if (last === undefined) return
+  const { lastStop = null, folder } = options
+  if (lastStop !== null && BigInt(lastStop.logEndOffset) >= logEndOffset) {
+    if (!epochs.restore(parseEpochs(lastStop.leaderEpochs, folder), logEndOffset)) return
+  } else {
+    // Recovery has just taken the epochs of this segment from its batches.
+    if (!isLost && last.changed) return
+    const { nextOffset, lastEpoch } = last.readEnd()
+    const isDeleted = nextOffset <= (epochs.all()[0]?.startOffset ?? 0n)
+    if (
+      lastEpoch < 0 ||
+      (!isLost && (isDeleted || epochs.epochAt(nextOffset - 1n) === lastEpoch))
+    ) {
+      return
+    }
+    rebuildEpochs(store.segments, epochs)
+    epochs.saveNow()
+  }
+  options.context.logger.warn({ file: `${folder}/${leaderEpochFile}` }, 'the file was rebuilt')
+  damage.repairs.push(leaderEpochFile)
 }
 
 /** The log as the last stop left it. */
@@ -98,7 +155,8 @@ function reopen({ context, folder }: LoadOptions, closed: ClosedLog): Found {
   const logEndOffset = BigInt(closed.logEndOffset)
   removeOldSnapshots(store, logEndOffset)
   if (hasProducers) openProducers(store, producers, logEndOffset)
-  return { store, epochs, producers, logEndOffset, isClean: true }
+  const damage = { missing: [], repairs: [], keptCopy: null }
+  return { store, epochs, producers, logEndOffset, isClean: true, damage }
 }
 
 export function loadPartition(options: LoadOptions): PartitionLog {
@@ -109,21 +167,31 @@ export function loadPartition(options: LoadOptions): PartitionLog {
   if (restart === null) return openLog(options, readFolder(options, present))
   context.removeFromCheckpoints(`${options.topic}-${options.partition}`)
   finishRestart(restart, { context, folder, present })
-  const nothing = { recoveryPoint: null, logStartOffset: null, highWatermark: null }
+  const nothing = { recoveryPoint: null, logStartOffset: null, highWatermark: null, lastStop: null }
   return loadPartition({ ...options, ...nothing })
 }
 
 function openLog(options: LoadOptions, found: Found): PartitionLog {
   const { context, topic, partition, config } = options
-  const { store, epochs, producers, isClean } = found
+  const { store, epochs, producers, isClean, damage } = found
   let { logEndOffset } = found
   const { segments } = store
+  const missingEnd = findMissingEnd(logEndOffset, options)
+  if (missingEnd !== null && !damage.missing.some(({ from }) => from === logEndOffset)) {
+    damage.missing.push(missingEnd)
+  }
   let logStartOffset = larger(options.logStartOffset ?? 0n, segments.first.baseOffset)
   if (logEndOffset < logStartOffset) {
     context.logger.warn(
       { partition: `${topic}-${partition}`, logStartOffset, logEndOffset },
       'the log ends before its start offset, so it was emptied and continues there',
     )
+    const { first } = segments
+    const reason = `the log ended at offset ${logEndOffset}, before its start offset ${logStartOffset}`
+    // The start offset may be the damaged part, so no record of this log can be vouched for.
+    damage.missing.push({ from: first.baseOffset, to: logEndOffset, reason })
+    damage.keptCopy =
+      setAside(store, { segment: first, position: 0, offset: first.baseOffset }) ?? damage.keptCopy
     store.drop([...segments], { snapshots: true, config })
     store.create(logStartOffset)
     producers.clear()
@@ -157,6 +225,7 @@ function openLog(options: LoadOptions, found: Found): PartitionLog {
     logEndOffset,
     highWatermark,
     recoveryPoint: isClean ? logEndOffset : recoveryPoint,
+    damage,
   })
 }
 
@@ -166,6 +235,7 @@ interface Loaded {
   readonly contents: FolderContents
   readonly epochs: LeaderEpochs
   readonly producers: ProducerState
+  readonly damage: LogDamage
 }
 
 /**
@@ -176,15 +246,16 @@ function openClean(loaded: Loaded): bigint | null {
   const { options, store, producers } = loaded
   const { context } = options
   const { active } = store.segments
-  for (const segment of store.segments) {
-    ensureIndexes(segment, loaded)
-    const before = store.segments.before(segment)
-    if (before !== undefined) warnOfBadEnd(before, segment, options)
-  }
+  for (const segment of store.segments) checkFlushed(segment, loaded)
   if (active.size > 0) active.openToWrite()
   const { nextOffset: logEndOffset, fault } = active.readEnd()
   if (fault !== null) {
-    if (options.topic === names.metadataTopic) throw damagedMetadataLog(active, fault)
+    // Its records are flushed before anybody learns of them, so a clean stop leaves none torn.
+    if (options.topic === names.metadataTopic) {
+      throw new DamagedMetadata(
+        `${active.log.path} ends with ${fault}, although it was closed cleanly`,
+      )
+    }
     warn(
       context,
       active,
@@ -221,7 +292,7 @@ function recover(loaded: Loaded): bigint {
   const toRecover = segmentsToRecover(segments, recoveryPoint ?? 0n)
   snapshots.removeStrays(new Set([...segments].map(({ baseOffset }) => baseOffset)))
   for (const segment of segments) {
-    if (!toRecover.includes(segment)) ensureIndexes(segment, loaded)
+    if (!toRecover.includes(segment)) checkFlushed(segment, loaded)
   }
   const first = toRecover[0]!
   snapshots.markOutdatedAbove(first.baseOffset)
@@ -242,6 +313,12 @@ function recover(loaded: Loaded): bigint {
       continue
     }
     if (mismatch === 'gap') {
+      const reason = `nothing precedes ${basename(segment.log.path)}`
+      beforeCut(
+        loaded,
+        { segment, position: 0, offset: segment.baseOffset },
+        { nextOffset, reason },
+      )
       warn(
         context,
         segment,
@@ -250,13 +327,16 @@ function recover(loaded: Loaded): bigint {
       store.drop(rest, { snapshots: true, config })
       break
     }
-    warnOfGap(segment, nextOffset, options)
+    noteGap(segment, nextOffset, loaded)
     producers.endOffset = segment.baseOffset
     const recovered = recoverSegment(segment, { producers, epochs, indexIntervalBytes })
     nextOffset = recovered.nextOffset
-    if (rest.length > 1 || recovered.fault !== null) store.takeSnapshot(producers)
-    if (recovered.fault !== null) {
-      const { fault, cutBytes } = recovered
+    const { fault, end } = recovered
+    const cutBytes = segment.size - end
+    noteRecovered(segment, recovered, loaded)
+    segment.resize(end)
+    if (rest.length > 1 || fault !== null) store.takeSnapshot(producers)
+    if (fault !== null) {
       const which = nextOffset < (recoveryPoint ?? 0n) ? 'once flushed' : 'not flushed'
       warn(
         context,
@@ -276,15 +356,35 @@ function recover(loaded: Loaded): bigint {
   return nextOffset
 }
 
-/**
- * Records of the metadata log are flushed before anybody learns of them. After a clean stop none
- * can be missing, unless the file was damaged.
- */
-function damagedMetadataLog({ log }: Segment, fault: string): KafkaError {
-  return new KafkaError(
-    'KAFKA_STORAGE_ERROR',
-    `${log.path} ends with ${fault}, although it was closed cleanly: some of the topics and configurations are lost. Restore the file from a backup, or remove ${cleanShutdownFile} from the log directory to continue with the remaining metadata, which renames the directories of unknown topics to -stray`,
-  )
+function noteRecovered(segment: Segment, recovered: Recovered, loaded: Loaded): void {
+  const { options, store, damage } = loaded
+  const { nextOffset, end, fault, gap } = recovered
+  const file = basename(segment.log.path)
+  if (gap !== null && gap.to > (options.logStartOffset ?? 0n) && !mayHaveGaps(options)) {
+    damage.missing.push({ ...gap, reason: `${file} skips these offsets`, unless: 'compacted' })
+  }
+  if (fault === null) return
+  const tail = { segment, position: end, offset: nextOffset }
+  const isTorn = recovered.isTorn && segment === store.segments.active
+  beforeCut(loaded, tail, { nextOffset, reason: `${file} has ${fault} at byte ${end}`, isTorn })
+}
+
+/** Only a torn last write that no other file vouches for is dropped without a trace. */
+function beforeCut(
+  { options, store, damage }: Loaded,
+  tail: Tail,
+  { nextOffset, reason, isTorn }: { nextOffset: bigint; reason: string; isTorn?: boolean },
+): void {
+  const { flushedTo = 0n } = options
+  if (nextOffset < flushedTo) {
+    throw new DamagedMetadata(
+      `${store.folder}: ${reason}, although the log was flushed up to offset ${flushedTo}`,
+    )
+  }
+  const to = findMissingEnd(nextOffset, options)?.to ?? null
+  if (isTorn && to === null) return
+  damage.missing.push({ from: nextOffset, to, reason })
+  damage.keptCopy = setAside(store, tail)
 }
 
 /**
@@ -329,22 +429,36 @@ function mayHaveGaps({ config, cleanedUpTo }: Pick<LoadOptions, 'config' | 'clea
   return config.cleanupPolicies.includes('compact') || cleanedUpTo !== null
 }
 
-/** Warns if a segment does not end where the next one starts. */
-function warnOfBadEnd(before: Segment, segment: Segment, options: LoadOptions): void {
-  const { nextOffset, fault } = before.readEnd()
-  if (fault === null) return warnOfGap(segment, nextOffset, options)
-  const last = segment.baseOffset - 1n
-  warn(options.context, before, `${fault}: the records from there to ${last} cannot be read`)
+/** Checks the indexes and the end of a segment whose records recovery does not read. */
+function checkFlushed(segment: Segment, loaded: Loaded): void {
+  const { options, store, damage } = loaded
+  const next = store.segments.after(segment)
+  // Compaction may empty a segment too, but not without its time index.
+  const wasEmptied = next !== undefined && segment.size === 0 && segment.timeIndex.count > 0
+  ensureIndexes(segment, loaded)
+  if (next === undefined || next.baseOffset <= (options.logStartOffset ?? 0n)) return
+  const { nextOffset, fault } = segment.readEnd()
+  if (fault === null && !wasEmptied) return noteGap(next, nextOffset, loaded)
+  const intact = findIntactEnd(segment)
+  if (intact.isWhole && !wasEmptied) {
+    // The last index entry is wrong, and not the records.
+    replaceIndexes(segment, options.config.indexIntervalBytes)
+    return noteGap(next, intact.nextOffset, loaded)
+  }
+  const last = next.baseOffset - 1n
+  const what = fault ?? 'no batches'
+  warn(options.context, segment, `${what}: the records from there to ${last} cannot be read`)
+  const reason = `${basename(segment.log.path)} has ${what}`
+  damage.missing.push({ from: intact.nextOffset, to: next.baseOffset, reason })
 }
 
-/**
- * Warns about flushed records that are missing, and does nothing else. Reads continue after the
- * gap, as in Apache Kafka.
- */
-function warnOfGap(segment: Segment, nextOffset: bigint, options: LoadOptions): void {
+/** Notes flushed records that are missing. Reads continue after the gap, as in Apache Kafka. */
+function noteGap(segment: Segment, nextOffset: bigint, { options, damage }: Loaded): void {
   const { baseOffset } = segment
-  const isMissing = baseOffset > nextOffset && baseOffset > (options.logStartOffset ?? 0n)
-  if (!isMissing || mayHaveGaps(options)) return
+  if (baseOffset <= (options.logStartOffset ?? 0n) || mayHaveGaps(options)) return
+  const gap = findGap(nextOffset, segment)
+  if (gap === null) return
+  damage.missing.push(gap)
   warn(
     options.context,
     segment,
@@ -357,7 +471,7 @@ function warn({ logger }: LogContext, { log }: Segment, message: string): void {
 }
 
 /** Checks the indexes of a segment that recovery does not read, and rebuilds the damaged ones. */
-function ensureIndexes(segment: Segment, { options, store, contents }: Loaded): void {
+function ensureIndexes(segment: Segment, { options, store, contents, damage }: Loaded): void {
   const { context, config } = options
   const name = names.offsetName(segment.baseOffset)
   const isThere = (suffix: string) => contents.names.has(name + suffix)
@@ -365,17 +479,27 @@ function ensureIndexes(segment: Segment, { options, store, contents }: Loaded): 
   const fault = missing && segment.size > 0 ? 'an index is missing' : indexFault(segment)
   if (fault !== null) {
     warn(context, segment, `${fault}: the indexes were rebuilt`)
-    const damage = replaceIndexes(segment, config.indexIntervalBytes)
-    if (damage !== null) context.damaged(damage)
+    const unreadable = replaceIndexes(segment, config.indexIntervalBytes)
+    if (unreadable !== null) context.damaged(unreadable)
+    // A crash may come before the indexes of a flushed segment are written.
+    if (options.clean) damage.repairs.push(`the indexes of ${name}${names.logSuffix}`)
   }
-  if (!isThere(names.transactionIndexSuffix)) return
   const { transactionIndex, baseOffset } = segment
+  const checksum = options.abortedChecksums?.[String(baseOffset)]
+  if (!isThere(names.transactionIndexSuffix) && checksum === undefined) return
   const end = store.segments.after(segment)?.baseOffset ?? segment.readNextOffset()
-  const transactionFault = transactionIndex.fault(baseOffset, end)
+  const hasChanged = checksum !== undefined && checksum !== transactionIndex.checksum
+  const transactionFault =
+    transactionIndex.fault(baseOffset, end) ?? (hasChanged ? 'its checksum has changed' : null)
   if (transactionFault === null) return
   const { path } = transactionIndex.file
-  warn(context, segment, `${path}: ${transactionFault}: it was rebuilt`)
+  const before = transactionIndex.checksum
   rebuildTransactionIndex(segment, store)
+  // The checksum was out of date.
+  if (transactionIndex.checksum === before) return
+  context.disk.syncDirectory(store.folder)
+  warn(context, segment, `${path}: ${transactionFault}: it was rebuilt`)
+  damage.repairs.push(basename(path))
 }
 
 function lastOffsetIn({ files, clock }: LogContext, folder: string, swapLog: string): bigint {

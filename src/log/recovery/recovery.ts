@@ -3,7 +3,14 @@
  * indexes, producers, leader epochs.
  */
 import { isIntact } from '../../protocol/batch/integrity.ts'
-import { baseOffsetOf } from '../../protocol/batch/layout.ts'
+import {
+  baseOffsetOf,
+  countOf,
+  headerSize,
+  magicOf,
+  sizeOf,
+  sizePrefix,
+} from '../../protocol/batch/layout.ts'
 import type { LeaderEpochs } from '../leader-epochs.ts'
 import { type EndedTransaction, ProducerState } from '../producers/producer-state.ts'
 import * as fields from '../segments/batch-fields.ts'
@@ -125,31 +132,40 @@ export interface SegmentRecovery {
 
 export interface Recovered {
   readonly nextOffset: bigint
-  readonly cutBytes: number
-  /** What was wrong with the first bytes that were cut off; null if the segment was whole. */
+  /** The size of the intact batches. */
+  readonly end: number
+  /** What is wrong with the bytes after them; null if the segment is whole. */
   readonly fault: string | null
+  /** Those bytes are an incomplete last batch, as a crash during a write leaves it. */
+  readonly isTorn: boolean
+  /** The first offsets that the intact batches skip. */
+  readonly gap: { readonly from: bigint; readonly to: bigint } | null
 }
 
 /**
- * Keeps the batches before the first damaged or incomplete one, cuts off the rest, and rebuilds the
- * indexes. `producers` must have the state at the start of the segment.
+ * Rebuilds the indexes from the batches before the first damaged or incomplete one. The caller cuts
+ * off the rest. `producers` must have the state at the start of the segment.
  */
 export function recoverSegment(
   segment: Segment,
   { producers, epochs, indexIntervalBytes }: SegmentRecovery,
 ): Recovered {
-  const size = segment.size
   segment.resetIndexes()
   segment.transactionIndex.reset()
   const scan = segment.scan({ start: 0, whole: true })
   let nextOffset = segment.baseOffset
   let end = 0
   let fault: string | null = null
+  let gap: Recovered['gap'] = null
   while (scan.next()) {
     const { bytes, at, position } = scan
     const lastOffset = fields.lastOffsetOf(bytes, at)
     fault = faultOf(segment, bytes, at, nextOffset)
     if (fault !== null) break
+    const baseOffset = baseOffsetOf(bytes, at)
+    if (baseOffset > nextOffset && !endsRevertedRange(bytes, at)) {
+      gap ??= { from: nextOffset, to: baseOffset }
+    }
     const maxTimestamp = fields.maxTimestampOf(bytes, at)
     segment.updateIndexes(
       { position, size: scan.size, lastOffset, maxTimestamp },
@@ -162,9 +178,57 @@ export function recoverSegment(
     producers.endOffset = nextOffset
     end = position + scan.size
   }
-  fault ??= scan.fault
-  if (fault !== null) segment.resize(end)
-  return { nextOffset, cutBytes: size - end, fault }
+  const isTorn = scan.isIncomplete && !hasIntactBatch(segment, { start: end, nextOffset })
+  return { nextOffset, end, fault: fault ?? scan.fault, isTorn, gap }
+}
+
+/** How far `hasIntactBatch` looks. It's above the size of any ordinary batch. */
+const searchBytesMax = 16 * 1024 * 1024
+
+/** A damaged length makes a batch look incomplete, although it or the next one is intact. */
+function hasIntactBatch(
+  { log, size }: Segment,
+  { start, nextOffset }: { start: number; nextOffset: bigint },
+): boolean {
+  const bytes = Buffer.alloc(Math.min(size - start, searchBytesMax))
+  log.read(bytes, start)
+  if (bytes.length < headerSize) return false
+  bytes.writeInt32BE(bytes.length - sizePrefix, lengthAt)
+  for (let at = 0; at + headerSize <= bytes.length; at++) {
+    if (magicOf(bytes, at) !== 2) continue
+    const skipped = baseOffsetOf(bytes, at) - nextOffset
+    if (skipped < 0n || skipped > relativeOffsetMax || sizeOf(bytes, at) > bytes.length - at)
+      continue
+    if (isIntact(bytes, at)) return true
+  }
+  return false
+}
+
+const lengthAt = 8
+
+/** Rebuilds the leader epochs from the headers of all batches. */
+export function rebuildEpochs(segments: Segments, epochs: LeaderEpochs): void {
+  epochs.startRecovery(0n)
+  for (const segment of segments) {
+    const scan = segment.scan({ start: 0 })
+    while (scan.next()) epochs.addBatch(scan.bytes, scan.at)
+  }
+}
+
+/** The offset after the last batch before the first damaged one. */
+export function findIntactEnd(segment: Segment): { nextOffset: bigint; isWhole: boolean } {
+  let nextOffset = segment.baseOffset
+  const scan = segment.scan({ start: 0, whole: true })
+  while (scan.next()) {
+    if (faultOf(segment, scan.bytes, scan.at, nextOffset)) return { nextOffset, isWhole: false }
+    nextOffset = fields.lastOffsetOf(scan.bytes, scan.at) + 1n
+  }
+  return { nextOffset, isWhole: scan.fault === null }
+}
+
+/** Whether a gap before this batch is one that a revert leaves: it keeps no records after it. */
+export function endsRevertedRange(bytes: Uint8Array, at: number): boolean {
+  return magicOf(bytes, at) >= 2 && (countOf(bytes, at) === 0 || fields.isControl(bytes, at))
 }
 
 function faultOf(

@@ -36,6 +36,8 @@ export class BatchScan implements BatchPosition {
   position = 0
   size = 0
   fault: string | null = null
+  /** The fault is that the file ends within a batch. */
+  isIncomplete = false
   readonly #file: PooledFile
   readonly #end: number
   readonly #whole: boolean
@@ -64,7 +66,7 @@ export class BatchScan implements BatchPosition {
     const start = this.#next
     const left = this.#end - start
     if (left === 0 || this.fault !== null) return false
-    if (left < headerSizeMin) return this.#stop(`a partial batch header of ${left} bytes`)
+    if (left < headerSizeMin) return this.#stopEarly(`a partial batch header of ${left} bytes`)
     this.#bring(start, Math.min(headerSize, left))
     const at = start - this.#chunkStart
     const batchLength = int32At(this.bytes, at + 8)
@@ -75,7 +77,7 @@ export class BatchScan implements BatchPosition {
       if (magic < 0 || magic > 2) return this.#stop(`a batch with the unknown magic byte ${magic}`)
       if (magic === 2 && size < headerSize) return this.#stop(`a batch of ${size} bytes`)
     }
-    if (size > left) return this.#stop(`a truncated batch (${left} of ${size} bytes)`)
+    if (size > left) return this.#stopEarly(`a truncated batch (${left} of ${size} bytes)`)
     this.position = start
     this.size = size
     this.#next = start + size
@@ -84,10 +86,21 @@ export class BatchScan implements BatchPosition {
     return true
   }
 
+  /** Makes the current batch the next one. */
+  rewind(): this {
+    this.#next = this.position
+    return this
+  }
+
   /** Reads the rest of the current batch, if `whole` was not set. */
   load(): void {
     this.#bring(this.position, this.size)
     this.at = this.position - this.#chunkStart
+  }
+
+  #stopEarly(fault: string): false {
+    this.isIncomplete = true
+    return this.#stop(fault)
   }
 
   #stop(fault: string): false {

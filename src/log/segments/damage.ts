@@ -17,6 +17,20 @@ export class DamagedRecords extends KafkaError {
   }
 }
 
+/** The metadata log or its snapshot lacks something that was flushed. Nothing was changed. */
+export class DamagedMetadata extends KafkaError {
+  /** Whether a node could start with the metadata before the damage. */
+  readonly hasIntactStart: boolean
+
+  constructor(
+    message: string,
+    { hasIntactStart = true, ...options }: ErrorOptions & { hasIntactStart?: boolean } = {},
+  ) {
+    super('KAFKA_STORAGE_ERROR', message, options)
+    this.hasIntactStart = hasIntactStart
+  }
+}
+
 /**
  * Throws if the checksum is wrong. A damaged batch must not answer a lookup, and the cleaner must
  * not write it again with a correct checksum.

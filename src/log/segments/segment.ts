@@ -8,8 +8,9 @@
  */
 
 import { isIntact } from '../../protocol/batch/integrity.ts'
+import { baseOffsetOf } from '../../protocol/batch/layout.ts'
 import * as names from '../directories/names.ts'
-import { type AppendedBatch, lastOffsetOf, maxTimestampOf } from './batch-fields.ts'
+import { type AppendedBatch, lastOffsetOf, leaderEpochOf, maxTimestampOf } from './batch-fields.ts'
 import { type BatchPosition, BatchScan } from './batch-scan.ts'
 import { checkEnd, wrongChecksum } from './damage.ts'
 import { OffsetIndex, offsetEntrySize } from './offset-index.ts'
@@ -157,16 +158,17 @@ export class Segment {
 
   /**
    * The offset after the last batch, and what is wrong with that batch or the bytes after it, if
-   * anything.
+   * anything. `lastEpoch` is that batch's leader epoch, or −1.
    */
-  readEnd(): { nextOffset: bigint; fault: string | null } {
+  readEnd(): { nextOffset: bigint; lastEpoch: number; fault: string | null } {
     let nextOffset = this.baseOffset
-    if (this.size === 0) return { nextOffset, fault: null }
+    if (this.size === 0) return { nextOffset, lastEpoch: -1, fault: null }
     const scan = this.#scanFromLastEntry()
     while (scan.next()) nextOffset = lastOffsetOf(scan.bytes, scan.at) + 1n
-    if (scan.fault !== null) return { nextOffset, fault: scan.fault }
+    if (scan.fault !== null) return { nextOffset, lastEpoch: -1, fault: scan.fault }
     scan.load()
-    return { nextOffset, fault: isIntact(scan.bytes, scan.at) ? null : wrongChecksum }
+    const fault = isIntact(scan.bytes, scan.at) ? null : wrongChecksum
+    return { nextOffset, lastEpoch: leaderEpochOf(scan.bytes, scan.at), fault }
   }
 
   /** Throws if one of the files is a folder. */
@@ -200,7 +202,16 @@ export class Segment {
   /** A scan that starts at or before the batch with this offset. */
   scanTowards(offset: bigint): BatchScan {
     const relative = Number(offset - this.baseOffset)
-    return this.scan({ start: relative <= 0 ? 0 : this.#positionFor(relative) })
+    if (relative <= 0) return this.scan({ start: 0 })
+    const hinted = this.#hints?.positionOf(relative) ?? -1
+    if (hinted >= 0) return this.scan({ start: hinted })
+    const start = this.offsetIndex.lookup(relative)
+    if (start === 0) return this.scan({ start })
+    // An index has no checksum, and a damaged entry must not make a reader skip records.
+    const scan = this.scan({ start })
+    const isRight =
+      start > 0 && start < this.size && scan.next() && baseOffsetOf(scan.bytes, scan.at) <= offset
+    return isRight ? scan.rewind() : this.scan({ start: 0 })
   }
 
   /**
@@ -333,11 +344,6 @@ export class Segment {
   #scanFromLastEntry(): BatchScan {
     const { count } = this.offsetIndex
     return this.scan({ start: count === 0 ? 0 : this.offsetIndex.position(count - 1) })
-  }
-
-  #positionFor(relative: number): number {
-    const position = this.#hints?.positionOf(relative) ?? -1
-    return position < 0 ? this.offsetIndex.lookup(relative) : position
   }
 
   #loadMaxTimestamp(): void {

@@ -1,4 +1,5 @@
 import { int16At, int64At, setInt16, setInt64 } from '../../base/bytes.ts'
+import { crc32c } from '../../base/checksum.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { OpenFiles, PooledFile } from './open-files.ts'
 
@@ -36,6 +37,15 @@ export class TransactionIndex {
 
   get count(): number {
     return Math.floor(this.#load().length / transactionEntrySize)
+  }
+
+  /** False until something needs the file. */
+  get isLoaded(): boolean {
+    return this.#bytes !== null
+  }
+
+  get checksum(): number {
+    return crc32c(this.#load())
   }
 
   *all(): Generator<AbortedTransaction> {

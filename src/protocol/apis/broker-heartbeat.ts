@@ -7,9 +7,13 @@ import {
   int32,
   int64,
   nullable,
+  structs,
   tagged,
   uuid,
 } from '../schema.ts'
+
+/** Tags from here on are Jackdaw's own. Apache Kafka skips tags that it doesn't know (KIP-482). */
+export const firstOwnTag = 10_000
 
 /** A broker reports that it is alive, and asks to be unfenced or to stop (KIP-631). */
 export const brokerHeartbeat = api({
@@ -27,6 +31,28 @@ export const brokerHeartbeat = api({
     wantShutDown: boolean,
     offlineLogDirs: tagged(0, 1, array(uuid)),
     cordonedLogDirs: tagged(1, 2, nullable(array(uuid)), null),
+    /**
+     * The broker's replicas that are damaged or have no leader. Null from a broker that never
+     * reports them, such as Apache Kafka.
+     */
+    replicaLogs: tagged(
+      firstOwnTag,
+      0,
+      nullable(
+        structs({
+          topicId: uuid,
+          partitionIndex: int32,
+          /** The partition's epoch in the broker's metadata. */
+          leaderEpoch: int32,
+          /** The last epoch and the end of the log's intact prefix. */
+          lastEpoch: int32,
+          endOffset: int64,
+          startOffset: int64,
+          isDamaged: boolean,
+        }),
+      ),
+      null,
+    ),
   },
   response: {
     throttleTimeMs: defaulted(int32, 0),

@@ -5,6 +5,7 @@ import { Loggers } from '../../../src/broker/loggers.ts'
 import { BrokerNode } from '../../../src/broker/node.ts'
 import { formatDirectory } from '../../../src/broker/quorum/format.ts'
 import { isFormatted } from '../../../src/broker/quorum/formatted.ts'
+import { KafkaError } from '../../../src/protocol/errors.ts'
 import { silentLogger } from '../../support/silent-logger.ts'
 import { SimDisk } from '../disk.ts'
 import { SeededRandom } from '../random.ts'
@@ -58,6 +59,9 @@ export class SimBroker {
   startedAt = 0
   /** The error with which the broker ended by itself, or null. */
   failure: unknown = null
+  /** Whether a start may end with an error for the user, which then goes to `refusal`. */
+  mayRefuse = false
+  refusal: KafkaError | null = null
   /** True from the request to stop until the broker has stopped. */
   isStopping = false
   #isRetired = false
@@ -95,7 +99,12 @@ export class SimBroker {
       isPaused: this.#options.isPaused,
     }
     const fail = (error: unknown) => {
-      if (!life.dead) this.failure = error
+      if (life.dead) return
+      if (this.mayRefuse && !this.isReady && error instanceof KafkaError) {
+        this.#trace('refuses to start:', error.message)
+        this.refusal = error
+        this.#endWithDisk()
+      } else this.failure = error
     }
     const { id, directories, isLikeApache = false } = this.#options
     const properties = this.#properties()

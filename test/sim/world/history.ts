@@ -75,6 +75,8 @@ export class History {
   /** True if a broker has lost some or all of its records. */
   hasLostOne = false
   hasRollbacks = false
+  /** The broker whose files were damaged. The invariants don't hold for it. */
+  damagedId: number | null = null
 
   constructor(trace: Trace) {
     this.#trace = trace
@@ -82,7 +84,7 @@ export class History {
 
   check(broker: SimBroker): void {
     const { node } = broker
-    if (node === null) return
+    if (node === null || broker.id === this.damagedId) return
     for (const hosted of node.replicas.all()) {
       if (!this.#isNews(hosted)) continue
       const { log, state } = hosted

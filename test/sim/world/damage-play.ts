@@ -1,0 +1,376 @@
+/**
+ * Plays one seed of a full outage after which one broker's files are damaged. What must survive is
+ * known from what the client was told. Every fifth seed has one broker, and the others three.
+ */
+import { uuidFrom } from '../../../src/base/uuid.ts'
+import { formatDirectory, kraftVersions } from '../../../src/broker/quorum/format.ts'
+import { rollBack, takeCheckpoint } from '../../../src/client/admin/checkpoints.ts'
+import { alterGroupOffsets, groupOffsets } from '../../../src/client/admin/group-offsets.ts'
+import { deleteRecords } from '../../../src/client/admin/offsets.ts'
+import { revert } from '../../../src/client/admin/revert.ts'
+import { createTopics, deleteTopics } from '../../../src/client/admin/topics.ts'
+import { isIntact } from '../../../src/protocol/batch/integrity.ts'
+import { baseOffsetOf } from '../../../src/protocol/batch/layout.ts'
+import { records } from '../../../src/protocol/batch/reader.ts'
+import { KafkaError } from '../../../src/protocol/errors.ts'
+import type { Trace } from '../trace.ts'
+import { clusterId, hostOf, quorumPort, type SimBroker } from './broker.ts'
+import { type Damage, damageOne } from './file-damage.ts'
+import { batchesOf, ensure } from './history.ts'
+import { faultOf } from './play.ts'
+import { topic } from './topics.ts'
+import { ClusterWorld } from './world.ts'
+
+const soonMs = 60_000
+const checkpointMs = 1000
+const partitionIds = [0, 1]
+const group = 'g'
+
+class DamageWorld extends ClusterWorld {
+  /** The acknowledged values of each partition that nobody has deleted. */
+  #expected: string[][] = [[], []]
+  /** The values that a rollback, a revert or a deletion has removed. */
+  readonly #removed = new Set<string>()
+  #committed = -1n
+  /** Whether the checkpoints covered every record when the brokers ended. */
+  #isCheckpointed = true
+
+  async tell({ hasStaticVoters }: { hasStaticVoters: boolean }): Promise<void> {
+    const { brokers, random, history } = this
+    history.hasRollbacks = true
+    if (!hasStaticVoters) this.#format()
+    await this.#startAll()
+    await this.#createTopic()
+    await this.#write()
+    const victim = brokers[random.below(brokers.length)]!
+    const earlier = victim.disk.afterKill()
+    if (random.chance(0.3)) {
+      await this.#stopAll()
+      await this.#startAll()
+    }
+    await this.#write()
+    await this.#removeSome()
+    const isKilled = random.chance(0.5)
+    await (isKilled ? this.#killAll() : this.#stopAll())
+    history.damagedId = victim.id
+    victim.mayRefuse = true
+    // As in Apache Kafka, nothing tells a static voter with a new or old disk from the real one.
+    const isWanted = (kind: string) =>
+      !hasStaticVoters || (kind !== 'log directory' && kind !== 'meta.properties')
+    const damage = random.chance(0.05)
+      ? null
+      : damageOne(victim.disk, { random, earlier, isWanted })
+    this.trace.add('world', 'damages broker', victim.id, JSON.stringify(damage))
+    const what = `${isKilled ? 'kill' : 'stop'}, ${damage?.path} ${damage?.harm} on ${victim.id}`
+    try {
+      if (brokers.length === 1) await this.#judgeAlone(victim, damage, { isKilled })
+      else await this.#judgeReplicated(victim, damage, { isKilled })
+    } catch (error) {
+      ensure(false, `${what}: ${(error as Error).message}`)
+    }
+  }
+
+  #format(): void {
+    const voters = this.brokers.map(({ id }) => ({
+      id,
+      directoryId: uuidFrom(this.random),
+      endpoints: [{ name: 'CONTROLLER', host: hostOf(id), port: quorumPort }],
+      kraftVersion: kraftVersions,
+    }))
+    for (const [index, { disk, machine }] of this.brokers.entries()) {
+      const node = { ...voters[index]!, directory: '/data' }
+      formatDirectory({ disk, clock: machine }, node, { clusterId, voters })
+    }
+  }
+
+  async #finish<T>(what: string, work: Promise<T>): Promise<T> {
+    let isOver = false
+    const end = () => {
+      isOver = true
+    }
+    work.then(end, end)
+    await this.until(soonMs, what, () => isOver)
+    return work
+  }
+
+  #shuffle(): SimBroker[] {
+    const keyed = this.brokers.map((broker) => ({ broker, key: this.random.number() }))
+    return keyed.sort((a, b) => a.key - b.key).map(({ broker }) => broker)
+  }
+
+  /** A long pause lets the session of a broker that hasn't started yet expire. */
+  #pause(): Promise<void> {
+    return this.run([0, 0, 30, 800, 5000][this.random.below(5)]!)
+  }
+
+  async #startAll(): Promise<void> {
+    for (const [index, broker] of this.#shuffle().entries()) {
+      if (index > 0) await this.#pause()
+      broker.start()
+    }
+    const hasStarted = ({ isReady, refusal }: SimBroker) => isReady || refusal !== null
+    await this.until(soonMs, 'all have started', () => this.brokers.every(hasStarted))
+  }
+
+  async #stopAll(): Promise<void> {
+    for (const broker of this.#shuffle()) {
+      broker.stop(() => {})
+      await this.run(this.random.chance(0.5) ? 0 : 300)
+    }
+    await this.until(soonMs, 'all have stopped', () => this.brokers.every(({ isUp }) => !isUp))
+  }
+
+  async #killAll(): Promise<void> {
+    this.#isCheckpointed = this.random.chance(0.6)
+    if (this.#isCheckpointed) await this.run(2 * checkpointMs)
+    for (const broker of this.brokers) broker.kill()
+  }
+
+  #waitForSync(): Promise<void> {
+    const isInSync = ({ node, isReady }: SimBroker) =>
+      isReady &&
+      [...node!.image.topicsByName.values()].every(({ name, partitions }) =>
+        partitions.every(
+          ({ leader, isr, replicas }, partition) =>
+            leader > 0 && isr.length === replicas.length && node!.replicas.get(name, partition),
+        ),
+      )
+    return this.until(soonMs, 'all are in sync', () => this.brokers.every(isInSync))
+  }
+
+  async #createTopic(): Promise<void> {
+    const { client, brokers, random } = this
+    const configs = {
+      'min.insync.replicas': String(1 + random.below(2)),
+      'internal.segment.bytes': '400',
+      'index.interval.bytes': '100',
+    }
+    const wanted = { name: topic, partitions: 2, replicationFactor: brokers.length, configs }
+    const results = await this.#finish('the topic is created', createTopics(client.admin, [wanted]))
+    ensure(results.get(topic)!.ok, 'the topic was refused')
+    await this.#finish('the producer knows the topic', client.open(topic))
+    await this.#waitForSync()
+  }
+
+  async #write(): Promise<void> {
+    const { client, random } = this
+    for (let rounds = 4 + random.below(10); rounds > 0; rounds--) {
+      for (const partition of partitionIds) {
+        client.write(partition)
+        this.#expected[partition]!.push(client.written.at(-1)!)
+      }
+      const isAcknowledged = () => client.acknowledged.size === client.written.length
+      await this.until(soonMs, 'the records are acknowledged', isAcknowledged)
+    }
+    const offset = BigInt(this.#expected[0]!.length)
+    const commit = alterGroupOffsets(client.admin, group, [{ topic, partition: 0, offset }])
+    ensure((await this.#finish('the offset is committed', commit)).ok, 'the commit failed')
+    this.#committed = offset
+    await this.#waitForSync()
+  }
+
+  /** Removes records on purpose, sometimes while a broker is down. */
+  async #removeSome(): Promise<void> {
+    const { client, brokers, random } = this
+    const action = (['none', 'none', 'rollback', 'revert', 'records', 'topic'] as const)[
+      random.below(6)
+    ]
+    if (action === 'none') return
+    const listSockets = () =>
+      brokers.filter(({ isUp }) => isUp).map(({ id }) => ({ id, socket: `/run/${id}.sock` }))
+    const { settings } = client.admin
+    let kept = this.#expected.map((values) => [...values])
+    const committed = this.#committed
+    if (action === 'rollback' || action === 'revert') {
+      await this.#finish('the checkpoint is taken', takeCheckpoint(listSockets(), settings))
+      await this.#write()
+      if (random.chance(0.5)) await this.run(2 * checkpointMs)
+    }
+    const mayBeAbsent = brokers.length > 1 && (action === 'rollback' || action === 'records')
+    if (mayBeAbsent && random.chance(0.5)) {
+      const absent = brokers[random.below(brokers.length)]!
+      await this.#finish('a broker stops', new Promise<void>((done) => absent.stop(done)))
+      await this.run(1000)
+    }
+    if (action === 'records') {
+      const count = 1 + random.below(kept[0]!.length)
+      const wanted = { topic, partition: 0, beforeOffset: BigInt(count) }
+      const results = await this.#finish('it deletes', deleteRecords(client.admin, [wanted]))
+      ensure(results.get(wanted)!.ok, 'the deletion failed')
+      kept[0]!.splice(0, count)
+      // Until its checkpoint, a log start offset may go back in any crash.
+      await this.run(2 * checkpointMs)
+    } else if (action === 'topic') {
+      await this.#finish('the topic is deleted', deleteTopics(client.admin, [topic]))
+      await this.#createTopic()
+      kept = [[], []]
+    } else {
+      const work = action === 'rollback' ? rollBack : revert
+      await this.#finish(`the ${action} ends`, work(listSockets(), settings))
+    }
+    this.#committed = action === 'topic' ? -1n : committed
+    // A revert moves a commit past the records that it has removed.
+    if (action === 'revert') this.#committed = BigInt(await this.#readCommit())
+    for (const value of this.#expected.flat()) this.#removed.add(value)
+    for (const value of kept.flat()) this.#removed.delete(value)
+    this.#expected = kept
+  }
+
+  async #judgeAlone(broker: SimBroker, damage: Damage | null, outage: Outage): Promise<void> {
+    await this.#startAll()
+    if (broker.refusal !== null) return ensure(damage !== null, broker.refusal.message)
+    await this.#waitForSync()
+    const losses = listIncidents(broker, 'loss')
+    const fault = this.#compare(broker) ?? (await this.#compareCommit())
+    if (damage === null) return ensure(fault === null && losses.length === 0, `${fault} ${losses}`)
+    const isExcused =
+      isHidden(damage, outage) ||
+      // Nothing in the directory remembers what came later.
+      damage.kind === 'log directory' ||
+      (!this.#isCheckpointed && /^partition (\.log|directory)$/.test(damage.kind))
+    ensure(fault === null || losses.length > 0 || isExcused, `${fault}, and no loss is reported`)
+  }
+
+  async #judgeReplicated(victim: SimBroker, damage: Damage | null, outage: Outage): Promise<void> {
+    await this.#startAll()
+    if (victim.refusal !== null) {
+      ensure(isRefusable(damage), `it refuses to start: ${victim.refusal.message}`)
+      await this.#refill(victim, '/data')
+    }
+    const isFound = victim.node!.incidents.all().some(({ text }) => !text.startsWith('rebuilt'))
+    const hidden = damage !== null && isHidden(damage, outage) && !isFound
+    if (hidden) {
+      await this.run(3000)
+      const folder = damage.path.split('/').slice(0, 3).join('/')
+      await this.#refill(
+        victim,
+        ...(damage.kind.startsWith('partition')
+          ? [folder]
+          : partitionIds.map((id) => `/data/${topic}-${id}`)),
+      )
+    }
+    await this.#waitForSync()
+    await this.run(1000)
+    for (const broker of this.brokers) {
+      const fault = this.#compare(broker, { mayKeepDeleted: hidden })
+      ensure(fault === null, `broker ${broker.id}: ${fault}`)
+      const open = [
+        ...listIncidents(broker, 'refill'),
+        ...(hidden ? [] : listIncidents(broker, 'loss')),
+      ]
+      ensure(open.length === 0, `broker ${broker.id} reports: ${open}`)
+      if (broker !== victim || damage === null) {
+        const repairs = listIncidents(broker, 'repair')
+        ensure(repairs.length === 0, `the intact broker ${broker.id} reports: ${repairs}`)
+      }
+    }
+    const fault = await this.#compareCommit()
+    ensure(fault === null, fault ?? '')
+    await this.#checkVoter(victim)
+  }
+
+  /** The others need the repaired broker's vote as soon as one of them fails. */
+  async #checkVoter(victim: SimBroker): Promise<void> {
+    await this.run(4000)
+    this.brokers.find((broker) => broker !== victim)!.kill()
+    await this.run(500)
+    const hasController = () => this.brokers.some(({ node }) => node?.quorum.isActive)
+    await this.until(soonMs, 'two voters have a controller', hasController)
+    const created = createTopics(this.client.admin, [
+      { name: 'after', partitions: 1, replicationFactor: 1 },
+    ])
+    ensure((await this.#finish('two voters commit', created)).get('after')!.ok, 'two voters fail')
+  }
+
+  /** What docs/concepts/durability.md says: stop the broker, move the directory away, start it. */
+  async #refill(broker: SimBroker, ...paths: string[]): Promise<void> {
+    await this.#finish('it stops', new Promise<void>((done) => broker.stop(done)))
+    for (const path of paths) broker.disk.removeTree(path)
+    broker.refusal = null
+    broker.mayRefuse = false
+    broker.start()
+    await this.until(soonMs, 'it starts again', () => broker.isReady)
+  }
+
+  /** Null if the broker has exactly the expected records. */
+  #compare(broker: SimBroker, { mayKeepDeleted = false } = {}): string | null {
+    for (const partition of partitionIds) {
+      const all = readValues(broker, partition)
+      const found = all?.filter((value) => !(mayKeepDeleted && this.#removed.has(value)))
+      const expected = this.#expected[partition]!
+      if (String(found) !== String(expected)) {
+        return `partition ${partition} has [${found ?? 'damage'}] instead of [${expected}]`
+      }
+    }
+    return null
+  }
+
+  async #readCommit(): Promise<bigint | string> {
+    const wanted = new Map([[group, [{ topic, partition: 0 }]]])
+    const asking = groupOffsets(this.client.admin, wanted, { timeoutMs: 5000 })
+    const found = (await this.#finish('the offset is known', asking)).get(group)!
+    const result = found.ok ? found.value[0]!.result : found
+    return result.ok ? result.value.offset : result.error.message
+  }
+
+  async #compareCommit(): Promise<string | null> {
+    const offset = await this.#readCommit()
+    return offset === this.#committed ? null : `the commit is ${offset}, not ${this.#committed}`
+  }
+}
+
+type Outage = { readonly isKilled: boolean }
+
+/** The damage that docs/concepts/durability.md lists as invisible at startup. */
+function isHidden({ kind, harm }: Damage, { isKilled }: Outage): boolean {
+  if (kind === 'log-start-offset-checkpoint') return isKilled
+  return kind === 'partition .log' && harm === 'flipped'
+}
+
+/** A broker can't tell who it is, or takes a flipped version number for a newer release. */
+function isRefusable(damage: Damage | null): boolean {
+  if (damage?.kind === 'meta.properties') return true
+  return damage?.harm === 'flipped' && /(quorum-state|partition\.metadata)$/.test(damage.kind)
+}
+
+const listIncidents = ({ node }: SimBroker, wanted: string): string[] =>
+  node!.incidents.all().flatMap(({ kind, text }) => (kind === wanted ? text : []))
+
+/** What a consumer that checks checksums would get. Null if it would get an error. */
+function readValues({ node }: SimBroker, partition: number): string[] | null {
+  const log = node!.replicas.get(topic, partition)?.log
+  if (log === undefined) return null
+  try {
+    const batches = [...batchesOf(log, log.logStartOffset, log.highWatermark)]
+    if (!batches.every((batch) => isIntact(batch))) return null
+    return batches
+      .filter((batch) => baseOffsetOf(batch) >= log.logStartOffset)
+      .flatMap((batch) => [...records(batch)].map(({ value }) => Buffer.from(value!).toString()))
+  } catch (error) {
+    if (error instanceof KafkaError) return null
+    throw error
+  }
+}
+
+/** Returns null if all went well, otherwise the failure and its time. */
+export function playDamageSeed(seed: number, trace?: Trace): Promise<string | null> {
+  const voters = seed % 5 === 0 ? 1 : 3
+  const hasStaticVoters = seed % 4 === 3
+  const servers = Array.from({ length: voters }, (_, i) => `${hostOf(i + 1)}:${quorumPort}`)
+  const dynamicVoters = {
+    'controller.quorum.voters': '',
+    'controller.quorum.bootstrap.servers': servers.join(','),
+    'controller.quorum.auto.join.enable': 'true',
+  }
+  const properties = {
+    'jackdaw.socket': '/run/{id}.sock',
+    'jackdaw.checkpoint.folder': '/checkpoints',
+    'offsets.topic.replication.factor': String(voters),
+    'replica.high.watermark.checkpoint.interval.ms': String(checkpointMs),
+    'log.flush.offset.checkpoint.interval.ms': String(checkpointMs),
+    'log.flush.start.offset.checkpoint.interval.ms': String(checkpointMs),
+    ...(hasStaticVoters ? {} : dynamicVoters),
+  }
+  const world = new DamageWorld({ seed, voters, others: 0, troubleMs: 0, properties, trace })
+  return faultOf(seed, world, world.tell({ hasStaticVoters }))
+}

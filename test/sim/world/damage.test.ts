@@ -1,0 +1,16 @@
+/**
+ * One broker's files are damaged after a full outage. `JACKDAW_WORLDS` sets the number of seeds,
+ * `JACKDAW_SEED` the first one.
+ */
+import { expect, test } from 'vitest'
+import { playDamageSeed } from './damage-play.ts'
+
+const seeds = Number(process.env.JACKDAW_WORLDS ?? 60)
+const first = Number(process.env.JACKDAW_SEED ?? 1)
+
+test.each(Array.from({ length: seeds }, (_, i) => first + i))(
+  'three brokers survive a damaged file, and one broker reports the loss (seed %i)',
+  async (seed) => {
+    expect(await playDamageSeed(seed)).toBeNull()
+  },
+)
