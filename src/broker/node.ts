@@ -441,9 +441,6 @@ export class BrokerNode implements Broker {
     // Before this point the metadata may lack topics that exist.
     this.replicas.putStraysAside()
     this.replication.start()
-    for (const incident of this.incidents.all()) {
-      if (incident.kind === 'exit') this.incidents.remove(incident)
-    }
     this.incidents.save()
     this.#ready.resolve()
     loggers.get('node').info({ endpoints: this.#listeners.endpoints() }, 'ready')

@@ -56,8 +56,8 @@ export class DirectoryReplaced extends Error {
   override name = 'DirectoryReplaced'
   readonly code = 'ESTALE'
 
-  constructor(directory: string) {
-    super(`${directory} was deleted, moved or replaced while it was in use`)
+  constructor(path: string) {
+    super(`${path} was deleted, moved or replaced while it was in use`)
   }
 }
 
@@ -162,10 +162,11 @@ class MarkedLock implements DirectoryLock {
   }
 
   #findLoss(): Error | null {
-    const isReplaced =
-      !this.#pins.every((pin) => pin.isInPlace()) ||
-      (this.#forbidden !== null && fs.existsSync(this.#forbidden))
-    if (isReplaced) return new DirectoryReplaced(this.#directory)
+    const replaced = this.#pins.find((pin) => !pin.isInPlace())
+    if (replaced !== undefined) return new DirectoryReplaced(replaced.path)
+    if (this.#forbidden !== null && fs.existsSync(this.#forbidden)) {
+      return new DirectoryReplaced(this.#directory)
+    }
     const text = readText(this.#path)
     if (text === '' || text === this.#written) return null
     // An earlier mark of this process comes from a backup that was copied over the directory.

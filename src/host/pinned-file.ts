@@ -6,18 +6,18 @@ import { isWindows } from './platform.ts'
  * reuse the inode number of a deleted file at once, unless it's still open.
  */
 export class PinnedFile {
-  readonly #path: string
+  readonly path: string
   readonly #descriptor: number
 
   constructor(path: string, descriptor = fs.openSync(path, 'r')) {
-    this.#path = path
+    this.path = path
     this.#descriptor = descriptor
   }
 
   /** A disk that fails proves nothing, so other errors count as no change. */
   isInPlace(): boolean {
     try {
-      const there = fs.statSync(this.#path, { bigint: true })
+      const there = fs.statSync(this.path, { bigint: true })
       const pinned = fs.fstatSync(this.#descriptor, { bigint: true })
       return there.ino === pinned.ino && there.dev === pinned.dev
     } catch (error) {

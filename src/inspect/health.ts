@@ -163,12 +163,14 @@ export function healthOf(
   statuses: readonly BrokerStatus[],
   answers: Answers | null,
   fullDisks: readonly string[] = [],
+  { hasLoss = false }: { readonly hasLoss?: boolean } = {},
 ): Health {
   const obvious = [
     ...statuses
       .filter(({ state }) => state !== 'running')
       .map(({ id, state }) => `broker ${id} is ${state}`),
     ...fullDisks.map((path) => `the disk that holds ${path} is full`),
+    ...(hasLoss ? ['data was lost'] : []),
   ]
   if (answers === null) {
     const isAnyUp = statuses.some(({ state }) => state === 'running')

@@ -1,12 +1,12 @@
 /**
- * What has happened to a broker's data, and why it last exited. The broker keeps this in one file,
- * which `start`, `status` and `why` read whether or not it's running.
+ * What has happened to a broker's data. The broker keeps this in one file, which `start`, `status`
+ * and `why` read whether or not it's running.
  */
 import type { Disk } from '../../host/disk.ts'
 
 export interface Incident {
   /** A `refill` becomes a `repair` or a `loss` once the replica is in sync again. */
-  readonly kind: 'refill' | 'repair' | 'loss' | 'exit'
+  readonly kind: 'refill' | 'repair' | 'loss'
   readonly at: number
   /** A clause without a full stop. It doesn't name the broker or the partition. */
   readonly text: string

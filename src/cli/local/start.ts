@@ -102,6 +102,7 @@ export async function start(
   for (const line of (await topics?.apply(home, brokerProcesses)) ?? [])
     machine.stdout.write(`${line}\n`)
   if (known.length > 0) {
+    await (await import('./recovery-notes.ts')).warnOfRecovery(context)
     await (await import('./expiring-data.ts')).warnOfExpiringData(context, brokerProcesses)
   }
 }

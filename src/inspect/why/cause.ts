@@ -3,6 +3,8 @@ import { countText, timeText } from '../../base/format.ts'
 /** The most likely cause comes first. */
 export const kinds = [
   'unreachable',
+  'data-lost',
+  'recovery',
   'other-build',
   'expiring',
   'advertised-address',

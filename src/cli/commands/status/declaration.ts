@@ -8,6 +8,7 @@ export const statusCommand: Command = {
   endsWithReader: true,
   options: [
     { flags: '--watch', description: 'Refresh every second until you press Ctrl-C' },
+    { flags: '--dismiss-losses', description: 'Stop reporting the data losses found so far' },
     ...jsonOptions,
   ],
   shared: localOptions,

@@ -2,12 +2,14 @@
 
 import { terminalText } from '../../../base/terminal-text.ts'
 import { ClusterError, statusOf } from '../../../cluster/brokers.ts'
+import { listReports, type Report } from '../../../cluster/incidents.ts'
 import { describeOtherBuilds } from '../../../cluster/other-builds.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { formatCommand } from '../../../inspect/connect-options.ts'
-import type { Answer, ShownFinding } from '../../../inspect/why/cause.ts'
+import type { Answer, Kind, ShownFinding } from '../../../inspect/why/cause.ts'
 import { explain, possibilities } from '../../../inspect/why/explain.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
+import { abridgeReports, findAwaited } from '../../local/recovery-notes.ts'
 import { causeLines } from '../../output/cause-lines.ts'
 import { jsonLine } from '../../output/json.ts'
 import { colours } from '../../output/table.ts'
@@ -22,8 +24,12 @@ export async function why(
 ): Promise<number> {
   const { machine } = context
   const answer = await examine(context, asked ?? null, options)
-  const { causes, news, limits, possible } = answer
-  const notes = [...findOtherBuilds(context, options), ...answer.notes]
+  const { news, limits, possible } = answer
+  const isLocal = options.bootstrapServer === undefined && options.cluster === undefined
+  const { causes, notes: found } = isLocal
+    ? await addRecovery(context, answer, { asked, options })
+    : answer
+  const notes = [...(isLocal ? findOtherBuilds(context, options) : []), ...found]
   if (json) {
     const name = ({ kind, ...finding }: ShownFinding) => ({ cause: kind, ...finding })
     const findings = { causes: causes.map(name), notes: notes.map(name) }
@@ -50,8 +56,44 @@ export async function why(
   return causes.length === 0 ? 0 : 1
 }
 
+/** Adds what only the local cluster's files tell. A loss is a cause if it's in the topic asked for. */
+async function addRecovery(
+  context: Context,
+  answer: Answer,
+  { asked, options }: { asked: string | undefined; options: ConnectOptions },
+): Promise<Pick<Answer, 'causes' | 'notes'>> {
+  const { host, home } = context
+  const brokers = statusOf(host, home)
+  const reports = listReports(host.disk, home, brokers)
+  const losses = reports.filter(
+    ({ kind, topic }) => kind === 'loss' && (asked === undefined || topic === asked),
+  )
+  const others = reports.filter((report) => !losses.includes(report))
+  const show = (kind: Kind, text: string, some: Report[], words: string[]): ShownFinding[] => {
+    if (some.length === 0) return []
+    const evidence = abridgeReports(some)
+    const command = formatCommand(words, options)
+    return [{ kind, topic: null, group: null, text, evidence, candidates: [], command }]
+  }
+  const isLeaderless = ({ kind }: ShownFinding) => kind === 'no-leader'
+  const awaited = answer.causes.some(isLeaderless) ? await findAwaited(context, brokers) : null
+  return {
+    causes: [
+      ...answer.causes.map((cause) =>
+        awaited !== null && isLeaderless(cause)
+          ? { ...cause, evidence: [...cause.evidence, `${awaited}.`] }
+          : cause,
+      ),
+      ...show('data-lost', 'Data was lost.', losses, ['status', '--dismiss-losses']),
+    ],
+    notes: [
+      ...show('recovery', 'A broker has failed or found damage.', others, ['status']),
+      ...answer.notes,
+    ],
+  }
+}
+
 function findOtherBuilds({ host, home }: Context, options: ConnectOptions): ShownFinding[] {
-  if (options.bootstrapServer !== undefined || options.cluster !== undefined) return []
   return describeOtherBuilds(host, home).map((text) => ({
     kind: 'other-build',
     topic: null,

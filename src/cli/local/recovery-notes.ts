@@ -1,0 +1,84 @@
+/** The losses, repairs and awaited brokers that `start`, `status` and `why` print. */
+import { joinWords, plural } from '../../base/format.ts'
+import { groupBy } from '../../base/group-by.ts'
+import { plainWord } from '../../base/shell-word.ts'
+import { terminalText } from '../../base/terminal-text.ts'
+import { type BrokerStatus, statusOf } from '../../cluster/brokers.ts'
+import { findHome } from '../../cluster/home.ts'
+import { listReports, type Report } from '../../cluster/incidents.ts'
+import type { Answers } from '../../inspect/health.ts'
+import type { Context } from '../run/context.ts'
+
+type Local = Pick<Context, 'machine' | 'home'>
+
+/** For each kind. A wiped broker has a report for every replica. */
+const shownMax = 5
+
+function formatCommand({ machine, home }: Local, words: string): string {
+  const isUsual = findHome(undefined, machine.env).root === home.root
+  return `jackdaw ${words}${isUsual ? '' : ` --home ${plainWord(home.root)}`}`
+}
+
+export function abridgeReports(reports: readonly Report[]): string[] {
+  return [...groupBy(reports, ({ kind }) => kind)].flatMap(([kind, ofKind]) => {
+    const { length } = ofKind
+    const shown = ofKind.slice(0, shownMax)
+    const more = `the brokers' logs have ${plural(length - shownMax, `more ${kind} report`)}`
+    return [...shown.map(({ text }) => text), ...(length > shownMax ? [more] : [])]
+  })
+}
+
+export function describeReports(local: Local, reports: readonly Report[]): string[] {
+  const lines = abridgeReports(reports)
+  if (!reports.some(({ kind }) => kind === 'loss')) return lines
+  const command = formatCommand(local, 'status --dismiss-losses')
+  return [...lines, `to stop reporting these losses, run: ${command}`]
+}
+
+/** Null unless a partition with a running replica can't get a leader without a stopped broker. */
+export function describeAwaited(
+  local: Local,
+  brokers: readonly BrokerStatus[],
+  answers: Answers | null,
+): string | null {
+  const isIn = (wanted: BrokerStatus['state']) => (id: number) =>
+    brokers.some((broker) => broker.id === id && broker.state === wanted)
+  const [isRunning, isStopped] = [isIn('running'), isIn('stopped')]
+  // The controller lists a killed broker as in sync until its session expires.
+  const waiting = (answers?.topics ?? [])
+    .flatMap(({ partitions }) => partitions)
+    .filter(({ isr }) => isr.every(isStopped))
+    .filter(({ replicas }) => replicas.some(isRunning) && replicas.some(isStopped))
+  if (waiting.length === 0) return null
+  const ids = [...new Set(waiting.flatMap(({ replicas }) => replicas.filter(isStopped)))]
+  const names = ids.sort((a, b) => a - b).map(String)
+  const election = 'leader-election --election-type unclean --all-topic-partitions'
+  return (
+    `${plural(waiting.length, 'partition')} ${waiting.length === 1 ? 'is' : 'are'} waiting for ` +
+    `${ids.length === 1 ? 'broker' : 'brokers'} ${joinWords(names)}, which may have records that ` +
+    `the others lack. Run "${formatCommand(local, `start ${names.join(' ')}`)}", or give up those ` +
+    `records with "${formatCommand(local, election)}"`
+  )
+}
+
+/** Only asks the cluster if a broker is stopped. */
+export async function findAwaited(
+  local: Local,
+  brokers: readonly BrokerStatus[],
+): Promise<string | null> {
+  if (!brokers.some(({ state }) => state === 'stopped')) return null
+  const { askCluster } = await import('../../inspect/health.ts')
+  return describeAwaited(local, brokers, await askCluster(brokers))
+}
+
+export async function warnOfRecovery(
+  context: Pick<Context, 'machine' | 'home' | 'host'>,
+): Promise<void> {
+  const { machine, host, home } = context
+  const brokers = statusOf(host, home)
+  const lines = describeReports(context, listReports(host.disk, home, brokers))
+  const awaited = await findAwaited(context, brokers)
+  for (const line of awaited === null ? lines : [...lines, awaited]) {
+    machine.stderr.write(`jackdaw: ${terminalText(line)}\n`)
+  }
+}
