@@ -1,6 +1,7 @@
 /** What a node starts with: its own voter entry, the cluster's first records, and the voters. */
 import { zeroUuid } from '../../base/uuid.ts'
 import type { MetadataRecord } from '../../metadata/records.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { Voter, VoterSet } from '../../raft/voters.ts'
 import { bootstrapRecords, formatVoters, kraftVersions, readBootstrapSnapshot } from './format.ts'
 import { voterEndpoint } from './node-addresses.ts'
@@ -11,15 +12,15 @@ import { snapshotsIn } from './snapshots.ts'
 export interface Bootstrap {
   /** This node as a Voters record would name it. Its endpoints follow the open listeners. */
   readonly own: Voter
-  /** The first active controller writes these records. */
-  readonly records: readonly MetadataRecord[]
+  /** The first active controller writes these records. Throws if their file is damaged. */
+  readonly getRecords: () => readonly MetadataRecord[]
   /** These voters count until the log names others. */
   readonly configured: VoterSet
 }
 
 /** Formats the log directory if it is new. */
 export function bootstrapQuorum(options: QuorumOptions): Bootstrap {
-  const { log, files, rootFiles, clock, nodeId, directoryId = zeroUuid, registration } = options
+  const { log, files, clock, nodeId, directoryId = zeroUuid, registration } = options
   const own = {
     id: nodeId,
     directoryId,
@@ -28,16 +29,34 @@ export function bootstrapQuorum(options: QuorumOptions): Bootstrap {
     },
     kraftVersion: kraftVersions,
   }
-  const formatted = readBootstrapSnapshot(files)
-  const { records, fresh } =
-    formatted.length > 0
-      ? { records: formatted, fresh: false }
-      : bootstrapRecords(rootFiles, clock.now())
+  const { getRecords, fresh } = readFirstRecords(options)
   const isEmpty = fresh && log.logEndOffset === 0n && snapshotsIn(files).length === 0
   if (isEmpty && options.fresh === 'standalone') formatVoters(files, [own], clock.now())
   const alone = options.fresh === 'join' ? [] : [nodeId]
   const known = options.voterIds.length > 0 ? options.voterIds : staticVoterIds(files)
-  return { own, records, configured: staticVoters(known.length > 0 ? known : alone) }
+  return { own, getRecords, configured: staticVoters(known.length > 0 ? known : alone) }
+}
+
+/** Only a cluster without metadata needs them, so damage doesn't stop a node that has a log. */
+function readFirstRecords({
+  log,
+  files,
+  rootFiles,
+  clock,
+}: QuorumOptions): Pick<Bootstrap, 'getRecords'> & { fresh: boolean } {
+  const formatted = readBootstrapSnapshot(files)
+  if (formatted.length > 0) return { getRecords: () => formatted, fresh: false }
+  try {
+    const { records, fresh } = bootstrapRecords(rootFiles, clock.now())
+    return { getRecords: () => records, fresh }
+  } catch (error) {
+    const isDiskFailure = error instanceof KafkaError && error.error === 'KAFKA_STORAGE_ERROR'
+    if (log.logEndOffset === 0n || isDiskFailure) throw error
+    const getRecords = () => {
+      throw error
+    }
+    return { getRecords, fresh: false }
+  }
 }
 
 /** Static voters have no directory ids. Their addresses are in the configuration. */

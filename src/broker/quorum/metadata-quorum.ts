@@ -47,7 +47,7 @@ export class MetadataQuorum {
   readonly #registrationDeadline: RegistrationDeadline
   readonly #lifecycle: BrokerLifecycle
   readonly #controllerRegistration: ControllerRegistration
-  readonly #bootstrapRecords: readonly MetadataRecord[]
+  readonly #getBootstrapRecords: () => readonly MetadataRecord[]
   readonly #peers: Peers
   /** Notifies of changes of the metadata, the leader, and the processes of other brokers. */
   readonly #changes: ChangeNotifier
@@ -83,8 +83,8 @@ export class MetadataQuorum {
     const requestTimeoutMs = () => this.#requestTimeoutMs()
     this.#peers = options.peers ?? noPeers
     this.#changes = new ChangeNotifier(clock)
-    const { own, records, configured } = bootstrapQuorum(options)
-    this.#bootstrapRecords = records
+    const { own, getRecords, configured } = bootstrapQuorum(options)
+    this.#getBootstrapRecords = getRecords
     this.addresses = new NodeAddresses(() => this.#raft.node, options.listenerName)
     const recovered = recover(log, files, configured)
     this.#metadata = new CommittedMetadata({ clock, log, files, settings }, recovered)
@@ -538,7 +538,7 @@ export class MetadataQuorum {
       append: (batch) => this.#raft.append(batch),
       endOffset: () => log.logEndOffset,
     })
-    if (this.image.features.size === 0) this.#controller.bootstrap(this.#bootstrapRecords)
+    if (this.image.features.size === 0) this.#controller.bootstrap(this.#getBootstrapRecords())
     this.#peerWatch.update(this.#controller)
   }
 }
