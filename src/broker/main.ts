@@ -6,6 +6,7 @@ import { parseProperties } from '../base/properties.ts'
 import { systemClock } from '../host/clock.ts'
 import { systemDisk } from '../host/disk.ts'
 import { systemNet } from '../host/net.ts'
+import { chooseLogFilesMax } from '../host/open-files.ts'
 import { canPollProcesses, receiveSignals, systemProcesses } from '../host/processes.ts'
 import { systemRandom } from '../host/random.ts'
 import { standardOutput, watchTerminal } from '../host/stdio.ts'
@@ -112,7 +113,12 @@ async function serve(
   })
   let registry: RegistryPort | null = null
   const { disk } = tenancy
-  const node = await BrokerNode.open({ host: { ...host, disk, isPaused }, loggers, properties })
+  const node = await BrokerNode.open({
+    host: { ...host, disk, isPaused },
+    loggers,
+    properties,
+    logFilesMax: chooseLogFilesMax(),
+  })
   const directories = tenancy.begin(node.logs.metadataPath)
   const identity = systemProcesses.identity(process.pid)
   let state: BrokerProcess['state'] = 'starting'

@@ -97,6 +97,8 @@ export interface NodeOptions {
   readonly loggers: Loggers
   /** The properties file with the overrides of the command line. */
   readonly properties: Properties
+  /** How many files the logs may keep open. */
+  readonly logFilesMax?: number
 }
 
 interface Parts {
@@ -178,6 +180,7 @@ export class BrokerNode implements Broker {
       nodeId: brokerId,
       clusterId: own(properties, 'jackdaw.cluster.id'),
       settings: settings.broker,
+      ...(options.logFilesMax !== undefined && { openFilesMax: options.logFilesMax }),
     })
     return new BrokerNode({ ...options, properties }, { brokerId, settings, logs, metadata })
   }

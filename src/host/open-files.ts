@@ -10,6 +10,7 @@ const logsShare = 0.1
 const logsLeast = 50
 /** The number of these files that are only open for a moment. */
 const momentaryMax = 30
+const logFilesMax = 512
 
 let known: number | undefined
 
@@ -17,6 +18,11 @@ let known: number | undefined
 function openFilesMax(): number {
   known ??= readLimit()
   return known
+}
+
+/** How many files the logs may keep open. A low limit leaves most of them to connections. */
+export function chooseLogFilesMax(max = openFilesMax()): number {
+  return max >= 2 * logFilesMax ? logFilesMax : Math.floor(max / 4)
 }
 
 function readLimit(): number {
