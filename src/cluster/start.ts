@@ -113,6 +113,7 @@ export function startBrokers(
     }
     if (port !== undefined) assertNoneRuns(host, home)
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
+    for (const id of starting) assertConfigured(host, home, id)
     const waiting: WaitingProcesses = new Map()
     const launched: DetachedProcess[] = []
     let starts: Promise<BrokerProcess>[] = []
@@ -205,6 +206,16 @@ async function killChild(host: ClusterHost, child: DetachedProcess): Promise<voi
   if ((await Promise.race([child.ended, null])) !== null) return
   await host.processes.signal(child.pid, 'SIGKILL')
   await waitAtMost(host, child.ended, killWaitMs)
+}
+
+/** With Kafka's defaults, the broker would create another cluster outside of the home. */
+function assertConfigured({ disk }: ClusterHost, home: Home, id: number): void {
+  const path = propertiesPath(home, id)
+  if (disk.stat(path) === null || /[^\s\0]/.test(Buffer.from(disk.readFile(path)).toString()))
+    return
+  throw new ClusterError(
+    `${path} is empty\nRestore it from a backup, or copy another broker's file and change node.id, listeners and log.dirs. If this is the only broker, delete the file to get a new one, which keeps the data.`,
+  )
 }
 
 function assertNoneRuns(host: ClusterHost, home: Home): void {

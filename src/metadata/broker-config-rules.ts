@@ -2,6 +2,7 @@
 
 import { connectionOverridesFault } from '../protocol/configs/connection-overrides.ts'
 import { BrokerConfigs, brokerConfig } from '../protocol/configs/effective.ts'
+import { keepBeforeConfig } from '../protocol/configs/keep-before.ts'
 import { parseConfig } from '../protocol/configs.ts'
 import type { Step } from './controller-state.ts'
 import { refuse } from './faults.ts'
@@ -40,6 +41,14 @@ export function checkBrokerConfigs(
     const config = brokerConfig(name)
     const parsed = config === undefined ? undefined : parseConfig(config, text)
     if (parsed?.ok === false) refuse('INVALID_REQUEST', parsed.message)
+  }
+  // A value that an earlier release stored must not block other changes.
+  const keepBefore = wanted.get(keepBeforeConfig)
+  if (typeof keepBefore === 'string' && Number.isNaN(Date.parse(keepBefore))) {
+    refuse(
+      'INVALID_CONFIG',
+      `${keepBeforeConfig} must be a time such as 2026-03-01T09:00:00Z, not "${keepBefore}". To turn it off, delete the config.`,
+    )
   }
   const overrides = connectionOverridesFault(result.get('max.connections.per.ip.overrides') ?? '')
   if (overrides !== null) refuse('INVALID_REQUEST', overrides)
