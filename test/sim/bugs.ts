@@ -12,6 +12,27 @@ export interface Bug {
 
 export const bugs: readonly Bug[] = [
   {
+    name: 'the shortest log leads after a full outage',
+    sim: 'damage',
+    file: 'src/metadata/best-replica.ts',
+    from: 'Number(b.endOffset - a.endOffset) ||',
+    to: 'Number(a.endOffset - b.endOffset) ||',
+  },
+  {
+    name: 'a damaged replica stays eligible to lead',
+    sim: 'damage',
+    file: 'src/metadata/broker-heartbeat.ts',
+    from: 'const resigns = isDamaged && partition.elr.includes(brokerId)',
+    to: 'const resigns = isDamaged && partition.elr.includes(-brokerId)',
+  },
+  {
+    name: 'a sole replica does not report its loss',
+    sim: 'damage',
+    file: 'src/broker/recovery/replica-recovery.ts',
+    from: 'else this.#reportLoss({ replica, missing, text }, from)',
+    to: 'else if (from < 0n) this.#reportLoss({ replica, missing, text }, from)',
+  },
+  {
     name: 'half of the voters count as a majority',
     sim: 'raft',
     file: 'src/raft/voters.ts',

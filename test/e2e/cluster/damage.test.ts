@@ -1,0 +1,150 @@
+/** Real brokers that start with a damaged file. Each test follows the advice that it gets. */
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { newSession, type Session } from '../session.ts'
+
+let session: Session
+beforeEach(() => {
+  session = newSession()
+})
+afterEach(() => session.end())
+
+const metadata = 'data/1/__cluster_metadata-0'
+const inHome = (path: string) => join(session.home, path)
+
+async function run(line: string) {
+  const said = await session.sh(line)
+  expect(said.code, `${line}: ${said.stderr}`).toBe(0)
+  return said
+}
+
+async function fill(brokers: number): Promise<void> {
+  await run(`jackdaw start --brokers ${brokers} --no-registry`)
+  await run(`topics --create --topic t --partitions 1 --replication-factor ${brokers}`)
+  await run('seq 100 | console-producer --topic t')
+  await waitUntilWhole()
+}
+
+/** The brokers are paused first, so that none of them reacts to the end of another. */
+async function crash(): Promise<void> {
+  const { brokers } = await session.status()
+  for (const { pid } of brokers) process.kill(pid!, 'SIGSTOP')
+  for (const { pid } of brokers) process.kill(pid!, 'SIGKILL')
+  await session.until('jackdaw status', (stdout) => !/running|paused/.test(stdout))
+}
+
+async function waitUntilWhole(): Promise<void> {
+  await session.until('jackdaw status', (stdout) => /^healthy/m.test(stdout))
+  await session.until('get-offsets --topic t', (stdout) => stdout === 't:0:100\n')
+}
+
+test('the other replicas refill the broker that stopped last without its copy', async () => {
+  await fill(3)
+  await run('jackdaw stop')
+  const ids = [1, 2, 3]
+  cpSync(inHome('data'), inHome('saved'), { recursive: true })
+  for (const id of ids) {
+    rmSync(inHome('data'), { recursive: true })
+    cpSync(inHome('saved'), inHome('data'), { recursive: true })
+    rmSync(inHome(`data/${id}/t-0`), { recursive: true })
+    await run('jackdaw start')
+    await waitUntilWhole()
+    const repair = `t-0 on broker ${id}: refilled from the other replicas`
+    await session.until('jackdaw status', (stdout) => stdout.includes(repair))
+    await run('jackdaw status')
+    await run('jackdaw stop')
+  }
+})
+
+test('after a crash, a partition names the absent broker and can continue without it', async () => {
+  await fill(3)
+  await crash()
+  const awaited = /1 partition is waiting for broker 1, .* with "(jackdaw leader-election .*?)"/
+  await run('jackdaw start 2 3')
+  await session.until('topics --describe --topic t', (stdout) => /Leader: none/.test(stdout))
+  expect((await run('jackdaw start 2 3')).stderr).toMatch(awaited)
+  expect((await session.sh('jackdaw why t')).stdout).toContain('waiting for broker 1')
+  const [, command] = awaited.exec((await session.sh('jackdaw status')).stdout)!
+  await run(command!)
+  await session.until('get-offsets --topic t', (stdout) => stdout === 't:0:100\n')
+})
+
+test('after a crash, a broker whose disk was wiped gets the records of the others', async () => {
+  await fill(3)
+  await crash()
+  rmSync(inHome('data/1'), { recursive: true })
+  await run('jackdaw start')
+  await waitUntilWhole()
+})
+
+test('a sole broker refuses a damaged metadata log after a crash, and keeps its bytes', async () => {
+  await fill(1)
+  await crash()
+  const path = inHome(`${metadata}/00000000000000000000.log`)
+  const whole = readFileSync(path)
+  const damaged = Buffer.from(whole)
+  damaged[1200]! ^= 1
+  writeFileSync(path, damaged)
+  const { code, stderr } = await session.sh('jackdaw start')
+  expect(code).toBe(1)
+  expect(stderr).toMatch(/although the log was flushed .* from a backup/)
+  expect(readFileSync(path).equals(damaged)).toBe(true)
+  expect((await session.sh('jackdaw status')).stdout).toMatch(/broker 1 exited: .*was flushed/)
+  writeFileSync(path, whole)
+  await run('jackdaw start')
+  await waitUntilWhole()
+})
+
+test('a sole broker starts without quorum-state or its properties, but not with empty ones', async () => {
+  await fill(1)
+  await run('jackdaw stop && jackdaw start && jackdaw stop')
+  rmSync(inHome(`${metadata}/quorum-state`))
+  writeFileSync(inHome('broker-1.properties'), '')
+  expect((await session.sh('jackdaw start')).stderr).toContain('broker-1.properties is empty')
+  rmSync(inHome('broker-1.properties'))
+  await run('jackdaw start --no-registry')
+  await waitUntilWhole()
+})
+
+test('a loss fails status and why until it is dismissed, and its records can be restored', async () => {
+  await fill(1)
+  await crash()
+  writeFileSync(inHome('data/1/t-0/partition.metadata'), '')
+  const loss = /t-0 on broker 1: records in offsets 0 to 99 are lost: .* are in (\S+-stray)/
+  const [, stray] = loss.exec((await run('jackdaw start')).stderr)!
+  await run('jackdaw stop && jackdaw start')
+  expect(await session.sh('jackdaw status')).toMatchObject({
+    code: 1,
+    stdout: expect.stringMatching(loss),
+  })
+  expect(await session.sh('jackdaw why t')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('Data was lost.'),
+  })
+  await run('jackdaw status --dismiss-losses && jackdaw stop')
+  cpSync(inHome('data/1/t-0/partition.metadata'), join(stray!, 'partition.metadata'))
+  rmSync(inHome('data/1/t-0'), { recursive: true })
+  renameSync(stray!, inHome('data/1/t-0'))
+  await run('jackdaw start')
+  await waitUntilWhole()
+})
+
+test('status names the replaced file that made a broker exit', async () => {
+  await run('jackdaw start --no-registry')
+  const path = inHome('data/1/meta.properties')
+  cpSync(path, `${path}.new`)
+  renameSync(`${path}.new`, path)
+  await session.until('jackdaw status', (stdout) =>
+    /broker 1 exited: \S+meta\.properties was deleted, moved or replaced/.test(stdout),
+  )
+})
+
+test('jackdaw.keep.before only accepts a time', async () => {
+  await run('jackdaw start --no-registry')
+  const alter = 'configs --alter --entity-type brokers --entity-default --add-config'
+  for (const value of ['false', 'none', '1767225600000']) {
+    const { stderr } = await session.sh(`${alter} jackdaw.keep.before=${value}`)
+    expect(stderr).toContain('must be a time')
+  }
+})
