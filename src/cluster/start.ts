@@ -113,7 +113,6 @@ export function startBrokers(
     }
     if (port !== undefined) assertNoneRuns(host, home)
     const starting = ids.filter((id) => runningProcess(host, home, id) === null)
-    for (const id of starting) assertConfigured(host, home, id)
     const waiting: WaitingProcesses = new Map()
     const launched: DetachedProcess[] = []
     let starts: Promise<BrokerProcess>[] = []
@@ -127,6 +126,7 @@ export function startBrokers(
           launched.push(child)
         }
       }
+      for (const id of starting) assertConfigured(host, home, id)
       let newQuorum: NewQuorum | undefined
       // In a new temporary home, each broker formats its own directory, since it loads that code
       // anyway. Other homes outlive a failed start, so they must be formatted before it.

@@ -56,7 +56,7 @@ export async function why(
   return causes.length === 0 ? 0 : 1
 }
 
-/** Adds what only the local cluster's files tell. A loss is a cause if it's in the topic asked for. */
+/** Adds what only the local cluster's files tell. A loss in another topic is only a note. */
 async function addRecovery(
   context: Context,
   answer: Answer,
