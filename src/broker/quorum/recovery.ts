@@ -110,7 +110,10 @@ function scan(
       if (
         offset > startOffset ? baseOffsetOf(bytes, at) !== offset : baseOffsetOf(bytes, at) > offset
       ) {
-        throw new DamagedMetadata(`__cluster_metadata-0 has no batch at offset ${offset}`)
+        // Recovery wouldn't cut the log here, so removing the marks wouldn't help.
+        throw new DamagedMetadata(`__cluster_metadata-0 has no batch at offset ${offset}`, {
+          hasIntactStart: false,
+        })
       }
       offset = lastOffsetOf(bytes, at) + 1n
       if (baseOffsetOf(bytes, at) >= snapshotEnd) bytesSinceSnapshot += sizeOf(bytes, at)
