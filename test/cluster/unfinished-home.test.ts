@@ -57,20 +57,17 @@ async function finish(home: ReturnType<typeof makeHome>) {
   return ids.length
 }
 
-test(
-  'a home of four brokers is whole or absent after a kill at any step',
-  async () => {
+test('a home of four brokers is whole or absent after a kill at any step', async () => {
   const count = 4
-    const all = Array.from({ length: count }, (_, i) => i + 1)
-    const sizes = new Set<number>()
-    for (let operations = 0, isDone = false; !isDone; operations++) {
-      const home = makeHome()
-      isDone = await createUntil(home, all, operations)
-      sizes.add(await finish(home))
-    }
-    expect([...sizes]).toEqual([1, count])
-  },
-)
+  const all = Array.from({ length: count }, (_, i) => i + 1)
+  const sizes = new Set<number>()
+  for (let operations = 0, isDone = false; !isDone; operations++) {
+    const home = makeHome()
+    isDone = await createUntil(home, all, operations)
+    sizes.add(await finish(home))
+  }
+  expect([...sizes]).toEqual([1, count])
+})
 
 test('a home with only its first voter formatted gets the others', async () => {
   const home = makeHome()
