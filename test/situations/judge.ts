@@ -14,7 +14,14 @@ export type BrokerKind = 'jackdaw' | 'apache'
 export const describeFinding = (finding: Finding): string =>
   [
     finding.text,
-    ...listDetailLines({ ...finding, candidates: finding.candidates ?? [], command: '' }),
+    ...listDetailLines({
+      ...finding,
+      candidates: (finding.candidates ?? []).map(({ text, check }) => ({
+        text,
+        check: [check].flat().join(' '),
+      })),
+      command: '',
+    }),
     finding.command.join(' '),
   ].join('\n')
 

@@ -62,8 +62,8 @@ export type Stage =
 /** An explanation that the evidence allows but doesn't prove. */
 export interface Candidate {
   readonly text: string
-  /** How to tell whether this is the one. */
-  readonly check: string
+  /** How to tell whether this is the one: a sentence, or the words of a command to run. */
+  readonly check: string | readonly string[]
 }
 
 export interface Finding {
@@ -87,7 +87,7 @@ export interface Finding {
 }
 
 export type ShownFinding = Omit<Finding, 'command' | 'candidates' | 'isNote' | 'topics'> & {
-  readonly candidates: readonly Candidate[]
+  readonly candidates: readonly { readonly text: string; readonly check: string }[]
   /** Ready to paste. */
   readonly command: string
 }

@@ -387,7 +387,7 @@ function describeSilentGroup(group: string, { topics, brokers, timelines }: Fact
         ? [
             {
               text: "You aren't authorized to describe the group.",
-              check: 'Run "jackdaw acls --list".',
+              check: ['acls', '--list'],
             },
           ]
         : []),

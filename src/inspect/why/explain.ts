@@ -27,7 +27,11 @@ export async function explain(
     candidates = [],
     command,
   }: Finding): ShownFinding => ({
-    ...{ kind, topic, group, ...(stage && { stage }), text, evidence, candidates },
+    ...{ kind, topic, group, ...(stage && { stage }), text, evidence },
+    candidates: candidates.map(({ text, check }) => ({
+      text,
+      check: typeof check === 'string' ? check : `Run "${formatCommand(check, options)}".`,
+    })),
     command: formatCommand(command, options),
   })
   return {

@@ -82,7 +82,7 @@ export function explainEmptyAssignment(group: GroupCase): Candidate[] {
     {
       refutedBy: ['isAllowed'],
       text: "They aren't authorized to see the topic.",
-      check: 'Run "jackdaw acls --list".',
+      check: ['acls', '--list'],
     },
   ])
 }

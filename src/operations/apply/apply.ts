@@ -99,6 +99,7 @@ interface Prepared {
   /** Topics that are missing in the file, but that `prune` does not delete. */
   readonly kept: readonly string[]
   readonly notes: readonly string[]
+  readonly changesSchemas: boolean
   /** A warning for each topic whose new records are older than its retention time. */
   readonly expired: readonly string[]
   execute(): Promise<void>
@@ -173,6 +174,7 @@ export async function planApply(
       ...settingsPlan.changes.flatMap(({ lines }) => lines.map(terminalText)),
     ],
     notes: [...(schemaPlan?.notes ?? []), ...settingsPlan.notes].map(terminalText),
+    changesSchemas: (schemaPlan?.lines.length ?? 0) > 0,
     expired: listExpiredSeeds(changes, { created, existing: now, now: host.clock.now() }),
     async execute() {
       await schemaPlan?.execute()

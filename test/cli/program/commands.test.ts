@@ -103,6 +103,7 @@ test('the code behind a command reads every option that the command declares', (
     const shared = {
       start: 'src/cli/local',
       schemas: 'src/cli/connect',
+      top: 'src/cli/connect',
       copy: 'src/operations/copy',
       drill: 'src/drill',
     }[directory]

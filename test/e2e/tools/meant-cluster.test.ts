@@ -42,6 +42,15 @@ test("a write doesn't pair a cluster with another's registry, unless that is nam
   expect(await run('jackdaw topics', other)).toContain('names')
 })
 
+test('apply names a registry that it inherits from the environment', async () => {
+  write('typed.yaml', 'topics:\n  typed:\n    schema: name.avsc\n')
+  const { code, stderr } = await local.sh(
+    `SCHEMA_REGISTRY_URL=${localRegistry} jackdaw apply typed.yaml`,
+  )
+  expect(code, stderr).toBe(0)
+  expect(stderr).toContain(`the schemas go to ${localRegistry}`)
+})
+
 test.each(['topics list', 'doctor'])(
   "%s refuses a profile with another cluster's credentials",
   async (command) => {

@@ -1,7 +1,8 @@
 import { join } from 'node:path'
-import { shellWord } from '../../../base/shell-word.ts'
 import { brokerIds } from '../../../cluster/brokers.ts'
 import { assertNotMoving } from '../../../cluster/graduation.ts'
+import { findHome } from '../../../cluster/home.ts'
+import { formatCommand } from '../../../inspect/connect-options.ts'
 import * as operations from '../../../operations/brokers.ts'
 import type { Move } from '../../../operations/replicas.ts'
 import { brokersNamed } from '../../local/ids.ts'
@@ -9,7 +10,7 @@ import { introduction } from '../../local/introduction.ts'
 import type { Context } from '../../run/context.ts'
 
 export async function addBroker(context: Context): Promise<void> {
-  const { stdout, stderr, commands } = context.machine
+  const { stdout, stderr } = context.machine
   const { id, brokers, suggestedMoves } = await operations.addBroker(context, {
     onStarted: (broker) => stdout.write(`${introduction(broker, false)}\n`),
     onVotersChanged: (voters) => stdout.write(describeVoters(voters)),
@@ -17,8 +18,7 @@ export async function addBroker(context: Context): Promise<void> {
   stderr.write(
     `new topics and partitions can use broker ${id} immediately; existing partitions stay ` +
       'where they are until you reassign them. To generate a plan, run:\n' +
-      `${commands.of('reassign-partitions')} --generate --topics-to-move-json-file ` +
-      `FILE --broker-list ${brokers.join(',')}\n`,
+      `${formatReassignment(context, ['--generate', '--topics-to-move-json-file', 'FILE', '--broker-list', brokers.join(',')])}\n`,
   )
   stderr.write(writePlan(context, suggestedMoves))
 }
@@ -38,16 +38,24 @@ export async function removeBroker(context: Context, named: string): Promise<voi
 const planFile = 'more-copies.json'
 
 /** Writes the plan and returns a hint for the user. Empty if there is nothing to do. */
-function writePlan({ host, home, machine }: Context, moves: readonly Move[]): string {
+function writePlan(context: Context, moves: readonly Move[]): string {
+  const { host, home } = context
   if (moves.length === 0) return ''
   const path = join(home.root, planFile)
   host.disk.replaceFile(path, Buffer.from(`${JSON.stringify({ version: 1, partitions: moves })}\n`))
   const names = [...new Set(moves.map(({ topic }) => topic))].join(' and ')
   const copies = Math.max(...moves.map(({ replicas }) => replicas.length))
-  const command = machine.commands.of('reassign-partitions')
-  return (
-    `${names} can now have ${copies} replicas: ${command} --execute ` +
-    `--reassignment-json-file ${shellWord(path)}\n`
+  const command = formatReassignment(context, ['--execute', '--reassignment-json-file', path])
+  return `${names} can now have ${copies} replicas: ${command}
+`
+}
+
+function formatReassignment({ home, machine }: Context, words: readonly string[]): string {
+  const isDefault = findHome(undefined, machine.env).root === home.root
+  return formatCommand(
+    ['reassign-partitions', ...words],
+    isDefault ? {} : { home: home.root },
+    machine.commands.of,
   )
 }
 

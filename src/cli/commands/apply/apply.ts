@@ -12,6 +12,7 @@ import {
 import type { SchemaRegistry } from '../../../registry/client/schema-registry.ts'
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
+import { findNamed, listRegistryUrls } from '../../connect/find-registry.ts'
 import { offerMoreBrokers } from '../../local/needed-brokers.ts'
 import type { Context } from '../../run/context.ts'
 
@@ -47,6 +48,13 @@ export async function apply(
       if (lines.length === 0) stdout.write(`nothing to change for ${path}\n`)
       if (kept.length > 0) stderr.write(`jackdaw: ${keptText(kept, path)}\n`)
       for (const note of [...notes, ...expired]) stderr.write(`jackdaw: ${note}\n`)
+      const inherited =
+        registry && findNamed(options, machine) === null && machine.env.SCHEMA_REGISTRY_URL
+      if (inherited && prepared.changesSchemas) {
+        stderr.write(
+          `jackdaw: the schemas go to ${listRegistryUrls(inherited).join(',')}, from SCHEMA_REGISTRY_URL\n`,
+        )
+      }
       if (plan) return lines.length === 0 ? exitCodes.done : exitCodes.wouldChange
       await prepared.execute()
       if (lines.length > 0) stdout.write(`applied ${path}\n`)
