@@ -16,6 +16,7 @@ async function run(line: string): Promise<string> {
   return stdout
 }
 
+const write = (name: string, text: string) => writeFileSync(join(session.folder, name), text)
 const splitLines = (text: string) => text.split('\n').filter((line) => line !== '')
 const readStored = async (topic: string) =>
   splitLines(await run(`jackdaw consume ${topic} -e --output plain`))
@@ -32,7 +33,7 @@ beforeAll(async () => {
   await run('seq 10 | jackdaw produce ten')
   address = (await session.status()).brokers[0]!.address!
   await run(`jackdaw clusters add prod ${address}`)
-  writeFileSync(join(session.folder, 'lines.txt'), `first\n${'x'.repeat(3000)}\n`)
+  write('lines.txt', `first\n${'x'.repeat(3000)}\n`)
 })
 afterAll(() => session.end())
 
@@ -65,7 +66,7 @@ describe.each(callers)('with the $target cluster in a $place', ({ target, place 
 
   test('a filter commits for --group, but not for a group in a settings file', async () => {
     const [named, inFile] = [`named${names++}`, `file${names++}`]
-    writeFileSync(join(session.folder, 'app.properties'), `group.id=${inFile}\n`)
+    write('app.properties', `group.id=${inFile}\n`)
     const codes = [
       await call(
         `console-consumer --topic ten --from-beginning --max-messages 3 --group ${inFile}`,
@@ -80,7 +81,7 @@ describe.each(callers)('with the $target cluster in a $place', ({ target, place 
 
 test('a search starts at the offsets of the group in its settings file, and says so', async () => {
   await run('jackdaw consume ten -g app --from-beginning -n 7')
-  writeFileSync(join(session.folder, 'start.properties'), 'group.id=app\n')
+  write('start.properties', 'group.id=app\n')
   const said = await session.sh(
     'jackdaw consume ten -e --grep . --output plain --command-config start.properties',
   )
@@ -140,6 +141,46 @@ test('a member that shares its group names the partition that it left to the oth
   await other.finished
   expect({ code, printed: splitLines(stdout).length }).toEqual({ code: 1, printed: 5 })
   expect(stderr).toMatch(/left to other members of the group: offsets 0 to 4 of partition [01]/)
+})
+
+test('a timeout before a group has assigned the topics of a pattern is a failure', async () => {
+  const { code, stderr } = await session.sh(
+    "jackdaw consume --include 'te.' -g hasty --from-beginning --timeout-ms 0",
+  )
+  expect(code).toBe(1)
+  expect(stderr).toMatch(/not read: offsets? \d.* of ten/)
+})
+
+test('a reset that jumps over records names them', async () => {
+  await run('jackdaw topics create jumped -p 1 && seq 10 | jackdaw produce jumped')
+  await run('jackdaw consume jumped -g jumper -e -n 3')
+  write('cut.json', '{"version":1,"partitions":[{"topic":"jumped","partition":0,"offset":5}]}')
+  await run('jackdaw delete-records --offset-json-file cut.json')
+  const { code, stderr } = await session.sh('jackdaw consume jumped -g jumper --timeout-ms 5000')
+  expect(code).toBe(1)
+  expect(stderr).toMatch(/(skipped by auto.offset.reset|not read): offsets 5 to 9 of partition 0/)
+})
+
+test('a transaction marker is not an unread record', async () => {
+  await run('jackdaw topics create marked -p 1')
+  await run(
+    `jackdaw producer-perf-test --topic marked --num-records 3 --record-size 5 --throughput -1 --transactional-id t --transaction-duration-ms 60000`,
+  )
+  await session.until('jackdaw get-offsets --topic marked', (text) => text.includes(':0:4'))
+  const codes = []
+  for (const offset of [3, 2]) {
+    await run(`jackdaw groups reset at${offset} --topic marked --to-offset ${offset} --yes`)
+    codes.push((await session.sh(`jackdaw consume marked -g at${offset} --timeout-ms 0`)).code)
+  }
+  expect(codes).toEqual([0, 1])
+})
+
+test('a named encoding rejects a line that is not in it, even as plain text', async () => {
+  const { code, stderr } = await session.sh(
+    "printf 'a\\nx\\351\\n' | jackdaw produce strict --input plain --input-encoding utf-8",
+  )
+  expect(code).toBe(1)
+  expect(stderr).toContain('Line 2 is not valid UTF-8')
 })
 
 test('a pipeline that gets a signal at any point and runs again misses no record', async () => {

@@ -1,13 +1,15 @@
-/** Finds out whether a read without an end had caught up when it timed out. */
+/** Asks the brokers whether there are records where a read hasn't been. */
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
 import { listOffsets } from '../../../client/admin/offsets.ts'
-import { listTopics } from '../../../client/admin/topics.ts'
 import type { Consumer } from '../../../client/consumer.ts'
 import { orThrow } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
+import { startOfLast } from '../../../inspect/messages/last-records.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-import { describeOffsets, describePartition } from './ledger.ts'
+import { describeOffsets, describePartition, type Span } from './ledger.ts'
+import type { ConsumePlan } from './plan.ts'
 import { describeHeldBack } from './select/open-transactions.ts'
+import { listMatching } from './select/start-reading.ts'
 
 /** A consumer that has timed out shouldn't wait long for a broker again. */
 const timeoutMs = 5000
@@ -21,10 +23,10 @@ interface Leftovers {
 
 export async function findLeftovers(
   consumer: Consumer,
-  topic: string | undefined,
+  topics: ConsumePlan['topics'],
 ): Promise<Leftovers> {
   try {
-    return await compareWithLog(consumer, await findPositions(consumer, topic))
+    return await compareWithLog(consumer, await findPositions(consumer, topics))
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     return {
@@ -37,9 +39,12 @@ export async function findLeftovers(
 type Position = TopicPartition & { readonly offset: bigint | null }
 
 /** A member without partitions answers for its whole group. */
-async function findPositions(consumer: Consumer, topic: string | undefined): Promise<Position[]> {
+async function findPositions(
+  consumer: Consumer,
+  topics: ConsumePlan['topics'],
+): Promise<Position[]> {
   const assigned = consumer.assignment()
-  const partitions = assigned.length > 0 ? assigned : await listPartitions(consumer, topic)
+  const partitions = assigned.length > 0 ? assigned : await listPartitions(consumer, topics)
   const positions = partitions.map((at) => ({
     ...at,
     offset: assigned.length > 0 ? consumer.position(at) : null,
@@ -54,23 +59,54 @@ async function findPositions(consumer: Consumer, topic: string | undefined): Pro
 }
 
 async function listPartitions(
-  { cluster }: Consumer,
-  topic: string | undefined,
+  consumer: Consumer,
+  { topic, include }: ConsumePlan['topics'],
 ): Promise<TopicPartition[]> {
-  if (topic === undefined) {
-    // Only an answer shows that a pattern has matched nothing.
-    await listTopics(cluster, { timeoutMs })
-    return []
-  }
-  const described = (await describeTopics(cluster, [topic], { timeoutMs })).get(topic)!
-  if (!described.ok && described.error.error === 'UNKNOWN_TOPIC_OR_PARTITION') return []
-  return orThrow(described).partitions.map(({ partition }) => ({ topic, partition }))
+  const names =
+    topic === undefined ? await listMatching(consumer, include!, { timeoutMs }) : [topic]
+  if (names.length === 0) return []
+  const described = await describeTopics(consumer.cluster, names, { timeoutMs })
+  return [...described].flatMap(([topic, result]) => {
+    if (!result.ok && result.error.error === 'UNKNOWN_TOPIC_OR_PARTITION') return []
+    return orThrow(result).partitions.map(({ partition }) => ({ topic, partition }))
+  })
+}
+
+/** Narrows each span to the log, and drops those with only markers, gaps or aborted records. */
+export async function keepWithRecords(
+  { cluster, settings }: Consumer,
+  spans: readonly Span[],
+): Promise<Span[]> {
+  const isCommittedOnly = settings.isolationLevel === 'read_committed'
+  const kept = await Promise.all(
+    spans.map(async (span) => {
+      try {
+        const at = { ...span, spec: 'earliest' as const }
+        const { offset } = orThrow((await listOffsets(cluster, [at], { timeoutMs })).get(at)!)
+        const start = offset > span.start ? offset : span.start
+        if (start >= span.end) return []
+        const last = await startOfLast(cluster, span, {
+          count: 1,
+          begin: -1n,
+          end: span.end,
+          isCommittedOnly,
+        })
+        return last >= start && last < span.end ? { ...span, start } : []
+      } catch (error) {
+        if (error instanceof KafkaError) return span
+        throw error
+      }
+    }),
+  )
+  return kept.flat()
 }
 
 async function compareWithLog(
-  { cluster, settings }: Consumer,
+  consumer: Consumer,
   positions: readonly Position[],
 ): Promise<Leftovers> {
+  const { cluster, settings } = consumer
+  const behind: Span[] = []
   const leftovers: Leftovers = { unread: [], heldBack: [] }
   if (positions.length === 0) return leftovers
   const lookUp = async (spec: 'earliest' | 'latest', isolationLevel = settings.isolationLevel) => {
@@ -93,8 +129,9 @@ async function compareWithLog(
     const [start, end, logEnd] = [at.offset ?? starts[index], ends[index], logEnds[index]]
     if (start == null || end == null || logEnd == null) {
       leftovers.unread.push(`the end of ${describePartition(at)}, whose leader didn't answer`)
-    } else if (start < end) leftovers.unread.push(describeOffsets(at, start, end))
+    } else if (start < end) behind.push({ topic: at.topic, partition: at.partition, start, end })
     else if (end < logEnd) leftovers.heldBack.push(describeHeldBack(at, end))
   }
+  leftovers.unread.push(...(await keepWithRecords(consumer, behind)).map(describeOffsets))
   return leftovers
 }

@@ -262,6 +262,9 @@ export class InputReader {
     const { isKafkaScript, warn } = this.#reading
     let isWarned = isKafkaScript
     const onReplaced = (line: number) => {
+      if (this.#encoding !== undefined) {
+        throw kafkaException(`Line ${line} is not valid UTF-8; check --input-encoding`)
+      }
       if (isWarned) return
       isWarned = true
       warn(
