@@ -360,6 +360,12 @@ function noteRecovered(segment: Segment, recovered: Recovered, loaded: Loaded): 
   const { options, store, damage } = loaded
   const { nextOffset, end, fault, gap } = recovered
   const file = basename(segment.log.path)
+  // No checksum covers a batch's offset, and a wrong one would make all later batches look stale.
+  if (gap !== null && gap.from < (options.flushedTo ?? 0n)) {
+    throw new DamagedMetadata(`${segment.log.path} has no batch at offset ${gap.from}`, {
+      hasIntactStart: false,
+    })
+  }
   if (gap !== null && gap.to > (options.logStartOffset ?? 0n) && !mayHaveGaps(options)) {
     damage.missing.push({ ...gap, reason: `${file} skips these offsets`, unless: 'compacted' })
   }
