@@ -393,8 +393,8 @@ export const bugs: readonly Bug[] = [
     name: 'a start does not check the last batch of a copied log',
     sim: 'logs',
     file: 'src/log/segments/segment.ts',
-    from: 'return { nextOffset, fault: isIntact(scan.bytes, scan.at) ? null : wrongChecksum }',
-    to: 'return { nextOffset, fault: isIntact(scan.bytes, scan.at) ? null : null }',
+    from: 'const fault = isIntact(scan.bytes, scan.at) ? null : wrongChecksum',
+    to: 'const fault = isIntact(scan.bytes, scan.at) ? null : null',
   },
   {
     name: 'a copied log keeps its old recovery point',

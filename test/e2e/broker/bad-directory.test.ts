@@ -47,7 +47,7 @@ const asFolder = (name: string) => {
  */
 function contents(folder: string): Map<string, string> {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()
-  const ours = names.filter((name) => !/\.lock$|\.kafka_cleanshutdown$/.test(name))
+  const ours = names.filter((name) => !/\.(lock|kafka_cleanshutdown|jackdaw_quorum)$/.test(name))
   return new Map(
     ours.map((name) => {
       const path = join(folder, name)
@@ -92,9 +92,12 @@ test.each<{ what: string; damage: () => void; says: RegExp }>([
     says: /t-0\/0+\.log'\): expected a file but found a directory; move it$/,
   },
   {
-    what: 'whose quorum-state is garbage',
-    damage: () => edit('__cluster_metadata-0/quorum-state', () => '{'),
-    says: /__cluster_metadata-0\/quorum-state in the metadata log directory cannot be read: .*move it away if this is the only controller$/,
+    what: 'whose quorum-state has a newer version',
+    damage: () =>
+      edit('__cluster_metadata-0/quorum-state', (text) =>
+        text.replace(/"data_version":\s*\d/, '"data_version":9'),
+      ),
+    says: /__cluster_metadata-0\/quorum-state in the metadata log directory cannot be read: .*move it away$/,
   },
   {
     what: 'in which the metadata log ends too soon',
@@ -102,7 +105,7 @@ test.each<{ what: string; damage: () => void; says: RegExp }>([
       const name = '__cluster_metadata-0/00000000000000000000.log'
       writeFileSync(at(name), readFileSync(at(name)).subarray(0, -9))
     },
-    says: /__cluster_metadata-0\/0+\.log ends with a truncated batch .* Restore the file from a backup, or remove \.kafka_cleanshutdown/,
+    says: /__cluster_metadata-0\/0+\.log ends with a truncated batch .* Restore \S+ from a backup, or remove \.jackdaw_quorum and \.kafka_cleanshutdown/,
   },
 ])(
   'a broker does not start with a directory $what',

@@ -12,7 +12,7 @@ import { startApacheKafka } from '../../support/apache-cluster.ts'
 import { apache } from '../../support/apache-tools.ts'
 import { jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
 import type { Kind } from '../../support/launch-node.ts'
-import { run, runChecked } from '../../support/processes.ts'
+import { runChecked } from '../../support/processes.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 
 const had = apache()
@@ -88,11 +88,6 @@ describe.each(kinds)(`%s${had.ok ? '' : ` (without Apache Kafka: ${had.reason})`
       .trim()
       .split('\n')
   }
-  const described = async (topic: string): Promise<string> => {
-    // A broker that has just started answers before it has applied all metadata.
-    const args = ['--bootstrap-server', three.bootstrap, '--describe', '--topic', topic]
-    return (await run(jackdawCommand('topics', args)!)).stdout.toString()
-  }
   const create = (topic: string, replicas: string, minInSync: number) =>
     ask(
       ...(['topics', '--create', '--topic', topic, '--replica-assignment', replicas] as const),
@@ -163,7 +158,7 @@ describe.each(kinds)(`%s${had.ok ? '' : ` (without Apache Kafka: ${had.reason})`
 
   // Apache Kafka sometimes lets the broker with the empty disk lead, without its records.
   test.runIf(kind === 'jackdaw')(
-    'a partition has no leader if the last in-sync replica returns with an empty disk',
+    'the best remaining log leads if the last in-sync replica returns with an empty disk',
     async () => {
       await create('last', '2:3', 1)
       await inSync('last', '2,3')
@@ -178,14 +173,8 @@ describe.each(kinds)(`%s${had.ok ? '' : ` (without Apache Kafka: ${had.reason})`
       await until('last', ({ leader }) => leader === null)
       await three.replaceDisk(2)
       await three.start(2)
-      await retryUntil(
-        () => described('last'),
-        (text) => /Leader: none\tReplicas: 2,3\tIsr: \tElr: \tLastKnownElr: $/m.test(text),
-      )
-      // An unclean election accepts the loss of records.
-      const unclean = ['--election-type', 'unclean', '--topic', 'last', '--partition', '0']
-      await ask('leader-election', ...unclean)
-      expect(await described('last')).toMatch(/Leader: [23]\t/)
+      await inSync('last', '2,3')
+      expect(await read('last', 10)).toEqual(lines(0, 10))
     },
     240_000,
   )
