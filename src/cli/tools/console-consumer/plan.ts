@@ -86,7 +86,10 @@ export function planConsume(
   }
   const commits = merged.get('enable.auto.commit')?.trim().toLowerCase() !== 'false'
   return {
-    topics: { topic: options.text('topic'), include: options.text('include') },
+    // Kafka's tool only reports a repeated --topic after it has created its consumer.
+    get topics() {
+      return { topic: options.text('topic'), include: options.text('include') }
+    },
     properties: merged,
     isOwnCommand,
     isReadOnly,
