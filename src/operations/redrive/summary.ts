@@ -173,6 +173,9 @@ export function listWarnings(summary: Summary): string[] {
     count === 0 ? [] : text(plural(count, 'record'))
   const journal = redriveJournalTopic
   return [
+    summary.differing === 0
+      ? []
+      : `The key or value of ${plural(summary.differing, 'dead letter')} differs from the original, which is sent instead.`,
     ...summary.unverified.map(
       ({ count, parts, cause }) =>
         `The ${joinWords(parts)} of ${plural(count, 'record')} are unverified: ${causeTexts[cause]}, so the dead letter takes its place.`,

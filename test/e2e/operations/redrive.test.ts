@@ -548,16 +548,17 @@ test('a lossy letter returns as its original, and the others with a warning', as
     record('k', '{"id":"o2"}', smallRye('lossy', 2, { to: 'lossy' })),
     record(null, 'w', toHeaders({ topic_poisoned: 'lossy', to: 'lossy' })),
   ])
-  const warnings = [
+  const unverified = [
     'bytes and key of 1 record are unverified: the original is gone',
     "bytes and key of 1 record are unverified: the record at the original's offset doesn't match",
     "bytes, key and partition of 1 record are unverified: no header names the original's offset",
   ]
     .map((text) => `jackdaw redrive: The ${text}, so the dead letter takes its place.\n`)
     .join('')
+  const warnings = `jackdaw redrive: The key or value of 1 dead letter differs from the original, which is sent instead.\n${unverified}`
   expect(await redrive('lossy-dlt')).toEqual({
     code: 0,
-    stdout: expect.stringContaining('of 1 dead letter differs from the original'),
+    stdout: expect.stringContaining('to send 4 records'),
     stderr: warnings,
   })
   expect(await redrive('lossy-dlt --topic-header to --execute')).toEqual({

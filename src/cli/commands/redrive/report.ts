@@ -75,7 +75,7 @@ function formatOutcome({ request, summary }: Report): string {
 
 function formatPreview(report: Report): string {
   const { request, summary, readers, needsAllowWrites, now } = report
-  const { total, frameworks, sentEarlier, reasons, skipped, differing } = summary
+  const { total, frameworks, sentEarlier, reasons, skipped } = summary
   const writers = frameworks.size === 0 ? '' : ` from ${joinWords(frameworks)}`
   const earlier = sentEarlier === 0 ? '' : `; ${describeEarlier(sentEarlier)}`
   const rows = reasons.map(({ count, target, reason, newest }) => [
@@ -96,8 +96,6 @@ function formatPreview(report: Report): string {
       ? ''
       : columns([['COUNT', 'TO', 'REASON', 'NEWEST'], ...rows], (column) => column === 0)) +
     formatLines([
-      differing > 0 &&
-        `The key or value of ${plural(differing, 'dead letter')} differs from the original, which is sent instead.`,
       ...[...summary.sent.keys()].map((topic) => describeReaders(report, topic)),
       readers?.isComplete === false &&
         "Some groups couldn't be checked, and may get these records too.",
