@@ -15,7 +15,6 @@ const aliases = new Map([
   ['message.send.max.retries', 'retries'],
   ['message.timeout.ms', 'delivery.timeout.ms'],
   ['max.in.flight', 'max.in.flight.requests.per.connection'],
-  ['auto.commit.enable', 'enable.auto.commit'],
 ])
 
 /** The rest of librdkafka's own settings. A broker has some of its other names, too. */
@@ -24,7 +23,7 @@ const ownNames =
 
 /** kcat accepts `topic.` before the settings of a topic. */
 const topicPrefix =
-  /^topic\.(?=((request\.required\.)?acks|(request|message|delivery)\.timeout\.ms|partitioner|compression\.(codec|type|level)|auto\.(offset\.reset|commit\.enable)|enable\.auto\.commit)$)/
+  /^topic\.(?=((request\.required\.)?acks|(request|message|delivery)\.timeout\.ms|partitioner|compression\.(codec|type|level)|auto\.offset\.reset)$)/
 
 export const isLibrdkafkaName = (name: string): boolean =>
   librdkafkaMarks.test(name) || aliases.has(name) || ownNames.test(name) || topicPrefix.test(name)
