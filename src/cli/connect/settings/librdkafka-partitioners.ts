@@ -2,7 +2,6 @@
 import { crc32 } from '../../../base/checksum.ts'
 import { partitionForKey } from '../../../base/murmur2.ts'
 import type { KeyPartitioner } from '../../../client/producer/settings.ts'
-import { configError } from '../../../compat/exceptions.ts'
 
 type Hash = (key: Uint8Array, partitionCount: number) => number
 
@@ -25,11 +24,6 @@ const partitioners = new Map<string, KeyPartitioner>([
   ['fnv1a_random', (key, count) => key && fnv1a(key, count)],
 ])
 
-/** Null if the settings name none. */
-export function findPartitioner(settings: ReadonlyMap<string, string>): KeyPartitioner | null {
-  const name = settings.get('partitioner')?.trim()
-  if (!name) return null
-  const partitioner = partitioners.get(name)
-  if (partitioner !== undefined) return partitioner
-  throw configError(`partitioner must be one of ${[...partitioners.keys()].join(', ')}`)
-}
+/** Null if the settings name none of them. Other clients have a `partitioner` with other values. */
+export const findPartitioner = (settings: ReadonlyMap<string, string>): KeyPartitioner | null =>
+  partitioners.get(settings.get('partitioner')?.trim() ?? '') ?? null

@@ -17,6 +17,12 @@ const aliases = new Map([
   ['max.in.flight', 'max.in.flight.requests.per.connection'],
 ])
 
+/** What Java's names accept. With any other value, librdkafka's name is ignored. */
+const javaValues = new Map([
+  ['acks', /^(all|-1|0|1)$/i],
+  ['compression.type', /^(none|gzip|snappy|lz4|zstd)$/i],
+])
+
 /** The rest of librdkafka's own settings. A broker has some of its other names, too. */
 const ownNames =
   /^(api\.version\.|broker\.(address\.|version\.fallback$)|topic\.metadata\.|queue\.buffering\.|queued\.(min|max)\.messages|socket\.(timeout\.ms|blocking\.max\.ms|keepalive\.enable|nagle\.disable|max\.fails)$|log\.(queue|thread\.name|connection\.close)$|fetch\.(wait\.max\.ms|message\.max\.bytes|(error|queue)\.backoff\.ms)$|offset\.store\.|enable\.(partition\.eof|auto\.offset\.store|gapless\.guarantee|random\.seed|sasl\.oauthbearer\.unsecure\.jwt)$|(debug|log_level|partitioner|builtin\.features|compression\.level|statistics\.interval\.ms|batch\.num\.messages|(receive\.message|message\.copy)\.max\.bytes|coordinator\.query\.interval\.ms|delivery\.report\.only\.error|sticky\.partitioning\.linger\.ms|reconnect\.backoff\.jitter\.ms|group\.protocol\.type|queuing\.strategy|consume\.callback\.max\.messages|produce\.offset\.report|internal\.termination\.signal)$)/
@@ -89,7 +95,8 @@ export function translateLibrdkafkaSettings(given: Settings): Map<string, string
   // The original names stay, so that the settings are still recognized when they're validated.
   for (const [name, value] of given) {
     const plain = name.replace(topicPrefix, '')
-    if (value !== 'inherit') addDefault(aliases.get(plain) ?? plain, value)
+    const javaName = aliases.get(plain) ?? plain
+    if (javaValues.get(javaName)?.test(value.trim()) ?? true) addDefault(javaName, value)
   }
   addDefault('max.request.size', settings.get('message.max.bytes'))
   settings.delete('message.max.bytes')
