@@ -5,7 +5,12 @@
 import http, { type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http'
 import { pause, systemClock } from './clock.ts'
 import { readBody } from './http.ts'
-import { type HttpAccess, HttpConnector, HttpTimeout } from './http-connector.ts'
+import {
+  type HttpAccess,
+  HttpConnector,
+  HttpTimeout,
+  ProxyAndDirectFailed,
+} from './http-connector.ts'
 
 export interface HttpEndpoint extends HttpAccess {
   /** A request's path is appended to this. */
@@ -41,12 +46,27 @@ export class HttpFailure extends Error {
   readonly mayBeDelivered: boolean
   readonly code: string | undefined
 
-  constructor(url: string, cause: NodeJS.ErrnoException, mayBeDelivered: boolean) {
+  constructor(
+    url: string,
+    cause: NodeJS.ErrnoException,
+    mayBeDelivered: boolean,
+    code = cause.code,
+  ) {
     // The error of a name with several addresses has only a code.
     super(cause.message || cause.code, { cause })
-    this.code = cause.code
+    this.code = code
     this.url = url
     this.mayBeDelivered = mayBeDelivered
+  }
+}
+
+/** A request failed in a tunnel through the environment's proxy. */
+class TunnelFailure extends HttpFailure {
+  readonly isFirstExchange: boolean
+
+  constructor(url: string, proxy: string, cause: NodeJS.ErrnoException, isFirstExchange: boolean) {
+    super(url, new Error(`through ${proxy}: ${cause.message}`), true, cause.code)
+    this.isFirstExchange = isFirstExchange
   }
 }
 
@@ -174,7 +194,7 @@ class Server {
     const headers = { ...request.headers, ...(await this.#endpoint.getHeaders?.()) }
     let url = new URL(this.#endpoint.url + request.path)
     for (let redirects = 0; ; redirects++) {
-      const outcome = await this.#exchange(url, { ...request, headers })
+      const outcome = await this.#reach(url, { ...request, headers })
       if (outcome instanceof HttpFailure) return outcome
       const askedMs = isTemporaryStatus(outcome.status) ? parseRetryAfter(outcome.headers) : 0
       if (askedMs > this.pauseMs) {
@@ -186,10 +206,28 @@ class Server {
     }
   }
 
-  #exchange(target: URL, { method, headers, body = '', isRepeatable }: HttpRequest) {
-    const { url, readTimeoutMs } = this.#endpoint
+  /** Some proxies accept every CONNECT, and only refuse a host when they see the request. */
+  async #reach(target: URL, request: HttpRequest): Promise<Outcome> {
+    const connector = this.#connector
     // The server may be closing a pooled connection, which would leave the outcome unknown.
-    const agent = isRepeatable ? this.#pool : this.#connector.createAgent({})
+    const agent = request.isRepeatable ? this.#pool : connector.createAgent({})
+    const first = await this.#exchange(target, request, agent)
+    if (!(first instanceof TunnelFailure && first.isFirstExchange && request.isRepeatable)) {
+      return first
+    }
+    const directAgent = connector.createAgent({}, { isDirect: true })
+    const direct = await this.#exchange(target, request, directAgent)
+    if (direct instanceof HttpFailure) {
+      const message = `${first.message}; directly: ${direct.message}`
+      const cause = new ProxyAndDirectFailed(message, direct.cause)
+      return new HttpFailure(first.url, cause, true, first.code)
+    }
+    connector.isProxyBypassed = true
+    return direct
+  }
+
+  #exchange(target: URL, { method, headers, body = '' }: HttpRequest, agent: http.Agent) {
+    const { url, readTimeoutMs } = this.#endpoint
     const request = http.request({
       agent,
       method,
@@ -197,16 +235,25 @@ class Server {
       headers: { ...headers, host: target.host, 'content-length': Buffer.byteLength(body) },
     })
     let timer: NodeJS.Timeout | undefined
+    let proxy: string | undefined
     return new Promise<Outcome>((resolve) => {
       const fail = (cause: Error) => {
-        resolve(new HttpFailure(url, cause, timer !== undefined))
+        resolve(
+          proxy === undefined
+            ? new HttpFailure(url, cause, timer !== undefined)
+            : new TunnelFailure(url, proxy, cause, !request.reusedSocket),
+        )
         request.destroy()
       }
-      request.once('socket', () => {
+      request.once('socket', (socket) => {
+        proxy = this.#connector.findProxy(socket)
         timer = setTimeout(() => fail(new HttpTimeout(readTimeoutMs)), readTimeoutMs)
       })
       request.on('error', fail).on('response', (response) => {
         const { statusCode: status = 0, headers } = response
+        if (proxy !== undefined && !request.reusedSocket && mayBeFromProxy(target, response)) {
+          return fail(new Error(`HTTP ${status}`))
+        }
         readBody(response, this.#bytesMax).then((text) => {
           resolve({ url, status, headers, text })
           if (text === null) request.destroy()
@@ -216,6 +263,12 @@ class Server {
     }).finally(() => clearTimeout(timer))
   }
 }
+
+/** A proxy can't respond inside TLS, and registries and identity providers refuse in JSON. */
+const mayBeFromProxy = (target: URL, { statusCode, headers }: http.IncomingMessage): boolean =>
+  target.protocol === 'http:' &&
+  (statusCode === 403 || statusCode === 407) &&
+  !headers['content-type']?.includes('json')
 
 /** In milliseconds. The header has seconds or a date (RFC 9110, section 10.2.3). */
 function parseRetryAfter(headers: IncomingHttpHeaders): number {

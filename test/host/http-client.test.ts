@@ -1,10 +1,12 @@
 /** What the HTTP client repeats, follows and trusts. All servers are on loopback. */
+import dns from 'node:dns'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import http, { type OutgoingHttpHeaders } from 'node:http'
 import https from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test, vi } from 'vitest'
+import type { Duplex } from 'node:stream'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createFetchText } from '../../src/host/fetch-text.ts'
 import { HttpClient } from '../../src/host/http-client.ts'
 import { findEnvironmentProxy } from '../../src/host/routes/proxy-settings.ts'
@@ -94,6 +96,72 @@ test("a provider is reached through the environment's proxy", async () => {
   onTestFinished(proxy.close)
   const env = { http_proxy: `http://ann:secret@127.0.0.1:${proxy.port}` }
   expect(await createFetchText({ env })('http://login.invalid/token')).toBe('a')
+})
+
+const refuse = (type: string) => (tunnel: Duplex) =>
+  tunnel.once('data', () =>
+    tunnel.write(`HTTP/1.1 403 Forbidden\r\ncontent-type: ${type}\r\ncontent-length: 0\r\n\r\n`),
+  )
+
+/** The proxy accepts every CONNECT. The server's name resolves to loopback, or not at all. */
+async function serveBehindProxy(handle: (tunnel: Duplex) => void, isReachable = true) {
+  const { url, seen } = await serve([200])
+  const tunnels: Duplex[] = []
+  const proxy = await listenOnLoopback(
+    http.createServer().on('connect', (_, tunnel) => {
+      tunnels.push(tunnel)
+      tunnel.write('HTTP/1.1 200 OK\r\n\r\n')
+      handle(tunnel)
+    }),
+  )
+  const lookUp = (_: string, __: unknown, done: (...results: unknown[]) => void) =>
+    isReachable
+      ? done(null, [{ address: '127.0.0.1', family: 4 }])
+      : done(new Error('no such host'))
+  const spy = vi
+    .spyOn(dns, 'lookup')
+    .mockImplementation(((...all: Parameters<typeof lookUp>) =>
+      setImmediate(lookUp, ...all)) as never)
+  onTestFinished(() => {
+    spy.mockRestore()
+    proxy.close()
+  })
+  const env = { http_proxy: `http://127.0.0.1:${proxy.port}` }
+  const limits = { connectTimeoutMs: 60_000, readTimeoutMs: 60_000 }
+  const endpoint = { url: url.replace('127.0.0.1', 'registry.invalid'), env, ...limits }
+  const client = new HttpClient([endpoint], { bytesMax: 1000, retriesMax: 0 })
+  return { client, seen, tunnels, proxy: env.http_proxy }
+}
+
+describe.each<[string, (tunnel: Duplex) => void]>([
+  ['closes the tunnel', (tunnel) => tunnel.end()],
+  ['closes it after the request', (tunnel) => tunnel.once('data', () => tunnel.end())],
+  ['responds with 403', refuse('text/html')],
+])('if the proxy accepts CONNECT and then %s,', (_, handle) => {
+  test('requests go directly from then on', async () => {
+    const { client, seen, tunnels } = await serveBehindProxy(handle)
+    const statuses = [(await client.send(get)).status, (await client.send(get)).status]
+    expect([statuses, seen.requests, tunnels.length]).toEqual([[200, 200], 2, 1])
+  })
+
+  test("a deletion isn't repeated, and its error names the proxy", async () => {
+    const { client, seen, proxy } = await serveBehindProxy(handle)
+    const deletion = { method: 'DELETE', path: '/', isRepeatable: false }
+    await expect(client.send(deletion)).rejects.toThrow(`through ${proxy}: `)
+    expect(seen.requests).toBe(0)
+  })
+
+  test('the error names both ways if neither works', async () => {
+    const { client, proxy } = await serveBehindProxy(handle, false)
+    await expect(client.send(get)).rejects.toThrow(
+      new RegExp(`through ${proxy}: .+; directly: no such host`),
+    )
+  })
+})
+
+test("a registry's own 403 doesn't bypass the proxy", async () => {
+  const { client, seen } = await serveBehindProxy(refuse('application/json'))
+  expect([(await client.send(get)).status, seen.requests]).toEqual([403, 0])
 })
 
 test('the authority in SSL_CERT_FILE is trusted', async () => {
