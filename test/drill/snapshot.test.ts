@@ -15,6 +15,8 @@ import { SeededRandom } from '../sim/random.ts'
 /** Set SNAPSHOT_SEEDS for a longer search. */
 const seeds = Array.from({ length: Number(process.env.SNAPSHOT_SEEDS ?? 2) }, (_, i) => i + 1)
 
+const nowMs = 1_800_000_000_000
+
 const orders = Array.from({ length: 60 }, (_, i) => ({
   id: `ord-${100 + i}`,
   customer: `c${i % 7}`,
@@ -56,7 +58,7 @@ function evaluate(service: Service, random: SeededRandom, ignored: string[] = []
     return new Map([['invoices', written.sort((a, b) => a.partition - b.partition)]])
   }
   const patterns = ignored.map((path) => readSnapshotPath(path)!)
-  return new Evaluator(inputs, [runOnce(0, [0, 1, 2]), runOnce(1, [2, 1, 0])], patterns)
+  return new Evaluator(inputs, [runOnce(0, [0, 1, 2]), runOnce(1, [2, 1, 0])], patterns, nowMs)
 }
 
 const save = (service: Service, random: SeededRandom) =>
@@ -286,7 +288,7 @@ describe('what both runs agree on', () => {
     (isChanged) =>
     (order, noise) =>
       json({ id: order.id, field: make(isChanged, order, noise) }, order.customer)
-  const millis = (noise: () => number) => 1_800_000_000_000 + noise()
+  const millis = (noise: () => number) => nowMs + noise()
 
   const planted: [name: string, path: string, count: number, make: Make][] = [
     [
@@ -393,6 +395,12 @@ describe('what both runs agree on', () => {
     expect(
       compare(at(Date.UTC(2026, 0, 1)), at(Date.UTC(2027, 4, 9)), new SeededRandom(1)),
     ).toEqual([])
+  })
+
+  test("a monotonic clock isn't taken for an epoch", () => {
+    const at = (uptimeSeconds: number) =>
+      withField((_, __, noise) => uptimeSeconds * 1e9 + noise())(false)
+    expect(compare(at(3000), at(5000), new SeededRandom(1))).toEqual([])
   })
 
   test("records whose keys differ in an ignored member aren't taken for one key's", () => {

@@ -53,13 +53,15 @@ export class Evaluator {
   readonly #inputs: ReadonlyMap<string, Input>
   readonly #runs: Runs
   readonly #ignored: readonly Pattern[]
+  readonly #nowMs: number
   readonly #tracer: Tracer
   readonly #usedPaths = new Set<string>()
 
-  constructor(inputs: readonly Input[], runs: Runs, ignored: readonly Pattern[]) {
+  constructor(inputs: readonly Input[], runs: Runs, ignored: readonly Pattern[], nowMs: number) {
     this.#inputs = new Map(inputs.map((input) => [recordName(input), input]))
     this.#runs = runs
     this.#ignored = ignored
+    this.#nowMs = nowMs
     this.#tracer = new Tracer(inputs)
   }
 
@@ -100,7 +102,7 @@ export class Evaluator {
     }
     const partlyStable = this.findPartlyStable(topic, noise, written)
     if (partlyStable.length > 0) throw new NotRepeatable(explainPartlyStable(topic, partlyStable))
-    const { records, ...traits } = learnTraits(runs, (part) => this.#isSkipped(part))
+    const { records, ...traits } = learnTraits(runs, (part) => this.#isSkipped(part), this.#nowMs)
     return { noise, records, traits: { ...traits, shuffled } }
   }
 

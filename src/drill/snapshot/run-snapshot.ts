@@ -63,7 +63,7 @@ export async function runSnapshot(
     const evaluated =
       snapshot.saved === null
         ? saveOutput(plan, snapshot, observed, { disk, startedAt })
-        : compareOutput(snapshot, snapshot.saved, observed)
+        : compareOutput(snapshot, snapshot.saved, observed, startedAt)
     notes.push(...evaluated.notes, ...listTopicNotes(snapshot.topics, observed.output[0]))
     outcome = { notes, topics: evaluated.topics, baseline: { failed: false, summary: '', log: [] } }
   } catch (error) {
@@ -99,7 +99,7 @@ function saveOutput(
   { partitionCounts, inputs, output }: Observed,
   { disk, startedAt }: { disk: Disk; startedAt: string },
 ): Evaluated {
-  const evaluator = new Evaluator(inputs, output, ignored)
+  const evaluator = new Evaluator(inputs, output, ignored, Date.parse(startedAt))
   const results = topics.map((topic) => evaluator.save(topic))
   const writes = new Map(results.map(({ saved, report }) => [report.topic, saved]))
   const reads = describeInput(plan.input, partitionCounts)
@@ -118,9 +118,10 @@ function compareOutput(
   { topics, ignored }: SnapshotPlan,
   saved: Snapshot,
   { inputs, output }: Observed,
+  startedAt: string,
 ): Evaluated {
   const allIgnored = [...saved.ignored, ...ignored]
-  const evaluator = new Evaluator(inputs, output, allIgnored)
+  const evaluator = new Evaluator(inputs, output, allIgnored, Date.parse(startedAt))
   const reports = topics.map((topic) => evaluator.compare(topic, saved.writes.get(topic)!))
   const { otherTopics } = saved
   if (otherTopics !== undefined)

@@ -7,31 +7,35 @@ const isEpoch = (perSecond: number) => (text: string) =>
   Number(text) >= 1e9 * perSecond && Number(text) < 4e9 * perSecond
 const matches = (pattern: RegExp) => (text: string) => pattern.test(text)
 
+const unitsPerSecond = new Map([
+  ['epoch seconds', 1],
+  ['epoch milliseconds', 1e3],
+  ['epoch microseconds', 1e6],
+  ['epoch nanoseconds', 1e9],
+])
+
 /** By the name in the snapshot, the narrowest first. */
 const shapes = new Map<string, (text: string) => boolean>([
-  ['epoch seconds', isEpoch(1)],
-  ['epoch milliseconds', isEpoch(1e3)],
-  ['epoch microseconds', isEpoch(1e6)],
-  ['epoch nanoseconds', isEpoch(1e9)],
+  ...[...unitsPerSecond].map(([name, perSecond]) => [name, isEpoch(perSecond)] as const),
   ['UUID', matches(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i)],
   ['ISO time with a zone', matches(/^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:?\d\d)$/)],
   ['ISO time without a zone', matches(/^\d{4}-\d\d-\d\dT[\d:.]+$/)],
   ['not empty', (text) => text !== ''],
 ])
 
-/** Random numbers can be as large as a time, but aren't this close to each other. */
-const epochSpreadMax = 1.02
+/** Random numbers and monotonic clocks can be as large as a time, but are rarely this near now. */
+const epochDistanceSecondsMax = 31 * 86_400
 /** A few values that aren't empty say little about the next one. */
 const evidenceMin = 10
 
 export const isShape = (name: string): boolean => shapes.has(name)
 export const hasShape = (text: string, name: string): boolean => shapes.get(name)!(text)
 
-export function learnShape(texts: readonly string[]): string | null {
-  const numbers = texts.map(Number).sort((a, b) => a - b)
+export function learnShape(texts: readonly string[], nowMs: number): string | null {
+  const isNearNow = (seconds: number) => Math.abs(seconds - nowMs / 1000) <= epochDistanceSecondsMax
   const isCredible = (name: string) =>
-    name.startsWith('epoch')
-      ? numbers.at(-1)! <= numbers[0]! * epochSpreadMax
+    unitsPerSecond.has(name)
+      ? texts.every((text) => isNearNow(Number(text) / unitsPerSecond.get(name)!))
       : name !== 'not empty' || texts.length >= evidenceMin
   const fits = (name: string) => isCredible(name) && texts.every((text) => hasShape(text, name))
   return texts.length < 2 ? null : ([...shapes.keys()].find(fits) ?? null)

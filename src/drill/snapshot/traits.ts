@@ -79,9 +79,10 @@ function agree<K>(groups: readonly Map<K, Seen[]>[], describe: (records: Run) =>
 export function learnTraits(
   runs: readonly Run[],
   isIgnored: IsIgnored,
+  nowMs: number,
 ): Pick<TopicTraits, 'shapes' | 'structures'> & { records: SavedRecord[] } {
   const first = runs[0]!
-  const { shapes, words } = learnValues(runs)
+  const { shapes, words } = learnValues(runs, nowMs)
   const keys = runs.map(groupKeys)
   const areKeysTogether = keys.every((run) =>
     [...run.values()].every((all) => listPartitions(all).length === 1),
@@ -108,7 +109,7 @@ export function learnTraits(
   return { records, shapes, structures: Object.fromEntries(structures) }
 }
 
-function learnValues(runs: readonly Run[]) {
+function learnValues(runs: readonly Run[], nowMs: number) {
   const [one, other] = runs.map((run) =>
     groupBy(
       run.flatMap((record) => {
@@ -122,7 +123,10 @@ function learnValues(runs: readonly Run[]) {
   const words = new Map<Seen, Record<string, string[]>>()
   for (const path of [...one!.keys()].sort()) {
     const leaves = [one!.get(path)!, other!.get(path) ?? []]
-    const shape = learnShape(leaves.flat().map(({ text }) => text))
+    const shape = learnShape(
+      leaves.flat().map(({ text }) => text),
+      nowMs,
+    )
     if (shape !== null) shapes.push([path, shape])
     for (const [i, template] of learnWords(leaves)?.entries() ?? []) {
       const { record } = leaves[0]![i]!
