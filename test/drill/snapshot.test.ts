@@ -338,6 +338,24 @@ describe('what both runs agree on', () => {
       ),
     ],
     [
+      'a word next to an ISO time',
+      '$.field',
+      60,
+      withField(
+        (isChanged, _, noise) =>
+          `Payment ${isChanged ? 'declined' : 'approved'} at ${new Date(millis(noise)).toISOString()}`,
+      ),
+    ],
+    [
+      'the prefix of a UUID',
+      '$.field',
+      60,
+      withField(
+        (isChanged, _, noise) =>
+          `${isChanged ? 'txn' : 'pay'}_0a1b2c3d-0000-4000-8000-${`${noise()}`.padStart(12, 'f')}`,
+      ),
+    ],
+    [
       "a key's partition",
       'partition',
       9,
@@ -388,6 +406,10 @@ describe('what both runs agree on', () => {
 
   test.each<[string, (time: Date, id: number) => string]>([
     ['an HTTP date', (time) => time.toUTCString()],
+    [
+      'a weekday next to an ISO time',
+      (time) => `${time.toUTCString().slice(0, 4)} ${time.toISOString()}`,
+    ],
     ['a date next to a random ID', (time, id) => `${id} sent ${time.toISOString().slice(0, 10)}`],
   ])('%s is unchanged in another month', (_, format) => {
     const at = (start: number) =>

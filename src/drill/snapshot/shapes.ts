@@ -6,6 +6,7 @@ import { placeholder } from './mask.ts'
 const isEpoch = (perSecond: number) => (text: string) =>
   Number(text) >= 1e9 * perSecond && Number(text) < 4e9 * perSecond
 const matches = (pattern: RegExp) => (text: string) => pattern.test(text)
+const uuids = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi
 
 const unitsPerSecond = new Map([
   ['epoch seconds', 1],
@@ -17,7 +18,7 @@ const unitsPerSecond = new Map([
 /** By the name in the snapshot, the narrowest first. */
 const shapes = new Map<string, (text: string) => boolean>([
   ...[...unitsPerSecond].map(([name, perSecond]) => [name, isEpoch(perSecond)] as const),
-  ['UUID', matches(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i)],
+  ['UUID', matches(new RegExp(`^${uuids.source}$`, 'i'))],
   ['ISO time with a zone', matches(/^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:?\d\d)$/)],
   ['ISO time without a zone', matches(/^\d{4}-\d\d-\d\dT[\d:.]+$/)],
   ['not empty', (text) => text !== ''],
@@ -47,16 +48,23 @@ export interface Text {
   readonly text: string
 }
 
-const splitWords = (text: string): string[] => text.trim().split(/\s+/)
+/** A UUID is a word of its own, so that its prefix can be stable. */
+const splitWords = (text: string): string[] => text.replace(uuids, ' $& ').trim().split(/\s+/)
 /** Each position costs a pass over the topic. */
 const wordsMax = 500
 const timeOfDay = /\d:\d\d/
+const isoTimes = /\d{4}-\d\d-\d\dT\d\d:\d\d\S*/g
+const calendarName =
+  /^\W*((mon|tues?|wed(nes)?|thu(rs)?|fri|sat(ur)?|sun)(day)?|jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(tember)?|oct(ober)?|(nov|dec)(ember)?)\W*$/i
 const date = /\d[-/.]\d\d?[-/.]\d/
+
+/** An ISO time includes its date, whereas any word around another time may be part of one. */
+const hasLooseTime = (text: string): boolean => timeOfDay.test(text.replace(isoTimes, ''))
 
 /**
  * For each text of the first run, its words with a placeholder for those that may vary. Null if no
  * word is stable. Two runs agree on much that comes from the clock or the host, so dates are never
- * stable, nor are the words of most texts that have a digit or stand next to a time.
+ * stable, nor are the words of most texts that have a digit or stand next to a loose time.
  */
 export function learnWords([first, second]: readonly (readonly Text[])[]): string[] | null {
   const runs = [first!, second!].map((texts) =>
@@ -76,12 +84,13 @@ export function learnWords([first, second]: readonly (readonly Text[])[]): strin
     runs[0]!.flatMap(({ words }) => [...new Set(words)]),
     (word) => word,
   )
-  const timedCount = first!.filter(({ text }) => timeOfDay.test(text)).length
+  const timedCount = first!.filter(({ text }) => hasLooseTime(text)).length
   const templates = runs[0]!.map(({ words, text }) =>
     words.map((word, i) => {
       if (!isStable[i] || timeOfDay.test(word) || date.test(word)) return placeholder
+      if (calendarName.test(word) && timeOfDay.test(text)) return placeholder
       const count = uses.get(word)!.length
-      const isDoubtful = timeOfDay.test(text)
+      const isDoubtful = hasLooseTime(text)
         ? count > timedCount / 2
         : count > first!.length / 2 && /\d/.test(word)
       return isDoubtful ? placeholder : word
