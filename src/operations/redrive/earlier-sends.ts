@@ -92,6 +92,7 @@ export class EarlierSends {
       bytes += measureContent(record)
       const source = parseSource(headers.findLast(({ key }) => key === sourceHeader))
       if (source?.topic !== this.#topic || this.#journal.has(source)) return true
+      if (this.#journal.hadBeforeRecreation(source)) return true
       const name = digest(record)
       if (!sends.has(name)) sends.set(name, [])
       sends.get(name)!.push(Number(cursor.timestamp()))

@@ -146,7 +146,7 @@ class Redrive {
           'be mistaken for ones that were sent back',
       )
     }
-    this.#journal = new RedriveJournal(`${topic}/${topicId ?? ''}`)
+    this.#journal = new RedriveJournal(topic, topicId)
     if (await isWriteDenied(cluster, redriveJournalTopic)) {
       if (this.#writer !== null) throw refuseWrite(redriveJournalTopic)
       this.#summary.unwritable.add(redriveJournalTopic)

@@ -114,6 +114,18 @@ test('a recreated dead-letter topic starts afresh', async () => {
   expect(await readValues('again')).toEqual(['old', 'new'])
 })
 
+test("a recreated dead-letter topic sends an equal letter that has its original's timestamp", async () => {
+  const headers = toHeaders({ '__connect.errors.topic': 'sink' })
+  const letter = { ...record('k', 'v', headers), timestamp: Date.now() - 6e4 }
+  await prepare('sink', [letter])
+  await redrive('sink-dlt --execute')
+  await deleteTopics(cluster, ['sink-dlt'])
+  await createTopic(cluster, 'sink-dlt')
+  await write('sink-dlt', [letter])
+  await redrive('sink-dlt --execute')
+  expect(await readValues('sink')).toEqual(['v', 'v'])
+})
+
 test('a run stops if its dead-letter topic is recreated, and the next one sends each new letter once', async () => {
   const letter = (value: string, partition: number) => ({
     ...record('k', value, springHeaders({ topic: 'swap' })),
