@@ -157,7 +157,7 @@ class Redrive {
     }
     try {
       if (this.#writer !== null || (await hasJournal(cluster))) await this.#loadJournal()
-      this.#earlierSends = new EarlierSends(cluster, topic, this.#journal)
+      this.#earlierSends = new EarlierSends(cluster, this.#request, this.#journal)
     } catch (error) {
       if (!isDenied(error) || this.#writer !== null) throw error
       reporter?.warn(

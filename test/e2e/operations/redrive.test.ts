@@ -717,6 +717,31 @@ test('a deleted journal is rebuilt from the target, and a truncated one is repor
   expect((await redrive('lost-dlt')).stderr).toContain('may have sent 3 records already')
 })
 
+test("after a copy has moved the offsets, new entries of the journal don't hide earlier sends", async () => {
+  const timestamp = Date.now() - 6e4
+  const letter = (value: string, reason: string) => ({
+    ...record(null, value, toHeaders({ topic_poisoned: 'copied', reason_poisoned: reason })),
+    timestamp,
+  })
+  // The old cluster sent A to D from offsets 0 to 3, and had deleted the first two letters.
+  await prepare('copied', [
+    letter('C', 'x'),
+    letter('D', 'x'),
+    letter('E', 'late'),
+    letter('F', 'late'),
+  ])
+  const sentFrom = (offset: number) =>
+    toHeaders({ 'jackdaw.redrive.source': `copied-dlt:0:${offset}`, 'jackdaw.redrive.count': 1 })
+  await write(
+    'copied',
+    [...'ABCD'].map((value, offset) => record(null, value, sentFrom(offset))),
+  )
+  await redrive('copied-dlt --reason late --execute')
+  expect(await readValues('copied')).toEqual([...'ABCDEF'])
+  expect((await redrive('copied-dlt --execute')).stderr).toContain('Skipped 2 records')
+  expect(await readValues('copied')).toEqual([...'ABCDEF'])
+})
+
 test('a journal that retention can delete is refused', async () => {
   await prepare('risky', [record('k', 'v', springHeaders({ topic: 'risky' }))])
   await redrive('risky-dlt --reason none --execute')
