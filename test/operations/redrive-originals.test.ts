@@ -21,11 +21,12 @@ const stamped = { 'x-original-timestamp': 5000 }
 
 // biome-ignore format: a table
 test.each<[string, letter: Given, record: Given, Likeness]>([
-  ['the class lacks a member', { value: '{"id":1}' }, { value: '{ "n": 2, "id": 1 }' }, 'certain'],
-  ['the class adds a member', { value: '{"id":1,"n":null}' }, { value: '{"id":1}' }, 'certain'],
-  ['a number is spelled otherwise', { value: '{"n":[1.5,2.0]}' }, { value: '{"n":[1.50,2]}' }, 'certain'],
-  ['a tombstone became text', { value: 'null' }, { value: null }, 'certain'],
-  ['a binary key was read as text', { key: '\xef\xbf\xbd', value: 'v' }, { key: '\xff\xfe', value: 'v' }, 'certain'],
+  ['the bytes are equal', { value: 'v' }, { value: 'v' }, 'certain'],
+  ['the class lacks a member', { value: '{"id":1}' }, { value: '{ "n": 2, "id": 1 }' }, 'similar'],
+  ['the class adds a member', { value: '{"id":1,"n":null}' }, { value: '{"id":1}' }, 'similar'],
+  ['a number is spelled otherwise', { value: '{"n":[1.5,2.0]}' }, { value: '{"n":[1.50,2]}' }, 'similar'],
+  ['a tombstone became text', { value: 'null' }, { value: null }, 'similar'],
+  ['a binary key was read as text', { key: '\xef\xbf\xbd', value: 'v' }, { key: '\xff\xfe', value: 'v' }, 'similar'],
   ['a member differs', { value: '{"id":1,"n":2}' }, { value: '{"id":2,"n":2}' }, 'none'],
   ['large IDs differ', { value: '{"id":9007199254740993}' }, { value: '{"id":9007199254740992}' }, 'none'],
   ['no member is shared', { value: '{"id":1}' }, { value: '{"n":1}' }, 'none'],

@@ -11,8 +11,11 @@ import { type Content, clockSkewMsMax, type Letter } from './letters.ts'
 
 export type Candidate = Content & { readonly timestamp: number }
 
-/** `likely` only holds if no other record nearby matches too: timestamps and keys repeat. */
-export type Likeness = 'certain' | 'likely' | 'none'
+/**
+ * `similar` and `likely` only hold if no other record nearby matches too. The members that a lossy
+ * copy has kept may be the same in many records, and timestamps and keys repeat.
+ */
+export type Likeness = 'certain' | 'similar' | 'likely' | 'none'
 
 const parts = ['key', 'value'] as const
 /** Spring's serializers replace these. */
@@ -39,11 +42,44 @@ export function matchOriginal(letter: Letter, record: Candidate): Likeness {
   const isCopy = letter.value !== null && parts.every(isExact)
   const isAlike = isCopy || (isTimely && parts.every(agrees))
   const hasHeaders = format.copy !== undefined || hasHeadersOf(letter, record)
-  if (isAlike && hasHeaders) return 'certain'
+  if (isAlike && hasHeaders) return parts.every(isExact) ? 'certain' : 'similar'
   if (origin!.timestamp !== null) return hasTimestamp && parts.some(agrees) ? 'likely' : 'none'
   const hasKey = letter.key !== null && isSame(letter.key, record.key)
   const isOlder = record.timestamp <= letter.timestamp
   return hasKey && hasHeaders && isOlder && haveOtherSchemas(letter, record) ? 'likely' : 'none'
+}
+
+/** Whether `other` fits the letter as well as the `similar` record does, but has other bytes. */
+export const isRival = (letter: Letter, similar: Candidate, other: Candidate): boolean =>
+  !contradicts(letter.value, other.value) &&
+  !parts.every((part) => isSame(similar[part], other[part])) &&
+  ['certain', 'similar'].includes(matchOriginal(letter, other))
+
+/** A shortcut: each letter meets hundreds of neighbours, and this parses each value only once. */
+function contradicts(one: Uint8Array | null, other: Uint8Array | null): boolean {
+  if (one === null || other === null) return false
+  const others = listLeaves(other)
+  for (const [path, json] of listLeaves(one)) if ((others.get(path) ?? json) !== json) return true
+  return false
+}
+
+const leavesByValue = new WeakMap<Uint8Array, Map<string, string>>()
+
+/** The scalars inside a JSON value, by their paths. */
+function listLeaves(value: Uint8Array): Map<string, string> {
+  if (leavesByValue.has(value)) return leavesByValue.get(value)!
+  const leaves = new Map<string, string>()
+  const visit = (json: string, path: string, depth: number) => {
+    const children = depth < depthMax && listChildren(json)
+    if (!children && depth > 0) leaves.set(path, normalize(json))
+    for (const [name, child] of children || []) {
+      visit(child, `${path}/${JSON.stringify(name)}`, depth + 1)
+    }
+  }
+  const text = Buffer.from(value).toString()
+  if (isUtf8(value) && isJson(text)) visit(text.trim(), '', 0)
+  leavesByValue.set(value, leaves)
+  return leaves
 }
 
 /** A service writes the letter with its own version of the schema, so the bytes say nothing. */

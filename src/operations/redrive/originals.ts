@@ -11,7 +11,7 @@ import { readOffsets } from '../copy/plan.ts'
 import { findBase64Parts } from './base64-parts.ts'
 import { encodeKey } from './current-values.ts'
 import { copyContent, formatPlace, type Letter, listPartitions } from './letters.ts'
-import { type Candidate, isSame, matchOriginal } from './match-original.ts'
+import { type Candidate, isRival, isSame, matchOriginal } from './match-original.ts'
 import { isDenied, requiring } from './permission.ts'
 
 type Place = Positions[number]
@@ -79,7 +79,16 @@ async function attachFrom(
     likely,
     ({ failure, key }) => failure!.origin!.timestamp ?? encodeKey(key!),
   )
-  await read(likely.flatMap(listNeighbours), ({ partition, offset }, record) => {
+  const similar = byLikeness.get('similar') ?? []
+  const similarNear = groupBy(
+    similar.flatMap((letter) => listNeighbours(letter).map((place) => ({ letter, place }))),
+    ({ place }) => formatPlace(place),
+  )
+  await read([...likely, ...similar].flatMap(listNeighbours), ({ partition, offset }, record) => {
+    for (const { letter } of similarNear.get(formatPlace({ partition, offset })) ?? []) {
+      if (!rejected.has(letter) && isRival(letter, findRecord(letter)!, record))
+        rejected.add(letter)
+    }
     const sameTime = byEvidence.get(record.timestamp) ?? []
     const rivals = [
       ...sameTime.filter((letter) => matchOriginal(letter, record) !== 'none'),

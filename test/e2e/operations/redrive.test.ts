@@ -586,6 +586,23 @@ test('a lossy letter returns as its original, and the others with a warning', as
   ])
 })
 
+test("a record that only resembles its letter isn't sent if a neighbour does too", async () => {
+  await prepare('shifted', [])
+  const order = (id: number) => record(null, `{"type":"order","order_id":${id}}`)
+  const refund = record(null, '{"type":"refund","order_id":1}')
+  // A copy has moved order 1 from offset 1 to offset 0.
+  await write('shifted', [order(1), order(2), refund, refund])
+  await write('shifted-dlt', [
+    record(null, '{"type":"order","orderId":1}', smallRye('shifted', 1)),
+    record(null, '{"type":"refund"}', smallRye('shifted', 2)),
+  ])
+  expect((await redrive('shifted-dlt --execute')).stderr).toContain('of 1 record are unverified')
+  expect(await readReturned('shifted')).toEqual([
+    [null, '{"type":"order","orderId":1}'],
+    [null, '{"type":"refund","order_id":1}'],
+  ])
+})
+
 test("a timestamp identifies an original that the service has changed, unless it isn't unique", async () => {
   const timestamp = Date.now() - 1000
   const at = (offset: number, time: number) => [
