@@ -77,8 +77,8 @@ test('a reset with --wait names the members immediately, and is refused after --
   expect(stderr).toMatch(
     /^waiting for members of group 'busy': i-\S+ \(first, instance i\) from 127\.0\.0\.1\n$/,
   )
-  // Kafka's tool prints an empty report and exits with 0 too.
-  expect({ code, first: stdout.trim().split('\n')[0] }).toEqual({ code: 0, first: refused('busy') })
+  // Kafka's tool exits with 0, but a script that passes --wait wasn't written for it.
+  expect({ code, first: stdout.trim().split('\n')[0] }).toEqual({ code: 1, first: refused('busy') })
   await stopped(consumer)
 })
 

@@ -58,7 +58,7 @@ describe.each(['none.properties', 'app.properties'])('with %s', (file) => {
     ['find orders 42', /"42"/],
     ['find missing 42', /^$/],
     ['lag', /billing/],
-    ['lag missing', /not found/],
+    ['lag missing', /^$/],
     ['lag billing --max-lag 90', /lag 90/],
     ['why', /./],
     ['why missing', /missing/],
