@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -149,6 +149,17 @@ test('a timeout before a group has assigned the topics of a pattern is a failure
   )
   expect(code).toBe(1)
   expect(stderr).toMatch(/not read: offsets? \d.* of ten/)
+})
+
+test('a timeout names the unread partitions beside one that has no leader', async () => {
+  const own = newSession()
+  onTestFinished(() => own.end())
+  await own.sh('jackdaw start --brokers 3 && jackdaw topics create t --replica-assignment 1,2')
+  await own.sh('seq 5 | jackdaw produce t -p 0 && jackdaw kill 2')
+  const { code, stderr } = await own.sh('jackdaw consume t --from-beginning --timeout-ms 0')
+  expect(code).toBe(1)
+  expect(stderr).toContain('not read: the end of partition 1 of t')
+  expect(stderr).toContain('not read: offsets 0 to 4 of partition 0 of t')
 })
 
 test('a reset that jumps over records names them', async () => {

@@ -124,7 +124,7 @@ async function compareWithLog(
   const ends = readsCommitted && isAnswered ? await lookUp('latest') : logEnds
   const needsStarts =
     settings.autoOffsetReset !== 'latest' && positions.some(({ offset }) => offset === null)
-  const starts = needsStarts && isAnswered ? await lookUp('earliest') : ends
+  const starts = needsStarts ? await lookUp('earliest') : ends
   for (const [index, at] of positions.entries()) {
     const [start, end, logEnd] = [at.offset ?? starts[index], ends[index], logEnds[index]]
     if (start == null || end == null || logEnd == null) {
