@@ -238,6 +238,7 @@ class Server {
     let proxy: string | undefined
     return new Promise<Outcome>((resolve) => {
       const fail = (cause: Error) => {
+        proxy ??= this.#connector.findProxy(cause)
         resolve(
           proxy === undefined
             ? new HttpFailure(url, cause, timer !== undefined)
