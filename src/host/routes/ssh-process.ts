@@ -27,6 +27,8 @@ export interface SshOptions {
 
 const cleanUps = new Set<() => void>()
 const logCharactersMax = 4096
+/** A POSIX shell's exit code. */
+const commandNotFound = 127
 
 process.on('exit', () => {
   for (const cleanUp of cleanUps) cleanUp()
@@ -39,10 +41,11 @@ export function startSsh(
 ): SshProcess {
   // At a lower log level, ssh wouldn't say why the server can't reach a target.
   const args = ['-o', 'LogLevel=INFO', ...options, '--', destination]
-  const child = survivesInterrupt
-    ? spawn('/bin/sh', ['-c', 'trap "" INT; exec ssh "$@"', 'ssh', ...args])
+  // Windows ends a process's children with it.
+  const watcher = isWindows ? null : startWatcher(directory)
+  const child = watcher
+    ? spawnWatched(args, watcher, survivesInterrupt)
     : spawn('ssh', args, { windowsHide: true })
-  const watcher = endWithThisProcess(child, directory)
   const cleanUp = () => {
     cleanUps.delete(cleanUp)
     child.kill()
@@ -56,12 +59,14 @@ export function startSsh(
   child.stderr.on('data', (chunk) => {
     log = (log + chunk).slice(-logCharactersMax)
   })
-  child.on('error', ({ code }: NodeJS.ErrnoException) => {
+  const failToStart = (code: string | undefined) => {
     const text = `ssh could not be started (${code}): is OpenSSH installed?`
     startFailure = new RouteFailed(text, 'refused')
     cleanUp()
-  })
-  child.on('exit', () => {
+  }
+  child.on('error', ({ code }: NodeJS.ErrnoException) => failToStart(code))
+  child.on('exit', (code) => {
+    if (code === commandNotFound) failToStart('ENOENT')
     cleanUp()
     // A ProxyCommand or a ControlPersist master can keep stderr open after ssh has ended.
     setTimeout(() => child.stderr.destroy(), 200).unref()
@@ -83,16 +88,23 @@ export function startSsh(
  * connecting doesn't notice that its input has closed. So a shell waits for that on its behalf.
  * Handling the signals here instead would postpone Ctrl-C during a prompt, which blocks.
  */
-function endWithThisProcess(child: ChildProcess, directory = ''): ChildProcess | null {
-  // Windows ends a process's children with it.
-  if (isWindows || child.pid === undefined) return null
-  const script = 'trap "" HUP INT QUIT TERM; read -r line; kill "$1"; [ -z "$2" ] || rm -rf "$2"'
-  const watcher = spawn('/bin/sh', ['-c', script, 'sh', String(child.pid), directory], {
+function startWatcher(directory = ''): ChildProcess {
+  const script =
+    'trap "" HUP INT QUIT TERM; read -r pid; read -r line; kill "$pid"; [ -z "$1" ] || rm -rf "$1"'
+  const watcher = spawn('/bin/sh', ['-c', script, 'sh', directory], {
     stdio: ['pipe', 'ignore', 'ignore'],
   })
   watcher.on('error', () => {}).unref()
   ;(watcher.stdin as Socket).unref()
   return watcher
+}
+
+/** The child reports its own ID before it becomes ssh, so it's watched whenever we die. */
+function spawnWatched(args: readonly string[], watcher: ChildProcess, survivesInterrupt: boolean) {
+  const script = `${survivesInterrupt ? 'trap "" INT; ' : ''}echo $$ >&3; exec ssh "$@" 3>&-`
+  return spawn('/bin/sh', ['-c', script, 'ssh', ...args], {
+    stdio: ['pipe', 'pipe', 'pipe', watcher.stdin],
+  }) as ChildProcessWithoutNullStreams
 }
 
 function explainLog(log: string, destination: string): RouteFailed {
