@@ -111,8 +111,21 @@ describe('an unusable key store is refused with its file and a solution', () => 
     expect(identityOf(configsOf(values), () => store)).not.toBeNull()
     const encryption = { cipher: 'aes-256-cbc', passphrase: 'other' }
     const key = createPrivateKey(client.key).export({ type: 'pkcs8', format: 'pem', ...encryption })
-    expect(() =>
-      identityOf(configsOf(values), () => Buffer.from(client.certificate + key)),
-    ).toThrow(/^\/etc\/own \(ssl.keystore.location\): ssl.key.password does not decrypt/)
+    // About one in 256 passwords decrypts the key to garbage with valid padding.
+    const hasValidPadding = (passphrase: string) => {
+      try {
+        createPrivateKey({ key, passphrase })
+      } catch (error) {
+        return !/bad decrypt/.test(String(error))
+      }
+    }
+    let unlucky = 0
+    while (unlucky < 3000 && !hasValidPadding(`wrong${unlucky}`)) unlucky++
+    for (const password of ['wrong', `wrong${unlucky}`]) {
+      values.set('ssl.key.password', password)
+      expect(() =>
+        identityOf(configsOf(values), () => Buffer.from(client.certificate + key)),
+      ).toThrow(/^\/etc\/own \(ssl.keystore.location\): ssl.key.password does not decrypt/)
+    }
   })
 })

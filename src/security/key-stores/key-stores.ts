@@ -66,7 +66,9 @@ function identityIn(
   const key = orRefused(keyPlace, content.key)
   if (key === null) throw invalid(`${keyPlace} has no private key`)
   if (content.certificates.length === 0) throw invalid(`${chainPlace} has no certificate`)
-  const ownKey = orRefused(keyPlace, () => createPrivateKey({ key, passphrase: passphrase ?? '' }))
+  // One wrong password in 256 yields valid padding, and OpenSSL then fails to parse the result.
+  const readKey = () => createPrivateKey({ key, passphrase: passphrase ?? '' })
+  const ownKey = orRefused(keyPlace, readKey, key.includes('ENCRYPTED') ? wrongPassword : damaged)
   return orRefused(chainPlace, () => {
     const identity = { chain: chainOf(content.certificates, ownKey), key, passphrase }
     ensureUsable({ authorities: [], identity })
@@ -81,6 +83,9 @@ function certificatesIn(place: string, text: string): StoreContent {
   return content
 }
 
+const wrongPassword = 'ssl.key.password does not decrypt its private key'
+const damaged = 'it is damaged'
+
 /** OpenSSL's errors name neither the file nor a remedy, so our messages add both. */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
@@ -89,16 +94,15 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [/key too small/, 'its key is too short; generate a new one (at least 2048 bits for RSA)'],
   [/key values mismatch/, 'its certificate does not match the private key'],
-  [/bad decrypt|interrupted|password/, 'ssl.key.password does not decrypt its private key'],
-  [/./, 'it is damaged'],
+  [/bad decrypt|interrupted|password/, wrongPassword],
 ]
 
-function orRefused<T>(place: string, read: () => T): T {
+function orRefused<T>(place: string, read: () => T, likely = damaged): T {
   try {
     return read()
   } catch (cause) {
     const reason = reasonOf(cause as Error)
-    const [, remedy] = remedies.find(([pattern]) => pattern.test(reason))!
+    const remedy = remedies.find(([pattern]) => pattern.test(reason))?.[1] ?? likely
     throw new KafkaError('INVALID_CONFIG', `${place}: ${remedy} (${reason})`, { cause })
   }
 }
