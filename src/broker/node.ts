@@ -20,6 +20,7 @@ import type { BrokerConfigs, Properties } from '../protocol/configs/effective.ts
 import { keepBeforeConfig } from '../protocol/configs/keep-before.ts'
 import { resourceTypes } from '../protocol/configs/resource-types.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import { offsetsTopic } from '../protocol/names.ts'
 import type { Requester } from '../protocol/principal.ts'
 import { authorizeAndHandle } from './authorization/authorize.ts'
 import { ClusterAuthorizer } from './authorization/cluster-authorizer.ts'
@@ -54,7 +55,7 @@ import {
   endpointOf as registeredEndpoint,
 } from './metadata/endpoints.ts'
 import type { NewTopic } from './metadata/internal-topics.ts'
-import { offsetsTopic, shareStateTopic, transactionsTopic } from './metadata/internal-topics.ts'
+import { shareStateTopic, transactionsTopic } from './metadata/internal-topics.ts'
 import { TopicCreation } from './metadata/topic-creation.ts'
 import { hostAndPort, parseListeners, unixListener } from './network/listener-addresses.ts'
 import { interBrokerListener, interBrokerPort, Listeners } from './network/listeners.ts'

@@ -1,33 +1,28 @@
-/**
- * A client's view of a cluster: its brokers, the leaders of partitions, and connections to them. It
- * connects at the first request.
- */
-import type { Address } from '../host/net.ts'
+import { describeQuorum } from '../protocol/apis/describe-quorum.ts'
 import { metadata } from '../protocol/apis/metadata.ts'
-import { type ErrorName, errorName, KafkaError } from '../protocol/errors.ts'
+import { errorName, KafkaError } from '../protocol/errors.ts'
 import type { AnyApi, ResponseOf, SentRequestOf } from '../protocol/schema.ts'
-import { addressText } from '../wire/address.ts'
 import type { CallOptions, Connection } from '../wire/connection.ts'
+import { AnyBroker } from './any-broker.ts'
 import { Connections, type Purpose } from './connections.ts'
 import { controllersOf } from './controllers.ts'
 import { type Leader, MetadataCache, type MetadataResponse } from './metadata-cache.ts'
+import { Outages } from './outages.ts'
 import { type Attempt, retrying } from './retry.ts'
 import { type ClientOptions, type ClientSettings, clientSettings } from './settings.ts'
-import { within } from './within.ts'
 
 /** `callName` stands in the message of a timeout, as in Kafka's admin client. */
 export type Call = { callName: string; timeoutMs?: number | undefined }
 
-/** A broker that takes the connection and does not answer gives the second one. */
-const unreachable: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT']
-
-export const silenceText = (address: Address): string =>
-  `${addressText(address)} accepts connections but does not respond; is the broker paused?`
+/** A leader that was deposed in a network partition doesn't return an error, so this is short. */
+const locationAgeMsMax = 10_000
 
 export class Cluster {
   readonly settings: ClientSettings
   readonly cache = new MetadataCache()
+  readonly outages: Outages
   readonly #connections: Connections
+  readonly #anyBroker: AnyBroker
   readonly #watched = new Set<string>()
   #watchesAll = false
   #refreshing: Promise<void> | null = null
@@ -35,80 +30,21 @@ export class Cluster {
   #refreshedTopics: ReadonlySet<string> | null = new Set()
   #refreshedAt = Number.NEGATIVE_INFINITY
   #isStale = true
-  /** The time of the first attempt to connect. */
-  #firstAttemptAt: number | null = null
-  #hasConnected = false
-  #hasMetadata = false
+  /** The running requests of `locateLeaders`, by topic. */
+  readonly #locating = new Map<string, Promise<unknown>>()
+  /** When the list of brokers was last updated. */
+  #brokersAt = Number.NEGATIVE_INFINITY
 
   constructor(options: ClientOptions) {
     this.settings = clientSettings(options)
-    this.#connections = new Connections(this.settings)
+    this.#connections = new Connections(this.settings, this.cache)
+    this.#anyBroker = new AnyBroker(this.settings, this.cache, this.#connections)
+    this.outages = new Outages(this.settings, this.cache, this.#connections)
   }
 
   /** Any broker: one with an open connection, else one from the metadata or the bootstrap list. */
-  async any(): Promise<Connection> {
-    const { bootstrap, host } = this.settings
-    const brokerIds = shuffled(this.cache.brokers.keys(), () => host.random.number())
-    const candidates = [...brokerIds.map((id) => this.cache.addressOf(id)!), ...bootstrap]
-    for (const address of candidates) {
-      const open = this.#connections.ifOpen(address, 'general')
-      if (open !== null) return open
-    }
-    // Brokers that could not be reached at the last attempt come last.
-    const isFailing = (address: Address) => this.#connections.isFailing(address, 'general')
-    const working = candidates.filter((address) => !isFailing(address))
-    const failing = candidates.filter(isFailing)
-    let lastError: unknown
-    this.#firstAttemptAt ??= host.clock.monotonic()
-    this.#checkFirstAnswer(this.#firstAttemptAt)
-    for (const address of [...working, ...failing]) {
-      try {
-        return await this.#connect(address, candidates.length)
-      } catch (error) {
-        if (!(error instanceof KafkaError) || !unreachable.includes(error.error)) throw error
-        lastError = error
-      }
-    }
-    this.#checkFirstContact(this.#firstAttemptAt, lastError)
-    throw lastError
-  }
-
-  /** Until the first connection opens, each address gets its share of `firstContactTimeoutMs`. */
-  async #connect(address: Address, addressCount: number): Promise<Connection> {
-    const { firstContactTimeoutMs: timeoutMs, host, warn } = this.settings
-    const connecting = this.#connections.get(address, 'general')
-    if (!this.#hasConnected && Number.isFinite(timeoutMs)) {
-      const { ended } = await within(host.clock, timeoutMs / addressCount, connecting)
-      if (!ended) {
-        const text = silenceText(address)
-        warn(text)
-        throw new KafkaError('NETWORK_EXCEPTION', text)
-      }
-    }
-    const connection = await connecting
-    this.#hasConnected = true
-    return connection
-  }
-
-  /** Throws an error that is not retried if no broker has answered within the timeout. */
-  #checkFirstContact(since: number, cause: unknown): void {
-    const { firstContactTimeoutMs: timeoutMs, host } = this.settings
-    if (this.#hasConnected || host.clock.monotonic() - since < timeoutMs) return
-    const text = `no broker could be reached within ${timeoutMs / 1000} s`
-    throw new KafkaError('BROKER_NOT_AVAILABLE', text, { cause })
-  }
-
-  /**
-   * A broker that asks for a login takes the connection and ends it at the first request. Throws an
-   * error that is not retried if connections still end so after the timeout. One alone may have
-   * ended because its broker was restarted.
-   */
-  #checkFirstAnswer(since: number): void {
-    const { firstContactTimeoutMs: timeoutMs, host } = this.settings
-    const isRefused = !this.#hasMetadata && this.#connections.refusals > 1
-    if (!isRefused || host.clock.monotonic() - since < timeoutMs) return
-    const text = 'no broker responded; if the cluster requires TLS or SASL, set security.protocol'
-    throw new KafkaError('BROKER_NOT_AVAILABLE', text)
+  any(): Promise<Connection> {
+    return this.#anyBroker.connect()
   }
 
   /** Throws NETWORK_EXCEPTION also if the metadata does not name this broker. */
@@ -117,6 +53,41 @@ export class Cluster {
     if (address !== null) return this.#connections.get(address, purpose)
     this.#isStale = true
     return Promise.reject(new KafkaError('NETWORK_EXCEPTION', `broker ${id} is not known`))
+  }
+
+  /**
+   * Like `broker`, for a request that no other broker can answer at the moment. Throws Unavailable
+   * once the broker has been out for too long. Call it right after looking the broker up.
+   */
+  async requireBroker(
+    id: number,
+    { purpose = 'general', mayFailOver = false }: { purpose?: Purpose; mayFailOver?: boolean } = {},
+  ): Promise<Connection> {
+    // If the outage only begins now, the caller first has to check for a successor.
+    const wasOut = this.outages.isOut(id, mayFailOver)
+    try {
+      return await this.broker(id, purpose)
+    } catch (cause) {
+      const isRetriable = cause instanceof KafkaError && cause.fate !== 'final'
+      if (isRetriable && wasOut && this.outages.isOut(id, mayFailOver))
+        throw this.outages.explain(id)
+      throw cause
+    }
+  }
+
+  /** The shortest time that a response of this broker has taken, or 0 before the first one. */
+  roundTripMs(id: number): number {
+    const address = this.cache.addressOf(id)
+    return address === null ? 0 : (this.#connections.findHealth(address).roundTripMs ?? 0)
+  }
+
+  /** Whether a leader or coordinator that was found at this time needs no new lookup. */
+  isRecent(foundAt: number): boolean {
+    return this.#now() - foundAt < Math.min(locationAgeMsMax, this.settings.metadataMaxAgeMs)
+  }
+
+  #now(): number {
+    return this.settings.host.clock.monotonic()
   }
 
   /** Whether the client is waiting for a connection to some broker. */
@@ -131,11 +102,16 @@ export class Cluster {
   }
 
   /**
-   * The broker that the metadata names as controller. With KRaft it names any broker, which
-   * forwards requests to the controller.
+   * A broker that takes requests for the controller. With KRaft every broker forwards them, and
+   * the metadata names a random one. Only those brokers offer DescribeQuorum.
    */
   async controller(): Promise<Connection> {
+    const connection = await this.any()
+    const forwards = !this.settings.viaControllers && connection.version(describeQuorum) !== null
+    // A write can't be abandoned, so it only goes to a broker that has responded to something.
+    if (forwards && connection.answerCount > 0) return connection
     await this.ensureFresh()
+    if (forwards) return this.any()
     const { controllerId } = this.cache
     return controllerId < 0 ? this.any() : this.broker(controllerId)
   }
@@ -144,29 +120,61 @@ export class Cluster {
     return this.cache.leaderOf(topic, partition)
   }
 
-  /** Requests metadata of these topics, or of all (null), and updates the cache. */
+  /**
+   * Requests metadata of these topics, or of all (null), and updates the cache. It retries unless
+   * the connection is given.
+   */
   async metadata(
     topics: readonly string[] | null,
-    { create = false, on }: { create?: boolean; on?: Connection } = {},
+    { create = false, on: connection }: { create?: boolean; on?: Connection } = {},
   ): Promise<MetadataResponse> {
-    const connection = on ?? (await this.any())
+    if (connection === undefined) {
+      const request = (on: Connection) => this.metadata(topics, { create, on })
+      return this.withConnection({ callName: 'metadata' }, () => this.any(), request)
+    }
     if (this.settings.viaControllers) return this.#controllerMetadata(connection)
     const response = await connection.call(metadata, {
       topics: topics === null ? null : topics.map((name) => ({ name })),
       allowAutoTopicCreation: create,
     })
-    this.#hasMetadata = true
+    this.#anyBroker.hasMetadata = true
     if (response.errorCode !== 0) throw new KafkaError(errorName(response.errorCode))
     ensureBrokers(response)
     this.settings.onBrokers?.(response.brokers)
-    this.cache.update(response, { complete: topics === null })
+    this.#brokersAt = this.#now()
+    this.cache.update(response, { complete: topics === null, now: this.#now() })
     return response
+  }
+
+  /**
+   * Requests the metadata of those topics that aren't cached, without retries. Simultaneous calls
+   * share their requests. Without topics, it makes sure of the list of brokers.
+   */
+  async locateLeaders(topics: Iterable<string>, attempt?: Attempt): Promise<void> {
+    const names = new Set(topics)
+    const isCached = (name: string) => {
+      const topic = this.cache.topics.get(name)
+      return topic?.error === 'NONE' && this.isRecent(topic.updatedAt ?? Number.NEGATIVE_INFINITY)
+    }
+    const missing = [...names].filter((name) => !isCached(name))
+    if (missing.length === 0 && this.isRecent(this.#brokersAt)) return
+    const on = await this.any()
+    attempt?.begin()
+    const unrequested = missing.filter((name) => !isCached(name) && !this.#locating.has(name))
+    if (unrequested.length > 0 || missing.length === 0) {
+      const request = this.metadata(unrequested, { on }).finally(() => {
+        for (const name of unrequested) this.#locating.delete(name)
+      })
+      if (missing.length === 0) return void (await request)
+      for (const name of unrequested) this.#locating.set(name, request)
+    }
+    await Promise.all(new Set(missing.map((name) => this.#locating.get(name))))
   }
 
   /** Controllers have no metadata of topics, but they name each other. */
   async #controllerMetadata(connection: Connection): Promise<MetadataResponse> {
     const response = await controllersOf(connection)
-    this.#hasMetadata = true
+    this.#anyBroker.hasMetadata = true
     ensureBrokers(response)
     this.cache.update(response, { complete: false })
     return response
@@ -202,12 +210,9 @@ export class Cluster {
     this.#isStale = false
     const { clock } = this.settings.host
     this.#refreshedTopics = this.#watchesAll ? null : new Set(this.#watched)
-    this.#refreshing = this.metadata(
-      this.#refreshedTopics === null ? null : [...this.#refreshedTopics],
-      {
-        create,
-      },
-    )
+    const topics = this.#refreshedTopics === null ? null : [...this.#refreshedTopics]
+    this.#refreshing = this.any()
+      .then((on) => this.metadata(topics, { create, on }))
       .then(
         () => {
           this.#refreshedAt = clock.monotonic()
@@ -243,9 +248,16 @@ export class Cluster {
     { callName, timeoutMs = this.settings.defaultApiTimeoutMs }: Call,
     attempt: (attempt: Attempt) => Promise<T>,
   ): Promise<T> {
-    return retrying(this.settings, { callName, timeoutMs }, attempt, (error) => {
-      if (error.fate === 'refresh' || error.error === 'NOT_CONTROLLER') this.#isStale = true
-    })
+    return retrying(this.settings, { callName, timeoutMs }, attempt, (error) =>
+      this.noteError(error),
+    )
+  }
+
+  /** Call this before a retry. */
+  noteError(error: KafkaError): void {
+    if (error.fate !== 'refresh' && error.error !== 'NOT_CONTROLLER') return
+    this.#isStale = true
+    this.#brokersAt = Number.NEGATIVE_INFINITY
   }
 
   /** Finds a connection and uses it, with retries. */
@@ -284,13 +296,4 @@ export class Cluster {
 function ensureBrokers({ brokers }: MetadataResponse): void {
   if (brokers.length > 0) return
   throw new KafkaError('LEADER_NOT_AVAILABLE', 'The broker has no metadata yet')
-}
-
-function shuffled<T>(items: Iterable<T>, chance: () => number): T[] {
-  const list = [...items]
-  for (let i = list.length - 1; i > 0; i--) {
-    const j = Math.floor(chance() * (i + 1))
-    ;[list[i], list[j]] = [list[j]!, list[i]!]
-  }
-  return list
 }

@@ -51,11 +51,10 @@ export async function fetchCommitted(
   const version = connection.version(offsetFetch, { highest: topicNamesMax }) ?? 0
   // Until version 7 a request names one group (KIP-709).
   if (version < 8) {
-    const results = new Map<string, Result<CommittedPartition[]>>()
-    for (const group of groups) {
-      results.set(group.groupId, await fetchOne(connection, group, { version, requireStable }))
-    }
-    return results
+    const results = await Promise.all(
+      groups.map((group) => fetchOne(connection, group, { version, requireStable })),
+    )
+    return new Map(groups.map(({ groupId }, index) => [groupId, results[index]!]))
   }
   const response = await connection.call(
     offsetFetch,

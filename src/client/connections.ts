@@ -1,13 +1,18 @@
 /**
  * The connections of a client, one for each address and purpose. A connection opens when it is
- * first needed, and again after it broke, with back-off.
+ * first needed, and again after it broke, with back-off. With a finite `patienceMs`, the client
+ * also watches the health of each address, and stops waiting for a silent one if it has others.
  */
-import { pause } from '../host/clock.ts'
+import { type Cancel, pause } from '../host/clock.ts'
 import type { Address } from '../host/net.ts'
+import { metadata } from '../protocol/apis/metadata.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { addressText } from '../wire/address.ts'
 import { Connection } from '../wire/connection.ts'
 import { backoffMs, jitter } from './backoff.ts'
+import { controllersOf } from './controllers.ts'
+import { BrokerHealth, checkIntervalMs, silenceMs } from './health.ts'
+import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
 
 /**
@@ -16,6 +21,13 @@ import type { ClientSettings } from './settings.ts'
  * have the fetches of a search, which never wait.
  */
 export type Purpose = 'general' | 'fetch' | 'search' | 'coordinator'
+
+/** Why a client has stopped waiting for a broker. */
+export class Silence extends KafkaError {
+  constructor(name: string) {
+    super('NETWORK_EXCEPTION', `${name} doesn't respond`)
+  }
+}
 
 type Slot = {
   address: Address
@@ -32,15 +44,58 @@ type Slot = {
 export class Connections {
   readonly #settings: ClientSettings
   readonly #slots = new Map<string, Slot>()
+  readonly #cache: MetadataCache
+  readonly #health = new Map<string, BrokerHealth>()
+  /** The connections of probes, which stay open to notice a recovery. */
+  readonly #probes = new WeakSet<Connection>()
+  #cancelCheck: Cancel | null = null
   #refusals = 0
   #isClosed = false
 
-  constructor(settings: ClientSettings) {
+  constructor(settings: ClientSettings, cache: MetadataCache) {
     this.#settings = settings
+    this.#cache = cache
+  }
+
+  findHealth(address: Address): BrokerHealth {
+    const key = addressText(address)
+    const health = this.#health.get(key) ?? new BrokerHealth(address)
+    this.#health.set(key, health)
+    return health
+  }
+
+  /**
+   * Whether requests to this address fail instead of waiting. The last working address never does:
+   * if nothing responds, the network or this machine may just be slow.
+   */
+  isAvoided(address: Address): boolean {
+    const { silentMs } = this.findHealth(address)
+    if (silentMs === null || silenceMs + silentMs < this.#settings.patienceMs) return false
+    return this.hasWorkingAddress
+  }
+
+  get hasWorkingAddress(): boolean {
+    return this.listAddresses().some((address) => !this.findHealth(address).isTroubled)
+  }
+
+  /** The addresses of these brokers, and then those of the bootstrap list. */
+  listAddresses(brokerIds = [...this.#cache.brokers.keys()]): Address[] {
+    const all = [...brokerIds.map((id) => this.#cache.addressOf(id)!), ...this.#settings.bootstrap]
+    return [...new Map(all.map((address) => [addressText(address), address])).values()]
+  }
+
+  /** Such as `broker 2 (kafka-2:9092)`. */
+  formatName(address: Address): string {
+    const text = addressText(address)
+    const ids = [...this.#cache.brokers.keys()]
+    const id = ids.find((known) => addressText(this.#cache.addressOf(known)!) === text)
+    if (id === undefined) return text
+    return 'path' in address ? `broker ${id}` : `broker ${id} (${text})`
   }
 
   /** The open connection, or a new one after the back-off. */
   get(address: Address, purpose: Purpose): Promise<Connection> {
+    if (this.isAvoided(address)) return this.#awaitRecovery(address, purpose)
     const slot = this.#slot(address, purpose)
     if (slot.connection !== null) return Promise.resolve(slot.connection)
     slot.connecting ??= this.#connect(slot).finally(() => {
@@ -62,6 +117,7 @@ export class Connections {
   get isConnecting(): boolean {
     const { host, retryBackoffMaxMs } = this.#settings
     const recently = host.clock.monotonic() - retryBackoffMaxMs * (1 + jitter)
+    if ([...this.#health.values()].some(({ silentMs }) => silentMs !== null)) return true
     return [...this.#slots.values()].some(
       ({ connecting, failures, retryAt }) =>
         connecting !== null || (failures > 0 && retryAt > recently),
@@ -75,7 +131,17 @@ export class Connections {
 
   close(): void {
     this.#isClosed = true
-    for (const { connection } of this.#slots.values()) connection?.close()
+    this.#cancelCheck?.()
+    for (const { connections } of this.#health.values()) {
+      for (const connection of connections) connection.close()
+    }
+  }
+
+  /** The pause keeps the callers that try again from spinning. */
+  async #awaitRecovery(address: Address, purpose: Purpose): Promise<Connection> {
+    await pause(this.#settings.host.clock, this.#settings.retryBackoffMs)
+    if (this.isAvoided(address)) throw new Silence(this.formatName(address))
+    return this.get(address, purpose)
   }
 
   #slot(address: Address, purpose: Purpose): Slot {
@@ -96,37 +162,27 @@ export class Connections {
   }
 
   async #connect(slot: Slot): Promise<Connection> {
-    const { host, clientId, requestTimeoutMs, isReadOnly, authenticate } = this.#settings
-    const { clock, net } = host
+    const { clock } = this.#settings.host
+    const health = this.findHealth(slot.address)
     this.#ensureOpen()
     const waitMs = slot.retryAt - clock.monotonic()
     if (waitMs > 0) await pause(clock, waitMs)
     this.#ensureOpen()
     try {
-      const connection = await Connection.open({
-        net,
-        clock,
-        address: slot.address,
-        clientId,
-        requestTimeoutMs,
-        isReadOnly,
-        readOnlyProfile: this.#settings.readOnlyProfile,
-        connectTimeoutMs: this.#setupTimeoutMs(slot),
-        ...(authenticate === undefined ? {} : { authenticate, chance: host.random.number() }),
-      })
-      if (this.#isClosed) connection.close()
-      this.#ensureOpen()
+      const connection = await this.#open(health, this.#setupTimeoutMs(slot))
       slot.failures = slot.setupFailures = 0
       slot.connection = connection
       connection.onClose(() => {
+        if (slot.connection !== connection) return
         this.#refusals = connection.isRefused ? this.#refusals + 1 : 0
         this.#lost(slot)
+        if (connection.hasTimedOut) this.#discardIdle()
       })
       return connection
     } catch (error) {
       slot.setupFailures++
       this.#lost(slot)
-      if (slot.failures === 1 && !this.#isClosed) {
+      if (slot.failures === 1 && !this.#isClosed && health.silentMs === null) {
         this.#settings.warn(
           `Connection to ${addressText(slot.address)} could not be established. Node may not be available.`,
           error,
@@ -134,6 +190,104 @@ export class Connections {
         )
       }
       throw error
+    }
+  }
+
+  async #open(
+    health: BrokerHealth,
+    connectTimeoutMs: number,
+    onCreate?: (connection: Connection) => void,
+  ): Promise<Connection> {
+    const { host, clientId, requestTimeoutMs, isReadOnly, authenticate } = this.#settings
+    const { clock, net } = host
+    this.#scheduleCheck()
+    try {
+      const connection = await Connection.open({
+        net,
+        clock,
+        address: health.address,
+        clientId,
+        requestTimeoutMs,
+        isReadOnly,
+        readOnlyProfile: this.#settings.readOnlyProfile,
+        connectTimeoutMs,
+        onCreate(created) {
+          health.watch(created)
+          onCreate?.(created)
+        },
+        ...(authenticate === undefined ? {} : { authenticate, chance: host.random.number() }),
+      })
+      this.#ensureOpen()
+      health.failure = null
+      return connection
+    } catch (error) {
+      if (error instanceof KafkaError && health.silentMs === null) {
+        health.failure = { error, since: health.failure?.since ?? clock.monotonic() }
+      }
+      throw error
+    }
+  }
+
+  #scheduleCheck(): void {
+    const { host, patienceMs } = this.#settings
+    if (this.#cancelCheck !== null || this.#isClosed || !Number.isFinite(patienceMs)) return
+    this.#cancelCheck = host.clock.schedule(checkIntervalMs, () => {
+      this.#cancelCheck = null
+      this.#check()
+      this.#scheduleCheck()
+    })
+  }
+
+  #check(): void {
+    const all = [...this.#health.values()]
+    // A broker that has never responded is probably as far away as the others.
+    const farthestMs = Math.max(0, ...all.map(({ roundTripMs }) => roundTripMs ?? 0))
+    for (const health of all) {
+      const { address } = health
+      const verdict = health.check(health.roundTripMs ?? farthestMs)
+      if (verdict === 'probe') void this.#probe(health)
+      if (verdict === 'silent') {
+        const silence = new Silence(this.formatName(address))
+        this.#settings.warn(silence.message, silence, address)
+      }
+      if (this.isAvoided(address)) this.#abandonReads(health)
+    }
+  }
+
+  async #probe(health: BrokerHealth): Promise<void> {
+    const timeoutMs = this.#settings.socketConnectionSetupTimeoutMs
+    let probe: Connection | undefined
+    try {
+      probe = await this.#open(health, timeoutMs, (created) => this.#probes.add(created))
+      if (this.#settings.viaControllers) await controllersOf(probe)
+      else await probe.call(metadata, { topics: [], allowAutoTopicCreation: false })
+      health.silentMs = null
+      const forgotten = health.findForgotten().filter(({ hasPendingWrite }) => !hasPendingWrite)
+      for (const connection of forgotten) connection.close()
+      if (forgotten.length > 0) this.#discardIdle()
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+    } finally {
+      health.isProbing = false
+      probe?.close()
+    }
+  }
+
+  /** A pending write keeps its own timeout, because its outcome would be unknown. */
+  #abandonReads({ address, connections }: BrokerHealth): void {
+    const { message } = new Silence(this.formatName(address))
+    for (const connection of connections) {
+      if (!connection.hasPendingWrite && !this.#probes.has(connection)) connection.close(message)
+    }
+  }
+
+  /** If a NAT has dropped one connection without a reset, it has dropped the other idle ones. */
+  #discardIdle(): void {
+    for (const slot of this.#slots.values()) {
+      const { connection } = slot
+      if (connection === null || !connection.isIdle) continue
+      slot.connection = null
+      connection.close()
     }
   }
 

@@ -19,15 +19,25 @@ export async function findCoordinators(
   const found = new Map<string, Result<BrokerMetadata>>()
   if (keys.length === 0) return found
   if ((connection.version(findCoordinator) ?? 0) < 4) {
-    for (const key of keys) found.set(key, await findOne(cluster, connection, kind, key))
-    return found
+    const results = await Promise.all(keys.map((key) => findOne(cluster, connection, kind, key)))
+    for (const [index, key] of keys.entries()) found.set(key, results[index]!)
+  } else {
+    const response = await connection.call(findCoordinator, {
+      keyType: keyTypes[kind],
+      coordinatorKeys: keys,
+    })
+    for (const each of response.coordinators) found.set(each.key, resultFrom(cluster, each))
   }
-  const response = await connection.call(findCoordinator, {
-    keyType: keyTypes[kind],
-    coordinatorKeys: keys,
-  })
-  for (const each of response.coordinators) found.set(each.key, resultFrom(cluster, each))
+  for (const [key, result] of kind === 'group' ? found : []) {
+    if (result.ok) rememberCoordinator(cluster, key, result.value.id)
+    else cluster.cache.coordinators.delete(key)
+  }
   return found
+}
+
+export function rememberCoordinator(cluster: Cluster, groupId: string, brokerId: number): void {
+  const foundAt = cluster.settings.host.clock.monotonic()
+  cluster.cache.coordinators.set(groupId, { brokerId, foundAt })
 }
 
 async function findOne(

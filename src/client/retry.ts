@@ -1,8 +1,8 @@
 import { pause } from '../host/clock.ts'
-import { CallTimeoutError } from '../protocol/describe-error.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import { retryWaitMs } from './backoff.ts'
 import type { ClientSettings } from './settings.ts'
+import { Unavailable } from './unavailable.ts'
 import { within } from './within.ts'
 
 export type Attempt = {
@@ -15,10 +15,74 @@ export type Attempt = {
   begin(): void
 }
 
+/** `error` is null if the time ran out. */
+export type Outcome<T> = { readonly value: T } | { readonly error: KafkaError | null }
+
+/** The deadline of one call, which all its attempts share. */
+export class CallTimer {
+  readonly #settings: ClientSettings
+  readonly #timeoutMs: number
+  readonly #deadline: number
+  /** The same on the wall clock, for Kafka's message. */
+  readonly #deadlineMs: number
+  #isConnected = false
+
+  constructor(settings: ClientSettings, timeoutMs: number) {
+    const { clock } = settings.host
+    this.#settings = settings
+    this.#timeoutMs = timeoutMs
+    this.#deadline = clock.monotonic() + timeoutMs
+    this.#deadlineMs = clock.now() + timeoutMs
+  }
+
+  /** Errors other than Kafka's are thrown. */
+  async attempt<T>(run: (attempt: Attempt) => Promise<T>): Promise<Outcome<T>> {
+    const { clock } = this.#settings.host
+    const leftMs = this.#deadline - clock.monotonic()
+    let isOver = false
+    const begin = () => {
+      if (isOver) throw new KafkaError('REQUEST_TIMED_OUT', 'the call has timed out')
+      this.#isConnected = true
+    }
+    try {
+      const outcome = await within(clock, leftMs, run({ leftMs, begin }))
+      return outcome.ended ? { value: outcome.value } : { error: null }
+    } catch (error) {
+      if (error instanceof KafkaError) return { error }
+      throw error
+    } finally {
+      isOver = true
+    }
+  }
+
+  /** Waits after this number of attempts. Returns false at once if no other may follow. */
+  async backOff(tries: number): Promise<boolean> {
+    const { host, retries } = this.#settings
+    const waitMs = retryWaitMs(this.#settings, tries - 1)
+    if (tries > retries || host.clock.monotonic() + waitMs >= this.#deadline) return false
+    await pause(host.clock, waitMs)
+    return true
+  }
+
+  /** `cause` is the error of the last attempt. */
+  createTimeout(callName: string, tries: number, cause: KafkaError | null): KafkaError {
+    const { host, hasJavaTimeouts, retryBackoffMs } = this.#settings
+    const now = host.clock.now()
+    const javaText = this.#isConnected
+      ? `Call(callName=${callName}, deadlineMs=${this.#deadlineMs}, tries=${tries}, nextAllowedTryMs=${now + retryBackoffMs}) timed out at ${now} after ${tries} attempt(s)`
+      : `Timed out waiting for a node assignment. Call: ${callName}`
+    const sentence = `the cluster didn't answer within ${this.#timeoutMs} ms`
+    const options = cause === null ? {} : { cause }
+    return new KafkaError('REQUEST_TIMED_OUT', hasJavaTimeouts ? javaText : sentence, options)
+  }
+}
+
+export const endsCall = (error: KafkaError): boolean =>
+  error.fate === 'final' || error instanceof Unavailable
+
 /**
  * Repeats `attempt` until it succeeds, throws an error that no retry can solve, or the time is
- * over. `onError` runs between two attempts. The messages of timeouts are those of Kafka's admin
- * client.
+ * over. `onError` runs between two attempts.
  */
 export async function retrying<T>(
   settings: ClientSettings,
@@ -26,47 +90,15 @@ export async function retrying<T>(
   attempt: (attempt: Attempt) => Promise<T>,
   onError: (error: KafkaError) => void = () => {},
 ): Promise<T> {
-  const { clock } = settings.host
-  const deadline = clock.monotonic() + timeoutMs
-  const deadlineMs = clock.now() + timeoutMs
-  let isConnected = false
+  const timer = new CallTimer(settings, timeoutMs)
   for (let tries = 1; ; tries++) {
-    const leftMs = deadline - clock.monotonic()
-    let isOver = false
-    const begin = () => {
-      if (isOver) throw new KafkaError('REQUEST_TIMED_OUT', `${callName} has timed out`)
-      isConnected = true
-    }
-    const outcome = await outcomeOf(settings, leftMs, attempt({ leftMs, begin }))
-    isOver = true
+    const outcome = await timer.attempt(attempt)
     if ('value' in outcome) return outcome.value
     const { error } = outcome
-    if (error !== null && error.fate === 'final') throw error
+    if (error !== null && endsCall(error)) throw error
     if (error !== null) onError(error)
-    const waitMs = retryWaitMs(settings, tries - 1)
-    const isLast = tries > settings.retries
-    if (error === null || isLast || clock.monotonic() + waitMs >= deadline) {
-      const nextMs = clock.now() + Math.round(waitMs)
-      const text = isConnected
-        ? `Call(callName=${callName}, deadlineMs=${deadlineMs}, tries=${tries}, nextAllowedTryMs=${nextMs}) timed out at ${clock.now()} after ${tries} attempt(s)`
-        : `Timed out waiting for a node assignment. Call: ${callName}`
-      throw new CallTimeoutError(text, timeoutMs, error === null ? undefined : { cause: error })
+    if (error === null || !(await timer.backOff(tries))) {
+      throw timer.createTimeout(callName, tries, error)
     }
-    await pause(clock, waitMs)
-  }
-}
-
-/** `error` is null if the time ran out. Errors other than Kafka's are thrown. */
-async function outcomeOf<T>(
-  { host }: ClientSettings,
-  leftMs: number,
-  attempt: Promise<T>,
-): Promise<{ value: T } | { error: KafkaError | null }> {
-  try {
-    const outcome = await within(host.clock, leftMs, attempt)
-    return outcome.ended ? { value: outcome.value } : { error: null }
-  } catch (error) {
-    if (error instanceof KafkaError) return { error }
-    throw error
   }
 }

@@ -37,6 +37,13 @@ export type ClientSettings = {
   firstContactTimeoutMs: number
   /** How long to look for missing topics and partitions. By default as long as each call lasts. */
   missingTimeoutMs: number
+  /**
+   * How long a broker may be out, or a partition leaderless, before a call does without it. By
+   * default as long as each call lasts, and then the client doesn't probe brokers either.
+   */
+  patienceMs: number
+  /** Whether a timeout has the message of Kafka's admin client instead of a sentence. */
+  hasJavaTimeouts: boolean
   /** Called with problems that the client retries, such as a broker that cannot be reached. */
   warn: (message: string, cause?: unknown, address?: Address) => void
   authenticate?: ConnectionOptions['authenticate']
@@ -61,6 +68,8 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     metadataMaxAgeMs: 300_000,
     firstContactTimeoutMs: Number.POSITIVE_INFINITY,
     missingTimeoutMs: Number.POSITIVE_INFINITY,
+    patienceMs: Number.POSITIVE_INFINITY,
+    hasJavaTimeouts: false,
     warn: () => {},
     ...options,
     isReadOnly: options.isReadOnly === true || options.readOnlyProfile !== undefined,

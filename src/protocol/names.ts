@@ -3,9 +3,11 @@ export const topicNameLengthMax = 249
 /** Where a schema registry stores its schemas. Brokers treat it as an ordinary topic. */
 export const schemaTopicName = '_schemas'
 
+export const offsetsTopic = '__consumer_offsets'
+
 const legalCharacters = /^[a-zA-Z0-9._-]+$/
 
-const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state'])
+const internalTopics = new Set([offsetsTopic, '__transaction_state', '__share_group_state'])
 
 /** Kafka's message for an invalid topic name (INVALID_TOPIC_EXCEPTION), or null. */
 export function topicNameFault(name: string): string | null {

@@ -60,6 +60,8 @@ export type ConnectionOptions = {
   authenticate?: (connection: Connection) => Promise<number>
   /** Between 0 and 1. Spreads the times at which many connections authenticate again. */
   chance?: number
+  /** Receives the connection before it connects, so that it can be watched and closed. */
+  onCreate?: (connection: Connection) => void
 }
 
 export type CallOptions = Usable & {
@@ -86,6 +88,11 @@ export class Connection {
   isRefused = false
   /** Sees each response before its caller does. */
   onResponse: ((api: AnyApi, response: unknown) => void) | null = null
+  /** Whether the connection ended because a response was late. */
+  hasTimedOut = false
+  receivedBytes = 0
+  /** The responses so far, without those of the version negotiation and the login. */
+  answerCount = 0
   readonly #options: ConnectionOptions
   readonly #text: string
   readonly #frames: FrameReader
@@ -113,6 +120,7 @@ export class Connection {
   /** Connects and negotiates versions. Throws NETWORK_EXCEPTION with the address and the cause. */
   static async open(options: ConnectionOptions): Promise<Connection> {
     const connection = new Connection(options)
+    options.onCreate?.(connection)
     await connection.#connect()
     try {
       await connection.#negotiate()
@@ -140,6 +148,25 @@ export class Connection {
   /** The number of pending requests. */
   get inFlight(): number {
     return this.#pending.size
+  }
+
+  /** Whether it's the broker's turn: to accept the connection, or to respond. */
+  get isWaiting(): boolean {
+    return this.isOpen && (this.#socket === null || this.#pending.size > 0)
+  }
+
+  get isIdle(): boolean {
+    return this.#pending.size === 0 && this.#held === null
+  }
+
+  /** Whether closing the connection would leave the outcome of a change unknown. */
+  get hasPendingWrite(): boolean {
+    return this.#pending.hasWrite
+  }
+
+  /** The shortest time that a response has taken. Infinite before the first one. */
+  get roundTripMs(): number {
+    return this.#pending.roundTripMs
   }
 
   /** The broker asks for no requests before this time of the monotonic clock (KIP-219). */
@@ -174,8 +201,9 @@ export class Connection {
           const version = options.version ?? chooseVersion(api, this.#supported, options)
           const timeoutMs = options.timeoutMs ?? this.#options.requestTimeoutMs
           const correlationId = this.#write(api, version, request)
-          const pending = { api, version, correlationId, isRaw: false, timeoutMs, resolve, reject }
-          this.#pending.add(pending)
+          const isRead = isReadRequest(api, version, request)
+          const sent = { api, version, correlationId, isRaw: false, isRead, timeoutMs }
+          this.#pending.add({ ...sent, resolve, reject })
         } catch (error) {
           reject(error)
         }
@@ -185,22 +213,24 @@ export class Connection {
     }) as Promise<ResponseOf<A>>
   }
 
-  close(): void {
-    this.#end(new KafkaError('NETWORK_EXCEPTION', `the connection to ${this.#text} was closed`))
+  close(reason = `the connection to ${this.#text} was closed`): void {
+    this.#end(new KafkaError('NETWORK_EXCEPTION', reason))
   }
 
   #connect(): Promise<void> {
     const { net, clock, address, connectTimeoutMs } = this.#options
     return new Promise((resolve, reject) => {
-      const fail = (why: string, cause?: unknown) => {
+      const fail = (why: string, cause?: unknown) =>
         this.#end(unreachable(`connecting to ${this.#text} failed: ${why}`, cause))
-        reject(this.#closed)
-      }
       const cancelTimer = clock.schedule(
         connectTimeoutMs,
         () => fail(`no answer within ${connectTimeoutMs} ms`),
         { keepAlive: true },
       )
+      this.onClose((cause) => {
+        cancelTimer()
+        reject(cause)
+      })
       const events = {
         data: (chunk: Uint8Array) => this.#receive(chunk),
         room: () => this.#frames.room(),
@@ -214,10 +244,7 @@ export class Connection {
           this.#socket = socket
           resolve()
         },
-        (error) => {
-          cancelTimer()
-          fail(error instanceof Error ? error.message : String(error), error)
-        },
+        (error) => fail(error instanceof Error ? error.message : String(error), error),
       )
     })
   }
@@ -232,6 +259,7 @@ export class Connection {
           version,
           correlationId,
           isRaw: true,
+          isRead: true,
           timeoutMs,
           reject,
         }
@@ -312,6 +340,7 @@ export class Connection {
 
   #receive(chunk: Uint8Array): void {
     if (this.#closed !== null) return
+    this.receivedBytes += chunk.length
     try {
       this.#frames.push(chunk, (frame) => this.#take(frame))
     } catch (error) {
@@ -327,6 +356,7 @@ export class Connection {
     if (!(answer instanceof Uint8Array)) {
       this.onResponse?.(api!, answer)
       this.#hasAnswered = true
+      if (!isOfSasl(api!)) this.answerCount++
       this.#noteThrottle(answer as { throttleTimeMs?: number })
     }
     if (this.#pending.size === 0) this.#answered?.resolve()
@@ -349,6 +379,7 @@ export class Connection {
   // Responses come in order, so after a missing one no other would arrive.
   #late({ api, timeoutMs, reject }: PendingRequest): void {
     const text = `${this.#text} did not answer ${api.name} within ${timeoutMs} ms`
+    this.hasTimedOut = true
     reject(new KafkaError('REQUEST_TIMED_OUT', text))
     this.#end(unreachable(`the connection was closed: ${text}`))
   }

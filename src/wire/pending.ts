@@ -12,15 +12,25 @@ export type PendingRequest = {
   readonly correlationId: number
   /** The response is not decoded, because its version is not known yet. */
   readonly isRaw: boolean
+  /** Whether the request changes nothing, so that it can be abandoned and sent elsewhere. */
+  readonly isRead: boolean
   readonly timeoutMs: number
   resolve(answer: unknown): void
   reject(error: KafkaError): void
 }
 
+type Waiting = {
+  readonly request: PendingRequest
+  readonly sentAt: number
+  readonly cancelTimer: Cancel
+}
+
 export class Pending {
   readonly #clock: Clock
   readonly #late: (request: PendingRequest) => void
-  readonly #waiting: { readonly request: PendingRequest; readonly cancelTimer: Cancel }[] = []
+  readonly #waiting: Waiting[] = []
+  /** The shortest time that a response has taken. */
+  roundTripMs = Number.POSITIVE_INFINITY
 
   /** Calls `late` when a response has not arrived in time. */
   constructor(clock: Clock, late: (request: PendingRequest) => void) {
@@ -32,6 +42,10 @@ export class Pending {
     return this.#waiting.length
   }
 
+  get hasWrite(): boolean {
+    return this.#waiting.some(({ request }) => !request.isRead)
+  }
+
   /** The API of the response that arrives next. */
   get nextApi(): AnyApi | undefined {
     return this.#waiting[0]?.request.api
@@ -41,7 +55,7 @@ export class Pending {
     const cancelTimer = this.#clock.schedule(request.timeoutMs, () => this.#late(request), {
       keepAlive: true,
     })
-    this.#waiting.push({ request, cancelTimer })
+    this.#waiting.push({ request, sentAt: this.#clock.monotonic(), cancelTimer })
   }
 
   /**
@@ -61,6 +75,7 @@ export class Pending {
       : decodeFrom(reader, api.response, version)
     this.#waiting.shift()
     first.cancelTimer()
+    this.roundTripMs = Math.min(this.roundTripMs, this.#clock.monotonic() - first.sentAt)
     resolve(answer)
     return answer
   }

@@ -8,7 +8,7 @@ import { play, SimClock } from './support/time.ts'
 test('a call sends no request if its connection opens after the timeout', async () => {
   const clock = new SimClock()
   const host = { net: new MemoryNet(), clock, random: new SeededRandom(1) }
-  const settings = clientSettings({ bootstrap: [], host })
+  const settings = clientSettings({ bootstrap: [], host, hasJavaTimeouts: true })
   let connect = () => {}
   const connected = new Promise<void>((resolve) => {
     connect = resolve

@@ -7,8 +7,8 @@ import type { ConsumerConfig, CoordinatorConfig, StreamsConfig } from '../../gro
 import { compressionOf } from '../../protocol/batch/compression/codecs.ts'
 import { BrokerConfigs, type Properties } from '../../protocol/configs/effective.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { offsetsTopic } from '../../protocol/names.ts'
 import type { Settings } from '../configs/settings.ts'
-import { offsetsTopic } from '../metadata/internal-topics.ts'
 import { shareGroupConfig, within } from './share-config.ts'
 
 const minuteMs = 60_000

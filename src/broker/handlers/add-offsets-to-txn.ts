@@ -1,6 +1,6 @@
 import { addOffsetsToTxn } from '../../protocol/apis/add-offsets-to-txn.ts'
 import { code } from '../../protocol/errors.ts'
-import { offsetsTopic } from '../metadata/internal-topics.ts'
+import { offsetsTopic } from '../../protocol/names.ts'
 import { handler } from './handler.ts'
 import { fencedErrorFor } from './transaction-errors.ts'
 

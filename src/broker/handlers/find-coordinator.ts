@@ -2,11 +2,11 @@ import type { MetadataImage } from '../../metadata/image.ts'
 import { findCoordinator } from '../../protocol/apis/find-coordinator.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
 import { code, type ErrorName, KafkaError } from '../../protocol/errors.ts'
-import { coordinatorPartition } from '../../protocol/names.ts'
+import { coordinatorPartition, offsetsTopic } from '../../protocol/names.ts'
 import type { Broker } from '../broker.ts'
 import type { Endpoint } from '../metadata/endpoints.ts'
 import { awaitNewLeaders } from '../metadata/failover.ts'
-import { offsetsTopic, shareStateTopic, transactionsTopic } from '../metadata/internal-topics.ts'
+import { shareStateTopic, transactionsTopic } from '../metadata/internal-topics.ts'
 import { type Call, handler } from './handler.ts'
 
 /** By key type: 0 for groups, 1 for transactional ids, 2 for share partitions. */

@@ -1,4 +1,6 @@
 /** The internal topics of the coordinators, and the configurations that they are created with. */
+
+import { offsetsTopic } from '../../protocol/names.ts'
 import type { Settings } from '../configs/settings.ts'
 
 export interface NewTopic {
@@ -8,7 +10,6 @@ export interface NewTopic {
   readonly configs: readonly { name: string; value: string }[]
 }
 
-export const offsetsTopic = '__consumer_offsets'
 export const transactionsTopic = '__transaction_state'
 export const shareStateTopic = '__share_group_state'
 

@@ -2,10 +2,10 @@
 import type { Clock } from '../../host/clock.ts'
 import { encodeBatch } from '../../protocol/batch/encode.ts'
 import type { ErrorName } from '../../protocol/errors.ts'
+import { offsetsTopic } from '../../protocol/names.ts'
 import { endTxnRecord } from '../../protocol/records/control-batch.ts'
 import type { GroupCoordinator } from '../groups/group-coordinator.ts'
 import type { WrittenMarker } from '../groups/shard.ts'
-import { offsetsTopic } from '../metadata/internal-topics.ts'
 import type { Replicas, TopicPartition } from '../replication/replicas.ts'
 import type { Verification } from './verification.ts'
 

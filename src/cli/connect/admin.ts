@@ -51,7 +51,11 @@ export async function openAdmin(
         bootstrap: addresses,
         machine,
         server,
-        contact: adminContact(tool, machine, configs.get('client.id') || 'adminclient-1'),
+        contact: adminContact(
+          tool,
+          { options, machine },
+          configs.get('client.id') || 'adminclient-1',
+        ),
       })),
       defaultApiTimeoutMs: configs.get('default.api.timeout.ms'),
       retries: configs.get('retries'),

@@ -55,7 +55,7 @@ export async function openConsumer(
   const wanted = consumerOptions(configs, { isAssigned })
   if (wanted.groupId !== null) ensureMember(configs)
   await warnOfIgnoredConfigs(configs, 'consumer.ConsumerConfig', machine)
-  const contact = contactSettings(tool, machine)
+  const contact = contactSettings(tool, { options, machine })
   const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwConsumerConstruction,
   )

@@ -44,7 +44,7 @@ export async function openProducer(
   const configs = producerConfigsOf(withSettingsOf(server, properties), machine)
   await warnOfIgnoredConfigs(configs, 'producer.ProducerConfig', machine)
   const bootstrap = await findAddresses(server, options, machine).catch(throwProducerConstruction)
-  const contact = contactSettings(tool, machine)
+  const contact = contactSettings(tool, { options, machine })
   const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwProducerConstruction,
   )

@@ -56,7 +56,7 @@ export async function openShareConsumer(
   const bootstrap = await findAddresses(server, options, machine).catch(throwConsumerConstruction)
   const wanted = shareOptions(configs)
   await warnOfIgnoredConfigs(configs, 'consumer.ShareConsumerConfig', machine)
-  const contact = contactSettings(tool, machine)
+  const contact = contactSettings(tool, { options, machine })
   const connecting = await clusterOptions(configs, { bootstrap, contact, machine, server }).catch(
     throwConsumerConstruction,
   )

@@ -1,17 +1,23 @@
-import { silenceText } from '../../client/cluster.ts'
+import { Silence } from '../../client/connections.ts'
+import { silenceMs } from '../../client/health.ts'
 import type { ClientSettings } from '../../client/settings.ts'
+import { Unavailable } from '../../client/unavailable.ts'
 import { exceptionOf, textOf } from '../../compat/exceptions.ts'
 import type { Address } from '../../host/net.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { addressText } from '../../wire/address.ts'
 import { reasonOf } from '../../wire/reasons.ts'
-import { commandName, isForPerson, type Machine } from '../run/machine.ts'
+import { type Call, isKafkaScript } from '../run/invocation.ts'
+import { commandName, isForPerson } from '../run/machine.ts'
 import { applies } from '../run/terminal-rules.ts'
 import { adminEvent, logEvent } from './log.ts'
 
 const logger = 'org.apache.kafka.clients.NetworkClient'
 
-export type Contact = Pick<ClientSettings, 'warn' | 'firstContactTimeoutMs' | 'missingTimeoutMs'>
+export type Contact = Pick<
+  ClientSettings,
+  'warn' | 'firstContactTimeoutMs' | 'missingTimeoutMs' | 'patienceMs' | 'hasJavaTimeouts'
+>
 
 /**
  * How long tools retry for a person at a terminal. Kafka's tools retry for a minute or for ever.
@@ -26,12 +32,15 @@ const patienceMs = {
  * How a client reports connection problems and when it gives up. A person gets a sentence, a script
  * gets Kafka's log events.
  */
-export function contactSettings(tool: string, machine: Machine): Contact {
+export function contactSettings(tool: string, call: Call): Contact {
+  const { machine } = call
+  const isForKafka = tool !== 'jackdaw' && isKafkaScript(call)
   const { stderr, clock } = machine
   const isImpatient = applies('giveUpEarly', machine)
   return {
     warn(message, cause, address) {
-      if (!isForPerson(machine)) {
+      const isOurs = cause instanceof Silence || cause instanceof Unavailable
+      if (!isForPerson(machine) && !isOurs) {
         stderr.write(logEvent(clock, 'WARN', message, { logger }))
         return
       }
@@ -42,13 +51,15 @@ export function contactSettings(tool: string, machine: Machine): Contact {
     },
     firstContactTimeoutMs: isImpatient ? patienceMs.firstContact : Number.POSITIVE_INFINITY,
     missingTimeoutMs: isImpatient ? patienceMs.missing : Number.POSITIVE_INFINITY,
+    patienceMs: isForKafka ? Number.POSITIVE_INFINITY : silenceMs,
+    hasJavaTimeouts: isForKafka,
   }
 }
 
 /** The server accepted the connection, but did not answer in time. */
 function silence(cause: unknown, address: Address | undefined): string | null {
   const isLate = cause instanceof KafkaError && cause.error === 'REQUEST_TIMED_OUT'
-  return isLate && address !== undefined ? silenceText(address) : null
+  return isLate && address !== undefined ? `${addressText(address)} doesn't respond` : null
 }
 
 /** The server closed the connection without an error. A listener with TLS does that. */
@@ -60,8 +71,9 @@ function hangUp(cause: unknown, address: Address | undefined): string | null {
 }
 
 /** Adds the messages that Kafka's admin client logs after a refused login. */
-export function adminContact(tool: string, machine: Machine, clientId: string): Contact {
-  const contact = contactSettings(tool, machine)
+export function adminContact(tool: string, call: Call, clientId: string): Contact {
+  const { machine } = call
+  const contact = contactSettings(tool, call)
   const { stderr, clock } = machine
   return {
     ...contact,

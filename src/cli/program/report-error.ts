@@ -1,7 +1,7 @@
 import { UserError } from '../../base/user-error.ts'
 import { ClusterError } from '../../cluster/brokers.ts'
 import { isClosedPipe } from '../../compat/tool-error.ts'
-import { describePlainly } from '../../protocol/describe-error.ts'
+import { describeError } from '../../protocol/describe-error.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Machine } from '../run/machine.ts'
 
@@ -19,7 +19,7 @@ export function reportError(
     stderr.write(`${error.stack}\n`)
     return 1
   }
-  stderr.write(`jackdaw${command === undefined ? '' : ` ${command}`}: ${describePlainly(error)}\n`)
+  stderr.write(`jackdaw${command === undefined ? '' : ` ${command}`}: ${describeError(error)}\n`)
   const hint = findHint(error)
   if (hint !== null) stderr.write(`${hint}\n`)
   return 1

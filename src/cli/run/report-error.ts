@@ -1,6 +1,6 @@
 import { exceptionText } from '../../compat/exceptions.ts'
 import { isClosedPipe, isFinal, ToolError } from '../../compat/tool-error.ts'
-import { describePlainly } from '../../protocol/describe-error.ts'
+import { describeError } from '../../protocol/describe-error.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { askedHelp, helpText } from '../options/help.ts'
 import { respell } from '../options/words.ts'
@@ -59,7 +59,7 @@ function printForScript(error: unknown, { declaration }: Tool, machine: Machine)
  */
 function printForPerson(error: unknown, { declaration }: Tool, machine: Machine): number {
   const { stdout, stderr, argv, commands } = machine
-  const sentence = describePlainly(error)
+  const sentence = describeError(error)
   if (isHelp(sentence, declaration)) {
     const wasAsked = argv.length > 0
     const output = wasAsked ? stdout : stderr

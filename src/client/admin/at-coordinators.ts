@@ -1,12 +1,15 @@
 /** Requests about groups, which go to each group's coordinator. */
 import { type ErrorName, KafkaError } from '../../protocol/errors.ts'
+import { coordinatorPartition, offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { findCoordinators } from '../coordinators.ts'
 import type { BrokerMetadata } from '../metadata-cache.ts'
-import { failed } from '../result.ts'
+import { done, failed, type Result } from '../result.ts'
 import type { Attempt } from '../retry.ts'
-import { orFailEach, type Results, requestEach } from './request-each.ts'
+import { Unavailable } from '../unavailable.ts'
+import { type OwnedCall, type Owners, requestAtOwners } from './at-owners.ts'
+import type { Results } from './request-each.ts'
 
 const coordinatorErrors = [
   'COORDINATOR_LOAD_IN_PROGRESS',
@@ -28,55 +31,71 @@ const refusal = (groupId: string) =>
     javaText: `FindCoordinator request for groupId \`CoordinatorKey(idValue='${groupId}', type=GROUP)\` failed due to authorization failure`,
   })
 
-/** Finds the coordinators and sends requests to all of them at the same time. */
+/** Sends requests to all coordinators at the same time. */
 export function requestAtCoordinators<V>(
   cluster: Cluster,
-  call: {
-    callName: string
-    api: string
-    timeoutMs: number | undefined
-    retriable?: readonly ErrorName[]
-  },
+  call: OwnedCall<string, V> & { readonly retriable?: readonly ErrorName[] },
   groupIds: Iterable<string>,
   request: (at: AtCoordinator) => Promise<Results<string, V>>,
 ): Promise<Results<string, V>> {
-  const { callName, api, timeoutMs, retriable = [] } = call
-  // As in Kafka's client, the message of a timeout names the request that was running.
-  const current = {
-    callName: `${callName}(api=FIND_COORDINATOR)`,
-    timeoutMs,
-    retriable: [...coordinatorErrors, ...retriable],
+  // The cache may drop a broker while its request is running.
+  const brokers = new Map<number, BrokerMetadata>()
+  const owners: Owners<string> = {
+    api: 'FIND_COORDINATOR',
+    retriable: [...coordinatorErrors, ...(call.retriable ?? [])],
+    async locate(some, attempt, isRetry) {
+      const found = await locateCoordinators(cluster, some, attempt, isRetry)
+      for (const [id, broker] of cluster.cache.brokers) brokers.set(id, broker)
+      return found
+    },
+    mayFailOver: () => true,
   }
-  return requestEach(cluster, current, groupIds, async (left, attempt) => {
-    current.callName = `${callName}(api=FIND_COORDINATOR)`
-    const connection = await cluster.any()
-    attempt.begin()
-    const coordinators = await findCoordinators(cluster, connection, 'group', left)
-    const results: Results<string, V> = new Map()
-    const byBroker = new Map<number, { coordinator: BrokerMetadata; groupIds: string[] }>()
-    for (const [groupId, result] of coordinators) {
-      if (!result.ok) {
-        const isRefused = result.error.error === 'GROUP_AUTHORIZATION_FAILED'
-        results.set(groupId, isRefused ? failed(refusal(groupId)) : result)
-        continue
-      }
-      const coordinator = result.value
-      const ofBroker = byBroker.get(coordinator.id) ?? { coordinator, groupIds: [] }
-      ofBroker.groupIds.push(groupId)
-      byBroker.set(coordinator.id, ofBroker)
+  return requestAtOwners(cluster, call, groupIds, owners, (connection, some, attempt, id) =>
+    request({ connection, coordinator: brokers.get(id)!, groupIds: some, attempt }),
+  )
+}
+
+async function locateCoordinators(
+  cluster: Cluster,
+  groupIds: readonly string[],
+  attempt: Attempt,
+  isRetry: boolean,
+): Promise<Results<string, number>> {
+  const results: Results<string, number> = new Map()
+  for (const groupId of isRetry ? [] : groupIds) {
+    const known = cluster.cache.coordinators.get(groupId)
+    if (known && cluster.isRecent(known.foundAt) && cluster.outages.isResponsive(known.brokerId)) {
+      results.set(groupId, done(known.brokerId))
     }
-    if (byBroker.size > 0) current.callName = `${callName}(api=${api})`
-    const received = await Promise.all(
-      [...byBroker.values()].map((ofBroker) =>
-        orFailEach(ofBroker.groupIds, async () =>
-          request({
-            ...ofBroker,
-            attempt,
-            connection: await cluster.broker(ofBroker.coordinator.id),
-          }),
-        ),
-      ),
-    )
-    return new Map([...results, ...received.flatMap((each) => [...each])])
-  })
+  }
+  const unknown = groupIds.filter((groupId) => !results.has(groupId))
+  if (unknown.length === 0) return results
+  const connection = await cluster.any()
+  attempt.begin()
+  const found = await findCoordinators(cluster, connection, 'group', unknown)
+  const isUnavailable = (result: Result<unknown>) =>
+    !result.ok && result.error.error === 'COORDINATOR_NOT_AVAILABLE'
+  if ([...found.values()].some(isUnavailable)) await readOffsetsTopic(cluster, connection)
+  for (const [groupId, result] of found) {
+    if (result.ok) results.set(groupId, done(result.value.id))
+    else if (result.error.error === 'GROUP_AUTHORIZATION_FAILED') {
+      results.set(groupId, failed(refusal(groupId)))
+    } else results.set(groupId, failed(findOfflineCoordinator(cluster, groupId) ?? result.error))
+  }
+  return results
+}
+
+/** Its partitions show whether a group without a coordinator is offline or about to get one. */
+async function readOffsetsTopic(cluster: Cluster, on: Connection): Promise<void> {
+  if (Number.isFinite(cluster.settings.patienceMs)) await cluster.metadata([offsetsTopic], { on })
+}
+
+function findOfflineCoordinator(cluster: Cluster, groupId: string): Unavailable | null {
+  const count = cluster.cache.topics.get(offsetsTopic)?.partitions.length ?? 0
+  if (count === 0) return null
+  const at = { topic: offsetsTopic, partition: coordinatorPartition(groupId, count) }
+  const cause = cluster.outages.findLeaderless(at)
+  if (cause === null) return null
+  const text = `group ${groupId} has no coordinator: ${cause.message}`
+  return new Unavailable('leaderless', cause.brokers, text)
 }

@@ -27,7 +27,7 @@ export async function describeFeatures(
   return cluster.retrying({ callName: 'describeFeatures', timeoutMs }, async (attempt) => {
     // With `viaControllers` this request fails if the bootstrap addresses are those of brokers.
     if (nodeId !== undefined || cluster.settings.viaControllers) await cluster.ensureFresh()
-    const connection = await (nodeId === undefined ? cluster.any() : cluster.broker(nodeId))
+    const connection = await (nodeId === undefined ? cluster.any() : cluster.requireBroker(nodeId))
     attempt.begin()
     const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch } = connection.answer!
     const levels = new Map(finalizedFeatures.map((each) => [each.name, each.maxVersionLevel]))

@@ -1,9 +1,12 @@
 import { listGroups as listGroupsApi } from '../../protocol/apis/list-groups.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { offsetsTopic } from '../../protocol/names.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
+import { rememberCoordinator } from '../coordinators.ts'
 import { ensureNone } from '../result.ts'
+import { explainLeaderless, Unavailable } from '../unavailable.ts'
 import type { Node } from './cluster.ts'
 import type { TimeoutOption } from './topics.ts'
 
@@ -36,7 +39,8 @@ export async function listGroups(
   await cluster.retrying(call, async (attempt) => {
     const on = await cluster.any()
     attempt.begin()
-    await cluster.metadata([], { on })
+    // A broker that is down isn't listed, so only this topic reveals groups without a coordinator.
+    await cluster.metadata(cluster.settings.hasJavaTimeouts ? [] : [offsetsTopic], { on })
     if (cluster.cache.brokers.size > 0) return
     throw new KafkaError('COORDINATOR_NOT_AVAILABLE', 'the metadata lists no brokers')
   })
@@ -46,22 +50,38 @@ export async function listGroups(
     [...cluster.cache.brokers.values()].map(async (broker) => {
       try {
         const found = await cluster.retrying(call, async (attempt) => {
-          const connection = await cluster.broker(broker.id)
+          const connection = await cluster.requireBroker(broker.id)
           attempt.begin()
           return sendListGroups(connection, { states, types })
         })
-        for (const each of found) groups.set(each.groupId, each)
+        for (const listing of found) {
+          groups.set(listing.groupId, listing)
+          rememberCoordinator(cluster, listing.groupId, broker.id)
+        }
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error
-        errors.push(errorOf(broker, error))
+        errors.push(error instanceof Unavailable ? error : errorOf(broker, error))
       }
     }),
   )
-  return { groups: [...groups.values()], errors }
+  const offline = findOfflineGroups(cluster)
+  return { groups: [...groups.values()], errors: offline === null ? errors : [...errors, offline] }
+}
+
+function findOfflineGroups(cluster: Cluster): Unavailable | null {
+  const partitions = cluster.cache.topics.get(offsetsTopic)?.partitions ?? []
+  const causes = partitions.flatMap(
+    ({ partition }) => explainLeaderless(cluster.cache, { topic: offsetsTopic, partition }) ?? [],
+  )
+  if (causes.length === 0 || cluster.settings.hasJavaTimeouts) return null
+  const brokers = [...new Set(causes.flatMap((cause) => cause.brokers))].sort((a, b) => a - b)
+  const text = `${causes.length} of the ${partitions.length} partitions of ${offsetsTopic} are offline on broker ${brokers.join(', ')}`
+  return new Unavailable('leaderless', brokers, text)
 }
 
 /** Names the broker, with the message of Kafka's admin client. */
-function errorOf({ id, host, port, rack }: Node, { error, message }: KafkaError): KafkaError {
+function errorOf({ id, host, port, rack }: Node, cause: KafkaError): KafkaError {
+  const { error, message } = cause
   const what = `Error listing groups on ${host}:${port} (id: ${id} rack: ${rack} isFenced: false)`
   return new KafkaError(error, message === errorTexts[error] ? what : `${what}: ${message}`)
 }

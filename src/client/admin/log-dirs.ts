@@ -104,5 +104,5 @@ export async function describeLogDirs(
 
 const findBroker = (cluster: Cluster, brokerId: number) => async () => {
   await cluster.ensureFresh()
-  return cluster.broker(brokerId)
+  return cluster.requireBroker(brokerId)
 }

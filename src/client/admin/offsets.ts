@@ -13,6 +13,7 @@ import {
   withoutRepeats,
 } from '../topic-partition.ts'
 import { requestAtLeaders } from './at-leaders.ts'
+import type { OwnedCall } from './at-owners.ts'
 import type { TimeoutOption } from './topics.ts'
 
 /** A timestamp in milliseconds, or a special offset. */
@@ -54,9 +55,13 @@ export async function listOffsets<P extends PartitionOffsetSpec>(
   {
     timeoutMs,
     isolationLevel = 'read_uncommitted',
-  }: TimeoutOption & { isolationLevel?: IsolationLevel } = {},
+    onResult,
+  }: TimeoutOption & { isolationLevel?: IsolationLevel } & Pick<
+      OwnedCall<P, OffsetFound>,
+      'onResult'
+    > = {},
 ): Promise<Map<P, Result<OffsetFound>>> {
-  const call = { callName: 'listOffsets', api: 'LIST_OFFSETS', timeoutMs }
+  const call = { callName: 'listOffsets', api: 'LIST_OFFSETS', timeoutMs, onResult }
   return requestAtLeaders(cluster, call, partitions, async (connection, some, attempt) => {
     const results = new Map<P, Result<OffsetFound>>()
     const supported: P[] = []
@@ -89,8 +94,8 @@ async function sendListOffsets<P extends PartitionOffsetSpec>(
 ): Promise<Map<P, Result<OffsetFound>>> {
   const byPartition = new Map<string, Result<OffsetFound>[]>()
   // A request may name each partition only once.
-  for (const group of withoutRepeats(partitions)) {
-    const response = await connection.call(listOffsetsApi, {
+  const requests = [...withoutRepeats(partitions)].map((group) =>
+    connection.call(listOffsetsApi, {
       replicaId: -1,
       isolationLevel,
       topics: requestTopics(group, ({ topic, partition, spec }) => ({
@@ -99,7 +104,9 @@ async function sendListOffsets<P extends PartitionOffsetSpec>(
         timestamp: typeof spec === 'bigint' ? spec : specialOffsets[spec].timestamp,
       })),
       timeoutMs,
-    })
+    }),
+  )
+  for (const response of await Promise.all(requests)) {
     for (const { name, partitions: list } of response.topics) {
       for (const { partitionIndex, errorCode, offset, timestamp, leaderEpoch } of list) {
         const key = partitionKey(name, partitionIndex)
@@ -133,7 +140,7 @@ export async function replicaEnds(
 ): Promise<Map<string, bigint>> {
   const call = { callName: 'replicaEnds', timeoutMs }
   const latest = { timestamp: specialOffsets.latest.timestamp }
-  const find = () => cluster.broker(brokerId)
+  const find = () => cluster.requireBroker(brokerId)
   const { topics } = await cluster.request(call, find, listOffsetsApi, {
     replicaId: debuggingConsumer,
     isolationLevel: 0,

@@ -11,6 +11,7 @@ import { done, resultOf } from '../result.ts'
 import { partitionKey, type TopicPartition, withoutRepeats } from '../topic-partition.ts'
 import { requestAtLeaders } from './at-leaders.ts'
 import type { IsolationLevel } from './offsets.ts'
+import { inPortions } from './portions.ts'
 import type { Results } from './request-each.ts'
 import type { TimeoutOption } from './topics.ts'
 
@@ -48,13 +49,11 @@ export function findFirstRecords<P extends RecordPosition>(
 ): Promise<Results<P, FirstRecord>> {
   const call = { callName: 'recordTimes', api: 'FETCH', timeoutMs }
   return requestAtLeaders(cluster, call, positions, async (connection, ofLeader) => {
-    const results: Results<P, FirstRecord> = new Map()
     // A request may name each partition only once, but several groups can read it.
-    for (const some of withoutRepeats(ofLeader)) {
-      const found = await fetchFirstRecords(cluster, connection, some, isolationLevel)
-      for (const entry of found) results.set(...entry)
-    }
-    return results
+    const rounds = [...withoutRepeats(ofLeader)]
+    return inPortions(rounds, 1, ([some]) =>
+      fetchFirstRecords(cluster, connection, some!, isolationLevel),
+    )
   })
 }
 

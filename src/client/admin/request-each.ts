@@ -6,11 +6,9 @@ import type { Attempt } from '../retry.ts'
 
 export type Results<K, V> = Map<K, Result<V>>
 
-export type EachCall<K> = Call & {
+export type EachCall = Call & {
   /** The errors after which an item is requested again. */
   retriable: readonly ErrorName[]
-  /** Items that are not requested again, whatever their error. */
-  abandoned?: ReadonlySet<K>
 }
 
 /**
@@ -19,7 +17,7 @@ export type EachCall<K> = Call & {
  */
 export async function requestEach<K, V>(
   cluster: Cluster,
-  call: EachCall<K>,
+  call: EachCall,
   items: Iterable<K>,
   request: (items: readonly K[], attempt: Attempt) => Promise<Results<K, V>>,
 ): Promise<Results<K, V>> {
@@ -33,9 +31,8 @@ export async function requestEach<K, V>(
       const toRetry: K[] = []
       let error: KafkaError | null = null
       for (const item of left) {
-        const result = received.get(item) ?? failed(noResult())
-        const mayRetry = call.abandoned?.has(item) !== true
-        if (!result.ok && mayRetry && call.retriable.includes(result.error.error)) {
+        const result = received.get(item) ?? failed(createMissingResult())
+        if (!result.ok && call.retriable.includes(result.error.error)) {
           error = result.error
           toRetry.push(item)
         } else results.set(item, result)
@@ -57,24 +54,11 @@ function retriableError(error: KafkaError): KafkaError {
   return new KafkaError('NETWORK_EXCEPTION', error.message, { cause: error })
 }
 
-function noResult(): KafkaError {
+export function createMissingResult(): KafkaError {
   return new KafkaError(
     'UNKNOWN_SERVER_ERROR',
     'The server response did not contain a result for it.',
   )
-}
-
-/** Lets an error of one broker fail only the items that were requested there. */
-export async function orFailEach<K, V>(
-  items: readonly K[],
-  request: () => Promise<Results<K, V>>,
-): Promise<Results<K, V>> {
-  try {
-    return await request()
-  } catch (error) {
-    if (!(error instanceof KafkaError)) throw error
-    return new Map(items.map((item) => [item, failed(error)]))
-  }
 }
 
 /**

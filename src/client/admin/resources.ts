@@ -40,7 +40,7 @@ export async function connectionFor(
 ): Promise<Connection> {
   if (brokerId === null) return cluster.any()
   await cluster.ensureFresh()
-  return cluster.broker(brokerId)
+  return cluster.requireBroker(brokerId)
 }
 
 type ResourceResponse = { readonly resourceType: number; readonly resourceName: string }

@@ -62,7 +62,7 @@ export async function listTransactions(
     [...cluster.cache.brokers.keys()].map((id) =>
       cluster.withConnection(
         { callName: 'listTransactions' },
-        () => cluster.broker(id),
+        () => cluster.requireBroker(id),
         async (connection) => {
           const response = await connection.call(listTransactionsApi, request)
           ensureNone(response.errorCode)
@@ -88,7 +88,7 @@ export async function describeTransaction(
   let coordinatorId = -1
   const find = async () => {
     coordinatorId = (await coordinatorOf(cluster, 'transaction', transactionalId)).id
-    return cluster.broker(coordinatorId)
+    return cluster.requireBroker(coordinatorId, { mayFailOver: true })
   }
   return cluster.withConnection({ callName: 'describeTransactions' }, find, async (connection) => {
     const request = { transactionalIds: [transactionalId] }
@@ -189,11 +189,16 @@ async function awaitLeader(cluster: Cluster, at: TopicPartition, call: string): 
 }
 
 async function leaderId(cluster: Cluster, { topic, partition }: TopicPartition): Promise<number> {
-  await cluster.metadata([topic])
+  await cluster.metadata([topic], { on: await cluster.any() })
   const error = topicError(cluster, { topic, partition })
   if (error !== null) throw error
   const leader = cluster.leaderOf(topic, partition)
-  if (leader === null) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION')
+  if (leader === null) {
+    throw (
+      cluster.outages.findLeaderless({ topic, partition }) ??
+      new KafkaError('UNKNOWN_TOPIC_OR_PARTITION')
+    )
+  }
   return leader.id
 }
 
@@ -202,7 +207,8 @@ async function brokerOf(
   at: TopicPartition,
   brokerId: number | null,
 ): Promise<Connection> {
-  if (brokerId === null) return cluster.broker(await leaderId(cluster, at))
-  await cluster.metadata([at.topic])
-  return cluster.broker(brokerId)
+  if (brokerId === null)
+    return cluster.requireBroker(await leaderId(cluster, at), { mayFailOver: true })
+  await cluster.metadata([at.topic], { on: await cluster.any() })
+  return cluster.requireBroker(brokerId)
 }

@@ -116,7 +116,7 @@ async function topicsOf(cluster: Cluster, members: JoinResponse['members']): Pro
   const subscriptions = members.map(({ metadata }) => readSubscription(metadata))
   const names = [...new Set(subscriptions.flatMap((each) => each?.topics ?? []))]
   cluster.watch(names)
-  await cluster.metadata(names)
+  await cluster.metadata(names, { on: await cluster.any() })
   const partitionCounts = new Map<string, number>()
   const racks = new Map<string, string[][]>()
   for (const name of names) {

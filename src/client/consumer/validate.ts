@@ -3,7 +3,6 @@
  * that the consumer has read. It tells at which offset the epoch of the last of these records ends
  * in its log.
  */
-import { groupBy } from '../../base/group-by.ts'
 import { offsetForLeaderEpoch } from '../../protocol/apis/offset-for-leader-epoch.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Cluster } from '../cluster.ts'
@@ -28,25 +27,12 @@ export function needsValidation(cluster: Cluster, state: PartitionState): boolea
 /** The epoch ends at `offset` in the new leader's log. Null if that log does not have the epoch. */
 export type Truncation = { state: PartitionState; offset: bigint | null; epoch: number | null }
 
-/** Returns the partitions whose position is no longer in the log. */
+/** Takes partitions of one leader, and returns those whose position is no longer in the log. */
 export async function validatePositions(
   cluster: Cluster,
   states: readonly PartitionState[],
 ): Promise<Truncation[]> {
-  const byLeader = groupBy(states, (each) => cluster.leaderOf(each.topic, each.partition)?.id)
-  const truncations = await Promise.all(
-    [...byLeader].map(([id, ofLeader]) =>
-      id === undefined ? [] : validateAtLeader(cluster, id, ofLeader),
-    ),
-  )
-  return truncations.flat()
-}
-
-async function validateAtLeader(
-  cluster: Cluster,
-  leaderId: number,
-  states: readonly PartitionState[],
-): Promise<Truncation[]> {
+  const leaderId = cluster.leaderOf(states[0]!.topic, states[0]!.partition)!.id
   const versions = new Map(states.map((state) => [state, state.positionVersion]))
   const epochs = new Map(
     states.map((state) => [state, cluster.leaderOf(state.topic, state.partition)!.epoch]),

@@ -11,6 +11,7 @@ import {
   ignoredConfigs,
   warnOfIgnoredConfigs,
 } from '../../../src/cli/connect/settings/ignored-configs.ts'
+import { Options } from '../../../src/cli/options/options.ts'
 import { contactSettings } from '../../../src/cli/output/warnings.ts'
 import { adminConfigs } from '../../../src/protocol/configs/admin.ts'
 import { consumerConfigs } from '../../../src/protocol/configs/consumer.ts'
@@ -46,7 +47,10 @@ const security = {
   'sasl.jaas.config':
     'org.apache.kafka.common.security.plain.PlainLoginModule required username=a password=b;',
 }
-const at = { bootstrap: [], contact: contactSettings('', scriptedMachine()) }
+const at = {
+  bootstrap: [],
+  contact: contactSettings('', { options: new Options(new Map(), []), machine: scriptedMachine() }),
+}
 
 /** The names that are read while a client of this kind is created. */
 async function namesRead(kind: Kind): Promise<Set<string>> {

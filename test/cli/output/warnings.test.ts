@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { Options } from '../../../src/cli/options/options.ts'
 import { contactSettings } from '../../../src/cli/output/warnings.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
 import { scriptedMachine } from '../machine.ts'
@@ -20,13 +21,20 @@ test.each([
   'at a terminal, the first failed connection gets the right message for $what',
   ({ cause, says }) => {
     const machine = scriptedMachine({ terminal: true })
-    contactSettings('topics', machine).warn(message, cause, { host: 'b', port: 9092 })
+    contactSettings('topics', { options: new Options(new Map(), []), machine }).warn(
+      message,
+      cause,
+      { host: 'b', port: 9092 },
+    )
     expect(machine.err()).toBe(says)
   },
 )
 
 test('a script gets Kafka’s warning', () => {
   const machine = scriptedMachine()
-  contactSettings('topics', machine).warn(message, lost, { host: 'b', port: 9092 })
+  contactSettings('topics', { options: new Options(new Map(), []), machine }).warn(message, lost, {
+    host: 'b',
+    port: 9092,
+  })
   expect(machine.err()).toContain(`WARN ${message} (org.apache.kafka.clients.NetworkClient)`)
 })

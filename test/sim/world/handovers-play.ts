@@ -4,11 +4,12 @@
  * Meanwhile a producer sends batches that are too large for the topic, and splits them while others
  * are under way.
  */
-import { offsetsTopic, transactionsTopic } from '../../../src/broker/metadata/internal-topics.ts'
+import { transactionsTopic } from '../../../src/broker/metadata/internal-topics.ts'
 import { movePartitions } from '../../../src/client/admin/cluster.ts'
 import { incrementalAlterConfigs } from '../../../src/client/admin/configs.ts'
 import { electLeaders } from '../../../src/client/admin/elect-leaders.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
+import { offsetsTopic } from '../../../src/protocol/names.ts'
 import type { Trace } from '../trace.ts'
 import { ensure } from './history.ts'
 import { LedgerWorld } from './ledger-world.ts'

@@ -45,6 +45,7 @@ export async function clusterOptions(
     readOnlyProfile: given?.readOnlyProfile,
     bootstrap,
     ...contact,
+    ...extendPatience(configs, contact),
     clientId: configs.get('client.id'),
     requestTimeoutMs: configs.get('request.timeout.ms'),
     retryBackoffMs: Number(configs.get('retry.backoff.ms')),
@@ -56,6 +57,22 @@ export async function clusterOptions(
       configs.get('socket.connection.setup.timeout.max.ms'),
     ),
     metadataMaxAgeMs: Number(configs.get('metadata.max.age.ms')),
+  }
+}
+
+const timeoutNames = [
+  'request.timeout.ms',
+  'default.api.timeout.ms',
+  'socket.connection.setup.timeout.ms',
+  'max.block.ms',
+]
+
+/** The client never gives up before a timeout that the user has set. */
+function extendPatience({ properties }: ClientConfigs<CommonConfigs>, contact: Contact) {
+  const setMs = Math.max(...timeoutNames.map((name) => Number(properties.get(name)) || 0))
+  return {
+    patienceMs: Math.max(contact.patienceMs, setMs),
+    firstContactTimeoutMs: Math.max(contact.firstContactTimeoutMs, setMs),
   }
 }
 

@@ -1,0 +1,50 @@
+/** How every command reports the parts of an answer that the cluster didn't give. */
+import { groupBy } from '../../base/group-by.ts'
+import { type Gap, toGap } from '../../client/unavailable.ts'
+import type { KafkaError } from '../../protocol/errors.ts'
+import type { Machine } from '../run/machine.ts'
+import { warnAboutData } from './data-warning.ts'
+
+/** An entry of the `missing` field in JSON output. */
+export interface Missing extends Gap {
+  readonly topic?: string
+  readonly partition?: number
+  readonly group?: string
+  /** Any other part, such as `configs`. With a topic or group, it's a part of that. */
+  readonly part?: string
+}
+
+export const toMissing = (subject: Omit<Missing, keyof Gap>, error: KafkaError): Missing => ({
+  ...subject,
+  ...toGap(error),
+})
+
+const namesMax = 8
+const linesMax = 10
+
+/** One sentence for each cause, such as `no answer for orders-1, orders-4: broker 2 is down`. */
+export function describeMissing(missing: readonly Missing[]): string[] {
+  const lines = [...groupBy(missing, ({ message }) => message)].map(([message, alike]) => {
+    const names = [...new Set(alike.map(formatSubject))]
+    const rest = names.length > namesMax ? ` and ${names.length - namesMax} more` : ''
+    return `no answer for ${names.slice(0, namesMax).join(', ')}${rest}: ${message}`
+  })
+  if (lines.length <= linesMax) return lines
+  return [...lines.slice(0, linesMax), `and ${lines.length - linesMax} more problems`]
+}
+
+function formatSubject({ topic, partition, group, part }: Missing): string {
+  const place = topic === undefined || partition === undefined ? topic : `${topic}-${partition}`
+  const owner = place ?? (group === undefined ? undefined : `group ${group}`)
+  return [part, owner].filter((text) => text !== undefined).join(' of ')
+}
+
+/** Names what is missing on stderr, and returns the exit code. */
+export function reportMissing(
+  machine: Pick<Machine, 'stderr'>,
+  command: string,
+  missing: readonly Missing[],
+): number {
+  for (const line of describeMissing(missing)) warnAboutData(machine, command, line)
+  return missing.length === 0 ? 0 : 1
+}

@@ -1,0 +1,33 @@
+import type { Clock } from '../host/clock.ts'
+
+/**
+ * Starts one attempt after the other, each when the last has failed or has run for `staggerMs`
+ * (RFC 8305), and resolves with the first that succeeds. Rejects with the last error, or at once
+ * with one that `isFinal`.
+ */
+export function firstSuccess<T>(
+  attempts: readonly (() => Promise<T>)[],
+  {
+    clock,
+    staggerMs,
+    isFinal,
+  }: { clock: Clock; staggerMs: number; isFinal: (error: unknown) => boolean },
+): Promise<T> {
+  let [started, failed, isSettled] = [0, 0, false]
+  let cancel = () => {}
+  return new Promise<T>((resolve, reject) => {
+    const startNext = () => {
+      cancel()
+      if (isSettled || started === attempts.length) return
+      cancel = clock.schedule(staggerMs, startNext)
+      attempts[started++]!().then(resolve, (error) => {
+        if (++failed === attempts.length || isFinal(error)) reject(error)
+        else startNext()
+      })
+    }
+    startNext()
+  }).finally(() => {
+    isSettled = true
+    cancel()
+  })
+}

@@ -1,0 +1,124 @@
+/**
+ * What a client knows about one broker's address: its round trip, and whether it responds.
+ *
+ * A late response doesn't tell a slow request from a dead broker. So when a broker has been quiet
+ * for a while, the client probes it with a trivial request on a new connection. The broker is
+ * silent if the probe gets no bytes either, and responsive again with its next response.
+ */
+import type { Address } from '../host/net.ts'
+import type { KafkaError } from '../protocol/errors.ts'
+import type { Connection } from '../wire/connection.ts'
+
+export const checkIntervalMs = 500
+const probeAfterMs = 1000
+const probeTimeoutMs = 2500
+/** How long it takes to find a broker silent, apart from round trips. */
+export const silenceMs = probeAfterMs + probeTimeoutMs
+/** A TLS connection takes three round trips until its first response. */
+const roundTripsAllowed = 4
+/** A NAT or a firewall may have forgotten a connection that was idle for this long. */
+const idleMsMax = 5000
+
+type Watched = {
+  receivedBytes: number
+  answerCount: number
+  /** How long it has been unused, or was before its pending requests. */
+  idleMs: number
+  /** How long it has been waiting without receiving anything. */
+  quietMs: number
+}
+
+export class BrokerHealth {
+  readonly address: Address
+  /** How long the broker has been silent. Null while it responds. */
+  silentMs: number | null = null
+  /** Set while connections can't be opened. The time is that of the first failure. */
+  failure: { readonly error: KafkaError; readonly since: number } | null = null
+  isProbing = false
+  readonly #connections = new Map<Connection, Watched>()
+  #closedRoundTripMs = Number.POSITIVE_INFINITY
+  #quietMs = 0
+
+  constructor(address: Address) {
+    this.address = address
+  }
+
+  /** The shortest time that a response has taken. Null before the first one. */
+  get roundTripMs(): number | null {
+    let shortest = this.#closedRoundTripMs
+    for (const { roundTripMs } of this.#connections.keys()) {
+      shortest = Math.min(shortest, roundTripMs)
+    }
+    return Number.isFinite(shortest) ? shortest : null
+  }
+
+  get isTroubled(): boolean {
+    return this.silentMs !== null || this.failure !== null
+  }
+
+  /** Whether the broker is taking suspiciously long, so that another would be a better choice. */
+  get isQuiet(): boolean {
+    return this.isProbing || this.#quietMs > checkIntervalMs
+  }
+
+  get connections(): Connection[] {
+    return [...this.#connections.keys()]
+  }
+
+  watch(connection: Connection): void {
+    this.#connections.set(connection, { receivedBytes: 0, answerCount: 0, idleMs: 0, quietMs: 0 })
+    connection.onClose(() => {
+      this.#closedRoundTripMs = Math.min(this.#closedRoundTripMs, connection.roundTripMs)
+      this.#connections.delete(connection)
+    })
+  }
+
+  /**
+   * Call this every `checkIntervalMs`. Counting calls instead of time leaves out the periods in
+   * which this process couldn't listen, because it was suspended or blocked on its output.
+   */
+  check(roundTripMs: number): 'probe' | 'silent' | null {
+    const { isWaiting, hasProgress, hasAnswer } = this.#readConnections()
+    if (hasAnswer) this.silentMs = null
+    if (this.silentMs !== null) {
+      this.silentMs += checkIntervalMs
+      return this.#startProbe()
+    }
+    this.#quietMs = isWaiting && !hasProgress ? this.#quietMs + checkIntervalMs : 0
+    const limitMs = Math.max(
+      this.isProbing ? probeTimeoutMs : probeAfterMs,
+      roundTripsAllowed * roundTripMs,
+    )
+    if (this.#quietMs < limitMs) return null
+    if (!this.isProbing) return this.#startProbe()
+    this.silentMs = 0
+    return 'silent'
+  }
+
+  /** The connections that are waiting after an idle period, although a new one gets a response. */
+  findForgotten(): Connection[] {
+    return [...this.#connections]
+      .filter(([, { idleMs, quietMs }]) => idleMs >= idleMsMax && quietMs > checkIntervalMs)
+      .map(([connection]) => connection)
+  }
+
+  #startProbe(): 'probe' | null {
+    if (this.isProbing) return null
+    this.isProbing = true
+    this.#quietMs = 0
+    return 'probe'
+  }
+
+  #readConnections() {
+    const found = { isWaiting: false, hasProgress: false, hasAnswer: false }
+    for (const [{ isWaiting, receivedBytes, answerCount }, watched] of this.#connections) {
+      found.isWaiting ||= isWaiting
+      found.hasAnswer ||= answerCount > watched.answerCount
+      if (receivedBytes > watched.receivedBytes) {
+        found.hasProgress = true
+        Object.assign(watched, { receivedBytes, answerCount, idleMs: 0, quietMs: 0 })
+      } else watched[isWaiting ? 'quietMs' : 'idleMs'] += checkIntervalMs
+    }
+    return found
+  }
+}

@@ -1,0 +1,69 @@
+/** Why a cluster has no answer for a partition, a group or a broker. */
+import { KafkaError } from '../protocol/errors.ts'
+import type { MetadataCache } from './metadata-cache.ts'
+import type { TopicPartition } from './topic-partition.ts'
+
+/** A call has stopped waiting. It isn't retried, but a later call may succeed. */
+export class Unavailable extends KafkaError {
+  readonly reason: 'unreachable' | 'leaderless'
+  /** The brokers that have the answer. */
+  readonly brokers: readonly number[]
+
+  constructor(
+    reason: Unavailable['reason'],
+    brokers: readonly number[],
+    message: string,
+    options?: ErrorOptions & { javaText?: string },
+  ) {
+    super('REQUEST_TIMED_OUT', message, options)
+    this.reason = reason
+    this.brokers = brokers
+  }
+}
+
+export interface Gap {
+  readonly reason: 'unreachable' | 'leaderless' | 'denied' | 'unsupported' | 'failed'
+  /** The brokers that have the answer, if they're known. */
+  readonly brokers: readonly number[]
+  readonly message: string
+}
+
+/** Classifies the error of a `Result`. */
+export function toGap(error: KafkaError): Gap {
+  const { message } = error
+  for (let cause: unknown = error; cause instanceof Error; cause = cause.cause) {
+    if (cause instanceof Unavailable) {
+      return { reason: cause.reason, brokers: cause.brokers, message }
+    }
+  }
+  return { reason: classify(error), brokers: [], message }
+}
+
+function classify({ error }: KafkaError): Gap['reason'] {
+  if (error.endsWith('AUTHORIZATION_FAILED')) return 'denied'
+  if (error === 'UNSUPPORTED_VERSION') return 'unsupported'
+  if (error === 'LEADER_NOT_AVAILABLE' || error === 'COORDINATOR_NOT_AVAILABLE') return 'leaderless'
+  return error === 'NETWORK_EXCEPTION' || error === 'REQUEST_TIMED_OUT' ? 'unreachable' : 'failed'
+}
+
+/** Null unless the cached metadata has the partition without a leader. */
+export function explainLeaderless(
+  cache: MetadataCache,
+  { topic, partition }: TopicPartition,
+  options?: ErrorOptions & { javaText?: string },
+): Unavailable | null {
+  const found = cache.findPartition(topic, partition)
+  if (found === undefined || found.leaderId >= 0) return null
+  // A broker that has just stopped can still be listed for a moment.
+  const down = found.replicas.filter(
+    (id) => found.offlineReplicas.includes(id) || !cache.brokers.has(id),
+  )
+  const lead = `partition ${partition} of ${topic} has no leader`
+  const text =
+    down.length === 0
+      ? `${lead}; its replicas are on broker ${found.replicas.join(', ')}`
+      : down.length === 1
+        ? `${lead}, because its replica on broker ${down[0]} is offline`
+        : `${lead}, because its replicas on brokers ${down.join(', ')} are offline`
+  return new Unavailable('leaderless', down.length === 0 ? found.replicas : down, text, options)
+}

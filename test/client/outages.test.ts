@@ -1,0 +1,223 @@
+/** A client with a finite `patienceMs` tells slow brokers from dead ones. Time is simulated. */
+import { expect, onTestFinished, test } from 'vitest'
+import { listOffsets } from '../../src/client/admin/offsets.ts'
+import { listTopics } from '../../src/client/admin/topics.ts'
+import { Cluster } from '../../src/client/cluster.ts'
+import { Consumer } from '../../src/client/consumer.ts'
+import { silenceMs } from '../../src/client/health.ts'
+import { Producer } from '../../src/client/producer.ts'
+import type { ClientSettings } from '../../src/client/settings.ts'
+import { toGap } from '../../src/client/unavailable.ts'
+import { pause } from '../../src/host/clock.ts'
+import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
+import { initProducerId } from '../../src/protocol/apis/init-producer-id.ts'
+import { listOffsets as listOffsetsApi } from '../../src/protocol/apis/list-offsets.ts'
+import { metadata } from '../../src/protocol/apis/metadata.ts'
+import { produce } from '../../src/protocol/apis/produce.ts'
+import { encodeBatch } from '../../src/protocol/batch/encode.ts'
+import type { AnyApi } from '../../src/protocol/schema.ts'
+import { ScriptedCluster } from './support/scripted-cluster.ts'
+import { pass, play } from './support/time.ts'
+
+const all = [0, 1, 2].map((partition) => ({ topic: 't', partition, spec: 'latest' as const }))
+
+/** Partition n of `t` is on broker n + 1, and has one record. */
+async function begin(settings: Partial<ClientSettings> = {}) {
+  const scripted = await ScriptedCluster.start(3)
+  for (const { batches } of scripted.addTopic('t', [1, 2, 3])) {
+    batches.push(encodeBatch({ baseTimestamp: 1n }, [{ key: null, value: Buffer.from('a') }]))
+  }
+  const warnings: string[] = []
+  const warn = (text: string) => void warnings.push(text)
+  const cluster = new Cluster({ ...scripted.options(), patienceMs: silenceMs, warn, ...settings })
+  onTestFinished(() => cluster.close())
+  const { clock } = scripted
+  const readEnds = async () => {
+    const results = await play(clock, listOffsets(cluster, all))
+    return [...results.values()].map((end) => (end.ok ? end.value.offset : toGap(end.error)))
+  }
+  /** Returns the function that undoes it. */
+  const delay = (id: number, apis: readonly AnyApi[], delayMs: number) => {
+    const broker = scripted.brokers.get(id)!
+    const scripts = apis.map((api) => [api, broker.scriptOf(api)!] as const)
+    for (const [api, script] of scripts) {
+      broker.on(api, async (...given) => {
+        await pause(clock, delayMs)
+        return script(...given) as never
+      })
+    }
+    return () => {
+      for (const [api, script] of scripts) broker.on(api, script as never)
+    }
+  }
+  const count = (name: string) =>
+    [...scripted.brokers.values()].flatMap(({ requests }) => requests).filter((api) => api === name)
+      .length
+  return { scripted, cluster, clock, warnings, readEnds, delay, count }
+}
+
+type World = Awaited<ReturnType<typeof begin>>
+const never = 1e9
+const silence = ({ delay }: World) => delay(2, [apiVersions], never)
+const stall = ({ delay }: World) => delay(2, [metadata, listOffsetsApi], never)
+const dropPackets = ({ scripted }: World) => scripted.net.silent.add('b2:9092')
+const kill = ({ scripted }: World) => scripted.net.unreachable.add('b2:9092')
+const takeOffline = ({ scripted }: World) => scripted.move('t', 1, -1)
+const silent = {
+  reason: 'unreachable',
+  brokers: [2],
+  message: "broker 2 (b2:9092) doesn't respond",
+}
+
+test.each([
+  ['a silent leader', silence, silent, 5000],
+  ['a stalled leader', stall, silent, 5000],
+  ['a leader behind a firewall', dropPackets, silent, 5000],
+  ['no leader', takeOffline, { reason: 'leaderless' }, 5500],
+  ['a dead leader that nothing replaces', kill, { reason: 'unreachable', brokers: [2] }, 23_000],
+])('a partition with %s is missing, and the others are not', async (_, harm, gap, limitMs) => {
+  const world = await begin()
+  harm(world)
+  expect(await world.readEnds()).toMatchObject([1n, gap, 1n])
+  const firstMs = world.clock.monotonic()
+  expect(firstMs).toBeGreaterThan(3000)
+  expect(firstMs).toBeLessThan(limitMs)
+  // The next call doesn't wait all over again.
+  expect(await world.readEnds()).toMatchObject([1n, gap, 1n])
+  expect(world.clock.monotonic() - firstMs).toBeLessThan(1500)
+})
+
+test('a slow request is awaited if its broker answers a probe', async () => {
+  const { delay, readEnds, warnings } = await begin()
+  delay(2, [listOffsetsApi], 20_000)
+  expect([await readEnds(), warnings]).toEqual([[1n, 1n, 1n], []])
+})
+
+test('a client succeeds if every response of every broker takes six seconds', async () => {
+  const { delay, readEnds } = await begin()
+  for (const id of [1, 2, 3]) delay(id, [apiVersions, metadata, listOffsetsApi], 6000)
+  expect(await readEnds()).toEqual([1n, 1n, 1n])
+})
+
+test('a client rides out a failover that takes twelve seconds', async () => {
+  const world = await begin()
+  kill(world)
+  world.clock.schedule(12_000, () => world.scripted.move('t', 1, 3))
+  expect(await world.readEnds()).toEqual([1n, 1n, 1n])
+})
+
+test("a client names a silent broker early, but waits as long as the user's timeout", async () => {
+  const world = await begin({ patienceMs: 20_000 })
+  world.delay(2, [apiVersions], 15_000)
+  expect([await world.readEnds(), world.warnings]).toEqual([[1n, 1n, 1n], [silent.message]])
+})
+
+test('a broker is used again once it responds', async () => {
+  const world = await begin()
+  const undo = world.delay(2, [apiVersions], 8000)
+  expect(await world.readEnds()).toMatchObject([1n, silent, 1n])
+  undo()
+  await pass(world.clock, 6000)
+  expect(await world.readEnds()).toEqual([1n, 1n, 1n])
+})
+
+test('a suspended client accuses no broker', async () => {
+  const { cluster, clock, delay, warnings } = await begin()
+  delay(2, [listOffsetsApi, metadata], 400)
+  const results = listOffsets(cluster, all)
+  await pass(clock, 200)
+  // Timers run before the responses that have arrived meanwhile.
+  const { monotonic } = clock
+  clock.monotonic = () => monotonic.call(clock) + 20_000
+  expect([...(await play(clock, results)).values()].map(({ ok }) => ok)).toEqual([true, true, true])
+  expect(warnings).toEqual([])
+})
+
+test.each([
+  ['silent', [apiVersions], Number.POSITIVE_INFINITY, 1000],
+  ['stalled', [metadata], silenceMs, 5000],
+])('a %s first bootstrap address costs little', async (_, apis, patienceMs, limitMs) => {
+  const { cluster, clock, delay } = await begin({ patienceMs })
+  delay(1, apis, never)
+  expect(await play(clock, listTopics(cluster))).toMatchObject([{ name: 't' }])
+  expect(clock.monotonic()).toBeLessThan(limitMs)
+})
+
+test('the first contact may take longer than its timeout while it makes progress', async () => {
+  const { cluster, clock, delay } = await begin({
+    firstContactTimeoutMs: 5000,
+    async authenticate(connection) {
+      for (let step = 0; step < 3; step++) await connection.call(metadata, { topics: [] })
+      return 0
+    },
+  })
+  for (const id of [1, 2, 3]) delay(id, [apiVersions, metadata], 1900)
+  expect(await play(clock, listTopics(cluster))).toMatchObject([{ name: 't' }])
+})
+
+test('leaders are looked up once, and again after an error', async () => {
+  const { cluster, scripted, readEnds, count } = await begin()
+  await Promise.all([readEnds(), listOffsets(cluster, all)])
+  await readEnds()
+  expect(count('Metadata')).toBe(1)
+  scripted.move('t', 0, 3)
+  expect([await readEnds(), count('Metadata')]).toEqual([[1n, 1n, 1n], 2])
+})
+
+test('connections that a NAT has forgotten are replaced within seconds', async () => {
+  const { scripted, clock, readEnds, warnings } = await begin()
+  const { net } = scripted
+  const connect = net.connect.bind(net)
+  const sockets: Awaited<ReturnType<typeof connect>>[] = []
+  net.connect = async (...given) => sockets[sockets.push(await connect(...given)) - 1]!
+  await readEnds()
+  await pass(clock, 20_000)
+  for (const socket of sockets) socket.write = () => true
+  const before = clock.monotonic()
+  expect([await readEnds(), warnings]).toEqual([[1n, 1n, 1n], []])
+  expect(clock.monotonic() - before).toBeLessThan(3000)
+})
+
+test.each([
+  ['silent', silence, silenceMs, [silent.message]],
+  ['offline', takeOffline, silenceMs, [expect.stringContaining('partition 1 of t has no leader')]],
+  ['silent, in a script for Kafka', silence, Number.POSITIVE_INFINITY, []],
+])(
+  'a consumer reads the other partitions at once if one is %s',
+  async (_, harm, patienceMs, said) => {
+    const world = await begin({ patienceMs })
+    harm(world)
+    const consumer = new Consumer(world.cluster, { autoOffsetReset: 'earliest' })
+    consumer.assign(all)
+    const read = async (timeoutMs: number) => {
+      const run = await play(world.clock, consumer.poll(timeoutMs))
+      while (run?.next());
+      return run?.partition
+    }
+    expect([await read(500), await read(500)].sort()).toEqual([0, 2])
+    expect([await read(6000), world.warnings]).toEqual([undefined, said])
+    world.scripted.move('t', 1, 3)
+    expect(await read(40_000)).toBe(1)
+  },
+)
+
+test("a producer's batches grow on a long link, but not on a narrow one", async () => {
+  const findLargest = async (apis: readonly AnyApi[]) => {
+    const { scripted, cluster, clock, delay } = await begin()
+    delay(1, apis, 300)
+    const [partition] = scripted.addTopic('u', [1])
+    const producer = new Producer(cluster, {
+      batchSize: 1000,
+      batchSizeMax: 16_000,
+      bufferMemory: 64_000,
+    })
+    const topic = await play(clock, producer.topic('u'))
+    for (let i = 0; i < 800; i++) {
+      if (!topic.append(1, null, Buffer.alloc(100))) await play(clock, producer.room())
+    }
+    await play(clock, producer.close())
+    return Math.max(...partition!.batches.map(({ length }) => length))
+  }
+  expect(await findLargest([apiVersions, metadata, initProducerId, produce])).toBeGreaterThan(3000)
+  expect(await findLargest([produce])).toBeLessThan(1200)
+})
