@@ -59,14 +59,11 @@ export class Cluster {
    * Like `broker`, for a request that no other broker can answer at the moment. Throws Unavailable
    * once the broker has been out for too long. Call it right after looking the broker up.
    */
-  async requireBroker(
-    id: number,
-    { purpose = 'general', mayFailOver = false }: { purpose?: Purpose; mayFailOver?: boolean } = {},
-  ): Promise<Connection> {
+  async requireBroker(id: number, { mayFailOver = false } = {}): Promise<Connection> {
     // If the outage only begins now, the caller first has to check for a successor.
     const wasOut = this.outages.isOut(id, mayFailOver)
     try {
-      return await this.broker(id, purpose)
+      return await this.broker(id)
     } catch (cause) {
       const isRetriable = cause instanceof KafkaError && cause.fate !== 'final'
       if (isRetriable && wasOut && this.outages.isOut(id, mayFailOver))

@@ -14,20 +14,13 @@ import { controllersOf } from './controllers.ts'
 import { BrokerHealth, checkIntervalMs, silenceMs } from './health.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
+import { Unavailable } from './unavailable.ts'
 
 /**
  * A broker answers the requests of one connection in order. So a Fetch that waits for records would
- * delay a heartbeat. Fetches and requests to the coordinator have connections of their own, and so
- * have the fetches of a search, which never wait.
+ * delay a heartbeat. Fetches and requests to the coordinator have connections of their own.
  */
-export type Purpose = 'general' | 'fetch' | 'search' | 'coordinator'
-
-/** Why a client has stopped waiting for a broker. */
-export class Silence extends KafkaError {
-  constructor(name: string) {
-    super('NETWORK_EXCEPTION', `${name} doesn't respond`)
-  }
-}
+export type Purpose = 'general' | 'fetch' | 'coordinator'
 
 type Slot = {
   address: Address
@@ -84,13 +77,19 @@ export class Connections {
     return [...new Map(all.map((address) => [addressText(address), address])).values()]
   }
 
-  /** Such as `broker 2 (kafka-2:9092)`. */
-  formatName(address: Address): string {
+  /** Such as `broker 2 (kafka-2:9092) doesn't respond`. */
+  explain(address: Address, options?: ErrorOptions): Unavailable {
+    const [id, text] = [this.#findId(address), addressText(address)]
+    const name = id === undefined ? text : `broker ${id}${'path' in address ? '' : ` (${text})`}`
+    const message = `${name} ${this.findHealth(address).describe()}`
+    return new Unavailable('unreachable', id === undefined ? [] : [id], message, options)
+  }
+
+  #findId(address: Address): number | undefined {
     const text = addressText(address)
-    const ids = [...this.#cache.brokers.keys()]
-    const id = ids.find((known) => addressText(this.#cache.addressOf(known)!) === text)
-    if (id === undefined) return text
-    return 'path' in address ? `broker ${id}` : `broker ${id} (${text})`
+    return [...this.#cache.brokers.keys()].find(
+      (id) => addressText(this.#cache.addressOf(id)!) === text,
+    )
   }
 
   /** The open connection, or a new one after the back-off. */
@@ -140,7 +139,9 @@ export class Connections {
   /** The pause keeps the callers that try again from spinning. */
   async #awaitRecovery(address: Address, purpose: Purpose): Promise<Connection> {
     await pause(this.#settings.host.clock, this.#settings.retryBackoffMs)
-    if (this.isAvoided(address)) throw new Silence(this.formatName(address))
+    if (this.isAvoided(address)) {
+      throw new KafkaError('NETWORK_EXCEPTION', this.explain(address).message)
+    }
     return this.get(address, purpose)
   }
 
@@ -182,7 +183,9 @@ export class Connections {
     } catch (error) {
       slot.setupFailures++
       this.#lost(slot)
-      if (slot.failures === 1 && !this.#isClosed && health.silentMs === null) {
+      // Only the first failure of an outage is news, whichever connection it hits.
+      const isNews = health.silentMs === null && health.failure?.error === error
+      if (isNews && !this.#isClosed) {
         this.#settings.warn(
           `Connection to ${addressText(slot.address)} could not be established. Node may not be available.`,
           error,
@@ -222,7 +225,8 @@ export class Connections {
       return connection
     } catch (error) {
       if (error instanceof KafkaError && health.silentMs === null) {
-        health.failure = { error, since: health.failure?.since ?? clock.monotonic() }
+        health.failedAt = clock.monotonic()
+        health.failure ??= { error, since: health.failedAt }
       }
       throw error
     }
@@ -244,14 +248,21 @@ export class Connections {
     const farthestMs = Math.max(0, ...all.map(({ roundTripMs }) => roundTripMs ?? 0))
     for (const health of all) {
       const { address } = health
-      const verdict = health.check(health.roundTripMs ?? farthestMs)
-      if (verdict === 'probe') void this.#probe(health)
-      if (verdict === 'silent') {
-        const silence = new Silence(this.formatName(address))
-        this.#settings.warn(silence.message, silence, address)
-      }
+      if (health.check(health.roundTripMs ?? farthestMs)) void this.#probe(health)
+      this.#warnIfOut(health)
       if (this.isAvoided(address)) this.#abandonReads(health)
     }
+  }
+
+  /** A bootstrap address that refuses connections has had its warning, and may never be needed. */
+  #warnIfOut(health: BrokerHealth): void {
+    const { address, silentMs, failure, failedAt } = health
+    if (!health.isTroubled) health.warning = null
+    const isRefusing = failure !== null && failedAt - failure.since >= silenceMs
+    if (silentMs === null && !(isRefusing && this.#findId(address) !== undefined)) return
+    const outage = this.explain(address)
+    if (health.warning !== outage.message) this.#settings.warn(outage.message, outage, address)
+    health.warning = outage.message
   }
 
   async #probe(health: BrokerHealth): Promise<void> {
@@ -275,7 +286,7 @@ export class Connections {
 
   /** A pending write keeps its own timeout, because its outcome would be unknown. */
   #abandonReads({ address, connections }: BrokerHealth): void {
-    const { message } = new Silence(this.formatName(address))
+    const { message } = this.explain(address)
     for (const connection of connections) {
       if (!connection.hasPendingWrite && !this.#probes.has(connection)) connection.close(message)
     }

@@ -32,8 +32,12 @@ export class BrokerHealth {
   readonly address: Address
   /** How long the broker has been silent. Null while it responds. */
   silentMs: number | null = null
-  /** Set while connections can't be opened. The time is that of the first failure. */
+  /** Set while connections can't be opened. It's the first failure. */
   failure: { readonly error: KafkaError; readonly since: number } | null = null
+  /** When an attempt to connect last failed. */
+  failedAt = Number.NEGATIVE_INFINITY
+  /** What the user was last told about this outage. */
+  warning: string | null = null
   isProbing = false
   readonly #connections = new Map<Connection, Watched>()
   #closedRoundTripMs = Number.POSITIVE_INFINITY
@@ -61,6 +65,12 @@ export class BrokerHealth {
     return this.isProbing || this.#quietMs > checkIntervalMs
   }
 
+  /** The end of a sentence about the broker. */
+  describe(): string {
+    const isRefusing = this.silentMs === null && this.failure?.error.error === 'NETWORK_EXCEPTION'
+    return isRefusing ? 'is unreachable' : "doesn't respond"
+  }
+
   get connections(): Connection[] {
     return [...this.#connections.keys()]
   }
@@ -76,8 +86,9 @@ export class BrokerHealth {
   /**
    * Call this every `checkIntervalMs`. Counting calls instead of time leaves out the periods in
    * which this process couldn't listen, because it was suspended or blocked on its output.
+   * Returns whether to start a probe.
    */
-  check(roundTripMs: number): 'probe' | 'silent' | null {
+  check(roundTripMs: number): boolean {
     const { isWaiting, hasProgress, hasAnswer } = this.#readConnections()
     if (hasAnswer) this.silentMs = null
     if (this.silentMs !== null) {
@@ -89,10 +100,10 @@ export class BrokerHealth {
       this.isProbing ? probeTimeoutMs : probeAfterMs,
       roundTripsAllowed * roundTripMs,
     )
-    if (this.#quietMs < limitMs) return null
+    if (this.#quietMs < limitMs) return false
     if (!this.isProbing) return this.#startProbe()
     this.silentMs = 0
-    return 'silent'
+    return false
   }
 
   /** The connections that are waiting after an idle period, although a new one gets a response. */
@@ -102,11 +113,11 @@ export class BrokerHealth {
       .map(([connection]) => connection)
   }
 
-  #startProbe(): 'probe' | null {
-    if (this.isProbing) return null
+  #startProbe(): boolean {
+    if (this.isProbing) return false
     this.isProbing = true
     this.#quietMs = 0
-    return 'probe'
+    return true
   }
 
   #readConnections() {

@@ -20,7 +20,7 @@ export class Outages {
   readonly #unlistedSince = new Map<number, number>()
   /** The start of each partition's last outage that the user has heard of. */
   readonly #warned = new Map<string, number>()
-  #isPersistent = false
+  #jobs = 0
 
   constructor(settings: ClientSettings, cache: MetadataCache, connections: Connections) {
     this.#settings = settings
@@ -28,9 +28,13 @@ export class Outages {
     this.#connections = connections
   }
 
-  /** From now on, calls wait out their timeouts. A job that has begun shouldn't stop half done. */
-  persist(): void {
-    this.#isPersistent = true
+  /**
+   * Makes calls wait out their timeouts, because a job that has begun shouldn't stop half done.
+   * Returns the function that ends this.
+   */
+  persist(): () => void {
+    this.#jobs++
+    return () => void this.#jobs--
   }
 
   /** Whether the metadata lists the broker, and nothing suggests that it's out. */
@@ -47,7 +51,7 @@ export class Outages {
       return this.#hasWaitedSince(this.#unlistedSince.get(id)!)
     }
     this.#unlistedSince.delete(id)
-    if (this.#connections.isAvoided(address)) return !this.#isPersistent
+    if (this.#connections.isAvoided(address)) return this.#jobs === 0
     const { failure } = this.#connections.findHealth(address)
     if (failure === null || !this.#hasWaitedSince(failure.since)) return false
     // The whole cluster may be restarting, and then there is nothing to report yet.
@@ -61,11 +65,7 @@ export class Outages {
     if (address === null) {
       return new Unavailable('unreachable', [id], `broker ${id} is down or doesn't exist`, options)
     }
-    const { failure, silentMs } = this.#connections.findHealth(address)
-    const isRefusing = silentMs === null && failure?.error.error === 'NETWORK_EXCEPTION'
-    const name = this.#connections.formatName(address)
-    const text = `${name} ${isRefusing ? 'is unreachable' : "doesn't respond"}`
-    return new Unavailable('unreachable', [id], text, options)
+    return this.#connections.explain(address, options)
   }
 
   /** Null unless the partition has been leaderless for so long that a call should do without it. */
@@ -88,7 +88,7 @@ export class Outages {
   }
 
   #hasWaitedSince(since: number): boolean {
-    return !this.#isPersistent && this.#now() - since >= this.#settings.patienceMs
+    return this.#jobs === 0 && this.#now() - since >= this.#settings.patienceMs
   }
 
   #now(): number {

@@ -14,6 +14,7 @@ import {
   responsesByPartition,
 } from './consumer/fetch-request.ts'
 import { errorOf } from './result.ts'
+import { endsCall } from './retry.ts'
 import { partitionKey } from './topic-partition.ts'
 
 export type Wanted = {
@@ -73,7 +74,7 @@ export class TopicReader {
   ) {
     this.#cluster = cluster
     this.#topic = topic
-    this.#purpose = waitMs === 0 ? 'search' : 'fetch'
+    this.#purpose = waitMs === 0 ? 'general' : 'fetch'
     this.#settings = {
       fetchMaxWaitMs: waitMs,
       fetchMinBytes: bytesMin,
@@ -95,7 +96,7 @@ export class TopicReader {
     for (const each of wanted) {
       const leader = this.#cluster.leaderOf(this.#topic, each.partition)
       const ofLeader = leader === null ? undefined : byLeader.get(leader.id)
-      if (leader === null) errors.push(new KafkaError('LEADER_NOT_AVAILABLE'))
+      if (leader === null) errors.push(this.#explainLeaderless(each.partition))
       else if (ofLeader === undefined) byLeader.set(leader.id, [each])
       else ofLeader.push(each)
     }
@@ -117,6 +118,12 @@ export class TopicReader {
     return answers
   }
 
+  #explainLeaderless(partition: number): KafkaError {
+    const at = { topic: this.#topic, partition }
+    const outage = this.#purpose === 'fetch' ? null : this.#cluster.outages.findLeaderless(at)
+    return outage ?? new KafkaError('LEADER_NOT_AVAILABLE')
+  }
+
   async #fetchFrom(
     leaderId: number,
     wanted: readonly Wanted[],
@@ -130,7 +137,10 @@ export class TopicReader {
       bytesMax,
     }))
     const { request, highest } = fetchRequest(this.#cluster, partitions, this.#settings)
-    const connection = await this.#cluster.broker(leaderId, this.#purpose)
+    // A reader that follows the topic keeps trying.
+    const connection = await (this.#purpose === 'fetch'
+      ? this.#cluster.broker(leaderId, 'fetch')
+      : this.#cluster.requireBroker(leaderId, { mayFailOver: true }))
     const timeoutMs = this.#cluster.settings.requestTimeoutMs + this.#settings.fetchMaxWaitMs
     const response = await connection.call(fetch, request, { highest, timeoutMs })
     if (response.errorCode !== 0) throw errorOf(response.errorCode)
@@ -160,13 +170,16 @@ export class TopicReader {
   /** Refreshes the leaders after a back-off. */
   async #recover(errors: readonly KafkaError[]): Promise<void> {
     const { host, retryBackoffMs, defaultApiTimeoutMs } = this.#cluster.settings
-    const final = errors.find(({ fate }) => fate === 'final')
+    const final = errors.find(endsCall)
     if (final !== undefined) throw final
     const now = host.clock.monotonic()
     this.#failingSince ??= now
     if (now - this.#failingSince > defaultApiTimeoutMs) throw errors[0]
     await pause(host.clock, retryBackoffMs)
-    await this.#cluster.metadata([this.#topic]).catch((error) => {
+    const refreshing = this.#cluster
+      .any()
+      .then((on) => this.#cluster.metadata([this.#topic], { on }))
+    await refreshing.catch((error) => {
       if (!(error instanceof KafkaError) || error.fate === 'final') throw error
     })
     const known = this.#cluster.cache.topics.get(this.#topic)?.error

@@ -1,13 +1,16 @@
 /** The checks of the way to a cluster that `doctor` and `clusters add` share. */
-import { describeCluster } from '../../client/admin/cluster.ts'
+
+import type { Node } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
-import { addressText } from '../../client/bootstrap.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { within } from '../../client/within.ts'
+import type { Address } from '../../host/net.ts'
 import { exchange } from '../../host/probe.ts'
 import { RouteFailed, type TcpAddress } from '../../host/routes/dial.ts'
 import type { Route } from '../../host/routes/route.ts'
+import { metadata } from '../../protocol/apis/metadata.ts'
 import { describeError } from '../../protocol/describe-error.ts'
+import { addressOf, addressText } from '../../wire/address.ts'
 import { reasonOf } from '../../wire/reasons.ts'
 
 export type Finding = {
@@ -47,38 +50,51 @@ export async function examineHop(
   }
 }
 
-/** Connects to each advertised address, and checks that the broker there is the right one. */
-export async function examineBrokers(
-  cluster: Cluster,
-  timeoutMs: number,
-): Promise<{ addresses: string[]; faults: Finding[] }> {
-  const { nodes } = await describeCluster(cluster, { timeoutMs })
-  await cluster.metadata([])
-  const addresses = nodes.map(({ host, port }) => addressText({ host, port }))
-  const faults = await Promise.all(
-    nodes.map(async ({ id }, index): Promise<Finding[]> => {
-      const broker = `broker ${id} advertises ${addresses[index]}`
-      const reason = await findConnectionFault(cluster, id, timeoutMs)
-      if (reason !== null) {
-        const advice = `${reason}; ${routeAdvice}`
-        return [{ verdict: 'bad', text: `${broker}, which is unreachable`, advice }]
-      }
-      const other = await findOtherBroker(cluster, id, timeoutMs)
-      if (other === null) return []
-      const advice = 'each broker needs its own forwarded port'
-      return [{ verdict: 'bad', text: `${broker}, which leads to broker ${other}`, advice }]
-    }),
-  )
-  return { addresses, faults: faults.flat() }
+export interface BrokerCheck {
+  readonly id: number
+  readonly address: Address
+  /** Null if the broker responds at the address that it advertises. */
+  readonly fault: Finding | null
+  readonly isUnreachable: boolean
 }
 
+/** Sends a request to each advertised address, and checks that the right broker responds. */
+export async function examineBrokers(
+  cluster: Cluster,
+  nodes: readonly Node[],
+  timeoutMs: number,
+): Promise<BrokerCheck[]> {
+  cluster.cache.updateBrokers(nodes.map((node) => ({ ...node, nodeId: node.id })))
+  return Promise.all(
+    nodes.map(async ({ id, host, port }) => {
+      const address = addressOf(host, port)
+      const broker = `broker ${id} advertises ${addressText(address)}`
+      const reason = await findConnectionFault(cluster, id, timeoutMs)
+      const other = reason === null ? await findOtherBroker(cluster, id, timeoutMs) : null
+      const [text, advice] =
+        reason === null
+          ? [
+              `${broker}, which leads to broker ${other}`,
+              'each broker needs its own forwarded port',
+            ]
+          : [`${broker}, which is unreachable`, `${reason}; ${routeAdvice}`]
+      const fault = (reason ?? other) === null ? null : { verdict: 'bad' as const, text, advice }
+      return { id, address, fault, isUnreachable: reason !== null }
+    }),
+  )
+}
+
+/** A stalled broker still completes the handshake, so this also sends a request. */
 async function findConnectionFault(
   cluster: Cluster,
   id: number,
   timeoutMs: number,
 ): Promise<string | null> {
+  const asking = cluster
+    .broker(id)
+    .then((on) => on.call(metadata, { topics: [], allowAutoTopicCreation: false }))
   try {
-    const { ended } = await within(cluster.settings.host.clock, timeoutMs, cluster.broker(id))
+    const { ended } = await within(cluster.settings.host.clock, timeoutMs, asking)
     return ended ? null : "it doesn't respond"
   } catch (error) {
     return reasonOf(error) ?? describeError(error)

@@ -4,6 +4,7 @@ import { javaText } from '../../compat/exceptions.ts'
 import { apiByKey, apis } from '../../protocol/apis/index.ts'
 import type { AnyApi } from '../../protocol/schema.ts'
 import { commonVersion, type SupportedVersions } from '../../protocol/versions.ts'
+import { type Gaps, toMissing } from './gaps.ts'
 import type { Shown } from './show.ts'
 
 type NamedApi = Pick<AnyApi, 'key' | 'name' | 'listeners'>
@@ -62,7 +63,12 @@ function lineOf(named: NamedApi, supported: SupportedVersions): ApiLine {
   }
 }
 
-export function formatApiVersions(brokers: readonly BrokerVersions[]): Shown {
+export function formatApiVersions(brokers: readonly BrokerVersions[], gaps?: Gaps): Shown {
+  for (const { node, versions } of brokers) {
+    // Kafka's tool prints the error, and exits with 0.
+    if (versions.ok || gaps?.isStrict !== false) continue
+    gaps.missing.push(toMissing({ part: `the versions of broker ${node.id}` }, versions.error))
+  }
   return {
     json: () =>
       brokers.map(({ node, versions }) => ({

@@ -1,7 +1,7 @@
 /** How every command reports the parts of an answer that the cluster didn't give. */
 import { groupBy } from '../../base/group-by.ts'
 import { type Gap, toGap } from '../../client/unavailable.ts'
-import type { KafkaError } from '../../protocol/errors.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { Machine } from '../run/machine.ts'
 import { warnAboutData } from './data-warning.ts'
 
@@ -14,7 +14,9 @@ export interface Missing extends Gap {
   readonly part?: string
 }
 
-export const toMissing = (subject: Omit<Missing, keyof Gap>, error: KafkaError): Missing => ({
+type Subject = Omit<Missing, keyof Gap>
+
+export const toMissing = (subject: Subject, error: KafkaError): Missing => ({
   ...subject,
   ...toGap(error),
 })
@@ -37,6 +39,34 @@ function formatSubject({ topic, partition, group, part }: Missing): string {
   const place = topic === undefined || partition === undefined ? topic : `${topic}-${partition}`
   const owner = place ?? (group === undefined ? undefined : `group ${group}`)
   return [part, owner].filter((text) => text !== undefined).join(' of ')
+}
+
+/** Collects what a Kafka tool's answer lacks. A script for Kafka gets Kafka's exception instead. */
+export class Gaps {
+  readonly missing: Missing[] = []
+  readonly isStrict: boolean
+
+  constructor(isStrict: boolean) {
+    this.isStrict = isStrict
+  }
+
+  /** Throws the error in a script for Kafka, and if the cluster isn't to blame for it. */
+  add(
+    subject: Subject,
+    error: unknown,
+    toException: (error: unknown) => unknown = (same) => same,
+  ): Missing {
+    const cause = findKafkaError(error)
+    const missing = cause === null ? null : toMissing(subject, cause)
+    if (this.isStrict || missing === null || missing.reason === 'failed') throw toException(error)
+    this.missing.push(missing)
+    return missing
+  }
+}
+
+function findKafkaError(error: unknown): KafkaError | null {
+  if (error instanceof KafkaError) return error
+  return error instanceof Error ? findKafkaError(error.cause) : null
 }
 
 /** Names what is missing on stderr, and returns the exit code. */

@@ -1,4 +1,3 @@
-import { Silence } from '../../client/connections.ts'
 import { silenceMs } from '../../client/health.ts'
 import type { ClientSettings } from '../../client/settings.ts'
 import { Unavailable } from '../../client/unavailable.ts'
@@ -39,7 +38,7 @@ export function contactSettings(tool: string, call: Call): Contact {
   const isImpatient = applies('giveUpEarly', machine)
   return {
     warn(message, cause, address) {
-      const isOurs = cause instanceof Silence || cause instanceof Unavailable
+      const isOurs = cause instanceof Unavailable
       if (!isForPerson(machine) && !isOurs) {
         stderr.write(logEvent(clock, 'WARN', message, { logger }))
         return

@@ -9,8 +9,9 @@ import type { Options } from '../options/options.ts'
 import { parse } from '../options/parse.ts'
 import { printsVersion } from '../options/version.ts'
 import { chosenForm, type Form } from '../output/form.ts'
-import type { Call } from './invocation.ts'
-import type { Machine } from './machine.ts'
+import { Gaps, reportMissing } from '../output/gaps.ts'
+import { type Call, isKafkaScript } from './invocation.ts'
+import { commandName, type Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
 
 export type Run = {
@@ -18,6 +19,8 @@ export type Run = {
   readonly cluster: Cluster
   readonly machine: Machine
   readonly form: Form
+  /** Whatever the action adds is reported after it, with exit code 1. */
+  readonly gaps: Gaps
 }
 
 /** Returns the exit code, or nothing for 0. `wanted` is the result of `check`. */
@@ -73,10 +76,12 @@ export function adminTool<Wanted = void>(
     server = { ...server, brokers: countBrokers?.(options, wanted) }
     const form = chosenForm(options, machine)
     const at = { tool: declaration.name, server, machine, file: configFile(options, machine) }
+    const gaps = new Gaps(isKafkaScript(call))
     const code = await withCluster(options, at, (cluster, quiet) =>
-      act({ options, cluster, machine: quiet, form, wanted }),
+      act({ options, cluster, machine: quiet, form, wanted, gaps }),
     )
-    return typeof code === 'number' ? code : 0
+    const gapCode = reportMissing(machine, commandName(declaration.name, machine), gaps.missing)
+    return (typeof code === 'number' && code) || gapCode
   }
   return { declaration, run, failure }
 }

@@ -8,7 +8,9 @@ import type { ToolDeclaration } from '../options/declare.ts'
 import { askedHelp } from '../options/help.ts'
 import type { Options } from '../options/options.ts'
 import { chosenForm, type Form } from '../output/form.ts'
-import type { Machine } from './machine.ts'
+import { Gaps, reportMissing } from '../output/gaps.ts'
+import { isKafkaScript } from './invocation.ts'
+import { commandName, type Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
 
 /** Returns the exit code, or nothing for 0. */
@@ -16,6 +18,8 @@ export type Command = (at: {
   options: Options
   machine: Machine
   form: Form
+  /** Whatever the command adds is reported after it, with exit code 1. */
+  gaps: Gaps
   /** Connects to the cluster and runs `work`. */
   withCluster: <T>(work: (cluster: Cluster, machine: Machine) => Promise<T>) => Promise<T>
 }) => Promise<unknown>
@@ -67,8 +71,10 @@ export function commandTool(
     const withCluster = async <T>(work: (cluster: Cluster, machine: Machine) => Promise<T>) =>
       withAdmin(opened ?? (await open()), machine, work)
     const form = chosenForm(options, machine)
-    const code = await commands[command!]!({ options, machine, form, withCluster })
-    return typeof code === 'number' ? code : 0
+    const gaps = new Gaps(isKafkaScript({ options, machine }))
+    const code = await commands[command!]!({ options, machine, form, gaps, withCluster })
+    const gapCode = reportMissing(machine, commandName(declaration.name, machine), gaps.missing)
+    return (typeof code === 'number' && code) || gapCode
   }
   return { declaration, run, failure }
 }

@@ -5,6 +5,8 @@ import { describeConfigs as describeConfigsApi } from '../../protocol/apis/descr
 import { incrementalAlterConfigs as incrementalApi } from '../../protocol/apis/incremental-alter-configs.ts'
 import { listConfigResources as listConfigResourcesApi } from '../../protocol/apis/list-config-resources.ts'
 import { type ResourceType, resourceTypes } from '../../protocol/configs/resource-types.ts'
+import { errorTexts } from '../../protocol/error-texts.ts'
+import { code, KafkaError } from '../../protocol/errors.ts'
 import type { ResponseOf } from '../../protocol/schema.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
@@ -83,7 +85,9 @@ export async function describeConfigs(
             (connection.version(describeConfigsApi) ?? 0) >= 3 && includeDocumentation,
         })
         return matched(portion, response.results, (each) =>
-          resultOf(each.errorCode, each.errorMessage, () => entries(each.configs)),
+          each.errorCode === code('TOPIC_AUTHORIZATION_FAILED')
+            ? failed(explainDenial(each))
+            : resultOf(each.errorCode, each.errorMessage, () => entries(each.configs)),
         )
       })
     }),
@@ -91,6 +95,12 @@ export async function describeConfigs(
 }
 
 export type ResourceResponse = ResponseOf<typeof describeConfigsApi>['results'][number]
+
+function explainDenial({ resourceName, errorMessage }: ResourceResponse): KafkaError {
+  const error = 'TOPIC_AUTHORIZATION_FAILED'
+  const text = `not authorized: topic ${resourceName} requires the DescribeConfigs permission`
+  return new KafkaError(error, text, { javaText: errorMessage ?? errorTexts[error] })
+}
 
 function entriesOf(
   configs: ResourceResponse['configs'],

@@ -22,19 +22,31 @@ export type TopicListing = { name: string; topicId: string | null; isInternal: b
 
 export async function listTopics(
   cluster: Cluster,
-  { timeoutMs }: TimeoutOption = {},
+  { timeoutMs, only = null }: TimeoutOption & { only?: readonly string[] | null } = {},
 ): Promise<TopicListing[]> {
   const response = await cluster.retrying(
     { callName: 'listTopics', timeoutMs },
     async (attempt) => {
       const on = await cluster.any()
       attempt.begin()
-      return cluster.metadata(null, { on })
+      return cluster.metadata(only, { on })
     },
   )
-  return response.topics.flatMap(({ name, topicId, isInternal }) =>
-    name === null ? [] : [{ name, topicId: topicId === zeroUuid ? null : topicId, isInternal }],
+  return response.topics.flatMap(({ name, topicId, isInternal, errorCode }) =>
+    name === null || (only !== null && errorCode !== 0)
+      ? []
+      : [{ name, topicId: topicId === zeroUuid ? null : topicId, isInternal }],
   )
+}
+
+/** These topics if all of them exist, and otherwise all topics, which can be megabytes. */
+export async function listNamedOrAll(
+  cluster: Cluster,
+  names: readonly string[],
+): Promise<TopicListing[]> {
+  const only = [...new Set(names)]
+  const named = only.length === 0 ? [] : await listTopics(cluster, { only })
+  return only.length > 0 && named.length === only.length ? named : listTopics(cluster)
 }
 
 /** For a person who named a topic that does not exist. */

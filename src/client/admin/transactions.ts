@@ -45,7 +45,16 @@ export interface HangingTransaction extends TopicPartition {
 /** Asks every broker, since each knows only the transactions that it coordinates. */
 export async function listTransactions(
   cluster: Cluster,
-  { durationMs = -1n, pattern = null }: { durationMs?: bigint; pattern?: string | null } = {},
+  {
+    durationMs = -1n,
+    pattern = null,
+    onError,
+  }: {
+    durationMs?: bigint
+    pattern?: string | null
+    /** Receives the error of a broker, which is otherwise thrown. */
+    onError?: (brokerId: number, error: unknown) => void
+  } = {},
 ): Promise<TransactionListing[]> {
   await cluster.withConnection(
     { callName: 'listTransactions' },
@@ -60,22 +69,28 @@ export async function listTransactions(
   }
   const found = await Promise.all(
     [...cluster.cache.brokers.keys()].map((id) =>
-      cluster.withConnection(
-        { callName: 'listTransactions' },
-        () => cluster.requireBroker(id),
-        async (connection) => {
-          const response = await connection.call(listTransactionsApi, request)
-          ensureNone(response.errorCode)
-          return response.transactionStates.map(
-            ({ transactionalId, producerId, transactionState }) => ({
-              transactionalId,
-              coordinator: id,
-              producerId,
-              state: transactionState,
-            }),
-          )
-        },
-      ),
+      cluster
+        .withConnection(
+          { callName: 'listTransactions' },
+          () => cluster.requireBroker(id),
+          async (connection) => {
+            const response = await connection.call(listTransactionsApi, request)
+            ensureNone(response.errorCode)
+            return response.transactionStates.map(
+              ({ transactionalId, producerId, transactionState }) => ({
+                transactionalId,
+                coordinator: id,
+                producerId,
+                state: transactionState,
+              }),
+            )
+          },
+        )
+        .catch((error) => {
+          if (onError === undefined) throw error
+          onError(id, error)
+          return []
+        }),
     ),
   )
   return found.flat()

@@ -1,6 +1,8 @@
 import { pollUntil } from '../../host/clock.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
+import { Unavailable } from '../unavailable.ts'
 
 const intervalMs = 20
 
@@ -15,11 +17,17 @@ export async function waitForBrokers(
   { brokers, timeoutMs }: { readonly brokers: readonly number[]; readonly timeoutMs: number },
 ): Promise<number | null> {
   const { clock } = cluster.settings.host
-  const deadline = clock.monotonic() + timeoutMs
-  for (const id of brokers) {
-    const check = async () => hasSeen(await cluster.broker(id))
-    const leftMs = deadline - clock.monotonic()
-    if (!(await pollUntil(clock, check, { timeoutMs: leftMs, intervalMs }))) return id
+  const check = async (id: number) => {
+    try {
+      return await hasSeen(await cluster.requireBroker(id))
+    } catch (error) {
+      if (!(error instanceof KafkaError) || error.fate === 'final') throw error
+      // No client gets an outdated answer from a broker that is out.
+      return error instanceof Unavailable
+    }
   }
-  return null
+  const seen = await Promise.all(
+    brokers.map((id) => pollUntil(clock, () => check(id), { timeoutMs, intervalMs })),
+  )
+  return brokers[seen.indexOf(false)] ?? null
 }

@@ -119,6 +119,7 @@ export async function findDeadLetter(
     { topic, from: 'newest', filter },
     {
       signal: stop.signal,
+      allowsGaps: true,
       onMatches(matches) {
         const match = matches.find((candidate) => {
           const { headers } = messageOf(topic, candidate)

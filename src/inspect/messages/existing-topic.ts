@@ -6,10 +6,18 @@ import { KafkaError } from '../../protocol/errors.ts'
 /** Throws immediately if the topic does not exist. Does not create it. */
 export async function findExistingTopic(cluster: Cluster, name: string): Promise<TopicMetadata> {
   await knowTopics({ cluster }, [{ topic: name, partition: 0 }])
+  return getCachedTopic(cluster, name)
+}
+
+/** The same, for a topic whose metadata has just been requested. */
+export function getCachedTopic(cluster: Cluster, name: string): TopicMetadata {
   const known = cluster.cache.topics.get(name)
   const error = known?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
   if (known === undefined || error === 'UNKNOWN_TOPIC_OR_PARTITION') {
     throw new KafkaError(error, `topic ${name} does not exist`)
+  }
+  if (error === 'TOPIC_AUTHORIZATION_FAILED') {
+    throw new KafkaError(error, `not authorized to describe topic ${name}`)
   }
   if (error !== 'NONE') throw new KafkaError(error)
   return known

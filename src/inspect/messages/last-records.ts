@@ -1,5 +1,6 @@
 import type { Cluster } from '../../client/cluster.ts'
-import { searchMatches } from './search.ts'
+import type { Match } from './scan.ts'
+import { searchMatches, searchRange } from './search.ts'
 import type { MessageQuery } from './types.ts'
 
 /**
@@ -24,22 +25,15 @@ export async function startOfLast(
   if (count === 0) return end
   if (end - begin <= BigInt(count)) return begin
   let start = end
-  await searchMatches(
-    cluster,
-    {
-      ...query,
-      topic,
-      partitions: [partition],
-      from: 'newest',
-      limit: count,
-      allowsUnorderedTimes: true,
-      before: [{ partition, offset: end }],
-    },
-    {
-      onMatches: (matches) => {
-        start = matches.at(-1)!.offset
-      },
-    },
-  )
+  const search = { ...query, topic, from: 'newest', limit: count } as const
+  const onMatches = (matches: readonly Match[]) => {
+    start = matches.at(-1)!.offset
+  }
+  if (begin >= 0n && query.since === undefined && query.until === undefined) {
+    await searchRange(cluster, search, { partition, start: begin, end }, { onMatches })
+  } else {
+    const place = { partitions: [partition], before: [{ partition, offset: end }] }
+    await searchMatches(cluster, { ...search, ...place, allowsUnorderedTimes: true }, { onMatches })
+  }
   return start
 }

@@ -1,4 +1,5 @@
-import type { SearchProgress } from './types.ts'
+import { groupBy } from '../../base/group-by.ts'
+import type { SearchOutage, SearchProgress } from './types.ts'
 
 const partitionsMax = 5
 
@@ -7,17 +8,19 @@ const partitionsMax = 5
  * seem lost.
  */
 export function notSearched({
-  withoutLeader,
+  outages = [],
   unreadable,
-}: Pick<SearchProgress, 'withoutLeader' | 'unreadable'>): string[] {
-  const sentences: string[] = []
-  const count = withoutLeader.length
-  if (count === 1) sentences.push(`partition ${withoutLeader[0]} has no leader and was skipped`)
-  else if (count > 1) {
-    const more = count > partitionsMax ? ` and ${count - partitionsMax} more` : ''
-    const names = withoutLeader.slice(0, partitionsMax).join(', ')
-    sentences.push(`partitions ${names}${more} have no leader and were skipped`)
-  }
+}: Pick<SearchProgress, 'outages' | 'unreadable'>): string[] {
+  const explain = ({ reason, brokers, message }: SearchOutage) =>
+    reason === 'leaderless'
+      ? `no leader, and the replicas are on broker ${brokers.join(', ')}`
+      : message
+  const sentences = [...groupBy(outages, explain)].map(([reason, alike]) => {
+    const numbers = alike.map(({ partition }) => partition)
+    if (numbers.length === 1) return `partition ${numbers[0]} was skipped: ${reason}`
+    const more = numbers.length > partitionsMax ? ` and ${numbers.length - partitionsMax} more` : ''
+    return `partitions ${numbers.slice(0, partitionsMax).join(', ')}${more} were skipped: ${reason}`
+  })
   if (unreadable === 1) sentences.push('1 corrupt batch could not be read')
   else if (unreadable > 1) sentences.push(`${unreadable} corrupt batches could not be read`)
   return sentences

@@ -2,6 +2,7 @@
 import { listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { orThrow } from '../../client/result.ts'
+import { Unavailable } from '../../client/unavailable.ts'
 import type { Direction, OffsetRange } from './plan.ts'
 import type { MessageQuery } from './types.ts'
 
@@ -10,6 +11,8 @@ export type SearchRanges = {
   readonly ranges: readonly OffsetRange[]
   /** The first existing offset of each partition, in the same order. */
   readonly begins: readonly bigint[]
+  /** The partitions that have no range, because their leaders are out. */
+  readonly outages: ReadonlyMap<number, Unavailable>
 }
 
 export async function findRanges(
@@ -23,13 +26,19 @@ export async function findRanges(
     before,
     isCommittedOnly = false,
   }: MessageQuery,
-  partitions: readonly number[],
+  all: readonly number[],
 ): Promise<SearchRanges> {
-  const at = async (spec: OffsetSpec): Promise<readonly bigint[]> => {
-    const wanted = partitions.map((partition) => ({ topic, partition, spec }))
+  const outages = new Map<number, Unavailable>()
+  const at = async (spec: OffsetSpec): Promise<ReadonlyMap<number, bigint>> => {
+    const wanted = all.map((partition) => ({ topic, partition, spec }))
     const isolationLevel = isCommittedOnly ? 'read_committed' : 'read_uncommitted'
     const found = await listOffsets(cluster, wanted, { isolationLevel })
-    return wanted.map((each) => orThrow(found.get(each)!).offset)
+    const offsets = new Map<number, bigint>()
+    for (const [{ partition }, result] of found) {
+      if (!result.ok && result.error instanceof Unavailable) outages.set(partition, result.error)
+      else offsets.set(partition, orThrow(result).offset)
+    }
+    return offsets
   }
   const atTime = (time: number | undefined) =>
     time === undefined ? null : at(BigInt(Math.floor(time)))
@@ -43,12 +52,14 @@ export async function findRanges(
   const positions = positionsIn(from)
   const limits = new Map(before?.map(({ partition, offset }) => [partition, offset]))
   const direction = from === 'newest' || isOlder(from) ? 'older' : 'newer'
-  const ranges = partitions.map((partition, index) => {
-    const [begin, last] = [begins[index]!, ends[index]!]
+  const partitions = all.filter((partition) => !outages.has(partition))
+  const ranges = partitions.map((partition) => {
+    const [begin, last] = [begins.get(partition)!, ends.get(partition)!]
     // −1 means that no record is as late as that.
-    const stop = within(stops?.[index] ?? last, { begin, last })
+    const stop = within(stops?.get(partition) ?? last, { begin, last })
     const end = within(limits.get(partition) ?? stop, { begin, last: stop })
-    const first = from === 'live' ? end : within(starts?.[index] ?? begin, { begin, last: end })
+    const first =
+      from === 'live' ? end : within(starts?.get(partition) ?? begin, { begin, last: end })
     const position = positions?.get(partition)
     if (position === undefined) return { partition, start: first, end }
     const reached = within(position, { begin: first, last: end })
@@ -56,7 +67,12 @@ export async function findRanges(
       ? { partition, start: first, end: reached }
       : { partition, start: reached, end }
   })
-  return { direction, ranges, begins }
+  return {
+    direction,
+    ranges,
+    begins: partitions.map((partition) => begins.get(partition)!),
+    outages,
+  }
 }
 
 function within(offset: bigint, { begin, last }: { begin: bigint; last: bigint }): bigint {

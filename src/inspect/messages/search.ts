@@ -3,13 +3,14 @@
 import { partitionForKey } from '../../base/murmur2.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { TopicReader } from '../../client/topic-reader.ts'
+import { explainLeaderless, toGap } from '../../client/unavailable.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { AbortedRecords, markOutcome } from './aborted.ts'
 import { findExistingTopic } from './existing-topic.ts'
 import { type RecordFilter, recordFilter } from './filter.ts'
 import { follow } from './follow.ts'
 import { decodedView } from './message-view.ts'
-import { SearchPlan } from './plan.ts'
+import { type OffsetRange, SearchPlan } from './plan.ts'
 import { findRanges, positionsIn, type SearchRanges } from './ranges.ts'
 import { type Match, messageOf, recordOf, type Scanned } from './scan.ts'
 import type {
@@ -31,6 +32,8 @@ export type SearchEvents = {
   readonly onProgress?: (progress: SearchProgress) => void
   /** Stops the search. The result then has the positions from which it can continue. */
   readonly signal?: AbortSignal
+  /** Skips partitions whose leaders are out instead of failing. The progress names them. */
+  readonly allowsGaps?: boolean
   /** Shows the filter, and the reader, records with schemas as JSON. */
   readonly decoder?: RecordDecoder | undefined
 }
@@ -66,6 +69,7 @@ export function searchMessages(
   const aborted = new AbortedRecords(cluster)
   return searchMatches(cluster, query, {
     ...events,
+    allowsGaps: true,
     onMatches: async (matches, skipped) => {
       const messages: MessageView[] = []
       for (const match of matches) {
@@ -93,10 +97,41 @@ export async function searchMatches(
   const { since, until, filter = {} } = query
   const now = cluster.settings.host.clock.now()
   const compiled = filterFor(filter, { now, since, until }, events.decoder)
-  const { partitions, withoutLeader, partitionOfKey } = await choosePartitions(cluster, query)
-  const ranges = await findRanges(cluster, query, partitions)
-  const search = new Search(cluster, query, { ranges, withoutLeader, filter: compiled, events })
+  const { partitions, partitionOfKey } = await choosePartitions(cluster, query)
+  // Without gaps, the lookup waits for an election.
+  const leaderless = (events.allowsGaps ? partitions : []).flatMap((partition) => {
+    const error = explainLeaderless(cluster.cache, { topic: query.topic, partition })
+    return error === null ? [] : [[partition, error] as const]
+  })
+  const skipped = new Map(leaderless)
+  const ranges = await findRanges(
+    cluster,
+    query,
+    partitions.filter((partition) => !skipped.has(partition)),
+  )
+  for (const [partition, error] of ranges.outages) {
+    if (!events.allowsGaps) throw error
+    skipped.set(partition, error)
+  }
+  const outages = [...skipped].map(([partition, error]) => ({ partition, ...toGap(error) }))
+  const search = new Search(cluster, query, { ranges, outages, filter: compiled, events })
   return { ...(await search.run()), partitionOfKey }
+}
+
+/** Searches backwards in a range that the caller has just looked up. */
+export async function searchRange(
+  cluster: Cluster,
+  query: MessageQuery,
+  range: OffsetRange,
+  events: MatchEvents,
+): Promise<void> {
+  const ranges = {
+    direction: 'older' as const,
+    ranges: [range],
+    begins: [range.start],
+    outages: new Map(),
+  }
+  await new Search(cluster, query, { ranges, outages: [], filter: null, events }).run()
 }
 
 /** The text of a decoded key doesn't say which partition its bytes hash to. */
@@ -118,7 +153,7 @@ function filterFor(
   return { ...compiled, decoded: { decoder, matches: recordFilter(filter, given)!.matches } }
 }
 
-/** The partitions that the query names, or all. Partitions without a leader cannot be searched. */
+/** The partitions that the query names, or all. */
 async function choosePartitions(
   cluster: Cluster,
   { topic, partitions, from, filter }: MessageQuery,
@@ -135,14 +170,12 @@ async function choosePartitions(
       (positions === null || positions.get(partition) !== undefined) &&
       (partitionOfKey === null || partition === partitionOfKey),
   )
-  const numbers = (isLed: boolean) =>
-    wanted.filter(({ leaderId }) => leaderId >= 0 === isLed).map(({ partition }) => partition)
-  return { partitions: numbers(true), withoutLeader: numbers(false), partitionOfKey }
+  return { partitions: wanted.map(({ partition }) => partition), partitionOfKey }
 }
 
 type Given = {
   readonly ranges: SearchRanges
-  readonly withoutLeader: readonly number[]
+  readonly outages: NonNullable<SearchProgress['outages']>
   readonly filter: RecordFilter | null
   readonly events: MatchEvents
 }
@@ -247,9 +280,16 @@ class Search {
   }
 
   #progressNow(): SearchProgress {
-    const { withoutLeader } = this.#given
+    const { outages } = this.#given
+    const withoutLeader = outages.map(({ partition }) => partition)
     const { share, reached } = this.#plan
-    return { ...this.#progress, withoutLeader, share, reached }
+    return {
+      ...this.#progress,
+      withoutLeader,
+      ...(outages.length > 0 && { outages }),
+      share,
+      reached,
+    }
   }
 
   /** The positions from which searches in both directions can continue. */

@@ -118,8 +118,17 @@ export interface SearchProgress {
   readonly reached: number | null
   /** The number of corrupt batches, which could not be read. */
   readonly unreadable: number
-  /** The partitions without a leader, which could not be searched. */
+  /** The partitions without a leader that responds, which could not be searched. */
   readonly withoutLeader: readonly number[]
+  /** Why, for each of them. */
+  readonly outages?: readonly SearchOutage[]
+}
+
+export interface SearchOutage {
+  readonly partition: number
+  readonly reason: string
+  readonly brokers: readonly number[]
+  readonly message: string
 }
 
 export interface SearchResult {

@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path'
 import { terminalText } from '../../base/terminal-text.ts'
 import { UserError } from '../../base/user-error.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
-import { type CreatedTopic, listTopics } from '../../client/admin/topics.ts'
+import { type CreatedTopic, listNamedOrAll, listTopics } from '../../client/admin/topics.ts'
 import { Cluster } from '../../client/cluster.ts'
 import { type BrokerProcess, ClusterError, type ClusterHost } from '../../cluster/brokers.ts'
 import type { Home } from '../../cluster/home.ts'
@@ -124,9 +124,12 @@ export async function planApply(
   { topics, settings, schemas, errorOf }: FileWithSchemas,
   { host, home, path, registry, prune = false, recreate = false, suggest }: Preparation,
 ): Promise<Prepared> {
-  const { nodes, clusterId } = await describeCluster(cluster)
+  // Other topics only matter for pruning, and for the collisions of a new one.
+  const [{ nodes, clusterId }, listed] = await Promise.all([
+    describeCluster(cluster),
+    listNamedOrAll(cluster, prune ? [] : topics.map(nameOf)),
+  ])
   const brokers = nodes.map(({ id }) => id)
-  const listed = await listTopics(cluster)
   const names = new Set(listed.map(({ name }) => name))
   const known = topics.filter(({ name }) => names.has(name))
   const seeded = known.filter(({ records }) => records.length > 0)
@@ -155,7 +158,6 @@ export async function planApply(
   if (settingsPlan.faults.length > 0) throw errorOf(settingsPlan.faults)
 
   const wanted = new Set(topics.map(nameOf))
-  const ids = listed.flatMap(({ topicId }) => topicId ?? [])
   // A topic from another file now belongs to this file, because this file names it.
   const own = listed.flatMap(({ name, topicId }) =>
     topicId !== null && wanted.has(name) && made?.has(topicId) ? [topicId] : [],
@@ -177,12 +179,17 @@ export async function planApply(
     changesSchemas: (schemaPlan?.lines.length ?? 0) > 0,
     expired: listExpiredSeeds(changes, { created, existing: now, now: host.clock.now() }),
     async execute() {
+      // Only a change to the list of our topics needs all IDs, to forget those that are gone.
+      const isListed = own.every((id) => made?.isOf(id, source)) && !prune && changes.length === 0
+      const ids = isListed
+        ? null
+        : (await listTopics(cluster)).flatMap(({ topicId }) => topicId ?? [])
       await schemaPlan?.execute()
       const onCreated = (id: string) => {
         own.push(id)
         made?.update(own, source, new Set(ids))
       }
-      made?.update(own, source, new Set(ids))
+      if (ids !== null) made?.update(own, source, new Set(ids))
       const written = changes.map((change) => encoded(change, schemas, schemaPlan).change)
       await execute(cluster, written, { brokers, onCreated })
       for (const change of settingsPlan.changes) await change.apply()

@@ -241,6 +241,7 @@ async function executePlan(job: Job, overview: Overview): Promise<boolean> {
       reporter.info(`copied ${access.change.subject}`)
     }
     const { ids } = schemas
+    for (const { cluster } of [job.sides.source, job.sides.target]) cluster.outages.persist()
     return transfer(topics, { ...shared, ids, isTransactional, again, isOfMany: one === null })
   })
   if (overview.groups !== null && !interruption.isRequested) {

@@ -3,6 +3,7 @@
 import { stringify } from 'yaml'
 import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { type Gap, toGap } from '../../client/unavailable.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import { formatJson } from '../apply/as-typed.ts'
 import type { TopicNow } from '../apply/plan.ts'
@@ -25,6 +26,8 @@ export interface ExportedTopics {
   readonly hasOwnSchemas: boolean
 }
 
+type UnreadConfigs = Gap & { readonly topic: string; readonly part: 'configs' }
+
 interface ExportScope {
   /** Also export broker and group configs, quotas, ACLs and user names. */
   readonly includesSettings: boolean
@@ -35,22 +38,27 @@ interface ExportScope {
 export async function exportCluster(
   cluster: Cluster,
   { includesSettings, format, readSchemas }: ExportScope,
-): Promise<string> {
+): Promise<{ text: string; missing: UnreadConfigs[] }> {
   const listed = await listTopics(cluster)
   const names = listed
     .filter(({ name, isInternal }) => !isInternal && !name.startsWith('__'))
     .map(({ name }) => name)
     .filter((name) => name !== schemaTopicName && !isJournal(name))
     .sort()
-  const now = await readTopics(cluster, names)
+  const missing: UnreadConfigs[] = []
+  const now = await readTopics(cluster, names, [], (topic, error) =>
+    missing.push({ topic, part: 'configs', ...toGap(error) }),
+  )
   const hasOwnSchemas = listed.some(({ name }) => name === schemaTopicName)
   const schemas = await readSchemas({ names, hasOwnSchemas })
   const topics = Object.fromEntries(
     names.map((name) => [name, { ...entryOf(now.get(name)!), ...schemas.get(name) }]),
   )
   const settings = includesSettings ? settingsContent(await settingsOf(cluster)) : {}
-  const content = { topics, ...settings }
-  return format === 'json' ? `${formatJson(content)}\n` : stringify(content, { lineWidth: 0 })
+  // `apply` refuses this field, so an incomplete file can't reset the configs that it lacks.
+  const content = { topics, ...settings, ...(missing.length > 0 && { missing }) }
+  const text = format === 'json' ? `${formatJson(content)}\n` : stringify(content, { lineWidth: 0 })
+  return { text, missing }
 }
 
 async function settingsOf(cluster: Cluster): Promise<ClusterSettings> {

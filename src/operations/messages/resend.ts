@@ -68,6 +68,7 @@ export async function resendMessages(
       const query: MessageQuery = { ...matching, topic, from: matching.from ?? 'oldest' }
       const { newer, why, progress } = await searchMatches(cluster, query, {
         signal: stop.signal,
+        allowsGaps: true,
         onMatches: async (matches) => {
           for (const { partition, offset } of matches) reached.set(partition, offset + 1n)
           await send(matches)

@@ -112,8 +112,10 @@ class Redrive {
 
   async run(): Promise<RedriveResult> {
     const summary = this.#summary
+    let endPersistence = () => {}
     try {
       await this.#prepare()
+      if (this.#writer !== null) endPersistence = this.#cluster.outages.persist()
       await readLetters(this.#cluster, this.#ranges, (letters) => this.#handle(letters))
       return { summary, error: null, isPermanent: false }
     } catch (error) {
@@ -127,6 +129,7 @@ class Redrive {
         error instanceof KafkaError ? error.fate === 'final' : !(error instanceof TopicRecreated)
       return { summary, error: error.message, isPermanent }
     } finally {
+      endPersistence()
       this.#options.reporter?.progress(null)
       await this.#writer?.close()
     }

@@ -106,7 +106,7 @@ test('doctor recognizes a broker that requires authentication', async () => {
     })
   })
   const findings = []
-  for await (const finding of examine([await listening(server)])) findings.push(finding)
+  for await (const finding of examine(await listening(server))) findings.push(finding)
   expect(findings.map(({ verdict }) => verdict)).toEqual(['good', 'good', 'bad'])
   expect(findings[2]!.advice).toMatch(
     /^it closes the connection after a request: .*security\.protocol=SASL_PLAINTEXT/,
@@ -118,7 +118,7 @@ test('doctor reports a host name with two addresses if only one answers', async 
   const { port } = await listening(server)
   const lookUpAddresses = async () => ['::1', '127.0.0.1']
   const findings = []
-  for await (const finding of examine([{ host: 'localhost', port }], { lookUpAddresses })) {
+  for await (const finding of examine({ host: 'localhost', port }, { lookUpAddresses })) {
     findings.push(finding)
   }
   expect(findings.at(-1)).toEqual({

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { zeroUuid } from '../../../src/base/uuid.ts'
 import { parse } from '../../../src/cli/options/parse.ts'
+import { Gaps } from '../../../src/cli/output/gaps.ts'
 import { reassignPartitionsDeclaration } from '../../../src/cli/tools/reassign-partitions/declaration.ts'
 import {
   dirMoveLine,
@@ -187,7 +188,10 @@ test('--verify of a completed plan keeps the throttles while another plan is in 
   const argv = ['--verify', '--reassignment-json-file', plan]
   const options = parse(argv, reassignPartitionsDeclaration.options)
   try {
-    await play(scripted.clock, verify({ options, cluster, machine, form: 'plain' }))
+    await play(
+      scripted.clock,
+      verify({ options, cluster, machine, form: 'plain', gaps: new Gaps(true) }),
+    )
   } finally {
     cluster.close()
     rmSync(folder, { recursive: true })

@@ -107,13 +107,18 @@ describe('doctor', () => {
 
   test('checks a working login step by step', async () => {
     const { code, text } = await doctor((same) => same)
-    expect(text.replaceAll(/:\d+/g, ':PORT').replace(/until .*/, 'until DATE')).toBe(
+    expect(
+      text
+        .replaceAll(/:\d+/g, ':PORT')
+        .replace(/until .*/, 'until DATE')
+        .replace(/cluster \S+:/, 'cluster ID:'),
+    ).toBe(
       `ok localhost:PORT speaks TLSv1.3
 ok its certificate for broker 1, from ${/from (.*), is/.exec(text)?.[1]}, is valid until DATE
 ok localhost:PORT speaks Kafka's protocol
 ok localhost:PORT knows SCRAM-SHA-512
 ok authentication of alice succeeded
-ok the cluster has these brokers: localhost:PORT
+ok cluster ID: 1 broker, controller 1
 `,
     )
     expect(code).toBe(0)

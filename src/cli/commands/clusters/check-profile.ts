@@ -1,5 +1,6 @@
 /** The checks that `clusters add` prints at a terminal. The first one that fails ends them. */
 import { terminalText } from '../../../base/terminal-text.ts'
+import { describeCluster } from '../../../client/admin/cluster.ts'
 import { Cluster } from '../../../client/cluster.ts'
 import { systemHost } from '../../../client/settings.ts'
 import type { Address } from '../../../host/net.ts'
@@ -75,8 +76,11 @@ async function* examineProfile(profile: NamedCluster, machine: Machine): AsyncGe
   }
   const cluster = new Cluster({ ...protection, bootstrap, isReadOnly: true, retries: 0 })
   try {
-    const { addresses, faults } = await examineBrokers(cluster, timeoutMs)
-    const total = addresses.length
+    const { nodes } = await describeCluster(cluster, { timeoutMs })
+    const faults = (await examineBrokers(cluster, nodes, timeoutMs)).flatMap(
+      ({ fault }) => fault ?? [],
+    )
+    const total = nodes.length
     const text = `${total - faults.length} of ${total} ${total === 1 ? 'broker responds' : 'brokers respond'}`
     yield { verdict: faults.length === 0 ? 'good' : 'bad', text }
     yield* faults

@@ -1,12 +1,14 @@
 import { terminalText } from '../../../base/terminal-text.ts'
-import { parseBootstrap } from '../../../client/bootstrap.ts'
+import { addressText, parseBootstrap } from '../../../client/bootstrap.ts'
 import { Cluster } from '../../../client/cluster.ts'
+import { silenceMs } from '../../../client/health.ts'
+import type { ClientOptions } from '../../../client/settings.ts'
 import { answeringBrokers, ClusterError } from '../../../cluster/brokers.ts'
 import { findHome } from '../../../cluster/home.ts'
 import { findOrStartLocal } from '../../../cluster/local.ts'
 import { clusterHost } from '../../../cluster/system-host.ts'
 import type { Address } from '../../../host/net.ts'
-import type { ConnectOptions } from '../../../inspect/connect-options.ts'
+import { type ConnectOptions, formatCommand } from '../../../inspect/connect-options.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { parseAddresses } from '../../connect/addresses.ts'
 import { rejectOtherCredentials } from '../../connect/other-cluster.ts'
@@ -20,6 +22,7 @@ import { Options } from '../../options/options.ts'
 import { causeLines } from '../../output/cause-lines.ts'
 import type { Machine } from '../../run/machine.ts'
 import { examine } from './examine.ts'
+import { examineCluster } from './examine-cluster.ts'
 import type { Access } from './examine-login.ts'
 
 /** Checks an address or the local cluster step by step. Exits with 0 if a client can use it. */
@@ -49,10 +52,15 @@ export async function doctor(
   const { colours } = await import('../../output/table.ts')
   const colour = colours(machine)
   const marks = { good: colour.green('ok'), bad: colour.red('NO') }
+  let client: Cluster | undefined
   async function* examineAll(): AsyncGenerator<Finding> {
-    if (settings === null) return yield* examine(addresses)
-    yield* logIns(addresses, settings, { route, flags: profile?.login })
-    if (!settings.get('schema.registry.url')) return
+    const reached = yield* examineAddresses(addresses, settings, { route, flags: profile?.login })
+    if (reached !== null) {
+      client = new Cluster({ ...reached, patienceMs: silenceMs, isReadOnly: true })
+      const examined = new Set(addresses.map(addressText))
+      yield* examineCluster(client, { examined, isPlain: settings === null })
+    }
+    if (!settings?.get('schema.registry.url')) return
     const { examineRegistry } = await import('./examine-registry.ts')
     const options = { ...(cluster && { cluster }), ...(commandConfig && { commandConfig }) }
     const tested = { name: '', addresses: '', settings, ...profile, route: routeFlags }
@@ -70,16 +78,15 @@ export async function doctor(
     }
   }
   if (!isGood) {
+    client?.close()
     if (machine.stdout.isTerminal)
       machine.stdout.write(await runningElsewhere(machine, addresses, home))
     return 1
   }
-  if (settings === null) {
-    const options = { ...(home && { home }), ...(named && { bootstrapServer: named }) }
-    for (const line of await whyLines(machine, addresses, options)) {
-      machine.stdout.write(`${line}\n`)
-    }
-  }
+  if (client === undefined) return 0
+  const target = cluster === undefined ? named && { bootstrapServer: named } : { cluster }
+  const options = { ...(home && { home }), ...target, ...(commandConfig && { commandConfig }) }
+  for (const line of await whyLines(machine, client, options)) machine.stdout.write(`${line}\n`)
   return 0
 }
 
@@ -117,36 +124,66 @@ async function runningElsewhere(
   return lines.map((line) => `    ${terminalText(line)}\n`).join('')
 }
 
+/** A diagnosis reads every partition and group, which takes too long beyond this. */
+const diagnosedPartitionsMax = 2000
+const shownCausesMax = 3
+
 /** What else can keep records from arriving. Clients can use the cluster, so it is no failure. */
 async function whyLines(
   machine: Machine,
-  bootstrap: readonly Address[],
+  cluster: Cluster,
   options: ConnectOptions,
 ): Promise<string[]> {
-  const { explain } = await import('../../../inspect/why/explain.ts')
-  const cluster = new Cluster({ bootstrap, requestTimeoutMs: whyTimeoutMs, isReadOnly: true })
+  const why = formatCommand(['why'], options)
   try {
+    const count = [...cluster.cache.topics.values()].reduce(
+      (sum, { partitions }) => sum + partitions.length,
+      0,
+    )
+    if (count > diagnosedPartitionsMax) return [`To check the topics and groups too, run "${why}".`]
+    const { explain } = await import('../../../inspect/why/explain.ts')
     const { causes } = await explain(cluster, null, { ...options, patienceMs: 0 })
-    return causes.flatMap((cause) => causeLines(cause, { mark: '!! ', machine }))
+    const more = causes.length - shownCausesMax
+    return [
+      ...causes
+        .slice(0, shownCausesMax)
+        .flatMap((cause) => causeLines(cause, { mark: '!! ', machine })),
+      ...(more > 0 ? [`!! and ${more} more; to see all, run "${why}"`] : []),
+    ]
   } catch (error) {
-    // For example, the client may not list the topics.
-    if (error instanceof KafkaError) return []
+    if (error instanceof KafkaError)
+      return [`!! topics and groups weren't checked: ${error.message}`]
     throw error
   } finally {
     cluster.close()
   }
 }
 
-const whyTimeoutMs = 3000
-
-async function* logIns(
+/** Examines all addresses at the same time. Returns the options of a client for those that work. */
+async function* examineAddresses(
   addresses: readonly Address[],
-  settings: ReadonlyMap<string, string>,
+  settings: ReadonlyMap<string, string> | null,
   access: Access,
-): AsyncGenerator<Finding> {
-  const { examineLogin } = await import('./examine-login.ts')
-  // Unix sockets need no login.
-  for (const each of addresses) if ('host' in each) yield* examineLogin(each, settings, access)
+): AsyncGenerator<Finding, ClientOptions | null> {
+  const login = settings === null ? null : await import('./examine-login.ts')
+  const collect = async (address: Address) => {
+    // Unix sockets need no login.
+    const steps =
+      login && 'host' in address ? login.examineLogin(address, settings!, access) : examine(address)
+    const findings: Finding[] = []
+    for (let step = await steps.next(); ; step = await steps.next()) {
+      if (step.done) return { address, findings, protection: step.value }
+      findings.push(step.value)
+    }
+  }
+  const results = await Promise.all(addresses.map(collect))
+  for (const { findings } of results) yield* findings
+  const working = results.filter(({ protection }) => protection !== null)
+  // The brokers advertise other addresses on a socket than over TCP.
+  const alike = working.filter(({ address }) => 'host' in address === 'host' in working[0]!.address)
+  return alike.length === 0
+    ? null
+    : { ...alike[0]!.protection, bootstrap: alike.map(({ address }) => address) }
 }
 
 /** The listeners of the local cluster that require a login. */

@@ -3,7 +3,6 @@
  * mechanism and the login. The first step that fails shows the reason.
  */
 import { addressText } from '../../../client/bootstrap.ts'
-import { Cluster } from '../../../client/cluster.ts'
 import { systemHost } from '../../../client/settings.ts'
 import type { Address } from '../../../host/net.ts'
 import { readTlsPeer } from '../../../host/probe.ts'
@@ -14,7 +13,7 @@ import { parseJaas } from '../../../security/jaas.ts'
 import { TokenFailure } from '../../../security/token-failure.ts'
 import { Connection, type ConnectionOptions } from '../../../wire/connection.ts'
 import { reasonOf } from '../../../wire/reasons.ts'
-import { examineBrokers, examineHop, type Finding } from '../../connect/reachability.ts'
+import { examineHop, type Finding } from '../../connect/reachability.ts'
 import { ClientConfigs } from '../../connect/settings/client-configs.ts'
 import type { LoginFlags } from '../../connect/settings/login-flags.ts'
 import { type Protection, protectionOf } from '../../connect/settings/security/protection.ts'
@@ -33,11 +32,12 @@ export type Access = {
   readonly flags?: LoginFlags | undefined
 }
 
+/** Returns what a client needs to connect here, or null if it can't. */
 export async function* examineLogin(
   address: TcpAddress,
   settings: ReadonlyMap<string, string>,
   { now = systemHost.clock.now(), route, flags }: Access = {},
-): AsyncGenerator<Finding> {
+): AsyncGenerator<Finding, Protection | null> {
   const where = addressText(address)
   const protocol = (settings.get('security.protocol') ?? 'PLAINTEXT').toUpperCase()
   const isTls = protocol.endsWith('SSL')
@@ -49,11 +49,11 @@ export async function* examineLogin(
     if (text !== null) yield { ...good(`warning: ${text}`), isWarning: true }
   const hops = await examineHop(route, address)
   yield* hops
-  if (hops.some(({ verdict }) => verdict === 'bad')) return
+  if (hops.some(({ verdict }) => verdict === 'bad')) return null
   if (isTls) {
     const findings = await examineCertificate(address, now, route)
     yield* findings
-    if (findings.some(({ verdict }) => verdict === 'bad')) return
+    if (findings.some(({ verdict }) => verdict === 'bad')) return null
   }
   const { net } = protection.host ?? systemHost
   const open = (options: Partial<ConnectionOptions> = {}) =>
@@ -74,7 +74,7 @@ export async function* examineLogin(
       opened.why,
       adviceFor(opened.why, protocol),
     )
-    return
+    return null
   }
   yield good(`${where} speaks Kafka's protocol`)
   const mechanism = settings.get('sasl.mechanism') ?? settings.get('sasl.mechanisms') ?? 'GSSAPI'
@@ -86,7 +86,7 @@ export async function* examineLogin(
       `${where} requires authentication`,
       `the client needs security.protocol=SASL_${isTls ? 'SSL' : 'PLAINTEXT'}`,
     )
-    return
+    return null
   }
   if (isSasl) {
     if (!mechanisms.includes(mechanism)) {
@@ -97,7 +97,7 @@ export async function* examineLogin(
             'the client needs a different security.protocol',
           )
         : bad(`${where} does not support ${mechanism}`, `set sasl.mechanism to ${offered}`)
-      return
+      return null
     }
     yield good(`${where} knows ${mechanism}`)
     const user = userIn(settings)
@@ -115,12 +115,12 @@ export async function* examineLogin(
             ? 'the login contains a placeholder, which was sent as it is; see config.providers'
             : 'only the broker log has the reason: run "jackdaw logs"',
       )
-      return
+      return null
     }
     loggedIn.value.close()
     yield good(`authentication${user} succeeded`)
   }
-  yield* await examineCluster(address, protection)
+  return protection
 }
 
 async function examineCertificate(
@@ -163,23 +163,6 @@ function adviceFor(why: string, protocol: string): string | undefined {
     return 'the broker may have rejected the client certificate; check its log for the reason'
   }
   return 'the broker may require TLS: if so, set security.protocol=SSL or SASL_SSL'
-}
-
-async function examineCluster(address: TcpAddress, protection: Protection): Promise<Finding[]> {
-  const client = new Cluster({
-    ...protection,
-    bootstrap: [address],
-    requestTimeoutMs: timeoutMs,
-    isReadOnly: true,
-  })
-  try {
-    const { addresses, faults } = await examineBrokers(client, timeoutMs)
-    return [good(`the cluster has these brokers: ${addresses.join(', ')}`), ...faults]
-  } catch (error) {
-    return [bad('the broker did not return cluster metadata', (error as Error).message)]
-  } finally {
-    client.close()
-  }
 }
 
 const hasPlaceholder = (settings: ReadonlyMap<string, string>): boolean =>

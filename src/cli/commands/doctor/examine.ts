@@ -1,36 +1,29 @@
-/** Connects to each address as a Kafka client would, and reports each step. */
-
-import { describeCluster } from '../../../client/admin/cluster.ts'
-import { addressOf, addressText } from '../../../client/bootstrap.ts'
-import { Cluster } from '../../../client/cluster.ts'
+import { addressText } from '../../../client/bootstrap.ts'
 import { lookUpAddresses as lookUpSystemAddresses } from '../../../host/names.ts'
 import type { Address } from '../../../host/net.ts'
 import { exchange, readTlsName } from '../../../host/probe.ts'
-import { KafkaError } from '../../../protocol/errors.ts'
 import { reasonOf } from '../../../wire/reasons.ts'
-import { type Finding, routeAdvice, versionsRequest } from '../../connect/reachability.ts'
+import { type Finding, versionsRequest } from '../../connect/reachability.ts'
+import type { Protection } from '../../connect/settings/security/protection.ts'
 
 const timeoutMs = 3000
 
 /** That of `versionsRequest`. */
 const correlationId = 1
 
+/** Returns what a client needs to connect here, or null if it can't. */
 export async function* examine(
-  addresses: readonly Address[],
+  address: Address,
   {
     lookUpAddresses = lookUpSystemAddresses,
   }: { lookUpAddresses?: typeof lookUpSystemAddresses } = {},
-): AsyncGenerator<Finding> {
-  let reached: Address | null = null
-  for (const address of addresses) {
-    const findings = await knock(address)
-    yield* findings
-    if ('host' in address && findings[0]?.verdict === 'good') {
-      yield* findDeadEnds(address, await lookUpAddresses(address.host))
-    }
-    if (findings.every(({ verdict }) => verdict === 'good')) reached ??= address
+): AsyncGenerator<Finding, Protection | null> {
+  const findings = await knock(address)
+  yield* findings
+  if ('host' in address && findings[0]?.verdict === 'good') {
+    yield* findDeadEnds(address, await lookUpAddresses(address.host))
   }
-  if (reached !== null) yield* cluster(reached, new Set(addresses.map(addressText)))
+  return findings.every(({ verdict }) => verdict === 'good') ? {} : null
 }
 
 /** A host name can have several addresses, and some clients try only one of them. */
@@ -126,66 +119,5 @@ async function askOverHttp(address: Address): Promise<Uint8Array | null> {
     return answer.kind === 'bytes' ? answer.bytes : null
   } catch {
     return null
-  }
-}
-
-async function* cluster(address: Address, known: ReadonlySet<string>): AsyncGenerator<Finding> {
-  const client = new Cluster({
-    bootstrap: [address],
-    requestTimeoutMs: timeoutMs,
-    isReadOnly: true,
-  })
-  try {
-    const { clusterId, controllerId, nodes } = await describeCluster(client, {
-      timeoutMs,
-      includeFenced: true,
-    })
-    yield {
-      verdict: 'good',
-      text: `cluster ${clusterId ?? 'without id'}: ${nodes.length} ${nodes.length === 1 ? 'broker' : 'brokers'}, controller ${controllerId ?? 'none'}`,
-    }
-    for (const { id, host, port, isFenced } of nodes) {
-      if (isFenced) {
-        yield {
-          verdict: 'bad',
-          text: `broker ${id} is fenced`,
-          advice: 'it is registered, but is not running or cannot reach the controller',
-        }
-        continue
-      }
-      const its = addressOf(host, port)
-      if (known.has(addressText(its))) continue
-      yield* examineAdvertised(id, its)
-    }
-  } catch (error) {
-    yield {
-      verdict: 'bad',
-      text: 'the broker did not return cluster metadata',
-      advice: isHangUp(error)
-        ? 'it closes the connection after a request: it may require authentication ' +
-          '(security.protocol=SASL_PLAINTEXT)'
-        : (error as Error).message,
-    }
-  } finally {
-    client.close()
-  }
-}
-
-/** The request was retried until its timeout. The reason is in the cause. */
-const isHangUp = (error: unknown): boolean =>
-  error instanceof KafkaError && (error.error === 'NETWORK_EXCEPTION' || isHangUp(error.cause))
-
-/** Clients continue with the addresses that the brokers advertise, not with the first one. */
-async function* examineAdvertised(id: number, address: Address): AsyncGenerator<Finding> {
-  const where = addressText(address)
-  const bad = (await knock(address)).find(({ verdict }) => verdict === 'bad')
-  if (bad === undefined) {
-    yield { verdict: 'good', text: `broker ${id} advertises ${where}, which is reachable` }
-    return
-  }
-  yield {
-    verdict: 'bad',
-    text: `broker ${id} advertises ${where}, where no client can reach it`,
-    advice: `${bad.advice}; the address comes from advertised.listeners of that broker; ${routeAdvice}`,
   }
 }

@@ -9,6 +9,7 @@ import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { withRegistryOf } from '../../connect/cluster-registry.ts'
 import { isOfThisMachine, isRegistryNamed } from '../../connect/find-registry.ts'
 import type { TargetOptions } from '../../connect/target.ts'
+import { reportMissing } from '../../output/gaps.ts'
 import type { Context } from '../../run/context.ts'
 
 export interface ExportOptions extends ConnectOptions {
@@ -19,15 +20,16 @@ export interface ExportOptions extends ConnectOptions {
   readonly json?: boolean
 }
 
-export async function exportTopics(context: Context, options: ExportOptions): Promise<void> {
+export async function exportTopics(context: Context, options: ExportOptions): Promise<number> {
   const { machine } = context
-  await withReadOnlyCluster(machine, options, async (cluster) => {
-    const file = await exportCluster(cluster, {
+  return withReadOnlyCluster(machine, options, async (cluster) => {
+    const { text, missing } = await exportCluster(cluster, {
       includesSettings: options.all ?? false,
       format: options.json ? 'json' : 'yaml',
       readSchemas: (topics) => readSchemas(cluster, { ...topics, options, context }),
     })
-    machine.stdout.write(file)
+    machine.stdout.write(text)
+    return reportMissing(machine, 'jackdaw export', missing)
   })
 }
 

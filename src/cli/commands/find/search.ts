@@ -2,7 +2,7 @@
 import type { Cluster } from '../../../client/cluster.ts'
 import type { Match } from '../../../inspect/messages/scan.ts'
 import { type MatchEvents, searchMatches } from '../../../inspect/messages/search.ts'
-import type { MessageQuery, SearchResult } from '../../../inspect/messages/types.ts'
+import type { MessageQuery, SearchOutage, SearchResult } from '../../../inspect/messages/types.ts'
 
 type Events = Omit<MatchEvents, 'onMatches'> & {
   /** Returns how many of the matches count towards the limit. */
@@ -33,13 +33,14 @@ async function searchToLimit(
 ): Promise<SearchResult> {
   const { limit = Number.POSITIVE_INFINITY } = query
   const total = { found: 0, tested: 0, unreadable: 0 }
-  const withoutLeader = new Set<number>()
+  const outages = new Map<number, SearchOutage>()
   for (let { from } = query; ; ) {
     const result = await searchMatches(
       cluster,
       { ...query, from, limit: limit - total.found },
       {
         ...events,
+        allowsGaps: true,
         async onMatches(matches) {
           total.found += await onMatches(matches)
         },
@@ -47,11 +48,16 @@ async function searchToLimit(
     )
     total.tested += result.progress.tested
     total.unreadable += result.progress.unreadable
-    for (const partition of result.progress.withoutLeader) withoutLeader.add(partition)
+    for (const outage of result.progress.outages ?? []) outages.set(outage.partition, outage)
     if (result.why !== 'limit' || total.found >= limit) {
       return {
         ...result,
-        progress: { ...result.progress, ...total, withoutLeader: [...withoutLeader] },
+        progress: {
+          ...result.progress,
+          ...total,
+          withoutLeader: [...outages.keys()],
+          outages: [...outages.values()],
+        },
       }
     }
     from = query.from === 'oldest' ? { newer: result.newer } : { older: result.older! }

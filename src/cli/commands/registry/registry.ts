@@ -39,6 +39,7 @@ export async function registry(
   const stop = new AbortController()
   void ended.then(() => stop.abort())
   return withNamedCluster(machine, options, async (cluster) => {
+    cluster.outages.persist()
     const existing = mayExist ? runningRegistry(host, home) : null
     if (existing !== null) {
       machine.stderr.write(

@@ -64,7 +64,6 @@ const timeoutNames = [
   'request.timeout.ms',
   'default.api.timeout.ms',
   'socket.connection.setup.timeout.ms',
-  'max.block.ms',
 ]
 
 /** The client never gives up before a timeout that the user has set. */

@@ -185,7 +185,7 @@ function questionFor(resource: string, entries: string, count: number): string {
 /** Shows the matching ACLs before the question. Afterwards only prints how many were removed. */
 async function removeForPerson(
   filters: readonly AclFilter[],
-  { cluster, machine, form, isAsked }: Omit<Run, 'options'> & { isAsked: boolean },
+  { cluster, machine, form, isAsked }: Omit<Run, 'options' | 'gaps'> & { isAsked: boolean },
 ): Promise<void> {
   if (isAsked) {
     const described = await Promise.all(filters.map((each) => describeAcls(cluster, each)))

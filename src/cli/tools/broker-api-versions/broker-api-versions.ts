@@ -9,9 +9,9 @@ import { type Act, adminTool } from '../../run/admin-tool.ts'
 import { traced } from '../../run/reports.ts'
 import { brokerApiVersionsDeclaration } from './declaration.ts'
 
-const act: Act = async ({ cluster, machine, form }) => {
+const act: Act = async ({ cluster, machine, form, gaps }) => {
   if (!machine.stderr.isTerminal) await ensureSomebody(cluster)
-  await show(formatApiVersions(await brokerVersions(cluster)), { form, machine })
+  await show(formatApiVersions(await brokerVersions(cluster), gaps), { form, machine })
 }
 
 /** Kafka's tool reports that it tried all addresses. A person gets the reason instead. */

@@ -83,11 +83,17 @@ const unregisterControllerCommand: Command = ({ withCluster, options }) =>
     }
   })
 
-const apiVersions: Command = ({ withCluster, form }) =>
+const apiVersions: Command = ({ withCluster, form, gaps }) =>
   withCluster(async (cluster, machine) => {
     const { formatApiVersions } = await import('../../output/api-versions.ts')
     const nodes = await wrapErrors(brokerVersions(cluster))
-    await show(formatApiVersions(nodes.sort((a, b) => a.node.id - b.node.id)), { form, machine })
+    await show(
+      formatApiVersions(
+        nodes.sort((a, b) => a.node.id - b.node.id),
+        gaps,
+      ),
+      { form, machine },
+    )
   })
 
 const listEndpoints: Command = async ({ withCluster, options, form }) => {

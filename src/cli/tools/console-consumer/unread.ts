@@ -29,10 +29,7 @@ export async function findLeftovers(
     return await compareWithLog(consumer, await findPositions(consumer, topics))
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    return {
-      unread: ["an unknown number of records, because a broker didn't answer"],
-      heldBack: [],
-    }
+    return { unread: [`an unknown number of records: ${error.message}`], heldBack: [] }
   }
 }
 
@@ -109,12 +106,14 @@ async function compareWithLog(
   const behind: Span[] = []
   const leftovers: Leftovers = { unread: [], heldBack: [] }
   if (positions.length === 0) return leftovers
+  const errors = new Map<string, KafkaError>()
   const lookUp = async (spec: 'earliest' | 'latest', isolationLevel = settings.isolationLevel) => {
     const asked = positions.map((at) => ({ ...at, spec }))
     const found = await listOffsets(cluster, asked, { isolationLevel, timeoutMs })
     return asked.map((at) => {
-      const result = found.get(at)
-      return result?.ok ? result.value.offset : null
+      const result = found.get(at)!
+      if (!result.ok) errors.set(keyOf(at), result.error)
+      return result.ok ? result.value.offset : null
     })
   }
   const readsCommitted = settings.isolationLevel === 'read_committed'
@@ -128,7 +127,9 @@ async function compareWithLog(
   for (const [index, at] of positions.entries()) {
     const [start, end, logEnd] = [at.offset ?? starts[index], ends[index], logEnds[index]]
     if (start == null || end == null || logEnd == null) {
-      leftovers.unread.push(`the end of ${describePartition(at)}, whose leader didn't answer`)
+      leftovers.unread.push(
+        `the end of ${describePartition(at)}: ${errors.get(keyOf(at))!.message}`,
+      )
     } else if (start < end) behind.push({ topic: at.topic, partition: at.partition, start, end })
     else if (end < logEnd) leftovers.heldBack.push(describeHeldBack(at, end))
   }

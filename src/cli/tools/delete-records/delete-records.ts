@@ -50,7 +50,11 @@ export const tool = adminTool(deleteRecordsDeclaration, {
   failure: (error) => traced(error),
 })
 
-async function selectWholeTopic({ options, cluster, machine }: Run): Promise<DeleteBefore[]> {
+async function selectWholeTopic({
+  options,
+  cluster,
+  machine,
+}: Omit<Run, 'gaps'>): Promise<DeleteBefore[]> {
   const topic = options.text('topic')!
   const described = (await describeTopics(cluster, [topic])).get(topic)!
   if (!described.ok && described.error.error === 'UNKNOWN_TOPIC_OR_PARTITION')

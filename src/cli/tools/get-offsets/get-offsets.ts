@@ -1,6 +1,5 @@
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
 import { listOffsets, type OffsetSpec } from '../../../client/admin/offsets.ts'
-import { listTopics } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { orThrow } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
@@ -8,8 +7,10 @@ import { exceptionOf, javaError, javaText, textOf } from '../../../compat/except
 import { ToolError } from '../../../compat/tool-error.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import type { KafkaError } from '../../../protocol/errors.ts'
+import { listCandidates } from '../../connect/topic-candidates.ts'
 import { ensureAddresses, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import { type Gaps, toMissing } from '../../output/gaps.ts'
 import { logOffsetFault } from '../../output/offset-faults.ts'
 import { show } from '../../output/show.ts'
 import { adminTool } from '../../run/admin-tool.ts'
@@ -36,11 +37,12 @@ export const tool = adminTool<Wanted>(getOffsetsDeclaration, {
     return {
       spec: specOf(options.text('time')!, options, machine),
       filter: partitionFilter(options),
+      pattern: options.text('topic'),
       excludeInternal: options.has('exclude-internal-topics'),
     }
   },
-  async act({ cluster, wanted, machine, form }) {
-    await show(shown(await readOffsets(cluster, wanted, machine)), { form, machine })
+  async act({ cluster, wanted, machine, form, gaps }) {
+    await show(shown(await readOffsets(cluster, wanted, machine, gaps), gaps), { form, machine })
   },
   failure: (error) =>
     exceptionOf(error) === terseException ? inOneLine(error) : traced(error, { lead }),
@@ -62,7 +64,12 @@ function specOf(text: string, options: Options, machine: Machine): OffsetSpec {
   return BigInt(moment)
 }
 
-type Wanted = { spec: OffsetSpec; filter: PartitionFilter; excludeInternal: boolean }
+type Wanted = {
+  spec: OffsetSpec
+  filter: PartitionFilter
+  pattern: string | undefined
+  excludeInternal: boolean
+}
 type Found = TopicPartition & { offset: bigint; timestamp: bigint | null }
 
 /**
@@ -73,6 +80,7 @@ async function readOffsets(
   cluster: Cluster,
   { spec, ...wanted }: Wanted,
   machine: Machine,
+  gaps: Gaps,
 ): Promise<Found[]> {
   const partitions = await findPartitions(cluster, wanted)
   const results = await listOffsets(
@@ -82,11 +90,12 @@ async function readOffsets(
   // Kafka's client logs its errors before the tool prints its own.
   const clientId = 'GetOffsetShell'
   for (const [at, result] of results) {
-    if (!result.ok) logOffsetFault(at, result.error, { machine, clientId })
+    if (!result.ok && gaps.isStrict) logOffsetFault(at, result.error, { machine, clientId })
   }
   return [...results].flatMap(([{ topic, partition }, result]) => {
     if (!result.ok) {
-      skip({ topic, partition }, result.error, machine)
+      if (gaps.isStrict) skip({ topic, partition }, result.error, machine)
+      else gaps.missing.push(toMissing({ topic, partition }, result.error))
       return []
     }
     const { offset, timestamp } = result.value
@@ -97,9 +106,9 @@ async function readOffsets(
 
 async function findPartitions(
   cluster: Cluster,
-  { filter, excludeInternal }: Omit<Wanted, 'spec'>,
+  { filter, pattern, excludeInternal }: Omit<Wanted, 'spec'>,
 ): Promise<TopicPartition[]> {
-  const topics = await listTopics(cluster)
+  const topics = await listCandidates(cluster, pattern)
   const names = topics
     .filter(({ name, isInternal }) => filter.topic(name) && !(excludeInternal && isInternal))
     .map(({ name }) => name)
@@ -120,15 +129,18 @@ async function findPartitions(
 }
 
 function skip(at: TopicPartition, error: KafkaError, { stderr }: Machine): void {
-  if (stderr.isTerminal) return stderr.write(`${keyOf(at)} is left out: ${error.message}\n`)
   stderr.write(
     `Skip getting offsets for topic-partition ${keyOf(at)} due to error: ${javaText(error)}\n`,
   )
 }
 
-function shown(found: readonly Found[]) {
+function shown(found: readonly Found[], gaps: Gaps) {
+  const unknown = gaps.missing.map((missing) => {
+    const { topic, partition } = missing
+    return { topic, partition, offset: null, timestamp: null, missing: [missing] }
+  })
   return {
-    json: () => found,
+    json: () => [...found, ...unknown],
     plain: () => found.map((each) => `${each.topic}:${each.partition}:${each.offset}\n`).join(''),
     table: () => ({
       head: ['TOPIC', 'PARTITION', 'OFFSET'],

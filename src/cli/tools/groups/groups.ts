@@ -7,6 +7,7 @@ import { left } from '../../../compat/java/text.ts'
 import { type ToolError, usageError } from '../../../compat/tool-error.ts'
 import { refuseTogether } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import type { Gaps } from '../../output/gaps.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -21,8 +22,8 @@ export const tool = adminTool<Filter>(groupsDeclaration, {
     }
     return filterOf(options)
   },
-  async act({ cluster, wanted, form, machine }) {
-    await show(shown(await listMatching(cluster, wanted)), { form, machine })
+  async act({ cluster, wanted, form, machine, gaps }) {
+    await show(shown(await listMatching(cluster, wanted, gaps)), { form, machine })
   },
   failure,
   parserFailure: withHelp,
@@ -69,9 +70,9 @@ function isOfConsumers(group: GroupListing): boolean {
   return isSimple || typeOf(group) === 'consumer'
 }
 
-async function listMatching(cluster: Cluster, filter: Filter): Promise<GroupListing[]> {
+async function listMatching(cluster: Cluster, filter: Filter, gaps: Gaps): Promise<GroupListing[]> {
   const { groups, errors } = await listGroups(cluster)
-  if (errors[0] !== undefined) throw executionError(errors[0])
+  for (const error of errors) gaps.add({ part: 'some groups' }, error, executionError)
   return groupsInOrder(groups).filter(filter)
 }
 

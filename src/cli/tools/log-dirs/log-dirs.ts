@@ -9,21 +9,32 @@ import { ToolError } from '../../../compat/tool-error.ts'
 import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../../protocol/names.ts'
 import type { Options } from '../../options/options.ts'
+import type { Missing } from '../../output/gaps.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { type Act, adminTool } from '../../run/admin-tool.ts'
 import { traced } from '../../run/reports.ts'
 import { logDirsDeclaration } from './declaration.ts'
 
-const act: Act = async ({ options, cluster, machine, form }) => {
+const act: Act = async ({ options, cluster, machine, form, gaps }) => {
   const topics = new Set(items(options, 'topic-list'))
   const brokers = await chooseBrokers(cluster, items(options, 'broker-list'))
   const { stdout } = machine
   if (form === 'plain') stdout.write('Querying brokers for log directories information\n')
   const found = await Promise.all(
-    brokers.map(async (id) => ({ id, dirs: await wrapErrors(describeLogDirs(cluster, id)) })),
+    brokers.map((id) =>
+      wrapErrors(describeLogDirs(cluster, id)).then(
+        (dirs): BrokerDirs => ({ id, dirs }),
+        (error): BrokerDirs => ({
+          id,
+          dirs: [],
+          missing: gaps.add({ part: `the log directories of broker ${id}` }, error),
+        }),
+      ),
+    ),
   )
   if (form === 'plain') {
-    stdout.write(`Received log directory information from brokers ${brokers.join(',')}\n`)
+    const ids = found.filter(({ missing }) => missing === undefined).map(({ id }) => id)
+    stdout.write(`Received log directory information from brokers ${ids.join(',')}\n`)
   }
   await show(shown(found, topics), { form, machine })
 }
@@ -51,14 +62,19 @@ async function chooseBrokers(cluster: Cluster, wanted: readonly string[]): Promi
   throw new ToolError(message)
 }
 
-type BrokerDirs = { readonly id: number; readonly dirs: readonly LogDir[] }
+type BrokerDirs = {
+  readonly id: number
+  readonly dirs: readonly LogDir[]
+  readonly missing?: Missing
+}
 
 function shown(found: readonly BrokerDirs[], topics: ReadonlySet<string>): Shown {
   const isWanted = ({ topic }: ReplicaInDir) => topics.size === 0 || topics.has(topic)
   return {
     json: () =>
-      found.map(({ id, dirs }) => ({
+      found.map(({ id, dirs, missing }) => ({
         broker: id,
+        ...(missing && { missing: [missing] }),
         logDirs: dirs.map(({ path, error, replicas, totalBytes, usableBytes }) => ({
           path,
           error: error?.error ?? null,
@@ -68,7 +84,9 @@ function shown(found: readonly BrokerDirs[], topics: ReadonlySet<string>): Shown
         })),
       })),
     plain: () => `${plain(found, isWanted)}\n`,
-    none: 'These brokers have no replicas of these topics.\n',
+    none: found.some(({ missing }) => missing)
+      ? ''
+      : 'These brokers have no replicas of these topics.\n',
     table: () => ({
       head: ['BROKER', 'DIRECTORY', 'TOPIC', 'PARTITION', 'BYTES', 'LAG', ''],
       rows: found.flatMap(({ id, dirs }) =>
@@ -91,8 +109,9 @@ function replicaRow(id: number, path: string, each: ReplicaInDir): string[] {
 
 /** Kafka's JSON, in the order of Java's hash maps. Scripts read the first line that is JSON. */
 function plain(found: readonly BrokerDirs[], isWanted: (each: ReplicaInDir) => boolean): string {
-  const brokers = found.map(({ id, dirs }) => ({
+  const brokers = found.map(({ id, dirs, missing }) => ({
     broker: id,
+    ...(missing && { missing: [missing] }),
     logDirs: javaHashMapOrder(dirs, { hash: ({ path }) => javaHashCode(path) }).map(
       ({ path, error, replicas }) => ({
         partitions: ordered(ordered(replicas).filter(isWanted)).map((each) => ({

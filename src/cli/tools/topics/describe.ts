@@ -5,6 +5,7 @@ import { parseUuid } from '../../../compat/java/uuid.ts'
 import type { Options } from '../../options/options.ts'
 import { sheetOf } from '../../output/declared-columns.ts'
 import type { Form } from '../../output/form.ts'
+import type { Gaps } from '../../output/gaps.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -21,8 +22,8 @@ import {
   type TopicView,
 } from './topic-view.ts'
 
-export async function describe({ options, cluster, machine, form }: Run): Promise<void> {
-  const views = await chooseTopics(options, cluster)
+export async function describe({ options, cluster, machine, form, gaps }: Run): Promise<void> {
+  const views = await chooseTopics(options, cluster, gaps)
   const report: Report = {
     underReplicated: options.has('under-replicated-partitions'),
     unavailable: options.has('unavailable-partitions'),
@@ -30,23 +31,23 @@ export async function describe({ options, cluster, machine, form }: Run): Promis
     atMinIsr: options.has('at-min-isr-partitions'),
     overrides: options.has('topics-with-overrides'),
   }
-  const live = await findLiveBrokers(cluster)
+  const live = report.unavailable ? await findLiveBrokers(cluster) : new Set<number>()
   const shown = reported(views, { report, liveBrokers: live })
   const isNamed = options.has('topic') || options.has('topic-id')
   await showTopics(shown, { report, form, machine, isNamed })
 }
 
-async function chooseTopics(options: Options, cluster: Cluster): Promise<TopicView[]> {
+async function chooseTopics(options: Options, cluster: Cluster, gaps: Gaps): Promise<TopicView[]> {
   const idText = options.text('topic-id')
   const topicId = idText === undefined ? zeroUuid : parseUuid(idText)
   if (topicId === zeroUuid) {
     const found = await findTopicsOrFail(options, cluster)
     // The option only has to be a number. The broker decides how many partitions a response has.
     options.integer('partition-size-limit-per-response')
-    return readTopicViews(cluster, found)
+    return readTopicViews(cluster, found, gaps)
   }
   const known = await idsOf(cluster)
-  if (known.has(topicId)) return readTopicViewById(cluster, topicId)
+  if (known.has(topicId)) return readTopicViewById(cluster, topicId, gaps)
   if (options.has('if-exists')) return []
   throw illegalArgument(`TopicId '${topicId}' does not exist as expected`)
 }
@@ -88,6 +89,7 @@ function jsonTopic(topic: TopicView) {
       lastKnownElr: each.lastKnownElr,
       ...(each.reassignment === undefined ? {} : { reassignment: each.reassignment }),
     })),
+    ...(topic.missing && { missing: [topic.missing] }),
   }
 }
 
@@ -106,10 +108,17 @@ export function plainTopics(topics: readonly TopicView[], report: Report): strin
   return text
 }
 
-function topicLine({ name, topicId, partitions, replicationFactor, configs }: TopicView): string {
+function topicLine({
+  name,
+  topicId,
+  partitions,
+  replicationFactor,
+  configs,
+  missing,
+}: TopicView): string {
   const id = topicId === zeroUuid ? '' : `\tTopicId: ${topicId}`
   const set = configs.filter(({ isDefault }) => !isDefault)
-  const settings = set.map((each) => `${each.name}=${each.value}`).join(',')
+  const settings = missing ? 'unknown' : set.map((each) => `${each.name}=${each.value}`).join(',')
   const counts = `PartitionCount: ${partitions.length}\tReplicationFactor: ${replicationFactor}`
   return `Topic: ${name}${id}\t${counts}\tConfigs: ${settings}\n`
 }

@@ -1,19 +1,24 @@
 import { nearest } from '../../../base/nearest.ts'
+import { listNamedOrAll } from '../../../client/admin/topics.ts'
 import type { Cluster } from '../../../client/cluster.ts'
 import { javaError } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import { listCandidates } from '../../connect/topic-candidates.ts'
 import type { Options } from '../../options/options.ts'
 import { topicPattern } from '../../options/topic-pattern.ts'
 import { confirm } from '../../output/confirm.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
-import { listTopicNames } from './shared.ts'
 
 export async function findTopics(options: Options, cluster: Cluster): Promise<string[]> {
-  return matchingTopics(await listTopicNames(cluster), {
-    pattern: options.text('topic'),
-    excludeInternal: options.has('exclude-internal'),
-  })
+  const candidates = await listCandidates(cluster, options.text('topic'))
+  return matchingTopics(
+    candidates.map(({ name }) => name),
+    {
+      pattern: options.text('topic'),
+      excludeInternal: options.has('exclude-internal'),
+    },
+  )
 }
 
 export async function findTopicsOrFail(options: Options, cluster: Cluster): Promise<string[]> {
@@ -44,7 +49,10 @@ export async function chooseTopicsToChange(
 ): Promise<string[]> {
   if (!applies('confirmPattern', machine)) return findTopicsOrFail(options, cluster)
   const text = options.text('topic') ?? ''
-  const named = namedTopics(await listTopicNames(cluster), text)
+  const named = namedTopics(
+    (await listNamedOrAll(cluster, text.split(','))).map(({ name }) => name),
+    text,
+  )
   if (named !== null) return named
   const found = await findTopicsOrFail(options, cluster)
   if (found.length === 0 || options.has('yes')) return found

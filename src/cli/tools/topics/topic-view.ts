@@ -8,6 +8,7 @@ import { orThrow } from '../../../client/result.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { javaHashCode } from '../../../protocol/names.ts'
+import type { Gaps, Missing } from '../../output/gaps.ts'
 import { describeInKafkasOrder } from './shared.ts'
 
 /** What `--describe` reads about a topic, independent of the output format. */
@@ -17,6 +18,8 @@ export type TopicView = {
   readonly replicationFactor: number
   readonly configs: readonly ConfigView[]
   readonly partitions: readonly PartitionView[]
+  /** Why the configs are unknown. */
+  readonly missing?: Missing
 }
 
 /** A configuration. `isDefault` is true if it is not set at any level. */
@@ -103,26 +106,35 @@ async function describeTopicById(cluster: Cluster, topicId: string): Promise<Top
 export async function readTopicViews(
   cluster: Cluster,
   names: readonly string[],
+  gaps: Gaps,
 ): Promise<TopicView[]> {
-  // Both requests run at the same time, because both responses can be long. An error in the
-  // descriptions is reported first.
-  const configs = readConfigs(cluster, names)
-  configs.catch(() => undefined)
-  return joinViews(cluster, await describeInKafkasOrder(cluster, names), await configs)
+  // The requests run at the same time, but an error in the descriptions is reported first.
+  const [configs, moving] = [readConfigs(cluster, names, gaps), listReassignments(cluster)]
+  for (const request of [configs, moving]) request.catch(() => undefined)
+  return joinViews(await describeInKafkasOrder(cluster, names), await configs, await moving)
 }
 
-export async function readTopicViewById(cluster: Cluster, topicId: string): Promise<TopicView[]> {
+export async function readTopicViewById(
+  cluster: Cluster,
+  topicId: string,
+  gaps: Gaps,
+): Promise<TopicView[]> {
   const topics = [await describeTopicById(cluster, topicId)]
   const names = topics.map(({ name }) => name)
-  return joinViews(cluster, topics, await readConfigs(cluster, names))
+  return joinViews(
+    topics,
+    await readConfigs(cluster, names, gaps),
+    await listReassignments(cluster),
+  )
 }
 
-async function joinViews(
-  cluster: Cluster,
+type Configs = Pick<TopicView, 'configs' | 'missing'>
+
+function joinViews(
   topics: readonly TopicDescription[],
-  configs: ReadonlyMap<string, ConfigView[]>,
-): Promise<TopicView[]> {
-  const moving = await listReassignments(cluster)
+  configs: ReadonlyMap<string, Configs>,
+  moving: ReadonlyMap<string, ReadonlyMap<number, Reassignment>>,
+): TopicView[] {
   return topics.map(({ name, topicId, partitions }) => {
     const views: PartitionView[] = partitions.map((each) => {
       const reassignment = moving.get(name)?.get(each.partition)
@@ -132,7 +144,8 @@ async function joinViews(
       name,
       topicId: topicId ?? zeroUuid,
       replicationFactor: views[0] === undefined ? 0 : replicationFactorOf(views[0]),
-      configs: configs.get(name) ?? [],
+      configs: [],
+      ...configs.get(name),
       partitions: views,
     }
   })
@@ -143,7 +156,8 @@ const minInSync = 'min.insync.replicas'
 async function readConfigs(
   cluster: Cluster,
   names: readonly string[],
-): Promise<Map<string, ConfigView[]>> {
+  gaps: Gaps,
+): Promise<Map<string, Configs>> {
   if (names.length === 0) return new Map()
   const resources = names.map((name) => ({ type: 'topic' as const, name }))
   const kinds = new Set<string>()
@@ -164,8 +178,12 @@ async function readConfigs(
     }))
     return javaHashMapOrder(views, { hash: (each) => javaHashCode(each.name), capacity })
   })
-  const views = new Map<string, ConfigView[]>()
-  for (const [{ name }, result] of described) views.set(name, viewsOf(orThrow(result)))
+  const views = new Map<string, Configs>()
+  for (const [{ name: topic }, result] of described) {
+    if (result.ok) views.set(topic, { configs: viewsOf(result.value) })
+    else
+      views.set(topic, { configs: [], missing: gaps.add({ topic, part: 'configs' }, result.error) })
+  }
   return views
 }
 

@@ -8,8 +8,10 @@ import {
 import type { Cluster } from '../../../client/cluster.ts'
 import { ensureNone } from '../../../client/result.ts'
 import type { TopicPartition } from '../../../client/topic-partition.ts'
+import { Unavailable } from '../../../client/unavailable.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
+import type { Gaps } from '../../output/gaps.ts'
 import { type Shown, show } from '../../output/show.ts'
 import type { Command } from '../../run/command-tool.ts'
 import { logRefusedTopic, orFail, shownTable } from './shared.ts'
@@ -22,7 +24,7 @@ const maxTransactionTimeoutMin = 15
  * `transactions find-hanging`: finds open transactions that no coordinator knows. Nothing will ever
  * end them (KIP-664).
  */
-export const findHangingTransactions: Command = async ({ options, withCluster, form }) => {
+export const findHangingTransactions: Command = async ({ options, withCluster, form, gaps }) => {
   const topic = options.text('topic') ?? null
   const partition = options.integer('partition') ?? null
   const brokerId = options.integer('broker-id') ?? null
@@ -44,7 +46,7 @@ export const findHangingTransactions: Command = async ({ options, withCluster, f
     const on = brokerId === null ? 'Optional.empty' : `Optional[${brokerId}]`
     const what = `Failed to describe producers for ${partitions.length} partitions on broker ${on}`
     const found = await orFail(what, () =>
-      logRefusedTopic(topic ?? '', machine, findHanging(cluster, partitions, scope)),
+      logRefusedTopic(topic ?? '', machine, findHanging(cluster, partitions, scope, gaps)),
     )
     await show(shownHanging(found, now), { form, machine })
   })
@@ -65,10 +67,16 @@ async function findHanging(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
   scope: Scope,
+  gaps: Gaps,
 ): Promise<Hanging[]> {
   const candidates: Hanging[] = []
   for (const at of partitions) {
-    for (const producer of await describeProducers(cluster, at, scope.brokerId)) {
+    const producers = await describeProducers(cluster, at, scope.brokerId).catch((error) => {
+      if (!(error instanceof Unavailable)) throw error
+      gaps.add(at, error)
+      return []
+    })
+    for (const producer of producers) {
       if (isOld(producer, scope)) candidates.push({ ...producer, ...at })
     }
   }

@@ -8,12 +8,14 @@ import type { Machine } from '../../run/machine.ts'
 import { orFail, shownTable } from './shared.ts'
 
 /** `transactions list`. */
-export const list: Command = ({ options, withCluster, form }) =>
+export const list: Command = ({ options, withCluster, form, gaps }) =>
   withCluster(async (cluster, machine) => {
     const durationMs = options.long('duration-filter') ?? -1n
     const pattern = options.text('transactional-id-pattern') ?? null
     const what = 'Failed to list transactions'
-    const listings = listTransactions(cluster, { durationMs, pattern }).catch((error) => {
+    const onError = (id: number, error: unknown) =>
+      void gaps.add({ part: `the transactions of broker ${id}` }, error)
+    const listings = listTransactions(cluster, { durationMs, pattern, onError }).catch((error) => {
       throw logInvalidPattern(error, cluster, machine)
     })
     const found = await orFail(what, () => listings)

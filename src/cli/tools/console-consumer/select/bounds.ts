@@ -40,7 +40,7 @@ export class Bounds {
     },
   }
 
-  /** The first offset that isn't read, or null. A partition that was added later is skipped. */
+  /** The first offset that isn't read, or null. A partition without a range is skipped. */
   findEnd({ topic, partition }: TopicPartition): bigint | null {
     const end = this.#ends.get(`${topic}:${partition}`)
     return end === undefined ? 0n : end
@@ -62,7 +62,7 @@ export class Bounds {
     const assigned = this.#consumer.assignment()
     const finished = assigned.filter((at) => {
       const [position, end] = [this.#consumer.position(at), this.findEnd(at)]
-      return position !== null && end !== null && position >= end
+      return end === 0n || (position !== null && end !== null && position >= end)
     })
     this.#consumer.pause(finished)
     return finished.length === assigned.length && (assigned.length > 0 || this.#isSettled)

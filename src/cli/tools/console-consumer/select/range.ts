@@ -1,14 +1,14 @@
 /** Looks up the offsets that a selection stands for. */
 import { missingPartition } from '../../../../client/admin/at-leaders.ts'
-import { describeTopics } from '../../../../client/admin/describe-topics.ts'
 import {
   type IsolationLevel,
   listOffsets,
   type OffsetSpec,
 } from '../../../../client/admin/offsets.ts'
 import type { Cluster } from '../../../../client/cluster.ts'
-import { orThrow } from '../../../../client/result.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
+import { Unavailable } from '../../../../client/unavailable.ts'
+import { getCachedTopic } from '../../../../inspect/messages/existing-topic.ts'
 import { startOfLast } from '../../../../inspect/messages/last-records.ts'
 import { describeHeldBack } from './open-transactions.ts'
 import type { Selection } from './selection.ts'
@@ -21,7 +21,7 @@ export type Range = TopicPartition & {
   readonly end: bigint | null
 }
 
-type Lookup = {
+export type Lookup = {
   readonly cluster: Cluster
   readonly isolationLevel: IsolationLevel
   /** Whether the user's `auto.offset.reset` decides what happens at a missing offset. */
@@ -34,24 +34,41 @@ type Lookup = {
   readonly warn: (text: string) => void
 }
 
+/** A partition whose leader is out has an error instead of a range. */
 export async function findRanges(
   topic: string,
   { partitions: wanted, start, follows, until }: Selection,
   { cluster, isolationLevel, hasResetPolicy, findGroupStarts, warn }: Lookup,
-): Promise<Range[]> {
-  const partitions = await listPartitions(cluster, topic, wanted)
+): Promise<{ ranges: Range[]; outages: Map<number, Unavailable> }> {
+  const all = await listPartitions(cluster, topic, wanted)
+  const outages = new Map<number, Unavailable>()
+  const listAvailable = () => all.filter((partition) => !outages.has(partition))
+  const noteOutage = (partition: number, error: unknown) => {
+    if (!(error instanceof Unavailable)) throw error
+    outages.set(partition, error)
+  }
   const lookUp = async (spec: OffsetSpec, isolation = isolationLevel) => {
-    const asked = partitions.map((partition) => ({ topic, partition, spec }))
-    const found = await listOffsets(cluster, asked, { isolationLevel: isolation })
-    return new Map([...found].map(([at, result]) => [at.partition, orThrow(result).offset]))
+    const asked = listAvailable().map((partition) => ({ topic, partition, spec }))
+    const offsets = new Map<number, bigint>()
+    for (const [{ partition }, result] of await listOffsets(cluster, asked, {
+      isolationLevel: isolation,
+    })) {
+      if (result.ok) offsets.set(partition, result.value.offset)
+      else noteOutage(partition, result.error)
+    }
+    return offsets
   }
   // The log's end comes first, so that a later stable offset is only below it in a transaction.
-  const logEnds = await lookUp('latest', 'read_uncommitted')
-  const ends = isolationLevel === 'read_committed' ? await lookUp('latest') : logEnds
-  for (const [partition, end] of ends) {
+  const [logEnds, stableEnds, begins] = await Promise.all([
+    lookUp('latest', 'read_uncommitted'),
+    isolationLevel === 'read_committed' ? lookUp('latest') : null,
+    lookUp('earliest'),
+  ])
+  const ends = stableEnds ?? logEnds
+  for (const partition of listAvailable()) {
+    const end = ends.get(partition)!
     if (!follows && end < logEnds.get(partition)!) warn(describeHeldBack({ topic, partition }, end))
   }
-  const begins = await lookUp('earliest')
   /** Where no record is that recent yet, the result is the end of the log. */
   const lookUpTime = async (time: number) => {
     const found = await lookUp(BigInt(Math.max(0, Math.floor(time))))
@@ -62,6 +79,7 @@ export async function findRanges(
     if (start.kind === 'time') return lookUpTime(start.time)
     if (start.kind === 'end') return ends
     const starts = new Map(begins)
+    const partitions = listAvailable()
     if (start.kind === 'group' && !follows) {
       const found = await findGroupStarts(partitions.map((partition) => ({ topic, partition })))
       for (const [at, offset] of found) starts.set(at, offset === 'latest' ? ends.get(at)! : offset)
@@ -77,11 +95,15 @@ export async function findRanges(
         const last = { ...bounds, ...times, count, isCommittedOnly }
         starts.set(partition, await startOfLast(cluster, { topic, partition }, last))
       }
-      await Promise.all(partitions.map(findLast))
+      await Promise.all(
+        partitions.map((partition) =>
+          findLast(partition).catch((error) => noteOutage(partition, error)),
+        ),
+      )
     } else if (start.kind === 'offset') {
       const { offset } = start
-      for (const [partition, end] of logEnds) {
-        const begin = begins.get(partition)!
+      for (const partition of partitions) {
+        const [begin, end] = [begins.get(partition)!, logEnds.get(partition)!]
         const nearest = offset < begin ? begin : offset > end ? end : offset
         starts.set(partition, hasResetPolicy ? offset : nearest)
         if (offset >= begin && offset <= end) continue
@@ -98,7 +120,7 @@ export async function findRanges(
   const starts = await findStarts()
   // A group commits what it skips, so it has to stop at the first record that is too recent.
   const stops = start.kind === 'group' && until !== undefined ? await lookUpTime(until) : ends
-  return partitions.map((partition) => ({
+  const ranges = listAvailable().map((partition) => ({
     topic,
     partition,
     start: starts.get(partition)!,
@@ -107,6 +129,7 @@ export async function findRanges(
       starts.get(partition)! <= logEnds.get(partition)!,
     end: follows ? null : stops.get(partition)!,
   }))
+  return { ranges, outages }
 }
 
 async function listPartitions(
@@ -114,8 +137,8 @@ async function listPartitions(
   topic: string,
   wanted: readonly number[] | undefined,
 ): Promise<readonly number[]> {
-  const described = orThrow((await describeTopics(cluster, [topic])).get(topic)!)
-  const existing = described.partitions.map(({ partition }) => partition)
+  await cluster.retrying({ callName: 'metadata' }, () => cluster.locateLeaders([topic]))
+  const existing = getCachedTopic(cluster, topic).partitions.map(({ partition }) => partition)
   const missing = wanted?.find((partition) => !existing.includes(partition))
   if (missing !== undefined) throw missingPartition({ topic, partition: missing }, existing.length)
   return wanted ?? existing

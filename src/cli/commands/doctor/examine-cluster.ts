@@ -1,0 +1,102 @@
+/** The checks that follow the first connection, with or without a login. */
+import { plural } from '../../../base/format.ts'
+import { describeCluster } from '../../../client/admin/cluster.ts'
+import { listTopics } from '../../../client/admin/topics.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { explainLeaderless } from '../../../client/unavailable.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { addressText } from '../../../wire/address.ts'
+import {
+  type BrokerCheck,
+  examineBrokers,
+  type Finding,
+  routeAdvice,
+} from '../../connect/reachability.ts'
+import { knock } from './examine.ts'
+
+const timeoutMs = 5000
+/** With more brokers, the reachable ones share a line. */
+const listedBrokersMax = 5
+
+interface Earlier {
+  /** The addresses that already have a line in the report. */
+  readonly examined: ReadonlySet<string>
+  /** Whether the client has no TLS, login or route, so that a raw connection shows what it sees. */
+  readonly isPlain: boolean
+}
+
+export async function* examineCluster(cluster: Cluster, earlier: Earlier): AsyncGenerator<Finding> {
+  try {
+    // A stalled broker takes four seconds to detect, and then another one is asked.
+    const limit = { timeoutMs: 2 * timeoutMs }
+    const { clusterId, controllerId, nodes } = await describeCluster(cluster, {
+      ...limit,
+      includeFenced: true,
+    })
+    const brokers = plural(nodes.length, 'broker')
+    yield good(
+      `cluster ${clusterId ?? 'without id'}: ${brokers}, controller ${controllerId ?? 'none'}`,
+    )
+    for (const { id } of nodes.filter(({ isFenced }) => isFenced)) {
+      const advice = 'it is registered, but is not running or cannot reach the controller'
+      yield { verdict: 'bad', text: `broker ${id} is fenced`, advice }
+    }
+    const unfenced = nodes.filter(({ isFenced }) => !isFenced)
+    yield* await describeBrokers(await examineBrokers(cluster, unfenced, timeoutMs), earlier)
+    await listTopics(cluster)
+    yield* findLeaderless(cluster)
+  } catch (error) {
+    yield {
+      verdict: 'bad',
+      text: 'the broker did not return cluster metadata',
+      advice:
+        earlier.isPlain && isHangUp(error)
+          ? 'it closes the connection after a request: it may require authentication ' +
+            '(security.protocol=SASL_PLAINTEXT)'
+          : describeError(error),
+    }
+  }
+}
+
+const good = (text: string): Finding => ({ verdict: 'good', text })
+
+/** The request was retried until its timeout. The reason is in the cause. */
+const isHangUp = (error: unknown): boolean =>
+  error instanceof KafkaError && (error.error === 'NETWORK_EXCEPTION' || isHangUp(error.cause))
+
+/** Clients continue with the addresses that the brokers advertise, not with the first one. */
+async function describeBrokers(
+  checks: readonly BrokerCheck[],
+  { examined, isPlain }: Earlier,
+): Promise<Finding[]> {
+  const reachable = checks.filter(
+    ({ fault, address }) => fault === null && !examined.has(addressText(address)),
+  )
+  const lines =
+    reachable.length > listedBrokersMax
+      ? [good(`${reachable.length} brokers are reachable at the addresses that they advertise`)]
+      : reachable.map(({ id, address }) =>
+          good(`broker ${id} advertises ${addressText(address)}, which is reachable`),
+        )
+  const faults = checks.map(async ({ id, address, fault, isUnreachable }): Promise<Finding[]> => {
+    const isUnexplained = isUnreachable && isPlain && !examined.has(addressText(address))
+    const raw = isUnexplained
+      ? (await knock(address)).find(({ verdict }) => verdict === 'bad')
+      : undefined
+    if (raw === undefined) return fault === null ? [] : [fault]
+    const text = `broker ${id} advertises ${addressText(address)}, where no client can reach it`
+    const advice = `${raw.advice}; the address comes from advertised.listeners of that broker; ${routeAdvice}`
+    return [{ verdict: 'bad', text, advice }]
+  })
+  return [...lines, ...(await Promise.all(faults)).flat()]
+}
+
+function findLeaderless({ cache }: Cluster): Finding[] {
+  const outages = [...cache.topics.values()].flatMap(({ name: topic, partitions }) =>
+    partitions.flatMap(({ partition }) => explainLeaderless(cache, { topic, partition }) ?? []),
+  )
+  if (outages.length === 0) return []
+  const others = outages.length > 1 ? ` (and ${outages.length - 1} more)` : ''
+  return [{ verdict: 'bad', text: `${outages[0]!.message}${others}` }]
+}

@@ -1,0 +1,108 @@
+/**
+ * Three brokers with known contents. Partition n of `orders` has its only replica on broker n + 1,
+ * and the records `pn-r0` to `pn-r2`. The groups `NEAR` and `FAR` have committed offset 1 in each
+ * partition. Broker 2 coordinates `FAR`, and no other group that a row names.
+ */
+import { alterGroupOffsets } from '../../../src/client/admin/group-offsets.ts'
+import { alterShareGroupOffsets } from '../../../src/client/admin/share-groups.ts'
+import { createTopics } from '../../../src/client/admin/topics.ts'
+import { parseBootstrap } from '../../../src/client/bootstrap.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
+import { coordinatorOf } from '../../../src/client/coordinators.ts'
+import { orThrow } from '../../../src/client/result.ts'
+import { writeRecords } from '../../../src/client/write-records.ts'
+import { startApacheKafka } from '../../support/apache-cluster.ts'
+import { startJackdaw } from '../../support/jackdaw-cluster.ts'
+
+const partitions = [0, 1, 2]
+
+const config = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'allow.everyone.if.no.acl.found': 'true',
+  'auto.create.topics.enable': 'false',
+  'group.initial.rebalance.delay.ms': 0,
+  ...Object.fromEntries(
+    ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'].flatMap((topic) => [
+      [`${topic}.num.partitions`, 6],
+      [`${topic}.replication.factor`, 3],
+    ]),
+  ),
+}
+
+export type Site = Awaited<ReturnType<typeof openSite>>
+
+export async function openSite({ isApache }: { isApache: boolean }) {
+  const kafka = isApache
+    ? await startApacheKafka({ nodes: 3, config })
+    : await startJackdaw({ brokers: 3, config })
+  // ACLs don't apply to the socket.
+  const direct = 'socket' in kafka ? kafka.socket : kafka.bootstrap
+  const admin = new Cluster({ bootstrap: parseBootstrap(direct) })
+  const findCoordinator = (group: string) =>
+    admin.retrying(
+      { callName: 'find' },
+      async () => (await coordinatorOf(admin, 'group', group)).id,
+    )
+  let count = 0
+
+  async function findName(prefix: string, isWanted: (coordinator: number) => boolean) {
+    for (;;) {
+      const name = `${prefix}${count++}x`
+      const coordinators = await Promise.all([name, `${name}-share`].map(findCoordinator))
+      if (coordinators.every(isWanted)) return name
+    }
+  }
+
+  async function createTopic(name: string, assignments = [[1], [2], [3]]) {
+    const topic = { name, assignments, configs: { 'retention.ms': '-1' } }
+    orThrow((await createTopics(admin, [topic])).get(name)!)
+  }
+
+  async function fillTopic(topic: string, size: number) {
+    await createTopic(topic)
+    const headers = [{ key: 'kafka_dlt-original-topic', value: Buffer.from('retries') }]
+    const records = partitions.flatMap((partition) =>
+      Array.from({ length: size }, (_, n) => {
+        return { partition, key: null, value: Buffer.from(`p${partition}-r${n}`), headers }
+      }),
+    )
+    await writeRecords(admin, [{ topic, records }])
+  }
+
+  async function commit(group: string, topic: string) {
+    const offsets = partitions.map((partition) => ({ topic, partition, offset: 1n }))
+    const results = [
+      await alterGroupOffsets(admin, group, offsets),
+      await alterShareGroupOffsets(admin, `${group}-share`, offsets),
+    ]
+    for (const result of results) [...orThrow(result).values()].map(orThrow)
+  }
+
+  await Promise.all([
+    fillTopic('orders', 3),
+    fillTopic('letters', 1),
+    createTopic('retries', [[1]]),
+  ])
+  const names = {
+    NEAR: await findName('near', (id) => id !== 2),
+    FAR: await findName('far', (id) => id === 2),
+  }
+  for (const group of Object.values(names)) await commit(group, 'orders')
+  return {
+    names,
+    direct,
+    addresses: kafka.bootstrap.split(','),
+    stopBroker: () => kafka.stopBroker(2),
+    /** Returns a name for `$NEW`. */
+    async createScratch(): Promise<string> {
+      const name = await findName('new', (id) => id !== 2)
+      await Promise.all([fillTopic(name, 3), createTopic(`${name}-target`, [[1]])])
+      await commit(name, name)
+      return name
+    },
+    async close() {
+      admin.close()
+      await kafka.stop()
+    },
+  }
+}

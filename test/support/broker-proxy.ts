@@ -1,0 +1,150 @@
+/**
+ * A proxy for each broker of a plaintext cluster on loopback. It rewrites the advertised ports, so
+ * clients stay behind it, and it can delay traffic, break a broker and hide APIs.
+ */
+import net from 'node:net'
+import { apiByKey } from '../../src/protocol/apis/index.ts'
+import { decodeFrom, encodeInto, responseHeaderVersion } from '../../src/protocol/codec.ts'
+import { responseHeader } from '../../src/protocol/headers.ts'
+import { Reader } from '../../src/protocol/reader.ts'
+import type { AnyApi } from '../../src/protocol/schema.ts'
+import { Writer } from '../../src/protocol/writer.ts'
+import { FrameReader, framePrefix } from '../../src/wire/frames.ts'
+import { listenOnLoopback } from './private-network.ts'
+
+export interface ProxyOptions {
+  /** Opening a connection takes one round trip too. */
+  readonly roundTripMs?: number
+  /** A silent broker never responds, and a stalled one only to ApiVersions. */
+  readonly broken?: { readonly index: number; readonly how: 'dead' | 'silent' | 'stalled' }
+  readonly hiddenApi?: string
+  /** The request with this number reaches its broker, but then its connection is cut. */
+  readonly cutAt?: number
+}
+
+export interface Traffic {
+  /** The API of each request. */
+  readonly requests: string[]
+  /** The longest chain of requests in which each was sent after the response to the last. */
+  roundTrips: number
+  downloadedBytes: number
+}
+
+interface Sent {
+  readonly api: AnyApi
+  readonly version: number
+  readonly roundTrip: number
+  readonly isCut: boolean
+}
+
+export async function startBrokerProxy(addresses: readonly string[], options: ProxyOptions = {}) {
+  const { roundTripMs = 0, broken, hiddenApi, cutAt } = options
+  const traffic: Traffic = { requests: [], roundTrips: 0, downloadedBytes: 0 }
+  const ports = addresses.map((address) => Number(address.split(':').at(-1)))
+  const proxyPorts = new Map<number, number>()
+  const sockets = new Set<net.Socket>()
+
+  function accept(client: net.Socket, index: number): void {
+    const how = broken?.index === index ? broken.how : null
+    const broker = net.connect(ports[index]!, '127.0.0.1')
+    const [up, down] = [createLink(roundTripMs / 2), createLink(roundTripMs / 2)]
+    const [openAt, openTrip] = [performance.now() + roundTripMs, traffic.roundTrips + 1]
+    const pending = new Map<number, Sent>()
+    for (const socket of [client, broker]) sockets.add(socket.setNoDelay().on('error', () => {}))
+    client.on('close', () => up(() => broker.end()))
+    broker.on('close', () => down(() => client.end()))
+    readFrames(client, (frame) => {
+      const api = apiByKey.get(frame.readInt16BE(0))!
+      const isCut = traffic.requests.push(api.name) - 1 === cutAt
+      if (api.name === hiddenApi) return void client.destroy()
+      if (how === 'silent' || (how === 'stalled' && api.name !== 'ApiVersions')) return
+      const roundTrip = Math.max(traffic.roundTrips, openTrip) + 1
+      pending.set(frame.readInt32BE(4), { api, version: frame.readInt16BE(2), roundTrip, isCut })
+      up(() => writeFrame(broker, frame), openAt)
+    })
+    readFrames(broker, (frame) => {
+      const sent = pending.get(frame.readInt32BE(0))!
+      pending.delete(frame.readInt32BE(0))
+      down(() => {
+        if (sent.isCut) client.destroy()
+        if (client.destroyed) return
+        traffic.roundTrips = Math.max(traffic.roundTrips, sent.roundTrip)
+        traffic.downloadedBytes += frame.length
+        writeFrame(client, rewrite(frame, sent))
+      })
+    })
+  }
+
+  function rewrite(frame: Buffer, { api, version }: Sent): Uint8Array {
+    const isVersions = api.name === 'ApiVersions'
+    if (isVersions ? hiddenApi === undefined : !apisWithPorts.includes(api.name)) return frame
+    const reader = new Reader(frame)
+    const header = decodeFrom(reader, responseHeader, responseHeaderVersion(api, version))
+    // biome-ignore lint/suspicious/noExplicitAny: the response of any of these APIs
+    const response: any = decodeFrom(reader, api.response, version)
+    if (isVersions) {
+      const isShown = ({ apiKey }: { apiKey: number }) => apiByKey.get(apiKey)?.name !== hiddenApi
+      response.apiKeys = response.apiKeys.filter(isShown)
+    }
+    for (const node of [response, ...(response.brokers ?? response.coordinators ?? [])]) {
+      if (proxyPorts.has(node.port)) node.port = proxyPorts.get(node.port)
+    }
+    const writer = new Writer()
+    encodeInto(writer, responseHeader, responseHeaderVersion(api, version), header)
+    encodeInto(writer, api.response, version, response as never)
+    return Buffer.concat(writer.finish())
+  }
+
+  const servers = await Promise.all(
+    ports.map((_, index) =>
+      listenOnLoopback(
+        net.createServer((client) =>
+          broken?.index === index && broken.how === 'dead'
+            ? client.resetAndDestroy()
+            : accept(client, index),
+        ),
+      ),
+    ),
+  )
+  for (const [index, { port }] of servers.entries()) proxyPorts.set(ports[index]!, port)
+  return {
+    addresses: servers.map(({ port }) => `127.0.0.1:${port}`),
+    traffic,
+    close(): void {
+      for (const socket of sockets) socket.destroy()
+      for (const server of servers) server.close()
+    },
+  }
+}
+
+const apisWithPorts = ['Metadata', 'FindCoordinator', 'DescribeCluster']
+
+function readFrames(socket: net.Socket, handle: (frame: Buffer) => void): void {
+  const frames = new FrameReader(2 ** 30)
+  socket.on('data', (chunk) => {
+    try {
+      frames.push(chunk, (frame) => handle(Buffer.from(frame)))
+    } catch {
+      // `doctor` also tries HTTP and TLS on a port that doesn't respond.
+      socket.destroy()
+    }
+  })
+}
+
+function writeFrame(socket: net.Socket, frame: Uint8Array): void {
+  socket.write(Buffer.concat([framePrefix(frame.length), frame]))
+}
+
+/** Runs actions in order, each `delayMs` after it was given, or after `notBefore`. */
+function createLink(delayMs: number) {
+  let last = Promise.resolve()
+  return (action: () => void, notBefore = 0): void => {
+    if (delayMs === 0) return action()
+    const dueAt = Math.max(performance.now(), notBefore) + delayMs
+    last = last.then(async () => {
+      const waitMs = dueAt - performance.now()
+      if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs))
+      action()
+    })
+  }
+}
