@@ -15,6 +15,7 @@ import { listOffsets as listOffsetsApi } from '../../src/protocol/apis/list-offs
 import { metadata } from '../../src/protocol/apis/metadata.ts'
 import { produce } from '../../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
+import { records } from '../../src/protocol/batch/reader.ts'
 import type { AnyApi } from '../../src/protocol/schema.ts'
 import { ScriptedCluster } from './support/scripted-cluster.ts'
 import { pass, play } from './support/time.ts'
@@ -198,6 +199,35 @@ test.each([
     expect([await read(6000), world.warnings]).toEqual([undefined, said])
     world.scripted.move('t', 1, 3)
     expect(await read(40_000)).toBe(1)
+  },
+)
+
+test.each(['none', 'gzip'] as const)(
+  'on a long link, a producer joins its backlog and keeps order and times (%s)',
+  async (compression) => {
+    const { scripted, cluster, clock, delay, count } = await begin()
+    delay(1, [apiVersions, metadata, initProducerId, produce], 100)
+    const [partition] = scripted.addTopic('u', [1])
+    scripted.refusedValues.add('2900'.padEnd(90))
+    const sizes = { batchSize: 1000, batchSizeMax: 16_000, longLinkScale: 3 }
+    const lost: number[] = []
+    const producer = new Producer(cluster, {
+      ...{ ...sizes, compression },
+      onFailure: (failure) => lost.push(...[...failure.records()].map(({ number }) => number)),
+    })
+    const topic = await play(clock, producer.topic('u'))
+    const numbers = Array.from({ length: 3000 }, (_, n) => n)
+    for (const n of numbers) topic.append(n * 1000, null, Buffer.from(String(n).padEnd(90)))
+    await play(clock, producer.close())
+    const times = partition!.batches.flatMap((batch) =>
+      [...records(batch)].map(({ timestamp }) => Number(timestamp) / 1000),
+    )
+    const kept = numbers.filter((n) => !lost.includes(n))
+    expect([partition!.values.map(Number), times]).toEqual([kept, kept])
+    expect(lost).toContain(2900)
+    expect(lost.length).toBeLessThan(12)
+    // Unjoined, there would be 330.
+    expect(count('Produce')).toBeLessThan(130)
   },
 )
 

@@ -9,6 +9,8 @@ export type ProducerSettings = {
   batchSize: number
   /** Batches become up to this large while the leader answers soon. By default `batchSize`. */
   batchSizeMax: number
+  /** With idempotence, `batchSizeMax` and `bufferMemory` are multiplied by this on a long link. */
+  longLinkScale: number
   /** The sticky partition changes after so many bytes (KIP-794). In Kafka this is `batch.size`. */
   stickyBytes: number
   lingerMs: number
@@ -84,6 +86,7 @@ export function producerSettings(
     idempotence: acks === -1 && (options.maxInFlight ?? 5) <= inFlightForIdempotence,
     batchSize,
     batchSizeMax: batchSize,
+    longLinkScale: 1,
     stickyBytes: Math.max(batchSize, 1),
     lingerMs: 5,
     bufferMemory: 32 * 1024 * 1024,
@@ -107,6 +110,7 @@ export function producerSettings(
     ...options,
   }
   settings.batchSizeMax = Math.max(batchSize, Math.min(settings.batchSizeMax, sizeLimit(settings)))
+  if (!settings.idempotence) settings.longLinkScale = 1
   ensureConsistent(settings)
   return settings
 }
