@@ -79,10 +79,14 @@ export class Connections {
 
   /** Such as `broker 2 (kafka-2:9092) doesn't respond`. */
   explain(address: Address, options?: ErrorOptions): Unavailable {
-    const [id, text] = [this.#findId(address), addressText(address)]
-    const name = id === undefined ? text : `broker ${id}${'path' in address ? '' : ` (${text})`}`
-    const message = `${name} ${this.findHealth(address).describe()}`
+    const id = this.#findId(address)
+    const message = `${this.#formatName(address)} ${this.findHealth(address).describe()}`
     return new Unavailable('unreachable', id === undefined ? [] : [id], message, options)
+  }
+
+  #formatName(address: Address): string {
+    const [id, text] = [this.#findId(address), addressText(address)]
+    return id === undefined ? text : `broker ${id}${'path' in address ? '' : ` (${text})`}`
   }
 
   #findId(address: Address): number | undefined {
@@ -209,6 +213,7 @@ export class Connections {
         net,
         clock,
         address: health.address,
+        name: this.#settings.hasJavaTimeouts ? undefined : this.#formatName(health.address),
         clientId,
         requestTimeoutMs,
         isReadOnly,

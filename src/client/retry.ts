@@ -1,5 +1,7 @@
 import { pause } from '../host/clock.ts'
+import { describeError } from '../protocol/describe-error.ts'
 import { KafkaError } from '../protocol/errors.ts'
+import { LostWrite } from '../wire/lost-write.ts'
 import { retryWaitMs } from './backoff.ts'
 import type { ClientSettings } from './settings.ts'
 import { Unavailable } from './unavailable.ts'
@@ -13,6 +15,8 @@ export type Attempt = {
    * timed out in the meantime: a request that the caller believes to have failed must not be sent.
    */
   begin(): void
+  /** See `CallTimer.qualify`. */
+  qualify(error: KafkaError): KafkaError
 }
 
 /** `error` is null if the time ran out. */
@@ -26,6 +30,7 @@ export class CallTimer {
   /** The same on the wall clock, for Kafka's message. */
   readonly #deadlineMs: number
   #isConnected = false
+  #hasLostWrite = false
 
   constructor(settings: ClientSettings, timeoutMs: number) {
     const { clock } = settings.host
@@ -40,19 +45,28 @@ export class CallTimer {
     const { clock } = this.#settings.host
     const leftMs = this.#deadline - clock.monotonic()
     let isOver = false
+    const qualify = (error: KafkaError) => this.qualify(error)
     const begin = () => {
       if (isOver) throw new KafkaError('REQUEST_TIMED_OUT', 'the call has timed out')
       this.#isConnected = true
     }
     try {
-      const outcome = await within(clock, leftMs, run({ leftMs, begin }))
+      const outcome = await within(clock, leftMs, run({ leftMs, begin, qualify }))
       return outcome.ended ? { value: outcome.value } : { error: null }
     } catch (error) {
+      this.#hasLostWrite ||= error instanceof LostWrite
       if (error instanceof KafkaError) return { error }
       throw error
     } finally {
       isOver = true
     }
+  }
+
+  /** A retry can fail because the first attempt has succeeded, as with "already exists". */
+  qualify(cause: KafkaError): KafkaError {
+    if (!this.#hasLostWrite || this.#settings.hasJavaTimeouts) return cause
+    const text = `${describeError(cause).replace(/\.$/, '')}; an earlier attempt lost its response, and may have taken effect`
+    return new KafkaError(cause.error, text, { cause })
   }
 
   /** Waits after this number of attempts. Returns false at once if no other may follow. */
@@ -95,10 +109,10 @@ export async function retrying<T>(
     const outcome = await timer.attempt(attempt)
     if ('value' in outcome) return outcome.value
     const { error } = outcome
-    if (error !== null && endsCall(error)) throw error
+    if (error !== null && endsCall(error)) throw timer.qualify(error)
     if (error !== null) onError(error)
     if (error === null || !(await timer.backOff(tries))) {
-      throw timer.createTimeout(callName, tries, error)
+      throw timer.qualify(timer.createTimeout(callName, tries, error))
     }
   }
 }

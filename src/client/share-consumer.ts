@@ -167,6 +167,7 @@ export class ShareConsumer {
       const leader = this.cluster.leaderOf(at.topic, at.partition)
       if (leader === null) {
         this.cluster.markStale()
+        this.cluster.outages.warnIfLeaderless([at])
         continue
       }
       const session = this.#sessionWith(leader.id)

@@ -27,6 +27,7 @@ import {
 } from '../protocol/versions.ts'
 import { addressText } from './address.ts'
 import { FrameReader, finishFrame, frameSize, newFrame } from './frames.ts'
+import { LostWrite } from './lost-write.ts'
 import { type ApiVersionsAnswer, negotiate } from './negotiate.ts'
 import { Pending, type PendingRequest } from './pending.ts'
 import { describeUnsent, isReadRequest } from './read-requests.ts'
@@ -35,6 +36,8 @@ export type ConnectionOptions = {
   net: Net
   clock: Clock
   address: Address
+  /** What a timeout calls the broker. By default, its address. */
+  name?: string | undefined
   clientId: string | null
   connectTimeoutMs: number
   requestTimeoutMs: number
@@ -377,10 +380,11 @@ export class Connection {
   }
 
   // Responses come in order, so after a missing one no other would arrive.
-  #late({ api, timeoutMs, reject }: PendingRequest): void {
-    const text = `${this.#text} did not answer ${api.name} within ${timeoutMs} ms`
+  #late({ api, timeoutMs, isRead, reject }: PendingRequest): void {
+    const text = `${this.#options.name ?? this.#text} did not answer ${api.name} within ${timeoutMs} ms`
     this.hasTimedOut = true
-    reject(new KafkaError('REQUEST_TIMED_OUT', text))
+    const error = new KafkaError('REQUEST_TIMED_OUT', text)
+    reject(isRead ? error : new LostWrite(error))
     this.#end(unreachable(`the connection was closed: ${text}`))
   }
 

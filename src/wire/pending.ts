@@ -5,6 +5,7 @@ import type { KafkaError } from '../protocol/errors.ts'
 import { responseHeader } from '../protocol/headers.ts'
 import { malformed, Reader } from '../protocol/reader.ts'
 import type { AnyApi } from '../protocol/schema.ts'
+import { LostWrite } from './lost-write.ts'
 
 export type PendingRequest = {
   readonly api: AnyApi
@@ -83,7 +84,7 @@ export class Pending {
   failAll(cause: KafkaError): void {
     for (const { request, cancelTimer } of this.#waiting.splice(0)) {
       cancelTimer()
-      request.reject(cause)
+      request.reject(request.isRead ? cause : new LostWrite(cause))
     }
   }
 }

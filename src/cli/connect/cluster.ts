@@ -116,7 +116,11 @@ async function ask(
   timeoutMs: number,
 ): Promise<ClusterDescription> {
   ensureLogin(profile.settings, profile.name)
-  const once = new Map([...profile.settings, ['retries', '0']])
+  // A stalled broker uses up an attempt, so each further address gets one.
+  const once = new Map([
+    ...profile.settings,
+    ['retries', String(profile.addresses.split(',').length - 1)],
+  ])
   const client = await connect({ ...profile, settings: once }, silent(machine))
   try {
     return await describeCluster(client, { timeoutMs })

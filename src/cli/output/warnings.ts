@@ -32,9 +32,12 @@ const patienceMs = {
  * gets Kafka's log events.
  */
 export function contactSettings(tool: string, call: Call): Contact {
-  const { machine } = call
+  const { options, machine } = call
   const isForKafka = tool !== 'jackdaw' && isKafkaScript(call)
   const { stderr, clock } = machine
+  // The group tools have an option for the timeout of each call.
+  const hasTimeout = tool.endsWith('-groups') && options.has('timeout')
+  const givenMs = hasTimeout ? Number(options.text('timeout')) || 0 : 0
   const isImpatient = applies('giveUpEarly', machine)
   return {
     warn(message, cause, address) {
@@ -45,12 +48,14 @@ export function contactSettings(tool: string, call: Call): Contact {
       }
       // The tool ends with this error, and then prints it.
       if (cause instanceof KafkaError && cause.fate === 'final') return
-      const why = reasonOf(cause) ?? silence(cause, address) ?? hangUp(cause, address) ?? message
+      const why = isOurs
+        ? message
+        : (reasonOf(cause) ?? silence(cause, address) ?? hangUp(cause, address) ?? message)
       stderr.write(`${commandName(tool, machine)}: ${why}\n`)
     },
     firstContactTimeoutMs: isImpatient ? patienceMs.firstContact : Number.POSITIVE_INFINITY,
     missingTimeoutMs: isImpatient ? patienceMs.missing : Number.POSITIVE_INFINITY,
-    patienceMs: isForKafka ? Number.POSITIVE_INFINITY : silenceMs,
+    patienceMs: isForKafka ? Number.POSITIVE_INFINITY : Math.max(silenceMs, givenMs),
     hasJavaTimeouts: isForKafka,
   }
 }

@@ -53,7 +53,8 @@ export async function requestAtOwners<K, V>(
   const all = [...new Set(items)]
   const results: Results<K, V> = new Map()
 
-  function settle(item: K, result: Result<V>): void {
+  function settle(item: K, received: Result<V>): void {
+    const result = received.ok ? received : failed(timer.qualify(received.error))
     results.set(item, result)
     call.onResult?.(item, result)
   }

@@ -35,7 +35,7 @@ export async function requestEach<K, V>(
         if (!result.ok && call.retriable.includes(result.error.error)) {
           error = result.error
           toRetry.push(item)
-        } else results.set(item, result)
+        } else results.set(item, result.ok ? result : failed(attempt.qualify(result.error)))
       }
       left = toRetry
       if (error !== null) throw retriableError(error)

@@ -68,6 +68,8 @@ export type DeliveryFailure = {
   readonly ranges: readonly RecordRange[]
   readonly count: number
   readonly error: KafkaError
+  /** The leader may have the records all the same. */
+  readonly mayBeAppended?: boolean
   records(): Iterable<FailedRecord>
 }
 

@@ -49,7 +49,7 @@ export const rows: readonly Row[] = [
   { command: 'delete-records', line: '--offset-json-file deletion.json', answer: [/-1\s+low_watermark: 2/], effect: [`${readEnds} --time -2`, ends(2, 2, 2)] },
   { command: 'produce', line: '$NEW a --partition 1', answer: [], effect: [readEnds, ends(3, 4, 3)], keepsTrying: true },
   { command: 'produce', line: '$NEW a --partition 0', answer: [], effect: [`${readEnds} --partitions 0`, ends(4)], ...unaffected, requestsMax: 4 },
-  { command: 'console-producer', line: "printf 'c\\ta\\n' | jackdaw console-producer --topic $NEW --reader-property parse.key=true", answer: [], effect: [readEnds, ends(3, 4, 3)], keepsTrying: true },
+  { command: 'console-producer', line: '--topic $NEW --reader-property parse.key=true < keyed.txt', answer: [], effect: [readEnds, ends(3, 4, 3)], keepsTrying: true },
   { command: 'consume', line: 'orders --from-beginning -n 9', ...reads, keepsTrying: true },
   { command: 'consume', line: 'orders --to end', ...reads },
   { command: 'consume', line: 'orders --tail 2', ...reads, requestsMax: 14 },

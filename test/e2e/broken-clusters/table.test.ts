@@ -77,6 +77,8 @@ function writeFiles(name: string, addresses: readonly string[]): string {
   )
   write('same.yaml', declare('orders', -1))
   write('more.yaml', declare(name, 123456789))
+  // This key belongs to partition 1.
+  writeFileSync(join(directory, 'keyed.txt'), 'c\ta\n')
   mkdirSync(join(directory, 'jackdaw'))
   write('jackdaw/clusters.json', {
     // Broker 2 comes first, so that even the first contact has to avoid it.
@@ -89,7 +91,6 @@ function writeFiles(name: string, addresses: readonly string[]): string {
 function formatLine({ command, line }: Row): string {
   const option = command === 'acls' ? '--profile remote' : '--cluster remote'
   if (line.startsWith('jackdaw')) return `exec ${line}`
-  if (line.includes('| jackdaw')) return `${line} ${option}`
   return command === 'cluster'
     ? `exec jackdaw ${command} ${line} ${option}`
     : `exec jackdaw ${command} ${option} ${line}`
@@ -118,7 +119,6 @@ async function judge(row: Row, condition: Condition, scratch?: string): Promise<
     if (!row.keepsTrying || !isOutage || !named!.test(String(command.stderr()))) return
     if (findAbsent(row.rest ?? [], String(command.stdout())).length > 0) return
     isWaiting = true
-    // A closed proxy can't be waited for, and a pipeline's shell doesn't pass signals on.
     command.child.kill('SIGKILL')
   }
   for (const pipe of [command.child.stdout, command.child.stderr]) pipe!.on('data', stopIfExplained)

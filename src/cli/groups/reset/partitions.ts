@@ -1,4 +1,4 @@
-import { describeTopics } from '../../../client/admin/describe-topics.ts'
+import { describeTopics, type PartitionDescription } from '../../../client/admin/describe-topics.ts'
 import { orThrow } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { executionError, runtimeError } from '../../../compat/exceptions.ts'
@@ -52,25 +52,27 @@ export async function ensurePartitions(
   if (partitions.length === 0) return
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   const described = await describeTopics(cluster, topics, { timeoutMs })
-  const leaders = new Map<string, number | null>()
+  const known = new Map<string, PartitionDescription>()
   for (const [topic, result] of described) {
     if (!result.ok) throw runtimeError(executionError(result.error))
-    for (const { partition, leader } of result.value.partitions) {
-      leaders.set(keyOf({ topic, partition }), leader)
+    for (const description of result.value.partitions) {
+      known.set(keyOf({ topic, partition: description.partition }), description)
     }
   }
-  const missing = partitions.map(keyOf).filter((name) => !leaders.has(name))
+  const missing = partitions.map(keyOf).filter((name) => !known.has(name))
   if (missing.length > 0) {
     throw new KafkaError(
       'UNKNOWN_TOPIC_OR_PARTITION',
       `The partitions "${missing.join(',')}" do not exist`,
     )
   }
-  const leaderless = partitions.map(keyOf).filter((name) => leaders.get(name) === null)
+  const leaderless = partitions.map(keyOf).filter((name) => known.get(name)!.leader === null)
   if (leaderless.length > 0) {
-    throw new KafkaError(
-      'LEADER_NOT_AVAILABLE',
-      `The partitions "${leaderless.join(',')}" have no leader`,
-    )
+    const text = `The partitions "${leaderless.join(',')}" have no leader`
+    const brokers = new Set(leaderless.flatMap((name) => known.get(name)!.replicas))
+    const place = cluster.settings.hasJavaTimeouts
+      ? ''
+      : `; their replicas are on broker ${[...brokers].join(', ')}`
+    throw new KafkaError('LEADER_NOT_AVAILABLE', text + place)
   }
 }

@@ -13,6 +13,7 @@ type Run = {
   first: number
   count: number
   readonly error: KafkaError | ToolError
+  readonly mayBeAppended?: boolean
 }
 
 export type FailureStyle = {
@@ -34,6 +35,7 @@ export type FailureStyle = {
 const isContinued = (run: Run, next: Run): boolean =>
   run.topic === next.topic &&
   run.first + run.count === next.first &&
+  run.mayBeAppended === next.mayBeAppended &&
   run.error.message === next.error.message
 
 /** Reports records that were not delivered, and determines the exit code. */
@@ -70,7 +72,7 @@ export class Failures {
     for (const { count } of ranges) this.deliveredCount += count
   }
 
-  take({ topic, records }: DeliveryFailure): void {
+  take({ topic, records, mayBeAppended = false }: DeliveryFailure): void {
     let run: Run | null = null
     for (const { number, keySize, valueSize, isBystander, ...each } of records()) {
       const error = isBystander ? kafkaException(each.error.message) : each.error
@@ -79,7 +81,7 @@ export class Failures {
         continue
       }
       this.#count(error)
-      const next = { topic, first: number, count: 1, error }
+      const next = { topic, first: number, count: 1, error, mayBeAppended }
       if (run !== null && isContinued(run, next)) run.count++
       else {
         if (run !== null) this.#take(run)
@@ -149,14 +151,17 @@ export class Failures {
    * Reports consecutive lines with the same error in one sentence. Otherwise a lost connection
    * could give millions of messages.
    */
-  #tellLines({ topic, first, count, error }: Run): void {
+  #tellLines({ topic, first, count, error, mayBeAppended }: Run): void {
     const { unit = 'line', user = null } = this.#style
     const line = this.linesBefore + first + 1
     const lines =
       count === 1 ? `${unit} ${line} was` : `${unit}s ${line} to ${line + count - 1} were`
     const refusal = writeRefusal(error, { topic, user }, this.#style.suggest)
     const reason = refusal?.reason ?? `${error.message} (${simpleName(error)})`
-    this.#machine.stderr.write(`${lines} not delivered: ${reason}\n`)
+    const doubt = mayBeAppended
+      ? `; the broker may have stored ${count === 1 ? 'it' : 'them'} all the same`
+      : ''
+    this.#machine.stderr.write(`${lines} not delivered: ${reason}${doubt}\n`)
     if (refusal === null || this.#hasRemedy) return
     this.#hasRemedy = true
     this.#machine.stderr.write(`${refusal.remedy}\n`)
