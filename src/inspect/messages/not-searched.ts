@@ -12,14 +12,14 @@ export function notSearched({
   unreadable,
 }: Pick<SearchProgress, 'outages' | 'unreadable'>): string[] {
   const explain = ({ reason, brokers, message }: SearchOutage) =>
-    reason === 'leaderless'
-      ? `no leader, and the replicas are on broker ${brokers.join(', ')}`
-      : message
-  const sentences = [...groupBy(outages, explain)].map(([reason, alike]) => {
+    reason === 'leaderless' ? `the replicas are on broker ${brokers.join(', ')}` : message
+  const sentences = [...groupBy(outages, explain)].map(([text, alike]) => {
     const numbers = alike.map(({ partition }) => partition)
-    if (numbers.length === 1) return `partition ${numbers[0]} was skipped: ${reason}`
     const more = numbers.length > partitionsMax ? ` and ${numbers.length - partitionsMax} more` : ''
-    return `partitions ${numbers.slice(0, partitionsMax).join(', ')}${more} were skipped: ${reason}`
+    const [noun, has, was] =
+      numbers.length === 1 ? ['partition', 'has', 'was'] : ['partitions', 'have', 'were']
+    const state = alike[0]!.reason === 'leaderless' ? `${has} no leader and ${was}` : was
+    return `${noun} ${numbers.slice(0, partitionsMax).join(', ')}${more} ${state} skipped; ${text}`
   })
   if (unreadable === 1) sentences.push('1 corrupt batch could not be read')
   else if (unreadable > 1) sentences.push(`${unreadable} corrupt batches could not be read`)

@@ -1,9 +1,11 @@
 import http from 'node:http'
 import net, { type AddressInfo, type Server } from 'node:net'
 import tls from 'node:tls'
-import { afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest'
 import { examine, knock } from '../../../src/cli/commands/doctor/examine.ts'
+import { examineCluster } from '../../../src/cli/commands/doctor/examine-cluster.ts'
 import { examineLogin } from '../../../src/cli/commands/doctor/examine-login.ts'
+import { Cluster } from '../../../src/client/cluster.ts'
 import { issue } from '../../support/certificates.ts'
 
 const open: Server[] = []
@@ -106,7 +108,15 @@ test('doctor recognizes a broker that requires authentication', async () => {
     })
   })
   const findings = []
-  for await (const finding of examine(await listening(server))) findings.push(finding)
+  const address = await listening(server)
+  const cluster = new Cluster({ bootstrap: [address], retries: 1 })
+  onTestFinished(() => cluster.close())
+  for (const steps of [
+    examine(address),
+    examineCluster(cluster, { examined: new Set(), isPlain: true }),
+  ]) {
+    for await (const finding of steps) findings.push(finding)
+  }
   expect(findings.map(({ verdict }) => verdict)).toEqual(['good', 'good', 'bad'])
   expect(findings[2]!.advice).toMatch(
     /^it closes the connection after a request: .*security\.protocol=SASL_PLAINTEXT/,

@@ -1,8 +1,7 @@
 /**
  * Every command that talks to a cluster, with the answer that `site.ts` makes true.
  *
- * In a line, `$AT` selects the cluster behind the proxy. `$NEW` is a topic like `orders` and a group
- * like `$NEAR`, which only this run uses.
+ * In a line, `$NEW` is a topic like `orders` and a group like `$NEAR`, which only this run uses.
  */
 export interface Row {
   /** The declared command. It's also how the line starts, unless the line has `jackdaw` in it. */

@@ -182,12 +182,13 @@ test('consume and find name a partition that has no leader', async () => {
   const { code, stderr } = await cluster.sh(
     'jackdaw consume t --to end --command-property default.api.timeout.ms=3000',
   )
-  expect({ code, last: stderr.trimEnd().split('\n').at(-1) }).toEqual({
-    code: 1,
-    last: 'jackdaw consume: partition 1 of t has no leader, because its replica on broker 3 is offline',
-  })
+  expect(code).toBe(1)
+  expect(stderr).toContain(
+    'no answer for t-1: partition 1 of t has no leader, because its replica on broker 3 is offline\n',
+  )
   expect(await cluster.sh('jackdaw find t anything')).toMatchObject({
     code: 2,
-    stderr: 'jackdaw find: partition 1 has no leader and was skipped\n',
+    stderr:
+      'jackdaw find: partition 1 has no leader and was skipped; the replicas are on broker 3\n',
   })
 })

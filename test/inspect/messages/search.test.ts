@@ -216,7 +216,9 @@ test('a search reports a partition without a leader', async () => {
   scripted.move('t', 1, -1)
   const { values, result } = await search({ limit: 2 })
   expect(values).toEqual(['v18', 'v16'])
-  expect(notSearched(result.progress)).toEqual(['partition 1 has no leader and was skipped'])
+  expect(notSearched(result.progress)).toEqual([
+    expect.stringMatching(/^partition 1 has no leader and was skipped; .* broker 1/),
+  ])
 })
 
 test('a live search returns new records until it is stopped, and the offsets where it stopped', async () => {

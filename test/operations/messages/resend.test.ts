@@ -122,7 +122,7 @@ test('resending reports the records of a partition without a leader', async () =
   const first = await resend({ topic: 'letters', matching: {} })
   expect(first).toMatchObject({
     sent: [{ topic: 'orders', count: 1 }],
-    problems: ['partition 1 has no leader and was skipped'],
+    problems: [expect.stringContaining('partition 1 has no leader and was skipped')],
   })
   scripted.move('letters', 1, 1)
   const second = await resend(first.left!)

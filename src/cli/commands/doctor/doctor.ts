@@ -56,7 +56,7 @@ export async function doctor(
   async function* examineAll(): AsyncGenerator<Finding> {
     const reached = yield* examineAddresses(addresses, settings, { route, flags: profile?.login })
     if (reached !== null) {
-      client = new Cluster({ ...reached, patienceMs: silenceMs, isReadOnly: true })
+      client = new Cluster({ ...reached, patienceMs: silenceMs, retries: 5, isReadOnly: true })
       const examined = new Set(addresses.map(addressText))
       yield* examineCluster(client, { examined, isPlain: settings === null })
     }
