@@ -18,9 +18,11 @@ async function run(line: string): Promise<string> {
 
 const why = async (words: string) => (await session.sh(`jackdaw why ${words}`)).stdout
 
+/** Not the cause for dead letters that are already missing, which appears after some seconds. */
 const findCause = async (group: string) =>
   JSON.parse(await why(`${group} --json`)).causes.find(
-    ({ cause }: { cause: string }) => cause === 'no-dead-letters',
+    ({ cause, text }: { cause: string; text: string }) =>
+      cause === 'no-dead-letters' && text.startsWith("The broker can't write"),
   )
 
 const parseLines = (text: string) =>
