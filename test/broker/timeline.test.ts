@@ -138,6 +138,21 @@ test('fetches add a step when they get records or rewind, and can be followed', 
   expect(listSteps(sequence)).toEqual([[7, 10]])
 })
 
+test("a repeated commit adds a step if another client has moved the group's offset", () => {
+  const { connect, listSteps } = newBroker()
+  const [former, owner] = [connect(), connect()]
+  for (const [client, committedOffset] of [
+    [former, 46n],
+    [owner, 80n],
+    [former, 46n],
+    [former, 46n],
+  ] as const) {
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset }] }]
+    client.answer(offsetCommit, { groupId: 'billing', topics }, { topics })
+  }
+  expect(listSteps().map(([offset]) => offset)).toEqual([46, 46, 80])
+})
+
 test('only accepted commits of a new offset add a step', () => {
   const { connect, listSteps } = newBroker()
   const consumer = connect()

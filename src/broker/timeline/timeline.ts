@@ -54,6 +54,8 @@ export class ClientTimeline {
   readonly #open = new Map<AbortSignal, ClientConnection>()
   readonly #closed: ClientConnection[] = []
   readonly #closedIdle: ClientConnection[] = []
+  /** The activity with the latest commit of each group and partition, from any connection. */
+  readonly #lastCommits = new Map<string, Activity>()
   #nextId = 1
   #activityCount = 0
   #stepCount = 0
@@ -141,11 +143,11 @@ export class ClientTimeline {
     this.#addStep(activity, Number(appended.baseOffset), Number(appended.lastOffset) + 1, at)
   }
 
-  /** Records any other activity. A commit of the same offset as before adds no step. */
+  /** Records any other activity. A commit that repeats the group's last one adds no step. */
   record(connection: ClientConnection, key: ActivityKey, value: number): void {
     const at = this.#clock.now()
     const [name, topic] = [clip(key.name), clip(key.topic)]
-    const id = `${key.kind}\n${topic}\n${key.partition}\n${name}`
+    const id = identify({ ...key, name, topic })
     let activity = connection.others.get(id) ?? null
     if (activity === null) {
       activity = this.#create(connection, { ...key, name, topic }, at)
@@ -153,7 +155,10 @@ export class ClientTimeline {
       connection.others.set(id, activity)
     }
     activity.lastAt = at
-    if (key.kind === 'commit' && value === activity.position) return
+    if (key.kind === 'commit') {
+      if (value === activity.position && value === this.#lastCommits.get(id)?.position) return
+      this.#lastCommits.set(id, activity)
+    }
     this.#addStep(activity, value, value, at)
   }
 
@@ -228,12 +233,17 @@ export class ClientTimeline {
   }
 
   #release(activities: readonly Activity[]): void {
-    for (const { steps } of activities) {
+    for (const activity of activities) {
       this.#activityCount--
-      this.#stepCount -= steps.length
+      this.#stepCount -= activity.steps.length
+      const id = identify(activity.key)
+      if (this.#lastCommits.get(id) === activity) this.#lastCommits.delete(id)
     }
   }
 }
+
+const identify = ({ kind, topic, partition, name }: ActivityKey): string =>
+  `${kind}\n${topic}\n${partition}\n${name}`
 
 /** The offset after the last whole batch. Null if there is none. */
 function findEndOffset(records: Uint8Array): number | null {
