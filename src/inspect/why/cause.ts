@@ -22,6 +22,7 @@ export const kinds = [
   'poll-timeout',
   'fails-on-record',
   'no-dead-letters',
+  'rewound',
   'given-up',
   'started-at-end',
   'rebalances',
@@ -84,9 +85,14 @@ export interface Finding {
   readonly command: readonly string[]
   /** A healthy system can look the same, so it doesn't affect the exit code. */
   readonly isNote?: boolean
+  /** A note that rules out "No problems found", although others of its kind don't. */
+  readonly leavesDoubt?: boolean
 }
 
-export type ShownFinding = Omit<Finding, 'command' | 'candidates' | 'isNote' | 'topics'> & {
+export type ShownFinding = Omit<
+  Finding,
+  'command' | 'candidates' | 'isNote' | 'leavesDoubt' | 'topics'
+> & {
   readonly candidates: readonly { readonly text: string; readonly check: string }[]
   /** Ready to paste. */
   readonly command: string
@@ -111,8 +117,9 @@ export const secondsText = (ms: number): string =>
 export const recordsText = (count: number | bigint): string =>
   `${countText(count)} ${Number(count) === 1 ? 'record' : 'records'}`
 
-export const waitText = (count: number | bigint, where = ''): string =>
-  `${recordsText(count)}${where} ${Number(count) === 1 ? 'is' : 'are'} waiting`
+/** Starts a sentence. `isBound`: it's a count of offsets, some of which may have no record. */
+export const waitText = (count: number | bigint, where = '', isBound = false): string =>
+  `${isBound && count > 1 ? 'Up to ' : ''}${recordsText(count)}${where} ${Number(count) === 1 ? 'is' : 'are'} waiting`
 
 const numberWords = ['three', 'four', 'five', 'six', 'seven', 'eight', 'nine']
 

@@ -146,13 +146,18 @@ export class Clients {
   /**
    * The group's fetches from a partition. A Fetch request names no group, and many applications
    * keep their library's default client id. But a consumer looks up its group's offset right before
-   * its first fetch, which ties the two connections together.
+   * its first fetch, which ties the two connections together. One that never does is tied by its
+   * subscription.
    */
   listFetchers(group: string, at: TopicPartition): Fetcher[] {
     return this.list('fetch', at).flatMap((fetch) => {
       const resumes = this.list('resume', at).filter(({ connection }) =>
         isSameClient(connection, fetch.connection),
       )
+      if (resumes.length === 0) {
+        const groups = this.#listSubscribedGroups(fetch)
+        return groups.has(group) ? { ...fetch, isCertain: groups.size === 1 } : []
+      }
       const firstOffset = fetch.steps[0]?.from
       const leadsToFetch = ({ firstAt, from }: Step) =>
         firstAt <= fetch.firstAt &&
@@ -170,6 +175,17 @@ export class Clients {
       )
       return isPossible ? { ...fetch, isCertain: false } : []
     })
+  }
+
+  #listSubscribedGroups(fetch: Activity): Set<string> {
+    const members = this.memberships.filter(
+      ({ connection, topics, joinedAt }) =>
+        isSameClient(connection, fetch.connection) &&
+        topics.includes(fetch.topic) &&
+        joinedAt <= fetch.firstAt &&
+        (isOpen(connection) || connection.closedAt > fetch.firstAt),
+    )
+    return new Set(members.map(({ group }) => group))
   }
 
   /** How the end of the log has moved, oldest first. Empty if nothing was produced. */
@@ -199,13 +215,17 @@ export class Clients {
 }
 
 /** `top`, the web UI and `find` read records and offsets, but aren't anybody's consumers. */
-const isOwnTool = ({ library, clientId }: Connection): boolean =>
+export const isOwnTool = ({ library, clientId }: Connection): boolean =>
   library === 'jackdaw' && /^(jackdaw(-test)?)?$/.test(clientId)
 
 /** Unrelated applications share the ID that their library chooses. */
 const isDefaultId = (clientId: string): boolean =>
   /^(|jackdaw|(console-)?producer(-\d+)?)$/.test(clientId) ||
   findFamily([{ clientId, library: '', libraryVersion: '' }]) !== 'other'
+
+/** What a client's connections have in common. */
+export const identifyClient = ({ clientId, host, library }: Connection): string =>
+  `${clientId}\n${host}\n${library}`
 
 const isSameClient = (a: Connection, b: Connection): boolean =>
   a.clientId === b.clientId && a.host === b.host && a.library === b.library
@@ -226,7 +246,16 @@ const codecs = [null, 'gzip', 'Snappy', 'LZ4', 'Zstandard']
 export const describeCodec = ({ fetchedCodec }: Connection): string | null =>
   codecs[fetchedCodec] ?? null
 
-/** When the record at this offset was appended. −∞ if that was before the first point. */
+/** The timeline merges the requests of one second, and old ones over any length of time. */
+export const exactMs = 1500
+
+/** Whether `findAppendTime` is the time itself, rather than the end of a merged step. */
+export function isAppendTimeExact(ends: readonly Point[], offset: number): boolean {
+  const index = ends.findIndex((point) => point.offset > offset)
+  return index <= 0 || ends[index]!.at - ends[index - 1]!.at <= exactMs
+}
+
+/** The latest time at which this offset can have been appended. −∞ before the first point. */
 export function findAppendTime(ends: readonly Point[], offset: number): number {
   const index = ends.findIndex((point) => point.offset > offset)
   return index <= 0 ? Number.NEGATIVE_INFINITY : ends[index]!.at

@@ -7,6 +7,7 @@ import { plural, rateText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { nearest } from '../../base/nearest.ts'
 import { coordinatorPartition } from '../../protocol/names.ts'
+import { withSafeAdvice } from './advice.ts'
 import { type Finding, type Kind, kinds } from './cause.ts'
 import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
 import { findExpiry } from './expiry-causes.ts'
@@ -15,6 +16,7 @@ import { buildGroupCase } from './group-case.ts'
 import { diagnoseGroup, type GroupDiagnosis } from './group-causes.ts'
 import { findListenerCauses } from './listener-causes.ts'
 import { listEarlierGroups } from './offset-causes.ts'
+import { findReaderCauses } from './reader-causes.ts'
 import {
   findRefusals,
   isConnectionRefusal,
@@ -72,6 +74,7 @@ export function diagnose(facts: Facts): Diagnosis {
     ...facts.silentGroups.map((group) => describeSilentGroup(group, facts)),
     ...groups.flatMap(({ findings }) => findings),
     ...findSilence(facts, clients),
+    ...findReaderCauses(facts, clients, cases),
   ]
   const causes = found.filter(({ isNote }) => !isNote)
   const strangers = allRefusals.filter((finding) => !refusals.includes(finding) && !finding.isNote)
@@ -80,6 +83,7 @@ export function diagnose(facts: Facts): Diagnosis {
       (finding) => !causes.some((cause) => cause !== finding && explains(cause, finding, clients)),
     )
     .map((finding) => addLockedOutClient(finding, strangers, facts, clients))
+    .map(withSafeAdvice)
     .sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind))
   // An idle topic is worth a note only if nothing else is.
   const isIdle = ({ kind }: Finding) => kind === 'not-written'
@@ -429,7 +433,10 @@ function summarize(
     diagnoses.every(
       ({ isProven, accounts }) => isProven && (asked === null || accounts.length > 0),
     ) &&
-    findings.every(({ kind, stage }) => harmless.includes(kind) && stage !== 'not-fetched')
+    findings.every(
+      ({ kind, stage, leavesDoubt }) =>
+        harmless.includes(kind) && stage !== 'not-fetched' && !leavesDoubt,
+    )
   if (!isProven) return 'No definite problem found.'
   const shown = topics.filter(({ isInternal }) => !isInternal)
   if (asked === null) {

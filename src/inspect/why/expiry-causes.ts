@@ -1,6 +1,6 @@
 /** Records and committed offsets that have expired, or are about to. */
 import { describeDeleted, describeDue, type Expiry, formatMoment } from '../expiry.ts'
-import { alterTopic, type Finding, secondsText } from './cause.ts'
+import { type Finding, secondsText } from './cause.ts'
 import type { Clients } from './clients.ts'
 import type { Facts } from './facts.ts'
 
@@ -78,9 +78,16 @@ export function findExpiry(facts: Facts, clients: Clients | null): Finding[] {
           text: `Retention ${describeDeleted(deleted)}.`,
           evidence: [
             ...describeEarlyDeletion(deleted.topic, facts, clients),
-            "They can't be recovered. To keep the topic's records from now on, run:",
+            `They can't be recovered. To keep the topic's records from now on, set ${deleted.configs.map((name) => `${name}=-1`).join(' and ')}.`,
           ],
-          command: alterTopic(deleted.topic, deleted.configs.map((name) => `${name}=-1`).join(',')),
+          command: [
+            'configs',
+            '--describe',
+            '--entity-type',
+            'topics',
+            '--entity-name',
+            deleted.topic,
+          ],
           isNote: true,
         }),
       ),
@@ -95,8 +102,8 @@ function findDue({ due }: Expiry): Finding[] {
       topic: null,
       group: null,
       text: `After a break, ${describeDue(due)}.`,
-      evidence: ['To keep everything, run:'],
-      command: ['configs', ...due.keepArguments],
+      evidence: ['This command shows how to keep everything:'],
+      command: ['status'],
       isNote: true,
     },
   ]

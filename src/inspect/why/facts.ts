@@ -73,6 +73,8 @@ export interface TopicFacts {
   /** `max.message.bytes` */
   readonly bytesMax: number | null
   readonly isCompacted: boolean
+  /** Whether `message.timestamp.type` is `LogAppendTime`. */
+  readonly hasAppendTimes?: boolean
   /** `retention.ms` */
   readonly retentionMs?: number
   readonly transactions: readonly OpenTransaction[]

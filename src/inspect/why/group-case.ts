@@ -7,6 +7,7 @@ import { countReverted } from '../lag/reverted.ts'
 import type { GroupPartitionView } from '../types.ts'
 import { type Clients, type Fetcher, isOpen } from './clients.ts'
 import type { Facts, GroupFacts, Point, WatchedPartition } from './facts.ts'
+import { traceMoves } from './positions.ts'
 
 export interface GroupCase extends GroupFacts {
   readonly id: string
@@ -34,6 +35,8 @@ export interface PartitionCase
   readonly commits: readonly Point[]
   readonly ends: readonly Point[]
   readonly fetchers: readonly Fetcher[]
+  /** Its owner ignores the group's offsets, so its fetches stand in for `commits` and `committed`. */
+  readonly hasOwnOffsets: boolean
 }
 
 export function buildGroupCase(
@@ -60,18 +63,24 @@ export function buildGroupCase(
       fetchers.length > 0 && fetchers.every(({ connection }) => !connection.isReadCommitted)
     const lag = Number(view.lag ?? 0)
     const isHeldBack = nextRecord === 'none' && !isReadUncommitted
-    return {
+    const nextOffset =
+      typeof nextRecord === 'bigint' ? Number(nextRecord) : Number(view.end ?? 0) - lag
+    // Markers and aborted records before the next record aren't waiting for anybody.
+    const waiting = isReadUncommitted ? lag : Math.min(lag, Number(view.end ?? 0) - nextOffset)
+    const at: PartitionCase = {
       ...view,
       clientId: view.clientId ?? manualClient,
       owner: view.memberId ?? manualClient,
-      nextOffset: typeof nextRecord === 'bigint' ? Number(nextRecord) : Number(view.end ?? 0) - lag,
-      waiting: isHeldBack ? 0 : lag,
+      nextOffset,
+      waiting: isHeldBack ? 0 : Math.max(0, waiting),
       commits: clients?.traceCommits(id, view) ?? commits,
       ends: clients?.traceEnd(view) ?? ends,
       fetchers,
       oldestAt,
       reverted,
+      hasOwnOffsets: false,
     }
+    return ignoresOffsets(group, at, facts, clients) ? followFetches(at, facts) : at
   })
   const showMembers =
     type === 'share' || type === 'streams'
@@ -87,6 +96,41 @@ export function buildGroupCase(
     manualClients: [...manualClients],
     showHistory: clients === null ? showMembers : ['why', id, '--timeline'],
   }
+}
+
+/** Whether the owner is known to fetch without having looked up or committed the group's offset. */
+function ignoresOffsets(
+  { group: { id }, readsSince }: GroupFacts,
+  at: PartitionCase,
+  { brokers }: Facts,
+  clients: Clients | null,
+): boolean {
+  const brokerIds = brokers.map((broker) => broker.id)
+  return (
+    at.memberId !== null &&
+    at.committed === null &&
+    at.end !== null &&
+    at.fetchers.some(({ isCertain, steps }) => isCertain && steps.length > 0) &&
+    clients!.covers(brokerIds, readsSince ?? 0) &&
+    !clients!.list('resume', at).some(({ name }) => name === id) &&
+    clients!.listCommits(id, at).length === 0
+  )
+}
+
+function followFetches(at: PartitionCase, { topics }: Facts): PartitionCase {
+  const moves = traceMoves(at.fetchers.filter(({ isCertain }) => isCertain))
+  const { offset, connection } = moves.at(-1)!
+  const stable = topics
+    .find(({ name }) => name === at.topic)
+    ?.partitions.find(({ partition }) => partition === at.partition)?.stable
+  // The timeline is read after the end offsets, so a fetch may be ahead of them.
+  const nextOffset = Math.min(offset, Number(at.end))
+  const committed = BigInt(nextOffset)
+  const readable =
+    connection.isReadCommitted && stable != null && stable < at.end! ? stable : at.end!
+  const waiting = Math.max(0, Number(readable) - nextOffset)
+  const lag = at.end! - committed
+  return { ...at, committed, lag, nextOffset, waiting, commits: moves, hasOwnOffsets: true }
 }
 
 /** A group that has never committed has no partitions once its members have left. */
@@ -189,6 +233,17 @@ export const findAssignmentTime = ({ events }: GroupFacts, before: number): numb
 /** A full timeline may have left out the partition's commits or appends. */
 export const isUnrecorded = ({ clients }: GroupCase, { commits, ends }: PartitionCase): boolean =>
   clients?.isComplete === false && (commits.length === 0 || ends.length === 0)
+
+/** Compaction and transactions leave offsets without a record. Only the timeline rules both out. */
+export const mayHaveGaps = (
+  { facts, clients }: GroupCase,
+  at: PartitionCase,
+  from: number,
+): boolean =>
+  clients === null ||
+  (at.ends[0]?.offset ?? Number.POSITIVE_INFINITY) > from ||
+  facts.topics.some(({ name, isCompacted }) => name === at.topic && isCompacted) ||
+  clients.list('produce', at).some(({ connection }) => connection.transactionalId)
 
 /** An upper bound on the partition's records before this offset. */
 export const countRecords = ({ start, reverted }: PartitionCase, end: bigint): bigint =>

@@ -16,6 +16,7 @@ import {
 } from './member-causes.ts'
 import {
   findOutOfRange,
+  findRewinds,
   findStartAtEnd,
   findUnsubscribed,
   hasLostRecords,
@@ -26,7 +27,7 @@ import { findGrowth, findPace } from './pace-causes.ts'
 import { findRetryLoops } from './retry-causes.ts'
 import { findShareCauses } from './share-causes.ts'
 import { type Account, accountFor, describeErrors, describeStage, isProven } from './stages.ts'
-import { findFetchDelay, findStalls } from './stall-causes.ts'
+import { findFetchDelay, findOwnOffsets, findStalls } from './stall-causes.ts'
 import { lagReasons } from './why-lag.ts'
 
 export interface GroupDiagnosis {
@@ -74,6 +75,7 @@ const consumerChecks: readonly Check[] = [
   { name: 'disruption', refutedBy: disturbed, find: findPollTimeouts },
   { name: 'disruption', refutedBy: disturbed, find: findMissedHeartbeats },
   { name: 'disruption', refutedBy: disturbed, find: findRetryLoops },
+  { name: 'disruption', refutedBy: disturbed, find: findRewinds },
   { name: 'disruption', refutedBy: ['disruption'], find: findNoMember },
   {
     name: 'disruption',
@@ -107,6 +109,7 @@ const consumerChecks: readonly Check[] = [
     find: (group, partitions) => findPace(group, listConsumed(group, partitions)),
   },
   { refutedBy: ['blocked', 'disruption', 'stall'], find: findFetchDelay },
+  { find: findOwnOffsets },
 ]
 
 const shareChecks: readonly Check[] = [

@@ -64,7 +64,7 @@ export function findListenerCauses(
               ]),
           `After the first connection, clients use the address in advertised.listeners${name === null ? '' : ` for ${name}`}.`,
         ],
-        command: ['doctor'],
+        command: name === null ? ['doctor', listener.address] : ['doctor'],
         isNote: seen.verdict !== 'unreachable' || isSpare,
       },
     ]

@@ -279,7 +279,7 @@ export function findNoMember(group: GroupCase): Finding[] {
   const pending = BigInt(countPending(group))
   const skipped = evidence.filter((at) => startsAtEnd(group, at))
   const awaited = evidence.filter((at) => !skipped.includes(at))
-  const total = awaited.reduce((sum, at) => sum + (at.lag ?? 0n), 0n)
+  const total = awaited.reduce((sum, at) => sum + (BigInt(at.waiting) || (at.lag ?? 0n)), 0n)
   const lag = total > pending ? total - pending : 0n
   if (lag === 0n && skipped.length === 0 && facts.asked === null) return []
   const missing = findMissingSubscriptions(group)
@@ -328,7 +328,7 @@ export function findNoMember(group: GroupCase): Finding[] {
       ],
       candidates: isBatchJob ? [] : exit.candidates,
       command: group.showHistory,
-      isNote: isBatchJob || (mayBeManual && lag === 0n),
+      isNote: isBatchJob || mayBeManual,
     },
   ]
 }

@@ -2,11 +2,18 @@
 import { groupBy } from '../../base/group-by.ts'
 import { pickFor, remedies } from '../../client/libraries.ts'
 import type { GroupView } from '../types.ts'
-import { type Finding, recordsText, secondsText, waitText } from './cause.ts'
+import { type Finding, recordsText, secondsText } from './cause.ts'
 import { describeClient, isOpen } from './clients.ts'
 import { describeEarlyDeletion } from './expiry-causes.ts'
-import { countRecords, findGroupFamily, type GroupCase, type PartitionCase } from './group-case.ts'
-import { findFirstFetch } from './start-position.ts'
+import {
+  countRecords,
+  findGroupFamily,
+  type GroupCase,
+  mayHaveGaps,
+  type PartitionCase,
+} from './group-case.ts'
+import { describeRewinds, listRewinds, traceMoves } from './positions.ts'
+import { describeWaiting, findFirstFetch } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
 export const isPastEnd = ({ committed, end }: PartitionCase): boolean =>
@@ -148,6 +155,53 @@ function findJumps({ id, about, evidence, clients, facts }: GroupCase): Finding[
   ]
 }
 
+const rewindMs = 2 * 60_000
+/** A reset or a late commit moves the offset back once. */
+const rewindsMin = 3
+
+export function findRewinds({
+  id,
+  about,
+  evidence,
+  clients,
+  facts,
+  showHistory,
+}: GroupCase): Finding[] {
+  const [found] = evidence
+    .map((at) => {
+      // A commit in a transaction may have been aborted.
+      const commits = clients?.listCommits(id, at).filter(({ kind }) => kind === 'commit') ?? []
+      const rewinds = listRewinds(traceMoves(commits))
+      return { at, rewinds: rewinds.filter((move) => move.at > facts.now - rewindMs) }
+    })
+    .sort((a, b) => b.rewinds.length - a.rewinds.length)
+  const last = found?.rewinds.at(-1)
+  if (found === undefined || last === undefined) return []
+  const { at, rewinds } = found
+  const { connection, from } = last
+  const repeats = rewinds.filter((move) => move.connection === connection && move.from === from)
+  const isCause = repeats.length >= rewindsMin && isOpen(connection)
+  const isStranger = at.clientId !== null && at.clientId !== connection.clientId
+  return [
+    {
+      ...about,
+      kind: 'rewound',
+      text: `The committed offset of group ${id} in ${namesOf([at])} has ${describeRewinds(rewinds)}.`,
+      evidence: [
+        `${describeClient(connection)} committed offset ${from}, ${secondsText(facts.now - last.at)} ago${isStranger ? `. The partition's owner is ${at.clientId}` : ''}.`,
+        'A consumer that resumes there gets the later records again.',
+        ...(isCause
+          ? [
+              'A consumer must commit only its current partitions, and forget those that are revoked.',
+            ]
+          : []),
+      ],
+      command: showHistory,
+      isNote: !isCause,
+    },
+  ]
+}
+
 /** What the consumer did about it shows its `auto.offset.reset`. */
 function describeReset({ clients }: GroupCase, at: PartitionCase): string[] {
   const refusal = clients?.refusals.find(
@@ -167,14 +221,8 @@ function describeReset({ clients }: GroupCase, at: PartitionCase): string[] {
 }
 
 /** Offsets in a topic that the members no longer read make the lag grow forever. */
-export function findUnsubscribed({
-  id,
-  about,
-  group,
-  evidence,
-  clients,
-  detail,
-}: GroupCase): Finding[] {
+export function findUnsubscribed(groupCase: GroupCase): Finding[] {
+  const { id, about, group, evidence, clients, detail, facts } = groupCase
   if (group.state !== 'Stable' || detail.members.every(({ assigned }) => assigned.length === 0))
     return []
   const subscribed = detail.members.flatMap(
@@ -185,17 +233,20 @@ export function findUnsubscribed({
     const isRead = subscribed.includes(topic) || partitions.some(({ owner }) => owner !== null)
     if (isRead || lag === 0n) return []
     const read = [...new Set(evidence.flatMap((at) => (at.owner === null ? [] : at.topic)))]
+    // They keep no records from somebody who asks about another topic.
+    const isNote = facts.asked !== null && facts.asked !== id && facts.asked !== topic
     return [
       {
         ...about,
         topic,
+        isNote,
         kind: 'unsubscribed',
         stage: 'no-owner',
         text: `Group ${id} has offsets for ${topic}, but ${subscribed.length === 0 ? 'none of its partitions is assigned to a member' : 'no member subscribes to it'}.`,
         evidence: [
-          `Its members consume ${read.join(', ')}. ${waitText(lag, ` in ${topic}`)}, which counts as lag.`,
+          `Its members consume ${read.join(', ')}. ${describeWaiting(groupCase, partitions, ` in ${topic}`, lag)}, which counts as lag.`,
           'If it should read both, subscribe to all topics in one call: in most libraries, a second call replaces the first.',
-          `If the group no longer needs ${topic}, delete those offsets:`,
+          `If the group no longer needs ${topic}, delete those offsets${isNote ? '.' : ':'}`,
         ],
         command: [
           ...[toolFor(group), '--delete-offsets', '--group', id],
@@ -251,12 +302,7 @@ export function findStartAtEnd(group: GroupCase): Finding[] {
   const first = skips[0]!
   const remedy = pickFor(findGroupFamily(group, first.clientId), remedies.startAtEarliest)
   const earlier = listEarlierGroups(group)
-  // Compaction and transaction markers leave offsets without a record.
-  const isExact = skips.every(
-    (at) =>
-      !facts.topics.some(({ name, isCompacted }) => name === at.topic && isCompacted) &&
-      !group.clients!.list('produce', at).some(({ connection }) => connection.transactionalId),
-  )
+  const isExact = !skips.some((at) => mayHaveGaps(group, at, Number(at.start)))
   return [
     {
       ...about,
@@ -266,7 +312,7 @@ export function findStartAtEnd(group: GroupCase): Finding[] {
         `It had no committed offset, and its first fetch from ${first.topic} ${first.partition} was at offset ${first.firstFetch}.${hasRecords ? ' It has been getting newer records since.' : ''}`,
         earlier.length > 0
           ? `Clients like this one were in ${earlier.length} other groups before, such as ${earlier.at(-1)}. If each run has a new group ID, use a fixed one, or start at the beginning. ${remedy}`
-          : `A new group can start at the beginning instead. ${remedy} For this one to consume the earlier records, stop its members and run:`,
+          : `A new group can start at the beginning instead. ${remedy} For this one to consume the earlier records, stop its members and ${hasRecords ? 'reset its offsets.' : 'run:'}`,
       ],
       command:
         earlier.length > 0
@@ -283,7 +329,7 @@ const toolFor = ({ type }: GroupView): string =>
 const topicOptionFor = ({ type }: GroupView): string =>
   type === 'streams' ? '--input-topic' : '--topic'
 
-export const resetToEarliest = (group: GroupView, topic: string): string[] => [
+const resetToEarliest = (group: GroupView, topic: string): string[] => [
   ...[toolFor(group), '--reset-offsets', '--group', group.id],
   ...[topicOptionFor(group), topic, '--to-earliest', '--execute'],
 ]

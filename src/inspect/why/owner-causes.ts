@@ -65,15 +65,16 @@ function hasGot({ id, clients }: GroupCase, error: string, topics: readonly stri
 
 /** Why no member has a partition. */
 export function explainEmptyAssignment(group: GroupCase): Candidate[] {
-  const topics = listSubscriptions(group)
+  const isRemote = group.clients === null
+  const topics = isRemote ? group.group.topics : listSubscriptions(group)
   const exists = topics.length > 0 && topics.every((name) => group.facts.topicNames.includes(name))
   const signs = {
     exists,
-    wasMissing: hasGot(group, 'UNKNOWN_TOPIC_OR_PARTITION', topics),
-    isAllowed: exists && !hasGot(group, 'TOPIC_AUTHORIZATION_FAILED', topics),
+    mayHaveBeenMissing: isRemote || hasGot(group, 'UNKNOWN_TOPIC_OR_PARTITION', topics),
+    isAllowed: exists && !isRemote && !hasGot(group, 'TOPIC_AUTHORIZATION_FAILED', topics),
   }
   return selectCandidates(signs, [
-    { ...createdLate, requires: ['exists', 'wasMissing'] },
+    { ...createdLate, requires: ['exists', 'mayHaveBeenMissing'] },
     {
       refutedBy: ['exists'],
       text: "The topic that they subscribe to doesn't exist, or their pattern matches none.",

@@ -304,6 +304,7 @@ async function topicFacts(
       inSyncMin: Number(config('min.insync.replicas') ?? 1),
       bytesMax: bytesMax === undefined ? null : Number(bytesMax),
       isCompacted: config('cleanup.policy')?.includes('compact') ?? false,
+      hasAppendTimes: config('message.timestamp.type') === 'LogAppendTime',
       retentionMs: Number(config('retention.ms') ?? -1),
       hasOnlyAborted: logs.length > 0 && logs.every((log) => aborted.has(keyOf(log))),
       transactions: transactions.filter(({ topic }) => topic === name),
@@ -352,7 +353,13 @@ async function readConfigs(
   topics: readonly TopicDescription[],
 ): Promise<Map<string, Map<string, string | null>>> {
   const resources = topics.map(({ name }) => ({ type: 'topic' as const, name }))
-  const names = ['min.insync.replicas', 'max.message.bytes', 'cleanup.policy', 'retention.ms']
+  const names = [
+    'min.insync.replicas',
+    'max.message.bytes',
+    'cleanup.policy',
+    'retention.ms',
+    'message.timestamp.type',
+  ]
   const found = await describeConfigs(cluster, resources, { timeoutMs, names })
   return new Map(
     [...found].flatMap(([{ name }, result]) =>

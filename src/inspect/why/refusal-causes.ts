@@ -250,10 +250,15 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
       }
     case 'INCONSISTENT_GROUP_PROTOCOL': {
       const assignor = facts.groups.find((known) => known.group.id === group)?.detail.assignor
+      // librdkafka refuses a list with both eager and cooperative assignors, and has no custom ones.
+      const advice =
+        family === 'librdkafka'
+          ? `Give all members the same ${pickFor(family, settingNames.assignors)}. To switch, stop them all first.`
+          : `To switch, first deploy all members with both in ${pickFor(family, settingNames.assignors)}, or stop them all.`
       return {
         why: `it has no assignor or protocol in common with the members of group ${group}`,
         evidence: [
-          `It offers ${reason || 'another protocol'}${assignor ? `, and the group uses ${assignor}` : ''}. To switch, first deploy all members with both in ${pickFor(family, settingNames.assignors)}, or stop them all.`,
+          `It offers ${reason || 'another protocol'}${assignor ? `, and the group uses ${assignor}` : ''}. ${advice}`,
         ],
         command: members,
       }

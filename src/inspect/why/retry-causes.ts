@@ -2,10 +2,11 @@
 import { groupBy } from '../../base/group-by.ts'
 import { pickFor, remedies } from '../../client/libraries.ts'
 import { isDeparture } from '../groups/churn.ts'
-import { type Finding, secondsText, timesText, waitText } from './cause.ts'
+import { type Finding, secondsText, timesText } from './cause.ts'
 import { describeClient, describeCodec, type Fetcher, isOpen, type Step } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
-import { findGroupFamily, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
+import { findGroupFamily, type GroupCase, type PartitionCase } from './group-case.ts'
+import { describeWaiting } from './start-position.ts'
 import { namesOf } from './why-lag.ts'
 
 /** A rebalance or a restart explains a second delivery. */
@@ -82,7 +83,8 @@ function findLoop(group: GroupCase, at: PartitionCase): Loop | null {
   const isSeeking = seeks.length >= attemptsMin - 1
   const survivorSince = findSurvivorSince(group, attempts)
   if (!isSeeking && (!hasReplacementLeft || survivorSince < Infinity)) return null
-  const passed = deliveries.filter(({ from }) => from < offset)
+  // Without a commit, the consumer may have skipped the earlier records instead.
+  const passed = deliveries.filter(({ from }) => from < Math.min(offset, Number(at.committed ?? 0)))
   const counts = [...groupBy(passed, ({ from }) => from).values()].map(({ length }) => length)
   return {
     at,
@@ -186,7 +188,7 @@ export function findRetryLoops(group: GroupCase): Finding[] {
         ? `Group ${id} has fetched ${place} repeatedly, and hasn't committed it yet.`
         : `Group ${id} is stuck at ${place}: it keeps fetching the same records without committing them.`,
       evidence: [
-        `${who} fetched offset ${from} ${isFolded ? 'at least ' : attempts.length > 9 ? 'a total of ' : ''}${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}${departures > 0 ? ` and left the group ${timesText(departures)}` : ' without leaving the group'}. ${waitText(sumWaiting(evidence))}.`,
+        `${who} fetched offset ${from} ${isFolded ? 'at least ' : attempts.length > 9 ? 'a total of ' : ''}${timesText(attempts.length)} in the last ${secondsText(facts.now - attempts[0]!.firstAt)}${departures > 0 ? ` and left the group ${timesText(departures)}` : ' without leaving the group'}. ${describeWaiting(group, evidence)}.`,
         ...(survived >= attemptsMin
           ? [`It has got past an earlier record after fetching it ${timesText(survived)}.`]
           : []),

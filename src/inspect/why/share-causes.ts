@@ -6,7 +6,7 @@ import type { GroupPartitionView } from '../types.ts'
 import { type Finding, recordsText, secondsText, timesText, waitText } from './cause.ts'
 import { selectCandidates } from './explanation.ts'
 import { countRecords, findOffset, type GroupCase, type PartitionCase } from './group-case.ts'
-import { resetToEarliest, startNoteMs } from './offset-causes.ts'
+import { startNoteMs } from './offset-causes.ts'
 import { type LagReason, lagReasons } from './why-lag.ts'
 
 /** If somebody asks for everything, older given-up records do not matter. */
@@ -211,7 +211,7 @@ function findSharePace({ id, about, group, detail, showHistory }: GroupCase): Fi
         kind: 'stuck',
         stage: isKnown && inFlight.length === 0 ? 'not-fetched' : 'not-committed',
         text: `Group ${id} hasn't acknowledged any records in ${waiting.topic} ${waiting.partition} recently.`,
-        evidence: [`${waitText(waiting.lag!)}.`, ...(detail.deliveries?.missing ?? [])],
+        evidence: [`${waitText(waiting.lag!, '', true)}.`, ...(detail.deliveries?.missing ?? [])],
         candidates: listCandidates({ detail }),
         command: detail.deliveries?.isKnown ? ['share-groups', 'deliveries', id] : showHistory,
       },
@@ -282,9 +282,9 @@ function findShareStart({
       kind: 'started-at-end',
       text: `Group ${id} may have skipped the ${recordsText(count)} that ${count === 1n ? 'was' : 'were'} there when it started.`,
       evidence: [
-        'By default, a new share group starts at the end (share.auto.offset.reset=latest). To consume the earlier records, stop its members and run:',
+        'By default, a new share group starts at the end (share.auto.offset.reset=latest). To consume the earlier records, stop its members and reset its offsets.',
       ],
-      command: resetToEarliest(group, filled[0]!.topic),
+      command: ['share-groups', '--describe', '--group', id],
       isNote: true,
     },
   ]

@@ -4,7 +4,7 @@
  */
 import { keyOf } from '../../client/topic-partition.ts'
 import { type Finding, type Kind, type Stage, secondsText, timesText } from './cause.ts'
-import { type Activity, describeClient, findAppendTime } from './clients.ts'
+import { type Activity, describeClient, findAppendTime, isAppendTimeExact } from './clients.ts'
 import {
   findAssignmentTime,
   type GroupCase,
@@ -142,6 +142,7 @@ export function describeStage(group: GroupCase, accounts: readonly Account[]): F
     ...accounts.map(({ ends, nextOffset }) => findAppendTime(ends, nextOffset)),
   )
   const committedAt = Math.max(...group.evidence.map(({ commits }) => commits.at(-1)?.at ?? 0))
+  const isExact = accounts.every(({ ends, nextOffset }) => isAppendTimeExact(ends, nextOffset))
   const isTimed = group.clients !== null
   const end = clause!.replace('committed', verb)
   return {
@@ -151,9 +152,11 @@ export function describeStage(group: GroupCase, accounts: readonly Account[]): F
     text: `${describeWaiting(group, accounts, ` in ${namesOf(accounts)}`)} for group ${id}, ${end}.`,
     evidence: [
       ...(isTimed && Number.isFinite(appendedAt) && verb === 'committed'
-        ? [`The oldest was written about ${secondsText(facts.now - appendedAt)} ago.`]
+        ? [
+            `The oldest was written ${isExact ? 'about' : 'at least'} ${secondsText(facts.now - appendedAt)} ago.`,
+          ]
         : []),
-      ...(isTimed && committedAt > 0
+      ...(isTimed && committedAt > 0 && !accounts.some(({ hasOwnOffsets }) => hasOwnOffsets)
         ? [`The group's offsets last changed ${secondsText(facts.now - committedAt)} ago.`]
         : []),
       ...explainStart(group, accounts),

@@ -13,8 +13,9 @@ import {
   settingNames,
 } from '../../client/libraries.ts'
 import { type Candidate, type Finding, secondsText } from './cause.ts'
-import { describeClient, findAppendTime, isOpen } from './clients.ts'
+import { describeClient, exactMs, findAppendTime, isAppendTimeExact, isOpen } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
+import type { Facts } from './facts.ts'
 import {
   findAssignmentTime,
   findGroupFamily,
@@ -47,7 +48,8 @@ function findLastBacklogCommit(partitions: readonly PartitionCase[]): number {
   return Math.max(0, ...times)
 }
 
-type Stall = Account & { readonly forMs: number }
+/** Unless `isExact`, the stall may have begun earlier. */
+type Stall = Account & { readonly forMs: number; readonly isExact: boolean }
 
 function listStalls(group: GroupCase, partitions: readonly Account[]): Stall[] {
   const { clients, facts, watchedSince } = group
@@ -65,17 +67,18 @@ function listStalls(group: GroupCase, partitions: readonly Account[]): Stall[] {
         const deliveries = at.fetchers
           .flatMap(({ steps }) => steps)
           .filter(({ from, to }) => from <= at.nextOffset && at.nextOffset < to)
-        const deliveredAt =
-          deliveries.length === 0 ? 0 : Math.min(...deliveries.map(({ firstAt }) => firstAt))
-        const since = Math.max(
-          deliveredAt,
-          knownSince,
-          startedAt,
-          busyUntil,
-          appendedAt,
-          at.commits.at(-1)?.at ?? 0,
+        const [delivery] = deliveries.sort((a, b) => a.firstAt - b.firstAt)
+        const availableAt = Math.min(
+          delivery?.lastAt ?? Number.POSITIVE_INFINITY,
+          Math.max(delivery?.firstAt ?? 0, appendedAt),
         )
-        return { ...at, forMs: facts.now - since }
+        const idleSince = Math.max(knownSince, startedAt, busyUntil, at.commits.at(-1)?.at ?? 0)
+        const isExact =
+          clients !== null &&
+          (availableAt <= idleSince + exactMs ||
+            isAppendTimeExact(at.ends, at.nextOffset) ||
+            (delivery !== undefined && delivery.lastAt - delivery.firstAt <= exactMs))
+        return { ...at, forMs: facts.now - Math.max(idleSince, availableAt), isExact }
       })
       .filter(({ forMs }) => forMs >= noticeMs)
   })
@@ -85,6 +88,21 @@ function listStalls(group: GroupCase, partitions: readonly Account[]): Stall[] {
 function awaitsFullBatch({ commits, waiting }: PartitionCase): boolean {
   const sizes = commits.slice(1).map(({ offset }, index) => offset - commits[index]!.offset)
   return sizes.length >= 2 && sizes.every((size) => size === sizes[0] && size > waiting)
+}
+
+/**
+ * Producers choose the timestamps, and an event's time says nothing about its wait. They count only
+ * if the broker sets them, or if new records carry the current time and the backlog is as long.
+ */
+function hasWaitedLong(at: PartitionCase, { now, topics }: Facts): boolean {
+  if (now - (at.oldestAt ?? now) <= stallRemoteMs) return false
+  const topic = topics.find(({ name }) => name === at.topic)
+  if (topic?.hasAppendTimes) return true
+  const newestAt = topic?.partitions.find(({ partition }) => partition === at.partition)?.writtenAt
+  return (
+    Math.abs(now - (newestAt ?? 0)) < stallUnknownMs &&
+    at.waiting > ((at.written ?? 0) * stallUnknownMs) / 1000
+  )
 }
 
 /** `partitions` are the owned ones whose lag nothing else explains. */
@@ -108,7 +126,7 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
   )
   const isCause =
     clients === null
-      ? facts.now - (first.oldestAt ?? facts.now) > stallRemoteMs && first.committed !== null
+      ? hasWaitedLong(first, facts) && first.committed !== null
       : first.forMs >= limitMs && !isBatching
   const hasNoOffsets = group.evidence.every(({ committed }) => committed === null)
   const isOneBehind =
@@ -116,7 +134,7 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
     !isUnfetched &&
     partitions.every(({ waiting }) => waiting <= 1) &&
     stalls.every(({ committed }) => committed !== null)
-  const time = `${clients === null ? 'at least ' : ''}${secondsText(first.forMs)}`
+  const time = `${first.isExact ? '' : 'at least '}${secondsText(first.forMs)}`
   const place = `offset ${first.nextOffset} of ${first.topic} ${first.partition}`
   const signs = {
     ...client.signs,
@@ -146,6 +164,27 @@ export function findStalls(group: GroupCase, partitions: readonly Account[]): Fi
       command:
         hasNoOffsets || isUnfetched ? group.showHistory : printRecord(first, first.nextOffset),
       isNote: !isCause,
+    },
+  ]
+}
+
+export function findOwnOffsets(
+  { id, about, showHistory }: GroupCase,
+  partitions: readonly Account[],
+): Finding[] {
+  const own = partitions.filter(({ hasOwnOffsets }) => hasOwnOffsets)
+  if (own.length === 0) return []
+  const hasAll = own.every(({ stage }) => stage === 'keeping-up')
+  return [
+    {
+      ...about,
+      kind: 'no-commits',
+      text: `Group ${id} neither looks up nor commits its offsets in ${namesOf(own)}${hasAll ? ', and its fetches are keeping up' : ''}.`,
+      evidence: [
+        "It chooses its own positions, so the group's lag means nothing. A broker can't see whether it processes what it fetches.",
+      ],
+      command: showHistory,
+      isNote: true,
     },
   ]
 }

@@ -8,6 +8,7 @@ import {
   findGroupFamily,
   findOffset,
   type GroupCase,
+  mayHaveGaps,
   type PartitionCase,
   sumWaiting,
 } from './group-case.ts'
@@ -58,8 +59,9 @@ export function describeWaiting(
   where = '',
   count: number | bigint = sumWaiting(partitions),
 ): string {
+  const isBound = partitions.some((at) => at.lag && mayHaveGaps(group, at, at.nextOffset))
   return partitions.every((at) => !at.lag || isStartKnown(group, at))
-    ? waitText(count, where)
+    ? waitText(count, where, isBound)
     : `${recordsText(count)}${where} may be waiting`
 }
 

@@ -3,7 +3,7 @@ import { plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { nearest } from '../../base/nearest.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
-import { alterTopic, type Finding, recordsText, secondsText, waitText } from './cause.ts'
+import { type Finding, recordsText, secondsText, waitText } from './cause.ts'
 import { type Clients, describeClient, findAppendTime, isOpen } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
 import type { Facts, OpenTransaction, PartitionFacts, TopicFacts } from './facts.ts'
@@ -56,8 +56,9 @@ export function findReplicaCauses({ brokers, timelines, topics }: Facts): Findin
               `Broker ${down.join(' and ')}, which ${isOne ? 'has' : 'have'} a replica, ${isOne ? 'is' : 'are'} not running.`,
             ]),
       ],
+      // Only local brokers have a timeline, and only those can be started from here.
       command:
-        down.length > 0
+        down.length > 0 && timelines !== null
           ? ['start', ...down.map(String)]
           : ['topics', '--describe', '--topic', names[0]!],
     }
@@ -84,13 +85,11 @@ export function findReplicaCauses({ brokers, timelines, topics }: Facts): Findin
       ]),
     })
   } else if (belowMin.length > 0 && timelines === null) {
-    const { topic, replicas } = belowMin[0]!
     findings.push({
       kind: 'too-few-in-sync',
       ...describe(belowMin, 'fewer replicas than min.insync.replicas.', [
         'Kafka 4 accepts writes with acks=all anyway, but older versions may not.',
       ]),
-      command: alterTopic(topic, `min.insync.replicas=${replicas.length}`),
       isNote: true,
     })
   }
@@ -173,7 +172,7 @@ function findOpenTransactions(
       stage: 'not-readable',
       text: `An open transaction from ${transactionalId ?? `a producer (id ${producerId})`} ${isNote ? 'would block' : 'is blocking'} read_committed consumers on ${namesOf(long.filter((other) => other.producerId === producerId))}.`,
       evidence: [
-        `${waitText(end - firstOffset)} in ${name} ${partition}, starting at offset ${firstOffset}. The transaction has been open for at least ${secondsText(now - since)}, and the producer last wrote there ${secondsText(now - writtenAt)} ago.`,
+        `${waitText(end - firstOffset, '', true)} in ${name} ${partition}, starting at offset ${firstOffset}. The transaction has been open for at least ${secondsText(now - since)}, and the producer last wrote there ${secondsText(now - writtenAt)} ago.`,
         ...(isGone
           ? [
               'The producer has disconnected. The broker aborts the transaction after transaction.timeout.ms.',
@@ -307,6 +306,15 @@ function isUsualPause(name: string, pauseMs: number, clients: Clients): boolean 
   )
 }
 
+/** Fewer writes are a test or a batch, which is expected to end. */
+const streamWritesMin = 10
+
+function hasStreamStopped(name: string, pauseMs: number, clients: Clients | null): boolean {
+  const steps = listAppends(name, clients).flatMap((append) => append.steps)
+  const count = steps.reduce((sum, step) => sum + step.count, 0)
+  return count >= streamWritesMin && !isUsualPause(name, pauseMs, clients!)
+}
+
 export const isWrittenTo = (topic: TopicFacts, { now }: Facts, clients: Clients | null): boolean =>
   Math.abs(now - findLastWrite(topic, clients)) < quietMs
 
@@ -376,13 +384,13 @@ const listRecentlyEmptied = (facts: Facts, clients: Clients | null): Finding[] =
     return finding === null || finding.isNote ? [] : [{ ...finding, isNote: true }]
   })
 
-/** Reports that nobody produces or consumes, which mostly matters to someone who passes a name. */
+/** Reports that nobody produces, which mostly matters to someone who passes a name. */
 export function findSilence(facts: Facts, clients: Clients | null): Finding[] {
-  const { asked, topics, groups, silentGroups, mayLackGroups, now } = facts
+  const { asked, topics, groups, now } = facts
   if (asked === null) return listRecentlyEmptied(facts, clients)
   const shown = topics.filter(({ isInternal, name }) => !isInternal || name === asked)
   const isEmpty = ({ partitions }: TopicFacts) => partitions.every(({ end }) => end === 0n)
-  const findings = shown.flatMap((topic): Finding[] => {
+  return shown.flatMap((topic): Finding[] => {
     const { name, partitions } = topic
     const about = { topic: name, group: null }
     if (partitions.some(({ leader }) => leader === null)) return []
@@ -448,48 +456,9 @@ export function findSilence(facts: Facts, clients: Clients | null): Finding[] {
               'In most libraries, a consumer without a committed offset starts at the end and skips older records.',
             ],
         command: ['find', name, '--limit', '1'],
+        leavesDoubt: hasStreamStopped(name, now - newest, clients),
         isNote: true,
       },
     ]
   })
-  if (
-    topics.some(({ name }) => name === asked) &&
-    groups.length + silentGroups.length === 0 &&
-    !mayLackGroups
-  ) {
-    const readers = [
-      ...new Set(listReaders(asked, clients).map(({ connection }) => describeClient(connection))),
-    ]
-    const subscribers = (clients?.memberships ?? []).filter(
-      (member) =>
-        member.topics.includes(asked) &&
-        isOpen(member.connection) &&
-        member.heardAt > now - quietMs,
-    )
-    const mayBeUnseen = clients === null || (!clients.isComplete && readers.length === 0)
-    findings.push({
-      kind: 'no-group',
-      stage: subscribers.length > 0 ? 'no-owner' : 'no-member',
-      topic: asked,
-      group: null,
-      text: `No consumer group is consuming ${asked}.`,
-      evidence: [
-        mayBeUnseen
-          ? "A consumer that uses assign() and doesn't commit can't be seen from here."
-          : readers.length === 0
-            ? 'No client is fetching from it either.'
-            : `${readers.join(', ')} ${readers.length === 1 ? 'is' : 'are'} fetching from it, but no group has offsets or an assignment for it.`,
-        ...new Set(
-          subscribers.map(
-            ({ connection, group }) =>
-              `${describeClient(connection)} subscribes to it in group ${group}, but none of its partitions is assigned. The members of a group may need to have the same subscription.`,
-          ),
-        ),
-      ],
-      command:
-        subscribers.length > 0 ? ['why', subscribers[0]!.group] : ['consumer-groups', '--list'],
-      isNote: mayBeUnseen || readers.length > 0,
-    })
-  }
-  return findings
 }

@@ -77,7 +77,7 @@ test('after a long sleep, data expires only after a warning, and the tools expla
   setClocks(fortnightMs)
   await until('jackdaw logs', (log) => /"warn".*To keep everything, run: jackdaw configs/.test(log))
   await until('jackdaw status', (status) => /note: records of topic orders .* billing/.test(status))
-  expect((await sh('jackdaw why')).stdout).toContain('jackdaw.keep.before=')
+  expect((await sh('jackdaw why')).stdout).toMatch(/how to keep everything:\n +jackdaw status/)
   setClocks(fortnightMs + 300_000, afterGraceMs)
   await until(
     'jackdaw logs',

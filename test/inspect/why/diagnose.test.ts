@@ -463,9 +463,10 @@ test.each<[string, Partial<Facts>, string[]]>([
   ],
   [
     'expired records in a topic that the group has dropped',
-    { groups: [withOldTopic()] },
+    { asked: 'billing', groups: [withOldTopic()] },
     ['unsubscribed'],
   ],
+  ["that group's current topic", { groups: [withOldTopic()] }, []],
   ['an application that never commits', uncommitted('billing'), ['no-commits']],
   ['a console consumer, which never does', uncommitted('console-consumer-7'), []],
   [
@@ -974,5 +975,196 @@ test('commits that move the offset back are the first reason for a stall', () =>
   )
   expect(describeFinding(cause!)).toMatch(
     /moved back from 100 to 40.*an older offset has replaced/s,
+  )
+})
+
+const reading = (activities: object[], more: object = {}) =>
+  connection('tail', { id: 7, activities, ...more })
+const written = connection('shop', {
+  activities: [activity('produce', '', [200, 0, 50], [100, 50, 100])],
+})
+const withReaders = (readers: object[], refusals: object[] = []): Partial<Facts> => ({
+  groups: [],
+  ...withTimeline(refusals, [written, ...readers]),
+})
+const session = (seconds: number, from: number, to: number) =>
+  reading([activity('fetch', '', [seconds, from, to])], { closedAt: now - seconds * 1000 + 500 })
+
+test.each<[string, Partial<Facts>, string[], RegExp]>([
+  [
+    'keeps up',
+    withReaders([reading([activity('fetch', '', [199, 0, 50], [1, 50, 100])])]),
+    [],
+    /but tail .* reads it without one.*reached the end of orders 0/s,
+  ],
+  [
+    'starts after the records',
+    withReaders([reading([activity('fetch', '', [2, 100, 100])])]),
+    ['started-at-end'],
+    /started at the end of orders 0/,
+  ],
+  [
+    'stops fetching',
+    withReaders([reading([activity('fetch', '', [199, 0, 50])])]),
+    ['stuck'],
+    /reached offset 50 of orders 0, where more records follow. Its last fetch was 3m 19s ago/,
+  ],
+  [
+    'stops after an error',
+    withReaders(
+      [reading([])],
+      [
+        refusal('OFFSET_OUT_OF_RANGE', {
+          ...{ api: 'Fetch', clientId: 'tail', connectionId: 7, count: 1 },
+          ...ago(40),
+        }),
+      ],
+    ),
+    ['stuck'],
+    /last fetch failed with OFFSET_OUT_OF_RANGE 40s ago/,
+  ],
+  [
+    'connects every 23 seconds',
+    withReaders([session(61, 0, 50), session(38, 50, 60), session(15, 60, 100)]),
+    [],
+    /reads it without one/,
+  ],
+  [
+    'did so until minutes ago',
+    withReaders([session(190, 0, 40), session(167, 40, 50)]),
+    ['no-group'],
+    /last fetch was 2m 47s ago, and it has disconnected/,
+  ],
+  [
+    'seeks back',
+    withReaders([reading([activity('fetch', '', [9, 0, 100], [1, 20, 100])])]),
+    [],
+    /position in orders 0 has moved back from 100 to 20/,
+  ],
+])('a reader without a group that %s', (_, given, kinds, says) => {
+  const { causes, notes } = diagnose(facts(given))
+  expect(causes.map(({ kind }) => kind)).toEqual(kinds)
+  expect([...causes, ...notes].map(describeFinding).join('\n')).toMatch(says)
+})
+
+test.each<[string, [number, number, number][], string[]]>([
+  [
+    'is healthy if it fetches everything',
+    [
+      [199, 30, 50],
+      [99, 50, 100],
+    ],
+    [],
+  ],
+  ['is stuck if it stops fetching', [[199, 30, 50]], ['stuck']],
+])('a member that keeps its own offsets %s', (_, steps, kinds) => {
+  const { causes, notes } = diagnose(
+    facts({
+      ...uncommitted('billing'),
+      ...withTimeline([], [written, worker([activity('fetch', '', ...steps)])]),
+    }),
+  )
+  expect(causes.map(({ kind }) => kind)).toEqual(kinds)
+  expect(notes.map(describeFinding).join()).toMatch(/neither looks up nor commits/)
+})
+
+test.each([
+  ['once is a note', [9], 'notes'],
+  ['again and again is a cause', [15, 9, 3], 'causes'],
+] as const)('a former owner that commits its old offset %s', (_, times, list) => {
+  const commit = (offset: number, seconds: readonly number[]) =>
+    activity(
+      'commit',
+      'billing',
+      ...seconds.map((at): [number, number, number] => [at, offset, offset]),
+    )
+  const stale = connection('worker-0', { id: 2, activities: [commit(46, times)] })
+  const diagnosis = diagnose(
+    facts(withTimeline([], [stale, worker([commit(100, [18, 12, 6, 1])])])),
+  )
+  expect(diagnosis[list].map(describeFinding).join()).toMatch(
+    /moved back.* from 100 to 46.*worker-0 .* committed offset 46.*owner is worker-1/s,
+  )
+  expect(diagnosis.news).toBe('No definite problem found.')
+})
+
+test.each<[string, object[], RegExp]>([
+  ['from its delivery', [resumed, activity('fetch', '', [360, 40, 41])], / for 6m\./],
+  ['as a lower bound', [], / for at least 3m 10s/],
+])('a stall at a record whose append the timeline has merged is timed %s', (_, fetches, says) => {
+  const step = { firstAt: now - 400_000, lastAt: now - 190_000, count: 600, from: 0, to: 100 }
+  const appends = { ...activity('produce', '', [190, 0, 100]), steps: [step] }
+  const clients = [connection('shop', { activities: [appends] }), worker(fetches)]
+  expect(findCauses(facts({ ...stalled, ...withTimeline([], clients) }))[0]!.text).toMatch(says)
+})
+
+test.each<[string, Partial<Facts>, string[]]>([
+  ['current timestamps and a long backlog', {}, ['stuck']],
+  ['old event times', { topics: [topic({ writtenAt: now - 3_000_000 })] }, []],
+  [
+    "the broker's own timestamps",
+    { topics: [topic({ writtenAt: now - 3_000_000 }, { hasAppendTimes: true })] },
+    ['stuck'],
+  ],
+  [
+    'a group that has never had a member',
+    { groups: [group({ members: [], partition: behind, more: { hasNeverJoined: true } })] },
+    [],
+  ],
+])('without a timeline, the causes for %s', (_, given, kinds) => {
+  const watched = { topic: 'orders', partition: 0, commits: [], ends: [], nextRecord: null }
+  const partitions = [{ ...watched, oldestAt: now - 3_030_000 }]
+  const groups = [group({ partition: { ...behind, written: 0.02 }, more: { partitions } })]
+  const causes = findCauses(facts({ timelines: null, groups, ...given }))
+  expect(causes.map(({ kind }) => kind)).toEqual(kinds)
+})
+
+test.each<[string, Partial<TopicFacts>, bigint, RegExp]>([
+  ['a plain log', {}, 40n, /^60 records in/],
+  ['a compacted log', { isCompacted: true }, 40n, /^Up to 60 records in/],
+  ['a log with aborted records first', {}, 99n, /^1 record in/],
+])('the waiting records of %s', (_, config, nextRecord, says) => {
+  const watched = { topic: 'orders', partition: 0, commits: [], ends: [], oldestAt: null }
+  const more = { partitions: [{ ...watched, nextRecord }] }
+  const [cause] = findCauses(
+    facts({
+      topics: [topic({}, config)],
+      groups: [group({ members: [], partition: behind, more })],
+      ...withTimeline([], [written]),
+    }),
+  )
+  expect(cause!.evidence[0]).toMatch(says)
+})
+
+test.each([
+  [1, /^No problems found/],
+  [20, /^No definite problem found/],
+])('the headline after a producer has written %i times and stopped', (count, says) => {
+  const steps = Array.from({ length: count }, (_, i): [number, number, number] => [
+    90 - i,
+    i,
+    i + 1,
+  ])
+  const producer = connection('shop', { activities: [activity('produce', '', ...steps)] })
+  expect(diagnose(facts(withTimeline([], [producer]))).news).toMatch(says)
+})
+
+test.each([
+  ['is still writing gets a note that only reads', 1, 'notes', /\ntransactions list$/],
+  ['is idle gets a cause that warns', 60, 'causes', /discards its records.*\n.*forceTerminate/],
+] as const)('an open transaction whose producer %s', (_, seconds, list, says) => {
+  const open = { topic: 'orders', partition: 0, producerId: 1n, transactionalId: 'pay' }
+  const transactions = [{ ...open, firstOffset: 90n, writtenAt: now - seconds * 1000 }]
+  const producer = connection('pay', { activities: [activity('produce', '', [60, 90, 91])] })
+  const diagnosis = diagnose(
+    facts({ topics: [topic({ stable: 90n }, { transactions })], ...withTimeline([], [producer]) }),
+  )
+  expect(describeFinding(diagnosis[list][0]!)).toMatch(says)
+})
+
+test("a remote cluster's offline partition gets no command for the local cluster", () => {
+  const topics = [topic({ leader: null, replicas: [2] })]
+  expect(findCauses(facts({ timelines: null, topics }))[0]!.command.join(' ')).toBe(
+    'topics --describe --topic orders',
   )
 })

@@ -84,7 +84,15 @@ async function addRecovery(
           ? { ...cause, evidence: [...cause.evidence, `${awaited}.`] }
           : cause,
       ),
-      ...show('data-lost', 'Data was lost.', losses, ['status', '--dismiss-losses']),
+      ...show('data-lost', 'Data was lost.', losses, ['status', '--dismiss-losses']).map(
+        (cause) => ({
+          ...cause,
+          evidence: [
+            ...cause.evidence,
+            'The command below recovers nothing, and dismisses all loss reports.',
+          ],
+        }),
+      ),
     ],
     notes: [
       ...show('recovery', 'A broker has failed or found damage.', others, ['status']),
@@ -101,7 +109,7 @@ function findOtherBuilds({ host, home }: Context, options: ConnectOptions): Show
     text: `The local cluster needs a restart: ${text}.`,
     evidence: [],
     candidates: [],
-    command: formatCommand(['restart'], options),
+    command: formatCommand(['status'], options),
   }))
 }
 
