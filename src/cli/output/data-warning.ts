@@ -13,6 +13,6 @@ export function warnAboutData(
   ...lines: readonly [message: string, ...hints: string[]]
 ): void {
   // On a terminal, the warning replaces the progress line, which would otherwise run into it.
-  const start = stderr.isTerminal ? eraseLine : ''
+  const start = stderr.isTerminal ? eraseLine() : ''
   stderr.write(`${start}${command}: ${lines.map(terminalText).join('\n')}\n`)
 }

@@ -1,4 +1,5 @@
 /** Redraws text in place on a terminal. */
+import { own } from './terminal-guard.ts'
 
 const home = '\u001b[H'
 const clearLine = '\u001b[K'
@@ -18,6 +19,6 @@ export function redrawn(): Drawn {
   return (text) => {
     const before = isFirst ? `${home}${clearBelow}` : home
     isFirst = false
-    return `${before}${text.replaceAll('\n', `${clearLine}\n`)}${clearBelow}`
+    return `${own(before)}${text.replaceAll('\n', own(`${clearLine}\n`))}${own(clearBelow)}`
   }
 }

@@ -1,8 +1,9 @@
 import { terminalText } from '../../base/terminal-text.ts'
 import type { Machine } from '../run/machine.ts'
 import { cutToWidth } from './characters.ts'
+import { own } from './terminal-guard.ts'
 
-export const eraseLine = '\r\x1b[K'
+export const eraseLine = (): string => own('\r\x1b[K')
 
 /** A line on stderr that the next one replaces. It's only shown on a terminal. */
 export class StatusLine {
@@ -18,11 +19,11 @@ export class StatusLine {
     this.#text = text
     // A line that wraps can't be erased.
     const width = Math.max(this.#stderr.columns() - 1, 0)
-    this.#stderr.write(eraseLine + cutToWidth(terminalText(text), width))
+    this.#stderr.write(eraseLine() + cutToWidth(terminalText(text), width))
   }
 
   clear(): void {
-    if (this.#text !== null) this.#stderr.write(eraseLine)
+    if (this.#text !== null) this.#stderr.write(eraseLine())
     this.#text = null
   }
 }

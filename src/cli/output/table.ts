@@ -4,6 +4,7 @@ import Table from 'cli-table3'
 import type { Machine } from '../run/machine.ts'
 import { cutToWidth, widthOf, wrapText } from './characters.ts'
 import { measureColumns } from './columns.ts'
+import { escapeForeign, own } from './terminal-guard.ts'
 
 /**
  * The colours of the terminal. There are none if NO_COLOR is set (no-color.org) or if the output is
@@ -11,8 +12,22 @@ import { measureColumns } from './columns.ts'
  */
 export function colours({ env, stdout }: Machine): ChalkInstance {
   const isWanted = (env.NO_COLOR ?? '') === '' && env.TERM !== 'dumb'
-  if (env.FORCE_COLOR !== undefined && env.FORCE_COLOR !== '0') return new Chalk({ level: 1 })
-  return new Chalk({ level: isWanted && stdout.isTerminal ? 1 : 0 })
+  const isForced = env.FORCE_COLOR !== undefined && env.FORCE_COLOR !== '0'
+  const chalk = new Chalk({ level: isForced || (isWanted && stdout.isTerminal) ? 1 : 0 })
+  return stdout.isTerminal && chalk.level > 0 ? withStamps(chalk) : chalk
+}
+
+/** Marks the colours as our own, but not those that are already in the text. */
+function withStamps(style: ChalkInstance): ChalkInstance {
+  const [open = '', close = ''] = own(style(' ')).split(' ')
+  const paint = (text: unknown) =>
+    String(text).replace(/[^\n]+/g, (line) => open + line.replaceAll(close, close + open) + close)
+  return new Proxy(paint as ChalkInstance, {
+    get(_, name) {
+      const value = Reflect.get(style, name)
+      return typeof value === 'function' ? withStamps(value) : value
+    },
+  })
 }
 
 /** The width of the terminal. Unlimited if the output is not a terminal. */
@@ -70,9 +85,11 @@ function withoutColumn({ head, rows, aligns }: Sheet, title: string): Sheet {
 /** A table for people, without a frame. Cells that do not fit continue on the next line. */
 export function tableText(
   head: readonly string[],
-  rows: readonly (readonly string[])[],
+  given: readonly (readonly string[])[],
   { aligns, colour, width, isCounted = false }: TableOptions,
 ): string {
+  // Escaping changes a cell's width.
+  const rows = Number.isFinite(width) ? given.map((row) => row.map(escapeForeign)) : given
   const isHeadless = head.every((title) => title === '')
   const least = leastWidth(head, isCounted ? [] : rows)
   if (!isHeadless && least > width && head.length > 2) {
