@@ -70,7 +70,7 @@ export async function atTerminal(
   session: Session,
   command: string,
   typed: Step['typed'] = [],
-): Promise<{ text: string; code: number }> {
+): Promise<{ text: string; raw: string; code: number }> {
   const quoted = `stty cols 100; ${command}`.replaceAll("'", "'\\''")
   const running = session.start(`exec script -qefc '${quoted}' /dev/null`, {
     keepStdinOpen: true,
@@ -83,7 +83,7 @@ export async function atTerminal(
     running.child.stdin!.write(keys)
   }
   const { stdout, code } = await running.finished
-  return { text: onScreen(stdout), code }
+  return { text: onScreen(stdout), raw: stdout.toString(), code }
 }
 
 /** What is left on the screen: spinners and progress clear their line. */

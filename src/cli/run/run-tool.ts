@@ -12,6 +12,7 @@ import {
 } from '../../host/stdio.ts'
 import { refuseAllowWritesValue, refuseStrays } from '../options/strays.ts'
 import { expandDurations } from '../options/words.ts'
+import { guardTerminal } from '../output/terminal-guard.ts'
 import { exitCodeOf, type Machine, type Signal } from './machine.ts'
 import { reportError } from './report-error.ts'
 import { applies } from './terminal-rules.ts'
@@ -94,8 +95,7 @@ export function systemMachine(name: string): Machine {
     argv: process.argv.slice(2),
     env: process.env,
     stdin: standardInput,
-    stdout: standardOutput,
-    stderr: standardError,
+    ...guardTerminal(standardOutput, standardError),
     clock: systemClock,
     readAnswer,
     commands: commandNames(called, name),

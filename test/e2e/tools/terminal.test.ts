@@ -4,9 +4,9 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { projectRoot } from '../../support/project.ts'
-import { hasTerminals, playSession } from '../../support/terminal.ts'
+import { atTerminal, hasTerminals, playSession } from '../../support/terminal.ts'
 import { newSession } from '../session.ts'
 
 const folder = join(projectRoot, 'test', 'transcripts', 'terminal')
@@ -25,3 +25,24 @@ test.skipIf(!hasTerminals).each(readdirSync(folder))(
     }
   },
 )
+
+test.skipIf(!hasTerminals)("a group's name can't control the terminal", async () => {
+  const session = newSession()
+  onTestFinished(() => session.end())
+  const name = `"$(printf 'a\\033[31mb\\033]0;c\\007\\rd')"`
+  await session.sh(`jackdaw produce orders one &&
+    consumer-groups --reset-offsets --group ${name} --topic orders --to-earliest --execute`)
+  for (const line of [
+    'jackdaw lag',
+    `jackdaw lag ${name}`,
+    'consumer-groups --list',
+    'consumer-groups --describe --all-groups --output plain',
+    'groups --list',
+  ]) {
+    const { raw } = await atTerminal(session, `NO_COLOR= TERM=xterm ${line}`)
+    expect(raw, line).toContain('a\\u001b[31mb\\u001b]0;c\\u0007\\rd')
+    // What remains are the command's own colours.
+    expect(raw.replaceAll(/\x1b\[\d\d?m|\r\n/g, ''), line).not.toMatch(/[\x00-\x1f]/)
+    if (line === 'jackdaw lag') expect(raw).toContain('\x1b[1m')
+  }
+})
