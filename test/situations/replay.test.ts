@@ -15,6 +15,10 @@ describe.each(['jackdaw', 'apache'] as const)('on %s', (broker) => {
       const { falseCauses, isRight } = judge(situation, diagnosis, broker)
       const found = [...diagnosis.causes, ...diagnosis.notes].map(describeFinding).join('\n\n')
       expect(falseCauses.map(describeFinding)).toEqual([])
+      for (const { command } of diagnosis.notes)
+        expect(command.join(' ')).not.toMatch(
+          /--(execute|alter|add|remove|create|delete)|abort |force/,
+        )
       if (broker === 'jackdaw') expect(isRight, found).toBe(true)
     },
   )

@@ -52,7 +52,9 @@ export class WhyView implements View {
     const command = (given: string) => text(given, { tone: 'good' }, '   ')
     this.#pages.draw(grid, area, [
       ...text(`${about}, ${age} ago`, { tone: 'dim' }),
-      ...(answer.causes.length === 0 ? [...text(answer.news, { tone: 'good' }), []] : []),
+      ...(answer.causes.length === 0 || answer.gaps.length > 0
+        ? [...text(answer.news, { tone: answer.gaps.length === 0 ? 'good' : 'bad' }), []]
+        : []),
       ...[...answer.causes, ...answer.notes].flatMap((finding, index) => [
         ...text(`${index < answer.causes.length ? '' : 'Note: '}${finding.text}`, { isBold: true }),
         ...listDetailLines(finding).flatMap((line) => text(line, {}, '   ')),

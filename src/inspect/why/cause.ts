@@ -1,4 +1,5 @@
 import { countText, timeText } from '../../base/format.ts'
+import type { Gap } from './facts.ts'
 
 /** The most likely cause comes first. */
 export const kinds = [
@@ -104,6 +105,8 @@ export interface Answer {
   readonly notes: readonly ShownFinding[]
   /** A sentence for the case that there is no cause. */
   readonly news: string
+  /** What may hide a cause. If there is any, `news` says that the diagnosis is incomplete. */
+  readonly gaps: readonly Gap[]
   /** What couldn't be checked on this cluster. */
   readonly limits: readonly string[]
   /** What no broker can see, and the commands that check it. */

@@ -11,7 +11,8 @@ import { withSafeAdvice } from './advice.ts'
 import { type Finding, type Kind, kinds } from './cause.ts'
 import { Clients, describeClient, isOpen, type Refusal } from './clients.ts'
 import { findExpiry } from './expiry-causes.ts'
-import type { Facts } from './facts.ts'
+import type { Facts, Gap } from './facts.ts'
+import { describeGaps, listGaps, listNames } from './gaps.ts'
 import { buildGroupCase } from './group-case.ts'
 import { diagnoseGroup, type GroupDiagnosis } from './group-causes.ts'
 import { findListenerCauses } from './listener-causes.ts'
@@ -39,12 +40,19 @@ export interface Diagnosis {
   readonly notes: readonly Finding[]
   /** A sentence for the case that there is no cause. */
   readonly news: string
+  readonly gaps: readonly Gap[]
   readonly limits: readonly string[]
 }
 
 export function diagnose(facts: Facts): Diagnosis {
+  const allGaps = listGaps(facts)
+  const gaps = allGaps.filter(({ isDetail }) => !isDetail)
+  const missing = describeGaps(gaps)
+  const isComplete = missing.length === 0
+  const headline = `The diagnosis is incomplete. ${missing[0]}`
   if (facts.brokers.length === 0) {
-    return { causes: findListenerCauses(facts.listeners, null), notes: [], news: '', limits: [] }
+    const causes = findListenerCauses(facts.listeners, null)
+    return { causes, notes: [], news: isComplete ? '' : headline, gaps, limits: missing }
   }
   const clients = facts.timelines === null ? null : new Clients(facts.timelines)
   const allRefusals = clients === null ? [] : findRefusals(facts, clients)
@@ -71,7 +79,7 @@ export function diagnose(facts: Facts): Diagnosis {
     ...findFullDisks(facts),
     ...findExpiry(facts, clients),
     ...refusals,
-    ...facts.silentGroups.map((group) => describeSilentGroup(group, facts)),
+    ...findNoCoordinator(facts.silentGroups, facts),
     ...groups.flatMap(({ findings }) => findings),
     ...findSilence(facts, clients),
     ...findReaderCauses(facts, clients, cases),
@@ -93,12 +101,12 @@ export function diagnose(facts: Facts): Diagnosis {
   return {
     causes: findings.filter(({ isNote }) => !isNote),
     notes,
-    news: summarize(facts, findings, groups, clients),
+    news: isComplete ? summarize(facts, findings, groups, clients) : headline,
+    gaps,
     limits: [
+      ...missing,
       ...listLimits(facts),
-      ...(facts.mayLackGroups
-        ? ["A broker didn't list its groups, so some may be unchecked."]
-        : []),
+      ...describeGaps(allGaps.filter(({ isDetail }) => isDetail)),
     ],
   }
 }
@@ -313,7 +321,8 @@ function findMissing(facts: Facts, clients: Clients | null): Finding[] {
     groups.some(({ group }) => group.id === asked) ||
     silentGroups.includes(asked)
   if (exists) return []
-  if (facts.mayLackGroups) return [describeSilentGroup(asked, facts)]
+  if (facts.mayLackGroups) return findNoCoordinator([asked], facts)
+  if (facts.gaps?.some(({ name }) => name === asked)) return []
   const describeAll = (connections: readonly Parameters<typeof describeClient>[0][]) =>
     [...new Set(connections.map(describeClient))].join(', ')
   const askers = clients?.refusals.filter(({ topic }) => topic === asked) ?? []
@@ -363,42 +372,27 @@ function findMissing(facts: Facts, clients: Clients | null): Finding[] {
   ]
 }
 
-function describeSilentGroup(group: string, { topics, brokers, timelines }: Facts): Finding {
-  const about = { kind: 'no-coordinator', topic: null, group } as const
-  const command = ['topics', '--describe', '--topic', '__consumer_offsets']
+/** Any other group that couldn't be read is a gap, because nothing is known about its members. */
+function findNoCoordinator(ids: readonly string[], { topics }: Facts): Finding[] {
   const offsets = topics.find(({ name }) => name === '__consumer_offsets')?.partitions ?? []
-  if (
+  const orphans = ids.filter((id) =>
     offsets.some(
       ({ partition, leader }) =>
-        leader === null && partition === coordinatorPartition(group, offsets.length),
-    )
-  ) {
-    const text = `The coordinator of group ${group} is unavailable, so its members can't consume.`
-    return {
-      ...about,
-      text,
+        leader === null && partition === coordinatorPartition(id, offsets.length),
+    ),
+  )
+  if (orphans.length === 0) return []
+  const isOne = orphans.length === 1
+  return [
+    {
+      kind: 'no-coordinator',
+      topic: null,
+      group: isOne ? orphans[0]! : null,
+      text: `The coordinator of ${isOne ? 'group' : 'groups'} ${listNames(orphans)} is unavailable, so ${isOne ? 'its' : 'their'} members can't consume.`,
       evidence: ['Its partition of __consumer_offsets has no leader.'],
-      command,
-    }
-  }
-  return {
-    ...about,
-    text: `The coordinator of group ${group} didn't describe the group, so it couldn't be checked.`,
-    evidence: [],
-    candidates: [
-      { text: 'The broker is busy, paused or still loading.', check: 'Run the diagnosis again.' },
-      ...(timelines === null
-        ? [
-            {
-              text: "You aren't authorized to describe the group.",
-              check: ['acls', '--list'],
-            },
-          ]
-        : []),
-    ],
-    command,
-    isNote: timelines === null || timelines.length === brokers.length,
-  }
+      command: ['topics', '--describe', '--topic', '__consumer_offsets'],
+    },
+  ]
 }
 
 /** Notes that are compatible with records being consumed. Any other one leaves that open. */
@@ -420,16 +414,12 @@ function summarize(
   diagnoses: readonly GroupDiagnosis[],
   clients: Clients | null,
 ): string {
-  const { asked, topics, groups, timelines, brokers, mayLackGroups } = facts
+  const { asked, topics, groups } = facts
   const isHeld =
     findings.some(({ kind }) => kind === 'open-transaction') &&
     diagnoses.some(({ accounts }) => accounts.some(({ stage }) => stage === 'not-readable'))
-  const isUnseen =
-    mayLackGroups ||
-    (timelines !== null && timelines.length < brokers.filter(({ isRunning }) => isRunning).length)
   const isProven =
     !isHeld &&
-    !isUnseen &&
     diagnoses.every(
       ({ isProven, accounts }) => isProven && (asked === null || accounts.length > 0),
     ) &&
@@ -463,19 +453,15 @@ function summarize(
   return `No problems found: records are arriving in ${topicNames} and being consumed by ${groupIds}.${rate > 0 ? ` The produce rate is ${rateText(rate)}.` : ''}${markers}`
 }
 
-function listLimits({ timelines, brokers }: Facts): string[] {
+function listLimits({ timelines }: Facts): string[] {
   if (timelines === null) {
     return [
       "This cluster has no client timeline, so these can't be checked: failed logins, rejected and throttled requests, what consumers fetch, and why members leave. Only local Jackdaw brokers serve one, on their unix socket.",
     ]
   }
-  const silent = brokers.filter(({ id }) => !timelines.some(({ brokerId }) => brokerId === id))
-  return [
-    ...silent.map(({ id }) => `Broker ${id} didn't respond, so what its clients did is unknown.`),
-    ...(timelines.some(({ connections }) => connections.some(({ isComplete }) => !isComplete))
-      ? [
-          'Clients use more partitions than the timeline holds, so some of their requests are missing.',
-        ]
-      : []),
-  ]
+  return timelines.some(({ connections }) => connections.some(({ isComplete }) => !isComplete))
+    ? [
+        'Clients use more partitions than the timeline holds, so some of their requests are missing.',
+      ]
+    : []
 }

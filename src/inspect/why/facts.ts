@@ -5,6 +5,7 @@
 
 import type { BrokerTimeline } from '../../client/admin/timeline.ts'
 import type { TopicPartition } from '../../client/topic-partition.ts'
+import type { Gap as Unanswered } from '../../client/unavailable.ts'
 import type { Acl } from '../../protocol/acls.ts'
 import type { Expiry } from '../expiry.ts'
 import type { MemberEvent } from '../groups/churn.ts'
@@ -36,6 +37,7 @@ export interface Facts {
   readonly mayLackGroups?: true
   /** Groups whose coordinator does not answer. */
   readonly silentGroups: readonly string[]
+  readonly gaps?: readonly Gap[]
   /** One for each broker that responded. Null if the cluster serves none. */
   readonly timelines: readonly BrokerTimeline[] | null
   readonly quotas: readonly Quota[]
@@ -43,6 +45,26 @@ export interface Facts {
   readonly acls?: readonly Acl[]
   /** Only local brokers report it. */
   readonly expiry?: Expiry
+}
+
+/** Something that couldn't be read. */
+export interface Gap extends Unanswered {
+  readonly subject:
+    | 'cluster'
+    | 'clients'
+    | 'groups'
+    | 'name'
+    | 'group'
+    | 'topic'
+    | 'offsets'
+    | 'configs'
+    | 'transactions'
+    | 'transactional-ids'
+    | 'disks'
+  /** The topic, partition or group. Empty if the subject has none. */
+  readonly name: string
+  /** The diagnosis is complete without it. */
+  readonly isDetail?: boolean
 }
 
 export interface BrokerFacts {

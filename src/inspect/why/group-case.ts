@@ -35,7 +35,7 @@ export interface PartitionCase
   readonly commits: readonly Point[]
   readonly ends: readonly Point[]
   readonly fetchers: readonly Fetcher[]
-  /** Its owner ignores the group's offsets, so its fetches stand in for `commits` and `committed`. */
+  /** Its owner ignores the group's offsets, so its fetches stand in for commits. */
   readonly hasOwnOffsets: boolean
 }
 

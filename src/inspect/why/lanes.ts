@@ -154,7 +154,7 @@ export function buildLanes(
   }
 
   const resumes = clients.list('resume').filter(({ name }) => name === group)
-  const partitions = [...groupBy(resumes, keyOf).values()].map(([first]) => first!)
+  const partitions = [...groupBy(clients.list('fetch'), keyOf).values()].map(([first]) => first!)
   for (const fetcher of partitions.flatMap((at) => clients.listFetchers(group, at))) {
     for (const event of listFetchEvents(fetcher, fetcher.isCertain)) {
       // Fetches that may be another consumer's don't get a lane of their own.
@@ -202,12 +202,8 @@ export function buildLanes(
       refusal.group === '' && clientIds.has(clientId) && topics.has(topic) && api !== 'Produce'
     if ((refusal.group !== group && !isOfMember) || routineErrors.test(error)) continue
     // Our own tools ask about the group, too.
-    if (
-      connection === undefined
-        ? !clientIds.has(clientId)
-        : /Describe|List/.test(api) && api !== 'ListOffsets'
-    )
-      continue
+    if (/Describe|List/.test(api) && api !== 'ListOffsets') continue
+    if (connection === undefined && !clientIds.has(clientId)) continue
     const text = `${api}${topic === '' ? '' : ` on ${topic}`} ${error === 'NONE' ? 'was throttled' : `failed with ${error}`}`
     for (const at of times)
       addEvent({ clientId, host }, connection, { at, until: at, kind: 'error', text })

@@ -14,6 +14,7 @@ import {
 import type { GroupListing } from '../../client/admin/list-groups.ts'
 import { recordTimes } from '../../client/admin/record-times.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { done, type Result } from '../../client/result.ts'
 import { keyOf, partitionKey, type TopicPartition } from '../../client/topic-partition.ts'
 import { pause } from '../../host/clock.ts'
 import { KafkaError } from '../../protocol/errors.ts'
@@ -50,10 +51,10 @@ export async function measureGroups(
   cluster: Cluster,
   listings: readonly GroupListing[],
   { timeoutMs, patienceMs, hasTimeline, topic, countPartitions, readLogs }: MeasureOptions,
-): Promise<{ groups: GroupFacts[]; silent: string[] }> {
+): Promise<{ groups: GroupFacts[]; silent: Map<string, KafkaError> }> {
   const { clock } = cluster.settings.host
   const samples = new Map(listings.map((each) => [each.groupId, new GroupSamples(each, -1)]))
-  const silent = new Set<string>()
+  const silent = new Map<string, KafkaError>()
   const histories = new Map<string, GroupHistory>()
   const trails = new Map([...samples.keys()].map((id) => [id, new Map<string, Trail>()]))
   const watchedSince = clock.now()
@@ -66,12 +67,14 @@ export async function measureGroups(
     ])
     const committed = new Map<string, readonly Position[]>()
     for (const [id, group] of samples) {
-      const [description, known] = [described.get(id)!, positions.get(id)]
-      if (!description.ok || known === undefined) {
-        silent.add(id)
+      const [description, found] = [described.get(id)!, positions.get(id)!]
+      if (!description.ok || !found.ok) {
+        const [error] = [description, found].flatMap((result) => (result.ok ? [] : result.error))
+        if (error!.error !== 'GROUP_ID_NOT_FOUND') silent.set(id, error!)
         samples.delete(id)
         continue
       }
+      const known = found.value
       group.describe(clock.now(), description.value)
       group.listing = { ...group.listing, state: description.value.state }
       group.coordinator = description.value.coordinator.id
@@ -131,7 +134,7 @@ export async function measureGroups(
       isNew: since !== null && committed.every(({ points }) => points[0]!.at >= since),
     }
   })
-  return { groups, silent: [...silent] }
+  return { groups, silent }
 }
 
 type Trail = { readonly commits: Point[]; readonly ends: Point[] }
@@ -178,29 +181,31 @@ async function readOldestTimes(
 const shareGroupsIn = (samples: ReadonlyMap<string, GroupSamples>): string[] =>
   [...samples].flatMap(([id, { isShareGroup }]) => (isShareGroup ? [id] : []))
 
-/** Leaves out the groups with an error. Gives the samples of share groups their deliveries. */
+/** Gives the samples of share groups their deliveries. */
 async function readPositions(
   cluster: Cluster,
   samples: ReadonlyMap<string, GroupSamples>,
   timeoutMs: number,
-): Promise<Map<string, readonly Position[]>> {
+): Promise<Map<string, Result<readonly Position[]>>> {
   const others = [...samples].filter(([, { isShareGroup }]) => !isShareGroup)
   const [offsets, shares] = await Promise.all([
     groupOffsets(cluster, new Map(others.map(([id]) => [id, null])), { timeoutMs }),
     readShareProgress(cluster, shareGroupsIn(samples), { timeoutMs, rangesMax }),
   ])
-  const positions = new Map<string, readonly Position[]>()
+  const positions = new Map<string, Result<readonly Position[]>>()
   for (const [id, found] of offsets) {
-    if (!found.ok) continue
+    if (!found.ok) {
+      positions.set(id, found)
+      continue
+    }
     const known = found.value.flatMap(({ result, ...at }) =>
       result.ok && result.value.offset >= 0n ? [{ ...at, offset: result.value.offset }] : [],
     )
-    positions.set(id, known)
+    positions.set(id, done(known))
   }
   for (const [id, found] of shares) {
-    if (!found.ok) continue
-    positions.set(id, found.value.positions)
-    samples.get(id)!.deliveries = found.value.deliveries
+    positions.set(id, found.ok ? done(found.value.positions) : found)
+    if (found.ok) samples.get(id)!.deliveries = found.value.deliveries
   }
   return positions
 }

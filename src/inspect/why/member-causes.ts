@@ -19,8 +19,15 @@ import {
   type Membership,
 } from './clients.ts'
 import { selectCandidates } from './explanation.ts'
-import { findGroupFamily, type GroupCase, listSubscriptions, sumWaiting } from './group-case.ts'
+import {
+  findGroupFamily,
+  type GroupCase,
+  listSubscriptions,
+  type PartitionCase,
+  sumWaiting,
+} from './group-case.ts'
 import { explainEmptyAssignment } from './owner-causes.ts'
+import { stallUnknownMs } from './progress.ts'
 import { countPending } from './share-causes.ts'
 import { describeErrors } from './stages.ts'
 import { describeSkips, describeWaiting, explainStart, startsAtEnd } from './start-position.ts'
@@ -272,6 +279,16 @@ export function findRebalances(group: GroupCase): Finding[] {
   ]
 }
 
+/** Whether the lag is no more than a consumer has between two rare commits. */
+function mayAwaitCommit({ facts: { now, topics } }: GroupCase, at: PartitionCase): boolean {
+  if (!at.lag) return true
+  if (at.written) return at.lag <= (at.written * stallUnknownMs) / 1000
+  const newestAt = topics
+    .find(({ name }) => name === at.topic)
+    ?.partitions.find(({ partition }) => partition === at.partition)?.writtenAt
+  return now - (newestAt ?? 0) < stallUnknownMs
+}
+
 export function findNoMember(group: GroupCase): Finding[] {
   const { id, about, detail, evidence, facts, clients } = group
   if (detail.members.length > 0 || group.manualClients.length > 0) return []
@@ -328,7 +345,7 @@ export function findNoMember(group: GroupCase): Finding[] {
       ],
       candidates: isBatchJob ? [] : exit.candidates,
       command: group.showHistory,
-      isNote: isBatchJob || mayBeManual,
+      isNote: isBatchJob || (mayBeManual && awaited.every((at) => mayAwaitCommit(group, at))),
     },
   ]
 }

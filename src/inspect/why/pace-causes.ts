@@ -5,9 +5,10 @@
 import { countText, plural, rateText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { findFamily, pickFor, settingNames } from '../../client/libraries.ts'
-import { type Finding, secondsText, waitText } from './cause.ts'
+import { type Finding, secondsText } from './cause.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
 import { findEnd, findPosition, lagMinSeconds, measureGrowth } from './progress.ts'
+import { describeWaiting } from './start-position.ts'
 
 const windowMs = 30_000
 const spanMinMs = 8000
@@ -102,7 +103,7 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
         stage: 'behind',
         text: `${isWhole ? `Group ${id}` : `In group ${id}, ${names}`} is consuming ${rateText(read)}, but producers are writing ${rateText(written)}${isWhole ? '' : ' to its partitions'}.`,
         evidence: [
-          `The lag has grown over the last ${secondsText(slow[0]!.to - slow[0]!.from)}. ${waitText(waiting)}.`,
+          `The lag has grown over the last ${secondsText(slow[0]!.to - slow[0]!.from)}. ${describeWaiting(group, partitions)}.`,
           adviseOnPace(group, known, slow[0]!),
         ],
         command,
@@ -123,7 +124,9 @@ export function findPace(group: GroupCase, partitions: readonly PartitionCase[])
         read * slowShare > written
           ? `Group ${id} is catching up: ${rates}. Estimated time remaining: ${secondsText((1000 * waiting) / (read - written))}.`
           : `Group ${id} is working through a backlog: ${rates}.`,
-      evidence: [`${waitText(waiting)}. New records are delivered after the backlog.`],
+      evidence: [
+        `${describeWaiting(group, partitions)}. New records are delivered after the backlog.`,
+      ],
       command,
       isNote: true,
     },

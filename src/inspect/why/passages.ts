@@ -15,6 +15,7 @@ import { logEnds } from '../lag/offsets.ts'
 import { countReverted, readReverted } from '../lag/reverted.ts'
 import { AbortedRecords } from '../messages/aborted.ts'
 import { readMessage } from '../messages/records-at.ts'
+import type { Gaps } from './gaps.ts'
 
 export type RecordPlace = TopicPartition & { readonly offset: bigint }
 
@@ -43,19 +44,25 @@ const rangesMax = 10_000
 export async function passagesOf(
   cluster: Cluster,
   place: RecordPlace,
-  { timeoutMs = 5000 }: { readonly timeoutMs?: number } = {},
+  {
+    timeoutMs = cluster.settings.defaultApiTimeoutMs,
+    gaps,
+  }: { readonly timeoutMs?: number; readonly gaps?: Gaps } = {},
 ): Promise<Passage[]> {
-  const { groups } = await listGroups(cluster, { timeoutMs })
+  const { groups, errors } = await listGroups(cluster, { timeoutMs })
   const shareGroupIds = groups.filter(isShareGroup).map(({ groupId }) => groupId)
   const shares = await readShareProgress(cluster, shareGroupIds, { timeoutMs, rangesMax })
   const others = groups.filter((each) => !isShareGroup(each))
   const wanted = new Map(others.map(({ groupId }) => [groupId, [place]]))
-  const committed = [...(await groupOffsets(cluster, wanted, { timeoutMs }))].flatMap(
-    ([group, found]) => {
-      const result = found.ok ? found.value[0]?.result : undefined
-      return result?.ok && result.value.offset >= 0n ? [{ group, offset: result.value.offset }] : []
-    },
-  )
+  const offsets = await groupOffsets(cluster, wanted, { timeoutMs })
+  for (const error of errors) gaps?.add({ subject: 'groups' }, error)
+  for (const [name, found] of [...offsets, ...shares]) {
+    if (!found.ok) gaps?.add({ subject: 'group', name }, found.error)
+  }
+  const committed = [...offsets].flatMap(([group, found]) => {
+    const result = found.ok ? found.value[0]?.result : undefined
+    return result?.ok && result.value.offset >= 0n ? [{ group, offset: result.value.offset }] : []
+  })
   const ids = committed.map(({ group }) => group)
   const histories = await readHistories(cluster, ids, timeoutMs)
   const passages = committed.map(({ group, offset }): Passage => {

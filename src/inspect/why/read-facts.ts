@@ -2,10 +2,11 @@
 
 import { nearest } from '../../base/nearest.ts'
 import { describeAcls } from '../../client/admin/acls.ts'
+import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
-import { listGroups, readsTopics } from '../../client/admin/list-groups.ts'
+import { type GroupListing, listGroups, readsTopics } from '../../client/admin/list-groups.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
 import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
 import { describeClientQuotas, type QuotaEntityType } from '../../client/admin/quotas.ts'
@@ -15,6 +16,7 @@ import { listTopics } from '../../client/admin/topics.ts'
 import { describeProducers, listTransactions } from '../../client/admin/transactions.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import { toGap } from '../../client/unavailable.ts'
 import { everyAcl } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { readExpiry } from '../expiry.ts'
@@ -28,14 +30,17 @@ import {
   type Facts,
   type GroupFacts,
   isConsoleGroup,
+  type ListenerFacts,
   type OpenTransaction,
   type Quota,
   type TopicFacts,
 } from './facts.ts'
+import { Gaps } from './gaps.ts'
 import { listSubscriptions } from './group-case.ts'
 import { measureGroups } from './measure-groups.ts'
 
-const timeoutMs = 4000
+/** How long a connection to an advertised address may take. */
+const connectMs = 4000
 /** A disk with less room than the largest batch that a topic accepts by default counts as full. */
 const roomMinBytes = 1n << 20n
 /** Each needs a request of its own. */
@@ -50,41 +55,65 @@ export async function readFacts(
   asked: string | null,
   { patienceMs }: { readonly patienceMs: number },
 ): Promise<Facts> {
+  const gaps = new Gaps()
+  const facts = await readAll(cluster, asked, { patienceMs, gaps })
+  return { ...facts, gaps: gaps.list() }
+}
+
+const knowNothing = (
+  now: number,
+  asked: string | null,
+  listeners: readonly ListenerFacts[],
+): Facts => ({
+  ...{ now, asked, listeners, similar: null, timelines: null },
+  ...{ brokers: [], topicNames: [], topics: [], groups: [], silentGroups: [], quotas: [] },
+})
+
+async function readAll(
+  cluster: Cluster,
+  asked: string | null,
+  { patienceMs, gaps }: { readonly patienceMs: number; readonly gaps: Gaps },
+): Promise<Facts> {
   const { clock } = cluster.settings.host
   const outline = await describeTimelines(cluster, { includeClients: false })
   const hasTimeline = outline !== null
-  const brokerAddresses = hasTimeline ? [] : await checkBrokers(cluster, timeoutMs)
+  const brokerAddresses = hasTimeline ? [] : await checkBrokers(cluster, connectMs)
   if (
     brokerAddresses.length > 0 &&
     brokerAddresses.every(({ verdict }) => verdict !== 'reachable')
   ) {
     // No request that needs a particular broker can succeed.
-    const nothing = {
-      brokers: [],
-      topicNames: [],
-      topics: [],
-      groups: [],
-      silentGroups: [],
-      quotas: [],
-    }
-    return {
-      ...nothing,
-      now: clock.now(),
-      asked,
-      similar: null,
-      listeners: brokerAddresses,
-      timelines: null,
-    }
+    return knowNothing(clock.now(), asked, brokerAddresses)
   }
-  const [{ nodes, clusterId }, listed, { groups: listings, errors }] = await Promise.all([
-    describeCluster(cluster, { timeoutMs, includeFenced: true }),
-    listTopics(cluster, { timeoutMs }),
-    listGroups(cluster, { timeoutMs }),
-  ])
-  const names = listed.map(({ name }) => name)
-  const described = [...(await describeTopics(cluster, names, { timeoutMs })).values()].flatMap(
-    (each) => (each.ok ? [each.value] : []),
+  const overview = await gaps.attempt(
+    { subject: 'cluster' },
+    Promise.all([
+      describeCluster(cluster, { includeFenced: true }),
+      listTopics(cluster),
+      listGroups(cluster),
+    ]),
   )
+  if (overview === null) return knowNothing(clock.now(), asked, brokerAddresses)
+  const [{ nodes, clusterId }, listed, { groups: listings, errors: allErrors }] = overview
+  // A broker that has just stopped is still listed, but coordinates nothing.
+  const errors = allErrors.filter((error) => {
+    const { reason, brokers } = toGap(error)
+    return (
+      reason !== 'unreachable' ||
+      !nodes.some(({ id, isFenced }) => isFenced && brokers.includes(id))
+    )
+  })
+  const names = listed.map(({ name }) => name)
+  const isTopic = asked !== null && names.includes(asked)
+  const isListed = isTopic || listings.some(({ groupId }) => groupId === asked)
+  // The unix socket, which serves the timeline, hides nothing.
+  if (asked !== null && !isListed && !hasTimeline)
+    listings.push(...(await askByName(cluster, asked, gaps)))
+  const isGroup = asked !== null && listings.some(({ groupId }) => groupId === asked)
+  const lacksGroups = errors.length > 0 && (isTopic || !isGroup)
+  if (lacksGroups) for (const error of errors) gaps.add({ subject: 'groups' }, error)
+  const descriptions = await describeTopics(cluster, names)
+  const described = [...descriptions.values()].flatMap((each) => (each.ok ? [each.value] : []))
   const led = new Set(
     described.flatMap(({ name: topic, partitions }) =>
       partitions.flatMap(({ partition, leader }) =>
@@ -101,7 +130,13 @@ export async function readFacts(
       .filter((at) => led.has(keyOf(at)))
       .map(({ topic, partition }) => ({ topic, partition, spec }))
     if (wanted.length === 0) return new Map()
-    const found = await listOffsets(cluster, wanted, { timeoutMs, isolationLevel })
+    const found = await listOffsets(cluster, wanted, { isolationLevel })
+    for (const [at, result] of found) {
+      // Only an age depends on the newest timestamp, which older brokers can't look up.
+      if (result.ok || spec === 'max-timestamp' || isGone(result.error)) continue
+      const name = `${at.topic} ${at.partition}`
+      gaps.add({ subject: 'offsets', name }, result.error)
+    }
     return new Map([...found].flatMap(([at, each]) => (each.ok ? [[keyOf(at), each.value]] : [])))
   }
   const readLogs = async (partitions: readonly TopicPartition[]) => {
@@ -130,21 +165,20 @@ export async function readFacts(
       ? null
       : ends.reduce((sum, { offset }) => sum + Number(offset), 0)
   }
-  const isTopic = asked !== null && names.includes(asked)
-  const isGroup = asked !== null && listings.some(({ groupId }) => groupId === asked)
   const wantedGroups = listings.filter(
     (each) =>
       readsTopics(each) &&
       (asked === null ? !isConsoleGroup(each.groupId) : isTopic || each.groupId === asked),
   )
   const measured = await measureGroups(cluster, wantedGroups, {
-    timeoutMs,
+    timeoutMs: cluster.settings.defaultApiTimeoutMs,
     patienceMs,
     hasTimeline,
     topic: isTopic && !isGroup ? asked : null,
     countPartitions,
     readLogs,
   })
+  for (const [name, error] of measured.silent) gaps.add({ subject: 'group', name }, error)
   const groups = isTopic
     ? measured.groups.filter(({ group }) => group.id === asked || group.topics.includes(asked))
     : measured.groups
@@ -154,7 +188,7 @@ export async function readFacts(
     (each) => isDeserted && readsTopics(each) && each.groupId !== asked && each.state !== 'Empty',
   )
   const others = await measureGroups(cluster, active.slice(0, otherGroupsMax), {
-    timeoutMs,
+    timeoutMs: cluster.settings.defaultApiTimeoutMs,
     patienceMs: 0,
     hasTimeline,
     topic: null,
@@ -167,6 +201,16 @@ export async function readFacts(
     ({ name, isInternal }) =>
       isInternal || asked === null || name === asked || (isGroup && ofGroups.has(name)),
   )
+  const wantedTopics = [
+    ...new Set([...ofGroups, ...(asked === null ? names : isTopic ? [asked] : [])]),
+  ]
+  const unlisted = hasTimeline ? [] : wantedTopics.filter((name) => !descriptions.has(name))
+  const hidden = await describeTopics(cluster, unlisted)
+  for (const name of wantedTopics) {
+    const result = descriptions.get(name) ?? hidden.get(name)
+    if (result?.ok === false && !isGone(result.error))
+      gaps.add({ subject: 'topic', name }, result.error)
+  }
   // A broker that hangs lets each of them wait for its timeout.
   // The timeline is read after the offsets, so that it covers every commit that those include.
   const isNarrow = isTopic || isGroup
@@ -184,11 +228,11 @@ export async function readFacts(
         async ({ id, isFenced }): Promise<BrokerFacts> => ({
           id,
           isRunning: !isFenced,
-          fullDirectories: isFenced ? [] : await fullDirectories(cluster, id),
+          fullDirectories: isFenced ? [] : await fullDirectories(cluster, id, gaps),
         }),
       ),
     ),
-    topicFacts(cluster, relevant, offsets),
+    topicFacts(cluster, relevant, offsets, gaps),
     hasTimeline ? readExpiry(cluster) : null,
   ])
   const isThrottled = found?.timelines.some(({ refusals }) =>
@@ -212,13 +256,35 @@ export async function readFacts(
       groups.map((group) => withShareConfigs(cluster, group, countWritten)),
     ),
     otherGroups: others.groups.map(({ group }) => group),
-    silentGroups: measured.silent,
-    ...(errors.length > 0 && { mayLackGroups: true }),
+    silentGroups: [...measured.silent.keys()],
+    ...(lacksGroups && { mayLackGroups: true }),
     timelines: found?.timelines ?? null,
     ...(expiry !== null && { expiry }),
     quotas: isThrottled ? await readQuotas(cluster) : [],
     ...(isDenied && { acls: await orEmpty(() => describeAcls(cluster, everyAcl)) }),
   }
+}
+
+/** It was deleted in the meantime, or has never existed. */
+const isGone = ({ error }: KafkaError): boolean =>
+  ['UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION', 'GROUP_ID_NOT_FOUND'].includes(error)
+
+/** A list leaves out what the user may not describe. Only a request by name is denied. */
+async function askByName(cluster: Cluster, name: string, gaps: Gaps): Promise<GroupListing[]> {
+  const [topics, groups] = await Promise.all([
+    describeTopics(cluster, [name]),
+    describeAnyGroups(cluster, [name]),
+  ])
+  const group = groups.get(name)!
+  if (group.ok && group.value.state !== 'Dead') {
+    const { protocolType, state, type } = group.value
+    return [{ groupId: name, protocolType, state, type }]
+  }
+  for (const result of [topics.get(name)!, group]) {
+    if (!result.ok && result.error.error.endsWith('AUTHORIZATION_FAILED'))
+      gaps.add({ subject: 'name', name }, result.error)
+  }
+  return []
 }
 
 /** A group without offsets or an assignment has no topics, but its members have asked for some. */
@@ -241,9 +307,7 @@ async function withShareConfigs(
   const [deadLetterTopic, [configs]] = await Promise.all([
     readDeadLetterTopic(cluster, id),
     orEmpty(async () => [
-      ...(
-        await describeConfigs(cluster, [{ type: 'group', name: id }], { timeoutMs, names })
-      ).values(),
+      ...(await describeConfigs(cluster, [{ type: 'group', name: id }], { names })).values(),
     ]),
   ])
   const shareOffsetReset = configs?.ok
@@ -269,6 +333,7 @@ async function topicFacts(
   cluster: Cluster,
   topics: readonly TopicDescription[],
   offsets: Offsets,
+  gaps: Gaps,
 ): Promise<TopicFacts[]> {
   const partitions = topics
     .filter(({ isInternal }) => !isInternal)
@@ -280,13 +345,13 @@ async function topicFacts(
     offsets(partitions, 'latest'),
     offsets(partitions, 'latest', 'read_committed'),
     offsets(partitions, 'max-timestamp'),
-    readConfigs(cluster, topics),
+    readConfigs(cluster, topics, gaps),
   ])
   const held = partitions.filter((at) => {
     const [last, end] = [stable.get(keyOf(at)), ends.get(keyOf(at))]
     return last !== undefined && end !== undefined && last.offset < end.offset
   })
-  const transactions = await openTransactions(cluster, held.slice(0, transactionsMax))
+  const transactions = await openTransactions(cluster, held.slice(0, transactionsMax), gaps)
   const filled = partitions.flatMap((at) => {
     const [start, end] = [starts.get(keyOf(at))?.offset, stable.get(keyOf(at))?.offset]
     return start !== undefined && end !== undefined && end > start
@@ -333,9 +398,7 @@ async function findOnlyAborted(
 ): Promise<Set<string>> {
   const findFirst = (some: typeof logs, isolationLevel: IsolationLevel) =>
     orEmpty(async () =>
-      some.length === 0
-        ? []
-        : [...(await findFirstRecords(cluster, some, { timeoutMs, isolationLevel }))],
+      some.length === 0 ? [] : [...(await findFirstRecords(cluster, some, { isolationLevel }))],
     )
   const hidden = (await findFirst(logs, 'read_committed')).flatMap(([log, first]) =>
     first.ok && first.value.timestamp === null && first.value.offset >= log.end ? log : [],
@@ -351,6 +414,7 @@ async function findOnlyAborted(
 async function readConfigs(
   cluster: Cluster,
   topics: readonly TopicDescription[],
+  gaps: Gaps,
 ): Promise<Map<string, Map<string, string | null>>> {
   const resources = topics.map(({ name }) => ({ type: 'topic' as const, name }))
   const names = [
@@ -360,7 +424,14 @@ async function readConfigs(
     'retention.ms',
     'message.timestamp.type',
   ]
-  const found = await describeConfigs(cluster, resources, { timeoutMs, names })
+  const found = await describeConfigs(cluster, resources, { names })
+  for (const [index, { name, isInternal, partitions }] of topics.entries()) {
+    const result = found.get(resources[index]!)!
+    // Without min.insync.replicas, it's unknown whether a missing replica blocks writes.
+    const isDetail = partitions.every(({ isr, replicas }) => isr.length >= replicas.length)
+    if (!result.ok && !isGone(result.error) && !(isInternal && isDetail))
+      gaps.add({ subject: 'configs', name, isDetail }, result.error)
+  }
   return new Map(
     [...found].flatMap(([{ name }, result]) =>
       result.ok ? [[name, new Map(result.value.map((each) => [each.name, each.value]))]] : [],
@@ -371,18 +442,24 @@ async function readConfigs(
 async function openTransactions(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
+  gaps: Gaps,
 ): Promise<OpenTransaction[]> {
   if (partitions.length === 0) return []
-  const ids = new Map(
-    (await orEmpty(() => listTransactions(cluster))).map((each) => [
-      each.producerId,
-      each.transactionalId,
-    ]),
+  const listed = await gaps.attempt(
+    { subject: 'transactional-ids', isDetail: true },
+    listTransactions(cluster),
   )
+  const ids = new Map(listed?.map((each) => [each.producerId, each.transactionalId]))
   const found = await Promise.all(
     partitions.map(async ({ topic, partition }) => {
-      const producers = await orEmpty(() => describeProducers(cluster, { topic, partition }))
-      return producers
+      const producers = await gaps.attempt(
+        {
+          subject: 'transactions',
+          name: `${topic} ${partition}`,
+        },
+        describeProducers(cluster, { topic, partition }),
+      )
+      return (producers ?? [])
         .filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0n)
         .map(({ producerId, currentTxnStartOffset, lastTimestamp }) => ({
           topic,
@@ -397,9 +474,12 @@ async function openTransactions(
   return found.flat()
 }
 
-async function fullDirectories(cluster: Cluster, id: number): Promise<string[]> {
-  const directories = await orEmpty(() => describeLogDirs(cluster, id, { timeoutMs, of: [] }))
-  return directories
+async function fullDirectories(cluster: Cluster, id: number, gaps: Gaps): Promise<string[]> {
+  const directories = await gaps.attempt(
+    { subject: 'disks', isDetail: true },
+    describeLogDirs(cluster, id, { of: [] }),
+  )
+  return (directories ?? [])
     .filter(
       ({ error, usableBytes }) =>
         error !== null || (usableBytes !== null && usableBytes < roomMinBytes),
@@ -413,7 +493,7 @@ async function readQuotas(cluster: Cluster): Promise<Quota[]> {
   const found = await Promise.all(
     (Object.keys(entityTypes) as (keyof typeof entityTypes)[]).map(async (type) => {
       const filter = new Map<QuotaEntityType, undefined>([[type, undefined]])
-      const quotas = await orEmpty(() => describeClientQuotas(cluster, filter, { timeoutMs }))
+      const quotas = await orEmpty(() => describeClientQuotas(cluster, filter))
       return quotas.map(({ entity, quotas }): Quota => {
         const name = entity.get(type) ?? null
         const named = name === null ? ['--entity-default'] : ['--entity-name', name]

@@ -113,8 +113,8 @@ function listReaders(
     const isOverdue = facts.now - lastAt > limitMs
     const waiting = positions.filter(({ waitedMs }) => waitedMs > Math.max(noticeMs, limitMs))
     const findStage = (): Stage => {
-      if (isOverdue && !isConnected) return 'no-member'
       if (error !== undefined) return 'requests-fail'
+      if (isOverdue && !isConnected) return 'no-member'
       if (waiting.length === 0) return 'keeping-up'
       return isOverdue ? 'not-fetched' : 'behind'
     }

@@ -250,7 +250,7 @@ function explain(refusal: Refusal, facts: Facts, clients: Clients): Explained | 
       }
     case 'INCONSISTENT_GROUP_PROTOCOL': {
       const assignor = facts.groups.find((known) => known.group.id === group)?.detail.assignor
-      // librdkafka refuses a list with both eager and cooperative assignors, and has no custom ones.
+      // librdkafka refuses a list of eager and cooperative assignors, and has no custom ones.
       const advice =
         family === 'librdkafka'
           ? `Give all members the same ${pickFor(family, settingNames.assignors)}. To switch, stop them all first.`

@@ -134,7 +134,7 @@ function isRoutine(
 
 function findOpenTransactions(
   { name, transactions, partitions }: TopicFacts,
-  { now, groups }: Facts,
+  { now, groups, gaps }: Facts,
   clients: Clients | null,
 ): Finding[] {
   const long = transactions
@@ -180,8 +180,10 @@ function findOpenTransactions(
           : []),
         ...evidence,
       ],
-      command:
-        transactionalId === null
+      // Only a transaction that its coordinator has forgotten may be aborted behind its back.
+      command: gaps?.some(({ subject }) => subject === 'transactional-ids')
+        ? ['transactions', 'list']
+        : transactionalId === null
           ? [
               'transactions',
               'abort',

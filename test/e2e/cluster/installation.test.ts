@@ -37,7 +37,10 @@ test('status, start and why ask to restart a broker from another build, and stil
   )
   for (const verb of ['status', 'start', 'why']) {
     const { code, stdout, stderr } = await sh(`jackdaw ${verb}`)
-    expect(stdout + stderr).toMatch(/broker 1 is running another build.*jackdaw restart/s)
+    const command = verb === 'why' ? 'status' : 'restart'
+    expect(stdout + stderr).toMatch(
+      RegExp(`broker 1 is running another build.*jackdaw ${command}`, 's'),
+    )
     expect(code).toBe(0)
   }
   rmSync(old, { recursive: true })

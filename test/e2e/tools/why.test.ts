@@ -282,6 +282,26 @@ test('a record that one group has read, and another one has not', async () => {
   }
 })
 
+test("a name that the user may not describe isn't said to be missing", async () => {
+  await begin(
+    '--override authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer --override allow.everyone.if.no.acl.found=true',
+  )
+  try {
+    await session.sh(`topics --create --topic pay &&
+      acls --add --allow-principal User:hr --operation all --topic pay`)
+    const line = `jackdaw why pay -b ${kafkaBrokers[0]}`
+    await session.until(line, (text) => text.includes('incomplete'))
+    expect(await session.sh(line)).toMatchObject({
+      code: 2,
+      stdout: expect.stringMatching(
+        /^The diagnosis is incomplete.* named pay: you aren't authorized/,
+      ),
+    })
+  } finally {
+    await finish()
+  }
+})
+
 test('a disk that fails', async () => {
   // Writes fail where a file would exceed 4000 blocks, which have 512 or 1024 bytes.
   await begin('--override log.dirs=$PWD/a,$PWD/b', 'ulimit -f 4000; ')
@@ -322,6 +342,19 @@ describe('three brokers', () => {
     const isMended = (out: string) => !/no-leader|too-few/.test(out)
     await session.until('jackdaw why alone --json', isMended)
     await session.until('jackdaw why strict --json', isMended)
+  })
+
+  test('a broker that is paused is named', async () => {
+    await session.sh('topics --create --topic near --replica-assignment 1')
+    await write('near', 1)
+    await session.sh('jackdaw pause 3')
+    try {
+      const { stdout } = await session.sh('jackdaw why near --json')
+      expect(JSON.parse(stdout).limits.join()).toMatch(/broker 3 (doesn't respond|is down)/)
+      expect(stdout).not.toContain('Call')
+    } finally {
+      await session.sh('jackdaw resume 3')
+    }
   })
 
   test('a producer without permission', async () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { Deliveries } from '../../../src/inspect/groups/deliveries.ts'
 import type { GroupPartitionView, MemberView } from '../../../src/inspect/types.ts'
 import { diagnose } from '../../../src/inspect/why/diagnose.ts'
-import type { Facts, GroupFacts, TopicFacts } from '../../../src/inspect/why/facts.ts'
+import type { Facts, Gap, GroupFacts, TopicFacts } from '../../../src/inspect/why/facts.ts'
 import {
   aclOperations,
   aclPermissions,
@@ -295,7 +295,7 @@ test('a coordinator is called unavailable only if its partition has no leader', 
   expect(findSilent(null).causes.at(-1)!.text).toMatch(
     /coordinator of group billing is unavailable/,
   )
-  expect(findSilent(1)).toMatchObject({ causes: [], notes: [{ kind: 'no-coordinator' }] })
+  expect(findSilent(1)).toMatchObject({ causes: [], notes: [] })
 })
 
 const connection = (clientId: string, more: object = {}) => ({
@@ -1107,7 +1107,20 @@ test.each<[string, Partial<Facts>, string[]]>([
     ['stuck'],
   ],
   [
-    'a group that has never had a member',
+    'a group that has never had a member, minutes behind',
+    {
+      groups: [
+        group({
+          members: [],
+          partition: { ...behind, written: 0.1 },
+          more: { hasNeverJoined: true },
+        }),
+      ],
+    },
+    ['no-member'],
+  ],
+  [
+    'a group that has never had a member, seconds behind',
     { groups: [group({ members: [], partition: behind, more: { hasNeverJoined: true } })] },
     [],
   ],
@@ -1167,4 +1180,63 @@ test("a remote cluster's offline partition gets no command for the local cluster
   expect(findCauses(facts({ timelines: null, topics }))[0]!.command.join(' ')).toBe(
     'topics --describe --topic orders',
   )
+})
+
+test('a thousand groups that could not be read are one sentence in the headline', () => {
+  const silentGroups = Array.from({ length: 1000 }, (_, index) => `g${index}`)
+  const gaps = silentGroups.map(
+    (name): Gap => ({
+      subject: 'group',
+      name,
+      reason: 'unreachable',
+      brokers: [2],
+      message: "broker 2 doesn't respond",
+    }),
+  )
+  const sentence = "Couldn't check groups g0, g1, g2 and 997 more: broker 2 doesn't respond."
+  expect(diagnose(facts({ asked: null, groups: [], silentGroups, gaps }))).toEqual({
+    ...{ causes: [], notes: [], gaps, limits: [sentence] },
+    news: `The diagnosis is incomplete. ${sentence}`,
+  })
+})
+
+test.each<[string, Partial<Facts>, boolean, RegExp]>([
+  [
+    'a name that the user may not describe',
+    {
+      ...{ asked: 'hr.pay', topics: [], groups: [] },
+      gaps: [{ subject: 'name', name: 'hr.pay', reason: 'denied', brokers: [], message: '' }],
+    },
+    false,
+    /named hr.pay: you aren't authorized/,
+  ],
+  [
+    'a running broker without a timeline',
+    { brokers: [1, 2].map((id) => ({ id, isRunning: true, fullDirectories: [] })) },
+    false,
+    /what clients did: broker 2 doesn't respond/,
+  ],
+  [
+    'a missing detail',
+    {
+      gaps: [
+        {
+          subject: 'disks',
+          name: '',
+          reason: 'unsupported',
+          brokers: [],
+          message: '',
+          isDetail: true,
+        },
+      ],
+    },
+    true,
+    /the disks: the cluster doesn't support/,
+  ],
+])('%s is named, and is no cause', (_, given, isComplete, says) => {
+  expect(diagnose(facts(given))).toMatchObject({
+    causes: [],
+    gaps: isComplete ? [] : [{}],
+    limits: [expect.stringMatching(says)],
+  })
 })

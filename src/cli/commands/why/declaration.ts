@@ -6,7 +6,7 @@ export const whyCommand: Command = {
   group: 'Monitoring',
   summary: "Diagnose why records aren't arriving",
   details: [
-    "The exit code is 0 if nothing is wrong, and 1 if a cause was found. Notes don't affect it.",
+    "The exit code is 0 if nothing is wrong, 1 if a cause was found, and 2 if the diagnosis is incomplete without one. Notes don't affect it.",
   ],
   arguments: [
     {

@@ -9,16 +9,16 @@ import { keyOf } from '../../../client/topic-partition.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import type { ConnectOptions } from '../../../inspect/connect-options.ts'
 import { readReverted, skipReverted } from '../../../inspect/lag/reverted.ts'
+import { describeGaps, Gaps } from '../../../inspect/why/gaps.ts'
 import { isoText, passageLines } from '../../../inspect/why/passage-text.ts'
 import { passagesOf } from '../../../inspect/why/passages.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Context } from '../../run/context.ts'
 import { withoutStart } from '../../run/without-start.ts'
+import { listMissing } from './missing.ts'
 
-const timeoutMs = 5000
-
-/** Exits with 0 if there are groups and all of them have read past the record. */
+/** Exits with 0 if there are groups and all have read past it, or 2 if some are unknown. */
 export async function whyRecord(
   { machine }: Context,
   { name: topic, place }: { readonly name: string; readonly place: string },
@@ -35,7 +35,7 @@ export async function whyRecord(
       throw refused(`${topic} has no partition ${at.partition}`)
     }
     const end = { ...at, spec: 'latest' as const }
-    const { offset } = orThrow((await listOffsets(cluster, [end], { timeoutMs })).get(end)!)
+    const { offset } = orThrow((await listOffsets(cluster, [end])).get(end)!)
     if (at.offset >= offset) {
       throw refused(
         `that record doesn't exist yet: the log end offset of ${topic} ${at.partition} is ${offset}`,
@@ -45,21 +45,30 @@ export async function whyRecord(
     if (skipReverted(reverted, at.offset) > at.offset) {
       throw refused(`${topic} ${place} was removed when the cluster was reverted to its checkpoint`)
     }
-    const time = (await recordTimes(cluster, [at], { timeoutMs })).get(at)
+    const time = (await recordTimes(cluster, [at])).get(at)
     const writtenAt = time?.ok && time.value !== null ? isoText(Number(time.value)) : null
-    const passages = await passagesOf(cluster, at)
+    const gaps = new Gaps()
+    const passages = await passagesOf(cluster, at, { gaps })
+    const limits = describeGaps(gaps.list())
     if (json) {
       const groups = passages.map((each) => ({
         ...each,
         at: each.at === null ? null : isoText(each.at),
       }))
-      machine.stdout.write(jsonLine({ version: 1, ...at, writtenAt, groups }))
+      machine.stdout.write(
+        jsonLine({ version: 1, ...at, writtenAt, groups, ...listMissing(gaps.list()) }),
+      )
     } else {
       const written =
         writtenAt === null ? 'was deleted or is unreadable' : `was written at ${writtenAt}`
-      const lines = [`${topic} ${place} ${written}.`, ...passageLines(passages, at.offset)]
+      const lines = [
+        `${topic} ${place} ${written}.`,
+        ...(passages.length === 0 && limits.length > 0 ? [] : passageLines(passages, at.offset)),
+        ...limits,
+      ]
       machine.stdout.write(lines.map((line) => `${terminalText(line)}\n`).join(''))
     }
-    return passages.length > 0 && passages.every(({ hasPassed }) => hasPassed) ? 0 : 1
+    if (passages.some(({ hasPassed }) => !hasPassed)) return 1
+    return limits.length > 0 ? 2 : passages.length > 0 ? 0 : 1
   })
 }

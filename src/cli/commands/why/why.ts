@@ -15,8 +15,11 @@ import { jsonLine } from '../../output/json.ts'
 import { colours } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
 import { withoutStart } from '../../run/without-start.ts'
+import { listMissing } from './missing.ts'
 
-/** Exits with 0 if nothing is wrong, and with 1 if there is a cause. */
+const notesMax = 10
+
+/** Exits with 1 if there is a cause, else with 2 if the diagnosis is incomplete, else with 0. */
 export async function why(
   context: Context,
   asked: string | undefined,
@@ -24,27 +27,41 @@ export async function why(
 ): Promise<number> {
   const { machine } = context
   const answer = await examine(context, asked ?? null, options)
-  const { news, limits, possible } = answer
+  const { news, gaps, limits, possible } = answer
+  const isComplete = gaps.length === 0
   const isLocal = options.bootstrapServer === undefined && options.cluster === undefined
   const { causes, notes: found } = isLocal
     ? await addRecovery(context, answer, { asked, options })
     : answer
   const notes = [...(isLocal ? findOtherBuilds(context, options) : []), ...found]
+  const exitCode = causes.length > 0 ? 1 : isComplete ? 0 : 2
   if (json) {
     const name = ({ kind, ...finding }: ShownFinding) => ({ cause: kind, ...finding })
     const findings = { causes: causes.map(name), notes: notes.map(name) }
     machine.stdout.write(
-      jsonLine({ version: 1, asked: asked ?? null, ...findings, limits, possible }),
+      jsonLine({
+        version: 1,
+        asked: asked ?? null,
+        ...findings,
+        limits,
+        possible,
+        ...listMissing(gaps),
+      }),
     )
-    return causes.length === 0 ? 0 : 1
+    return exitCode
   }
   const colour = colours(machine)
   const lines = causes.flatMap((cause, i) =>
     causeLines(cause, { mark: causes.length > 1 ? `${i + 1}. ` : '', machine }),
   )
-  if (causes.length === 0) lines.push(colour.green(terminalText(news)))
-  lines.push(...notes.flatMap((note) => ['', ...causeLines(note, { mark: 'Note: ', machine })]))
-  if (limits.length > 0) lines.push('', ...limits.map((limit) => colour.dim(limit)))
+  if (!isComplete)
+    lines.unshift(colour.yellow(terminalText(news)), ...(lines.length > 0 ? [''] : []))
+  else if (causes.length === 0) lines.push(colour.green(terminalText(news)))
+  for (const note of notes.slice(0, notesMax))
+    lines.push('', ...causeLines(note, { mark: 'Note: ', machine }))
+  if (notes.length > notesMax) lines.push('', `--json has all ${notes.length} notes.`)
+  const unsaid = limits.filter((limit) => !news.endsWith(limit))
+  if (unsaid.length > 0) lines.push('', ...unsaid.map((limit) => colour.dim(terminalText(limit))))
   if (possible.length > 0) {
     const width = Math.max(...possible.map(({ command }) => command.length))
     lines.push('', "Causes that a broker can't detect:")
@@ -53,7 +70,7 @@ export async function why(
     }
   }
   machine.stdout.write(`${lines.join('\n')}\n`)
-  return causes.length === 0 ? 0 : 1
+  return exitCode
 }
 
 /** Adds what only the local cluster's files tell. A loss in another topic is only a note. */
@@ -134,6 +151,7 @@ async function examine(
       causes: [{ kind: 'unreachable', text: error.message, ...about }],
       notes: [],
       news: '',
+      gaps: [],
       limits: [],
       possible: asked === null ? [] : possibilities(null, options),
     }

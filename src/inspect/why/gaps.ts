@@ -1,0 +1,91 @@
+/** What `jackdaw why` couldn't check, why, and which broker has it. */
+import { groupBy } from '../../base/group-by.ts'
+import { toGap } from '../../client/unavailable.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { Facts, Gap } from './facts.ts'
+
+const namesMax = 3
+
+/** Such as `a, b, c and 107 more`. */
+export function listNames(names: readonly string[]): string {
+  const more = names.length - namesMax
+  return `${names.slice(0, namesMax).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+}
+
+type Wanted = Pick<Gap, 'subject'> & Partial<Pick<Gap, 'name' | 'isDetail'>>
+
+/** Collects the gaps while the cluster is read. */
+export class Gaps {
+  readonly #gaps = new Map<string, Gap>()
+
+  list(): Gap[] {
+    return [...this.#gaps.values()]
+  }
+
+  add(wanted: Wanted, error: KafkaError): void {
+    const gap = { name: '', ...wanted, ...toGap(error) }
+    this.#gaps.set(`${gap.subject} ${gap.brokers} ${gap.name}`, gap)
+  }
+
+  /** Null if the request fails. The other facts are still worth showing. */
+  async attempt<T>(wanted: Wanted, request: Promise<T>): Promise<T | null> {
+    try {
+      return await request
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      this.add(wanted, error)
+      return null
+    }
+  }
+}
+
+const subjects: Record<Gap['subject'], (names: string, isOne: boolean) => string> = {
+  cluster: () => 'the cluster',
+  clients: () => 'what clients did',
+  groups: () => 'which groups exist',
+  name: (name) => `whether a topic or group is named ${name}`,
+  group: (names, isOne) => `${isOne ? 'group' : 'groups'} ${names}`,
+  topic: (names, isOne) => `${isOne ? 'topic' : 'topics'} ${names}`,
+  offsets: (names) => `the offsets of ${names}`,
+  configs: (names) => `the configs of ${names}`,
+  transactions: (names) => `the open transactions in ${names}`,
+  'transactional-ids': () => 'the IDs of open transactions',
+  disks: () => 'the disks',
+}
+
+/** Avoids the messages that name an item, which would give each a sentence of its own. */
+function describeReason({ reason, brokers, message }: Gap): string {
+  if (reason === 'denied') return "you aren't authorized"
+  if (reason === 'unsupported') return "the cluster doesn't support the request"
+  if (reason === 'leaderless' && brokers.length > 0)
+    return `no leader is available on broker ${brokers.join(', ')}`
+  return message.replace(/\.$/, '')
+}
+
+/** One sentence for each subject and reason, however many names it has. */
+export function describeGaps(gaps: readonly Gap[]): string[] {
+  const alike = groupBy(gaps, (gap) => `${gap.subject} ${describeReason(gap)}`)
+  return [...alike.values()].map((same) => {
+    const names = [...new Set(same.map(({ name }) => name))]
+    const what = subjects[same[0]!.subject](listNames(names), names.length === 1)
+    return `Couldn't check ${what}: ${describeReason(same[0]!)}.`
+  })
+}
+
+/** Includes the running brokers whose timeline is missing. */
+export function listGaps({ gaps = [], timelines, brokers }: Facts): Gap[] {
+  const silent = brokers.filter(
+    ({ id }) => timelines !== null && !timelines.some(({ brokerId }) => brokerId === id),
+  )
+  return [
+    ...gaps,
+    ...silent.map(
+      ({ id, isRunning }): Gap => ({
+        ...{ subject: 'clients', name: '', reason: 'unreachable', brokers: [id] },
+        message: `broker ${id} ${isRunning ? "doesn't respond" : 'is down'}`,
+        // A broker that is down has no clients.
+        isDetail: !isRunning,
+      }),
+    ),
+  ]
+}
