@@ -280,14 +280,8 @@ export function findRebalances(group: GroupCase): Finding[] {
 }
 
 /** Whether the lag is no more than a consumer has between two rare commits. */
-function mayAwaitCommit({ facts: { now, topics } }: GroupCase, at: PartitionCase): boolean {
-  if (!at.lag) return true
-  if (at.written) return at.lag <= (at.written * stallUnknownMs) / 1000
-  const newestAt = topics
-    .find(({ name }) => name === at.topic)
-    ?.partitions.find(({ partition }) => partition === at.partition)?.writtenAt
-  return now - (newestAt ?? 0) < stallUnknownMs
-}
+const mayAwaitCommit = ({ lag, written }: PartitionCase): boolean =>
+  (lag ?? 0n) <= ((written ?? 0) * stallUnknownMs) / 1000
 
 export function findNoMember(group: GroupCase): Finding[] {
   const { id, about, detail, evidence, facts, clients } = group
@@ -345,7 +339,7 @@ export function findNoMember(group: GroupCase): Finding[] {
       ],
       candidates: isBatchJob ? [] : exit.candidates,
       command: group.showHistory,
-      isNote: isBatchJob || (mayBeManual && awaited.every((at) => mayAwaitCommit(group, at))),
+      isNote: isBatchJob || (mayBeManual && awaited.every(mayAwaitCommit)),
     },
   ]
 }
