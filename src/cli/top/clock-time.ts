@@ -1,3 +1,5 @@
+import { isDate } from '../../base/is-date.ts'
+
 const time = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' })
 
 /** The local time of day, `16:04:59`. */
@@ -10,7 +12,9 @@ export function dayTime(at: number, now: number): string {
 }
 
 /** The same with milliseconds for times of today: `16:04:59.123`. */
-export function recordTime(at: number, now: number): string {
+export function recordTime(timestamp: number | bigint, now: number): string {
+  if (!isDate(timestamp)) return String(timestamp)
+  const at = Number(timestamp)
   const text = dayTime(at, now)
   if (text !== clockTime(at)) return text
   return `${text}.${String(new Date(at).getMilliseconds()).padStart(3, '0')}`

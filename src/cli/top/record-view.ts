@@ -1,6 +1,7 @@
 /** One record with its headers. */
 
 import { bytesText } from '../../base/format.ts'
+import { isDate } from '../../base/is-date.ts'
 import { decodedView } from '../../inspect/messages/message-view.ts'
 import { readDecoded } from '../../inspect/messages/records-at.ts'
 import type { MessageView, PartView } from '../../inspect/messages/types.ts'
@@ -173,7 +174,8 @@ function linesOf(
     shown === null || shown.kind === 'binary' || shown.text === ''
       ? [partLine(shown)]
       : partLines(shown, width - nameWidth)
-  const time = timestamp < 0n ? 'none' : new Date(Number(timestamp)).toISOString()
+  const date = timestamp >= 0n && isDate(timestamp) ? new Date(Number(timestamp)) : null
+  const time = timestamp < 0n ? 'none' : (date?.toISOString() ?? String(timestamp))
   return [
     ...fact('Topic', [`${topic}, partition ${partition}, offset ${offset}`]),
     ...fact('Time', [`${time}${isAppendTime ? ' (set by the broker)' : ''}`]),

@@ -330,7 +330,7 @@ export class RecordsView implements View {
     const now = this.#console.clock.now()
     const cells = shown.map((message) => ({
       message,
-      time: message.timestamp < 0n ? '-' : recordTime(Number(message.timestamp), now),
+      time: message.timestamp < 0n ? '-' : recordTime(message.timestamp, now),
       place: [String(message.partition), String(message.offset)] as const,
       key: terminalText(partLine(message.key, 'no key')),
     }))

@@ -1,5 +1,6 @@
 /** Records as CSV (RFC 4180) for a spreadsheet, with a row for each record. */
 import { isUtf8 } from 'node:buffer'
+import { isDate } from '../../base/is-date.ts'
 import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import { fieldTexts } from '../../record-json/json-path.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
@@ -20,7 +21,7 @@ export function csvRow(
 ): string {
   const value = textOf(recordValue(cursor))
   return row([
-    timeOf(Number(cursor.timestamp())),
+    timeOf(cursor.timestamp()),
     String(partition),
     String(cursor.offset()),
     textOf(recordKey(cursor)),
@@ -30,8 +31,11 @@ export function csvRow(
 }
 
 /** The form that every spreadsheet takes for a time. */
-const timeOf = (at: number): string =>
-  at < 0 ? '' : new Date(at).toISOString().replace('T', ' ').replace('Z', '')
+function timeOf(at: bigint): string {
+  if (at < 0n) return ''
+  if (!isDate(at)) return String(at)
+  return new Date(Number(at)).toISOString().replace('T', ' ').replace('Z', '')
+}
 
 function textOf(part: Uint8Array | null): string | null {
   if (part === null) return null

@@ -1,3 +1,5 @@
+import { isDate } from '../../base/is-date.ts'
+
 const two = (value: number) => String(value).padStart(2, '0')
 
 /** In the time zone of the browser. */
@@ -12,7 +14,8 @@ export function day(at: number): string {
   return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())}`
 }
 
-export const dateTime = (at: number): string => `${day(at)} ${clockTime(at, { withMs: true })}`
+export const dateTime = (at: number | bigint): string =>
+  isDate(at) ? `${day(Number(at))} ${clockTime(Number(at), { withMs: true })}` : String(at)
 
 /** Begins with a capital letter. */
 export const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`

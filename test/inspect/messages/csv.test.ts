@@ -27,6 +27,14 @@ test('a row has the whole record, and the chosen fields before the value', () =>
   )
 })
 
+test('a timestamp in nanoseconds stays a number', () => {
+  const record = { key: null, value: null, timestamp: 1700000000123456789n, headers: [] }
+  const cursor = new RecordCursor().open(encodeBatch({}, [record]), 0)
+  cursor.next()
+  const row = csvRow({ topic: 't', partition: 2, leaderEpoch: 0, cursor }, [])
+  expect(row).toBe('1700000000123456789,2,0,,\r\n')
+})
+
 test.each([
   ['a formula', '=HYPERLINK(1)', "'=HYPERLINK(1)"],
   ['a formula with a comma and quotes', '=A("x",1)', `"'=A(""x"",1)"`],

@@ -112,7 +112,7 @@ function Parts({
     <div class="parts">
       <Facts
         facts={[
-          ['Time', timestamp < 0n ? '-' : dateTime(Number(timestamp))],
+          ['Time', timestamp < 0n ? '-' : dateTime(timestamp)],
           ['Partition', partition],
           ['Offset', String(offset)],
         ]}
