@@ -17,6 +17,8 @@ export interface ClusterView {
   readonly name: string
   /** The leader of the metadata quorum. */
   readonly controllerId: number | null
+  /** Whether the brokers don't say who that is, for example for lack of permission. */
+  readonly isControllerUnknown?: boolean
   /**
    * Whether this is a local cluster of Jackdaw, whose brokers can be killed, paused and started.
    */
@@ -26,6 +28,8 @@ export interface ClusterView {
   readonly topics: readonly TopicView[]
   /** Sorted by id. */
   readonly groups: readonly GroupView[]
+  /** Whether groups may be missing, because their coordinator didn't list them. */
+  readonly hasUnlistedGroups?: boolean
   /** A sentence for each problem. Empty if there is none. */
   readonly problems: readonly string[]
   /** The changes since the console was opened. The newest comes first. */
@@ -76,6 +80,8 @@ export interface TopicView {
   readonly underReplicated: number
   /** The number of partitions without a leader. */
   readonly offline: number
+  /** The number of partitions whose leader doesn't respond. */
+  readonly unreachable?: number
   /** The groups that have committed offsets in the topic. */
   readonly groups: readonly string[]
 }
@@ -102,10 +108,7 @@ export interface TopicDetail {
   readonly partitions: readonly PartitionView[]
 }
 
-/**
- * `drained` means no lag. `steady` means that the rates of writing and reading differ by at most 1
- * %.
- */
+/** See docs/concepts/lag.md. */
 export type Trend = 'drained' | 'draining' | 'steady' | 'growing'
 
 export interface GroupView {
@@ -120,6 +123,11 @@ export interface GroupView {
   readonly lag: bigint | null
   /** The age of the oldest record that the group has not read. 0 without lag. */
   readonly timeLagMs: number | null
+  /** Set if some partition's figure is unknown, so that the true one may be higher. */
+  readonly isLagLowerBound?: boolean
+  readonly isTimeLagLowerBound?: boolean
+  /** A sentence about each gap in the figures, and about skipped records that they don't count. */
+  readonly notes?: readonly string[]
   readonly trend: Trend | null
   /** Null unless the lag shrinks. */
   readonly drainedInMs: number | null
@@ -178,6 +186,8 @@ export interface GroupPartitionView {
 
 /** The topics and groups on the screen. `Watch` measures them often, and all others seldom. */
 export interface Focus {
+  /** Counts all of them as on the screen. */
+  readonly isEverything?: boolean
   readonly topics?: readonly string[]
   readonly groups?: readonly string[]
   /** The topic whose partitions are shown. */

@@ -5,6 +5,7 @@ import { describeLogDirs } from '../../src/protocol/apis/describe-log-dirs.ts'
 import { describeQuorum } from '../../src/protocol/apis/describe-quorum.ts'
 import { listGroups } from '../../src/protocol/apis/list-groups.ts'
 import { listOffsets } from '../../src/protocol/apis/list-offsets.ts'
+import { metadata } from '../../src/protocol/apis/metadata.ts'
 import { offsetFetch } from '../../src/protocol/apis/offset-fetch.ts'
 import { code } from '../../src/protocol/errors.ts'
 import type { ScriptedBroker } from '../client/support/scripted-broker.ts'
@@ -38,7 +39,9 @@ export async function scriptedView(brokerCount: number): Promise<ScriptedView> {
 function script(view: ScriptedView, id: number, broker: ScriptedBroker): void {
   const answer = <T>(response: () => T): T | Promise<T> =>
     view.hanging.has(id) ? new Promise(() => {}) : response()
+  const listMetadata = broker.scriptOf(metadata)!
   broker
+    .on(metadata, (request, call) => answer(() => listMetadata(request, call) as never))
     .on(listOffsets, ({ topics }) =>
       answer(() => ({
         topics: topics.map(({ name, partitions }) => ({

@@ -94,9 +94,14 @@ abstract class GroupListView<Row> extends ListView<Row> {
     const detail = watch.group(this.title)
     if (group === undefined || detail === null) return area
     const { texts } = this.#findings
-    const tone = group.lag === 0n && texts.length === 0 ? 'good' : 'warning'
+    const { notes = [] } = group
+    const tone = group.lag === 0n && texts.length + notes.length === 0 ? 'good' : 'warning'
     const old = oldGroup(watch.view, detail) ?? []
-    const lines = [old, texts.length > 0 ? texts.slice(0, findingsMax) : whyLag(group, detail)]
+    const lines = [
+      old,
+      notes.slice(0, findingsMax),
+      texts.length > 0 ? texts.slice(0, findingsMax) : whyLag(group, detail),
+    ]
       .flat()
       .flatMap((reason) => folded(reason, area.width))
     for (const [i, line] of lines.entries()) {

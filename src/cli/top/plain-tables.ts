@@ -9,6 +9,7 @@ import {
   sorted,
   topicColumns,
 } from '../../inspect/watch/columns.ts'
+import { listGroupNotes } from '../../inspect/watch/problems.ts'
 import { columns } from '../output/columns.ts'
 
 export function plainTables({ brokers, topics, groups, problems }: ClusterView): string {
@@ -18,8 +19,9 @@ export function plainTables({ brokers, topics, groups, problems }: ClusterView):
     table(topicColumns, own),
     table(groupColumns, sorted(groups, { column: groupColumns[1]!, isReversed: false })),
   ]
+  const notes = listGroupNotes(groups).map((note) => `${terminalText(note)}\n`)
   const health = problems.length === 0 ? 'healthy\n' : problems.map((each) => `${each}\n`).join('')
-  return `${tables.filter((each) => each !== '').join('\n')}\n${health}`
+  return `${tables.filter((each) => each !== '').join('\n')}\n${notes.join('')}${health}`
 }
 
 /** Leaves out the columns with bars and lines. */

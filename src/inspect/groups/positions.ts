@@ -51,14 +51,24 @@ export function shareProgressOf(
   return { positions, deliveries }
 }
 
-/** `rangesMax` limits each list of each broker. */
+export type ProgressOptions = {
+  readonly timeoutMs?: number | undefined
+  /** Limits each list of each broker. */
+  readonly rangesMax?: number | undefined
+  /** Gets the lists of only this group. */
+  readonly rangesOf?: string | null | undefined
+}
+
 export async function readShareProgress(
   cluster: Cluster,
   groupIds: readonly string[],
-  { timeoutMs, rangesMax = 0 }: { timeoutMs?: number | undefined; rangesMax?: number } = {},
+  { timeoutMs, rangesMax = 0, rangesOf }: ProgressOptions = {},
 ): Promise<Map<string, Result<ShareProgress>>> {
   if (groupIds.length === 0) return new Map()
-  const requests = groupIds.map((groupId) => ({ groupId, rangesMax }))
+  const requests = groupIds.map((groupId) => ({
+    groupId,
+    rangesMax: rangesOf === undefined || rangesOf === groupId ? rangesMax : 0,
+  }))
   const [stored, answers] = await Promise.all([
     shareGroupOffsets(cluster, groupIds, { timeoutMs, keepsFailed: true }),
     requestAtAllBrokers(cluster, (connection) => sendDescribeDeliveries(connection, requests)),

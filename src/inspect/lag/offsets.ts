@@ -60,14 +60,6 @@ export async function logEnds(
 ): Promise<Map<string, bigint>> {
   if (partitions.length === 0) return new Map()
   await knowTopics(source, partitions)
-  return readLedEnds(source, partitions)
-}
-
-/** Like `logEnds`, for topics that the metadata cache already has. */
-export function readLedEnds(
-  source: LagSource,
-  partitions: readonly TopicPartition[],
-): Promise<Map<string, bigint>> {
   const led = partitions.filter(
     ({ topic, partition }) => source.cluster.leaderOf(topic, partition) !== null,
   )

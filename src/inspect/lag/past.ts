@@ -5,6 +5,7 @@ import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { type MemberEvent, memberEvents } from '../groups/churn.ts'
 import type { LagSource } from './offsets.ts'
 import { type PastPoint, pastLag } from './past-lag.ts'
+import type { RecordedOffsets } from './tracker.ts'
 
 /** The brokers record offsets every 5 s, so a finer resolution would show nothing more. */
 const stepMsMin = 5000
@@ -14,6 +15,7 @@ export type PastOfGroup = {
   readonly points: readonly PastPoint[]
   /** The oldest event comes first. */
   readonly events: readonly MemberEvent[]
+  readonly recorded: RecordedOffsets
 }
 
 type PastOptions = {
@@ -47,15 +49,16 @@ export async function readPastOfGroups(
     since: from,
     timeoutMs,
   })
-  return known.map(({ group, committed, events: recorded }) => {
-    const events = memberEvents(recorded)
+  return known.map(({ group, committed, events: history }) => {
+    const events = memberEvents(history)
+    const recorded = { committed, ends }
     const starts = committed.flatMap((trail) => {
       const end = ends.get(keyOf(trail))?.points[0]
       return end === undefined ? [] : [Math.max(trail.points[0]!.at, end.at)]
     })
-    if (starts.length === 0) return { group, points: [], events }
+    if (starts.length === 0) return { group, points: [], events, recorded }
     const first = Math.max(from, Math.min(...starts))
     const steps = Math.max(1, Math.min(pointsMax - 1, Math.floor((to - first) / stepMsMin)))
-    return { group, points: pastLag(committed, ends, { from: first, to, steps }), events }
+    return { group, points: pastLag(committed, ends, { from: first, to, steps }), events, recorded }
   })
 }

@@ -4,6 +4,7 @@ import { describeConfigs } from '../../client/admin/configs.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { hasLostRecords, type LagOffsets } from './compute.ts'
 import type { LagSource } from './offsets.ts'
 
 export type Retention = {
@@ -92,4 +93,46 @@ async function readSizes(
     }
   }
   return sizes
+}
+
+type Backlog = LagOffsets &
+  Retention & { readonly unread: bigint | null; readonly timeLagMs: number | null }
+
+type Rates = {
+  readonly produced: number | null
+  readonly consumed: number | null
+  readonly trend: string | null
+}
+
+/** True if unread records have already been deleted, or will be if the rates stay the same. */
+export function isEndangered(row: Backlog, { produced, consumed, trend }: Rates): boolean {
+  if (row.unread === null || row.unread === 0n) return false
+  if (hasLostRecords(row)) return true
+  if (trend === null || consumed === null || produced === null) return false
+  const neededMs = (Number(row.unread) / consumed) * 1000
+  return goesByAge(row, neededMs) || goesBySize(row, produced, neededMs)
+}
+
+/**
+ * The group needs `unread / consumed` to read the newest unread record. Retention deletes the
+ * oldest one after `retention − age`. Records are in danger if retention is faster and at least
+ * half of the retention time has passed.
+ */
+function goesByAge({ retentionMs, timeLagMs }: Backlog, neededMs: number): boolean {
+  if (retentionMs === null || timeLagMs === null) return false
+  const leftMs = retentionMs - timeLagMs
+  return leftMs < neededMs && leftMs < retentionMs / 2
+}
+
+/**
+ * Retention by size deletes the oldest unread record once it and all later records exceed the
+ * limit. The estimate takes all records as equally large.
+ */
+function goesBySize(row: Backlog, produced: number, neededMs: number): boolean {
+  const { retentionBytes, sizeBytes, logStartOffset, logEndOffset, unread } = row
+  if (retentionBytes === null || sizeBytes === null || !produced) return false
+  const recordBytes = sizeBytes / Number(logEndOffset! - (logStartOffset ?? 0n))
+  const leftBytes = retentionBytes - Number(unread) * recordBytes
+  const leftMs = (leftBytes / (produced * recordBytes)) * 1000
+  return leftMs < neededMs && leftBytes < retentionBytes / 2
 }

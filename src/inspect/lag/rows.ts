@@ -3,20 +3,17 @@
  * and each leader.
  */
 import { groupOffsets } from '../../client/admin/group-offsets.ts'
-import { knowTopics } from '../../client/know-topics.ts'
 import { distinctPartitions, PartitionMap } from '../../client/partition-map.ts'
 import { orThrow } from '../../client/result.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../client/topic-partition.ts'
-import { offsetOfPosition, readShareProgress, type ShareProgress } from '../groups/positions.ts'
-import { failureOf, type LagSource, readLedEnds } from './offsets.ts'
-import { listSubscribed, listUncommitted } from './uncommitted.ts'
+import { offsetOfPosition } from '../groups/positions.ts'
+import { failureOf, type LagSource, logEnds } from './offsets.ts'
 
 /** The members of a group, as far as the rows name them. */
-export type GroupMembers = {
+type GroupMembers = {
   readonly group: string
   readonly members: readonly GroupMember[]
-  /** Takes the place of committed offsets in a share group. */
-  readonly share?: ShareProgress
+  readonly type?: string | null | undefined
 }
 
 type GroupMember = {
@@ -24,7 +21,6 @@ type GroupMember = {
   readonly host: string
   readonly clientId: string
   readonly assignment: readonly TopicPartition[]
-  readonly subscription?: readonly string[] | undefined
 }
 
 export type OffsetRow = {
@@ -49,70 +45,30 @@ export type Committed = {
 
 type CommittedPartition = TopicPartition & Committed
 
-/** Adds to each share group how far it is. */
-export async function withShareProgress<
-  G extends GroupMembers & { readonly type?: string | null | undefined },
->(source: LagSource, groups: readonly G[]): Promise<(G & GroupMembers)[]> {
-  const ids = groups.filter(({ type }) => type === 'share').map(({ group }) => group)
-  const progress = await readShareProgress(source.cluster, ids, { timeoutMs: source.timeoutMs })
-  return groups.map((group) => {
-    const result = progress.get(group.group)
-    if (result === undefined) return group
-    if (!result.ok) throw failureOf(source, result.error, 'groups')
-    return { ...group, share: result.value }
-  })
-}
-
-/** Kafka's report only has the partitions with a committed offset or an owner. */
+/** Kafka's report: only the partitions with a committed offset or an owner. */
 export async function readRows<G extends GroupMembers>(
   source: LagSource,
   groups: readonly G[],
-  { includesUncommitted = false } = {},
 ): Promise<Map<G, OffsetRow[]>> {
-  const committed = await readCommittedOffsets(source, groups)
-  const listKnown = (group: G) => [
-    ...committed.get(group)!,
-    ...group.members.flatMap(({ assignment }) => assignment),
-  ]
-  const known = distinctPartitions(groups.map(listKnown))
-  const subscribed = includesUncommitted
-    ? groups.flatMap(({ members }) => listSubscribed(members))
-    : []
-  const topics = [...known, ...subscribed.map((topic) => ({ topic, partition: 0 }))]
-  if (topics.length > 0) await knowTopics(source, topics)
-  const countPartitions = (topic: string) =>
-    includesUncommitted ? (source.cluster.cache.topics.get(topic)?.partitions.length ?? 0) : 0
-  const others = listUncommitted(known, subscribed, countPartitions)
-  const ends = await readLedEnds(source, [...known, ...others])
-  return new Map(
-    groups.map((group) => {
-      const uncommitted = listUncommitted(
-        listKnown(group),
-        listSubscribed(group.members),
-        countPartitions,
-      )
-      return [group, offsetRows(group, { committed: committed.get(group)!, uncommitted, ends })]
-    }),
-  )
-}
-
-async function readCommittedOffsets<G extends GroupMembers>(
-  source: LagSource,
-  groups: readonly G[],
-): Promise<Map<G, readonly CommittedPartition[]>> {
   const { cluster, timeoutMs } = source
-  const ids = groups.flatMap(({ group, share }) => (share === undefined ? group : []))
-  const results = await groupOffsets(cluster, new Map(ids.map((id) => [id, null])), { timeoutMs })
-  const listOffsets = ({ group, share }: G): CommittedPartition[] => {
-    if (share !== undefined) return share.positions.map((at) => ({ ...at, leaderEpoch: null }))
+  const wanted = new Map(groups.map(({ group }) => [group, null]))
+  const results = await groupOffsets(cluster, wanted, { timeoutMs })
+  const committed = groups.map(({ group }): CommittedPartition[] => {
     const offsets = results.get(group)!
     if (!offsets.ok) throw failureOf(source, offsets.error, 'groups')
     return offsets.value.map(({ topic, partition, result }) => {
       const { offset, leaderEpoch } = orThrow(result)
       return { topic, partition, offset, leaderEpoch }
     })
-  }
-  return new Map(groups.map((group) => [group, listOffsets(group)]))
+  })
+  const assigned = groups.flatMap(({ members }) => members.map(({ assignment }) => assignment))
+  const ends = await logEnds(source, distinctPartitions([...committed, ...assigned]))
+  return new Map(
+    groups.map((group, index) => [
+      group,
+      offsetRows(group, { committed: committed[index]!, ends }),
+    ]),
+  )
 }
 
 type Offsets = {
@@ -128,7 +84,7 @@ type Offsets = {
  * members of a share group read names the first of them.
  */
 export function offsetRows(
-  { group, members, share }: GroupMembers,
+  { group, members, type }: GroupMembers,
   { committed, uncommitted = [], ends }: Offsets,
 ): OffsetRow[] {
   const commits = new PartitionMap<CommittedPartition>()
@@ -154,7 +110,7 @@ export function offsetRows(
   const busy = [...members].sort((a, b) => b.assignment.length - a.assignment.length)
   const held = new PartitionMap<true>()
   const assigned = busy.flatMap((member) => {
-    const own = member.assignment.filter((at) => share === undefined || !held.get(at))
+    const own = member.assignment.filter((at) => type !== 'share' || !held.get(at))
     for (const at of own) held.set(at, true)
     return inOrder(own).map((at) => row(at, member))
   })

@@ -1,129 +1,85 @@
-/** Sends requests to single brokers. Any of them may hang or be down. */
+/** Sends requests to single brokers, without letting one that hangs hold up the screen. */
 import type { Cluster } from '../../client/cluster.ts'
+import { toGap } from '../../client/unavailable.ts'
 import { within } from '../../client/within.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
 
-/** How long a measurement waits for one broker. A later response is still used. */
-const patienceMs = 1500
-const firstPatienceMs = 10_000
-/** The back-off after a failure. */
-const restMs = 3000
+/** How long the screen waits for a response. A later one is still used. */
+const lateMs = 1500
 
-type Health = {
-  /** Whether the broker has not answered its last request yet. */
-  isBusy: boolean
-  failure: KafkaError | null
-  retryAt: number
-}
+type Request = (connection: Connection, id: number) => Promise<void>
 
 export class Brokers {
   readonly #cluster: Cluster
-  readonly #health = new Map<number, Health>()
+  /** The brokers that haven't answered their last request yet. */
+  readonly #busy = new Set<number>()
+  /** The brokers whose last request got no response. */
+  readonly #failed = new Set<number>()
   /** The brokers that the local cluster reports as stopped or paused. */
   stopped: ReadonlySet<number> = new Set()
+  /** Whether to wait for every response, because the result is only shown once. */
+  isPatient = false
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
   }
 
-  /** The reason why the broker does not answer. Null if it does, or if it was not asked yet. */
-  failureOf(id: number): KafkaError | null {
-    return this.#health.get(id)?.failure ?? null
+  /** Why it's no use to ask the broker. Null if it may answer. */
+  findOutage(id: number): KafkaError | null {
+    const { outages } = this.#cluster
+    const isUp = !this.stopped.has(id) && !this.#failed.has(id) && outages.isResponsive(id)
+    return isUp ? null : outages.explain(id)
   }
 
-  isAnswering(id: number): boolean {
-    const health = this.#health.get(id)
-    return !this.stopped.has(id) && (health === undefined || isUsable(health))
-  }
-
-  /** Ends the back-off of a broker that has just started. */
-  forgetFailure(id: number): void {
-    this.#health.delete(id)
+  /** Resolves when the work is done, or when the screen should go on without it. */
+  async awaitBriefly(work: Promise<unknown>): Promise<void> {
+    await (this.isPatient ? work : within(this.#cluster.settings.host.clock, lateMs, work))
   }
 
   /** Asks one broker after the other until one answers. */
   async any<T>(request: (connection: Connection) => Promise<T>): Promise<T> {
-    const { clock } = this.#cluster.settings.host
     for (const id of this.#cluster.cache.brokers.keys()) {
       const connection = this.#cluster.openConnection(id)
-      if (connection === null || !this.isAnswering(id)) continue
+      if (connection === null || this.#busy.has(id) || this.findOutage(id) !== null) continue
       try {
-        const asked = await within(clock, patienceMs, request(connection))
-        if (asked.ended) return asked.value
-        this.#fail(id, hangError(id))
+        return await request(connection)
       } catch (error) {
         if (!(error instanceof KafkaError && isUnreachable(error))) throw error
-        this.#fail(id, error)
+        this.#failed.add(id)
       }
     }
     // No known broker has answered. At the start, only the bootstrap addresses are known.
-    const asked = this.#cluster.any().then(request)
-    const { ended } = await within(clock, firstPatienceMs, asked)
-    if (ended) return asked
-    throw new KafkaError('REQUEST_TIMED_OUT', `no response within ${firstPatienceMs / 1000} s`)
+    const call = { callName: 'metadata', timeoutMs: this.#cluster.settings.requestTimeoutMs }
+    if (!this.isPatient) return request(await this.#cluster.any())
+    return this.#cluster.withConnection(call, () => this.#cluster.any(), request)
   }
 
-  /**
-   * Runs `request` with a connection to each of these brokers at the same time. Resolves when all
-   * have answered or failed, or after `patienceMs`.
-   */
-  async each(
-    ids: Iterable<number>,
-    request: (connection: Connection, id: number) => Promise<void>,
-  ): Promise<void> {
-    await Promise.all([...ids].map((id) => this.#one(id, request)))
+  /** Asks all of these brokers at once. One that is out is asked too, but isn't waited for. */
+  async each(ids: readonly number[], request: Request): Promise<void> {
+    const asked = ids.map(async (id) => {
+      if (this.stopped.has(id) || this.#busy.has(id)) return
+      const isOut = this.findOutage(id) !== null
+      const asking = this.#ask(id, request)
+      if (!isOut) await asking
+    })
+    await this.awaitBriefly(Promise.all(asked))
   }
 
-  async #one(
-    id: number,
-    request: (connection: Connection, id: number) => Promise<void>,
-  ): Promise<void> {
-    const { clock } = this.#cluster.settings.host
-    const health = this.#healthOf(id)
-    const mayAnswer = health.failure === null || clock.monotonic() >= health.retryAt
-    if (this.stopped.has(id) || health.isBusy || !mayAnswer) return
-    health.isBusy = true
-    const asked = this.#cluster
-      .broker(id)
-      .then((connection) => request(connection, id))
-      .then(
-        () => {
-          health.failure = null
-        },
-        (error) => {
-          if (!(error instanceof KafkaError)) throw error
-          // A broker that refuses a request is reachable.
-          if (isUnreachable(error)) this.#fail(id, error)
-        },
-      )
-      .finally(() => {
-        health.isBusy = false
-      })
-    const { ended } = await within(clock, patienceMs, asked)
-    if (!ended) health.failure ??= hangError(id)
-  }
-
-  #fail(id: number, error: KafkaError): void {
-    const health = this.#healthOf(id)
-    health.failure = error
-    health.retryAt = this.#cluster.settings.host.clock.monotonic() + restMs
-  }
-
-  #healthOf(id: number): Health {
-    let health = this.#health.get(id)
-    if (health === undefined) {
-      health = { isBusy: false, failure: null, retryAt: 0 }
-      this.#health.set(id, health)
+  async #ask(id: number, request: Request): Promise<void> {
+    this.#busy.add(id)
+    try {
+      await request(await this.#cluster.broker(id), id)
+      this.#failed.delete(id)
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      // A broker that refuses a request is reachable.
+      if (isUnreachable(error)) this.#failed.add(id)
+      else this.#failed.delete(id)
+    } finally {
+      this.#busy.delete(id)
     }
-    return health
   }
 }
 
-const hangError = (id: number) =>
-  new KafkaError('REQUEST_TIMED_OUT', `broker ${id} accepts connections but isn't responding`)
-
-const isUsable = ({ isBusy, failure }: Health) => !isBusy && failure === null
-
-const isUnreachable = ({ error }: KafkaError) =>
-  error === 'NETWORK_EXCEPTION' || error === 'REQUEST_TIMED_OUT'
+const isUnreachable = (error: KafkaError): boolean => toGap(error).reason === 'unreachable'

@@ -1,6 +1,7 @@
 /** Turns the measurements of a Watch into the view that `top` and the web UI display. */
 import type { Cluster } from '../../client/cluster.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
+import { offsetsTopic } from '../../protocol/names.ts'
 import type { BrokerView, ClusterView, GroupView, LocalBroker, TopicView } from '../types.ts'
 import type { Brokers } from './brokers.ts'
 import type { Events } from './events.ts'
@@ -19,9 +20,11 @@ interface Measurements {
   readonly sizes: ReadonlyMap<number, ReadonlyMap<string, ReadonlyMap<number, bigint>>>
   readonly local: readonly LocalBroker[]
   readonly connections: Brokers
+  readonly listingErrors: ReadonlyMap<number, KafkaError>
   /** Building a view records broker and controller changes here. */
   readonly events: Events
   readonly controllerId: number | null
+  readonly isControllerUnknown: boolean
   readonly failure: KafkaError | null
   /** When a broker last responded. */
   readonly answeredAt: number
@@ -30,29 +33,39 @@ interface Measurements {
 
 export function buildView(measured: Measurements): ClusterView {
   const { cache, now } = measured
+  const isDown = (id: number) => measured.connections.findOutage(id) !== null
+  for (const topic of measured.topics.values()) topic.countUnreachable(isDown)
   const topics = sortedViews<TopicView>(measured.topics.values(), ({ name }) => name)
   const isSilent = measured.failure !== null && isSilence(measured.failure)
   const controllerId = isSilent ? null : measured.controllerId
   const brokers = buildBrokerViews(measured, controllerId)
   measured.events.brokers(now, brokers)
   measured.events.controller(now, measured.controllerId)
+  const ids = [...cache.brokers.keys()]
+  const refusals = ids.flatMap((id) => {
+    const error = isDown(id) ? undefined : measured.listingErrors.get(id)
+    return error === undefined ? [] : `broker ${id} didn't list its groups: ${error.message}`
+  })
+  const hasOfflineGroups = topics.some(({ name, offline }) => name === offsetsTopic && offline > 0)
   return {
     at: isSilent ? measured.answeredAt : now,
     isSilent,
     clusterId: cache.clusterId ?? '',
     name: measured.name,
     controllerId,
+    isControllerUnknown: measured.isControllerUnknown,
     isLocal: measured.isLocal,
     brokers,
     topics,
     groups: sortedViews<GroupView>(measured.groups.values(), ({ id }) => id),
+    hasUnlistedGroups: ids.some(isDown) || refusals.length > 0 || hasOfflineGroups,
     problems: problemsOf({
       brokers,
       topics,
-      controllerId,
+      hasNoController: controllerId === null && !measured.isControllerUnknown,
       failure: measured.failure,
       isReady: cache.clusterId !== null,
-    }),
+    }).concat(isSilent ? [] : refusals),
     events: measured.events.latest,
     stepMs,
   }
@@ -88,7 +101,7 @@ function buildBrokerViews(measured: Measurements, controllerId: number | null): 
       const local = measured.local.find((each) => each.id === id)
       const [, host = known?.host ?? '', port = known?.port ?? 0] =
         /^(.*):(\d+)$/.exec(local?.address ?? '') ?? []
-      const isReachable = known !== undefined && measured.connections.failureOf(id) === null
+      const isReachable = known !== undefined && measured.connections.findOutage(id) === null
       return {
         id,
         host,

@@ -7,6 +7,7 @@ import {
   reasonText,
   workerText,
 } from '../groups/deliveries.ts'
+import { formatCell } from '../lag/figure.ts'
 import type {
   BrokerView,
   GroupPartitionView,
@@ -98,12 +99,13 @@ export const topicColumns: readonly Column<TopicView>[] = [
     help: 'The replication factor: how many brokers store each partition.',
     rank: 7,
   }),
-  text('STATE', ({ offline, underReplicated }) => stateOf(offline, underReplicated), {
+  text('STATE', stateOf, {
     help: 'Whether every partition has a leader and all replicas are in sync.',
-    value: ({ offline, underReplicated }) => offline * 1_000_000 + underReplicated,
+    value: ({ offline, unreachable = 0, underReplicated }) =>
+      (offline + unreachable) * 1_000_000 + underReplicated,
     isNumber: false,
-    tone: ({ offline, underReplicated }) =>
-      offline > 0 ? 'bad' : underReplicated > 0 ? 'warning' : 'dim',
+    tone: ({ offline, unreachable, underReplicated }) =>
+      offline > 0 || unreachable ? 'bad' : underReplicated > 0 ? 'warning' : 'dim',
     rank: 2,
   }),
   number('GROUPS', ({ groups }) => groups.length, {
@@ -112,8 +114,9 @@ export const topicColumns: readonly Column<TopicView>[] = [
   }),
 ]
 
-function stateOf(offline: number, underReplicated: number): string {
+function stateOf({ offline, unreachable, underReplicated }: TopicView): string {
   if (offline > 0) return `${offline} offline`
+  if (unreachable) return `${unreachable} unreachable`
   return underReplicated > 0 ? `${underReplicated} behind` : 'ok'
 }
 
@@ -123,19 +126,30 @@ const trendTone = ({ trend }: Pick<GroupView, 'trend'>): Tone =>
 const lagTone = ({ lag }: Pick<GroupView, 'lag'>): Tone =>
   lag === null ? 'dim' : lag === 0n ? 'good' : 'warning'
 
+/** A group that has no partitions or wasn't measured yet has no figure, not an unknown one. */
+export const formatGroupLag = ({ lag, isLagLowerBound }: GroupView, format = countText): string =>
+  lag === null && !isLagLowerBound ? unknown : formatCell(lag, isLagLowerBound, format)
+
+export const formatGroupBehind = ({
+  timeLagMs,
+  isTimeLagLowerBound: isBound,
+}: GroupView): string =>
+  timeLagMs === null && !isBound ? unknown : formatCell(timeLagMs, isBound, timeText)
+
 export const groupColumns: readonly Column<GroupView>[] = [
   text('GROUP', ({ id }) => id, {
     help: "The group's ID (group.id).",
     rank: 0,
   }),
   number('LAG', ({ lag }) => lag, {
-    help: "The number of records that the group hasn't consumed yet.",
-    tone: lagTone,
+    help: "The number of offsets that the group has yet to consume. With +, some partitions couldn't be measured.",
+    text: (group) => formatGroupLag(group),
+    tone: (group) => (group.notes?.length ? 'bad' : lagTone(group)),
     rank: 0,
   }),
   number('BEHIND', ({ timeLagMs }) => timeLagMs, {
     help: 'Time lag: the age of the oldest unconsumed record.',
-    text: ({ timeLagMs }) => timeText(timeLagMs),
+    text: formatGroupBehind,
     rank: 1,
   }),
   text('TREND', ({ trend }) => trend, {
@@ -293,13 +307,14 @@ export const groupPartitionColumns: readonly Column<GroupPartitionView>[] = [
     rank: 0,
   }),
   number('LAG', ({ lag }) => lag, {
-    help: "The number of records that the group hasn't consumed yet.",
+    help: 'The number of offsets that the group has yet to consume.',
+    text: ({ lag }) => formatCell(lag, false, countText),
     tone: lagTone,
     rank: 0,
   }),
   number('BEHIND', ({ timeLagMs }) => timeLagMs, {
     help: 'Time lag: the age of the oldest unconsumed record.',
-    text: ({ timeLagMs }) => timeText(timeLagMs),
+    text: ({ timeLagMs }) => formatCell(timeLagMs, false, timeText),
     rank: 2,
   }),
   number('WRITTEN', ({ written }) => written, {

@@ -1,5 +1,13 @@
 import type { ErrorName, KafkaError } from '../../protocol/errors.ts'
-import type { BrokerView, ClusterView, GroupDetail, LocalBroker, TopicView } from '../types.ts'
+import { formatGroupNotes } from '../lag/notes.ts'
+import type {
+  BrokerView,
+  ClusterView,
+  GroupDetail,
+  GroupView,
+  LocalBroker,
+  TopicView,
+} from '../types.ts'
 
 const stateText = {
   paused: 'is paused',
@@ -38,17 +46,23 @@ export function oldGroup(
   return `${reason}. The data shown here is stale.`
 }
 
+/** The groups' notes, each with the groups that it concerns. */
+export function listGroupNotes(groups: readonly GroupView[]): string[] {
+  const notes = groups.flatMap(({ id, notes = [] }) => notes.map((text) => ({ id, text })))
+  return formatGroupNotes(notes)
+}
+
 /** Describes the problems of a cluster, with a sentence for each. The worst comes first. */
 export function problemsOf({
   brokers,
   topics,
-  controllerId,
+  hasNoController,
   failure,
   isReady,
 }: {
   brokers: readonly BrokerView[]
   topics: readonly TopicView[]
-  controllerId: number | null
+  hasNoController: boolean
   failure: KafkaError | null
   /** Whether the cluster has ever answered. */
   isReady: boolean
@@ -63,7 +77,7 @@ export function problemsOf({
   if (!isReady) return problems
   const offline = countOf(topics, (topic) => topic.offline)
   if (offline !== null) problems.push(`${offline} offline`)
-  if (controllerId === null) problems.push('the metadata quorum has no leader')
+  if (hasNoController) problems.push('the metadata quorum has no leader')
   for (const { id, state } of brokers) {
     if (state !== 'running') problems.push(`broker ${id} ${stateText[state]}`)
   }

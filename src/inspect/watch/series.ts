@@ -3,35 +3,24 @@
 export const stepMs = 5000
 export const stepsMax = 60
 
-const usualWindowMs = 5000
-const jumpLateMs = 1000
-/**
- * The shortest time after which a rate is known. Consumers commit every 5 seconds by default, so
- * less time says nothing about their speed.
- */
-const jumpsSeenMs = 6000
+/** The current rate is an average over this time. */
+const windowMs = 5000
 
 type Measured = { readonly at: number; readonly total: number }
 
 /** A total that only grows, such as the records written since the console was opened. */
 export class Flow {
-  readonly #windowMs: number
   #total = 0
   #recent: Measured[] = []
   #stepBegin: Measured | null = null
   #steps: readonly (number | null)[] = []
-
-  /** The current rate is an average over `windowMs`. */
-  constructor(windowMs = usualWindowMs) {
-    this.#windowMs = windowMs
-  }
 
   /** `added` is the growth since the last measurement. */
   add(at: number, added: number): void {
     this.#total += added
     const measured = { at, total: this.#total }
     this.#recent.push(measured)
-    const begin = at - this.#windowMs
+    const begin = at - windowMs
     while (this.#recent.length > 2 && this.#recent[1]!.at <= begin) this.#recent.shift()
     this.#stepBegin ??= measured
     const passed = Math.floor(at / stepMs) - Math.floor(this.#stepBegin.at / stepMs)
@@ -50,23 +39,6 @@ export class Flow {
   get perSecond(): number | null {
     const [first, last] = [this.#recent[0], this.#recent.at(-1)]
     return first === undefined || first === last ? null : perSecond(first, last!)
-  }
-
-  /**
-   * The rate of a total that grows in jumps, such as committed offsets, from one jump to another.
-   * The time since the last jump only counts if it is long. Null until enough time has passed to
-   * see a jump.
-   */
-  get perSecondInJumps(): number | null {
-    const jumps = this.#recent.filter(({ total }, i) => i > 0 && total > this.#recent[i - 1]!.total)
-    const [first, last] = [jumps[0], jumps.at(-1)]
-    if (first === undefined || first === last) {
-      const seenMs = (this.#recent.at(-1)?.at ?? 0) - (this.#recent[0]?.at ?? 0)
-      return seenMs < jumpsSeenMs ? null : this.perSecond
-    }
-    const usualMs = (last!.at - first.at) / (jumps.length - 1)
-    const sinceMs = this.#recent.at(-1)!.at - last!.at
-    return sinceMs > 2 * usualMs + jumpLateMs ? this.perSecond : perSecond(first, last!)
   }
 
   /** Returns the same array until a step ends. */

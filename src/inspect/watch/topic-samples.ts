@@ -26,6 +26,7 @@ export class TopicSamples {
   readonly written = new Flow()
   /** The rate of each partition. Only measured while the partitions are on the screen. */
   readonly writtenTo: Flow[] = []
+  #unreachable = 0
   #view: TopicView | null = null
 
   constructor(metadata: TopicMetadata) {
@@ -61,6 +62,13 @@ export class TopicSamples {
     for (const { partition, offset } of starts) this.starts[partition] = offset
   }
 
+  countUnreachable(isDown: (brokerId: number) => boolean): void {
+    const { partitions } = this.metadata
+    this.#unreachable = partitions.filter(
+      ({ leaderId }) => leaderId >= 0 && isDown(leaderId),
+    ).length
+  }
+
   /** Returns the same object as before if nothing has changed. */
   view(): TopicView {
     const { name, partitions } = this.metadata
@@ -76,6 +84,7 @@ export class TopicSamples {
       underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length)
         .length,
       offline: partitions.filter(({ leaderId }) => leaderId < 0).length,
+      unreachable: this.#unreachable,
       groups: this.groups,
     }
     if (this.#view === null || !isSame(this.#view, next)) this.#view = next

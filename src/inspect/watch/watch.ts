@@ -1,26 +1,19 @@
 /**
- * Follows a cluster. It measures in rounds: first the committed offsets of groups, then the end
- * offsets. In the other order, a lag could be too small. Each round measures everything on the
- * screen and a part of the rest, which limits the load on the brokers.
+ * Follows a cluster in rounds. Each round measures everything on the screen and a part of the rest,
+ * which limits the load on the brokers.
  */
 
-import { describeAnyAtCoordinator } from '../../client/admin/any-groups.ts'
-import { type BrokerDeliveries, sendDescribeDeliveries } from '../../client/admin/deliveries.ts'
 import { isShareGroup, sendListGroups } from '../../client/admin/list-groups.ts'
-import { recordTimes } from '../../client/admin/record-times.ts'
-import { type ShareOffset, shareOffsetsAtCoordinator } from '../../client/admin/share-groups.ts'
 import { Cluster } from '../../client/cluster.ts'
-import { fetchCommitted } from '../../client/committed.ts'
-import { partitionKey } from '../../client/topic-partition.ts'
-import { within } from '../../client/within.ts'
+import { rememberCoordinator } from '../../client/coordinators.ts'
+import { silenceMs } from '../../client/health.ts'
 import type { Cancel, Clock } from '../../host/clock.ts'
 import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
 import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
-import { KafkaError } from '../../protocol/errors.ts'
+import { code, KafkaError } from '../../protocol/errors.ts'
 import { debuggingConsumer } from '../../protocol/replica-ids.ts'
 import type { Connection } from '../../wire/connection.ts'
-import { type Position, shareProgressOf } from '../groups/positions.ts'
-import { readReverted } from '../lag/reverted.ts'
+import { LagSampler } from '../lag/sampler.ts'
 import { isToolGroup } from '../tool-groups.ts'
 import type {
   ClusterView,
@@ -33,7 +26,7 @@ import type {
 import { Brokers } from './brokers.ts'
 import { buildView } from './build-view.ts'
 import { Events } from './events.ts'
-import { GroupSamples, type LogLookup, updateHints } from './group-samples.ts'
+import { GroupSamples } from './group-samples.ts'
 import { readPast } from './past.ts'
 import { outageOf } from './problems.ts'
 import { earliest, latest, ledBy, readOffsetsOn, requestTimeoutMs } from './read-offsets.ts'
@@ -55,12 +48,6 @@ const partitionsPerRound = 5000
 const groupsPerRound = 50
 /** How often to measure sizes and start offsets, which change slowly. */
 const slowMs = 10_000
-const hintsPerRound = 200
-const hintsTimeoutMs = 1000
-const agesTimeoutMs = 1000
-/** How often to measure the age of a group's unread records. */
-const agesMs = 3000
-const agedPartitionsMax = 20
 const pastPartitionsMax = 500
 /** For the share group in focus: how many ranges of records each broker lists. */
 const deliveryRangesMax = 200
@@ -76,18 +63,23 @@ export class Watch {
   readonly #sizes = new Map<number, ReadonlyMap<string, ReadonlyMap<number, bigint>>>()
   /** The end offset of each replica of the topic in focus, by broker and partition. */
   readonly #replicaEnds = new Map<number, ReadonlyMap<number, bigint>>()
+  /** Why a broker's last listing of its groups failed. */
+  readonly #listingErrors = new Map<number, KafkaError>()
   readonly #listeners = new Set<() => void>()
-  /** The time of the last measurement of each group's ages. */
-  readonly #agedAt = new Map<string, number>()
+  readonly #sampler: LagSampler
+  /** The measurement of groups that is still running. */
+  #sampling: Promise<void> | null = null
+  #hasGroups = false
+  #hasPast = false
   readonly #due = { metadata: 0, sizes: 0, starts: 0 }
   readonly #events = new Events()
   #local: readonly LocalBroker[] = []
   #controllerId: number | null = null
+  #isControllerUnknown = false
   #hasQuorum = true
   #focus: Focus = {}
   #nextTopic = 0
   #nextGroup = 0
-  #nextHint = 0
   #failure: KafkaError | null = null
   /** The time of the last round in which a broker has answered. */
   #answeredAt: number
@@ -99,10 +91,18 @@ export class Watch {
   constructor(cluster: Cluster, { name, local = null }: WatchOptions) {
     // On shared connections, other requests of the console would delay the measurements. An example
     // is a fetch that waits for records.
-    this.#cluster = new Cluster({ ...cluster.settings, requestTimeoutMs, warn: () => {} })
+    const { settings } = cluster
+    const patienceMs = Number.isFinite(settings.patienceMs) ? settings.patienceMs : silenceMs
+    this.#cluster = new Cluster({
+      ...settings,
+      patienceMs,
+      requestTimeoutMs: Math.max(requestTimeoutMs, patienceMs),
+      warn: () => {},
+    })
     this.#clock = cluster.settings.host.clock
     this.#answeredAt = this.#clock.now()
     this.#brokers = new Brokers(this.#cluster)
+    this.#sampler = new LagSampler({ cluster: this.#cluster }, { hasMetadata: true })
     this.#options = { name, local }
     this.#view = this.#build()
     void this.#run()
@@ -118,6 +118,16 @@ export class Watch {
     return this.#view.clusterId !== ''
   }
 
+  /** Whether the groups have been measured at least once. */
+  get hasGroups(): boolean {
+    return this.#hasGroups
+  }
+
+  /** Whether the last round ended with an error. */
+  get hasFailed(): boolean {
+    return this.#failure !== null
+  }
+
   /** Calls back after each change of the view, until the returned function is called. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener)
@@ -128,6 +138,7 @@ export class Watch {
   focus(focus: Focus): void {
     const { topic, group } = this.#focus
     this.#focus = focus
+    this.#brokers.isPatient = focus.isEverything === true
     if (focus.topic !== topic) this.#replicaEnds.clear()
     if (focus.topic !== topic || focus.group !== group) this.#measureNow()
   }
@@ -205,25 +216,23 @@ export class Watch {
     if (isFirst) this.#publish()
     const ids = [...this.#cluster.cache.brokers.keys()]
     await this.#brokers.each(ids, (connection, id) => this.#listGroups(connection, id))
-    const groups = this.#dueGroups()
-    const committed: Committed = new Map()
-    const shared: Shared = new Map()
-    await this.#brokers.each(ids, (connection, id) =>
-      this.#readGroups(connection, id, { groups, committed, shared }),
-    )
-    await this.#readDeliveries(ids, { committed, shared })
-    await this.#readEnds(ids)
-    await this.#measureGroups(committed)
-    await this.#readSizes(ids)
-    await this.#readAges()
-    if (isFirst) void this.#readPast()
+    this.#sampling ??= this.#measureGroups().finally(() => {
+      this.#sampling = null
+    })
+    await Promise.all([
+      this.#brokers.awaitBriefly(this.#sampling),
+      this.#readEnds(ids).then(() => this.#readSizes(ids)),
+    ])
+    if (this.#hasPast || !this.#hasGroups) return
+    this.#hasPast = true
+    void this.#readPast()
   }
 
   async #readPast(): Promise<void> {
     const topics = [...this.#topics.values()].filter(({ metadata }) => !metadata.isInternal)
     const partitions = topics.flatMap(({ metadata: { name, partitions } }) =>
       partitions
-        .filter(({ leaderId }) => this.#brokers.isAnswering(leaderId))
+        .filter(({ leaderId }) => this.#brokers.findOutage(leaderId) === null)
         .map(({ partition }) => ({ topic: name, partition })),
     )
     const past = await readPast(this.#cluster, {
@@ -234,9 +243,7 @@ export class Watch {
     })
     if (past === null || this.#isClosed) return
     for (const [name, rates] of past.rates) this.#topics.get(name)?.written.begin(rates)
-    for (const { group, points, events } of past.groups) {
-      this.#groups.get(group)?.begin(points, events)
-    }
+    for (const { group, ...recorded } of past.groups) this.#groups.get(group)?.begin(recorded)
     this.#publish()
   }
 
@@ -246,7 +253,6 @@ export class Watch {
     for (const { id, state } of this.#local) {
       if (before.get(id) === state) continue
       this.#due.metadata = 0
-      if (state === 'running') this.#brokers.forgetFailure(id)
     }
     // Report the change of a broker before its consequences in the metadata.
     this.#events.brokers(this.#clock.now(), this.#local)
@@ -279,24 +285,32 @@ export class Watch {
       return
     }
     try {
-      const { topics } = await this.#brokers.any((connection) =>
+      const { topics, errorCode } = await this.#brokers.any((connection) =>
         connection.call(describeQuorum, { topics: metadataTopic }),
       )
       const partition = topics[0]?.partitions[0]
       const leaderId = partition?.errorCode === 0 ? partition.leaderId : -1
       this.#controllerId = leaderId < 0 ? null : leaderId
+      this.#isControllerUnknown = errorCode === code('CLUSTER_AUTHORIZATION_FAILED')
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       // Brokers before Kafka 3.0 and clusters with ZooKeeper have no quorum.
-      if (error.error === 'UNSUPPORTED_VERSION') this.#hasQuorum = false
+      if (error.error !== 'UNSUPPORTED_VERSION') return
+      this.#hasQuorum = false
+      await this.#readController()
     }
   }
 
   async #listGroups(connection: Connection, id: number): Promise<void> {
-    const all = await sendListGroups(connection, { states: [], types: [] })
+    const all = await sendListGroups(connection, { states: [], types: [] }).catch((error) => {
+      if (error instanceof KafkaError) this.#listingErrors.set(id, error)
+      throw error
+    })
+    this.#listingErrors.delete(id)
     const listed = all.filter((listing) => !isToolGroup(listing))
     const ids = new Set(listed.map(({ groupId }) => groupId))
     for (const listing of listed) {
+      rememberCoordinator(this.#cluster, listing.groupId, id)
       const known = this.#groups.get(listing.groupId)
       // A deleted group may have left its name to a share group, or the other way round.
       if (known === undefined || known.isShareGroup !== isShareGroup(listing)) {
@@ -314,72 +328,12 @@ export class Watch {
   /** The groups on the screen, and the next part of the others. */
   #dueGroups(): ReadonlySet<string> {
     const all = [...this.#groups.keys()]
-    const due = new Set(this.#focus.groups ?? [])
+    const due = new Set(this.#focus.isEverything ? all : this.#focus.groups)
     if (this.#focus.group != null) due.add(this.#focus.group)
     for (let i = 0; i < Math.min(groupsPerRound, all.length); i++) {
       due.add(all[this.#nextGroup++ % all.length]!)
     }
     return due
-  }
-
-  async #readGroups(
-    connection: Connection,
-    id: number,
-    { groups, committed, shared }: Offsets & { groups: ReadonlySet<string> },
-  ): Promise<void> {
-    const own = [...groups].filter((groupId) => this.#groups.get(groupId)?.coordinator === id)
-    if (own.length === 0) return
-    const coordinator = this.#cluster.cache.brokers.get(id)!
-    const groupIds = own.filter((groupId) => this.#groups.get(groupId)!.isShareGroup)
-    const wanted = own
-      .filter((groupId) => !groupIds.includes(groupId))
-      .map((groupId) => ({ groupId, partitions: null }))
-    const [offsets, shareOffsets, described] = await Promise.all([
-      wanted.length === 0 ? null : fetchCommitted(connection, wanted, { requireStable: false }),
-      groupIds.length === 0
-        ? null
-        : shareOffsetsAtCoordinator({ connection, groupIds }, { keepsFailed: true }),
-      describeAnyAtCoordinator({ connection, coordinator, groupIds: own }),
-    ])
-    for (const [groupId, found] of shareOffsets ?? [])
-      if (found.ok) shared.set(groupId, found.value)
-    for (const groupId of own) {
-      const description = described.get(groupId)
-      const samples = this.#groups.get(groupId)
-      if (description?.ok) samples?.describe(this.#clock.now(), description.value)
-      const found = offsets?.get(groupId)
-      if (!found?.ok) continue
-      const known = found.value.flatMap(({ topic, partition, result }) =>
-        result.ok && result.value.offset >= 0n
-          ? [{ topic, partition, offset: result.value.offset }]
-          : [],
-      )
-      committed.set(groupId, known)
-    }
-  }
-
-  /** Adds the positions of the share groups to `committed`. */
-  async #readDeliveries(ids: readonly number[], { committed, shared }: Offsets): Promise<void> {
-    // A coordinator that is late may add more meanwhile.
-    const stored = [...shared]
-    if (stored.length === 0) return
-    const requests = stored.map(([groupId]) => ({
-      groupId,
-      rangesMax: groupId === this.#focus.group ? deliveryRangesMax : 0,
-    }))
-    const all = [...ids, ...this.#local.map(({ id }) => id)]
-    const answers = new Map<number, Map<string, BrokerDeliveries> | null>(
-      all.map((id) => [id, null]),
-    )
-    await this.#brokers.each(ids, async (connection, id) => {
-      answers.set(id, await sendDescribeDeliveries(connection, requests))
-    })
-    for (const [groupId, offsets] of stored) {
-      const { positions, deliveries } = shareProgressOf(groupId, offsets, answers)
-      committed.set(groupId, positions)
-      const samples = this.#groups.get(groupId)
-      if (samples !== undefined) samples.deliveries = deliveries
-    }
   }
 
   async #readEnds(ids: readonly number[]): Promise<void> {
@@ -406,7 +360,8 @@ export class Watch {
   /** The topics on the screen, and the next part of the others. */
   #dueTopics(): ReadonlySet<TopicSamples> {
     const all = [...this.#topics.values()]
-    const { topics = [], topic = null } = this.#focus
+    const { topics = [], topic = null, isEverything } = this.#focus
+    if (isEverything) return new Set(all)
     const shown = topic === null ? topics : [...topics, topic]
     const due = new Set(shown.flatMap((name) => this.#topics.get(name) ?? []))
     let partitions = 0
@@ -431,29 +386,27 @@ export class Watch {
     })
   }
 
-  async #measureGroups(committed: Committed): Promise<void> {
-    const at = this.#clock.now()
-    const reverted = await readReverted(this.#cluster)
-    const logOf: LogLookup = (topic, partition) => {
-      const samples = this.#topics.get(topic)
-      return {
-        start: samples?.starts[partition] ?? null,
-        end: samples?.ends[partition] ?? null,
-        reverted: reverted.size === 0 ? undefined : reverted.get(partitionKey(topic, partition)),
-      }
+  async #measureGroups(): Promise<void> {
+    const findOutage = (id: number) => this.#brokers.findOutage(id)
+    const due = this.#dueGroups()
+    const ids: string[] = []
+    for (const [id, samples] of this.#groups) {
+      const outage = findOutage(samples.coordinator)
+      if (outage !== null) samples.fail(this.#clock.now(), outage)
+      else if (due.has(id)) ids.push(id)
     }
-    const countPartitions = (topic: string) =>
-      this.#topics.get(topic)?.metadata.partitions.length ?? 0
-    for (const [groupId, offsets] of committed) {
-      committed.set(
-        groupId,
-        this.#groups.get(groupId)?.withUncommitted(offsets, countPartitions) ?? offsets,
-      )
-    }
-    await this.#readHints(committed, logOf)
-    for (const [groupId, offsets] of committed) {
-      this.#groups.get(groupId)?.measure(at, offsets, logOf)
-    }
+    const { group: detailed, groups = [], isEverything = false } = this.#focus
+    const shown = new Set([detailed, ...groups])
+    const emptyGroups = new Set(ids.filter((id) => this.#groups.get(id)!.listing.state === 'Empty'))
+    const { at, groups: sampled } = await this.#sampler.sample(ids, {
+      findOutage,
+      emptyGroups,
+      isShown: (id) => isEverything || shown.has(id),
+      rangesMax: deliveryRangesMax,
+      rangesOf: detailed ?? null,
+    })
+    for (const group of sampled) this.#groups.get(group.group)?.add(at, group)
+    this.#hasGroups = true
     const readers = new Map<string, string[]>()
     for (const [groupId, { topics }] of this.#groups) {
       for (const topic of topics) {
@@ -466,21 +419,6 @@ export class Watch {
       const groups = (readers.get(name) ?? none).sort()
       if (groups.join() !== topic.groups.join()) topic.groups = groups
     }
-  }
-
-  async #readHints(committed: Committed, logOf: LogLookup): Promise<void> {
-    const all = [...committed]
-      .flatMap(([id, offsets]) => this.#groups.get(id)?.listHintRequests(offsets, logOf) ?? [])
-      .filter(({ topic, partition }) =>
-        this.#brokers.isAnswering(this.#cluster.leaderOf(topic, partition)?.id ?? -1),
-      )
-    if (all.length === 0) return
-    // Rotate, so that lookups that never succeed can't starve the others.
-    const first = this.#nextHint % all.length
-    const requests = [...all.slice(first), ...all.slice(0, first)].slice(0, hintsPerRound)
-    this.#nextHint = first + requests.length
-    const source = { cluster: this.#cluster, timeoutMs: hintsTimeoutMs }
-    await within(this.#clock, hintsTimeoutMs, updateHints(source, this.#groups, requests))
   }
 
   async #readSizes(ids: readonly number[]): Promise<void> {
@@ -514,41 +452,6 @@ export class Watch {
     }
   }
 
-  /** Measures the age of the oldest unread record, for groups on the screen. */
-  async #readAges(): Promise<void> {
-    const now = this.#clock.monotonic()
-    const shown = new Set(this.#focus.groups ?? [])
-    if (this.#focus.group != null) shown.add(this.#focus.group)
-    const due = [...shown].flatMap((id) => {
-      const samples = this.#groups.get(id)
-      if (
-        samples === undefined ||
-        now < (this.#agedAt.get(id) ?? Number.NEGATIVE_INFINITY) + agesMs
-      )
-        return []
-      this.#agedAt.set(id, now)
-      return [{ samples, unread: samples.unread().slice(0, agedPartitionsMax) }]
-    })
-    // Groups with the same position share a request.
-    const placeOf = (at: { topic: string; partition: number; offset: bigint }) =>
-      `${partitionKey(at.topic, at.partition)}@${at.offset}`
-    const places = new Map(due.flatMap(({ unread }) => unread).map((at) => [placeOf(at), at]))
-    if (places.size === 0) return
-    const looked = recordTimes(this.#cluster, [...places.values()], { timeoutMs: agesTimeoutMs })
-    const asked = await within(this.#clock, agesTimeoutMs, looked)
-    if (!asked.ended) return
-    const at = this.#clock.now()
-    for (const { samples, unread } of due) {
-      const ages = unread.flatMap((position) => {
-        const result = asked.value.get(places.get(placeOf(position))!)
-        if (!result?.ok || result.value === null || result.value < 0n) return []
-        const age = Math.max(0, at - Number(result.value))
-        return [[partitionKey(position.topic, position.partition), age] as const]
-      })
-      samples.ages = new Map(ages)
-    }
-  }
-
   #publish(): void {
     this.#view = this.#build()
     for (const listener of this.#listeners) listener()
@@ -564,18 +467,16 @@ export class Watch {
       sizes: this.#sizes,
       local: this.#local,
       connections: this.#brokers,
+      listingErrors: this.#listingErrors,
       events: this.#events,
       controllerId: this.#controllerId,
+      isControllerUnknown: this.#isControllerUnknown,
       failure: this.#failure,
       answeredAt: this.#answeredAt,
       now: this.#clock.now(),
     })
   }
 }
-
-type Committed = Map<string, readonly Position[]>
-type Shared = Map<string, readonly ShareOffset[]>
-type Offsets = { readonly committed: Committed; readonly shared: Shared }
 
 const none: string[] = []
 

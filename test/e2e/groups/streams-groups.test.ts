@@ -8,8 +8,7 @@ import { parseBootstrap } from '../../../src/client/bootstrap.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
 import { orThrow } from '../../../src/client/result.ts'
 import type { Topology } from '../../../src/groups/streams/topology.ts'
-import { computeLag } from '../../../src/inspect/lag/compute.ts'
-import { takeLagSample } from '../../../src/inspect/lag/sample.ts'
+import { LagSampler } from '../../../src/inspect/lag/sampler.ts'
 import { diagnose } from '../../../src/inspect/why/diagnose.ts'
 import { readFacts } from '../../../src/inspect/why/read-facts.ts'
 import { startKafka } from '../../../src/library/kafka.ts'
@@ -169,10 +168,9 @@ test('the views show a streams group like any other, and say why one is not read
   const place = { topic: 'lines', partition: 0 }
   await untilReady('viewed', sent)
   await produceMessage(admin, { ...place, key: null, value: Buffer.from('unread') })
-  const { clock } = admin.settings.host
-  const { groups, rows } = await takeLagSample({ cluster: admin }, ['viewed'], { clock })
+  const { groups } = await new LagSampler({ cluster: admin }).sample(['viewed'])
   expect(groups).toMatchObject([{ type: 'streams', state: 'Stable' }])
-  expect(rows.map((row) => [row.partition, row.clientId, computeLag(row)])).toEqual([
+  expect(groups[0]!.rows.map((row) => [row.partition, row.clientId, row.unread])).toEqual([
     [0, 'test', 1n],
     [1, 'test', 0n],
   ])

@@ -2,7 +2,8 @@ import { expect, test } from 'vitest'
 import type { BrokerDeliveries } from '../../../src/client/admin/deliveries.ts'
 import { offsetOfPosition, shareProgressOf } from '../../../src/inspect/groups/positions.ts'
 import { offsetRows } from '../../../src/inspect/lag/rows.ts'
-import { GroupSamples } from '../../../src/inspect/watch/group-samples.ts'
+import { GroupTracker } from '../../../src/inspect/lag/tracker.ts'
+import { buildGroup, buildRow } from '../lag/samples.ts'
 
 const place = { topic: 'jobs', partition: 0 }
 const stored = [{ ...place, startOffset: 10n, leaderEpoch: 0, lag: 7n }]
@@ -74,22 +75,22 @@ test.each([
 })
 
 test('records that are written between two requests do not count as read', () => {
-  const listing = { groupId: 'g', protocolType: 'share', state: 'Stable', type: 'share' }
-  const samples = new GroupSamples(listing, 1)
-  const positionAfter = (at: number, lag: bigint, end: bigint) => {
-    samples.measure(at, [{ ...place, offset: 10n, lag }], () => ({ start: 0n, end }))
-    return samples.detail().partitions[0]!.committed
+  const tracker = new GroupTracker()
+  const measureRead = (at: number, lag: bigint, logEndOffset: bigint) => {
+    const position = { ...place, offset: 10n, lag }
+    const currentOffset = offsetOfPosition(position, logEndOffset)
+    const group = buildGroup([buildRow({ ...place, position, currentOffset, logEndOffset })])
+    return tracker.add(at, { ...group, type: 'share' }).consumed
   }
-  expect(positionAfter(0, 90n, 100n)).toBe(10n)
-  expect(positionAfter(1000, 190n, 205n)).toBe(10n)
-  expect(positionAfter(2000, 150n, 205n)).toBe(55n)
+  expect(measureRead(0, 90n, 100n)).toBeNull()
+  expect(measureRead(1000, 190n, 205n)).toBe(0)
+  expect(measureRead(2000, 150n, 205n)).toBe(22.5)
 })
 
 test('a partition that several members share has one row, so that its lag counts once', () => {
   const member = (id: string) => ({ consumerId: id, clientId: id, host: '', assignment: [place] })
-  const share = shareProgressOf('g', stored, new Map())
   const rows = offsetRows(
-    { group: 'g', members: [member('a'), member('b')], share },
+    { group: 'g', members: [member('a'), member('b')], type: 'share' },
     {
       committed: [{ ...place, offset: 10n, lag: 7n, leaderEpoch: null }],
       ends: new Map([['jobs-0', 20n]]),

@@ -1,12 +1,14 @@
 import { expect, test } from 'vitest'
 import { GroupSamples } from '../../../src/inspect/watch/group-samples.ts'
+import { buildGroup, buildRow } from '../lag/samples.ts'
 
 const newGroup = () =>
   new GroupSamples({ groupId: 'g', protocolType: 'consumer', state: 'Stable', type: 'classic' }, 1)
 
 function measure(group: GroupSamples, second: number, committed: number, end: number, start = 0) {
-  const position = { topic: 't', partition: 0, offset: BigInt(committed) }
-  group.measure(second * 1000, [position], () => ({ start: BigInt(start), end: BigInt(end) }))
+  const [currentOffset, logEndOffset] = [BigInt(committed), BigInt(end)]
+  const row = buildRow({ currentOffset, logEndOffset, logStartOffset: BigInt(start) })
+  group.add(second * 1000, buildGroup([row]))
 }
 
 test.each([
@@ -40,27 +42,13 @@ test('a consumer that keeps up and commits at uneven times stays steady', () => 
   }
 })
 
-test('a consumer that keeps up is steady while the first rates cover only one commit', () => {
-  const group = newGroup()
-  const past = [0, 5, 10, 15, 20, 25].map((second) => ({
-    at: second * 1000,
-    lag: 50n,
-    producedPerSecond: 100,
-    consumedPerSecond: second === 0 ? null : 100,
-  }))
-  for (let second = 30; second < 45; second++) {
-    measure(group, second, 100 * (second - (second % 5)), 100 * second + 50)
-    if (second === 30) group.begin(past)
-    else expect(group.view().trend, `at ${second} s`).toBe('steady')
-  }
-})
-
 test.each([
   ['continues the recorded lag', 0, [8]],
   ['leaves out a recorded lag that counts deleted records', 6, []],
 ])('the chart %s', (_, start, lags) => {
   const group = newGroup()
   measure(group, 10, 2, 10, start)
-  group.begin([{ at: 5000, lag: 8n, producedPerSecond: null, consumedPerSecond: null }])
+  const points = [{ at: 5000, lag: 8n, producedPerSecond: null, consumedPerSecond: null }]
+  group.begin({ points, events: [], recorded: { committed: [], ends: new Map() } })
   expect(group.view().lags).toEqual(lags)
 })

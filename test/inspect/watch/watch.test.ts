@@ -2,6 +2,8 @@ import { afterEach, expect, test } from 'vitest'
 import { Cluster } from '../../../src/client/cluster.ts'
 import type { LocalBroker, LocalBrokers } from '../../../src/inspect/types.ts'
 import { Watch } from '../../../src/inspect/watch/watch.ts'
+import { describeQuorum } from '../../../src/protocol/apis/describe-quorum.ts'
+import { code } from '../../../src/protocol/errors.ts'
 import { pass } from '../../client/support/time.ts'
 import { type ScriptedView, scriptedView } from '../scripted-view.ts'
 
@@ -70,6 +72,7 @@ test('a broker that does not answer is reported, and the others are still measur
   const scripted = await scriptedView(2)
   scripted.cluster.addTopic('orders', [1, 2])
   scripted.ends.set('orders', [1n, 1n])
+  scripted.committed.set('billing', new Map([['orders', [0n, 0n]]]))
   const watched = watch(scripted)
   await pass(scripted.cluster.clock, 1500)
   expect(watched.view.problems).toEqual([])
@@ -78,7 +81,32 @@ test('a broker that does not answer is reported, and the others are still measur
   scripted.ends.set('orders', [500n, 500n])
   await pass(scripted.cluster.clock, 4000)
   expect(watched.view.problems).toEqual(['broker 2 is unreachable'])
-  expect(topicOf(watched, 'orders').records).toBe(501n)
+  expect(topicOf(watched, 'orders')).toMatchObject({ records: 501n, unreachable: 1 })
+  expect(groupOf(watched, 'billing')).toMatchObject({
+    ...{ lag: 500n, isLagLowerBound: true, trend: null },
+    notes: [expect.stringMatching(/^orders 1: the lag is unknown: broker 2 /)],
+  })
+})
+
+test('a user who may not describe the quorum sees an unknown controller, not a problem', async () => {
+  const scripted = await scriptedView(1)
+  const errorCode = code('CLUSTER_AUTHORIZATION_FAILED')
+  const refusal = { errorCode, errorMessage: null, topics: [], nodes: [] }
+  scripted.cluster.brokers.get(1)!.on(describeQuorum, () => refusal)
+  const watched = watch(scripted)
+  await pass(scripted.cluster.clock, 500)
+  expect(watched.view).toMatchObject({ problems: [], isControllerUnknown: true })
+})
+
+test('a view of everything has the lag of more groups than a round usually measures', async () => {
+  const scripted = await scriptedView(1)
+  scripted.cluster.addTopic('orders', [1])
+  scripted.ends.set('orders', [9n])
+  for (let i = 0; i < 120; i++) scripted.committed.set(`g${i}`, new Map([['orders', [2n]]]))
+  const watched = watch(scripted)
+  watched.focus({ isEverything: true })
+  await pass(scripted.cluster.clock, 500)
+  expect(watched.view.groups.map(({ lag }) => lag)).toEqual(new Array(120).fill(7n))
 })
 
 const nothing = async () => {}

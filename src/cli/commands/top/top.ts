@@ -49,8 +49,9 @@ export async function top(
         const decoder = await openDecoder(options, withoutStart(machine), () => {}, formats)
         return await showConsole({ machine, cluster, where: options, decoder, watch, local })
       }
-      stdout.write(plainTables(await waitForRates(watch)))
-      return watch.isReady ? 0 : 1
+      const view = await waitForPass(watch)
+      stdout.write(plainTables(view))
+      return !watch.hasFailed && isComplete(view) ? 0 : 1
     } finally {
       stderr.isOpen = true
       watch.close()
@@ -59,21 +60,28 @@ export async function top(
 }
 
 /**
- * Waits for the first view with rates, which need two measurements. If no broker answers, returns a
- * view with the problems.
+ * Waits until every group is measured and every topic has a rate, which takes two measurements. If
+ * a round fails, returns a view with the problems.
  */
-function waitForRates(watch: Watch): Promise<ClusterView> {
+function waitForPass(watch: Watch): Promise<ClusterView> {
+  watch.focus({ isEverything: true })
   return new Promise((resolve) => {
     const stop = watch.onChange(() => {
       const { view } = watch
-      const isComplete =
-        watch.isReady && view.topics.every(({ recordsPerSecond }) => recordsPerSecond !== null)
-      if (!isComplete && (watch.isReady || view.problems.length === 0)) return
+      const hasRates = view.topics.every(({ recordsPerSecond }) => recordsPerSecond !== null)
+      const isDone = watch.isReady && watch.hasGroups && hasRates
+      if (!isDone && !watch.hasFailed) return
       stop()
       resolve(view)
     })
   })
 }
+
+/** A broker that can't be asked may coordinate groups that the view lacks. */
+const isComplete = ({ groups, topics, hasUnlistedGroups }: ClusterView): boolean =>
+  !hasUnlistedGroups &&
+  !groups.some(({ isLagLowerBound }) => isLagLowerBound) &&
+  !topics.some(({ isInternal, offline, unreachable }) => !isInternal && (offline || unreachable))
 
 type Shown = {
   readonly machine: Machine

@@ -143,3 +143,15 @@ export function Field({
     </label>
   )
 }
+
+/** Explains the lag figures next to it. */
+export function Notes({ notes }: { notes: readonly string[] }) {
+  if (notes.length === 0) return null
+  return (
+    <ul class="problems" aria-label="Notes on the lag">
+      {notes.map((note) => (
+        <li key={note}>{plain(note)}</li>
+      ))}
+    </ul>
+  )
+}

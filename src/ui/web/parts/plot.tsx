@@ -63,10 +63,11 @@ export function Plot({ label, at, stepMs, values, format, height = 160, axis }: 
   useEffect(() => plot.current?.setData(data.current))
 
   const known = values.filter((value) => value !== null)
+  const last = values.at(-1) ?? null
   const summary =
     known.length === 0
       ? 'no data yet'
-      : `currently ${format(known.at(-1)!)}, peak ${format(Math.max(...known))}`
+      : `currently ${last === null ? 'unknown' : format(last)}, peak ${format(Math.max(...known))}`
   return (
     <figure class="plot" aria-label={`${label}: ${summary}`}>
       <figcaption>

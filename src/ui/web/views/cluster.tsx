@@ -1,9 +1,10 @@
 /** The cluster as a drawing: the brokers, and the partitions that each of them leads or follows. */
 import { useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { bytesText, countText, plural, rateText, timeText } from '../../../base/format.ts'
+import { bytesText, countText, plural, rateText } from '../../../base/format.ts'
 import { groupBy } from '../../../base/group-by.ts'
 import type { BrokerView } from '../../../inspect/types.ts'
+import { formatGroupBehind, formatGroupLag } from '../../../inspect/watch/columns.ts'
 import type { Place } from '../../api.ts'
 import { addressOf, changeQuery, query } from '../address.ts'
 import { clockTime, sentence } from '../format.ts'
@@ -22,10 +23,9 @@ const namedMax = 60
 const listedReplicasMax = 40
 
 export function ClusterPage() {
-  useEffect(() => {
-    focus.value = {}
-  }, [])
   const { brokers, problems, isSilent, events, at, stepMs, controllerId } = cluster.value!
+  const noted = groups.value.filter(({ notes }) => notes?.length).length
+  const noController = cluster.value!.isControllerUnknown ? 'unknown' : 'none'
   const running = brokers.filter(({ state }) => state === 'running').length
   const withInternal = query.value.has('internal')
   const own = topics.value.filter(({ isInternal }) => withInternal || !isInternal)
@@ -61,7 +61,7 @@ export function ClusterPage() {
             'Brokers',
             running === brokers.length ? countText(running) : `${running} of ${brokers.length}`,
           ],
-          ['Controller', controllerId === null ? 'none' : `broker ${controllerId}`],
+          ['Controller', controllerId === null ? noController : `broker ${controllerId}`],
           ['Topics', countText(own.length)],
           ['Partitions', countText(partitions)],
           ['Produce rate', rateText(perSecond)],
@@ -82,6 +82,12 @@ export function ClusterPage() {
         <section>
           <h2>Groups with the most lag</h2>
           <Lagging />
+          {noted > 0 && (
+            <p class="quiet">
+              The lag of <a href={addressOf(['groups'])}>{plural(noted, 'group')}</a> is incomplete,
+              or leaves out skipped records.
+            </p>
+          )}
         </section>
         <section class="happened">
           <h2>Events</h2>
@@ -91,13 +97,16 @@ export function ClusterPage() {
               {mayChange.value && brokers.length > 1 && ' Kill a broker to watch the failover.'}
             </p>
           ) : (
-            <ol role="log">
-              {events.map(({ at: time, text }, index) => (
-                <li key={events.length - index}>
-                  <time>{clockTime(time)}</time> {plain(sentence(text))}
-                </li>
-              ))}
-            </ol>
+            // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it
+            <div role="log" aria-label="Events" tabIndex={0}>
+              <ol>
+                {events.map(({ at: time, text }, index) => (
+                  <li key={events.length - index}>
+                    <time>{clockTime(time)}</time> {plain(sentence(text))}
+                  </li>
+                ))}
+              </ol>
+            </div>
           )}
         </section>
       </div>
@@ -132,6 +141,10 @@ function Lagging() {
     .filter(({ lag }) => lag !== null && lag > 0n)
     .sort((a, b) => (a.lag! > b.lag! ? -1 : 1))
     .slice(0, laggingMax)
+  const ids = lagging.map(({ id }) => id)
+  useEffect(() => {
+    focus.value = { groups: ids }
+  }, [ids.join('\n')])
   if (lagging.length === 0) {
     return (
       <p class="quiet">
@@ -145,13 +158,15 @@ function Lagging() {
   }
   return (
     <ol class="lagging">
-      {lagging.map(({ id, lag, timeLagMs, trend }) => (
-        <li key={id}>
-          <a href={addressOf(['groups', id])}>
-            <bdi>{plain(id)}</bdi>
+      {lagging.map((group) => (
+        <li key={group.id}>
+          <a href={addressOf(['groups', group.id])}>
+            <bdi>{plain(group.id)}</bdi>
           </a>
-          <span class="quiet">{timeLagMs === null ? (trend ?? '') : timeText(timeLagMs)}</span>
-          <span>{plural(lag!, 'record')}</span>
+          <span class="quiet">
+            {group.timeLagMs === null ? (group.trend ?? '') : formatGroupBehind(group)}
+          </span>
+          <span>lag {formatGroupLag(group)}</span>
         </li>
       ))}
     </ol>

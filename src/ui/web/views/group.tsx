@@ -1,10 +1,12 @@
 /** A group: why it lags, who reads what, and what happened to it. */
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
-import { exactText, timeText } from '../../../base/format.ts'
+import { exactText } from '../../../base/format.ts'
 import type { Timeline } from '../../../inspect/groups/timeline.ts'
 import type { GroupDetail, GroupPartitionView, GroupView } from '../../../inspect/types.ts'
 import {
+  formatGroupBehind,
+  formatGroupLag,
   groupPartitionColumns,
   memberColumns,
   sharePartitionColumns,
@@ -17,7 +19,7 @@ import { addressOf, go, path } from '../address.ts'
 import { useRepeatedAnswer } from '../answer.ts'
 import { clockTime, day } from '../format.ts'
 import { Findings } from '../parts/findings.tsx'
-import { Empty, Facts, Header, NameLink } from '../parts/parts.tsx'
+import { Empty, Facts, Header, NameLink, Notes } from '../parts/parts.tsx'
 import { SortedTable, Table } from '../parts/table.tsx'
 import { plain } from '../plain.ts'
 import { call, messageOf } from '../server.ts'
@@ -52,7 +54,7 @@ export function GroupPage() {
     )
   }
   const detail = groupDetail.value?.id === id ? groupDetail.value : null
-  const { type, state, members, lag, timeLagMs, trend, lags } = group
+  const { type, state, members, trend, lags, notes = [] } = group
   const { at, stepMs } = cluster.value!
   const old = detail === null ? null : oldGroup(cluster.value!, detail)
   return (
@@ -83,8 +85,8 @@ export function GroupPage() {
       </Header>
       <Facts
         facts={[
-          ['Lag', exactText(lag)],
-          ['Behind', timeText(timeLagMs)],
+          ['Lag', formatGroupLag(group, exactText)],
+          ['Behind', formatGroupBehind(group)],
           ['Trend', trend ?? '-'],
           ['Members', members],
           ['Type', type || '-'],
@@ -94,6 +96,7 @@ export function GroupPage() {
         ]}
       />
       {old !== null && <p class="problems">{old}</p>}
+      <Notes notes={notes} />
       <Reasons key={`why ${id}`} group={group} detail={detail} />
       <GroupLanes
         key={`lanes ${id}`}
@@ -191,7 +194,7 @@ function Rebalances({ group, state, members }: { group: string; state: string; m
       {timeline.value !== null && events.length === 0 && missing === null && (
         <p class="quiet">No recent events.</p>
       )}
-      <ol>
+      <ol aria-label="Rebalances" tabIndex={events.length === 0 ? -1 : 0}>
         {events.map(({ at, kind, text, moved }, index) => (
           <li key={events.length - index} class={kind}>
             <time title={day(at)}>{clockTime(at, { withMs: true })}</time> {plain(text)}

@@ -1,8 +1,9 @@
 import { plural } from '../../../base/format.ts'
 import type { GroupView } from '../../../inspect/types.ts'
 import { groupColumns } from '../../../inspect/watch/columns.ts'
+import { listGroupNotes } from '../../../inspect/watch/problems.ts'
 import { addressOf, changeQuery, go, query } from '../address.ts'
-import { Empty, Example, FilterField, Header, NameLink } from '../parts/parts.tsx'
+import { Empty, Example, FilterField, Header, NameLink, Notes } from '../parts/parts.tsx'
 import { SortedTable } from '../parts/table.tsx'
 import { focus, groups } from '../state.ts'
 import { NoneFits } from './topics.tsx'
@@ -21,6 +22,7 @@ export function GroupsPage() {
           {plural(found.length, 'group')}
         </span>
       </div>
+      <Notes notes={listGroupNotes(found)} />
       <GroupTable
         groups={found}
         empty={

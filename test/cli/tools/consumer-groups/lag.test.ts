@@ -1,42 +1,35 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test } from 'vitest'
 import { durationText } from '../../../../src/base/duration.ts'
+import { groupBy } from '../../../../src/base/group-by.ts'
 import { durationMs } from '../../../../src/cli/time/duration.ts'
 import { lagJson } from '../../../../src/cli/tools/consumer-groups/lag/json.ts'
 import { prometheusText } from '../../../../src/cli/tools/consumer-groups/lag/prometheus.ts'
 import { lagText, lagTextWithin } from '../../../../src/cli/tools/consumer-groups/lag/text.ts'
-import { computeLag, computePace } from '../../../../src/inspect/lag/compute.ts'
-import { rated } from '../../../../src/inspect/lag/rates.ts'
-import type { LagRow, LagSample } from '../../../../src/inspect/lag/sample.ts'
-import { excesses, lagsOf } from '../../../../src/inspect/lag/totals.ts'
+import { computeLag } from '../../../../src/inspect/lag/compute.ts'
+import { listExcesses } from '../../../../src/inspect/lag/limits.ts'
+import { isEndangered } from '../../../../src/inspect/lag/retention.ts'
+import type { LagRow } from '../../../../src/inspect/lag/sampler.ts'
+import { type LagReport, LagTracker } from '../../../../src/inspect/lag/tracker.ts'
+import { KafkaError } from '../../../../src/protocol/errors.ts'
+import { buildGroup, buildRow as row } from '../../../inspect/lag/samples.ts'
 import { scriptedMachine } from '../../machine.ts'
 import { openMetricsFaults } from './open-metrics.ts'
 
-const row = (given: Partial<LagRow> = {}): LagRow => ({
-  group: 'g',
-  topic: 't',
-  partition: 0,
-  currentOffset: 0n,
-  leaderEpoch: null,
-  logStartOffset: 0n,
-  lastStableOffset: given.logEndOffset ?? 0n,
-  logEndOffset: 0n,
-  lag: null,
-  timeLagMs: 0,
-  retentionMs: null,
-  retentionBytes: null,
-  sizeBytes: null,
-  consumerId: null,
-  host: null,
-  clientId: null,
-  ...given,
-})
+/** The report after these samples, which are a second apart. */
+function report(...samples: LagRow[][]): LagReport {
+  const tracker = new LagTracker()
+  const reports = samples.map((rows, second) => {
+    const groups = [...groupBy(rows, ({ group }) => group).values()].map((own) => buildGroup(own))
+    return tracker.add({ at: second * 1000, groups })
+  })
+  return reports.at(-1)!
+}
 
-const sample = (at: number, rows: LagRow[], state = 'Stable'): LagSample => ({
-  at,
-  groups: [...new Set(rows.map(({ group }) => group))].map((group) => ({ group, state })),
-  rows,
-})
+const leaderless = {
+  ...{ logEndOffset: null, logStartOffset: null, timeLagMs: null },
+  error: new KafkaError('LEADER_NOT_AVAILABLE', 'no leader'),
+}
 
 test.each([
   ['what lies between', { currentOffset: 3n, logStartOffset: 0n, logEndOffset: 10n }, 7n],
@@ -64,47 +57,24 @@ test.each([
   expect(computeLag(ends)).toBe(unread)
 })
 
-test('rates are averages between the first and the last sample', () => {
-  const [found] = rated([
-    sample(1000, [row({ currentOffset: 0n, logEndOffset: 100n })]),
-    sample(2000, [row({ currentOffset: 100n, logEndOffset: 120n })]),
-    sample(3000, [row({ currentOffset: 100n, logEndOffset: 140n })]),
+test('rates appear with the second sample, before there is a trend', () => {
+  const first = [row({ currentOffset: 0n, logEndOffset: 100n })]
+  const unrated = { produced: null, consumed: null, trend: null, drainedInMs: null }
+  expect(report(first).groups).toMatchObject([unrated])
+  expect(report(first, [row({ currentOffset: 50n, logEndOffset: 120n })]).groups).toMatchObject([
+    { ...unrated, produced: 20, consumed: 50 },
   ])
-  expect(found).toMatchObject({ unread: 40n, produced: 20, consumed: 50, trend: 'draining' })
-  expect(found!.drainedInMs).toBeCloseTo((40 / 30) * 1000)
 })
 
-test('a single sample has no rates, and a reset gives a rate of 0', () => {
-  expect(rated([sample(0, [row({ logEndOffset: 5n })])])[0]).toMatchObject({
-    produced: null,
-    consumed: null,
-    trend: null,
-    drainedInMs: null,
-  })
-  const [found] = rated([
-    sample(0, [row({ currentOffset: 50n, logEndOffset: 50n })]),
-    sample(1000, [row({ currentOffset: 10n, logEndOffset: 50n })]),
-  ])
-  expect(found).toMatchObject({ consumed: 0, produced: 0, trend: 'steady' })
-})
-
-test.each([
-  [{ unread: 0n, produced: 5, consumed: 0 }, 'drained'],
-  [{ unread: 9n, produced: null, consumed: null }, null],
-  [{ unread: 9n, produced: 1000, consumed: 1009 }, 'steady'],
-  [{ unread: 9n, produced: 1000, consumed: 1011 }, 'draining'],
-  [{ unread: 9n, produced: 1000, consumed: 980 }, 'growing'],
-] as const)('trend of %o', (rates, trend) => {
-  expect(computePace(rates).trend).toBe(trend)
+test('a reset gives a rate of 0', () => {
+  const samples = [50n, 10n].map((currentOffset) => [row({ currentOffset, logEndOffset: 50n })])
+  expect(report(...samples).groups).toMatchObject([{ consumed: 0, produced: 0 }])
 })
 
 test('a warning appears if retention by time is faster than the group, after half of the retention time', () => {
   const danger = (given: Partial<LagRow>, consumed: number) => {
-    const at = { logEndOffset: 1000n, retentionMs: 60_000, ...given }
-    return rated([
-      sample(0, [row({ ...at, currentOffset: 0n })]),
-      sample(1000, [row({ ...at, currentOffset: BigInt(consumed) })]),
-    ])[0]!.isEndangered
+    const at = { logEndOffset: 1000n, retentionMs: 60_000, currentOffset: BigInt(consumed) }
+    return isEndangered(row({ ...at, ...given }), { produced: 0, consumed, trend: 'draining' })
   }
   // 990 records at 10 a second take 99 s.
   expect(danger({ timeLagMs: 40_000 }, 10)).toBe(true)
@@ -122,11 +92,8 @@ test('a warning appears if retention by size is faster than the group', () => {
   const danger = (given: Partial<LagRow>, consumed: bigint, written = 100n) => {
     const at = { sizeBytes: 10_000, retentionBytes: 12_000, logStartOffset: 0n, ...given }
     const ends = { currentOffset: 100n, logEndOffset: 1000n }
-    const from = { currentOffset: 100n - consumed, logEndOffset: 1000n - written }
-    return rated([
-      sample(0, [row({ ...at, ...from })]),
-      sample(1000, [row({ ...at, ...ends, ...given })]),
-    ])[0]!.isEndangered
+    const rates = { produced: Number(written), consumed: Number(consumed), trend: 'steady' }
+    return isEndangered(row({ ...at, ...ends, ...given }), rates)
   }
   // Retention starts after 3000 more bytes, at 1000 a second. The group needs 9 s for 900 records
   // at 100 a second, and 2.25 s at 400 a second.
@@ -141,37 +108,50 @@ test('a warning appears if retention by size is faster than the group', () => {
 })
 
 test('limits report each group that exceeds them, and unknown values exceed them', () => {
-  const given = sample(0, [
+  const { groups } = report([
     row({ group: 'a', logEndOffset: 5n, timeLagMs: 10 }),
     row({ group: 'a', partition: 1, logEndOffset: 6n, timeLagMs: 30 }),
-    row({ group: 'b', logEndOffset: null, logStartOffset: null, timeLagMs: null }),
+    row({ group: 'b', ...leaderless }),
     row({ group: 'c', logEndOffset: 1n, timeLagMs: null }),
+    row({ group: 'c', partition: 1, logEndOffset: 1n, timeLagMs: 1 }),
   ])
-  const lags = lagsOf(given)
-  expect(lags[0]).toEqual({ group: 'a', state: 'Stable', lag: 11n, timeLagMs: 30, unknown: 0 })
-  expect(excesses(lags, { lag: 11n })).toEqual(['group b: 1 partitions have no leader'])
-  expect(excesses(lags, { lag: 10n, timeLagMs: 29 })).toEqual([
+  expect(groups.flatMap((group) => listExcesses(group, { lag: 11n }))).toEqual([
+    'group b: 1 partitions have no leader',
+  ])
+  expect(groups.flatMap((group) => listExcesses(group, { lag: 10n, timeLagMs: 29 }))).toEqual([
     'group a has a lag of 11',
     'group a is 30 ms behind',
     'group b: 1 partitions have no leader',
     'group c: the age of its oldest unconsumed record is unknown',
   ])
-  const dead: LagSample = { at: 0, groups: [{ group: 'x', state: 'Dead' }], rows: [] }
-  expect(excesses(lagsOf(dead), {})).toEqual(['group x does not exist'])
+  expect(listExcesses({ ...groups[0]!, state: 'Dead' }, {})).toEqual(['group a does not exist'])
+})
+
+test.each([
+  [81n, 'g  lag at least 81, 2m 10s behind or more, 2 partitions, Stable'],
+  [0n, 'g  lag unknown, 2 partitions, Stable'],
+])('a lag of %i beside an unknown one is no exact total', (logEndOffset, summary) => {
+  const known = row({ logEndOffset, timeLagMs: logEndOffset === 0n ? 0 : 130_000 })
+  const { groups } = report([known, row({ partition: 1, ...leaderless })])
+  expect(lagText(groups, { top: 3, machine: scriptedMachine() }).split('\n')[0]).toBe(summary)
 })
 
 test('the JSON report has every field that docs/reference/json-output.md names', () => {
-  const { groups, ...rest } = lagJson([
-    sample(0, [row({ currentOffset: 1n, logEndOffset: 5n, timeLagMs: 1500 })]),
-  ])
+  const { groups, ...rest } = lagJson(
+    report([row({ currentOffset: 1n, logEndOffset: 5n, timeLagMs: 1500 })]),
+  )
   expect(rest).toEqual({ version: 1, at: '1970-01-01T00:00:00.000Z' })
   expect(groups).toEqual([
     {
       group: 'g',
-      type: null,
+      type: 'classic',
       state: 'Stable',
       lag: 4n,
       timeLagMs: 1500,
+      isLagLowerBound: false,
+      isTimeLagLowerBound: false,
+      trend: null,
+      drainedInMs: null,
       partitions: [
         {
           topic: 't',
@@ -193,6 +173,7 @@ test('the JSON report has every field that docs/reference/json-output.md names',
           consumerId: null,
           host: null,
           clientId: null,
+          note: null,
         },
       ],
     },
@@ -201,9 +182,9 @@ test('the JSON report has every field that docs/reference/json-output.md names',
 
 test('--output prometheus is valid OpenMetrics with any group name', () => {
   const text = prometheusText(
-    sample(0, [
+    report([
       row({ group: 'say "hi"\\\n', logEndOffset: 5n, timeLagMs: 2500 }),
-      row({ group: 'plain', topic: 'u', logEndOffset: null, timeLagMs: null }),
+      row({ group: 'plain', topic: 'u', ...leaderless }),
     ]),
   )
   expect(openMetricsFaults(text)).toEqual([])
@@ -214,7 +195,7 @@ test('--output prometheus is valid OpenMetrics with any group name', () => {
     'kafka_consumergroup_time_lag_max_seconds{group="say \\"hi\\"\\\\\\n"} 2.5\n',
   )
   expect(text).not.toContain('kafka_consumergroup_lag{group="plain"')
-  expect(prometheusText({ at: 0, groups: [], rows: [] })).toMatch(/# EOF\n$/)
+  expect(prometheusText({ at: 0, groups: [] })).toMatch(/# EOF\n$/)
 })
 
 test('the validator of the test above detects errors', () => {
@@ -232,14 +213,14 @@ test('of 10,000 partitions, those with the most lag are shown and the others are
   const rows = Array.from({ length: 10_000 }, (_, partition) =>
     row({ partition, logEndOffset: BigInt(partition), timeLagMs: partition }),
   )
-  const samples = [sample(0, rows), sample(1000, rows)]
-  const text = lagText(rated(samples), { sample: samples[1]!, top: 3, machine: scriptedMachine() })
+  const { groups } = report(rows, rows)
+  const text = lagText(groups, { top: 3, machine: scriptedMachine() })
   expect(text.split('\n').map((line) => line.trimEnd())).toEqual([
     'g  lag 49995000, 10s behind, written 0/s, read 0/s, 10000 partitions, Stable',
-    'GROUP  TOPIC  PARTITION   LAG  BEHIND  WRITTEN  READ  TREND   DRAINED IN',
-    'g      t           9999  9999     10s      0/s   0/s  steady           -',
-    'g      t           9998  9998     10s      0/s   0/s  steady           -',
-    'g      t           9997  9997     10s      0/s   0/s  steady           -',
+    'GROUP  TOPIC  PARTITION   LAG  BEHIND  WRITTEN  READ  TREND  DRAINED IN',
+    'g      t           9999  9999     10s      0/s   0/s  -               -',
+    'g      t           9998  9998     10s      0/s   0/s  -               -',
+    'g      t           9997  9997     10s      0/s   0/s  -               -',
     'and 9997 more partitions with equal or lower lag',
     '',
   ])
@@ -249,7 +230,7 @@ test.each([
   {
     columns: 80,
     summary: 'billing  lag 1000, 5ms behind, written 0/s, read 0/s, 1 partition, Stable',
-    head: 'TOPIC        PARTITION   LAG  BEHIND  WRITTEN  READ  TREND   DRAINED IN',
+    head: 'TOPIC        PARTITION   LAG  BEHIND  WRITTEN  READ  TREND  DRAINED IN',
     why: 'no column repeats the group',
   },
   {
@@ -260,9 +241,9 @@ test.each([
   },
 ])('lag at a terminal of $columns columns: $why', ({ columns, summary, head }) => {
   const rows = [row({ group: 'billing', topic: 'shop.orders', logEndOffset: 1000n, timeLagMs: 5 })]
-  const samples = [sample(0, rows), sample(1000, rows)]
+  const { groups } = report(rows, rows)
   const machine = scriptedMachine({ terminal: true, columns, env: { NO_COLOR: '1' } })
-  const text = lagText(rated(samples), { sample: samples[1]!, top: 3, machine })
+  const text = lagText(groups, { top: 3, machine })
   const lines = text.split('\n').map((line) => line.trimEnd())
   expect(lines.slice(0, 2)).toEqual([summary, head])
   expect(lines[2]).toMatch(/^shop\.orders /)
@@ -276,9 +257,8 @@ test.each([
   const rows = Array.from({ length: 10_000 }, (_, partition) =>
     row({ partition, logEndOffset: BigInt(partition), timeLagMs: partition }),
   )
-  const taken = sample(0, rows)
   const machine = scriptedMachine({ terminal: true, columns: 100 })
-  const text = lagTextWithin(linesMax, rated([taken]), { sample: taken, top, machine })
+  const text = lagTextWithin(linesMax, report(rows).groups, { top, machine })
   const lines = stripVTControlCharacters(text).split('\n')
   expect(lines.pop()).toBe('')
   expect(lines.length).toBeLessThanOrEqual(linesMax)
@@ -292,10 +272,9 @@ test.each([
 test('of many groups, those with the most lag are shown and the others are counted', () => {
   const groups = ['a', 'b', 'c', 'd']
   const rows = groups.map((group, index) => row({ group, logEndOffset: BigInt(index) }))
-  const taken = sample(0, rows)
-  const text = lagText(rated([taken]), { sample: taken, top: 2, machine: scriptedMachine() })
+  const text = lagText(report(rows).groups, { top: 2, machine: scriptedMachine() })
   expect(text).toMatch(
-    /^d {2}lag 3.*\nc {2}lag 2.*\nand 2 more groups with equal or lower lag; 6 records unread in all 4\n/,
+    /^d {2}lag 3.*\nc {2}lag 2.*\nand 2 more groups with equal or lower lag; up to 6 records unread in all 4\n/,
   )
 })
 
@@ -303,9 +282,10 @@ test('the report counts records behind an open transaction, and partitions that 
   const rows = [
     row({ currentOffset: 2n, logStartOffset: 4n, lastStableOffset: 6n, logEndOffset: 9n }),
   ]
-  const samples = [sample(0, rows)]
-  const text = lagText(rated(samples), { sample: samples[0]!, top: 3, machine: scriptedMachine() })
-  expect(text).toContain('3 records are waiting for an open transaction\n')
+  const { groups } = report(rows)
+  const text = lagText(groups, { top: 3, machine: scriptedMachine() })
+  expect(text).toContain('up to 3 records are waiting for an open transaction\n')
+  expect(text).toContain('group g: t 0: records were deleted before they were consumed\n')
   expect(text).toContain('retention will delete records in 1 partitions before they are read\n')
 })
 

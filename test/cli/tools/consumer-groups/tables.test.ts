@@ -6,7 +6,7 @@ import type { GroupView, MemberView } from '../../../../src/cli/groups/describe/
 import { plainList, shownList } from '../../../../src/cli/groups/list.ts'
 import { show } from '../../../../src/cli/output/show.ts'
 import { printLag } from '../../../../src/cli/tools/consumer-groups/describe/lag-table.ts'
-import { offsetRows } from '../../../../src/inspect/lag/rows.ts'
+import { buildGroup, buildRow } from '../../../inspect/lag/samples.ts'
 import { scriptedMachine } from '../../machine.ts'
 
 const member: MemberView = {
@@ -31,6 +31,7 @@ const group: GroupView = {
   targetAssignmentEpoch: 4,
   members: [member],
 }
+const orders = { group: 'billing', topic: 'orders', timeLagMs: 130_000 }
 const at = (columns: number) => scriptedMachine({ terminal: true, env: { NO_COLOR: '1' }, columns })
 
 test('on 80 columns, long member ids continue on the next line', async () => {
@@ -46,20 +47,14 @@ test('on 80 columns, long member ids continue on the next line', async () => {
 
 test('the lag of a group counts the partitions without a committed offset', async () => {
   const machine = at(120)
-  const committed = [{ topic: 'orders', partition: 0, offset: 7n, leaderEpoch: null }]
-  const ends = new Map([
-    ['orders-0', 9n],
-    ['orders-1', 1000n],
-  ])
-  const rows = offsetRows(group, { committed, ends })
-  printLag(new Map([[group, rows.map((row) => ({ ...row, logStartOffset: 0n }))]]), {
-    verbose: false,
-    form: 'table',
-    machine,
-  })
+  const rows = [
+    buildRow({ ...orders, currentOffset: 7n, logEndOffset: 9n }),
+    buildRow({ ...orders, partition: 1, currentOffset: null, logEndOffset: 1000n }),
+  ]
+  printLag([buildGroup(rows)], { verbose: false, form: 'table', machine })
   const lines = machine.out().trimEnd().split('\n')
   expect([lines[0], lines.at(-1)]).toEqual([
-    'billing  lag 1002',
+    'billing  lag 1002, 2m 10s behind',
     'orders 1: no committed offset, so the lag counts from the start of the log',
   ])
 })
@@ -68,54 +63,43 @@ test.each([
   {
     columns: 120,
     lines: [
-      'TOPIC   PARTITION  OFFSET   END   LAG  CONSUMER                                               HOST',
-      'orders          0       7     9     2  console-consumer-5a1c7d36-6f4e-4f0e-8b0a-1f2e3d4c5b6a  /127.0.0.1',
+      'TOPIC   PARTITION  OFFSET   END   LAG  BEHIND  CONSUMER                                               HOST',
+      'orders          0       7     9     2  2m 10s  console-consumer-5a1c7d36-6f4e-4f0e-8b0a-1f2e3d4c5b6a  /127.0.0.1',
     ],
     why: 'whole ids fit',
   },
   {
-    columns: 80,
+    columns: 90,
     lines: [
-      'TOPIC   PARTITION  OFFSET   END   LAG  CONSUMER                   HOST',
-      'orders          0       7     9     2  console-consumer-5a1c7d36  /127.0.0.1',
+      'TOPIC   PARTITION  OFFSET   END   LAG  BEHIND  CONSUMER                   HOST',
+      'orders          0       7     9     2  2m 10s  console-consumer-5a1c7d36  /127.0.0.1',
     ],
     why: 'two members with the same client id stay distinct',
   },
   {
-    columns: 70,
+    columns: 80,
     lines: [
-      'TOPIC   PARTITION  OFFSET   END   LAG  CONSUMER',
-      'orders          0       7     9     2  console-consumer-5a1c7d36',
+      'TOPIC   PARTITION  OFFSET   END   LAG  BEHIND  CONSUMER',
+      'orders          0       7     9     2  2m 10s  console-consumer-5a1c7d36',
     ],
     why: 'the host is left out',
   },
   {
     columns: 50,
-    lines: ['TOPIC   PARTITION  OFFSET   END   LAG', 'orders          0       7     9     2'],
+    lines: [
+      'TOPIC   PARTITION  OFFSET   END   LAG  BEHIND',
+      'orders          0       7     9     2  2m 10s',
+    ],
     why: 'the members are left out',
   },
 ])('the lag of a group on $columns columns: $why', async ({ columns, lines }) => {
   const other = { ...member, consumerId: 'console-consumer-77777777-6f4e-4f0e-8b0a-1f2e3d4c5b6a' }
-  const [first, second] = member.assignment
-  const members = [
-    { ...member, assignment: [first!] },
-    { ...other, assignment: [second!] },
-  ]
-  const committed = [
-    { topic: 'orders', partition: 0, offset: 7n, leaderEpoch: null },
-    { topic: 'orders', partition: 1, offset: 0n, leaderEpoch: null },
-  ]
-  const ends = new Map([
-    ['orders-0', 9n],
-    ['orders-1', 1000n],
-  ])
-  const rows = offsetRows({ group: 'billing', members }, { committed, ends })
+  const rows = [
+    { currentOffset: 7n, logEndOffset: 9n, ...member },
+    { partition: 1, logEndOffset: 1000n, ...other },
+  ].map((row) => buildRow({ ...orders, ...row }))
   const machine = at(columns)
-  printLag(new Map([[group, rows.map((row) => ({ ...row, logStartOffset: 0n }))]]), {
-    verbose: false,
-    form: 'table',
-    machine,
-  })
+  printLag([buildGroup(rows)], { verbose: false, form: 'table', machine })
   expect(machine.out().split('\n').slice(1, 3)).toEqual(lines)
 })
 

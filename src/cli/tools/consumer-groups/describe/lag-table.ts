@@ -1,55 +1,70 @@
 /** `jackdaw lag`, and `--describe` as a table or JSON: offsets with Jackdaw's definition of lag. */
 
-import { groupBy } from '../../../../base/group-by.ts'
+import { durationText } from '../../../../base/duration.ts'
+import { terminalText } from '../../../../base/terminal-text.ts'
+import { describeGroups } from '../../../../client/admin/describe-groups.ts'
 import { refused } from '../../../../compat/tool-error.ts'
-import { countsText, deliveryCounts } from '../../../../inspect/groups/deliveries.ts'
-import { computeLag, explainLag } from '../../../../inspect/lag/compute.ts'
-import type { OffsetRow } from '../../../../inspect/lag/rows.ts'
-import { withShareProgress } from '../../../../inspect/lag/rows.ts'
-import { type MeasuredRow, measureRows } from '../../../../inspect/lag/sample.ts'
+import { countsText } from '../../../../inspect/groups/deliveries.ts'
+import { formatBehind } from '../../../../inspect/lag/figure.ts'
+import { explainRow, listNotes, listUnknownAges } from '../../../../inspect/lag/notes.ts'
+import { failureOf } from '../../../../inspect/lag/offsets.ts'
+import { type LagRow, LagSampler, type SampledGroup } from '../../../../inspect/lag/sampler.ts'
+import { type GroupLag, GroupTracker } from '../../../../inspect/lag/tracker.ts'
 import { findExistingTopic } from '../../../../inspect/messages/existing-topic.ts'
-import { namesOf } from '../../../../inspect/why/why-lag.ts'
 import { remark, type Show } from '../../../groups/describe/shared.ts'
-import type { GroupView } from '../../../groups/describe/view.ts'
-import type { Admin } from '../../../groups/requests.ts'
+import { type Admin, type Run, viewOf } from '../../../groups/requests.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
+import { reportMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { colours, fits, sheetText, tableWidth } from '../../../output/table.ts'
-import type { Machine } from '../../../run/machine.ts'
-import { formatNoGroups, formatNoPartitions, type LagScope } from '../lag/scope.ts'
+import { commandName, type Machine } from '../../../run/machine.ts'
+import { buildTotals } from '../lag/json.ts'
+import { listMissing } from '../lag/missing.ts'
+import { formatNoGroups, formatNoPartitions, type Measurement, sampleScope } from '../lag/scope.ts'
+import { formatTotal } from '../lag/text.ts'
 import { plainOffsets } from './offsets.ts'
 
-export async function showLag(
-  admin: Admin,
-  described: readonly GroupView[],
-  { verbose, form, machine, scope }: Show & { readonly scope: LagScope | null },
-): Promise<void> {
-  const groups = await measureRows(
-    admin,
-    await withShareProgress(admin, described),
-    scope?.includes,
+/** Returns the exit code, which is 1 if some lag is unknown. */
+export async function showLag(run: Run, how: Show): Promise<number> {
+  const { admin, options, machine } = run
+  const sampler = new LagSampler(admin, options.has('any-type') ? {} : { describe: describeGroups })
+  const measurement = await sampleScope(run, sampler)
+  const { scope, sample } = measurement
+  const isNothingRead = sample.groups.every(({ error }) => error !== null)
+  for (const { notFound, error } of sample.groups) {
+    const failure = notFound ?? (isNothingRead ? error : null)
+    if (failure !== null) throw failureOf(admin, failure, 'groups')
+  }
+  if (scope.topics.length > 0) await checkScope(admin, measurement, machine)
+  printLag(sample.groups, how)
+  const missing = [...scope.unlisted, ...sample.groups.flatMap(listMissing)]
+  const code = reportMissing(machine, commandName('consumer-groups', machine), missing)
+  const down = new Set(
+    missing.flatMap(({ reason, brokers }) => (reason === 'leaderless' ? brokers : [])),
   )
-  if (scope !== null && scope.topics.length > 0) await checkScope(admin, groups, { scope, machine })
-  printLag(groups, { verbose, form, machine })
+  if (run.isLocal && down.size > 0)
+    machine.stderr.write(`Run "jackdaw start ${[...down].join(' ')}".\n`)
+  return code
 }
 
-export function printLag(
-  groups: ReadonlyMap<GroupView, readonly MeasuredRow[]>,
-  { verbose, form, machine }: Show,
-): void {
+export function printLag(groups: readonly SampledGroup[], { verbose, form, machine }: Show): void {
   const { stdout, stderr } = machine
+  // The rows stay in the order of Kafka's report, rather than by lag.
+  const totals = groups.map((group) => new GroupTracker().add(0, group))
   if (form === 'json') {
-    stdout.write(jsonLine([...groups].map(([group, rows]) => jsonOffsets(group, rows.map(toRow)))))
+    stdout.write(jsonLine(groups.map(({ rows }, index) => jsonOffsets(totals[index]!, rows))))
     return
   }
-  for (const [group, measured] of groups) {
-    remark(group, machine)
-    if (measured.length === 0 || group.state === 'Dead') continue
-    const rows = measured.map(toRow)
-    const notes = formatNotes(measured)
-    if (form === 'table') stdout.write(offsetsTable(rows, { group, machine }) + notes)
+  for (const [index, { description, rows, state }] of groups.entries()) {
+    if (description !== null) remark(viewOf(description), machine)
+    if (rows.length === 0 || state === 'Dead') continue
+    const notes = listNotes(rows)
+      .map((note) => `${note}\n`)
+      .join('')
+    if (form === 'table') stdout.write(offsetsTable(rows, totals[index]!, machine) + notes)
     else {
-      stdout.write(plainOffsets(rows, { verbose }))
+      const offsets = rows.map((row) => ({ ...row, lag: row.unread }))
+      stdout.write(plainOffsets(offsets, { verbose }))
       if (notes !== '') stderr.write(notes)
     }
   }
@@ -58,51 +73,38 @@ export function printLag(
 /** An empty report would look as if there were no lag. */
 async function checkScope(
   admin: Admin,
-  groups: ReadonlyMap<GroupView, readonly MeasuredRow[]>,
-  { scope, machine }: { scope: LagScope; machine: Machine },
+  { scope, sample: { groups } }: Measurement,
+  machine: Machine,
 ): Promise<void> {
   for (const text of scope.topics) await findExistingTopic(admin.cluster, text.split(':')[0]!)
-  if (groups.size === 0) machine.stderr.write(`${formatNoGroups(scope)}\n`)
-  for (const [{ group, state }, rows] of groups) {
-    if (rows.length === 0 && state !== 'Dead') throw refused(formatNoPartitions(group, scope))
+  if (groups.length + scope.unlisted.length === 0)
+    machine.stderr.write(`${formatNoGroups(scope)}\n`)
+  for (const { group, state, rows, error } of groups) {
+    if (rows.length > 0 || state === 'Dead' || error !== null) continue
+    throw refused(formatNoPartitions(group, scope))
   }
-}
-
-function toRow(measured: MeasuredRow): OffsetRow {
-  const { group, topic, partition, currentOffset, leaderEpoch, logEndOffset } = measured
-  const { consumerId, host, clientId } = measured
-  const lag = computeLag(measured)
-  return {
-    group,
-    topic,
-    partition,
-    currentOffset,
-    leaderEpoch,
-    logEndOffset,
-    lag,
-    consumerId,
-    host,
-    clientId,
-  }
-}
-
-/** One line for each reason why a partition's lag isn't END minus OFFSET. */
-function formatNotes(rows: readonly MeasuredRow[]): string {
-  return [...groupBy(rows, explainLag)]
-    .flatMap(([reason, affected]) => (reason === null ? [] : `${namesOf(affected)}: ${reason}\n`))
-    .join('')
 }
 
 /** The JSON output that docs/reference/json-output.md documents. */
-function jsonOffsets(group: GroupView, rows: readonly OffsetRow[]) {
-  const { state } = group
-  const lags = rows.flatMap(({ lag }) => (lag === null ? [] : [lag]))
+function jsonOffsets(group: GroupLag, rows: readonly LagRow[]) {
   return {
     group: group.group,
-    state,
-    ...(group.share && { deliveries: deliveryCounts(group.share.deliveries) }),
-    totalLag: lags.reduce((sum, lag) => sum + lag, 0n),
-    partitions: rows.map(({ group: _, ...row }) => row),
+    state: group.state,
+    totalLag: group.lag.value,
+    ...buildTotals(group),
+    partitions: rows.map((row) => ({
+      topic: row.topic,
+      partition: row.partition,
+      currentOffset: row.currentOffset,
+      leaderEpoch: row.leaderEpoch,
+      logEndOffset: row.logEndOffset,
+      lag: row.unread,
+      timeLagMs: row.timeLagMs,
+      consumerId: row.consumerId,
+      host: row.host,
+      clientId: row.clientId,
+      note: explainRow(row),
+    })),
   }
 }
 
@@ -110,34 +112,43 @@ function jsonOffsets(group: GroupView, rows: readonly OffsetRow[]) {
  * The offsets as a table for a terminal: first the total lag, then each partition. Lag above 0 is
  * highlighted.
  */
-function offsetsTable(
-  rows: readonly OffsetRow[],
-  { group: { group, share }, machine }: { group: GroupView; machine: Machine },
-): string {
+function offsetsTable(rows: readonly LagRow[], total: GroupLag, machine: Machine): string {
   const colour = colours(machine)
-  const total = rows.reduce((sum, { lag }) => sum + (lag ?? 0n), 0n)
-  const lagText = (lag: bigint | null) => {
-    if (lag === null) return colour.dim('-')
-    return lag === 0n ? colour.green('0') : colour.yellow(String(lag))
+  const unknown = machine.stdout.isTerminal ? '?' : '-'
+  const lagText = (lag: bigint | null) =>
+    lag === 0n ? colour.green('0') : colour.yellow(String(lag ?? unknown))
+  const formatAge = ({ unread, timeLagMs }: LagRow) => {
+    if (unread === 0n) return colour.dim('-')
+    return timeLagMs === null ? '?' : durationText(timeLagMs)
   }
+  // Scripts may rely on the columns, and can get the ages as JSON.
+  const hasAges = machine.stdout.isTerminal
   const hasMembers = rows.some(({ consumerId }) => consumerId !== null)
-  const shown = (value: unknown) => (value === null ? colour.dim('-') : String(value))
-  const sheetWith = (name: (row: OffsetRow) => string | null) =>
+  const shown = (value: unknown) => (value === null ? colour.dim('-') : terminalText(String(value)))
+  const sheetWith = (name: (row: LagRow) => string | null) =>
     sheetOf(rows, [
       ['TOPIC', 'left', ({ topic }) => topic],
       ['PARTITION', 'right', ({ partition }) => partition],
       ['OFFSET', 'right', ({ currentOffset }) => shown(currentOffset)],
-      ['END', 'right', ({ logEndOffset }) => shown(logEndOffset)],
-      ['LAG', 'right', ({ lag }) => lagText(lag)],
+      ['END', 'right', ({ logEndOffset }) => logEndOffset ?? unknown],
+      ['LAG', 'right', ({ unread }) => lagText(unread)],
+      hasAges && ['BEHIND', 'right', formatAge],
       hasMembers && ['CONSUMER', 'left', (row) => shown(name(row))],
       hasMembers && ['HOST', 'left', ({ host }) => shown(host)],
     ])
   const whole = sheetWith(({ consumerId }) => consumerId)
   const sheet = fits(whole, tableWidth(machine)) ? whole : sheetWith(shortNames(rows))
-  const counts = share?.deliveries.isKnown ? `, ${countsText(share.deliveries)}` : ''
-  const title = `${colour.bold(group)}  lag ${lagText(total)}${counts}`
-  const notes = (share?.deliveries.missing ?? []).map((text) => colour.dim(`${text}\n`)).join('')
-  return `${title}\n${notes}${sheetText(sheet, machine, { expendable: ['HOST', 'CONSUMER'] })}`
+  const { group, deliveries } = total
+  const parts = [
+    formatTotal(total, machine),
+    hasAges && total.lag.value > 0n && formatBehind(total.timeLagMs),
+    deliveries?.isKnown && countsText(deliveries),
+  ]
+  const title = `${colour.bold(terminalText(group))}  ${parts.filter(Boolean).join(', ')}`
+  const notes = (deliveries?.missing ?? []).map((text) => colour.dim(`${text}\n`)).join('')
+  const expendable = ['HOST', 'CONSUMER', 'BEHIND']
+  const ages = hasAges ? listUnknownAges(rows).map((note) => `${note}\n`) : []
+  return `${title}\n${notes}${sheetText(sheet, machine, { expendable })}${ages.join('')}`
 }
 
 /** Enough of a member's random id to tell it from others of the same client. */
@@ -147,7 +158,7 @@ const idLength = 8
  * Returns a member's short name: its client id, which people have chosen, and the beginning of the
  * random part if several members have the same client id. `--members` shows whole ids.
  */
-function shortNames(rows: readonly OffsetRow[]): (row: OffsetRow) => string | null {
+function shortNames(rows: readonly LagRow[]): (row: LagRow) => string | null {
   const ids = new Map(rows.map(({ clientId }) => [clientId, new Set<string | null>()]))
   for (const { clientId, consumerId } of rows) ids.get(clientId)!.add(consumerId)
   return ({ clientId, consumerId }) => {

@@ -2,26 +2,36 @@
  * The JSON output of the lag report, which docs/reference/json-output.md documents. Fields may be
  * added, but never renamed or removed.
  */
-import { groupBy } from '../../../../base/group-by.ts'
 import { deliveryCounts } from '../../../../inspect/groups/deliveries.ts'
-import { rated } from '../../../../inspect/lag/rates.ts'
-import type { LagSample } from '../../../../inspect/lag/sample.ts'
-import { lagsOf } from '../../../../inspect/lag/totals.ts'
+import { getKnown } from '../../../../inspect/lag/figure.ts'
+import { explainRow } from '../../../../inspect/lag/notes.ts'
+import type { GroupLag, LagReport } from '../../../../inspect/lag/tracker.ts'
+import type { Missing } from '../../../output/gaps.ts'
+import { buildMissingField, listMissing } from './missing.ts'
 
-export function lagJson(samples: readonly LagSample[]) {
-  const sample = samples.at(-1)!
-  const rows = groupBy(rated(samples), ({ group }) => group)
+/** The fields of a group that both JSON formats have, besides its lag. */
+export const buildTotals = (group: GroupLag) => ({
+  timeLagMs: getKnown(group.timeLagMs),
+  isLagLowerBound: group.lag.isLowerBound,
+  isTimeLagLowerBound: group.timeLagMs.isLowerBound,
+  ...buildMissingField(listMissing(group)),
+  ...(group.deliveries && { deliveries: deliveryCounts(group.deliveries) }),
+})
+
+export function lagJson({ at, groups }: LagReport, unlisted: readonly Missing[] = []) {
   return {
     version: 1,
-    at: new Date(sample.at).toISOString(),
-    groups: lagsOf(sample).map(({ group, type = null, state, lag, timeLagMs, deliveries }) => ({
-      group,
-      type,
-      state,
-      lag,
-      timeLagMs,
-      ...(deliveries && { deliveries: deliveryCounts(deliveries) }),
-      partitions: (rows.get(group) ?? []).map((row) => ({
+    at: new Date(at).toISOString(),
+    ...buildMissingField([...unlisted, ...groups.flatMap(listMissing)]),
+    groups: groups.map((group) => ({
+      group: group.group,
+      type: group.type,
+      state: group.state,
+      lag: group.lag.value,
+      ...buildTotals(group),
+      trend: group.trend,
+      drainedInMs: group.drainedInMs,
+      partitions: group.rows.map((row) => ({
         topic: row.topic,
         partition: row.partition,
         currentOffset: row.currentOffset,
@@ -41,6 +51,7 @@ export function lagJson(samples: readonly LagSample[]) {
         consumerId: row.consumerId,
         host: row.host,
         clientId: row.clientId,
+        note: explainRow(row),
       })),
     })),
   }

@@ -3,32 +3,37 @@
  * `--output prometheus`. See docs/concepts/lag.md.
  */
 
+import { terminalText } from '../../../../base/terminal-text.ts'
 import { textOf } from '../../../../compat/exceptions.ts'
 import { refused } from '../../../../compat/tool-error.ts'
 import { pause } from '../../../../host/clock.ts'
-import { rated } from '../../../../inspect/lag/rates.ts'
-import { type LagSample, takeLagSample } from '../../../../inspect/lag/sample.ts'
-import { excesses, type Limits, lagsOf } from '../../../../inspect/lag/totals.ts'
+import { type Limits, listExcesses } from '../../../../inspect/lag/limits.ts'
+import { failureOf } from '../../../../inspect/lag/offsets.ts'
+import { LagSampler } from '../../../../inspect/lag/sampler.ts'
+import { type GroupLag, type LagReport, LagTracker } from '../../../../inspect/lag/tracker.ts'
 import { KafkaError } from '../../../../protocol/errors.ts'
 import type { Run } from '../../../groups/requests.ts'
 import type { Options } from '../../../options/options.ts'
 import { chosenForm } from '../../../output/form.ts'
+import { describeMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { inTurn, redrawn } from '../../../output/screen.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../../run/machine.ts'
 import { durationMs } from '../../../time/duration.ts'
 import { lagJson } from './json.ts'
+import { listMissing } from './missing.ts'
 import { prometheusText } from './prometheus.ts'
 import {
   formatNoGroups,
   formatNoPartitions,
+  isGate,
   type LagScope,
   listUnmeasured,
-  selectScope,
+  sampleScope,
 } from './scope.ts'
-import { lagText, lagTextWithin } from './text.ts'
+import { formatWarnings, lagText, lagTextWithin } from './text.ts'
 
-type Measurement = { readonly sample: LagSample; readonly scope: LagScope }
+type Measurement = { readonly report: LagReport; readonly scope: LagScope }
 type Measure = () => Promise<Measurement>
 
 export async function lag(request: Run): Promise<number> {
@@ -38,67 +43,99 @@ export async function lag(request: Run): Promise<number> {
   if (options.has('until-lag')) return until(request, measure)
   const limits = limitsOf(options)
   const measurement = await measure()
-  machine.stdout.write(shown([measurement.sample], request))
-  const violations = listViolations(measurement, limits)
-  for (const violation of violations) machine.stderr.write(`${violation}\n`)
-  const isGate = options.has('max-lag') || options.has('max-time-lag')
-  if (isGate && violations.length === 0) warnIfNothingChecked(measurement.sample, machine)
-  return violations.length === 0 ? 0 : 1
+  const { groups } = measurement.report
+  machine.stdout.write(shown(measurement, request))
+  const violations = listViolations(measurement, limits, request)
+  const gaps = listGaps(measurement)
+  // Metrics have no place for a sentence.
+  const isMetrics = options.text('output') === 'prometheus'
+  const notes = isMetrics ? formatWarnings(groups) : []
+  warn([...violations, ...gaps, ...notes], machine)
+  if (violations.length > 0) return 1
+  if (!isGate(request)) return 0
+  if (gaps.length > 0) return 2
+  warnIfNothingChecked(groups, machine)
+  return 0
+}
+
+function warn(lines: readonly string[], { stderr }: Machine): void {
+  for (const line of lines) stderr.write(`${terminalText(line)}\n`)
 }
 
 /** Selects the groups each time, because they can appear while the command waits. */
 function createMeasure(request: Run): Measure {
   const { admin, machine } = request
+  const sampler = new LagSampler(admin, { readsRetention: true })
+  const tracker = new LagTracker()
   let hasReportedTopic = false
   return async () => {
-    const scope = await selectScope(request)
-    const { groupIds, includes, isTopicName, topics } = scope
+    const { scope, sample } = await sampleScope(request, sampler)
+    const { groupIds, isTopicName, topics } = scope
     if (isTopicName && topics.length > 0 && groupIds.length > 0 && !hasReportedTopic) {
       hasReportedTopic = true
       machine.stderr.write(`no group is named ${topics[0]}; measuring the groups of that topic\n`)
     }
+    // If no group could be read, only metrics have something to say: they count those groups.
+    const { error = null } = sample.groups[0] ?? {}
+    if (error !== null && sample.groups.every((group) => group.error !== null)) {
+      const isCounted = request.options.text('output') === 'prometheus' && error.fate !== 'final'
+      if (!isCounted || !admin.cluster.cache.brokers.size) throw failureOf(admin, error, 'groups')
+    }
     // The user may be waiting for a group that is named after its topic.
-    const ids = isTopicName && groupIds.length === 0 ? topics : groupIds
-    return { scope, sample: await takeLagSample(admin, ids, { clock: machine.clock, includes }) }
+    const isAwaited = isTopicName && groupIds.length === 0
+    return { scope, report: tracker.add(isAwaited ? await sampler.sample(topics) : sample) }
   }
 }
 
-/** A topic that isn't consumed fails every limit, rather than passing with nothing to measure. */
-function listViolations({ sample, scope }: Measurement, limits: Limits): string[] {
-  const violations = excesses(lagsOf(sample), limits)
+/** What couldn't be measured. */
+const listGaps = ({ report, scope }: Measurement): string[] =>
+  describeMissing([...scope.unlisted, ...report.groups.flatMap(listMissing)])
+
+/** A named group or topic with nothing to measure fails every limit. */
+function listViolations({ report, scope }: Measurement, limits: Limits, request: Run): string[] {
+  const { groups } = report
+  const violations = groups
+    .filter(({ state }) => isGate(request) || state === 'Dead')
+    .flatMap((group) => listExcesses(group, limits))
   if (scope.isTopicName && scope.topics.length === 0) {
     return [
       ...violations,
       `to check the groups of the topic with that name, use --topic ${scope.groupIds[0]}`,
     ]
   }
-  if (scope.topics.length === 0) return violations
+  const idle = groups.filter(isIdle).map(({ group }) => group)
+  if (scope.topics.length === 0) {
+    const named = isGate(request) && request.options.has('group') ? idle : []
+    const reason =
+      'it has no committed offsets or assigned partitions, or you may not describe them'
+    return [...violations, ...named.map((id) => `no lag was measured for group ${id}: ${reason}`)]
+  }
+  // The groups that couldn't be read may be the ones that consume the topic.
+  if (scope.unlisted.length > 0 || groups.some(({ error }) => error !== null)) return violations
   if (scope.groupIds.length === 0) return [...violations, formatNoGroups(scope)]
-  const unmeasured = listGroupsWithoutRows(sample).filter(({ state }) => state !== 'Dead')
-  const idleTopics = sample.rows.length === 0 ? [] : listUnmeasured(scope, sample.rows)
+  const rows = groups.flatMap((group) => group.rows)
+  const idleTopics = rows.length === 0 ? [] : listUnmeasured(scope, rows)
   return [
     ...violations,
-    ...unmeasured.map(({ group }) => formatNoPartitions(group, scope)),
+    ...idle.map((group) => formatNoPartitions(group, scope)),
     ...idleTopics.map((topic) => `no lag was measured for ${topic}`),
   ]
 }
 
+const isIdle = ({ rows, error, state }: GroupLag): boolean =>
+  rows.length === 0 && error === null && state !== 'Dead'
+
 /** A broker silently leaves out the groups and topics that the user may not describe. */
-function warnIfNothingChecked({ groups, rows }: LagSample, { stderr }: Machine): void {
-  if (rows.length > 0) return
+function warnIfNothingChecked(groups: readonly GroupLag[], { stderr }: Machine): void {
+  if (groups.some(({ rows }) => rows.length > 0)) return
   const reason = groups.length === 0 ? 'no groups' : 'no committed offsets or assigned partitions'
   stderr.write(`no lag was measured: there are ${reason}, or you may not describe them\n`)
 }
 
-function listGroupsWithoutRows({ groups, rows }: LagSample): LagSample['groups'] {
-  const measured = new Set(rows.map(({ group }) => group))
-  return groups.filter(({ group }) => !measured.has(group))
-}
-
 /** A new group has no partitions during its first rebalance, but it hasn't caught up. */
-const listStartingGroups = (sample: LagSample): string[] =>
-  listGroupsWithoutRows(sample)
-    .filter(({ state }) => !['Stable', 'Empty', 'Dead'].includes(state))
+const listStartingGroups = ({ groups }: LagReport): string[] =>
+  groups
+    .filter((group) => isIdle(group) && !['Stable', 'Empty'].includes(group.state))
     .map(({ group }) => `group ${group} has no partitions assigned yet`)
 
 function limitsOf(options: Options): Limits {
@@ -117,15 +154,16 @@ function notNegative(options: Options, name: string): bigint | undefined {
   return value
 }
 
-/** Formats the last sample. With several samples, the report has rates. */
-function shown(samples: readonly LagSample[], { options, machine }: Run): string {
-  if (options.text('output') === 'prometheus') return prometheusText(samples.at(-1)!)
-  if (chosenForm(options, machine) === 'json') return jsonLine(lagJson(samples))
+function shown(measurement: Measurement, { options, machine }: Run): string {
+  const { report } = measurement
+  const { unlisted } = measurement.scope
+  if (options.text('output') === 'prometheus') return prometheusText(report, unlisted.length)
+  if (chosenForm(options, machine) === 'json') return jsonLine(lagJson(report, unlisted))
   const top = options.has('watch') ? positive(options, 'top') : Number.POSITIVE_INFINITY
-  const what = { sample: samples.at(-1)!, top, machine }
-  if (!isInPlace(options, machine)) return lagText(rated(samples), what)
+  if (!isInPlace(options, machine)) return lagText(report.groups, { top, machine })
+  const what = { top, machine, missing: listGaps(measurement) }
   // The cursor needs the last line of the screen.
-  return lagTextWithin(machine.stdout.rows() - 1, rated(samples), what)
+  return lagTextWithin(machine.stdout.rows() - 1, report.groups, what)
 }
 
 const isInPlace = (options: Options, machine: Machine): boolean =>
@@ -137,26 +175,27 @@ function positive(options: Options, name: string): number {
   throw refused(`--${name} must be a positive integer, not "${value}"`)
 }
 
-/** Rates are averages over this many samples. */
-const samplesMax = 10
-
 async function watch(request: Run, measure: Measure): Promise<number> {
   const { options, machine } = request
   const { stdout, stderr, clock } = machine
   const intervalMs = intervalOf(options)
-  const stopped = waitForSignal(machine)
+  const untilSignal = listenForSignal(machine)
   const drawn = isInPlace(options, machine) ? redrawn() : inTurn
-  const samples: LagSample[] = []
+  let reported: readonly string[] = []
   for (;;) {
-    const look = await Promise.race([lookOnce(measure), stopped])
+    const look = await untilSignal(lookOnce(measure))
     if (typeof look === 'string') return exitCodeOf[look]
     if (look.ok) {
-      samples.push(look.sample)
-      if (samples.length > samplesMax) samples.shift()
       // One write for the whole screen prevents flicker.
-      stdout.write(drawn(shown(samples, request)))
+      stdout.write(drawn(shown(look, request)))
+      const gaps = isInPlace(options, machine) ? [] : listGaps(look)
+      warn(
+        gaps.filter((gap) => !reported.includes(gap)),
+        machine,
+      )
+      reported = gaps
     } else stderr.write(`${look.why}; retrying\n`)
-    const signal = await Promise.race([pause(clock, intervalMs), stopped])
+    const signal = await untilSignal(pause(clock, intervalMs))
     if (signal !== undefined) return exitCodeOf[signal]
   }
 }
@@ -168,8 +207,20 @@ function intervalOf(options: Options): number {
   throw refused(`--interval must be a positive duration, not "${text}"`)
 }
 
-function waitForSignal({ onSignal }: Machine): Promise<Signal> {
-  return new Promise((resolve) => onSignal(resolve))
+/** `Promise.race` with one long-lived promise would keep every sample in memory. */
+function listenForSignal({ onSignal }: Machine): <T>(work: Promise<T>) => Promise<T | Signal> {
+  let received: Signal | null = null
+  let interrupt = (_: Signal) => {}
+  onSignal((signal) => {
+    received = signal
+    interrupt(signal)
+  })
+  return (work) =>
+    new Promise((resolve, reject) => {
+      interrupt = resolve
+      if (received !== null) resolve(received)
+      work.then(resolve, reject)
+    })
 }
 
 type Look = ({ readonly ok: true } & Measurement) | { readonly ok: false; readonly why: string }
@@ -194,22 +245,30 @@ async function until(request: Run, measure: Measure): Promise<number> {
   const limits: Limits = { ...limitsOf(options), lag: notNegative(options, 'until-lag') }
   const intervalMs = intervalOf(options)
   const deadline = clock.monotonic() + admin.timeoutMs
-  const stopped = waitForSignal(machine)
+  const untilSignal = listenForSignal(machine)
   for (;;) {
-    const look = await Promise.race([lookOnce(measure), stopped])
+    const look = await untilSignal(lookOnce(measure))
     if (typeof look === 'string') return exitCodeOf[look]
+    // Waiting doesn't help against a denied permission.
+    const errors = look.ok ? look.report.groups.flatMap((group) => [group, ...group.rows]) : []
+    const denial = errors.find(({ error }) => error?.error.endsWith('AUTHORIZATION_FAILED'))?.error
+    if (denial) throw failureOf(admin, denial, 'offsets')
     const left = deadline - clock.monotonic()
     const found = look.ok
-      ? [...listViolations(look, limits), ...listStartingGroups(look.sample)]
+      ? [
+          ...listViolations(look, limits, request),
+          ...listStartingGroups(look.report),
+          ...listGaps(look),
+        ]
       : [look.why]
     if (found.length === 0 || left <= 0) {
-      if (look.ok) stdout.write(shown([look.sample], request))
-      for (const each of found) stderr.write(`${each}\n`)
+      if (look.ok) stdout.write(shown(look, request))
+      warn(found, machine)
       if (found.length > 0) stderr.write(`not reached within ${admin.timeoutMs} ms (--timeout)\n`)
-      else if (look.ok) warnIfNothingChecked(look.sample, machine)
+      else if (look.ok) warnIfNothingChecked(look.report.groups, machine)
       return found.length === 0 ? 0 : 1
     }
-    const signal = await Promise.race([pause(clock, Math.min(intervalMs, left)), stopped])
+    const signal = await untilSignal(pause(clock, Math.min(intervalMs, left)))
     if (signal !== undefined) return exitCodeOf[signal]
   }
 }

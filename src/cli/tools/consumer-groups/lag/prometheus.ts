@@ -1,24 +1,26 @@
 /** Lag in the text format of OpenMetrics 1.0, for Prometheus. */
-import { computeLag } from '../../../../inspect/lag/compute.ts'
-import type { LagSample } from '../../../../inspect/lag/sample.ts'
-import { lagsOf } from '../../../../inspect/lag/totals.ts'
+import type { Figure } from '../../../../inspect/lag/figure.ts'
+import type { LagReport } from '../../../../inspect/lag/tracker.ts'
 
 type Sample = { readonly labels: string; readonly value: number | bigint | null }
 type Metric = { name: string; help: string; unit?: string; samples: Sample[] }
 
-export function prometheusText(sample: LagSample): string {
-  const rows = sample.rows.map((row) => {
-    const labels = { group: row.group, topic: row.topic, partition: String(row.partition) }
-    // kafka_exporter has two of these metrics, and its dashboards select by `consumergroup`.
-    const exporterLabels = formatLabels({ ...labels, consumergroup: row.group })
-    return { row, labels: formatLabels(labels), exporterLabels }
-  })
-  const groups = lagsOf(sample).filter(({ state }) => state !== 'Dead')
+/** `unlistedCount` is the number of errors in listing the groups. */
+export function prometheusText(report: LagReport, unlistedCount = 0): string {
+  const rows = report.groups
+    .flatMap((group) => group.rows)
+    .map((row) => {
+      const labels = { group: row.group, topic: row.topic, partition: String(row.partition) }
+      // kafka_exporter has two of these metrics, and its dashboards select by `consumergroup`.
+      const exporterLabels = formatLabels({ ...labels, consumergroup: row.group })
+      return { row, labels: formatLabels(labels), exporterLabels }
+    })
+  const groups = report.groups.filter(({ state }) => state !== 'Dead')
   const metrics: Metric[] = [
     {
       name: 'kafka_consumergroup_lag',
       help: 'The number of records of a partition that the group has not read.',
-      samples: rows.map(({ row, exporterLabels: labels }) => ({ labels, value: computeLag(row) })),
+      samples: rows.map(({ row, exporterLabels: labels }) => ({ labels, value: row.unread })),
     },
     {
       name: 'kafka_consumergroup_time_lag_seconds',
@@ -42,7 +44,10 @@ export function prometheusText(sample: LagSample): string {
     {
       name: 'kafka_consumergroup_total_lag',
       help: 'Lag of all partitions of a group.',
-      samples: groups.map(({ group, lag }) => ({ labels: formatLabels({ group }), value: lag })),
+      samples: groups.map(({ group, lag }) => ({
+        labels: formatLabels({ group }),
+        value: getExact(lag),
+      })),
     },
     {
       name: 'kafka_consumergroup_time_lag_max_seconds',
@@ -50,13 +55,34 @@ export function prometheusText(sample: LagSample): string {
       unit: 'seconds',
       samples: groups.map(({ group, timeLagMs }) => ({
         labels: formatLabels({ group }),
-        value: inSeconds(timeLagMs),
+        value: inSeconds(getExact(timeLagMs)),
       })),
     },
-    ...deliveryMetrics(sample),
+    {
+      name: 'kafka_consumergroup_unmeasured_partitions',
+      help: 'The number of partitions of a group whose lag is unknown.',
+      samples: groups.map(({ group, error, rows }) => ({
+        labels: formatLabels({ group }),
+        value: error === null ? rows.filter(({ unread }) => unread === null).length : null,
+      })),
+    },
+    {
+      name: 'kafka_consumergroup_unmeasured_groups',
+      help: 'The number of groups whose offsets could not be read.',
+      samples: [{ labels: '', value: groups.filter(({ error }) => error !== null).length }],
+    },
+    {
+      name: 'kafka_consumergroup_listing_errors',
+      help: 'The number of errors in listing the groups. Above 0, groups may be missing.',
+      samples: [{ labels: '', value: unlistedCount }],
+    },
+    ...deliveryMetrics(report),
   ]
   return `${metrics.map(metricText).join('')}# EOF\n`
 }
+
+const getExact = <T extends number | bigint>({ value, isLowerBound }: Figure<T>) =>
+  isLowerBound ? null : value
 
 const inSeconds = (ms: number | null) => (ms === null ? null : ms / 1000)
 
@@ -82,7 +108,7 @@ const escaped = (text: string) =>
   text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 
 /** Only if there is a share group whose brokers tell. */
-function deliveryMetrics({ groups }: LagSample): Metric[] {
+function deliveryMetrics({ groups }: LagReport): Metric[] {
   const told = groups.filter(({ deliveries }) => deliveries?.isKnown)
   if (told.length === 0) return []
   const samplesOf = (count: 'acquiredCount' | 'givenUpCount') =>

@@ -1,10 +1,15 @@
 /** Chooses the groups and partitions that a lag report covers. */
+import { UserError } from '../../../../base/user-error.ts'
 import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
+import { type GroupListing, listGroups, readsTopics } from '../../../../client/admin/list-groups.ts'
 import { knowTopics } from '../../../../client/know-topics.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
-import { findConsumingGroups } from '../../../../inspect/lag/sample.ts'
-import { type Admin, listUserGroups, type Run, selectGroups } from '../../../groups/requests.ts'
+import { type LagSample, LagSampler } from '../../../../inspect/lag/sampler.ts'
+import { isToolGroup } from '../../../../inspect/tool-groups.ts'
+import { isOfAnyType } from '../../../groups/checks.ts'
+import { type Admin, isConsumerGroup, type Run, selectGroups } from '../../../groups/requests.ts'
 import { parseTopicArguments } from '../../../groups/reset/topic-arguments.ts'
+import { describeMissing, type Missing, toMissing } from '../../../output/gaps.ts'
 
 export type LagScope = {
   readonly groupIds: readonly string[]
@@ -13,39 +18,91 @@ export type LagScope = {
   readonly includes: (at: TopicPartition) => boolean
   /** The name was given as a group, but only a topic has it. */
   readonly isTopicName: boolean
+  /** Why some groups couldn't be listed. */
+  readonly unlisted: readonly Missing[]
 }
 
+export type Measurement = { readonly scope: LagScope; readonly sample: LagSample }
+
 const gates = ['until-lag', 'max-lag', 'max-time-lag']
+
+export const isGate = ({ options }: Run): boolean => gates.some((gate) => options.has(gate))
 
 /**
  * As in `jackdaw why`, the name after `jackdaw lag` can be a group or a topic. The group wins.
  * A gate only takes a group: until that has started, the lag of others must not open the gate.
  */
-export async function selectScope(run: Run): Promise<LagScope> {
+export async function sampleScope(run: Run, sampler: LagSampler): Promise<Measurement> {
   const { options, admin } = run
-  const named = options.all('group')
-  const isTopicName =
-    options.has('any-type') &&
-    !options.has('topic') &&
-    named.length === 1 &&
-    (await isOnlyTopic(admin, named[0]!))
-  if (isTopicName && gates.some((gate) => options.has(gate))) {
-    return { groupIds: named, topics: [], includes: () => true, isTopicName }
-  }
-  const topics = isTopicName ? named : options.all('topic')
+  const topics = options.all('topic')
+  if (options.has('all-groups')) return sampleAll(run, sampler, { topics, isTopicName: false })
+  const groupIds = options.all('group')
   const includes = buildFilter(topics)
-  const candidates = isTopicName ? await listUserGroups(admin) : await selectGroups(run)
-  const isByTopic = topics.length > 0 && (isTopicName || options.has('all-groups'))
-  const groupIds = isByTopic ? await findConsumingGroups(admin, candidates, includes) : candidates
-  return { groupIds, topics, includes, isTopicName }
+  const sample = await sampler.sample(groupIds, { includes })
+  const isTopicName =
+    mayBeTopic(run) && sample.groups[0]!.state === 'Dead' && (await isTopic(admin, groupIds[0]!))
+  if (isTopicName && !isGate(run)) return sampleAll(run, sampler, { topics: groupIds, isTopicName })
+  return { sample, scope: { groupIds, topics, includes, isTopicName, unlisted: [] } }
 }
 
-async function isOnlyTopic(admin: Admin, name: string): Promise<boolean> {
+/** For a report without lag. It measures only if that is how to find the groups of a topic. */
+export async function selectScope(run: Run): Promise<LagScope> {
+  const { options, admin } = run
+  const [name = ''] = options.all('group')
+  const isByTopic = options.has('all-groups')
+    ? options.has('topic')
+    : mayBeTopic(run) && (await isMissingGroup(admin, name))
+  if (!isByTopic) {
+    const topics = options.all('topic')
+    const groupIds = await selectGroups(run)
+    return { groupIds, topics, includes: buildFilter(topics), isTopicName: false, unlisted: [] }
+  }
+  const { scope } = await sampleScope(run, new LagSampler(admin))
+  if (scope.unlisted.length > 0) throw new UserError(describeMissing(scope.unlisted)[0]!)
+  return scope
+}
+
+async function sampleAll(
+  { options, admin }: Run,
+  sampler: LagSampler,
+  { topics, isTopicName }: Pick<LagScope, 'topics' | 'isTopicName'>,
+): Promise<Measurement> {
+  const { groups, errors } = await listGroups(admin.cluster, { timeoutMs: admin.timeoutMs })
+  const isWanted = (group: GroupListing) => {
+    if (options.has('any-type')) return readsTopics(group) && !isToolGroup(group)
+    return isOfAnyType(options) ? readsTopics(group) : isConsumerGroup(group)
+  }
+  const listed = groups.filter(isWanted)
+  const includes = buildFilter(topics)
+  const isByTopic = topics.length > 0
+  const all = await sampler.sample(
+    listed.map(({ groupId }) => groupId),
+    {
+      includes,
+      topics: isByTopic ? topics.map((text) => text.split(':')[0]!) : undefined,
+      emptyGroups: new Set(
+        listed.flatMap(({ groupId, state }) => (state === 'Empty' ? groupId : [])),
+      ),
+    },
+  )
+  const sampled = all.groups.filter(({ rows, error }) => !isByTopic || rows.length > 0 || error)
+  const groupIds = sampled.map(({ group }) => group)
+  const unlisted = errors.map((error) => toMissing({ part: 'some groups' }, error))
+  return {
+    sample: { ...all, groups: sampled },
+    scope: { groupIds, topics, includes, isTopicName, unlisted },
+  }
+}
+
+const mayBeTopic = ({ options }: Run): boolean =>
+  options.has('any-type') && !options.has('topic') && options.all('group').length === 1
+
+async function isMissingGroup(admin: Admin, name: string): Promise<boolean> {
   const group = (await describeAnyGroups(admin.cluster, [name], admin)).get(name)!
-  const isMissing = group.ok
-    ? group.value.state === 'Dead'
-    : group.error.error === 'GROUP_ID_NOT_FOUND'
-  if (!isMissing) return false
+  return group.ok ? group.value.state === 'Dead' : group.error.error === 'GROUP_ID_NOT_FOUND'
+}
+
+async function isTopic(admin: Admin, name: string): Promise<boolean> {
   await knowTopics(admin, [{ topic: name, partition: 0 }])
   return admin.cluster.cache.topics.get(name)?.error === 'NONE'
 }

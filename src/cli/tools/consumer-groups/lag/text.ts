@@ -3,35 +3,50 @@
  */
 import { stripVTControlCharacters } from 'node:util'
 import { durationText } from '../../../../base/duration.ts'
-import { groupBy } from '../../../../base/group-by.ts'
+import { terminalText } from '../../../../base/terminal-text.ts'
 import { countsText } from '../../../../inspect/groups/deliveries.ts'
-import type { RatedRow } from '../../../../inspect/lag/rates.ts'
-import type { LagSample } from '../../../../inspect/lag/sample.ts'
-import { type GroupLag, lagsOf } from '../../../../inspect/lag/totals.ts'
+import { hasLostRecords } from '../../../../inspect/lag/compute.ts'
+import { formatBehind, formatLag } from '../../../../inspect/lag/figure.ts'
+import { formatGroupNotes, listWarnings } from '../../../../inspect/lag/notes.ts'
+import { compareByLag, type GroupLag, type RatedRow } from '../../../../inspect/lag/tracker.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
 import { colours, cutLine, sheetText, tableWidth } from '../../../output/table.ts'
 import type { Machine } from '../../../run/machine.ts'
 
-type Shown = { sample: LagSample; top: number; machine: Machine }
+type Shown = {
+  top: number
+  machine: Machine
+  /** What is missing, for a report that is redrawn over whatever is on stderr. */
+  missing?: readonly string[]
+  isRedrawn?: boolean
+}
 
-export function lagText(rows: readonly RatedRow[], { sample, top, machine }: Shown): string {
+export function lagText(measured: readonly GroupLag[], what: Shown): string {
+  const { top, machine, missing = [], isRedrawn = false } = what
   const colour = colours(machine)
+  const rows = measured.flatMap((group) => group.rows).sort(compareByLag)
   const shown = rows.slice(0, top)
-  const groups = lagsOf(sample).sort((a, b) => (a.lag === b.lag ? 0 : a.lag > b.lag ? -1 : 1))
-  const byGroup = groupBy(rows, ({ group }) => group)
-  const summaries = groups
-    .slice(0, top)
-    .map((lag) => summary(lag, byGroup.get(lag.group) ?? [], machine))
+  const groups = measured.toSorted((a, b) => Number(b.lag.value - a.lag.value))
+  const summaries = groups.slice(0, top).map((group) => summary(group, machine))
   if (groups.length > top) {
-    const all = groups.reduce((sum, { lag }) => sum + lag, 0n)
-    const others =
-      `and ${groups.length - top} more groups with equal or lower lag; ${all} records unread ` +
-      `in all ${groups.length}\n`
+    const value = groups.reduce((sum, { lag }) => sum + lag.value, 0n)
+    const isLowerBound = groups.some(({ lag }) => lag.isLowerBound)
+    const count = groups.length - top
+    const others = isLowerBound
+      ? `and ${count} more groups; the lag of all ${groups.length} is ${formatLag({ value, isLowerBound })}\n`
+      : `and ${count} more groups with equal or lower lag; up to ${value} records unread in all ${groups.length}\n`
     summaries.push(colour.dim(others))
   }
+  const explanations = [...missing, ...formatWarnings(groups)].map((text) =>
+    colour.red(`${terminalText(text)}\n`),
+  )
   const more = rows.length - shown.length
-  const rest = more > 0 ? colour.dim(`and ${more} more partitions with equal or lower lag\n`) : ''
-  const endangered = rows.filter(({ isEndangered }) => isEndangered).length
+  const lower = rows.at(-1)?.unread === null ? 'equal, lower or unknown' : 'equal or lower'
+  const rest = more > 0 ? colour.dim(`and ${more} more partitions with ${lower} lag\n`) : ''
+  // A screen has no room to say twice that records were deleted.
+  const endangered = rows.filter(
+    (row) => row.isEndangered && !(isRedrawn && hasLostRecords(row)),
+  ).length
   const warning =
     endangered > 0
       ? colour.red(
@@ -40,19 +55,24 @@ export function lagText(rows: readonly RatedRow[], { sample, top, machine }: Sho
       : ''
   const held = rows.reduce((sum, row) => sum + heldBack(row), 0n)
   const waiting =
-    held > 0n ? colour.yellow(`${held} records are waiting for an open transaction\n`) : ''
+    held > 0n ? colour.yellow(`up to ${held} records are waiting for an open transaction\n`) : ''
   const untold = [...new Set(groups.flatMap(({ deliveries }) => deliveries?.missing ?? []))]
   const notes = untold.map((text) => colour.dim(`${text}\n`)).join('')
-  return `${summaries.join('')}${notes}${warning}${waiting}${table(shown, machine)}${rest}`
+  return `${summaries.join('')}${explanations.join('')}${notes}${warning}${waiting}${table(shown, machine)}${rest}`
 }
+
+export const formatWarnings = (groups: readonly GroupLag[]): string[] =>
+  formatGroupNotes(
+    groups.flatMap((group) => listWarnings(group.rows).map((text) => ({ id: group.group, text }))),
+  )
 
 /**
  * The lag report, cut to the height of the screen. Lines that have scrolled away cannot be redrawn.
  */
-export function lagTextWithin(linesMax: number, rows: readonly RatedRow[], shown: Shown): string {
+export function lagTextWithin(linesMax: number, groups: readonly GroupLag[], shown: Shown): string {
   const width = tableWidth(shown.machine)
   for (let top = Math.max(1, Math.min(shown.top, linesMax)); ; ) {
-    const lines = lagText(rows, { ...shown, top })
+    const lines = lagText(groups, { ...shown, top, isRedrawn: true })
       .split('\n')
       .map((line) => cutLine(line, width))
     const over = lines.length - 1 - linesMax
@@ -71,26 +91,26 @@ function heldBack({ unread, logEndOffset, lastStableOffset }: RatedRow): bigint 
   return held < unread ? held : unread
 }
 
-function summary(
-  { group, state, lag, timeLagMs, deliveries }: GroupLag,
-  own: readonly RatedRow[],
-  machine: Machine,
-): string {
+/** `lag at least 81`, coloured by whether there is any. */
+export function formatTotal({ lag }: GroupLag, machine: Machine): string {
+  const colour = colours(machine)
+  const isDrained = lag.value === 0n && !lag.isLowerBound
+  return `lag ${(isDrained ? colour.green : colour.yellow)(formatLag(lag))}`
+}
+
+function summary(measured: GroupLag, machine: Machine): string {
+  const { state, deliveries, produced, consumed, trend, drainedInMs, rows: own } = measured
+  const group = terminalText(measured.group)
   const colour = colours(machine)
   if (state === 'Dead') return `${group}  ${colour.red('does not exist')}\n`
-  const rate = (of: (row: RatedRow) => number | null) => {
-    const known = own.map(of).filter((each) => each !== null)
-    return known.length === 0 ? null : known.reduce((sum, each) => sum + each, 0)
-  }
-  const [produced, consumed] = [rate((row) => row.produced), rate((row) => row.consumed)]
+  if (measured.error !== null) return `${colour.bold(group)}  ${formatTotal(measured, machine)}\n`
+  const behind = formatBehind(measured.timeLagMs)
   const parts = [
-    `lag ${lag === 0n ? colour.green('0') : colour.yellow(String(lag))}`,
-    ...(timeLagMs === null ? [] : [`${durationText(timeLagMs)} behind`]),
+    formatTotal(measured, machine),
+    ...(behind === null ? [] : [behind]),
     ...(produced === null ? [] : [`written ${rateText(produced)}`]),
     ...(consumed === null ? [] : [`read ${rateText(consumed)}`]),
-    ...(produced !== null && consumed !== null && consumed > produced && lag > 0n
-      ? [`drained in ${durationText((Number(lag) / (consumed - produced)) * 1000)}`]
-      : []),
+    ...(trend === 'draining' ? [`drained in ${durationText(drainedInMs!)}`] : []),
     ...(deliveries?.isKnown ? [countsText(deliveries)] : []),
     `${own.length} ${own.length === 1 ? 'partition' : 'partitions'}`,
     state,
@@ -111,6 +131,7 @@ function table(rows: readonly RatedRow[], machine: Machine): string {
   if (rows.length === 0) return ''
   const colour = colours(machine)
   const none = colour.dim('-')
+  const unknown = machine.stdout.isTerminal ? '?' : '-'
   const shade = (row: RatedRow) => {
     if (row.isEndangered) return colour.red
     if (row.unread === 0n) return colour.green
@@ -121,11 +142,15 @@ function table(rows: readonly RatedRow[], machine: Machine): string {
   // At a terminal, the line above the table already names a single group.
   const hasGroups = !machine.stdout.isTerminal || rows.some(({ group }) => group !== rows[0]!.group)
   const sheet = sheetOf(rows, [
-    hasGroups && ['GROUP', 'left', ({ group }) => group],
+    hasGroups && ['GROUP', 'left', ({ group }) => terminalText(group)],
     ['TOPIC', 'left', ({ topic }) => topic],
     ['PARTITION', 'right', ({ partition }) => partition],
-    ['LAG', 'right', (row) => orNone(row.unread, (unread) => shade(row)(String(unread)))],
-    ['BEHIND', 'right', ({ timeLagMs }) => orNone(timeLagMs, durationText)],
+    ['LAG', 'right', (row) => shade(row)(String(row.unread ?? unknown))],
+    [
+      'BEHIND',
+      'right',
+      ({ timeLagMs }) => (timeLagMs === null ? unknown : durationText(timeLagMs)),
+    ],
     ['WRITTEN', 'right', ({ produced }) => orNone(produced, rateText)],
     ['READ', 'right', ({ consumed }) => orNone(consumed, rateText)],
     ['TREND', 'left', (row) => (row.isEndangered ? colour.red('at risk') : (row.trend ?? none))],

@@ -1,6 +1,6 @@
 /**
- * Looks up what the lag computation can't derive from offsets. A lookup that fails gives no hint,
- * which can only make the lag too high, so a gate never passes because of it.
+ * Finds where a member started to fetch in a partition without a committed offset. A lookup that
+ * fails can only make the lag too high, so a gate never passes because of it.
  */
 import {
   type FetchStart,
@@ -8,15 +8,13 @@ import {
   groupHistories,
   type HistoryEvent,
 } from '../../client/admin/history.ts'
-import { findFirstRecords, type RecordPosition } from '../../client/admin/record-times.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { KafkaError } from '../../protocol/errors.ts'
-import { computeLag, findResumeOffset, type LagHints, type LagOffsets } from './compute.ts'
-import { DistinctPositions } from './distinct-positions.ts'
+import type { LagOffsets } from './compute.ts'
 import type { LagSource } from './offsets.ts'
 
-/** A partition of a consumer group or streams group, with its owner and any earlier hints. */
-export type HintRequest = TopicPartition &
+/** A partition of a consumer group or streams group, with its owner. */
+type OwnedPartition = TopicPartition &
   LagOffsets & {
     readonly group: string
     readonly consumerId: string | null
@@ -24,62 +22,18 @@ export type HintRequest = TopicPartition &
     readonly host: string | null
   }
 
-/** Returns the hints in the order of the requests. */
-export async function readLagHints(
-  source: LagSource,
-  requests: readonly HintRequest[],
-): Promise<LagHints[]> {
-  const starts = await readStarts(source, requests.filter(needsStart))
-  const started = requests.map((request) => {
-    const startedAt = starts.get(request)
-    return startedAt === request.startedAt ? request : { ...request, startedAt }
-  })
-  const gaps = await readGaps(source, started)
-  return started.map(({ startedAt, gap }, index) => ({ startedAt, gap: gaps[index] ?? gap }))
-}
-
-export const needsStart = (row: HintRequest): boolean =>
+const needsStart = (row: OwnedPartition): boolean =>
   row.currentOffset === null &&
   row.consumerId !== null &&
   (row.logEndOffset ?? 0n) > (row.logStartOffset ?? 0n)
 
-/** Whether the partition lags, and no record is known to be waiting. */
-export function needsGap(row: LagOffsets): boolean {
-  if (!computeLag(row)) return false
-  const { gap } = row
-  const offset = findResumeOffset(row)
-  return !(gap?.isBounded && gap.from <= offset && offset <= gap.to)
-}
-
-/** Returns the gaps in the order of the rows. */
-async function readGaps(
-  { cluster, timeoutMs }: LagSource,
-  rows: readonly HintRequest[],
-): Promise<LagHints['gap'][]> {
-  const positions = new DistinctPositions()
-  const wanted = rows.map((row) =>
-    needsGap(row) ? positions.add(row, findResumeOffset(row)) : null,
-  )
-  if (positions.all.length === 0) return []
-  const results = await findFirstRecords(cluster, positions.all, {
-    timeoutMs,
-    isolationLevel: 'read_committed',
-  }).catch(ignoreKafkaError)
-  const gaps = new Map<RecordPosition | null, LagHints['gap']>()
-  for (const [position, result] of results ?? []) {
-    if (!result.ok) continue
-    const { offset, timestamp } = result.value
-    gaps.set(position, { from: position.offset, to: offset, isBounded: timestamp !== null })
-  }
-  return wanted.map((position) => gaps.get(position))
-}
-
 /** Only local Jackdaw brokers report where consumers started. */
-async function readStarts(
+export async function readMemberStarts<Row extends OwnedPartition>(
   { cluster, timeoutMs }: LagSource,
-  rows: readonly HintRequest[],
-): Promise<Map<HintRequest, bigint>> {
-  const offsets = new Map<HintRequest, bigint>()
+  all: readonly Row[],
+): Promise<Map<Row, bigint>> {
+  const offsets = new Map<Row, bigint>()
+  const rows = all.filter(needsStart)
   if (rows.length === 0) return offsets
   const groups = [...new Set(rows.map(({ group }) => group))]
   const partitions = [...new Map(rows.map((row) => [keyOf(row), row])).values()]
@@ -114,7 +68,7 @@ type Evidence = {
  * takes the lowest offset of all the connections that could be the member's.
  */
 export function findMemberStart(
-  { consumerId, clientId, host }: Pick<HintRequest, 'consumerId' | 'clientId' | 'host'>,
+  { consumerId, clientId, host }: Pick<OwnedPartition, 'consumerId' | 'clientId' | 'host'>,
   { events, fetches, now }: Evidence,
 ): bigint | null {
   const joined = events.find(({ kind, memberId }) => kind === 'joined' && memberId === consumerId)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { findMemberStart } from '../../../src/inspect/lag/hints.ts'
+import { findMemberStart } from '../../../src/inspect/lag/member-starts.ts'
 
 const member = { consumerId: 'm', clientId: 'app', host: '/127.0.0.1' }
 const events = [

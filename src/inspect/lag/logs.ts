@@ -1,0 +1,142 @@
+/** Reads the offsets of logs, and asks again only for what may have changed. */
+import { missingPartition, topicError } from '../../client/admin/at-leaders.ts'
+import { type IsolationLevel, listOffsets } from '../../client/admin/offsets.ts'
+import { PartitionMap } from '../../client/partition-map.ts'
+import type { TopicPartition } from '../../client/topic-partition.ts'
+import { explainLeaderless } from '../../client/unavailable.ts'
+import { KafkaError } from '../../protocol/errors.ts'
+import type { LagSource } from './offsets.ts'
+
+export type Log = {
+  readonly start: bigint
+  readonly end: bigint
+  /** The last stable offset. An open transaction holds it back. */
+  readonly stable: bigint
+  /** Changes if the log is seen to lose its end, so that its offsets may get other records. */
+  readonly truncations: number
+}
+
+export type WantedLog = TopicPartition & {
+  /** The lowest position of the groups that read it. */
+  readonly position: bigint
+}
+
+type Known = Log & {
+  readonly isQuiet: boolean
+  readonly readAt: number
+  readonly startReadAt: number
+}
+
+/** A start offset that a lag depends on is read this much more often than the others. */
+const laggingSpeedup = 6
+
+export type LogOptions = {
+  /** How old the start offset of a quiet log may be if no lag depends on it. */
+  readonly refreshMs: number
+  /** Why a broker shouldn't be asked. */
+  readonly findOutage?: ((brokerId: number) => KafkaError | null) | undefined
+}
+
+export class Logs {
+  readonly #source: LagSource
+  readonly #known = new PartitionMap<Known>()
+
+  constructor(source: LagSource) {
+    this.#source = source
+  }
+
+  /** The metadata cache must have the topics. */
+  async read(
+    wanted: readonly WantedLog[],
+    { refreshMs, findOutage }: LogOptions,
+  ): Promise<PartitionMap<Log | KafkaError>> {
+    const { cluster } = this.#source
+    const now = cluster.settings.host.clock.monotonic()
+    const logs = new PartitionMap<Log | KafkaError>()
+    const led = wanted.filter((at) => {
+      const leader = cluster.leaderOf(at.topic, at.partition)
+      const error = leader === null ? this.#explainNoLeader(at) : findOutage?.(leader.id)
+      if (error) logs.set(at, error)
+      return !error
+    })
+    const isDue = (at: WantedLog) => {
+      const known = this.#known.get(at)
+      return known === undefined || !known.isQuiet || now - known.readAt >= refreshMs
+    }
+    const isStartDue = (at: WantedLog) => {
+      const { end, startReadAt } = this.#known.get(at)!
+      return at.position < end && now - startReadAt >= refreshMs / laggingSpeedup
+    }
+    const [ends, starts, stables] = [new Map(), new Map(), new Map()] as [Found, Found, Found]
+    await Promise.all([
+      this.#list(led, ends, 'latest'),
+      this.#list(
+        led.filter((at) => isDue(at) || isStartDue(at)),
+        starts,
+        'earliest',
+      ),
+      this.#list(led.filter(isDue), stables, 'latest', 'read_committed'),
+    ])
+    const woken = led.filter((at) => {
+      const end = ends.get(at)
+      return !stables.has(at) && typeof end === 'bigint' && end !== this.#known.get(at)!.end
+    })
+    await Promise.all([
+      this.#list(woken, starts, 'earliest'),
+      this.#list(woken, stables, 'latest', 'read_committed'),
+    ])
+    for (const at of led) {
+      const before = this.#known.get(at)
+      const end = ends.get(at)!
+      const start = starts.get(at) ?? before!.start
+      const stable = stables.get(at) ?? before!.stable
+      if (typeof end !== 'bigint' || typeof start !== 'bigint' || typeof stable !== 'bigint') {
+        logs.set(at, [end, start, stable].find((found) => found instanceof KafkaError)!)
+        continue
+      }
+      const log: Known = {
+        start,
+        end,
+        stable: stable < end ? stable : end,
+        truncations: before === undefined ? 0 : before.truncations + Number(end < before.end),
+        isQuiet: stable === end && end === (before?.end ?? end),
+        readAt: stables.has(at) ? now : before!.readAt,
+        startReadAt: starts.has(at) ? now : before!.startReadAt,
+      }
+      this.#known.set(at, log)
+      logs.set(at, log)
+    }
+    return logs
+  }
+
+  async #list(
+    partitions: readonly WantedLog[],
+    into: Found,
+    spec: 'earliest' | 'latest',
+    isolationLevel: IsolationLevel = 'read_uncommitted',
+  ): Promise<void> {
+    if (partitions.length === 0) return
+    const { cluster, timeoutMs } = this.#source
+    const requests = partitions.map((at) => ({
+      topic: at.topic,
+      partition: at.partition,
+      spec,
+      at,
+    }))
+    const results = await listOffsets(cluster, requests, { timeoutMs, isolationLevel })
+    for (const [{ at }, result] of results) {
+      into.set(at, result.ok ? result.value.offset : result.error)
+    }
+  }
+
+  #explainNoLeader(at: TopicPartition): KafkaError {
+    const { cluster } = this.#source
+    const { error, partitions = [] } = cluster.cache.topics.get(at.topic) ?? {}
+    const refusal = error === 'UNKNOWN_TOPIC_OR_PARTITION' ? null : error && topicError(cluster, at)
+    return (
+      explainLeaderless(cluster.cache, at) ?? refusal ?? missingPartition(at, partitions.length)
+    )
+  }
+}
+
+type Found = Map<WantedLog, bigint | KafkaError>

@@ -1,0 +1,63 @@
+/** The sentences that explain a group's figures, which every view shows. */
+import { plural } from '../../base/format.ts'
+import { groupBy } from '../../base/group-by.ts'
+import { toGap } from '../../client/unavailable.ts'
+import type { KafkaError } from '../../protocol/errors.ts'
+import { namesOf } from '../why/why-lag.ts'
+import { explainLag, hasLostRecords } from './compute.ts'
+import type { LagRow, SampledGroup } from './sampler.ts'
+
+/** What couldn't be measured, and why. Empty if the lag is exact. */
+export function listGaps({ error, rows }: SampledGroup): string[] {
+  if (error !== null) return [`the lag is unknown: ${error.message}`]
+  return formatByReason(rows, (row) => row.error && `the lag is unknown: ${formatGap(row.error)}`)
+}
+
+/** The same for all partitions of a broker that is down. */
+function formatGap(error: KafkaError): string {
+  const { reason, brokers, message } = toGap(error)
+  if (reason !== 'leaderless' || brokers.length === 0) return message
+  return `no leader, because broker ${brokers.join(', ')} is offline`
+}
+
+/** Why a partition's lag isn't its end offset minus its committed offset. */
+export const listNotes = (rows: readonly LagRow[]): string[] => formatByReason(rows, explainRow)
+
+/** Only the notes about records that the group will never read, although they aren't lag. */
+export const listWarnings = (rows: readonly LagRow[]): string[] =>
+  listNotes(rows.filter((row) => hasLostRecords(row) || isPastEnd(row)))
+
+export function explainRow(row: LagRow): string | null {
+  return row.error === null ? explainLag(row) : null
+}
+
+/** Why the time lag is unknown in partitions whose lag is known. */
+export const listUnknownAges = (rows: readonly LagRow[]): string[] =>
+  formatByReason(rows, ({ error, timeLagMs, oldestAt }) => {
+    if (error !== null || timeLagMs !== null) return null
+    return oldestAt === null
+      ? "the oldest unread record has no timestamp, or couldn't be read"
+      : 'the oldest unread record has a timestamp in the future'
+  })
+
+const isPastEnd = ({ currentOffset, logEndOffset }: LagRow): boolean =>
+  currentOffset !== null && logEndOffset !== null && currentOffset > logEndOffset
+
+const formatByReason = (rows: readonly LagRow[], explain: (row: LagRow) => string | null) =>
+  [...groupBy(rows, explain)].flatMap(([reason, affected]) =>
+    reason === null ? [] : `${namesOf(affected)}: ${reason}`,
+  )
+
+const groupNamesMax = 3
+const notesMax = 10
+
+/** Names the groups before each note, and merges those that have the same one. */
+export function formatGroupNotes(notes: readonly { id: string; text: string }[]): string[] {
+  const lines = [...groupBy(notes, ({ text }) => text)].map(([text, groups]) => {
+    const names = groups.slice(0, groupNamesMax).map(({ id }) => id)
+    const more = groups.length > names.length ? ` and ${groups.length - names.length} more` : ''
+    return `group${groups.length === 1 ? '' : 's'} ${names.join(', ')}${more}: ${text}`
+  })
+  if (lines.length <= notesMax) return lines
+  return [...lines.slice(0, notesMax), `and ${plural(lines.length - notesMax, 'more note')}`]
+}

@@ -1,0 +1,155 @@
+/** Turns the samples of one partition of a group into the marks from which `trend.ts` judges. */
+import type { OffsetPoint } from '../../client/admin/history.ts'
+import { offsetAt } from './past-lag.ts'
+import {
+  buildEvenCourse,
+  type Course,
+  type Mark,
+  measureCourse,
+  recentMs,
+  wholeMs,
+} from './trend.ts'
+
+export type Observation = {
+  readonly at: number
+  /** Null if the group hasn't committed yet. */
+  readonly committed: number | null
+  readonly end: number
+  readonly lag: number
+  readonly hasMembers: boolean
+}
+
+/** The longest commit period that is assumed until the group's own is known. */
+export const periodMaxMs = 60_000
+/** The shortest time without a commit that counts as a stall. */
+const stallMinMs = 10_000
+/** Marks and samples that are closer than this are thinned out, to limit memory. */
+const spacingMs = 3000
+/** A group that commits rarely keeps this many marks, even if they're older than `wholeMs`. */
+const marksMin = 5
+/** How often Jackdaw's brokers record offsets. */
+const historyStepMs = 5000
+
+export class Trail {
+  #marks: Mark[] = []
+  #recent: Observation[] = []
+  /** The last times between two commits. */
+  #periodsMs: number[] = []
+  #committedAt: number | null = null
+  /** When the partition was last seen to commit or to have no lag, or else first seen. */
+  #progressAt = 0
+  /** Whether the last commit came from a consumer that uses `assign()`, which is no member. */
+  #isManual = false
+  #spreadMs = 0
+
+  add(now: Observation): void {
+    let before = this.#recent.at(-1)
+    // After an offset reset or a truncation, the earlier marks describe another lag.
+    if (before && (now.end < before.end || (now.committed ?? -1) < (before.committed ?? -1))) {
+      this.#marks = []
+      this.#recent = [{ ...before, committed: now.committed, end: Math.min(before.end, now.end) }]
+      before = undefined
+    }
+    const { at, end, lag } = now
+    if (before === undefined) this.#progressAt = at
+    else this.#spreadMs = at - before.at
+    if (before !== undefined && now.committed !== before.committed) {
+      this.#isManual = !before.hasMembers && !now.hasMembers
+      const spreadMs = this.#spreadMs
+      this.#addCommit({ at, spreadMs, offset: end - lag, endMin: before.end, endMax: end })
+    } else if (lag === 0) {
+      this.#addMark({ at, spreadMs: 0, offset: end, endMin: end, endMax: end })
+    }
+    append(this.#recent, now, { keptMs: recentMs, countMin: 2 })
+  }
+
+  /** Begins with the changes that the brokers have recorded before the first sample. */
+  addHistory(commits: readonly OffsetPoint[], ends: readonly OffsetPoint[], since: number): void {
+    const [first, last] = [this.#recent[0], this.#recent.at(-1)]
+    if (first === undefined || last === undefined || first.committed === null) return
+    const findEnd = (at: number) => Number(ends.find((end) => end.at >= at)?.offset ?? first.end)
+    const [live, progressAt] = [this.#marks, this.#progressAt]
+    this.#marks = []
+    this.#committedAt = null
+    // The first point is where the record begins, which need not be a commit.
+    this.#progressAt = Math.max(since, commits[0]?.at ?? first.at)
+    for (const [index, { at, offset }] of commits.entries()) {
+      if (index === 0 || at <= since || at >= first.at) continue
+      const endMin = offsetAt(ends, at - historyStepMs)
+      if (endMin === null || offset < commits[index - 1]!.offset) this.#marks = []
+      if (endMin === null) this.#progressAt = at
+      else {
+        const bounds = { endMin: Number(endMin), endMax: findEnd(at) }
+        this.#addCommit({ at, spreadMs: historyStepMs, offset: Number(offset), ...bounds })
+      }
+    }
+    // The time before its first unread record arrived wasn't spent waiting for a commit.
+    const arrivedAt = ends.find(({ offset }) => offset > first.committed!)?.at ?? first.at
+    const isUnchanged = live.length === 0 && Number(commits.at(-1)?.offset) === last.committed
+    this.#progressAt = isUnchanged ? Math.max(this.#progressAt, arrivedAt) : progressAt
+    if (first.committed < (this.#marks.at(-1)?.offset ?? 0)) this.#marks = []
+    this.#marks.push(...live)
+    const start = ends.findLast(({ at }) => at <= first.at - recentMs) ?? ends[0]
+    if (start === undefined || start.at >= first.at) return
+    const at = Math.max(start.at, first.at - recentMs)
+    const committed = offsetAt(commits, at)
+    if (committed === null || committed > first.committed || start.offset > first.end) return
+    this.#recent.unshift({ ...first, at, committed: Number(committed), end: Number(start.offset) })
+  }
+
+  #addCommit(mark: Mark): void {
+    if (this.#committedAt !== null) {
+      // A long gap is a period only as far as records were waiting. Otherwise the topic was idle.
+      const waitedMs = mark.at - this.#progressAt
+      const periodMs = Math.min(mark.at - this.#committedAt, Math.max(waitedMs, periodMaxMs))
+      this.#periodsMs = [...this.#periodsMs, periodMs].slice(-marksMin)
+    }
+    this.#committedAt = mark.at
+    this.#addMark(mark)
+  }
+
+  #addMark(mark: Mark): void {
+    this.#progressAt = mark.at
+    append(this.#marks, mark, { keptMs: wholeMs, countMin: marksMin })
+  }
+
+  /** The usual time between commits. Null before the second one. */
+  get periodMs(): number | null {
+    return this.#periodsMs.length === 0 ? null : Math.max(...this.#periodsMs)
+  }
+
+  /** Rates over the last seconds, which jump with each commit. Null before the second sample. */
+  get rates(): { written: number; read: number | null; overMs: number } | null {
+    const [first, last] = [this.#recent[0], this.#recent.at(-1)]
+    if (first === undefined || last === undefined || last.at <= first.at) return null
+    const overMs = last.at - first.at
+    const perSecond = (count: number) => (1000 * count) / overMs
+    const from = this.#recent.find(({ committed }) => committed !== null)?.committed ?? null
+    const read = from === null || last.committed === null ? null : perSecond(last.committed - from)
+    return { written: perSecond(last.end - first.end), read, overMs }
+  }
+
+  /** `groupPeriodMs` applies until the partition has a period of its own. */
+  measure(groupPeriodMs: number): Course | null {
+    const [last, rates] = [this.#recent.at(-1), this.rates]
+    if (last === undefined || rates === null) return null
+    const limitMs = Math.max(stallMinMs, 2 * ((this.periodMs ?? groupPeriodMs) + this.#spreadMs))
+    const isAbandoned = !last.hasMembers && !this.#isManual
+    if (last.lag > 0 && (isAbandoned || last.at - this.#progressAt > limitMs)) {
+      return buildEvenCourse(rates.written, 0)
+    }
+    const course = measureCourse(this.#marks)
+    return course ?? (last.lag === 0 ? buildEvenCourse(rates.written, rates.written) : null)
+  }
+}
+
+/** Keeps one point from before `keptMs`, so that the points span all of it. */
+function append<T extends { readonly at: number }>(
+  points: T[],
+  point: T,
+  { keptMs, countMin }: { keptMs: number; countMin: number },
+): void {
+  if (points.length >= 2 && points.at(-1)!.at - points.at(-2)!.at < spacingMs) points.pop()
+  points.push(point)
+  while (points.length > countMin && points[1]!.at <= point.at - keptMs) points.shift()
+}
