@@ -38,7 +38,13 @@ export function adminOf(cluster: Cluster, timeoutMs: number): Admin {
 }
 
 /** The arguments of each action. */
-export type Run = { readonly options: Options; readonly admin: Admin; readonly machine: Machine }
+export type Run = {
+  readonly options: Options
+  readonly admin: Admin
+  readonly machine: Machine
+  /** Whether the cluster is the local one, whose brokers `jackdaw start` can start. */
+  readonly isLocal?: boolean
+}
 
 /** The ids in `--group`, or the ids of all groups. */
 export async function selectGroups({ options, admin }: Run): Promise<readonly string[]> {
@@ -50,7 +56,7 @@ export async function selectGroups({ options, admin }: Run): Promise<readonly st
 }
 
 /** Groups of every type that consume topics, without those that tools have left behind. */
-export async function listUserGroups(admin: Admin): Promise<string[]> {
+async function listUserGroups(admin: Admin): Promise<string[]> {
   const groups = await listInOrder(admin, {}, { isFiltered: false })
   return groups
     .filter((group) => readsTopics(group) && !isToolGroup(group))
@@ -70,12 +76,12 @@ export async function listConsumerGroups(
   filter: { states: readonly string[]; types: readonly string[] } | null = null,
 ): Promise<ListedGroup[]> {
   const groups = await listInOrder(admin, filter ?? {}, { isFiltered: filter !== null })
-  return groups
-    .filter(({ protocolType, type }) => {
-      const isOfConsumers = protocolType === 'consumer' || protocolType === ''
-      return isOfConsumers && ['classic', 'consumer'].includes((type ?? 'classic').toLowerCase())
-    })
-    .map(listed)
+  return groups.filter(isConsumerGroup).map(listed)
+}
+
+export function isConsumerGroup({ protocolType, type }: GroupListing): boolean {
+  const isOfConsumers = protocolType === 'consumer' || protocolType === ''
+  return isOfConsumers && ['classic', 'consumer'].includes((type ?? 'classic').toLowerCase())
 }
 
 export const listed = ({ groupId, state, type }: GroupListing): ListedGroup => ({

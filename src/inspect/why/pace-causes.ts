@@ -5,9 +5,10 @@
 import { countText, plural, rateText } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { findFamily, pickFor, settingNames } from '../../client/libraries.ts'
+import { judgeCourse } from '../lag/trend.ts'
 import { type Finding, secondsText } from './cause.ts'
 import { findAssignmentTime, type GroupCase, type PartitionCase, sumWaiting } from './group-case.ts'
-import { findEnd, findPosition, lagMinSeconds, measureGrowth } from './progress.ts'
+import { findEnd, lagMinSeconds, measureGrowth, measureProgress } from './progress.ts'
 import { describeWaiting } from './start-position.ts'
 
 const windowMs = 30_000
@@ -30,52 +31,39 @@ type Pace = Rates & {
   readonly isFallingBehind: boolean
 }
 
-function measureRates(partitions: readonly PartitionCase[], from: number, to: number): Rates {
-  const measure = (find: typeof findEnd) =>
-    (1000 * partitions.reduce((sum, at) => sum + Math.max(0, find(at, to) - find(at, from)), 0)) /
-    (to - from)
-  return { read: measure(findPosition), written: measure(findEnd) }
+function measureWritten(partitions: readonly PartitionCase[], from: number, to: number): number {
+  const count = partitions.reduce((sum, at) => sum + findEnd(at, to) - findEnd(at, from), 0)
+  return (1000 * Math.max(0, count)) / (to - from)
 }
 
 /** Null until the member has committed often enough. */
 function measurePace(group: GroupCase, partitions: readonly PartitionCase[]): Pace | null {
   const { now } = group.facts
-  const assignedAt = findAssignmentTime(group, now)
-  // The first look of `why` finds an offset, but not the moment of its commit.
-  const all = partitions.flatMap(({ commits }) => commits.slice(group.clients === null ? 1 : 0))
-  const times = [...new Set(all.map(({ at }) => at))]
-    .filter((at) => at > assignedAt)
+  const times = partitions
+    .flatMap(({ commits }) => commits.map(({ at }) => at))
     .sort((a, b) => a - b)
-  const to = times.at(-1) ?? 0
   // A member that commits rarely needs a longer window.
-  const from = times.findLast((at) => at <= to - windowMs) ?? times[0] ?? 0
-  if (to - from < spanMinMs / 2 || now - to > Math.max(windowMs, to - from)) return null
-  const rates = measureRates(partitions, from, to)
-  const lag = partitions.reduce(
-    (sum, at) => sum + Math.max(0, findEnd(at, to) - findPosition(at, to)),
-    0,
-  )
-  const centre = (from + to) / 2
-  const middle = times.reduce((a, b) => (Math.abs(b - centre) < Math.abs(a - centre) ? b : a))
+  const start = times.findLast((at) => at <= times.at(-1)! - windowMs) ?? 0
+  const since = Math.max(start - 1, findAssignmentTime(group, now))
+  const progress = measureProgress(group, partitions, since)
+  if (progress === null) return null
+  const { course, from, to, lagTo: lag } = progress
+  if (now - to > Math.max(windowMs, to - from)) return null
+  const { read, written } = course.whole
   // A single burst makes the lag grow in one half only.
   const isSlowTwice =
-    to - from >= spanMinMs &&
-    Math.min(middle - from, to - middle) >= (to - from) / 4 &&
-    [measureRates(partitions, from, middle), measureRates(partitions, middle, to)].every(
-      ({ read, written }) => read < slowShare * written,
-    )
+    to - from >= spanMinMs && course.halves.every((half) => half.read < slowShare * half.written)
   // A few seconds of watching may catch only two commits, each up to a second late.
-  const watchedMiddle = (group.watchedSince + now) / 2
+  const middle = (group.watchedSince + now) / 2
   const isSlowWhileWatched =
     group.clients === null &&
-    [
-      measureRates(partitions, group.watchedSince, watchedMiddle),
-      measureRates(partitions, watchedMiddle, now),
-    ].every(({ written }) => rates.read < slowWatchedShare * written)
+    read < slowWatchedShare * measureWritten(partitions, group.watchedSince, middle) &&
+    read < slowWatchedShare * measureWritten(partitions, middle, now)
   const isFallingBehind =
+    judgeCourse(course)?.trend === 'growing' &&
     (isSlowTwice || isSlowWhileWatched) &&
-    lag > lagMinSeconds * Math.max(rates.written, partitions.length)
-  return { ...rates, partitions, from, to, lag, isFallingBehind }
+    lag > lagMinSeconds * Math.max(written, partitions.length)
+  return { read, written, partitions, from, to, lag, isFallingBehind }
 }
 
 const sumRates = (paces: readonly Rates[]): Rates =>
@@ -164,7 +152,7 @@ function adviseOnPace(
     const names = pickFor(findFamily([limits]), settingNames.fetchLimits)
     return `Its fetches may wait up to ${secondsText(limits.fetchMaxWaitMs)} for more data. Try lowering ${names}.`
   }
-  const rates = partitions.map((at) => ({ at, written: measureRates([at], from, to).written }))
+  const rates = partitions.map((at) => ({ at, written: measureWritten([at], from, to) }))
   const { at, written } = rates.reduce((a, b) => (b.written > a.written ? b : a))
   const siblings = rates.filter((rate) => rate.at.topic === at.topic)
   const share = written / siblings.reduce((sum, rate) => sum + rate.written, 0)

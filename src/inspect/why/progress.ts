@@ -1,4 +1,15 @@
 /** A group's own history of commits, which is the measure of whether it's stuck or too slow. */
+import {
+  buildEvenCourse,
+  type Course,
+  getGrowth,
+  isSustained,
+  judgeCourse,
+  type Mark,
+  measureCourse,
+  sumCourses,
+  wholeMs,
+} from '../lag/trend.ts'
 import { findAppendTime } from './clients.ts'
 import { findAssignmentTime, findOffset, type GroupCase, type PartitionCase } from './group-case.ts'
 
@@ -14,11 +25,11 @@ export const inFlightMs = 2000
 export const lagMinSeconds = 3
 const rhythmCommits = 10
 const establishedCommits = 3
-const growthWindowMs = { min: 30_000, max: 120_000 }
+const growthMinMs = 30_000
 /** The lag grows if it keeps more than this share of what is produced. */
 const growthShare = 0.03
-/** Bounds the work for a group that commits many partitions at different times. */
-const growthSamples = 50
+/** How often `why` looks at a group if there is no timeline. */
+export const lookMs = 1000
 
 export type Rhythm = {
   /** The longest that a record has waited for its commit. */
@@ -64,46 +75,72 @@ export function findPosition({ commits, fetchers, end, lag }: PartitionCase, at:
   return Math.min(first.offset, ...fetchers.flatMap(({ steps }) => steps[0]?.from ?? []))
 }
 
-export type Growth = {
-  readonly direction: 'growing' | 'shrinking' | 'level'
-  /** The lowest lag in the first and in the last third of the time. */
+export type Progress = {
+  readonly course: Course
+  /** The times of the first and the last commit, and the lag then. */
   readonly from: number
   readonly to: number
+  readonly lagFrom: number
+  readonly lagTo: number
+}
+
+/** The course of the lag over the commits after `since`. Null if there are too few. */
+export function measureProgress(
+  { clients }: GroupCase,
+  partitions: readonly PartitionCase[],
+  since: number,
+): Progress | null {
+  const spreadMs = clients === null ? lookMs : 0
+  const trails = partitions.map((partition) =>
+    partition.commits
+      // The first look of `why` finds an offset, but not the moment of its commit.
+      .filter(({ at }, index) => at > since && (clients !== null || index > 0))
+      .map(({ at, offset }): Mark => {
+        const [endMin, endMax] = [findEnd(partition, at - spreadMs), findEnd(partition, at)]
+        return { at, spreadMs, offset, endMin, endMax }
+      }),
+  )
+  const courses = trails.map(measureCourse)
+  const measured = trails.filter((_, index) => courses[index] !== null)
+  if (measured.length === 0) return null
+  const from = measured.reduce((first, marks) => Math.min(first, marks[0]!.at), Infinity)
+  const to = measured.reduce((last, marks) => Math.max(last, marks.at(-1)!.at), 0)
+  const measureRate = (partition: PartitionCase, find: typeof findEnd) =>
+    (1000 * Math.max(0, find(partition, to) - find(partition, from))) / (to - from)
+  // A partition without commits of its own is idle or stuck.
+  const course = sumCourses(
+    partitions.map(
+      (at, index) =>
+        courses[index] ?? buildEvenCourse(measureRate(at, findEnd), measureRate(at, findPosition)),
+    ),
+  )
+  const sumLag = (time: number) =>
+    partitions.reduce((sum, at) => sum + Math.max(0, findEnd(at, time) - findPosition(at, time)), 0)
+  return { course, from, to, lagFrom: sumLag(from), lagTo: sumLag(to) }
+}
+
+export type Growth = {
+  readonly direction: 'growing' | 'shrinking' | 'level'
+  /** The lag at the first commit. */
+  readonly from: number
   readonly overMs: number
 }
 
-/**
- * Compares the lowest lag in three periods, which neither the commit interval, a rebalance nor a
- * single burst can raise twice. Null unless the group has committed in each of them.
- */
+/** Growth counts only if it's sustained and large enough to be a cause. */
 export function measureGrowth(
-  { facts: { now } }: GroupCase,
+  group: GroupCase,
   partitions: readonly PartitionCase[],
 ): Growth | null {
-  const times = [...new Set(partitions.flatMap(({ commits }) => commits.map(({ at }) => at)))]
-    .filter((at) => at > now - growthWindowMs.max)
-    .sort((a, b) => a - b)
-  const [first = now] = times
-  const overMs = (times.at(-1) ?? now) - first
-  if (overMs < growthWindowMs.min) return null
-  const sum = (count: (at: PartitionCase) => number) =>
-    partitions.reduce((total, at) => total + Math.max(0, count(at)), 0)
-  const lows = [0, 1, 2].map((third) => {
-    const within = times.filter(
-      (at) => Math.min(2, Math.floor((3 * (at - first)) / overMs)) === third,
-    )
-    const stride = Math.ceil(within.length / growthSamples)
-    const sampled = within.filter((_, index) => index % stride === 0)
-    return Math.min(
-      ...sampled.map((time) => sum((at) => findEnd(at, time) - findPosition(at, time))),
-    )
-  }) as [number, number, number]
-  if (!lows.every(Number.isFinite)) return null
-  const written = sum((at) => findEnd(at, first + overMs) - findEnd(at, first))
-  const step = Math.max(1, (growthShare * written) / 3)
-  const [from, middle, to] = lows
+  const progress = measureProgress(group, partitions, group.facts.now - wholeMs)
+  if (progress === null || progress.to - progress.from < growthMinMs) return null
+  const { course, lagFrom, lagTo } = progress
+  const { written } = course.whole
+  const trend = judgeCourse(course)?.trend
   const isGrowing =
-    middle > from + step && to > middle + step && to > (lagMinSeconds * 1000 * written) / overMs
-  const direction = isGrowing ? 'growing' : to < Math.min(from, middle) ? 'shrinking' : 'level'
-  return { direction, from, to, overMs }
+    trend === 'growing' &&
+    isSustained(course) &&
+    getGrowth(course.whole) > growthShare * written &&
+    lagTo > lagMinSeconds * written
+  const direction = isGrowing ? 'growing' : trend === 'draining' ? 'shrinking' : 'level'
+  return { direction, from: lagFrom, overMs: progress.to - progress.from }
 }

@@ -21,8 +21,6 @@ import { everyAcl } from '../../protocol/acls.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { readExpiry } from '../expiry.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
-import { readReverted } from '../lag/reverted.ts'
-import type { LogOffsets } from '../watch/group-samples.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
 import { Clients } from './clients.ts'
 import {
@@ -139,20 +137,6 @@ async function readAll(
     }
     return new Map([...found].flatMap(([at, each]) => (each.ok ? [[keyOf(at), each.value]] : [])))
   }
-  const readLogs = async (partitions: readonly TopicPartition[]) => {
-    const distinct = [...new Map(partitions.map((at) => [keyOf(at), at])).values()]
-    const [ends, starts, reverted] = await Promise.all([
-      offsets(distinct, 'latest'),
-      offsets(distinct, 'earliest'),
-      readReverted(cluster),
-    ])
-    return new Map<string, LogOffsets>(
-      [...ends].map(([key, { offset }]) => [
-        key,
-        { end: offset, start: starts.get(key)?.offset ?? null, reverted: reverted.get(key) },
-      ]),
-    )
-  }
   const counts = new Map(described.map(({ name, partitions }) => [name, partitions.length]))
   const countPartitions = (topic: string) => counts.get(topic) ?? 0
   const countWritten = async (topic: string) => {
@@ -175,8 +159,6 @@ async function readAll(
     patienceMs,
     hasTimeline,
     topic: isTopic && !isGroup ? asked : null,
-    countPartitions,
-    readLogs,
   })
   for (const [name, error] of measured.silent) gaps.add({ subject: 'group', name }, error)
   const groups = isTopic
@@ -192,8 +174,6 @@ async function readAll(
     patienceMs: 0,
     hasTimeline,
     topic: null,
-    countPartitions,
-    readLogs,
   })
   const subscribed = hasTimeline && isGroup ? await readSubscriptions(cluster, groups) : []
   const ofGroups = new Set([...groups.flatMap(({ group }) => group.topics), ...subscribed])

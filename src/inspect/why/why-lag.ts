@@ -190,7 +190,12 @@ function paceReasons(group: GroupView, detail: GroupDetail): LagReason[] {
     )
   }
   return reasons.length === 0
-    ? only('unknown', 'Its consume rate will be available in a few seconds.')
+    ? only(
+        'unknown',
+        isReadKnown
+          ? 'Its trend will be known after its next commits.'
+          : 'Its consume rate will be available in a few seconds.',
+      )
     : reasons
 }
 
