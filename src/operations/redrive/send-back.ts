@@ -9,9 +9,9 @@ import { describeMissingHeaders, describeRefusal, listWarnings } from './summary
 export async function sendBack(
   cluster: Cluster,
   { topic, records }: { readonly topic: string; readonly records: Positions },
-  signal?: AbortSignal,
+  { signal, isDryRun = false }: { signal?: AbortSignal; isDryRun?: boolean } = {},
 ): Promise<ResendResult> {
-  const request = { topic, records, maxAttempts, isDryRun: false, isTransactional: true }
+  const request = { topic, records, maxAttempts, isDryRun, isTransactional: true }
   const { summary, error, isPermanent } = await redrive(cluster, request, { signal })
   const { sentEarlier, skipped, withoutHeaders, total } = summary
   const isComplete = error === null && signal?.aborted !== true
