@@ -118,6 +118,8 @@ export interface MessageRow {
   readonly partition: number
   readonly offset: string
   readonly timestamp: number
+  /** All digits of a timestamp that is too large for a date. */
+  readonly rawTimestamp?: string
   /** Bytes that are no text are hexadecimal digits. */
   readonly key: string | null
   readonly value: string | null

@@ -1,6 +1,7 @@
 /** Calls for records: search them, read one, produce one, and send records again. */
 
 import { isFormatName } from '../../base/format-names.ts'
+import { isDate } from '../../base/is-date.ts'
 import { OutputBuffer } from '../../base/output-buffer.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { AbortedRecords, markOutcome } from '../../inspect/messages/aborted.ts'
@@ -15,6 +16,7 @@ import type {
   MessageFilter,
   MessageView,
   PartView,
+  Positions,
   ResendRequest,
 } from '../../inspect/messages/types.ts'
 import { produceMessage } from '../../operations/messages/produce.ts'
@@ -94,7 +96,13 @@ export function messageCalls(
           return resendMessages(cluster, request, { signal })
         }
         const { sendBack } = await import('../../operations/redrive/send-back.ts')
-        return sendBack(cluster, { topic, records }, signal)
+        return sendBack(cluster, { topic, records }, { signal })
+      },
+    },
+    previewSendBack: {
+      run: async (request: { topic: string; records: Positions }, { signal }) => {
+        const { sendBack } = await import('../../operations/redrive/send-back.ts')
+        return sendBack(cluster, request, { signal, isDryRun: true })
       },
     },
   }
@@ -241,6 +249,7 @@ function rowOf(
     partition,
     offset: String(offset),
     timestamp: Number(timestamp),
+    ...(!isDate(timestamp) && { rawTimestamp: String(timestamp) }),
     key: shortText(key),
     value: shortText(value),
     ...(value?.schema !== undefined && { schema: value.schema }),

@@ -226,10 +226,10 @@ describe.skipIf(!hasBrowser)(
       await dialog.getByText('at offset 0').waitFor()
       await dialog.getByRole('button', { name: 'Produce another' }).waitFor()
       await dialog.getByRole('button', { name: 'Close' }).click()
-      await page.reload()
       await rows('Records in fresh').getByRole('checkbox').check()
       await page.getByRole('button', { name: 'Resend 1 record' }).click()
       await dialog.getByLabel('Target topic').fill('letters')
+      await dialog.getByText('1 record will go to letters.').waitFor()
       await dialog.getByRole('button', { name: 'Send' }).click()
       await dialog.getByText('1 record sent to letters').waitFor()
       // Submits the form again, as Enter in a field does. The record is not sent twice.
@@ -245,12 +245,16 @@ describe.skipIf(!hasBrowser)(
       await produce('jobs-dlt', [
         JSON.stringify({ key: 'k', value: 'failed', headers: Object.fromEntries(headers) }),
       ])
-      for (const outcome of ['1 record sent to jobs', 'had been sent back earlier']) {
+      for (const [preview, outcome] of [
+        ['1 record will go to jobs.', '1 record sent to jobs'],
+        ['had been sent back earlier', 'had been sent back earlier'],
+      ] as const) {
         await open('/topics/jobs-dlt')
         await rows('Records in jobs-dlt').getByRole('checkbox').check()
         await page.getByRole('button', { name: 'Resend 1 record' }).click()
+        await page.getByRole('dialog').getByText(preview).waitFor()
         await page.getByRole('dialog').getByRole('button', { name: 'Send' }).click()
-        await page.getByRole('dialog').getByText(outcome).waitFor()
+        await page.getByRole('dialog').getByRole('status').getByText(outcome).waitFor()
       }
       await open('/topics/jobs-dlt?open=0-0')
       await page.getByRole('link', { name: 'jobs 0:1' }).click()

@@ -20,7 +20,7 @@ export function Findings({ causes, notes, hasLinks = false }: FindingsOptions) {
           <section
             key={index}
             class={`finding ${isNote ? 'reasons' : 'problems'}`}
-            aria-label={isNote ? 'Note' : 'Cause'}
+            aria-label={isNote ? `Note ${index - causes.length + 1}` : `Cause ${index + 1}`}
           >
             <strong>{plain(text)}</strong>
             {evidence.map((line) => (

@@ -305,7 +305,7 @@ function Heading<Row>({
       class={isNumber && line === undefined ? 'number' : ''}
     >
       {onSort === undefined ? (
-        text
+        text || <span class="unseen">{help}</span>
       ) : (
         <button
           type="button"

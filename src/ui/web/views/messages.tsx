@@ -2,14 +2,16 @@
 import { type Signal, useSignal } from '@preact/signals'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import { countText, plural, rateText } from '../../../base/format.ts'
+import { isDate } from '../../../base/is-date.ts'
 import { fieldName } from '../../../inspect/messages/field-name.ts'
 import type { Match } from '../../../inspect/messages/match.ts'
 import { notSearched } from '../../../inspect/messages/not-searched.ts'
 import type { MessageQuery, SearchStart } from '../../../inspect/messages/types.ts'
 import type { Column } from '../../../inspect/watch/columns.ts'
-import type { MessageRow, RowsInput, SaveInput } from '../../api.ts'
+import type { MessageRow, RowsInput, SaveInput, TopicSchemas } from '../../api.ts'
 import { toWire } from '../../wire.ts'
 import { changeQuery, query } from '../address.ts'
+import { useAnswer } from '../answer.ts'
 import { chosenFields, restoreFields } from '../chosen-fields.ts'
 import { clockTime, dateTime, day, sentence } from '../format.ts'
 import { isFiltered, messageQuery, parseFormatChoice } from '../message-query.ts'
@@ -104,15 +106,20 @@ function toggle(selected: Selected, row: MessageRow): void {
 }
 
 /** The day only if it is another one than today. */
-function timeText({ timestamp: at }: MessageRow): string {
+function timeText({ timestamp: at, rawTimestamp }: MessageRow): string {
   if (at < 0) return '-'
+  if (rawTimestamp !== undefined) return rawTimestamp
   return day(at) === day(Date.now())
     ? clockTime(at, { withMs: true })
     : `${day(at)} ${clockTime(at)}`
 }
 
 const timeCell = (row: MessageRow) =>
-  row.timestamp < 0 ? '-' : <time title={dateTime(row.timestamp)}>{timeText(row)}</time>
+  row.timestamp < 0 ? (
+    '-'
+  ) : (
+    <time title={row.rawTimestamp ?? dateTime(row.timestamp)}>{timeText(row)}</time>
+  )
 
 const textCell = (text: string | null, nothing: string, schema?: string) =>
   text === null ? (
@@ -403,6 +410,7 @@ function Found({ search, asked }: { search: Search; asked: MessageQuery }) {
         <span class="quiet">
           {` · ${countText(progress.tested)} scanned, ${Math.floor(progress.share * 100)}%`}
           {progress.reached !== null &&
+            isDate(progress.reached) &&
             phase === 'running' &&
             ` · at ${day(progress.reached)} ${clockTime(progress.reached)}`}
         </span>
@@ -447,13 +455,7 @@ function Nothing({
   const isWhole = progress === null || notSearched(progress).length === 0
   if (!isFiltered(asked)) {
     if (!isWhole) return <Empty title="The records couldn't be read." />
-    return (
-      <Empty title="This topic is empty.">
-        <Example lead="Produce a record here, or from a terminal:">
-          {`echo hello | jackdaw produce ${asked.topic} --input plain`}
-        </Example>
-      </Empty>
-    )
+    return <EmptyTopic topic={asked.topic} />
   }
   return (
     <Empty title="No matching records.">
@@ -467,6 +469,18 @@ function Nothing({
       <button type="button" onClick={() => changeQuery(noFilter)}>
         Clear all filters
       </button>
+    </Empty>
+  )
+}
+
+function EmptyTopic({ topic }: { topic: string }) {
+  const { value: schemas, isAsking } = useAnswer<TopicSchemas>('topicSchemas', { topic })
+  const command = schemas?.value
+    ? `jackdaw produce ${topic} --schema latest < records.jsonl`
+    : `echo hello | jackdaw produce ${topic} --input plain`
+  return (
+    <Empty title="This topic is empty.">
+      {!isAsking && <Example lead="Produce a record here, or from a terminal:">{command}</Example>}
     </Empty>
   )
 }

@@ -1,11 +1,14 @@
 /** Sends chosen records again, such as dead letters to the topics from which they came. */
 import { useState } from 'preact/hooks'
-import { countText, plural } from '../../../base/format.ts'
+import { countText, joinWords, plural } from '../../../base/format.ts'
 import type { Positions, ResendRequest, ResendResult } from '../../../inspect/messages/types.ts'
 import { addressOf } from '../address.ts'
+import { useAnswer } from '../answer.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
+import { plain } from '../plain.ts'
 import { call } from '../server.ts'
+import { groups } from '../state.ts'
 import { TopicNames } from './produce.tsx'
 
 export function SendAgain({
@@ -53,11 +56,51 @@ export function SendAgain({
         />
         <TopicNames />
       </Field>
+      {last === undefined && <Preview topic={topic} records={chosen} target={target} />}
       {results.map((result, index) => (
         <Outcome key={index} result={result} />
       ))}
     </Dialog>
   )
+}
+
+const groupsShownMax = 10
+
+/** Where the records would go, and who would get them there. */
+function Preview({
+  topic,
+  records,
+  target,
+}: {
+  topic: string
+  records: Positions
+  target: string
+}) {
+  const { value, error } = useAnswer<ResendResult>('previewSendBack', { topic, records })
+  const sent = target === '' ? (value?.sent ?? []) : [{ topic: target, count: records.length }]
+  const problems = target === '' ? [value?.problems ?? [], value?.error ?? error ?? []].flat() : []
+  return (
+    <section aria-label="Preview">
+      {sent.map(({ topic, count }) => (
+        <p key={topic}>
+          {plural(count, 'record')} will go to {plain(topic)}. {plain(describeReaders(topic))}
+        </p>
+      ))}
+      {problems.map((problem) => (
+        <p key={problem} class="quiet">
+          Preview: {plain(problem)}
+        </p>
+      ))}
+    </section>
+  )
+}
+
+function describeReaders(topic: string): string {
+  const ids = groups.value.flatMap(({ id, topics }) => (topics.includes(topic) ? id : []))
+  if (ids.length === 0) return 'No group is known to read that topic.'
+  const hidden = ids.length - groupsShownMax
+  const names = hidden > 0 ? [...ids.slice(0, groupsShownMax), `${hidden} more`] : ids
+  return `It is read by ${joinWords(names)}, which will get these records.`
 }
 
 function Outcome({

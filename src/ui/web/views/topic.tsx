@@ -3,7 +3,7 @@ import { useEffect } from 'preact/hooks'
 import { bytesText, formatRecordsMax, rateText } from '../../../base/format.ts'
 import type { TopicView } from '../../../inspect/types.ts'
 import { partitionColumns } from '../../../inspect/watch/columns.ts'
-import { addressOf, go, path } from '../address.ts'
+import { addressOf, go, path, query } from '../address.ts'
 import { later } from '../parts/later.tsx'
 import { Empty, Header, Tabs } from '../parts/parts.tsx'
 import { Plot } from '../parts/plot.tsx'
@@ -109,6 +109,10 @@ export function TopicPage() {
           topic={name}
           onClose={() => {
             isProducing.value = false
+          }}
+          onProduced={() => {
+            // A live list gets the record by itself.
+            if (query.value.get('from') !== 'live') round.value++
           }}
         />
       )}
