@@ -26,11 +26,15 @@ test('the session in the README gives the output that it shows', async (ctx) => 
   }
 })
 
-/** Hides what differs between runs: ports, the home, and which partitions were read first. */
+/** Hides what differs between runs: ports, the home, ages, and which partitions were read first. */
 const normalize = (output: string) =>
   output
     .replace(/127\.0\.0\.1:\d+/g, 'ADDRESS')
     .replace(/ in \/\S+$/m, ' in HOME')
-    .replace(/^(orders +\d) +(\d+|-) +(\d+) +(\d+)$/gm, (row, partition, offset, end, lag) =>
-      Number(end) - (Number(offset) || 0) === Number(lag) ? `${partition} ends at ${end}` : row,
+    .replace(/, [\w ]+ behind$/m, ', AGE behind')
+    .replace(/ +BEHIND$/m, ' BEHIND')
+    .replace(
+      /^(orders +\d) +(\d+|-) +(\d+) +(\d+) +(?:-|\d[\w ]*)$/gm,
+      (row, partition, offset, end, lag) =>
+        Number(end) - (Number(offset) || 0) === Number(lag) ? `${partition} ends at ${end}` : row,
     )
