@@ -69,7 +69,12 @@ export class Brokers {
   async #ask(id: number, request: Request): Promise<void> {
     this.#busy.add(id)
     try {
-      await request(await this.#cluster.broker(id), id)
+      const connection = await this.#cluster.broker(id)
+      await request(connection, id).catch(async (error) => {
+        // One lost connection doesn't mean that the broker is down.
+        if (!(error instanceof KafkaError) || error.error !== 'NETWORK_EXCEPTION') throw error
+        await request(await this.#cluster.broker(id), id)
+      })
       this.#failed.delete(id)
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
