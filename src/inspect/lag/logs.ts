@@ -23,7 +23,6 @@ export type WantedLog = TopicPartition & {
 
 type Known = Log & {
   readonly isQuiet: boolean
-  readonly readAt: number
   readonly startReadAt: number
 }
 
@@ -59,23 +58,21 @@ export class Logs {
       if (error) logs.set(at, error)
       return !error
     })
-    const isDue = (at: WantedLog) => {
-      const known = this.#known.get(at)
-      return known === undefined || !known.isQuiet || now - known.readAt >= refreshMs
-    }
+    // The last stable offset of a quiet log can only change after its end has.
+    const isActive = (at: WantedLog) => this.#known.get(at)?.isQuiet !== true
     const isStartDue = (at: WantedLog) => {
       const { end, startReadAt } = this.#known.get(at)!
-      return at.position < end && now - startReadAt >= refreshMs / laggingSpeedup
+      return now - startReadAt >= refreshMs / (at.position < end ? laggingSpeedup : 1)
     }
     const [ends, starts, stables] = [new Map(), new Map(), new Map()] as [Found, Found, Found]
     await Promise.all([
       this.#list(led, ends, 'latest'),
       this.#list(
-        led.filter((at) => isDue(at) || isStartDue(at)),
+        led.filter((at) => isActive(at) || isStartDue(at)),
         starts,
         'earliest',
       ),
-      this.#list(led.filter(isDue), stables, 'latest', 'read_committed'),
+      this.#list(led.filter(isActive), stables, 'latest', 'read_committed'),
     ])
     const woken = led.filter((at) => {
       const end = ends.get(at)
@@ -100,7 +97,6 @@ export class Logs {
         stable: stable < end ? stable : end,
         truncations: before === undefined ? 0 : before.truncations + Number(end < before.end),
         isQuiet: stable === end && end === (before?.end ?? end),
-        readAt: stables.has(at) ? now : before!.readAt,
         startReadAt: starts.has(at) ? now : before!.startReadAt,
       }
       this.#known.set(at, log)

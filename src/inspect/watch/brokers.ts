@@ -50,9 +50,15 @@ export class Brokers {
       }
     }
     // No known broker has answered. At the start, only the bootstrap addresses are known.
-    const call = { callName: 'metadata', timeoutMs: this.#cluster.settings.requestTimeoutMs }
-    if (!this.isPatient) return request(await this.#cluster.any())
-    return this.#cluster.withConnection(call, () => this.#cluster.any(), request)
+    const { cache, settings } = this.#cluster
+    for (let retries = cache.brokers.size === 0 ? settings.bootstrap.length : 0; ; retries--) {
+      const connection = await this.#cluster.any()
+      try {
+        return await request(connection)
+      } catch (error) {
+        if (retries === 0 || !(error instanceof KafkaError && isUnreachable(error))) throw error
+      }
+    }
   }
 
   /** Asks all of these brokers at once. One that is out is asked too, but isn't waited for. */

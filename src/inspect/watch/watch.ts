@@ -7,6 +7,7 @@ import { isShareGroup, sendListGroups } from '../../client/admin/list-groups.ts'
 import { Cluster } from '../../client/cluster.ts'
 import { rememberCoordinator } from '../../client/coordinators.ts'
 import { silenceMs } from '../../client/health.ts'
+import { within } from '../../client/within.ts'
 import type { Cancel, Clock } from '../../host/clock.ts'
 import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
 import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
@@ -40,6 +41,7 @@ export interface WatchOptions {
 }
 
 const roundMs = 1000
+const lateRoundMs = 4000
 /**
  * The maximum number of partitions in each round. Jackdaw needs 1.5 µs for one partition in a
  * Metadata or ListOffsets request. With these limits, a console uses at most 2 % of a core.
@@ -182,7 +184,11 @@ export class Watch {
         isWoken = true
       }
       try {
-        await this.#measureRound()
+        const round = this.#measureRound()
+        // While a broker hangs, the view has to say so.
+        while (!(await within(this.#clock, lateRoundMs, round)).ended && !this.#isClosed) {
+          this.#publish()
+        }
         this.#failure = null
         this.#answeredAt = this.#clock.now()
       } catch (error) {
