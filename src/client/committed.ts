@@ -1,6 +1,7 @@
 /** Reads committed offsets, for the admin client and the consumer. */
 import { offsetFetch } from '../protocol/apis/offset-fetch.ts'
 import type { ResponseOf } from '../protocol/schema.ts'
+import { unsupportedVersion } from '../protocol/versions.ts'
 import type { Connection } from '../wire/connection.ts'
 import { type Result, resultOf } from './result.ts'
 import { byTopic, requestTopics, type TopicPartition } from './topic-partition.ts'
@@ -48,7 +49,9 @@ export async function fetchCommitted(
   groups: readonly WantedGroup[],
   { requireStable }: { requireStable: boolean },
 ): Promise<Map<string, Result<CommittedPartition[]>>> {
-  const version = connection.version(offsetFetch, { highest: topicNamesMax }) ?? 0
+  const usable = { highest: topicNamesMax }
+  const version = connection.version(offsetFetch, usable)
+  if (version === null) throw unsupportedVersion(offsetFetch, connection.supported, usable)
   // Until version 7 a request names one group (KIP-709).
   if (version < 8) {
     const results = await Promise.all(

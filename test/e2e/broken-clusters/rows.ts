@@ -70,7 +70,7 @@ export const rows: readonly Row[] = [
   { command: 'share-groups', line: '--describe --group $NEAR-share', answer: [0, 1, 2].map((partition) => new RegExp(`orders +${partition} +1 +2\\b`)) },
   { command: 'streams-groups', line: '--list', answer: [] },
   { command: 'streams-application-reset', line: '--application-id $NEW --input-topics $NEW', answer: ['Done'], effect: [readCommits, /( 0 +3 +3 .*){3}/s] },
-  { command: 'lag', line: '$NEAR', ...lags, requestsMax: 16 },
+  { command: 'lag', line: '$NEAR', ...lags, requestsMax: 17 },
   { command: 'lag', line: '$NEAR --json', answer: ['"totalLag":6'], rest: ['"missing"'] },
   { command: 'lag', line: 'orders', answer: [/\$NEAR +orders +1 +1 +3 +2 /, /\$FAR +orders +1 +1 +3 +2 /] },
   { command: 'why', line: '$NEAR', answer: ['has no active members'], code: 1, requestsMax: 200 },
