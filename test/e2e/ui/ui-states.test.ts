@@ -96,6 +96,6 @@ describe.skipIf(!hasBrowser)(`states in a browser${missingBrowser}`, { timeout: 
     await page.locator('.facts').getByText('2 of 3').waitFor()
     await page.locator('.leaderless').getByRole('link', { name: 'jobs' }).waitFor()
     await open('/groups/workers')
-    await lag.getByText('-', { exact: true }).waitFor()
+    await lag.getByText('?', { exact: true }).waitFor()
   })
 })
