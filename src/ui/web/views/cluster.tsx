@@ -97,7 +97,7 @@ export function ClusterPage() {
               {mayChange.value && brokers.length > 1 && ' Kill a broker to watch the failover.'}
             </p>
           ) : (
-            // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, so the keyboard must reach it
+            // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls
             <div role="log" aria-label="Events" tabIndex={0}>
               <ol>
                 {events.map(({ at: time, text }, index) => (
