@@ -20,6 +20,7 @@ import { isToolGroup } from '../../inspect/tool-groups.ts'
 import { errorTexts } from '../../protocol/error-texts.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Options } from '../options/options.ts'
+import type { Gaps } from '../output/gaps.ts'
 import type { Machine } from '../run/machine.ts'
 import { isOfAnyType } from './checks.ts'
 import type { GroupView } from './describe/view.ts'
@@ -27,11 +28,12 @@ import type { GroupView } from './describe/view.ts'
 /** The cluster, and the timeout for a request. */
 export type Admin = LagSource & { readonly timeoutMs: number }
 
-/** If a request fails, it throws the exception of Kafka's tool. */
-export function adminOf(cluster: Cluster, timeoutMs: number): Admin {
+/** If a request fails, it throws the exception of Kafka's tool. Only a report passes `gaps`. */
+export function adminOf(cluster: Cluster, timeoutMs: number, gaps?: Gaps): Admin {
   return {
     cluster,
     timeoutMs,
+    acceptGap: gaps?.accept,
     failure: (error, of) =>
       of === 'groups' ? executionError(error) : runtimeError(executionError(error)),
   }
@@ -92,7 +94,7 @@ export const listed = ({ groupId, state, type }: GroupListing): ListedGroup => (
 
 /** Lists groups in the order of Kafka's tools, and throws their exceptions. */
 export async function listInOrder(
-  { cluster, timeoutMs }: Admin,
+  { cluster, timeoutMs, acceptGap }: Admin,
   filter: GroupFilter,
   { isFiltered }: { isFiltered: boolean },
 ): Promise<GroupListing[]> {
@@ -104,7 +106,9 @@ export async function listInOrder(
       throw wrapped(nobodyFound(cause))
     },
   )
-  if (errors[0] !== undefined) throw wrapped(executionError(errors[0]))
+  for (const error of errors) {
+    if (!acceptGap?.({ part: 'some groups' }, error)) throw wrapped(executionError(error))
+  }
   return groupsInOrder(groups)
 }
 
@@ -119,19 +123,20 @@ const nobodyFound = (cause: KafkaError): ToolError =>
 
 /**
  * Describes groups, sorted by id. Like Kafka's tool, it fails if any of the groups cannot be
- * described.
+ * described, unless it's for a report that can show the others.
  */
 export async function describeInOrder(
-  { cluster, timeoutMs }: Admin,
+  { cluster, timeoutMs, acceptGap }: Admin,
   groupIds: readonly string[],
   describe = describeGroups,
 ): Promise<GroupView[]> {
   const ids = [...new Set(groupIds)].sort()
   const results = await describe(cluster, ids, { timeoutMs })
-  return ids.map((id) => {
-    const result = results.get(id)!
-    if (!result.ok) throw executionError(result.error)
-    return viewOf(result.value)
+  return ids.flatMap((group) => {
+    const result = results.get(group)!
+    if (result.ok) return [viewOf(result.value)]
+    if (ids.length > 1 && acceptGap?.({ group }, result.error)) return []
+    throw executionError(result.error)
   })
 }
 

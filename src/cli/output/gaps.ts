@@ -50,17 +50,23 @@ export class Gaps {
     this.isStrict = isStrict
   }
 
-  /** Throws the error in a script for Kafka, and if the cluster isn't to blame for it. */
+  /** Returns false in a script for Kafka, and if the cluster isn't to blame for the error. */
+  readonly accept = (subject: Subject, error: KafkaError): boolean => {
+    const missing = toMissing(subject, error)
+    if (this.isStrict || missing.reason === 'failed') return false
+    this.missing.push(missing)
+    return true
+  }
+
+  /** Throws an error that it doesn't accept. */
   add(
     subject: Subject,
     error: unknown,
     toException: (error: unknown) => unknown = (same) => same,
   ): Missing {
     const cause = findKafkaError(error)
-    const missing = cause === null ? null : toMissing(subject, cause)
-    if (this.isStrict || missing === null || missing.reason === 'failed') throw toException(error)
-    this.missing.push(missing)
-    return missing
+    if (cause === null || !this.accept(subject, cause)) throw toException(error)
+    return this.missing.at(-1)!
   }
 }
 

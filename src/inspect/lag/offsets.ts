@@ -4,6 +4,7 @@ import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/
 import type { Cluster } from '../../client/cluster.ts'
 import { knowTopics } from '../../client/know-topics.ts'
 import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
+import { explainLeaderless } from '../../client/unavailable.ts'
 import type { KafkaError } from '../../protocol/errors.ts'
 
 export type LagSource = {
@@ -14,6 +15,13 @@ export type LagSource = {
    * Java's exceptions. By default it is the KafkaError itself.
    */
   readonly failure?: (error: KafkaError, of: 'groups' | 'offsets') => Error
+  /** For a report that can be incomplete. Returns false if the error has to be thrown after all. */
+  readonly acceptGap?:
+    | ((
+        subject: Partial<TopicPartition> & { group?: string; part?: string },
+        error: KafkaError,
+      ) => boolean)
+    | undefined
 }
 
 export function failureOf(
@@ -47,8 +55,12 @@ export async function readOffsets(
   for (const [at, result] of results) if (!result.ok) onFault?.(at, result.error)
   const offsets = new Map<string, bigint>()
   for (const [at, result] of results) {
-    if (!result.ok) throw failureOf(source, result.error, 'offsets')
-    if (result.value.offset >= 0n) offsets.set(keyOf(at), result.value.offset)
+    const { topic, partition } = at
+    if (result.ok) {
+      if (result.value.offset >= 0n) offsets.set(keyOf(at), result.value.offset)
+    } else if (!source.acceptGap?.({ topic, partition }, result.error)) {
+      throw failureOf(source, result.error, 'offsets')
+    }
   }
   return offsets
 }
@@ -60,6 +72,10 @@ export async function logEnds(
 ): Promise<Map<string, bigint>> {
   if (partitions.length === 0) return new Map()
   await knowTopics(source, partitions)
+  for (const { topic, partition } of partitions) {
+    const outage = explainLeaderless(source.cluster.cache, { topic, partition })
+    if (outage !== null) source.acceptGap?.({ topic, partition }, outage)
+  }
   const led = partitions.filter(
     ({ topic, partition }) => source.cluster.leaderOf(topic, partition) !== null,
   )

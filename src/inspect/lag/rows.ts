@@ -55,6 +55,7 @@ export async function readRows<G extends GroupMembers>(
   const results = await groupOffsets(cluster, wanted, { timeoutMs })
   const committed = groups.map(({ group }): CommittedPartition[] => {
     const offsets = results.get(group)!
+    if (!offsets.ok && groups.length > 1 && source.acceptGap?.({ group }, offsets.error)) return []
     if (!offsets.ok) throw failureOf(source, offsets.error, 'groups')
     return offsets.value.map(({ topic, partition, result }) => {
       const { offset, leaderEpoch } = orThrow(result)

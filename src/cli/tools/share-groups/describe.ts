@@ -3,8 +3,11 @@ import {
   type ShareOffset,
   shareGroupOffsets,
 } from '../../../client/admin/share-groups.ts'
+import { knowTopics } from '../../../client/know-topics.ts'
 import { comparePartitions, type TopicPartition } from '../../../client/topic-partition.ts'
+import { explainLeaderless } from '../../../client/unavailable.ts'
 import { executionError, runtimeError } from '../../../compat/exceptions.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
 import { assignmentText, membersTable } from '../../groups/describe/members.ts'
 import { remark, type Show } from '../../groups/describe/shared.ts'
 import { jsonState, statesTable } from '../../groups/describe/states.ts'
@@ -97,16 +100,28 @@ function plainState(view: GroupView, { verbose }: { verbose: boolean }): string 
 type Offsets = ReadonlyMap<GroupView, readonly ShareOffset[]>
 
 async function readOffsets(
-  { cluster, timeoutMs }: Admin,
+  { cluster, timeoutMs, acceptGap }: Admin,
   groups: readonly GroupView[],
 ): Promise<Offsets> {
   const ids = groups.map(({ group }) => group)
-  const results = await shareGroupOffsets(cluster, ids, { timeoutMs })
+  const results = await shareGroupOffsets(cluster, ids, { timeoutMs, keepsFailed: true })
+  const failed = [...results].flatMap(([group, result]) =>
+    result.ok
+      ? result.value
+          .filter(({ hasFailed }) => hasFailed)
+          .map(({ topic, partition }) => ({ group, topic, partition }))
+      : [],
+  )
+  if (failed.length > 0 && !cluster.settings.hasJavaTimeouts) await knowTopics({ cluster }, failed)
+  for (const at of failed) {
+    const unread = new KafkaError('NETWORK_EXCEPTION', "the group's coordinator couldn't read it")
+    acceptGap?.(at, explainLeaderless(cluster.cache, at) ?? unread)
+  }
   return new Map(
     groups.map((group) => {
       const result = results.get(group.group)!
       if (!result.ok) throw runtimeError(executionError(result.error))
-      return [group, [...result.value].sort(comparePartitions)]
+      return [group, result.value.filter(({ hasFailed }) => !hasFailed).sort(comparePartitions)]
     }),
   )
 }

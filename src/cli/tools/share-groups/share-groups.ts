@@ -18,8 +18,9 @@ import { resetOffsets } from './reset.ts'
 
 export const tool = adminTool<Action>(shareGroupsDeclaration, {
   check: ensureSensible,
-  async act({ options, cluster, machine, wanted }) {
-    const admin = adminOf(cluster, Number(options.long('timeout')))
+  async act({ options, cluster, machine, wanted, gaps }) {
+    const isReport = wanted === 'list' || wanted === 'describe'
+    const admin = adminOf(cluster, Number(options.long('timeout')), isReport ? gaps : undefined)
     try {
       return await actions[wanted]({ options, admin, machine })
     } catch (error) {

@@ -16,9 +16,10 @@ import { resetOffsets } from './reset.ts'
 
 export const tool = adminTool<Action>(streamsGroupsDeclaration, {
   check: ensureSensible,
-  async act({ options, cluster, machine, wanted }) {
+  async act({ options, cluster, machine, wanted, gaps }) {
     readScenarioValues(options)
-    const admin = adminOf(cluster, Number(options.long('timeout')))
+    const isReport = wanted === 'list' || wanted === 'describe'
+    const admin = adminOf(cluster, Number(options.long('timeout')), isReport ? gaps : undefined)
     try {
       return await actions[wanted]({ options, admin, machine })
     } catch (error) {
