@@ -49,6 +49,7 @@ test('a read-only console only runs calls that change nothing', () => {
   expect(allowed.sort()).toEqual([
     'deadLetterTopic',
     ...['fields', 'focus', 'lanes', 'messages', 'passages', 'previewRecords', 'previewReset'],
+    'previewSendBack',
     ...['record', 'recordLines', 'rules', 'schema', 'settings', 'subjects', 'summaries'],
     ...['timeline', 'topicSchemas', 'trySchema', 'users', 'watch', 'why'],
   ])
