@@ -171,6 +171,10 @@ export class MetadataRecovery {
         log.truncateTo(offset)
       },
       restartAt: (offset) => {
+        // At startup, a log that ends before its snapshot is restarted there, which hides its end.
+        if (this.#witness !== null && BigInt(this.#witness.flushedTo) > offset) {
+          checkEnd(log.logEndOffset, this.#witness, log.directory)
+        }
         this.#lower(log, offset)
         log.restartAt(offset)
       },
@@ -236,13 +240,16 @@ function contradicts(witness: Witness, { epoch, leaderId }: RaftNode): boolean {
   return leaderId >= 0 && witness.leaderId >= 0 && leaderId !== witness.leaderId
 }
 
+function checkEnd(endOffset: bigint, { flushedTo }: Witness, folder: string): void {
+  if (endOffset >= BigInt(flushedTo)) return
+  throw new DamagedMetadata(
+    `${folder} ends at offset ${endOffset}, although it was flushed up to offset ${flushedTo}`,
+  )
+}
+
 function checkLog(log: LogView, witness: Witness, folder: string): void {
+  checkEnd(log.endOffset, witness, folder)
   const flushedTo = BigInt(witness.flushedTo)
-  if (log.endOffset < flushedTo) {
-    throw new DamagedMetadata(
-      `${folder} ends at offset ${log.endOffset}, although it was flushed up to offset ${flushedTo}`,
-    )
-  }
   // No checksum covers a batch's epoch. It only matters when logs are compared.
   if (witness.otherVoters === 0) return
   const flushed = log.epochs.findLast(({ startOffset }) => startOffset < flushedTo)
