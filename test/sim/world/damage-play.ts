@@ -209,6 +209,10 @@ class DamageWorld extends ClusterWorld {
     } else if (action === 'topic') {
       await this.#finish('the topic is deleted', deleteTopics(client.admin, [topic]))
       await this.#createTopic()
+      // A stop could leave the tombstones of the topic's commits on the damaged broker alone.
+      const isReplicated = ({ node }: SimBroker) =>
+        [...node!.logs.all()].every((log) => log.highWatermark === log.logEndOffset)
+      await this.until(soonMs, 'the tombstones are replicated', () => brokers.every(isReplicated))
       kept = [[], []]
     } else {
       const work = action === 'rollback' ? rollBack : revert
