@@ -44,11 +44,34 @@ export function returnBuffer(bytes: Uint8Array): void {
   if (taken.delete(bytes.buffer)) keep(Buffer.from(bytes.buffer, skippedBytes))
 }
 
-/** The buffers for one response. */
+/** Half of it exceeds the default `fetch.max.bytes`, so a lone consumer isn't limited. */
+const unsentBytesMax = 112 * 1024 * 1024
+/** Clients that have stopped reading slow the others down to this, but never block them. */
+const allowanceMin = 256 * 1024
+
+/** The memory for the records of all responses that a broker hasn't sent yet. */
+export class ResponseBudget {
+  unsentBytes = 0
+
+  /** The limit for the next response. It leaves half of the rest to those that follow. */
+  get allowance(): number {
+    return Math.max(allowanceMin, Math.floor((unsentBytesMax - this.unsentBytes) / 2))
+  }
+}
+
+/** The buffers for one response. They count against the budget until released or discarded. */
 export class ReusableBuffers {
+  readonly #budget: ResponseBudget
   #taken: Buffer[] = []
+  #takenBytes = 0
+
+  constructor(budget: ResponseBudget) {
+    this.#budget = budget
+  }
 
   take(size: number): Buffer {
+    this.#takenBytes += size
+    this.#budget.unsentBytes += size
     if (size < responseSizeMin) return Buffer.allocUnsafeSlow(size)
     const buffer = takeBuffer(size)
     this.#taken.push(buffer)
@@ -58,11 +81,13 @@ export class ReusableBuffers {
   /** Makes all taken buffers available again. Nothing may read them after this. */
   release(): void {
     for (const buffer of this.#taken) returnBuffer(buffer)
-    this.#taken = []
+    this.discard()
   }
 
   /** Leaves all taken buffers to the garbage collector, because they may still be in use. */
   discard(): void {
+    this.#budget.unsentBytes -= this.#takenBytes
+    this.#takenBytes = 0
     this.#taken = []
   }
 }

@@ -1,3 +1,4 @@
+import type { ResponseBudget } from '../base/reusable-buffers.ts'
 import type { Clock } from '../host/clock.ts'
 import type { Random } from '../host/random.ts'
 import type { LogManager } from '../log/log-manager.ts'
@@ -57,6 +58,7 @@ export interface Broker {
   /** Where the records that share groups give up are noted. Null: only in memory. */
   readonly givenUpFile: LineFileOptions | null
   readonly fetchSessions: FetchSessions
+  readonly responseBudget: ResponseBudget
   /** The config `jackdaw.backlog.pacing`. */
   readonly pacesBacklogs: boolean
   readonly faults: Faults

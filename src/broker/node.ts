@@ -6,6 +6,7 @@
 import { resolve } from 'node:path'
 import { assert } from '../base/assert.ts'
 import { type Deferred, deferred } from '../base/deferred.ts'
+import { ResponseBudget } from '../base/reusable-buffers.ts'
 import { isSocketPath } from '../base/socket-path.ts'
 import { uuidFrom, zeroUuid } from '../base/uuid.ts'
 import type { Cancel, Clock } from '../host/clock.ts'
@@ -132,6 +133,7 @@ export class BrokerNode implements Broker {
   shareLeader: ShareLeader | null = null
   readonly givenUpFile: Broker['givenUpFile']
   readonly fetchSessions: FetchSessions
+  readonly responseBudget = new ResponseBudget()
   readonly pacesBacklogs: boolean
   readonly faults = new Faults()
   readonly timeline: ClientTimeline

@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest'
-import { ReusableBuffers } from '../../src/base/reusable-buffers.ts'
+import { ResponseBudget, ReusableBuffers } from '../../src/base/reusable-buffers.ts'
 
 const mib = 1024 * 1024
 const same = (a: Buffer, b: Buffer) => a.buffer === b.buffer
 
 test('released buffers are used again, discarded ones are not', () => {
-  const [one, other] = [new ReusableBuffers(), new ReusableBuffers()]
+  const [one, other] = [
+    new ReusableBuffers(new ResponseBudget()),
+    new ReusableBuffers(new ResponseBudget()),
+  ]
   const first = one.take(mib)
   const second = one.take(mib)
   expect(same(first, second)).toBe(false)
@@ -20,7 +23,7 @@ test('released buffers are used again, discarded ones are not', () => {
 })
 
 test('small and huge buffers are not reused', () => {
-  const buffers = new ReusableBuffers()
+  const buffers = new ReusableBuffers(new ResponseBudget())
   for (const size of [1000, 20 * mib]) {
     const taken = buffers.take(size)
     expect(taken.length).toBe(size)
@@ -30,7 +33,7 @@ test('small and huge buffers are not reused', () => {
 })
 
 test('at most 32 MiB of unused buffers are kept', () => {
-  const buffers = new ReusableBuffers()
+  const buffers = new ReusableBuffers(new ResponseBudget())
   const taken = new Set(Array.from({ length: 5 }, () => buffers.take(16 * mib).buffer))
   buffers.release()
   const again = Array.from({ length: 5 }, () => buffers.take(16 * mib).buffer)

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { deferred } from '../../src/base/deferred.ts'
+import { ResponseBudget } from '../../src/base/reusable-buffers.ts'
 import type { Broker } from '../../src/broker/broker.ts'
 import { Faults } from '../../src/broker/faults/faults.ts'
 import { encodeEarly } from '../../src/broker/handlers/encode-response.ts'
@@ -70,6 +71,7 @@ async function serve(
       clock: systemClock,
       logger,
       faults: new Faults(),
+      responseBudget: new ResponseBudget(),
       timeline: new ClientTimeline({ now: () => 0 }),
       quotas: { isActive: false },
       ...broker,
@@ -167,6 +169,23 @@ async function isServed(path: string): Promise<void> {
   expect(correlationIds(await other.received(1))).toEqual([77])
   other.socket.destroy()
 }
+
+test('a client whose pipelined requests take long lets others in between them', async () => {
+  let busyMs = 0
+  const clock = { ...systemClock, monotonic: () => systemClock.monotonic() + busyMs }
+  const turns: string[] = []
+  const slow = handler(heartbeat, () => {
+    busyMs += 1000
+    turns.push('request')
+    setImmediate(() => turns.push('others'))
+    return { errorCode: 0 }
+  })
+  const { path } = await serve([slow], { broker: { clock } })
+  const client = await connect(path)
+  client.socket.write(Buffer.concat([beat(1), beat(2), beat(3)]))
+  expect(correlationIds(await client.received(3))).toEqual([1, 2, 3])
+  expect(turns.slice(0, 5)).toEqual(['request', 'others', 'request', 'others', 'request'])
+})
 
 describe('the server closes the connection, but no other one, and logs the reason after', () => {
   const header = (key: number, version: number) => {

@@ -51,6 +51,8 @@ const pipelinedMax = 64
 const heldMax = 8
 /** The bytes of a larger request are not kept while it waits for replicas. */
 const waitingBytesMax = 64 * 1024
+/** After handling a client's requests for this long, the broker turns to the others. */
+const turnMs = 100
 const apiKeyBytes = 2
 
 /** `starting`: the broker is not ready yet. */
@@ -79,7 +81,7 @@ export class ServerConnection implements SocketEvents {
    */
   #held: Uint8Array[] = []
   /** For the current Fetch. The next one starts when its response has been sent. */
-  readonly #buffers = new ReusableBuffers()
+  readonly #buffers: ReusableBuffers
   #queuedBytes = 0
   #paused = false
   /** A fault holds the current request. */
@@ -91,14 +93,17 @@ export class ServerConnection implements SocketEvents {
   /** The connection is closed for this reason when all requests before it are answered. */
   #fault: FrameTooLarge | null = null
   #drained: (() => void) | null = null
-  /** The client has exceeded a quota. Until this time it is not read from (KIP-219). */
+  /** The client isn't read from until then: it has exceeded a quota (KIP-219), or had its turn. */
   #mutedUntil: number | null = null
   #cancelUnmute: Cancel = () => {}
   #lastActiveAt: number
+  /** The time that this connection's requests have taken since it last yielded. */
+  #busyMs = 0
 
   constructor(socket: Socket, options: ServerConnectionOptions) {
     this.#socket = socket
     this.#options = options
+    this.#buffers = new ReusableBuffers(options.broker.responseBudget)
     this.#frames = new FrameReader(options.requestBytesMax)
     this.#session = options.newSession?.(socket) ?? null
     this.#lastActiveAt = options.broker.clock.monotonic()
@@ -230,6 +235,8 @@ export class ServerConnection implements SocketEvents {
       this.#isAppended = false
       this.#writeHeld()
       this.#fail(error)
+    } finally {
+      this.#buffers.discard()
     }
   }
 
@@ -286,7 +293,14 @@ export class ServerConnection implements SocketEvents {
   }
 
   #handle(frame: Uint8Array): PendingResponse {
+    const { clock } = this.#options.broker
+    const startedAt = clock.monotonic()
     const response = this.#dispatch(frame)
+    this.#busyMs += clock.monotonic() - startedAt
+    if (this.#busyMs >= turnMs) {
+      this.#busyMs = 0
+      this.#mute(0)
+    }
     if (!isProduceRequest(frame)) return response
     // With the response, the records are in the log, and nobody needs the request. After an error,
     // other partitions of the request may still wait for their transaction coordinator.
@@ -364,6 +378,7 @@ export class ServerConnection implements SocketEvents {
     this.#mutedUntil = null
     this.#pauseOrResume()
     if (this.#phase === 'idle') void this.#run()
+    else if (this.#isAppended) this.#pipeline()
   }
 
   #enqueue(frame: Uint8Array): void {

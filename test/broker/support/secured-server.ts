@@ -1,6 +1,7 @@
 /** A server with a secured listener, and clients that log in. */
 
 import { pbkdf2Sync } from 'node:crypto'
+import { ResponseBudget } from '../../../src/base/reusable-buffers.ts'
 import { type ScramMechanism, scramKeys, scramMechanisms } from '../../../src/base/scram-keys.ts'
 import type { Broker } from '../../../src/broker/broker.ts'
 import { Faults } from '../../../src/broker/faults/faults.ts'
@@ -59,6 +60,7 @@ export async function securedServer({
     faults: new Faults(),
     timeline: new ClientTimeline({ now: () => 0 }),
     authorizer: null,
+    responseBudget: new ResponseBudget(),
     quotas: { isActive: false },
     quorum: { kraftVersion: 1, hasCaughtUp: true },
     settings,

@@ -4,10 +4,19 @@ import net from 'node:net'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { knock } from '../../../src/cli/commands/doctor/examine.ts'
+import { fetch } from '../../../src/protocol/apis/fetch.ts'
+import { encodeBatch } from '../../../src/protocol/batch/encode.ts'
 import { connect } from '../../support/one-broker.ts'
 import { freePorts } from '../../support/ports.ts'
 import { end, type Running } from '../../support/processes.ts'
-import { createTopic } from '../../support/send-batches.ts'
+import { retryUntil, retryUntilSuccess } from '../../support/retry-until.ts'
+import { createTopic, sendBatches } from '../../support/send-batches.ts'
+import {
+  fetchBacklog,
+  fetchVersion,
+  stallConsumer,
+  writeBacklog,
+} from '../../support/stalled-consumers.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -150,6 +159,44 @@ test('a broker with too many clients refuses the next ones, but serves its owner
   expect(`${broker.stdout()}${broker.stderr()}`).toContain(
     'connection refused: 150 files are open, and the last 50 of 200 are reserved for the logs',
   )
+})
+
+test('a broker with 256 open files serves 64 clients after writes to 300 partitions', async () => {
+  await startBroker(`ulimit -n 256; exec jackdaw broker --config ${properties()}`)
+  const first = await connect(address)
+  await createTopic(first, 'wide', { partitions: 300 })
+  const batch = encodeBatch({}, [{ key: null, value: Buffer.from('a') }])
+  const write = (connection: typeof first) =>
+    retryUntilSuccess(
+      () => sendBatches(connection, 'wide', ...Array(300).fill(batch)),
+      (answers) => answers.map(({ errorCode }) => errorCode),
+    )
+  await write(first)
+  const clients = await Promise.all(Array.from({ length: 64 }, () => connect(address)))
+  expect(await write(clients.at(-1)!)).toHaveLength(300)
+  for (const client of [first, ...clients]) client.close()
+})
+
+test('consumers that stop reading share one budget, and others go on reading', async () => {
+  await startBroker(`exec jackdaw broker --config ${properties()}`)
+  const reader = await connect(address)
+  const backlogBytes = await writeBacklog(reader)
+  const read = async (changes = {}) => {
+    const request = { ...fetchBacklog, ...changes }
+    const { responses } = await reader.call(fetch, request, { version: fetchVersion })
+    return responses[0]!.partitions.reduce((sum, { records }) => sum + records!.length, 0)
+  }
+  const stalled = await Promise.all(Array.from({ length: 30 }, () => stallConsumer(address)))
+  // The kernel takes the small responses whole, so they don't stay in the budget.
+  const large = stalled.filter(({ bytes }) => bytes > 10_000_000)
+  expect(large.reduce((sum, { bytes }) => sum + bytes, 0)).toBeLessThan(112 * 1024 * 1024)
+  // The request would time out if the broker waited for more than the budget allows.
+  const bytes = await read({ minBytes: backlogBytes, maxWaitMs: 3_600_000 })
+  expect(bytes).toBeGreaterThan(0)
+  expect(bytes).toBeLessThan(backlogBytes)
+  for (const { socket } of stalled) socket.destroy()
+  await retryUntil(read, (size) => size === backlogBytes)
+  reader.close()
 })
 
 test('a full disk stops the broker with the reason, and acknowledged records are kept', async () => {

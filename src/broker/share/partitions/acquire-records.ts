@@ -110,7 +110,7 @@ function hasMinBytes(readable: readonly Fetched[], wanted: Wanted): boolean {
 }
 
 function deliver(readable: readonly Fetched[], wanted: Wanted): void {
-  const { session, batchSize, isExact, room } = wanted
+  const { session, batchSize, isExact, room, bytesMax } = wanted
   let { recordsMax } = wanted
   let bytes = 0
   for (const [index, each] of readable.entries()) {
@@ -119,7 +119,7 @@ function deliver(readable: readonly Fetched[], wanted: Wanted): void {
       recordsMax,
       batchSize,
       isExact,
-      bytesMax: Math.max(0, Math.floor((wanted.bytesMax - bytes) / (readable.length - index))),
+      bytesMax: Math.max(0, Math.floor((bytesMax - bytes) / (readable.length - index))),
       atLeastOneBatch: bytes === 0,
       room,
     }

@@ -221,7 +221,11 @@ async function fetchAll(
     batchSize: Math.max(1, batchSize),
     isExact: request.shareAcquireMode === acquireModes.recordLimit,
     minBytes,
-    bytesMax: Math.min(maxBytes, quotaBytes, settings.get('fetch.max.bytes')),
+    // A getter, because other responses may spend the budget while this fetch waits.
+    get bytesMax() {
+      const { allowance } = broker.responseBudget
+      return Math.min(maxBytes, quotaBytes, settings.get('fetch.max.bytes'), allowance)
+    },
     room: (size: number) => buffers?.take(size) ?? Buffer.allocUnsafeSlow(size),
   }
   await acquireRecords(fetched, wanted, { clock, maxWaitMs, disconnected })
