@@ -40,10 +40,14 @@ export function inspectReplica(logs: LogManager, replica: Inspected): Findings {
   }
   if (log.topicId !== topicId) return nothing
   const isCompacted = config.cleanupPolicies.includes('compact')
-  const missing = log.damage.missing.filter(({ unless }) => !isCompacted || unless !== 'compacted')
+  const hasOthers = assignment.replicas.length > 1
+  const missing = log.damage.missing
+    .filter(({ unless }) => !isCompacted || unless !== 'compacted')
+    .filter(({ unless }) => hasOthers || unless !== 'copied')
+    .map((range) => (hasOthers && range.isEndUnchecked ? { ...range, to: null } : range))
   // No checksum covers a batch's epoch, and one from the future would win every election.
   const future = log.epochs.all().find(({ epoch }) => epoch > assignment.leaderEpoch)
-  if (future !== undefined && assignment.replicas.length > 1) {
+  if (future !== undefined && hasOthers) {
     const reason = `a batch has the leader epoch ${future.epoch}, which never existed`
     missing.push({ from: future.startOffset, to: null, reason })
   }

@@ -366,8 +366,15 @@ function noteRecovered(segment: Segment, recovered: Recovered, loaded: Loaded): 
       hasIntactStart: false,
     })
   }
-  if (gap !== null && gap.to > (options.logStartOffset ?? 0n) && !mayHaveGaps(options)) {
-    damage.missing.push({ ...gap, reason: `${file} skips these offsets`, unless: 'compacted' })
+  if (gap !== null && gap.to > (options.logStartOffset ?? 0n)) {
+    const missing = { ...gap, reason: `${file} skips these offsets`, isEndUnchecked: true }
+    // The cleaner never touches the active segment, so a gap there was copied from a compacted log.
+    // That one has no fault after it, and the high watermark passes it within seconds.
+    const isSuspect =
+      segment === store.segments.active &&
+      ((fault !== null && !recovered.isTorn) || gap.to > (options.highWatermark ?? gap.to))
+    if (isSuspect && mayHaveGaps(options)) damage.missing.push({ ...missing, unless: 'copied' })
+    if (!mayHaveGaps(options)) damage.missing.push({ ...missing, unless: 'compacted' })
   }
   if (fault === null) return
   const tail = { segment, position: end, offset: nextOffset }

@@ -12,9 +12,11 @@ export interface MissingRecords {
   /** Exclusive. Null if nothing tells how many there were. */
   readonly to: bigint | null
   readonly reason: string
+  /** `to` is a batch's offset, which no checksum covers, so it may be the damage itself. */
+  readonly isEndUnchecked?: boolean
   /**
-   * What else would explain it: compaction, or damage to the only checkpoint that says so. Absent
-   * if nothing would.
+   * What else would explain it: compaction, a recent copy of a compacted log, or damage to the only
+   * checkpoint that says so. Absent if nothing would.
    */
-  readonly unless?: 'compacted' | 'wrong-checkpoint'
+  readonly unless?: 'compacted' | 'copied' | 'wrong-checkpoint'
 }

@@ -1,6 +1,7 @@
 /**
  * Plays one seed of a full outage after which one broker's files are damaged. What must survive is
- * known from what the client was told. Every fifth seed has one broker, and the others three.
+ * known from what the client was told. Of ten seeds, one has one broker, one has two, and the
+ * others three.
  */
 import { uuidFrom } from '../../../src/base/uuid.ts'
 import { formatDirectory, kraftVersions } from '../../../src/broker/quorum/format.ts'
@@ -60,9 +61,11 @@ class DamageWorld extends ClusterWorld {
     await (isKilled ? this.#killAll() : this.#stopAll())
     history.damagedId = victim.id
     victim.mayRefuse = true
-    // As in Apache Kafka, nothing tells a static voter with a new or old disk from the real one.
+    // As in Apache Kafka, nothing tells a static voter with a new or old disk from the real one,
+    // and one of two voters can't elect a leader beside a new disk.
+    const mayLoseDisk = !hasStaticVoters && brokers.length !== 2
     const isWanted = (kind: string) =>
-      !hasStaticVoters || (kind !== 'log directory' && kind !== 'meta.properties')
+      mayLoseDisk || (kind !== 'log directory' && kind !== 'meta.properties')
     const damage = random.chance(0.05)
       ? null
       : damageOne(victim.disk, { random, earlier, isWanted })
@@ -192,7 +195,7 @@ class DamageWorld extends ClusterWorld {
       await this.#write()
       if (random.chance(0.5)) await this.run(2 * checkpointMs)
     }
-    const mayBeAbsent = brokers.length > 1 && (action === 'rollback' || action === 'records')
+    const mayBeAbsent = brokers.length > 2 && (action === 'rollback' || action === 'records')
     if (mayBeAbsent && random.chance(0.5)) {
       const absent = brokers[random.below(brokers.length)]!
       await this.#finish('a broker stops', new Promise<void>((done) => absent.stop(done)))
@@ -276,7 +279,7 @@ class DamageWorld extends ClusterWorld {
     }
     const fault = await this.#compareCommit()
     ensure(fault === null, fault ?? '')
-    await this.#checkVoter(victim)
+    if (this.brokers.length > 2) await this.#checkVoter(victim)
   }
 
   /** The others need the repaired broker's vote as soon as one of them fails. */
@@ -364,7 +367,7 @@ function readValues({ node }: SimBroker, partition: number): string[] | null {
 
 /** Returns null if all went well, otherwise the failure and its time. */
 export function playDamageSeed(seed: number, trace?: Trace): Promise<string | null> {
-  const voters = seed % 5 === 0 ? 1 : 3
+  const voters = seed % 10 === 0 ? 1 : seed % 10 === 5 ? 2 : 3
   const hasStaticVoters = seed % 4 === 3
   const servers = Array.from({ length: voters }, (_, i) => `${hostOf(i + 1)}:${quorumPort}`)
   const dynamicVoters = {
