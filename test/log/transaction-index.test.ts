@@ -14,8 +14,15 @@ import {
 
 const config: LogConfig = { ...defaults, segmentBytes: 300, indexIntervalBytes: 60 }
 const txnIndex = '/data/t-0/00000000000000000000.txnindex'
-const edit = (disk: SimDisk, path: string, change: (bytes: Buffer) => Uint8Array) =>
-  disk.writeFile(path, change(Buffer.from(disk.readFile(path))))
+
+/** Null removes the file. */
+type Change = (bytes: Buffer) => Uint8Array | null
+
+function edit(disk: SimDisk, path: string, change: Change): void {
+  const bytes = change(Buffer.from(disk.readFile(path)))
+  if (bytes === null) disk.remove(path)
+  else disk.writeFile(path, bytes)
+}
 
 async function withAborted(): Promise<SimDisk> {
   const { disk, logs } = await world(new SimDisk(), { config: () => config })
@@ -29,8 +36,15 @@ async function withAborted(): Promise<SimDisk> {
   return disk.afterKill()
 }
 
-test.each<{ what: string; change: (bytes: Buffer) => Uint8Array; says: RegExp }>([
+test.each<{ what: string; change: Change; says: RegExp }>([
   { what: 'torn', change: (bytes) => bytes.subarray(0, 20), says: /not a multiple of 34/ },
+  { what: 'empty', change: () => new Uint8Array(0), says: /checksum has changed/ },
+  { what: 'missing', change: () => null, says: /checksum has changed/ },
+  {
+    what: 'about another producer',
+    change: (bytes) => bytes.fill(6, 9, 10),
+    says: /checksum has changed/,
+  },
   {
     what: 'from a newer version',
     change: (bytes) => Buffer.concat([Buffer.from([0, 3]), bytes.subarray(2)]),
