@@ -7,7 +7,7 @@ import type { Cluster } from '../client/cluster.ts'
 import { keyOf, type TopicPartition } from '../client/topic-partition.ts'
 import { within } from '../client/within.ts'
 import { describeExpiry } from '../protocol/apis/describe-expiry.ts'
-import { formatKeepArguments } from '../protocol/configs/keep-before.ts'
+import { formatKeepArguments, keepBeforeConfig } from '../protocol/configs/keep-before.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import type { ResponseOf } from '../protocol/schema.ts'
 import { countReverted, type Reverted, readReverted } from './lag/reverted.ts'
@@ -23,6 +23,11 @@ export interface DueData {
   readonly keepArguments: readonly string[]
 }
 
+export interface KeptData {
+  readonly topics: readonly string[]
+  readonly keepBefore: string
+}
+
 export interface DeletedRecords {
   readonly topic: string
   /** In offsets, so it includes transaction markers. */
@@ -35,6 +40,8 @@ export interface DeletedRecords {
 export interface Expiry {
   /** Null if no grace period is keeping anything. */
   readonly due: DueData | null
+  /** Absent unless `jackdaw.keep.before` is keeping records that have expired. */
+  readonly kept?: KeptData
   readonly records: readonly DeletedRecords[]
   readonly offsets: Response['expiredOffsets']
 }
@@ -80,7 +87,10 @@ export function mergeExpiry(
   const holding = responses.filter(
     ({ dueRecords, dueGroups }) => dueRecords.length + dueGroups.length > 0,
   )
+  const kept = byTopic(responses.flatMap(({ keptRecords }) => keptRecords)).map(([topic]) => topic)
+  const keepBefore = responses.find(({ keptRecords }) => keptRecords.length > 0)?.keepBefore ?? ''
   return {
+    ...(kept.length > 0 && { kept: { topics: kept.sort(), keepBefore } }),
     due:
       topics.length + groups.length === 0
         ? null
@@ -140,6 +150,9 @@ export function describeDue({ topics, groups, leftMs }: DueData): string {
     leftMs < 60_000 ? 'at the next check' : `in ${plural(Math.floor(leftMs / 60_000), 'minute')}`
   return `${parts.join(', and ')}; they can be deleted ${left}`
 }
+
+export const describeKept = ({ topics, keepBefore }: KeptData): string =>
+  `${keepBeforeConfig}=${keepBefore} keeps records of ${listNames('topic', topics)} that are older than retention.ms`
 
 export function describeDeleted({
   topic,

@@ -16,6 +16,8 @@ function report(ranges: readonly number[][]) {
     dueGroups: [],
     deletedRecords,
     expiredOffsets: [],
+    keepBefore: '',
+    keptRecords: [],
   }
 }
 

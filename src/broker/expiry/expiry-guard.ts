@@ -63,9 +63,13 @@ export class ExpiryGuard {
     return grace === null ? 0 : grace.endsAt - this.#options.clock.monotonic()
   }
 
+  get keepBefore(): string | undefined {
+    return this.#options.keepBefore()
+  }
+
   /** Call this for data from this time that is about to expire. */
   keeps = (timestamp: number, retentionMs: number): boolean => {
-    if (this.#isKeptForGood(timestamp)) return true
+    if (this.isKeptForGood(timestamp)) return true
     if (!this.postpones(timestamp, retentionMs)) return false
     this.#warnOnce(this.#grace!)
     return true
@@ -74,13 +78,13 @@ export class ExpiryGuard {
   /** Whether only the grace period keeps expired data from this time. */
   postpones = (timestamp: number, retentionMs: number): boolean => {
     const grace = this.#findGrace()
-    if (grace === null || this.#isKeptForGood(timestamp)) return false
+    if (grace === null || this.isKeptForGood(timestamp)) return false
     return timestamp < grace.startedAt && retentionMs >= grace.retentionMinMs
   }
 
   /** A mistyped time keeps everything, because a deletion can't be undone. */
-  #isKeptForGood(timestamp: number): boolean {
-    const text = this.#options.keepBefore()
+  isKeptForGood = (timestamp: number): boolean => {
+    const text = this.keepBefore
     if (text === undefined) return false
     const limit = Date.parse(text)
     return Number.isNaN(limit) || timestamp <= limit

@@ -1,24 +1,28 @@
-import { findExpiredEnd } from '../../log/retention.ts'
+import { findExpiredEnd, type Keeps } from '../../log/retention.ts'
 import { describeExpiry } from '../../protocol/apis/describe-expiry.ts'
 import { handler } from './handler.ts'
 
 export default handler(describeExpiry, async (broker) => {
   const { clock, expiry, deletions, groups } = broker
-  const { graceLeftMs } = expiry
+  const { graceLeftMs, keepBefore } = expiry
   const dueGroups = graceLeftMs > 0 ? await groups.listExpiring(expiry.postpones) : []
   const now = clock.now()
   const logs = [...broker.logs.all()]
   const byId = new Map(logs.map((log) => [`${log.topicId} ${log.partition}`, log]))
+  const listExpired = (isCounted: Keeps) =>
+    logs.flatMap((log) => {
+      const { topic, partition, logStartOffset } = log
+      const to = Number(findExpiredEnd(log, now, isCounted))
+      return to > logStartOffset ? { topic, partition, from: Number(logStartOffset), to } : []
+    })
   return {
     throttleTimeMs: 0,
     errorCode: 0,
     now,
     graceLeftMs,
-    dueRecords: (graceLeftMs > 0 ? logs : []).flatMap((log) => {
-      const { topic, partition, logStartOffset } = log
-      const to = Number(findExpiredEnd(log, now, expiry.postpones))
-      return to > logStartOffset ? { topic, partition, from: Number(logStartOffset), to } : []
-    }),
+    dueRecords: graceLeftMs > 0 ? listExpired(expiry.postpones) : [],
+    keepBefore: keepBefore ?? '',
+    keptRecords: keepBefore === undefined ? [] : listExpired(expiry.isKeptForGood),
     dueGroups,
     deletedRecords: (deletions?.read() ?? []).flatMap(({ topicId, ...deletion }) => {
       const log = byId.get(`${topicId} ${deletion.partition}`)

@@ -1,4 +1,4 @@
-import { api, array, float64, int16, int32, string, structs } from '../schema.ts'
+import { api, array, float64, int16, int32, string, structs, tagged } from '../schema.ts'
 
 const range = { topic: string, partition: int32, from: float64, to: float64 }
 
@@ -22,5 +22,8 @@ export const describeExpiry = api({
     /** `config` is `retention.ms` or `retention.bytes`. */
     deletedRecords: structs({ ...range, at: float64, config: string }),
     expiredOffsets: structs({ group: string, topics: array(string), at: float64, reason: string }),
+    /** The value of `jackdaw.keep.before`, and the expired records that only it keeps. */
+    keepBefore: tagged(0, 0, string),
+    keptRecords: tagged(1, 0, structs(range)),
   },
 })

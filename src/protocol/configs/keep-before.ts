@@ -6,3 +6,13 @@ export const formatKeepArguments = (now: number): string[] => [
   ...['--alter', '--entity-type', 'brokers', '--entity-default'],
   ...['--add-config', `${keepBeforeConfig}=${new Date(now).toISOString()}`],
 ]
+
+/** The arguments of `configs` that let the kept data expire. */
+export const releaseArguments = [
+  '--alter',
+  '--entity-type',
+  'brokers',
+  '--entity-default',
+  '--delete-config',
+  keepBeforeConfig,
+]
