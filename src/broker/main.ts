@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util'
 import { parseProperties } from '../base/properties.ts'
 import { systemClock } from '../host/clock.ts'
 import { systemDisk } from '../host/disk.ts'
+import { retryWhenFull } from '../host/full-disk.ts'
 import { systemNet } from '../host/net.ts'
 import { chooseLogFilesMax } from '../host/open-files.ts'
 import { canPollProcesses, receiveSignals, systemProcesses } from '../host/processes.ts'
@@ -100,8 +101,9 @@ async function serve(
     : {}
   const isPaused = statusFile === null ? undefined : pausedPeers(statusFile)
   const isTemporary = temporaryHome !== undefined && storesOnlyIn(temporaryHome, properties)
+  let freeSpace = () => false
   const tenancy = new Tenancy({
-    disk: isTemporary ? withoutSyncs(systemDisk) : systemDisk,
+    disk: isTemporary ? withoutSyncs(systemDisk) : retryWhenFull(systemDisk, () => freeSpace()),
     statusFile,
     home: own(properties, 'jackdaw.registry.home'),
     logger,
@@ -118,7 +120,9 @@ async function serve(
     loggers,
     properties,
     logFilesMax: chooseLogFilesMax(),
+    keepsReserve: !isTemporary,
   })
+  freeSpace = () => node.logs.freeSpace()
   const directories = tenancy.begin(node.logs.metadataPath)
   const identity = systemProcesses.identity(process.pid)
   let state: BrokerProcess['state'] = 'starting'

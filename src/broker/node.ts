@@ -101,6 +101,8 @@ export interface NodeOptions {
   readonly properties: Properties
   /** How many files the logs may keep open. */
   readonly logFilesMax?: number
+  /** Whether a file holds disk space back for the metadata log. */
+  readonly keepsReserve?: boolean
 }
 
 interface Parts {
@@ -183,6 +185,7 @@ export class BrokerNode implements Broker {
       nodeId: brokerId,
       clusterId: own(properties, 'jackdaw.cluster.id'),
       settings: settings.broker,
+      keepsReserve: options.keepsReserve ?? false,
       ...(options.logFilesMax !== undefined && { openFilesMax: options.logFilesMax }),
     })
     return new BrokerNode({ ...options, properties }, { brokerId, settings, logs, metadata })

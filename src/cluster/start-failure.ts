@@ -15,7 +15,7 @@ export function explainFullDisk(error: unknown, { root }: Home): unknown {
   if (!noSpace.test(String(error))) return error
   return new ClusterError(
     `the disk of ${root} is full, and starting requires about 1 MB. While no broker is ` +
-      `running, you can delete ${join(root, 'logs')} and ${join(root, 'history')}, and the ` +
+      `running, you can delete ${join(root, 'logs')}, and the ` +
       `directories of topics that you no longer need from ${join(root, 'data')}`,
   )
 }

@@ -10,6 +10,7 @@ import { lastOffsetOf } from './segments/batch-fields.ts'
  * the whole batch. An empty log then starts where that batch starts, as in Kafka.
  */
 export function appendCopied(log: PartitionLog, batches: Uint8Array): Appended {
+  log.store.context.claimSpace(log.topic, batches.length, 'copies')
   const { logEndOffset, logStartOffset } = log
   if (logEndOffset === logStartOffset && batches.length > 0) {
     const first = baseOffsetOf(batches)

@@ -25,6 +25,7 @@ import type { SegmentStore } from './segments/segment-store.ts'
 
 export interface AppenderParts {
   readonly name: string
+  readonly topic: string
   readonly context: LogContext
   readonly config: LogConfig
   readonly store: SegmentStore
@@ -39,6 +40,7 @@ const limits: ReadonlySet<ErrorName> = new Set(['MESSAGE_TOO_LARGE', 'INVALID_TI
 
 export class Appender {
   readonly #name: string
+  readonly #topic: string
   readonly #context: LogContext
   readonly #store: SegmentStore
   readonly #epochs: LeaderEpochs
@@ -51,6 +53,7 @@ export class Appender {
 
   constructor(parts: AppenderParts) {
     this.#name = parts.name
+    this.#topic = parts.topic
     this.#context = parts.context
     this.#store = parts.store
     this.#epochs = parts.epochs
@@ -126,6 +129,7 @@ export class Appender {
     const lastOffset = layout.lastOffsetOf(batch)
     const maxTimestamp = layout.maxTimestampOf(batch)
     try {
+      this.#context.claimSpace(this.#topic, batch.length, origin === 'client' ? 'records' : 'state')
       const incoming = { size: batch.length, maxTimestamp, firstOffset: baseOffset, lastOffset }
       this.#rollIfNeeded(incoming, now)
       if (this.#epochs.latest !== leaderEpoch) this.#epochs.assign(leaderEpoch, baseOffset)

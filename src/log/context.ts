@@ -2,6 +2,7 @@ import type { Clock } from '../host/clock.ts'
 import type { Disk } from '../host/disk.ts'
 import type { Random } from '../host/random.ts'
 import type { KafkaError } from '../protocol/errors.ts'
+import type { SpaceUse } from './directories/disk-space.ts'
 import type { FlushRounds } from './flushing/flush-rounds.ts'
 import type { DamagedRecords } from './segments/damage.ts'
 import type { OpenFiles } from './segments/open-files.ts'
@@ -34,6 +35,8 @@ export interface LogContext {
    * An error that does not come from the disk is thrown again.
    */
   readonly handleDiskError: (error: unknown, options?: { final: boolean }) => KafkaError
+  /** Call this before an append. Throws KAFKA_STORAGE_ERROR if the disk is too full for it. */
+  readonly claimSpace: (topic: string, bytes: number, use: SpaceUse) => void
   /** Logs damaged records, once for each place. `handleDiskError` does so too. */
   readonly damaged: (damage: DamagedRecords) => void
   /**

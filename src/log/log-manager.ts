@@ -9,8 +9,9 @@ import { SlicedWork } from '../host/sliced-work.ts'
 import type { BrokerConfigs } from '../protocol/configs/effective.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import type { Logger } from './context.ts'
+import { measureDisk } from './directories/disk-space.ts'
 import { FutureLogs } from './directories/future-logs.ts'
-import { LogDirectory, usableDisk } from './directories/log-directory.ts'
+import { LogDirectory } from './directories/log-directory.ts'
 import { metadataTopic } from './directories/names.ts'
 import { openDirectories } from './directories/open-directories.ts'
 import { attempt, type LoadOptions, PartitionFolders } from './directories/partition-folders.ts'
@@ -40,6 +41,8 @@ export interface LogManagerOptions {
   readonly clusterId?: string | null
   readonly settings: BrokerConfigs
   readonly openFilesMax?: number
+  /** Whether a file holds disk space back for the metadata log. */
+  readonly keepsReserve?: boolean
 }
 
 export interface DirectoryView {
@@ -59,6 +62,11 @@ export interface DirectoryView {
 
 /** How long `load` may occupy the event loop at a time. */
 const sliceMs = 20
+/** A directory and a few small files, in blocks of 4 KiB. */
+const newPartitionBytes = 16 * 1024
+
+const hasRoomForPartition = ({ space }: LogDirectory): boolean =>
+  space.admits(newPartitionBytes, 'state')
 
 export class LogManager {
   readonly clusterId: string
@@ -107,6 +115,7 @@ export class LogManager {
     )
     this.#metadataDirectory =
       this.#directories.find(({ path }) => path === metadataDirectory) ?? this.#directories[0]!
+    this.#metadataDirectory.space.keepsReserve = options.keepsReserve ?? false
     try {
       const metadata = this.#metadataDirectory
       this.clusterId = openDirectories(this.#directories, { clusterId, nodeId, random, metadata })
@@ -288,8 +297,8 @@ export class LogManager {
     const wanted = this.futures.takePreferred(topic, partition)
     const possible = this.#online.filter((each) => this.#takesPartitions(each))
     const open = possible.filter(({ path }) => !this.#isCordoned(path))
-    const places = open.length > 0 ? open : possible
-    const [fewest] = places.sort((a, b) => a.logs.size - b.logs.size)
+    const places = (open.length > 0 ? open : possible).sort((a, b) => a.logs.size - b.logs.size)
+    const fewest = (places.length > 1 && places.find(hasRoomForPartition)) || places[0]
     const directory = possible.find(({ path }) => path === wanted) ?? fewest
     if (directory === undefined) throw this.#allOffline()
     let other: string | undefined
@@ -300,6 +309,18 @@ export class LogManager {
     }
     if (other !== undefined) this.#deletion.ensure(other)
     return this.#folders.create(directory, { topic, partition, topicId }, config)
+  }
+
+  /** False if the disks of all log directories are too full for a new partition. */
+  hasRoomForPartition(): boolean {
+    const possible = this.#online.filter((each) => this.#takesPartitions(each))
+    // Without any, `create` says why.
+    return possible.length === 0 || possible.some(hasRoomForPartition)
+  }
+
+  /** Empties the trash and gives up the reserve. Returns true if there's more room at once. */
+  freeSpace(): boolean {
+    return this.#online.map(({ space }) => space.free()).includes(true)
   }
 
   /** Whether some log directory can't tell `Orders` from `orders`. */
@@ -422,7 +443,7 @@ export class LogManager {
         online,
         cordoned: this.#isCordoned(path),
         takesPartitions: this.#takesPartitions(directory),
-        ...(online ? usableDisk(disk, path) : { totalBytes: -1n, usableBytes: -1n }),
+        ...(online ? measureDisk(disk, path) : { totalBytes: -1n, usableBytes: -1n }),
         logs: [...logs.values()],
         futures: [...futures.values()],
       }

@@ -103,7 +103,7 @@ export class PartitionLog {
     this.#flushing = flushing
     this.#config = config
     const appending = { name, context, config, store, epochs, producers, flushing, offsets }
-    this.#appender = new Appender(appending)
+    this.#appender = new Appender({ ...appending, topic: this.topic })
   }
 
   /** Empty if `partition.metadata` was lost. */

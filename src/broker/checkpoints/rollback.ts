@@ -117,6 +117,11 @@ export class Rollback {
     this.oldPositions.rolledBack(hosted)
   }
 
+  /** Whether a rollback is bringing this topic back. Only until it ends can its logs be filled. */
+  isRestoring(topicId: string): boolean {
+    return this.#wanted()?.restored.has(topicId) === true
+  }
+
   /** Called for each new log. Fills it if it belongs to a topic that the rollback brings back. */
   fill(log: PartitionLog): void {
     const topic = this.#wanted()?.restored.get(log.topicId)

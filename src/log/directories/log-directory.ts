@@ -8,7 +8,9 @@ import { smaller } from '../../base/bigint.ts'
 import { uuidFrom } from '../../base/uuid.ts'
 import type { DirectoryLock } from '../../host/directory-lock.ts'
 import { DirectorySyncError, type Disk } from '../../host/disk.ts'
+import { isDiskFull } from '../../host/full-disk.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { isInternalTopic } from '../../protocol/names.ts'
 import type { LogContext } from '../context.ts'
 import { FlushRounds } from '../flushing/flush-rounds.ts'
 import type { PartitionLog } from '../partition-log.ts'
@@ -34,6 +36,8 @@ import {
   readMetaProperties,
 } from './directory-files.ts'
 import { adviceOn } from './disk-error-advice.ts'
+import { DiskSpace, type SpaceUse } from './disk-space.ts'
+import { metadataTopic } from './names.ts'
 import { Trash } from './trash.ts'
 
 export type DirectoryHost = Omit<
@@ -41,6 +45,7 @@ export type DirectoryHost = Omit<
   | 'rounds'
   | 'offline'
   | 'handleDiskError'
+  | 'claimSpace'
   | 'damaged'
   | 'removeLater'
   | 'lowerCheckpoints'
@@ -55,6 +60,7 @@ export class LogDirectory {
   /** Future logs: copies that will replace a log in another directory. */
   readonly futures = new Map<string, PartitionLog>()
   readonly trash: Trash
+  readonly space: DiskSpace
   readonly abortedChecksums: AbortedChecksums
   /** The broker epoch at the last clean stop. Null after a crash, and in a new directory. */
   stoppedAtEpoch: bigint | null = null
@@ -77,7 +83,8 @@ export class LogDirectory {
   ) {
     this.path = path
     this.#onOffline = onOffline
-    this.trash = new Trash(host)
+    this.trash = new Trash(host, () => this.space.isLow)
+    this.space = new DiskSpace(host, path, this.trash)
     this.abortedChecksums = new AbortedChecksums(host.disk, path)
     const rounds = new FlushRounds()
     this.#files = new CheckpointFiles({ disk: host.disk, rounds }, path)
@@ -86,6 +93,7 @@ export class LogDirectory {
       rounds,
       offline: () => this.#failure,
       handleDiskError: (error, options) => this.handleDiskError(error, options),
+      claimSpace: (topic, bytes, use) => this.#claimSpace(topic, bytes, use),
       damaged: (damage) => this.#reportDamage(damage),
       removeLater: (paths, delayMs) => this.trash.removeLater(paths, delayMs),
       lowerCheckpoints: (logName, offset) => this.#lowerCheckpoints(logName, offset),
@@ -329,13 +337,20 @@ export class LogDirectory {
     this.#lock = null
   }
 
+  #claimSpace(topic: string, bytes: number, use: SpaceUse): void {
+    if (topic === metadataTopic) return
+    if (this.space.admits(bytes, isInternalTopic(topic) ? 'state' : use)) return
+    const error = new Error('ENOSPC: the rest is reserved for metadata')
+    throw this.handleDiskError(Object.assign(error, { code: 'ENOSPC' }))
+  }
+
   handleDiskError(error: unknown, { final }: { final: boolean } = { final: false }): KafkaError {
     if (error instanceof DamagedRecords) this.#reportDamage(error)
     if (error instanceof KafkaError) return error
     if (!(error instanceof Error) || error instanceof AssertionFailure) throw error
     const { code } = error as NodeJS.ErrnoException
     if (code === undefined) throw error
-    const full = code === 'ENOSPC' || code === 'EDQUOT'
+    const full = isDiskFull(error)
     const advice = adviceOn(code)
     const failure = new KafkaError(
       'KAFKA_STORAGE_ERROR',
@@ -418,13 +433,5 @@ function noCheckpoints(): { [name in CheckpointName]: Checkpoint } {
     highWatermark: new Map(),
     logStart: new Map(),
     cleaner: new Map(),
-  }
-}
-
-export function usableDisk(disk: Disk, path: string): { totalBytes: bigint; usableBytes: bigint } {
-  try {
-    return disk.space(path)
-  } catch {
-    return { totalBytes: -1n, usableBytes: -1n }
   }
 }

@@ -5,6 +5,7 @@
 import { basename, dirname } from 'node:path'
 import { sizeText } from '../../base/format.ts'
 import type { Disk } from '../../host/disk.ts'
+import { isDiskFull } from '../../host/full-disk.ts'
 import { baseOffsetOf } from '../../protocol/batch/layout.ts'
 import * as names from '../directories/names.ts'
 import { lastOffsetOf } from '../segments/batch-fields.ts'
@@ -47,8 +48,7 @@ export function setAside(store: SegmentStore, tail: Tail): string | null {
     disk.writeFile(`${folder}/${markerFile}`, new Uint8Array(0))
     for (const part of parts) if (room > 0) room -= copy(disk, part, { folder, bytesMax: room })
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException
-    if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error
+    if (!isDiskFull(error)) throw error
     disk.removeTree(folder)
     return `the ${sizeText(size)} that were cut aren't kept, because the disk is full`
   }
