@@ -30,6 +30,7 @@ import {
 import { assertNotGone, assertNotMoving } from './graduation.ts'
 import {
   checkpointPath,
+  dataPath,
   type Home,
   historyPath,
   logPath,
@@ -46,7 +47,7 @@ import { type Preparation, prepare, withFolders } from './prepare.ts'
 import { awaitPreviousBrokers, noteBroker } from './previous-brokers.ts'
 import { plannedRegistryUrl } from './registry.ts'
 import type { BrokerFailure } from './start-failure.ts'
-import { listPlannedBrokers } from './unfinished-home.ts'
+import { readPlan } from './unfinished-home.ts'
 import { assertUsablePath, isUsablePath } from './usable-path.ts'
 
 export interface Start extends Preparation {
@@ -88,6 +89,7 @@ const killWaitMs = 10_000
 const othersWaitMs = 3000
 const lockTimeoutMs = 90_000
 const logTailCharacters = 4096
+const startBytes = 1024 * 1024
 
 /** Starts the brokers that do not run, and waits until all of them answer. */
 export function startBrokers(
@@ -101,7 +103,8 @@ export function startBrokers(
   const isUnknown = attached?.removesHome === true && host.disk.stat(home.run) === null
   const launch = async () => {
     assertNotGone(host, home)
-    const planned = await listPlannedBrokers(host, home)
+    const plan = await readPlan(host, home)
+    const planned = plan.ids
     const isUnfinished = planned.length > brokerIds(host, home).length
     const usesPlanned = start.prefersExisting
       ? planned.length > 0
@@ -136,7 +139,7 @@ export function startBrokers(
       const usable = await prepare(
         host,
         home,
-        { ...start, all },
+        { ...start, all, plan },
         isUnknown ? leaveToBrokers : undefined,
       )
       const overridesOf = (id: number) => ownListeners(overrides, all.indexOf(id))
@@ -165,10 +168,22 @@ export function startBrokers(
       await Promise.all(unwanted.map((child) => killChild(host, child)))
     }
   }
-  const started = isUnknown ? launch() : withHome(host, home, launch)
+  const started = isUnknown
+    ? launch()
+    : makeRoom(host, home).then(() => withHome(host, home, launch))
   return started.catch(async (error) => {
     throw (await import('./start-failure.ts')).explainFullDisk(error, home)
   })
+}
+
+/** Even locking the home takes space. */
+async function makeRoom(host: ClusterHost, home: Home): Promise<void> {
+  const { disk } = host
+  if (disk.stat(home.root) === null || disk.space(home.root).usableBytes >= startBytes) return
+  const { freeSpace } = await import('../broker/recovery/free-space.ts')
+  for (const id of brokerIds(host, home)) {
+    if (runningProcess(host, home, id) === null) freeSpace(disk, dataPath(home, id))
+  }
 }
 
 export const unlessInterrupted = <T>(work: Promise<T>, interrupted?: Promise<never>): Promise<T> =>

@@ -7,7 +7,7 @@ import { brokerIds } from '../../src/cluster/brokers.ts'
 import { dataPath, findHome } from '../../src/cluster/home.ts'
 import { prepare } from '../../src/cluster/prepare.ts'
 import { clusterHost } from '../../src/cluster/system-host.ts'
-import { listPlannedBrokers } from '../../src/cluster/unfinished-home.ts'
+import { readPlan } from '../../src/cluster/unfinished-home.ts'
 import { readMetaProperties } from '../../src/log/directories/directory-files.ts'
 
 const { disk } = clusterHost
@@ -41,7 +41,7 @@ async function createUntil(home: ReturnType<typeof makeHome>, all: number[], ope
 
 /** Finishes the home as a start of one broker would, and returns its size. */
 async function finish(home: ReturnType<typeof makeHome>) {
-  const planned = await listPlannedBrokers(host, home)
+  const planned = (await readPlan(host, home)).ids
   await prepare(host, home, { all: planned.length === 0 ? [1] : planned })
   const ids = brokerIds(host, home)
   expect(readdirSync(join(home.root, 'data')).map(Number)).toEqual(ids)

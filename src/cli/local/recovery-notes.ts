@@ -3,11 +3,12 @@ import { joinWords, plural } from '../../base/format.ts'
 import { groupBy } from '../../base/group-by.ts'
 import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
-import { type BrokerStatus, statusOf } from '../../cluster/brokers.ts'
+import { type BrokerProcess, type BrokerStatus, statusOf } from '../../cluster/brokers.ts'
 import { findHome } from '../../cluster/home.ts'
 import { listReports, type Report } from '../../cluster/incidents.ts'
 import type { Answers } from '../../inspect/health.ts'
 import type { Context } from '../run/context.ts'
+import { warnOfExpiringData } from './expiring-data.ts'
 
 type Local = Pick<Context, 'machine' | 'home'>
 
@@ -71,8 +72,10 @@ export async function findAwaited(
   return describeAwaited(local, brokers, await askCluster(brokers))
 }
 
-export async function warnOfRecovery(
+/** Prints what happened to the data of an existing cluster, and what is about to expire. */
+export async function warnAfterRestart(
   context: Pick<Context, 'machine' | 'home' | 'host'>,
+  started: readonly BrokerProcess[],
 ): Promise<void> {
   const { machine, host, home } = context
   const brokers = statusOf(host, home)
@@ -81,4 +84,5 @@ export async function warnOfRecovery(
   for (const line of awaited === null ? lines : [...lines, awaited]) {
     machine.stderr.write(`jackdaw: ${terminalText(line)}\n`)
   }
+  await warnOfExpiringData(context, started)
 }

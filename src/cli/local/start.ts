@@ -6,7 +6,7 @@ import { isPort, portMax, portNote } from '../../cluster/ports.ts'
 import { brokersMax } from '../../cluster/properties.ts'
 import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
 import { startBrokers } from '../../cluster/start.ts'
-import { listPlannedBrokers } from '../../cluster/unfinished-home.ts'
+import { readPlan } from '../../cluster/unfinished-home.ts'
 import type { Context } from '../run/context.ts'
 import { brokersNamed } from './ids.ts'
 import { introduction } from './introduction.ts'
@@ -47,7 +47,7 @@ export async function start(
       .filter(({ state }) => state === 'running')
       .map(({ id }) => id),
   )
-  const known = await listPlannedBrokers(host, home)
+  const { ids: known } = await readPlan(host, home)
   const all =
     known.length === 0
       ? newBrokerIds(brokers ?? `${sizeNewCluster(machine, topics?.brokersNeeded)}`)
@@ -102,8 +102,7 @@ export async function start(
   for (const line of (await topics?.apply(home, brokerProcesses)) ?? [])
     machine.stdout.write(`${line}\n`)
   if (known.length > 0) {
-    await (await import('./recovery-notes.ts')).warnOfRecovery(context)
-    await (await import('./expiring-data.ts')).warnOfExpiringData(context, brokerProcesses)
+    await (await import('./recovery-notes.ts')).warnAfterRestart(context, brokerProcesses)
   }
 }
 
