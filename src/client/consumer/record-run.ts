@@ -6,11 +6,14 @@
 import type { RecordCursor } from '../../protocol/batch/cursor.ts'
 import { ensureIntact } from '../../protocol/batch/integrity.ts'
 import * as layout from '../../protocol/batch/layout.ts'
+import { KafkaError } from '../../protocol/errors.ts'
 import type { AbortedTransactions } from './aborted-transactions.ts'
 
 export type FetchedRecords = {
   readonly topic: string
   readonly partition: number
+  /** The broker that sent them. */
+  readonly brokerId?: number
   readonly bytes: Uint8Array
   /** The first batch may begin with records before this offset, which are skipped. */
   readonly startOffset: bigint
@@ -130,7 +133,7 @@ export class RecordRun {
         this.#isOver = true
         return false
       }
-      if (checkCrcs) ensureIntact(bytes, at)
+      if (checkCrcs) this.#ensureIntact(at)
       this.#batchStart = at
       this.#batchEnd = at + size
       if (layout.magicOf(bytes, at) < 2) return this.#openLegacy(startOffset)
@@ -142,6 +145,22 @@ export class RecordRun {
         return true
       }
       this.#leaveBatch()
+    }
+  }
+
+  /** A broker doesn't check the records that it sends, so only its consumers see the damage. */
+  #ensureIntact(at: number): void {
+    const { bytes, brokerId } = this.#fetched
+    try {
+      ensureIntact(bytes, at)
+    } catch (cause) {
+      if (!(cause instanceof KafkaError) || brokerId === undefined) throw cause
+      const name = `${this.topic}-${this.partition}`
+      throw new KafkaError(
+        cause.error,
+        `${name} on broker ${brokerId}, offset ${this.#nextOffset}: ${cause.message}. If another replica is in sync, refill this one: stop broker ${brokerId}, wait for a new leader, move ${name} out of the broker's log directory, and start it again`,
+        { cause, javaText: cause.message },
+      )
     }
   }
 
