@@ -1,5 +1,6 @@
 /** Records and committed offsets that have expired, or are about to. */
-import { describeDeleted, describeDue, type Expiry, formatMoment } from '../expiry.ts'
+import { releaseArguments } from '../../protocol/configs/keep-before.ts'
+import { describeDeleted, describeDue, describeKept, type Expiry, formatMoment } from '../expiry.ts'
 import { type Finding, secondsText } from './cause.ts'
 import type { Clients } from './clients.ts'
 import type { Facts } from './facts.ts'
@@ -45,12 +46,13 @@ export function describeEarlyDeletion(
 export function findExpiry(facts: Facts, clients: Clients | null): Finding[] {
   const { expiry, asked, topics, groups, mayLackGroups } = facts
   if (expiry === undefined) return []
-  if (asked === null) return findDue(expiry)
+  if (asked === null) return [...findDue(expiry), ...findKept(expiry, () => true)]
   const isShown = (name: string) =>
     topics.some((topic) => topic.name === name && (!topic.isInternal || name === asked))
   const isListed = (id: string) => groups.some(({ group }) => group.id === id)
   return [
     ...findDue(expiry),
+    ...findKept(expiry, isShown),
     ...expiry.offsets
       .filter(({ group, topics }) => group === asked || topics.includes(asked))
       .map(({ group, at, reason }): Finding => {
@@ -104,6 +106,21 @@ function findDue({ due }: Expiry): Finding[] {
       text: `After a break, ${describeDue(due)}.`,
       evidence: ['This command shows how to keep everything:'],
       command: ['status'],
+      isNote: true,
+    },
+  ]
+}
+
+function findKept({ kept }: Expiry, isShown: (topic: string) => boolean): Finding[] {
+  if (!kept?.topics.some(isShown)) return []
+  return [
+    {
+      kind: 'expiring',
+      topic: null,
+      group: null,
+      text: `${describeKept(kept)}.`,
+      evidence: ['To let them expire, run:'],
+      command: ['configs', ...releaseArguments],
       isNote: true,
     },
   ]

@@ -121,6 +121,8 @@ export interface OpenTransaction extends TopicPartition {
   readonly producerId: bigint
   /** Null for a transaction that its coordinator has forgotten. */
   readonly transactionalId: string | null
+  /** The coordinator has ended the transaction, so the partition has lost its marker. */
+  readonly isHanging?: boolean
   readonly firstOffset: bigint
   /** The last time that its producer wrote. */
   readonly writtenAt: number

@@ -429,7 +429,7 @@ async function openTransactions(
     { subject: 'transactional-ids', isDetail: true },
     listTransactions(cluster),
   )
-  const ids = new Map(listed?.map((each) => [each.producerId, each.transactionalId]))
+  const known = new Map(listed?.map((each) => [each.producerId, each]))
   const found = await Promise.all(
     partitions.map(async ({ topic, partition }) => {
       const producers = await gaps.attempt(
@@ -445,7 +445,8 @@ async function openTransactions(
           topic,
           partition,
           producerId,
-          transactionalId: ids.get(producerId) ?? null,
+          transactionalId: known.get(producerId)?.transactionalId ?? null,
+          isHanging: /^(Complete|Empty)/.test(known.get(producerId)?.state ?? ''),
           firstOffset: currentTxnStartOffset,
           writtenAt: Number(lastTimestamp),
         }))

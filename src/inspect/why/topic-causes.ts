@@ -151,7 +151,8 @@ function findOpenTransactions(
     .filter(({ since }) => since < now - transactionMs)
   if (long.length === 0) return []
   const oldest = long.reduce((a, b) => (b.since < a.since ? b : a))
-  const { partition, producerId, transactionalId, firstOffset, writtenAt, since } = oldest
+  const { partition, producerId, transactionalId, firstOffset, writtenAt, since, isHanging } =
+    oldest
   const end = partitions.find((candidate) => candidate.partition === partition)!.end ?? firstOffset
   // Without a timeline, only a commit past the transaction reveals the isolation level.
   const offsets = groups.flatMap(({ detail }) =>
@@ -173,17 +174,21 @@ function findOpenTransactions(
       text: `An open transaction from ${transactionalId ?? `a producer (id ${producerId})`} ${isNote ? 'would block' : 'is blocking'} read_committed consumers on ${namesOf(long.filter((other) => other.producerId === producerId))}.`,
       evidence: [
         `${waitText(end - firstOffset, '', true)} in ${name} ${partition}, starting at offset ${firstOffset}. The transaction has been open for at least ${secondsText(now - since)}, and the producer last wrote there ${secondsText(now - writtenAt)} ago.`,
-        ...(isGone
+        ...(isHanging
           ? [
-              'The producer has disconnected. The broker aborts the transaction after transaction.timeout.ms.',
+              'Its coordinator has already ended it, but the marker is missing here, so it will never time out. Aborting it hides its records in this partition from read_committed consumers, even if it was committed.',
             ]
-          : []),
+          : isGone
+            ? [
+                'The producer has disconnected. The broker aborts the transaction after transaction.timeout.ms.',
+              ]
+            : []),
         ...evidence,
       ],
-      // Only a transaction that its coordinator has forgotten may be aborted behind its back.
+      // Only a transaction that its coordinator is done with may be aborted behind its back.
       command: gaps?.some(({ subject }) => subject === 'transactional-ids')
         ? ['transactions', 'list']
-        : transactionalId === null
+        : transactionalId === null || isHanging
           ? [
               'transactions',
               'abort',
@@ -192,7 +197,7 @@ function findOpenTransactions(
               `${firstOffset}`,
             ]
           : ['transactions', 'forceTerminateTransaction', '--transactionalId', transactionalId],
-      isNote: isNote || (!isGone && isRoutine(oldest, now, clients)),
+      isNote: isNote || (!isGone && !isHanging && isRoutine(oldest, now, clients)),
     },
   ]
 }
