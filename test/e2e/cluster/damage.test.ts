@@ -1,7 +1,10 @@
 /** Real brokers that start with a damaged file. Each test follows the advice that it gets. */
-import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { connect } from '../../support/one-broker.ts'
+import { retryUntil } from '../../support/retry-until.ts'
+import { ends, TransactionalProducer } from '../../support/transactional-producer.ts'
 import { newSession, type Session } from '../session.ts'
 
 let session: Session
@@ -96,6 +99,65 @@ test('a sole broker refuses a damaged metadata log after a crash, and keeps its 
   await waitUntilWhole()
 })
 
+test('a sole broker continues with the metadata before the damage if told to', async () => {
+  await fill(1)
+  const path = inHome(`${metadata}/00000000000000000000.log`)
+  const { length } = readFileSync(path)
+  await run('jackdaw produce later a && jackdaw stop')
+  truncateSync(path, length + 5)
+  const { stderr } = await session.sh('jackdaw start')
+  const [, names] = /or remove (.*) from it to continue/.exec(stderr)!
+  for (const name of names!.split(' and ')) rmSync(inHome(`data/1/${name}`))
+  await run('jackdaw start')
+  await session.until('get-offsets --topic t', (stdout) => stdout === 't:0:100\n')
+  expect((await run('topics --list && ls "$JACKDAW_HOME/data/1"')).stdout).toMatch(
+    /^t\n.*later-0\S+-stray/s,
+  )
+})
+
+test('a consumer names a corrupt replica, which the others refill once it is moved away', async () => {
+  await fill(3)
+  const [, leader] = /Leader: (\d)/.exec((await run('topics --describe --topic t')).stdout)!
+  const path = inHome(`data/${leader}/t-0/00000000000000000000.log`)
+  const bytes = readFileSync(path)
+  bytes[70]! ^= 1
+  writeFileSync(path, bytes)
+  const consume = 'jackdaw consume t --from-beginning --to end'
+  const { stderr } = await session.sh(consume)
+  expect(stderr).toMatch(new RegExp(`t-0 on broker ${leader}, offset 0: .* move t-0 out of`))
+  await run(`jackdaw stop ${leader}`)
+  renameSync(inHome(`data/${leader}/t-0`), inHome('moved'))
+  await run('jackdaw start')
+  await waitUntilWhole()
+  await run('leader-election --election-type preferred --all-topic-partitions')
+  expect((await run(`${consume} | wc -l`)).stdout.trim()).toBe('100')
+  expect(readFileSync(path)[70]).toBe(bytes[70]! ^ 1)
+})
+
+test('why unblocks a partition that has lost its last commit marker', async () => {
+  await fill(1)
+  const path = inHome('data/1/t-0/00000000000000000000.log')
+  const connection = await connect((await session.status()).brokers[0]!.address!)
+  const producer = new TransactionalProducer(connection, 'pay')
+  await producer.init()
+  await producer.send('t', 0, 'a')
+  const { length } = readFileSync(path)
+  await producer.end(true)
+  await session.until('transactions list', (stdout) => stdout.includes('CompleteCommit'))
+  connection.close()
+  await crash()
+  truncateSync(path, length)
+  await run('jackdaw start && jackdaw status --dismiss-losses')
+  const said = await session.until('jackdaw why t', (stdout) => stdout.includes('never time out'))
+  await run(/jackdaw transactions abort .*/.exec(said)![0])
+  const again = await connect((await session.status()).brokers[0]!.address!)
+  await retryUntil(
+    () => ends(again, 't', 0),
+    ({ stable }) => stable === 102n,
+  )
+  again.close()
+})
+
 test('a sole broker starts without quorum-state or its properties, but not with empty ones', async () => {
   await fill(1)
   await run('jackdaw stop && jackdaw start && jackdaw stop')
@@ -113,7 +175,8 @@ test('a loss fails status and why until it is dismissed, and its records can be 
   writeFileSync(inHome('data/1/t-0/partition.metadata'), '')
   const loss = /t-0 on broker 1: records in offsets 0 to 99 are lost: .* are in (\S+-stray)/
   const [, stray] = loss.exec((await run('jackdaw start')).stderr)!
-  await run('jackdaw stop && jackdaw start')
+  await run('jackdaw stop')
+  expect((await run('topics --list')).stderr, 'an automatic start').toMatch(loss)
   expect(await session.sh('jackdaw status')).toMatchObject({
     code: 1,
     stdout: expect.stringMatching(loss),
@@ -147,4 +210,17 @@ test('jackdaw.keep.before only accepts a time', async () => {
     const { stderr } = await session.sh(`${alter} jackdaw.keep.before=${value}`)
     expect(stderr).toContain('must be a time')
   }
+})
+
+test('status and why show jackdaw.keep.before while it keeps expired records', async () => {
+  await fill(1)
+  const setting = 'jackdaw.keep.before=2999-01-01T00:00:00Z'
+  await run(`configs --alter --entity-type brokers --entity-default --add-config ${setting}`)
+  expect((await run('jackdaw status')).stdout).not.toContain(setting)
+  await run('configs --alter --topic t --add-config retention.ms=1')
+  const note = `${setting} keeps records of topic t`
+  const status = await session.until('jackdaw status', (stdout) => stdout.includes(note))
+  expect((await session.sh('jackdaw why t')).stdout).toContain(note)
+  await run(/To let them expire, run: (.*)/.exec(status)![1]!)
+  await session.until('jackdaw status', (stdout) => !stdout.includes(note))
 })
