@@ -24,15 +24,19 @@ export interface Found {
 
 /** Returns the first seed that finds the bug, or null if none does. */
 export async function hunt(bug: Bug, seeds: number): Promise<Found | null> {
-  const outfile = await bundle('seeds.ts', [plantBug(bug)])
+  const play = (await loadPlays([plantBug(bug)]))[bug.sim]
+  for (let seed = 1; seed <= seeds; seed++) {
+    const what = await play(seed)
+    if (what !== null) return { seed, what: what.split('\n', 1)[0]! }
+  }
+  return null
+}
+
+/** Outside a bundle, a lazy import takes real time, and a seed would play differently each time. */
+export async function loadPlays(plugins: Plugin[] = []): Promise<typeof Plays> {
+  const outfile = await bundle('seeds.ts', plugins)
   try {
-    const { plays }: { plays: typeof Plays } = await import(pathToFileURL(outfile).href)
-    const play = plays[bug.sim]
-    for (let seed = 1; seed <= seeds; seed++) {
-      const what = await play(seed)
-      if (what !== null) return { seed, what: what.split('\n', 1)[0]! }
-    }
-    return null
+    return (await import(pathToFileURL(outfile).href)).plays
   } finally {
     rmSync(outfile, { force: true })
   }

@@ -22,12 +22,6 @@ import { faultOf } from './play.ts'
 import { topic } from './topics.ts'
 import { ClusterWorld } from './world.ts'
 
-// The product loads these lazily, and simulated time would run out while their files are read.
-import '../../../src/broker/checkpoints/revert.ts'
-import '../../../src/broker/share/groups/checkpoint.ts'
-import '../../../src/broker/share/partitions/share-leader.ts'
-import '../../../src/client/admin/share-groups.ts'
-
 const soonMs = 60_000
 const checkpointMs = 1000
 const partitionIds = [0, 1]

@@ -3,7 +3,9 @@
  * `JACKDAW_SEED` the first one.
  */
 import { expect, test } from 'vitest'
-import { playDamageSeed } from './damage-play.ts'
+import { loadPlays } from '../plant.ts'
+
+const { damage: playDamageSeed } = await loadPlays()
 
 const seeds = Number(process.env.JACKDAW_WORLDS ?? 60)
 const first = Number(process.env.JACKDAW_SEED ?? 1)
@@ -14,3 +16,11 @@ test.each(Array.from({ length: seeds }, (_, i) => first + i))(
     expect(await playDamageSeed(seed)).toBeNull()
   },
 )
+
+test.each([
+  { seed: 164, what: 'a flipped offset in a compacted topic' },
+  { seed: 182, what: 'a metadata log that is cut below its snapshot' },
+  { seed: 1229, what: 'a flipped offset that looks like a million lost records' },
+])('three brokers survive $what', async ({ seed }) => {
+  expect(await playDamageSeed(seed)).toBeNull()
+})
