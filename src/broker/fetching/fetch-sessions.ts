@@ -212,9 +212,13 @@ export const hasNews = (known: FetchTarget, outcome: ReadOutcome): boolean =>
   outcome.lastStableOffset !== known.lastStableOffset ||
   outcome.logStartOffset !== known.logStartOffset
 
-/** Remembers what the response says. After an error, the next success is news. */
+/**
+ * Remembers what the response says. After an error or a divergence, the next success is news,
+ * because a follower that has to truncate ignores the high watermark.
+ */
 export function remember(target: FetchTarget, outcome: ReadOutcome): void {
-  target.highWatermark = outcome.error === 'NONE' ? outcome.highWatermark : -1n
+  const isSuccess = outcome.error === 'NONE' && outcome.divergingEpoch === null
+  target.highWatermark = isSuccess ? outcome.highWatermark : -1n
   target.lastStableOffset = outcome.lastStableOffset
   target.logStartOffset = outcome.logStartOffset
 }
