@@ -48,7 +48,8 @@ test('after a long stop, a start warns, and its one command keeps records and of
   )
   const { stderr } = await sh(`jackdaw stop && ${start}`)
   expect(await sh(stderr.split('run:\n')[1]!)).toMatchObject({ code: 0 })
-  await until('jackdaw status', (status) => status.includes('healthy') && !status.includes('note:'))
+  const isKept = (status: string) => /^note: jackdaw\.keep\.before=.*\nhealthy/m.test(status)
+  await until('jackdaw status', (status) => isKept(status) && !status.includes('can be deleted'))
   setClocks(fortnightMs + 300_000, afterGraceMs)
   // Newer data still expires, which also shows that the checks have run since.
   await sh(

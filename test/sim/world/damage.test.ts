@@ -21,6 +21,7 @@ test.each([
   { seed: 164, what: 'a flipped offset in a compacted topic' },
   { seed: 182, what: 'a metadata log that is cut below its snapshot' },
   { seed: 1229, what: 'a flipped offset that looks like a million lost records' },
+  { seed: 3308, what: 'a follower that truncates without its high watermark' },
 ])('three brokers survive $what', async ({ seed }) => {
   expect(await playDamageSeed(seed)).toBeNull()
 })
