@@ -179,7 +179,12 @@ export function startBrokers(
 /** Even locking the home takes space. */
 async function makeRoom(host: ClusterHost, home: Home): Promise<void> {
   const { disk } = host
-  if (disk.stat(home.root) === null || disk.space(home.root).usableBytes >= startBytes) return
+  try {
+    if (disk.stat(home.root) === null || disk.space(home.root).usableBytes >= startBytes) return
+  } catch {
+    // Not every file system reports its size, and the start explains a home that it can't read.
+    return
+  }
   const { freeSpace } = await import('../broker/recovery/free-space.ts')
   for (const id of brokerIds(host, home)) {
     if (runningProcess(host, home, id) === null) freeSpace(disk, dataPath(home, id))
