@@ -3,6 +3,7 @@
  * mark a clean stop.
  */
 import { formatProperties, parseProperties } from '../../base/properties.ts'
+import { uuidText, writeUuid } from '../../base/uuid.ts'
 import type { Disk } from '../../host/disk.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 
@@ -31,8 +32,14 @@ export function readMetaProperties(disk: Disk, directory: string): MetaPropertie
   return {
     clusterId: readRequired(properties, 'cluster.id', path),
     nodeId: Number(nodeId),
-    directoryId: properties.get('directory.id') ?? '',
+    directoryId: normalizeUuid(properties.get('directory.id') ?? ''),
   }
+}
+
+/** The last character has four unused bits, and the metadata has the ID without them. */
+function normalizeUuid(text: string): string {
+  const bytes = new Uint8Array(16)
+  return writeUuid(bytes, 0, text) ? uuidText(bytes) : text
 }
 
 const correction =
