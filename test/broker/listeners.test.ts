@@ -2,6 +2,7 @@
 import net from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { ResponseBudget } from '../../src/base/reusable-buffers.ts'
 import type { Broker } from '../../src/broker/broker.ts'
 import { Listeners } from '../../src/broker/network/listeners.ts'
 import { ClientTimeline } from '../../src/broker/timeline/timeline.ts'
@@ -52,6 +53,7 @@ async function listen(
       },
     },
     image: emptyImage(),
+    responseBudget: new ResponseBudget(),
     timeline: new ClientTimeline(systemClock),
     quotas: { windows: { samples: 11, sampleMs: 1000 } },
   } as unknown as Broker
