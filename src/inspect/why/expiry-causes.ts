@@ -1,5 +1,4 @@
 /** Records and committed offsets that have expired, or are about to. */
-import { releaseArguments } from '../../protocol/configs/keep-before.ts'
 import { describeDeleted, describeDue, describeKept, type Expiry, formatMoment } from '../expiry.ts'
 import { type Finding, secondsText } from './cause.ts'
 import type { Clients } from './clients.ts'
@@ -119,8 +118,8 @@ function findKept({ kept }: Expiry, isShown: (topic: string) => boolean): Findin
       topic: null,
       group: null,
       text: `${describeKept(kept)}.`,
-      evidence: ['To let them expire, run:'],
-      command: ['configs', ...releaseArguments],
+      evidence: ['This command shows how to let them expire:'],
+      command: ['status'],
       isNote: true,
     },
   ]

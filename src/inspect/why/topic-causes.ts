@@ -176,7 +176,7 @@ function findOpenTransactions(
         `${waitText(end - firstOffset, '', true)} in ${name} ${partition}, starting at offset ${firstOffset}. The transaction has been open for at least ${secondsText(now - since)}, and the producer last wrote there ${secondsText(now - writtenAt)} ago.`,
         ...(isHanging
           ? [
-              'Its coordinator has already ended it, but the marker is missing here, so it will never time out. Aborting it hides its records in this partition from read_committed consumers, even if it was committed.',
+              'Its coordinator has already ended it, but the marker is missing here, so it will never time out. It may have been committed.',
             ]
           : isGone
             ? [
