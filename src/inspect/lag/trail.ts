@@ -139,8 +139,16 @@ export class Trail {
       return buildEvenCourse(rates.written, 0)
     }
     const course = measureCourse(this.#marks)
+    if (course !== null && last.lag > 0 && isOutdated(course, this.#marks.at(-1)!, last))
+      return null
     return course ?? (last.lag === 0 ? buildEvenCourse(rates.written, rates.written) : null)
   }
+}
+
+/** Whether records have arrived far faster since the last mark than the marks can explain. */
+function isOutdated({ recent, whole }: Course, mark: Mark, now: Observation): boolean {
+  const seconds = 1 + (now.at - mark.at + mark.spreadMs) / 1000
+  return now.end - mark.endMax > 1 + 3 * Math.max(recent.written, whole.written) * seconds
 }
 
 /** Keeps one point from before `keptMs`, so that the points span all of it. */

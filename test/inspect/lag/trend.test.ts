@@ -143,7 +143,12 @@ test.each<[string, Script, string[]]>([
   [
     'keeps a backlog from one burst',
     { committed: (second) => 20 * every(5, second), end: (at) => end(at) + (at < 32 ? 0 : 500) },
-    ['15 steady', '35 growing', '50 steady'],
+    ['15 steady', '32 null', '35 growing', '50 steady'],
+  ],
+  [
+    'was idle, and gets records that it never commits',
+    { committed: () => 0, end: (second) => 100 * Math.max(0, second - 30) },
+    ['0 drained', '31 null', '153 growing'],
   ],
 ])('the trend of a group that %s', (_, script, changes) => {
   expect(listChanges(script)).toEqual(changes)
