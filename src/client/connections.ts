@@ -229,7 +229,8 @@ export class Connections {
       health.failure = null
       return connection
     } catch (error) {
-      if (error instanceof KafkaError && health.silentMs === null) {
+      // A probe that another has overtaken says nothing about the broker.
+      if (error instanceof KafkaError && health.silentMs === null && onCreate === undefined) {
         health.failedAt = clock.monotonic()
         health.failure ??= { error, since: health.failedAt }
       }
@@ -273,18 +274,20 @@ export class Connections {
   async #probe(health: BrokerHealth): Promise<void> {
     const timeoutMs = this.#settings.socketConnectionSetupTimeoutMs
     let probe: Connection | undefined
+    health.probes++
     try {
       probe = await this.#open(health, timeoutMs, (created) => this.#probes.add(created))
       if (this.#settings.viaControllers) await controllersOf(probe)
       else await probe.call(metadata, { topics: [], allowAutoTopicCreation: false })
       health.silentMs = null
+      for (const other of health.connections) if (this.#probes.has(other)) other.close()
       const forgotten = health.findForgotten().filter(({ hasPendingWrite }) => !hasPendingWrite)
       for (const connection of forgotten) connection.close()
       if (forgotten.length > 0) this.#discardIdle()
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
     } finally {
-      health.isProbing = false
+      health.probes--
       probe?.close()
     }
   }

@@ -12,6 +12,7 @@ import type { Connection } from '../wire/connection.ts'
 export const checkIntervalMs = 500
 const probeAfterMs = 1000
 const probeTimeoutMs = 2500
+const probeIntervalMs = 3000
 /** How long it takes to find a broker silent, apart from round trips. */
 export const silenceMs = probeAfterMs + probeTimeoutMs
 /** A TLS connection takes three round trips until its first response. */
@@ -38,7 +39,8 @@ export class BrokerHealth {
   failedAt = Number.NEGATIVE_INFINITY
   /** What the user was last told about this outage. */
   warning: string | null = null
-  isProbing = false
+  /** The number of probes that are running. */
+  probes = 0
   readonly #connections = new Map<Connection, Watched>()
   #closedRoundTripMs = Number.POSITIVE_INFINITY
   #quietMs = 0
@@ -62,7 +64,7 @@ export class BrokerHealth {
 
   /** Whether the broker is taking suspiciously long, so that another would be a better choice. */
   get isQuiet(): boolean {
-    return this.isProbing || this.#quietMs > checkIntervalMs
+    return this.probes > 0 || this.#quietMs > checkIntervalMs
   }
 
   /** The end of a sentence about the broker. */
@@ -93,17 +95,18 @@ export class BrokerHealth {
     if (hasAnswer) this.silentMs = null
     if (this.silentMs !== null) {
       this.silentMs += checkIntervalMs
-      return this.#startProbe()
+      // A broker that is back may never respond to an earlier probe.
+      return this.probes === 0 || this.silentMs % probeIntervalMs === 0
     }
     this.#quietMs = isWaiting && !hasProgress ? this.#quietMs + checkIntervalMs : 0
     const limitMs = Math.max(
-      this.isProbing ? probeTimeoutMs : probeAfterMs,
+      this.probes > 0 ? probeTimeoutMs : probeAfterMs,
       roundTripsAllowed * roundTripMs,
     )
     if (this.#quietMs < limitMs) return false
-    if (!this.isProbing) return this.#startProbe()
-    this.silentMs = 0
-    return false
+    this.#quietMs = 0
+    if (this.probes > 0) this.silentMs = 0
+    return this.probes === 0
   }
 
   /** The connections that are waiting after an idle period, although a new one gets a response. */
@@ -111,13 +114,6 @@ export class BrokerHealth {
     return [...this.#connections]
       .filter(([, { idleMs, quietMs }]) => idleMs >= idleMsMax && quietMs > checkIntervalMs)
       .map(([connection]) => connection)
-  }
-
-  #startProbe(): boolean {
-    if (this.isProbing) return false
-    this.isProbing = true
-    this.#quietMs = 0
-    return true
   }
 
   #readConnections() {

@@ -115,7 +115,7 @@ test("a client names a silent broker early, but waits as long as the user's time
 
 test('a broker is used again once it responds', async () => {
   const world = await begin()
-  const undo = world.delay(2, [apiVersions], 8000)
+  const undo = world.delay(2, [apiVersions], never)
   expect(await world.readEnds()).toMatchObject([1n, silent, 1n])
   undo()
   await pass(world.clock, 6000)

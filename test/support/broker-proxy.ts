@@ -16,7 +16,12 @@ export interface ProxyOptions {
   /** Opening a connection takes one round trip too. */
   readonly roundTripMs?: number
   /** A silent broker never responds, and a stalled one only to ApiVersions. */
-  readonly broken?: { readonly index: number; readonly how: 'dead' | 'silent' | 'stalled' }
+  readonly broken?: {
+    readonly index: number
+    readonly how: 'dead' | 'silent' | 'stalled'
+    /** It works until it gets a request of this API. */
+    readonly from?: string
+  }
   readonly hiddenApi?: string
   /** The request with this number reaches its broker, but then its connection is cut. */
   readonly cutAt?: number
@@ -41,11 +46,11 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
   const { roundTripMs = 0, broken, hiddenApi, cutAt } = options
   const traffic: Traffic = { requests: [], roundTrips: 0, downloadedBytes: 0 }
   const ports = addresses.map((address) => Number(address.split(':').at(-1)))
+  let isBroken = broken?.from === undefined
   const proxyPorts = new Map<number, number>()
   const sockets = new Set<net.Socket>()
 
   function accept(client: net.Socket, index: number): void {
-    const how = broken?.index === index ? broken.how : null
     const broker = net.connect(ports[index]!, '127.0.0.1')
     const [up, down] = [createLink(roundTripMs / 2), createLink(roundTripMs / 2)]
     const [openAt, openTrip] = [performance.now() + roundTripMs, traffic.roundTrips + 1]
@@ -57,6 +62,8 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
       const api = apiByKey.get(frame.readInt16BE(0))!
       const isCut = traffic.requests.push(api.name) - 1 === cutAt
       if (api.name === hiddenApi) return void client.destroy()
+      if (index === broken?.index && api.name === broken.from) isBroken = true
+      const how = isBroken && broken?.index === index ? broken.how : null
       if (how === 'silent' || (how === 'stalled' && api.name !== 'ApiVersions')) return
       const roundTrip = Math.max(traffic.roundTrips, openTrip) + 1
       pending.set(frame.readInt32BE(4), { api, version: frame.readInt16BE(2), roundTrip, isCut })
@@ -110,6 +117,9 @@ export async function startBrokerProxy(addresses: readonly string[], options: Pr
   return {
     addresses: servers.map(({ port }) => `127.0.0.1:${port}`),
     traffic,
+    repair(): void {
+      isBroken = false
+    },
     close(): void {
       for (const socket of sockets) socket.destroy()
       for (const server of servers) server.close()

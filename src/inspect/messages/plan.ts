@@ -80,6 +80,7 @@ export class SearchPlan<M extends Found> {
   readonly #partitions: readonly PartitionSearch<M>[]
   readonly #byNumber: ReadonlyMap<number, PartitionSearch<M>>
   readonly #bytesMax: number
+  readonly #dropped = new Set<number>()
 
   constructor(
     direction: Direction,
@@ -151,6 +152,11 @@ export class SearchPlan<M extends Found> {
     return near.map((each) => this.#window(each, bytesMax))
   }
 
+  /** Stops searching a partition. Its matches so far are still returned. */
+  drop(partition: number): void {
+    this.#dropped.add(partition)
+  }
+
   /** Adds the result of a window. */
   add(searched: Searched<M>): void {
     const partition = this.#byNumber.get(searched.partition)!
@@ -202,7 +208,7 @@ export class SearchPlan<M extends Found> {
   }
 
   #isFinished(partition: PartitionSearch<M>): boolean {
-    return this.#left(partition) <= 0n
+    return this.#left(partition) <= 0n || this.#dropped.has(partition.partition)
   }
 
   /**

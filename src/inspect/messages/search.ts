@@ -3,14 +3,14 @@
 import { partitionForKey } from '../../base/murmur2.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { TopicReader } from '../../client/topic-reader.ts'
-import { explainLeaderless, toGap } from '../../client/unavailable.ts'
+import { explainLeaderless, toGap, Unavailable } from '../../client/unavailable.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { AbortedRecords, markOutcome } from './aborted.ts'
 import { findExistingTopic } from './existing-topic.ts'
 import { type RecordFilter, recordFilter } from './filter.ts'
 import { follow } from './follow.ts'
 import { decodedView } from './message-view.ts'
-import { type OffsetRange, SearchPlan } from './plan.ts'
+import { type OffsetRange, SearchPlan, type Window } from './plan.ts'
 import { findRanges, positionsIn, type SearchRanges } from './ranges.ts'
 import { type Match, messageOf, recordOf, type Scanned } from './scan.ts'
 import type {
@@ -18,6 +18,7 @@ import type {
   MessageQuery,
   MessageView,
   Positions,
+  SearchOutage,
   SearchProgress,
   SearchResult,
 } from './types.ts'
@@ -175,7 +176,7 @@ async function choosePartitions(
 
 type Given = {
   readonly ranges: SearchRanges
-  readonly outages: NonNullable<SearchProgress['outages']>
+  readonly outages: SearchOutage[]
   readonly filter: RecordFilter | null
   readonly events: MatchEvents
 }
@@ -212,7 +213,8 @@ class Search {
       if (matches.length > 0) await this.#handOut(matches, 0)
       const windows = taken < limit ? this.#plan.windows() : []
       if (windows.length === 0) break
-      for (const searched of await reader.read(windows)) this.#plan.add(searched)
+      const results = await reader.read(windows).catch((error) => this.#skip(windows, error))
+      for (const searched of results) this.#plan.add(searched)
     }
     const positions = follows && signal?.aborted !== true ? await this.#follow() : null
     this.#report({ isLast: true })
@@ -222,6 +224,21 @@ class Search {
       progress: this.#progressNow(),
       ...this.#ends(positions),
     }
+  }
+
+  /** Drops the partitions of a leader that has gone out. The other windows are read again. */
+  #skip(windows: readonly Window[], error: unknown): [] {
+    if (!(error instanceof Unavailable) || !this.#given.events.allowsGaps) throw error
+    const lost = windows.filter(({ partition }) => {
+      const leader = this.#cluster.leaderOf(this.#query.topic, partition)
+      return leader === null ? error.reason === 'leaderless' : error.brokers.includes(leader.id)
+    })
+    if (lost.length === 0) throw error
+    for (const { partition } of lost) {
+      this.#plan.drop(partition)
+      this.#given.outages.push({ partition, ...toGap(error) })
+    }
+    return []
   }
 
   get #follows(): boolean {

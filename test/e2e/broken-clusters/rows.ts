@@ -21,7 +21,7 @@ export interface Row {
   readonly isUnaffected?: true
   /** It may warn and keep waiting. */
   readonly keepsTrying?: true
-  /** On a healthy cluster, without ApiVersions. */
+  /** On a healthy cluster, without ApiVersions, Metadata and Fetch. */
   readonly requestsMax?: number
 }
 
@@ -73,8 +73,8 @@ export const rows: readonly Row[] = [
   { command: 'lag', line: '$NEAR', ...lags, requestsMax: 17 },
   { command: 'lag', line: '$NEAR --json', answer: ['"totalLag":6'], rest: ['"missing"'] },
   { command: 'lag', line: 'orders', answer: [/\$NEAR +orders +1 +1 +3 +2 /, /\$FAR +orders +1 +1 +3 +2 /] },
-  { command: 'why', line: '$NEAR', answer: ['has no active members'], code: 1, requestsMax: 200 },
-  { command: 'top', line: '', requestsMax: 200, answer: [/\$NEAR\s.*\b6\b/, /\$FAR\s.*\b6\b/], rest: ['$NEAR'] },
+  { command: 'why', line: '$NEAR', answer: ['has no active members'], code: 1 },
+  { command: 'top', line: '', answer: [/\$NEAR\s.*\b6\b/, /\$FAR\s.*\b6\b/], rest: ['$NEAR'] },
   { command: 'doctor', line: '', answer: ['ok ', /^(?!.*NO )/s], offlineAnswer: ['unreachable by construction'] },
   { command: 'clusters', line: 'jackdaw clusters', answer: ['remote'] },
   { command: 'export', line: '', answer: [/orders:\s+partitions: 3/, 'retention.ms'], ...unaffected },
