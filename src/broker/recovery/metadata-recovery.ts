@@ -98,7 +98,7 @@ export class MetadataRecovery {
     const copying =
       this.#witness?.otherVoters === 0
         ? ''
-        : '. If there are other controllers, move the whole directory away instead, and this node will copy everything from them'
+        : '. If there are at least two other controllers, you can move the whole directory away instead. This node then copies its data from the others, but partitions that have no other replica are lost'
     return new KafkaError(
       'KAFKA_STORAGE_ERROR',
       `${cause.message}: some of the topics and configurations are lost. Restore ${logs.metadataPath} from a backup${continuing}${copying}`,

@@ -2,6 +2,8 @@
 import { cpSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { parseProperties } from '../../../src/base/properties.ts'
+import { withProperty } from '../../../src/cluster/properties.ts'
 import { connect } from '../../support/one-broker.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { ends, TransactionalProducer } from '../../support/transactional-producer.ts'
@@ -166,6 +168,42 @@ test('a sole broker starts without quorum-state or its properties, but not with 
   expect((await session.sh('jackdaw start')).stderr).toContain('broker-1.properties is empty')
   rmSync(inHome('broker-1.properties'))
   await run('jackdaw start --no-registry')
+  await waitUntilWhole()
+})
+
+test('a broker with empty properties starts with an edited copy from another broker', async () => {
+  await fill(3)
+  await run('jackdaw stop')
+  const path = inHome('broker-2.properties')
+  const own = parseProperties(readFileSync(path, 'utf8'))
+  writeFileSync(path, '')
+  const { stderr } = await session.sh('jackdaw start')
+  const [, names] = /copy another broker's file and change (.*?)\. If/.exec(stderr)!
+  let copy = readFileSync(inHome('broker-1.properties'), 'utf8')
+  for (const name of names!.split(/, | and /)) copy = withProperty(copy, name, own.get(name)!)
+  writeFileSync(path, copy)
+  await run('jackdaw start')
+  await waitUntilWhole()
+})
+
+test('a controller that refuses its metadata log rejoins once its directory is moved away', async () => {
+  await fill(3)
+  await run('topics --create --topic single --replica-assignment 1 && jackdaw produce single a')
+  await run('jackdaw stop')
+  // Without this file, as after an upgrade, the node can't tell whether there are other voters.
+  rmSync(inHome('data/1/.jackdaw_quorum'))
+  const path = inHome(`${metadata}/00000000000000000000.log`)
+  truncateSync(path, readFileSync(path).length - 5)
+  const { code, stderr } = await session.sh('jackdaw start')
+  expect(code).toBe(1)
+  expect(stderr).toMatch(/move the whole directory away.* no other replica are lost/)
+  renameSync(inHome('data/1'), inHome('moved'))
+  await run('jackdaw start')
+  await session.until('topics --describe --topic t', (stdout) => /Isr: \d,\d,\d/.test(stdout))
+  expect((await run('get-offsets --topic t')).stdout).toBe('t:0:100\n')
+  const loss = 'single-0 on broker 1: any records from offset 0 on are lost'
+  await session.until('jackdaw status', (stdout) => stdout.includes(loss))
+  await run('jackdaw status --dismiss-losses')
   await waitUntilWhole()
 })
 
