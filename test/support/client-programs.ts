@@ -52,6 +52,7 @@ type Program =
   | 'login'
   | 'workers'
   | 'printer'
+  | 'copier'
 
 /** The command of another program of the same client. */
 export function otherProgram(client: Command, program: Program): Command {

@@ -1,6 +1,8 @@
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -18,8 +20,18 @@ public class Printer {
     }
     var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer());
     consumer.subscribe(List.of(args[1]));
-    while (true) {
-      consumer.poll(Duration.ofSeconds(1)).forEach(record -> System.out.println(record.value()));
+    var isStopping = new AtomicBoolean();
+    var closed = new CompletableFuture<Void>();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+      isStopping.set(true);
+      closed.join();
+    }));
+    try (consumer) {
+      while (!isStopping.get()) {
+        consumer.poll(Duration.ofSeconds(1)).forEach(record -> System.out.println(record.value()));
+      }
+    } finally {
+      closed.complete(null);
     }
   }
 }

@@ -175,8 +175,12 @@ func inGroup(admin sarama.ClusterAdmin) error {
 }
 
 func main() {
-	if os.Args[1] == "printer" {
+	switch os.Args[1] {
+	case "printer":
 		printer(os.Args[2], os.Args[3], os.Args[4])
+		return
+	case "copier":
+		copier(os.Args[2], os.Args[3], os.Args[4])
 		return
 	}
 	client, err := sarama.NewClient(bootstrap, config())

@@ -17,8 +17,9 @@ public class Printer {
     if (mode.equals("static")) {
       properties.put("group.instance.id", "printer");
     }
-    if (mode.equals("exactly-once")) {
-      properties.put("processing.guarantee", "exactly_once_v2");
+    if (mode.equals("seeds")) {
+      // A revert refuses to run once records of its checkpoint have been purged.
+      properties.put("repartition.purge.interval.ms", Long.MAX_VALUE);
     }
     StreamsBuilder builder = new StreamsBuilder();
     builder.stream(args[1], Consumed.with(Serdes.String(), Serdes.String()))

@@ -13,17 +13,22 @@ import { type Command, end, type Running, start } from '../../support/processes.
 import { type Available, projectRoot, which } from '../../support/project.ts'
 import { until } from '../../support/until.ts'
 
-const prepare = (name: string) => (): Available<Command> => {
-  const client = clients.find((candidate) => candidate.name === name)!.prepare()
-  return client.ok ? { ok: true, value: otherProgram(client.value, 'printer') } : client
-}
+type Program = 'printer' | 'copier'
 
-function prepareStreams(): Available<Command> {
+const prepare =
+  (name: string) =>
+  (program: Program): Available<Command> => {
+    const client = clients.find((candidate) => candidate.name === name)!.prepare()
+    return client.ok ? { ok: true, value: otherProgram(client.value, program) } : client
+  }
+
+function prepareStreams(program: Program): Available<Command> {
   if (which('java') === null) return { ok: false, reason: 'no java on the PATH' }
   const folder = join(projectRoot, 'test', 'client-libraries', 'streams')
   const classpath = mavenClasspath(folder, 'streams')
   if (!classpath.ok) return classpath
-  return { ok: true, value: javaProgram(join(folder, 'Printer.java'), classpath.value) }
+  const source = join(folder, program === 'printer' ? 'Printer.java' : 'Copier.java')
+  return { ok: true, value: javaProgram(source, classpath.value) }
 }
 
 const printers = [
@@ -58,13 +63,16 @@ const setups = isFull
 const rounds = isFull ? 5 : 2
 /** All printers, or in CI the named ones. */
 const sample = (...names: string[]) => printers.filter(({ name }) => isFull || names.includes(name))
+// kafka-go has no transactional producer.
+const copiers = sample().filter(({ name }) => name !== 'kafka-go')
 
 const partitions = 3
 
 // A build blocks this process, so none may run beside the tests.
 const commands = new Map<string, Available<Command>>()
 beforeAll(() => {
-  for (const { name, prepare } of printers) commands.set(name, prepare())
+  for (const { name, prepare } of printers) commands.set(`${name} printer`, prepare('printer'))
+  for (const { name, prepare } of copiers) commands.set(`${name} copier`, prepare('copier'))
 }, 900_000)
 
 const readLines = (running: Running) => running.stdout().toString().split('\n').slice(0, -1)
@@ -75,10 +83,16 @@ const expectLines = (running: Running, values: readonly string[]) =>
     expect(lines.sort(), running.stderr().toString().slice(-2000)).toEqual(values.toSorted())
   })
 
-async function begin(printer: (typeof printers)[number], context: TestContext, brokers = 1) {
-  const command = commands.get(printer.name)!
+async function begin(
+  printer: (typeof printers)[number],
+  context: TestContext,
+  { brokers = 1, program = 'printer' }: { brokers?: number; program?: Program } = {},
+) {
+  const command = commands.get(`${printer.name} ${program}`)!
   if (!command.ok) return context.skip(command.reason)
-  const kafka = await startKafka({ brokers, topics: { orders: { partitions, replicas: brokers } } })
+  const orders = { partitions, replicas: brokers }
+  const topics = { orders, ...(program === 'copier' && { copies: orders }) }
+  const kafka = await startKafka({ brokers, topics })
   context.onTestFinished(() => kafka.stop())
   const sent: string[] = []
   return {
@@ -105,10 +119,10 @@ describe.each(setups)('with $title', ({ brokers, hasSeeds, latencyMs, tests }) =
   test.concurrent.for(printers)(
     `$name gets exactly the records of ${tests} tests`,
     async (printer, context) => {
-      const { kafka, sent, startPrinter, produce } = await begin(printer, context, brokers)
+      const { kafka, sent, startPrinter, produce } = await begin(printer, context, { brokers })
       if (!hasSeeds) await kafka.checkpoint()
       const first = await produce('first', [0, 1, 2, 0, 1, 2, 0])
-      const connected = startPrinter('connected')
+      const connected = startPrinter('connected', hasSeeds ? 'seeds' : '')
       await expectLines(connected, sent)
       if (hasSeeds) await kafka.checkpoint()
       if (latencyMs > 0) await kafka.fail({ slowMs: latencyMs })
@@ -177,33 +191,58 @@ describe.each(isFull ? ['earliest', 'latest'] : ['latest'])(
   },
 )
 
-// KafkaJS and kafka-go have no static membership. In the consumer protocol, a killed member keeps
-// its instance ID until it expires.
-const notStatic = /kafkajs|kafka-go|consumer protocol/
+test.concurrent.for(sample().filter(({ name }) => name === 'kafka-go'))(
+  'a new reader of $name skips the records that the last one of its group left unread',
+  async (printer, context) => {
+    const { kafka, startPrinter, produce } = await begin(printer, context)
+    await kafka.checkpoint()
+    for (let round = 0; round < 3; round++) {
+      const reader = startPrinter('readers')
+      // It crosses the removed records in two partitions before they have new ones.
+      const first = await produce(`first ${round}`, [round])
+      await expectLines(reader, first)
+      await expectLines(reader, [...first, ...(await produce(`last ${round}`))])
+      await end(reader, 'SIGKILL')
+      await produce('left')
+      await kafka.revert()
+    }
+  },
+)
+
+// KafkaJS and kafka-go have no static membership.
+const notStatic = /kafkajs|kafka-go/
 test.concurrent.for(sample('confluent-kafka').filter(({ name }) => !notStatic.test(name)))(
   'a static member of $name that each test starts and ends reads the seed records each time',
   async (printer, context) => {
     const { kafka, startPrinter, produce } = await begin(printer, context)
     const seeds = await produce('seed')
     await kafka.checkpoint()
+    // In the consumer protocol, a killed member keeps its instance ID until it expires.
+    const signal = printer.name.includes('consumer protocol') ? 'SIGTERM' : 'SIGKILL'
     for (let round = 0; round < rounds; round++) {
       const member = startPrinter('static', 'static')
       await expectLines(member, seeds)
-      await end(member, 'SIGKILL')
+      await end(member, signal, 90_000)
       await kafka.revert()
     }
   },
 )
 
-test.for(sample().filter(({ name }) => name === 'Kafka Streams'))(
-  'an exactly-once application of $name gets the records of each test',
+test.concurrent.for(copiers)(
+  'an exactly-once application of $name copies exactly the records of each test',
   async (printer, context) => {
-    const { kafka, sent, startPrinter, produce } = await begin(printer, context)
+    const { kafka, sent, startPrinter, produce } = await begin(printer, context, {
+      program: 'copier',
+    })
     await kafka.checkpoint()
-    const application = startPrinter('application', 'exactly-once')
+    const application = startPrinter('application')
     for (let round = 0; round < 12; round++) {
-      await produce(`test ${round}`)
+      const values = await produce(`test ${round}`)
       await expectLines(application, sent)
+      // After an uncommitted read, the revert can meet an open transaction.
+      const options = { count: values.length, committedOnly: round % 2 === 1, timeoutMs: 90_000 }
+      const copies = await kafka.records('copies', options)
+      expect(copies.map(({ value }) => value).sort()).toEqual(values)
       await kafka.revert()
     }
   },
