@@ -87,6 +87,8 @@ describe.each(kinds)('on %s', (kind) => {
 
   const redriveLine = (topic: string, words = '') =>
     `jackdaw redrive ${topic}-dlt --bootstrap-server ${address} --execute ${words}`
+  // On a busy machine, 100,000 records take longer than a session's default limit.
+  const redrive = (topic: string, words = '') => session.sh(redriveLine(topic, words), 280_000)
 
   /** Record `n` has the value `n` and belongs in partition `n % 3`. Every other one timed out. */
   async function prepare(topic: string, count: number): Promise<void> {
@@ -137,7 +139,7 @@ describe.each(kinds)('on %s', (kind) => {
       await finished
       if (child.signalCode === 'SIGKILL') kills++
     }
-    expect(await session.sh(redriveLine('killed'))).toMatchObject({ code: 0 })
+    expect(await redrive('killed')).toMatchObject({ code: 0 })
     await expectEachOnce('killed')
     expect(kills).toBeGreaterThanOrEqual(isFull ? killCount : 1)
     if (isFull) console.log(`${kills} kills, ${await countOffsets('killed')} offsets`)
@@ -145,7 +147,7 @@ describe.each(kinds)('on %s', (kind) => {
 
   test('each record arrives once when two runs start together', async () => {
     await prepare('twice', recordCount)
-    const runs = await Promise.all([0, 1].map(() => session.sh(redriveLine('twice'))))
+    const runs = await Promise.all([0, 1].map(() => redrive('twice')))
     expect(runs.map(({ code }) => code)).toContain(0)
     for (const { code, stderr } of runs) if (code !== 0) expect(stderr).toContain('another redrive')
     await expectEachOnce('twice')
@@ -158,9 +160,9 @@ describe.each(kinds)('on %s', (kind) => {
     const interrupted = await end(slow, 'SIGINT')
     expect(interrupted.code).toBe(130)
     expect(interrupted.stdout.toString()).toMatch(/^Sent \d+ records to filtered/)
-    const { stdout } = await session.sh(redriveLine('filtered', '--reason Timeout'))
+    const { stdout } = await redrive('filtered', '--reason Timeout')
     expect(stdout).toBe(`Sent ${(recordCount / 2).toLocaleString('en')} records to filtered.\n`)
-    expect(await session.sh(redriveLine('filtered'))).toMatchObject({ code: 0 })
+    expect(await redrive('filtered')).toMatchObject({ code: 0 })
     await expectEachOnce('filtered')
   })
 
