@@ -419,6 +419,19 @@ describe('what both runs agree on', () => {
     ).toEqual([])
   })
 
+  test.each([
+    ['absent from the same records', ['$.field'], undefined, (order: Order) => isHit(order)],
+    ['absent at random', [], undefined, (_: Order, chance: number) => chance % 2 === 0],
+    ['null at random', [], null, (_: Order, chance: number) => chance % 2 === 0],
+  ])('a new unit of a time that is %s is reported at %j', (_, paths, absent, isPresent) => {
+    const inUnit = (unitMs: number) =>
+      withField((_, order, noise) =>
+        isPresent(order, noise()) ? Math.floor(millis(noise) / unitMs) : absent,
+      )(false)
+    const changes = compare(inUnit(1), inUnit(1000), new SeededRandom(1))
+    expect(changes.map(({ path }) => path)).toEqual(paths)
+  })
+
   test("a monotonic clock isn't taken for an epoch", () => {
     const at = (uptimeSeconds: number) =>
       withField((_, __, noise) => uptimeSeconds * 1e9 + noise())(false)

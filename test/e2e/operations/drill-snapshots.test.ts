@@ -146,6 +146,22 @@ describe.skipIf(!python.ok)('a Python service', () => {
     },
   )
 
+  test.runIf(isWhole)('a total across partitions is compared if the input has one', async () => {
+    const snapshot = at('revenue.snap')
+    const { stdout } = await drill(['--save', snapshot], billing('revenue'))
+    expect(stdout).toMatch(/\$\.revenue.* varies/)
+    writeFileSync(at('one-partition.yaml'), 'topics:\n  orders: 1\n')
+    const drillOne = (option: string, change: string) =>
+      drill(['--apply', at('one-partition.yaml'), option, snapshot], billing(change))
+    expect(await drillOne('--save', 'revenue')).toMatchObject({ code: 0 })
+    expect(await drillOne('--compare', 'revenue')).toMatchObject({ code: 0 })
+    const count = orders.filter(({ country }) => country === 'CH').length
+    expect(await drillOne('--compare', 'revenue-fee')).toMatchObject({
+      stdout: expect.stringMatching(new RegExp(`\nCHANGED +${count} +\\$\\.revenue `)),
+      code: 1,
+    })
+  })
+
   test('a snapshot of other input is refused', async () => {
     writeFileSync(at('fewer.jsonl'), orders.slice(1).map(formatOrder).join(''))
     expect(await drill(['--compare', at('none.snap')], ['true'], 'fewer.jsonl')).toMatchObject({

@@ -8,6 +8,7 @@ import sys
 import threading
 import time
 import uuid
+from collections import Counter
 from datetime import datetime, timezone
 from decimal import ROUND_HALF_EVEN, ROUND_HALF_UP, Decimal
 
@@ -23,6 +24,7 @@ producer = Producer({**cluster, "enable.idempotence": True, "partitioner": parti
 stopping = threading.Event()
 signal.signal(signal.SIGTERM, lambda *_: stopping.set())
 sequence = 0
+revenue = Counter()
 
 
 def make_invoice(order):
@@ -77,10 +79,18 @@ def bill_in_avro(record, order):
     producer.produce("invoices", value, record.key())
 
 
+def add_revenue(order):
+    country = order["country"]
+    revenue[country] += order["cents"] + (change == "revenue-fee" and country == "CH")
+    producer.produce("invoices", json.dumps({"order": order["id"], "revenue": revenue[country]}), country)
+
+
 def bill(record):
     order = json.loads(record.value())
     if serialize_avro:
         return bill_in_avro(record, order)
+    if change.startswith("revenue"):
+        return add_revenue(order)
     if change == "dropped" and order["cents"] % 40 == 0:
         return
     if change == "dead-letter" and order["cents"] % 40 == 1:
