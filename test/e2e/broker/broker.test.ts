@@ -194,6 +194,15 @@ test('consumers that stop reading share one budget, and others go on reading', a
   const bytes = await read({ minBytes: backlogBytes, maxWaitMs: 3_600_000 })
   expect(bytes).toBeGreaterThan(0)
   expect(bytes).toBeLessThan(backlogBytes)
+  // A consumer that always lists its partitions in the same order gets to the last one too.
+  let last = 0
+  for (let tries = 0; tries < 1000 && last === 0; tries++) {
+    const { responses } = await reader.call(fetch, fetchBacklog, { version: fetchVersion })
+    const { partitions } = responses[0]!
+    expect(partitions.map(({ partitionIndex }) => partitionIndex)).toEqual([...partitions.keys()])
+    last = partitions.at(-1)!.records!.length
+  }
+  expect(last, 'bytes from the last partition').toBeGreaterThan(0)
   for (const { socket } of stalled) socket.destroy()
   await retryUntil(read, (size) => size === backlogBytes)
   reader.close()
