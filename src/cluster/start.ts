@@ -231,10 +231,11 @@ async function killChild(host: ClusterHost, child: DetachedProcess): Promise<voi
 /** With Kafka's defaults, the broker would create another cluster outside of the home. */
 function assertConfigured({ disk }: ClusterHost, home: Home, id: number): void {
   const path = propertiesPath(home, id)
-  if (disk.stat(path) === null || /[^\s\0]/.test(Buffer.from(disk.readFile(path)).toString()))
-    return
+  if (disk.stat(path) === null) return
+  const text = Buffer.from(disk.readFile(path)).toString()
+  if (/[^\s\0]/.test(text.replace(/^\s*[#!].*/gm, ''))) return
   throw new ClusterError(
-    `${path} is empty\nRestore it from a backup, or copy another broker's file and change node.id, listeners and log.dirs. If this is the only broker, delete the file to get a new one, which keeps the data.`,
+    `${path} is empty or has only comments\nRestore it from a backup, or copy another broker's file and change node.id, listeners and log.dirs. If this is the only broker, delete the file to get a new one, which keeps the data.`,
   )
 }
 

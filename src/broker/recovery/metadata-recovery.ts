@@ -24,6 +24,7 @@ export interface MetadataRecoveryOptions {
 }
 
 interface Witness {
+  readonly directoryId?: string | undefined
   readonly flushedTo: string
   /** The epoch of the last flushed record. */
   readonly lastEpoch: number
@@ -43,13 +44,21 @@ const othersToRejoinMin = 2
 export class MetadataRecovery {
   readonly #options: MetadataRecoveryOptions
   readonly #path: string
+  readonly #directoryId: string | undefined
   #witness: Witness | null
   #node: RaftNode | null = null
 
   constructor(options: MetadataRecoveryOptions) {
     this.#options = options
-    this.#path = `${options.logs.metadataPath}/${witnessFile}`
-    this.#witness = readChecked<Witness>(options.disk, this.#path)
+    const { disk, logs } = options
+    this.#path = `${logs.metadataPath}/${witnessFile}`
+    this.#directoryId = logs.directoryPlaces().find(({ path }) => path === logs.metadataPath)?.id
+    const witness = readChecked<Witness>(disk, this.#path)
+    // `rm -r DIRECTORY/*` resets a sole node, but leaves this hidden file. A node with other voters
+    // still needs it, because it has forgotten its votes.
+    const isLeftover =
+      witness?.otherVoters === 0 && (witness.directoryId ?? this.#directoryId) !== this.#directoryId
+    this.#witness = isLeftover ? null : witness
   }
 
   /**
@@ -217,6 +226,7 @@ export class MetadataRecovery {
     const { epoch, leaderId, isRejoining } = node
     const others = otherVoters(node).length
     return {
+      directoryId: this.#directoryId,
       flushedTo: String(flushedTo),
       lastEpoch,
       epoch,

@@ -171,12 +171,18 @@ test('a sole broker starts without quorum-state or its properties, but not with 
   await waitUntilWhole()
 })
 
-test('a broker with empty properties starts with an edited copy from another broker', async () => {
+test('a sole broker starts afresh if only hidden files are left in its directory', async () => {
+  await fill(1)
+  await run('jackdaw stop && rm -r "$JACKDAW_HOME"/data/1/* && jackdaw start')
+  expect((await run('topics --list && jackdaw status')).stdout).toMatch(/healthy.* 0 partitions/)
+})
+
+test('a broker with truncated properties starts with an edited copy from another broker', async () => {
   await fill(3)
   await run('jackdaw stop')
   const path = inHome('broker-2.properties')
   const own = parseProperties(readFileSync(path, 'utf8'))
-  writeFileSync(path, '')
+  truncateSync(path, '# Broker 2'.length)
   const { stderr } = await session.sh('jackdaw start')
   const [, names] = /copy another broker's file and change (.*?)\. If/.exec(stderr)!
   let copy = readFileSync(inHome('broker-1.properties'), 'utf8')
