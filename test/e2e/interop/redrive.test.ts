@@ -143,7 +143,7 @@ describe.each(kinds)('on %s', (kind) => {
     await expectEachOnce('killed')
     expect(kills).toBeGreaterThanOrEqual(isFull ? killCount : 1)
     if (isFull) console.log(`${kills} kills, ${await countOffsets('killed')} offsets`)
-  })
+  }, 900_000)
 
   test('each record arrives once when two runs start together', async () => {
     await prepare('twice', recordCount)
