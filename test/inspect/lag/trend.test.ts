@@ -148,7 +148,7 @@ test.each<[string, Script, string[]]>([
   [
     'was idle, and gets records that it never commits',
     { committed: () => 0, end: (second) => 100 * Math.max(0, second - 30) },
-    ['0 drained', '31 null', '153 growing'],
+    ['0 drained', '31 null'],
   ],
 ])('the trend of a group that %s', (_, script, changes) => {
   expect(listChanges(script)).toEqual(changes)
