@@ -32,8 +32,9 @@ const config = {
 export type Site = Awaited<ReturnType<typeof openSite>>
 
 export async function openSite({ isApache }: { isApache: boolean }) {
+  // Kafka's controllers can't elect a leader otherwise. The denials only run on our brokers.
   const kafka = isApache
-    ? await startApacheKafka({ nodes: 3, config })
+    ? await startApacheKafka({ nodes: 3, config: { ...config, 'super.users': 'User:ANONYMOUS' } })
     : await startJackdaw({ brokers: 3, config })
   // ACLs don't apply to the socket.
   const direct = 'socket' in kafka ? kafka.socket : kafka.bootstrap
