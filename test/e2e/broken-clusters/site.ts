@@ -13,6 +13,7 @@ import { orThrow } from '../../../src/client/result.ts'
 import { writeRecords } from '../../../src/client/write-records.ts'
 import { startApacheKafka } from '../../support/apache-cluster.ts'
 import { startJackdaw } from '../../support/jackdaw-cluster.ts'
+import { until } from '../../support/until.ts'
 
 const partitions = [0, 1, 2]
 
@@ -70,7 +71,10 @@ export async function openSite({ isApache }: { isApache: boolean }) {
     await writeRecords(admin, [{ topic, records }])
   }
 
-  async function commit(group: string, topic: string) {
+  /** A coordinator may not have heard of a new topic yet. */
+  const commit = (group: string, topic: string) => until(() => tryCommit(group, topic))
+
+  async function tryCommit(group: string, topic: string) {
     const offsets = partitions.map((partition) => ({ topic, partition, offset: 1n }))
     const results = [
       await alterGroupOffsets(admin, group, offsets),
