@@ -105,14 +105,17 @@ export async function retrying<T>(
   onError: (error: KafkaError) => void = () => {},
 ): Promise<T> {
   const timer = new CallTimer(settings, timeoutMs)
+  // It explains a timeout better than an attempt that the deadline has interrupted.
+  let lastError: KafkaError | null = null
   for (let tries = 1; ; tries++) {
     const outcome = await timer.attempt(attempt)
     if ('value' in outcome) return outcome.value
     const { error } = outcome
     if (error !== null && endsCall(error)) throw timer.qualify(error)
     if (error !== null) onError(error)
+    lastError = error ?? lastError
     if (error === null || !(await timer.backOff(tries))) {
-      throw timer.qualify(timer.createTimeout(callName, tries, error))
+      throw timer.qualify(timer.createTimeout(callName, tries, lastError))
     }
   }
 }

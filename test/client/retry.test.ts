@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { retrying } from '../../src/client/retry.ts'
 import { clientSettings } from '../../src/client/settings.ts'
+import { KafkaError } from '../../src/protocol/errors.ts'
 import { SeededRandom } from '../sim/random.ts'
 import { MemoryNet } from './support/memory-net.ts'
 import { play, SimClock } from './support/time.ts'
@@ -28,4 +29,14 @@ test('a call sends no request if its connection opens after the timeout', async 
   connect()
   await expect(late).rejects.toMatchObject({ error: 'REQUEST_TIMED_OUT' })
   expect(sent).toEqual([])
+})
+
+test('a timeout keeps the last error as its cause if it interrupts an attempt', async () => {
+  const clock = new SimClock()
+  const host = { net: new MemoryNet(), clock, random: new SeededRandom(1) }
+  const cause = new KafkaError('NETWORK_EXCEPTION', 'no token')
+  const outcomes = [() => Promise.reject(cause), () => new Promise(() => {})]
+  const settings = clientSettings({ bootstrap: [], host })
+  const call = retrying(settings, { callName: 'a', timeoutMs: 1000 }, () => outcomes.shift()!())
+  await expect(play(clock, call)).rejects.toMatchObject({ error: 'REQUEST_TIMED_OUT', cause })
 })
