@@ -77,5 +77,5 @@ test.each<[string, number, string, RegExp]>([
 )
 
 test("doctor doesn't mention a registry if the settings name none", async () => {
-  expect(await runWith(`doctor ${address}`, 'client.id=a')).toMatch(/brokers: \S+\nexit 0\n$/)
+  expect(await runWith(`doctor ${address}`, 'client.id=a')).toMatch(/controller 1\nexit 0\n$/)
 })

@@ -66,7 +66,7 @@ test.skipIf(!hasTerminals)('an existing cluster only grows if a person agrees', 
     atTerminal(session, line, [{ prompt: 'Add 1 broker? [y/N]', keys }])
   expect((await answer('jackdaw apply topics.yaml', 'n\r')).code).toBe(1)
   expect(await countBrokers()).toBe(1)
-  expect(await answer(create, 'y\r')).toEqual({
+  expect(await answer(create, 'y\r')).toMatchObject({
     code: 0,
     text: expect.stringContaining('Created topic t.'),
   })

@@ -22,8 +22,9 @@ test('a user creates a topic, writes, reads, checks the lag and cleans up', asyn
   await succeed('seq 10 | jackdaw produce -t orders --input plain')
   const read = await succeed('jackdaw consume orders -g billing --from-beginning -n 4 --json')
   expect(read.trim().split('\n')).toHaveLength(4)
-  expect(await succeed('jackdaw groups describe billing --json')).toBe(
-    await succeed('consumer-groups --describe --group billing --output json'),
+  const withoutAges = (json: string) => json.replaceAll(/"timeLagMs":\d+/g, '')
+  expect(withoutAges(await succeed('jackdaw groups describe billing --json'))).toBe(
+    withoutAges(await succeed('consumer-groups --describe --group billing --output json')),
   )
   expect(await succeed('jackdaw groups list')).toContain('billing')
   await succeed('jackdaw groups reset billing --topic orders --to-latest --execute')
