@@ -8,7 +8,7 @@ import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
 import { within } from './within.ts'
 
-/** A broker that takes the connection and does not answer gives the second one. */
+/** A broker that accepts the connection but doesn't respond causes the timeout. */
 const unreachable: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT']
 
 /** Long enough for a nearby broker to win, so that most commands open one connection. */

@@ -1,3 +1,7 @@
+/**
+ * A client's view of a cluster: its brokers, the leaders of partitions, and connections to them. It
+ * connects at the first request.
+ */
 import { describeQuorum } from '../protocol/apis/describe-quorum.ts'
 import { metadata } from '../protocol/apis/metadata.ts'
 import { errorName, KafkaError } from '../protocol/errors.ts'

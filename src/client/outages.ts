@@ -16,7 +16,7 @@ export class Outages {
   readonly #settings: ClientSettings
   readonly #cache: MetadataCache
   readonly #connections: Connections
-  /** When each broker was first asked for that the metadata doesn't list. */
+  /** When a call first needed each broker that is missing from the metadata. */
   readonly #unlistedSince = new Map<number, number>()
   /** The start of each partition's last outage that the user has heard of. */
   readonly #warned = new Map<string, number>()
