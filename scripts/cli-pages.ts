@@ -8,20 +8,26 @@ import {
   type Shorthand,
 } from '../src/cli/options/command.ts'
 import type { OptionDeclaration, ToolDeclaration } from '../src/cli/options/declare.ts'
-import { nameExamples } from '../src/cli/options/examples.ts'
-import { synopsis } from '../src/cli/options/help.ts'
-import { type CommandHelp, describeCommand } from '../src/cli/program/command-help.ts'
+import {
+  type CommandHelp,
+  describeCommand,
+  describeToolOption,
+} from '../src/cli/program/command-help.ts'
 import {
   commands,
   documentedCommands,
   findNestedName,
   findToolCommands,
 } from '../src/cli/program/commands.ts'
+import type { Row } from '../src/cli/program/layout.ts'
 import { listActions } from '../src/cli/program/short-forms.ts'
-import { formatScriptName } from '../src/cli/program/tool-help.ts'
+import { describeTool, formatScriptName } from '../src/cli/program/tool-help.ts'
 import { toolGroups } from '../src/cli/program/tool-summaries.ts'
 import { type TerminalCondition, terminalRules } from '../src/cli/run/terminal-rules.ts'
+import { commonOptions, isCommonOption, listFlags } from './common-options.ts'
 import { generated, table } from './markdown.ts'
+
+const confluentPage = 'confluent-console-tools'
 
 /** The text of each page by its path in the project. */
 export async function cliPages(): Promise<Record<string, string>> {
@@ -31,7 +37,12 @@ export async function cliPages(): Promise<Record<string, string>> {
     ...(await Promise.all(
       documentedCommands.map(async (command) => [command.name, await formatCommandPage(command)]),
     )),
-    ...(await Promise.all(tools.map(async (tool) => [tool.name, await formatToolPage(tool)]))),
+    [confluentPage, formatConfluentPage(tools)],
+    ...(await Promise.all(
+      tools
+        .filter((tool) => !tool.isConfluents)
+        .map(async (tool) => [tool.name, await formatToolPage(tool)]),
+    )),
   ]
   return Object.fromEntries(pages.map(([name, text]) => [`docs/reference/cli/${name}.md`, text!]))
 }
@@ -51,6 +62,8 @@ const terminalStreams: Record<TerminalCondition, string> = {
 
 function formatIndex(tools: readonly ToolDeclaration[]): string {
   const link = (name: string) => {
+    if (tools.some((tool) => tool.name === name && tool.isConfluents))
+      return `[${name}](${confluentPage}.md)`
     const [page, nested] = name.split(' ')
     return `[${name}](${page}.md${nested === undefined ? '' : `#jackdaw-${page}-${nested}`})`
   }
@@ -77,14 +90,19 @@ function formatIndex(tools: readonly ToolDeclaration[]): string {
   return joinBlocks([
     '# CLI reference',
     generated,
-    'Run any of these as `jackdaw <command>`. `jackdaw help <command>` prints the same information in your terminal.',
+    'Run any of these as `jackdaw <command>`. `jackdaw help <command>` prints the same information in your terminal. See also the [common options](#common-options) and [exit codes](#exit-codes).',
     "## Jackdaw's commands",
     ...own,
     '## Kafka tools',
-    `In scripts, these have the same options, output and exit codes as the Apache Kafka and Confluent tools that they mirror. At a
+    `In [scripts](#terminals-and-scripts), these have the same options, output and exit codes as the Apache Kafka and Confluent tools that they mirror. At a
 terminal, they add tables, colour and hints. Each one is also installed as \`jackdaw-<command>\`, and [\`jackdaw shims\`](shims.md)
-provides Kafka's own script names.`,
+provides Kafka's own script names, which don't have short forms such as \`topics list\`.`,
     ...mirrored,
+    '## Common options',
+    "Each command's page lists the ones that it accepts. Of these, Kafka's own tools only have `--bootstrap-server`, `--command-config`, `--version` and `--help`.",
+    formatRows(commonOptions.map(([flags, description]) => [flags, description])),
+    '## Exit codes',
+    'The Kafka tools exit with 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C. [`lag`](../../guides/consumer-groups.md#checking-lag-in-scripts), [`why`](../why.md#findings), [`find`](../records.md#what-a-search-can-miss), [`run`](../test-api.md#jackdaw-run) and [`drill`](../../guides/drills.md#reading-a-result) have additional codes.',
     '## Terminals and scripts',
     `A *script written for Kafka* runs one of these tools without a terminal, with \`--bootstrap-server\` or \`--bootstrap-controller\`, and
 without an option that Jackdaw adds. It gets Kafka's exit codes, even where Kafka's tool exits with 0 after a failure. For every other
@@ -108,11 +126,7 @@ caller, exit code 0 means that the whole job was done.`,
 
 async function formatCommandPage(command: Command | Shorthand): Promise<string> {
   const title = `jackdaw ${command.name}`
-  const blocks = [
-    `# ${title}`,
-    generated,
-    ...formatHelp(await describeCommand(command, title), '##'),
-  ]
+  const blocks = [`# ${title}`, generated, ...formatHelp(await describeCommand(command, title))]
   return joinBlocks([...blocks, ...(isShorthand(command) ? [] : await formatSubcommands(command))])
 }
 
@@ -120,58 +134,82 @@ async function formatSubcommands(parent: Command | undefined): Promise<string[]>
   const blocks = []
   for (const subcommand of parent?.subcommands ?? []) {
     const help = await describeCommand(subcommand, `jackdaw ${parent!.name} ${subcommand.name}`)
-    blocks.push(`## ${help.title}`, ...formatHelp(help, '###'))
+    blocks.push(`## ${help.title}`, ...formatHelp(help))
   }
   return blocks
 }
 
-function formatHelp(
-  { paragraphs, usage, examples, sections, lists }: CommandHelp,
-  level: string,
-): string[] {
-  const withCode = (text: string) => text.replaceAll(/"(jackdaw [^"]+)"/g, '`$1`')
+function formatHelp({ paragraphs, usage, examples, sections, lists }: CommandHelp): string[] {
+  // Subcommands have sections of their own.
+  const rows = sections.flatMap((section) => (section.heading === 'Commands' ? [] : section.rows))
   return [
     ...paragraphs.map(withCode),
-    `\`\`\`text\n${usage}\n\`\`\``,
-    `${level} Examples`,
+    `Usage: ${quoted(usage)}`,
     code(examples),
-    ...sections.flatMap(({ heading, rows }) => [
-      `${level} ${heading}`,
-      table(
-        ['Name', 'Description'],
-        rows.map(([term, description]) => [quoted(cell(term)), cell(withCode(description))]),
-      ),
-    ]),
+    ...formatOwnRows(rows),
+    ...formatCommonOptions(rows),
     ...lists.map(({ heading, names }) => `${withCode(heading)}: ${names.map(quoted).join(', ')}.`),
   ]
 }
 
 async function formatToolPage(tool: ToolDeclaration): Promise<string> {
-  const { name, summary, helpSummary, options } = tool
-  const [maker, product] = tool.isConfluents
-    ? ['Confluent', 'Confluent Platform']
-    : ['Apache Kafka', 'Apache Kafka']
-  const current = options.filter(({ deprecated, ours }) => deprecated === undefined && !ours)
-  const old = options.filter(({ deprecated }) => deprecated !== undefined)
-  const ours = options.filter((option) => option.ours && option.deprecated === undefined)
-  const examples = [
-    ...listActions(name).map(({ example }) => example),
-    ...nameExamples(tool, (called) => `jackdaw ${called}`),
-  ]
+  const { name, options } = tool
+  const { paragraphs, examples } = describeTool(tool)
   return joinBlocks([
     `# jackdaw ${name}`,
     generated,
-    helpSummary ?? summary,
-    `This command mirrors \`${formatScriptName(tool)}\` from ${product}.`,
-    ...(examples.length === 0 ? [] : ['## Examples', code(examples)]),
+    `${tool.helpSummary ?? paragraphs[0]} This command mirrors ${quoted(formatScriptName(tool))}.`,
+    ...(examples.length === 0 ? [] : [code(examples)]),
+    ...formatCommonOptions(describeOptions(options)),
     ...formatShortForms(name),
-    `## ${maker}'s options`,
-    optionTable(current),
-    ...(ours.length === 0 ? [] : ['## Options added by Jackdaw', optionTable(ours)]),
-    ...(old.length === 0 ? [] : ['## Deprecated options', optionTable(old)]),
-    '## Exit codes',
-    `As with ${maker}'s tool, the exit code is 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C.`,
+    ...formatOwnRows(
+      describeOptions(options.filter(({ ours }) => !ours)),
+      "## Apache Kafka's options",
+    ),
+    ...formatOwnRows(
+      describeOptions(options.filter(({ ours }) => ours)),
+      '## Options added by Jackdaw',
+    ),
+    ...(tool.commands ?? []).flatMap((command) => {
+      const rows = describeOptions(command.options)
+      return [
+        `## ${command.name}`,
+        command.summary,
+        ...formatOwnRows(rows),
+        ...formatCommonOptions(rows),
+      ]
+    }),
     ...(await formatSubcommands(findToolCommands(name))),
+  ])
+}
+
+/** Confluent's tools wrap Kafka's console tools, so their page only has the differences. */
+function formatConfluentPage(tools: readonly ToolDeclaration[]): string {
+  const sections = Object.entries({
+    Producers: 'console-producer',
+    Consumers: 'console-consumer',
+  }).flatMap(([heading, name]) => {
+    const base = tools.find((tool) => tool.name === name)!
+    const variants = tools.filter((tool) => tool.isConfluents && tool.name.endsWith(name))
+    const options = variants.flatMap((tool) => tool.options)
+    const missing = base.options
+      .filter((option) => !options.some((other) => other.name === option.name))
+      .map((option) => quoted(`--${option.name}`))
+    const different = new Map(describeOptions(options).map((row) => [row.join(), row]))
+    for (const row of describeOptions(base.options)) different.delete(row.join())
+    return [
+      `## ${heading}`,
+      `${new Intl.ListFormat('en-GB').format(variants.map((tool) => quoted(tool.name)))} are used in the same way:`,
+      code(describeTool(variants[0]!).examples),
+      `They have the options of [${quoted(name)}](${name}.md), except ${missing.sort().join(', ')}. These options differ:`,
+      formatRows([...different.values()]),
+    ]
+  })
+  return joinBlocks([
+    "# Confluent's console tools",
+    generated,
+    "These commands mirror Confluent Platform's tools for Avro, Protobuf and JSON Schema records. The [registry reference](../schema-registry.md#console-tools) describes their properties.",
+    ...sections,
   ])
 }
 
@@ -184,7 +222,7 @@ function formatShortForms(tool: string): string[] {
   return [
     '## Short forms',
     table(['Short form', 'Same as'], rows),
-    `At a terminal, \`jackdaw ${tool}\` alone runs \`list\`. The \`kafka-…\` script names don't have short forms.`,
+    `At a terminal, \`jackdaw ${tool}\` alone runs \`list\`.`,
   ]
 }
 
@@ -193,24 +231,45 @@ function code(examples: ToolDeclaration['examples']): string {
   return `\`\`\`sh\n${lines.join('\n\n')}\n\`\`\``
 }
 
-function optionTable(options: readonly OptionDeclaration[]): string {
-  const rows = [...options]
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
-    .map((option) => [`\`${cell(synopsis(option))}\``, cell(explained(option))])
-  return table(['Option', 'Description'], rows)
+function describeOptions(options: readonly OptionDeclaration[]): Row[] {
+  return [...options]
+    .sort((a, b) => a.name.localeCompare(b.name, 'en'))
+    .map((option) => {
+      const [flags, description] = describeToolOption(
+        option,
+        option.short === undefined ? [] : [`-${option.short}`],
+      )
+      const { deprecated } = option
+      if (deprecated === undefined) return [flags, description]
+      if (typeof deprecated === 'string') return [flags, `**Deprecated.** Use \`--${deprecated}\`.`]
+      return [flags, `**Deprecated.** ${description}`]
+    })
 }
 
-function explained(option: OptionDeclaration): string {
-  const { description, argument, deprecated, required } = option
-  const preset = option.default
-  return [
-    ...(required ? ['**Required.**'] : []),
-    ...(typeof deprecated === 'string' ? [`Use \`--${deprecated}\`.`] : []),
-    description,
-    ...(argument?.oneOf === undefined ? [] : [`One of ${argument.oneOf.map(quoted).join(', ')}.`]),
-    ...(preset === undefined || preset === '' ? [] : [`Default: \`${preset}\`.`]),
-  ].join(' ')
+function formatOwnRows(rows: readonly Row[], heading?: string): string[] {
+  const own = rows.filter((row) => !isCommonOption(row))
+  if (own.length === 0) return []
+  return [...(heading === undefined ? [] : [heading]), formatRows(own)]
 }
+
+function formatCommonOptions(rows: readonly Row[]): string[] {
+  const names = rows
+    .filter(isCommonOption)
+    .map(([term]) => listFlags(term))
+    .filter((flags) => !flags.includes('--help'))
+    .map((flags) => flags.map(quoted).join('/'))
+  return names.length === 0
+    ? []
+    : [`[Common options](README.md#common-options): ${names.join(', ')}.`]
+}
+
+const formatRows = (rows: readonly Row[]): string =>
+  table(
+    ['Name', 'Description'],
+    rows.map(([term, description]) => [quoted(cell(term)), cell(withCode(description))]),
+  )
+
+const withCode = (text: string): string => text.replaceAll(/"(jackdaw [^"]+)"/g, '`$1`')
 
 const quoted = (text: string): string => `\`${text}\``
 

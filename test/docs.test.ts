@@ -6,6 +6,7 @@ import { cliPages } from '../scripts/cli-pages.ts'
 import { configsPage, protocolPage } from '../scripts/pages.ts'
 import { supportOf } from '../src/broker/configs/supported-configs.ts'
 import { servedOn } from '../src/broker/handlers/index.ts'
+import { loadDeclarations } from '../src/cli/declarations.ts'
 import { toolNames } from '../src/cli/tools.ts'
 import { brokerConfigs } from '../src/protocol/configs/broker.ts'
 import { groupConfigs } from '../src/protocol/configs/group.ts'
@@ -36,6 +37,23 @@ test.each<[string, () => string]>([
   const file = join(root, path)
   expect(existsSync(file)).toBe(true)
   expect(readFileSync(file, 'utf8')).toBe(page())
+})
+
+test('docs/reference/cli has only the pages that are generated', async () => {
+  const pages = await cliPages()
+  expect(docPages.filter((page) => isCommandPage(page) && !(page in pages))).toEqual([])
+})
+
+test('the CLI reference names every option of a Kafka tool on its page', async () => {
+  const tools = (await loadDeclarations()).filter((tool) => !tool.isConfluents)
+  const missing = tools.flatMap((tool) => {
+    const page = readPage(`docs/reference/cli/${tool.name}.md`)
+    return [tool, ...(tool.commands ?? [])]
+      .flatMap(({ options }) => options)
+      .filter(({ name }) => name !== 'help' && !new RegExp(`(\`|-\\w, )--${name}[ \`]`).test(page))
+      .map(({ name }) => `${tool.name} --${name}`)
+  })
+  expect(missing).toEqual([])
 })
 
 test('the broker serves all APIs that Kafka advertises, so docs/reference/differences.md names none', () => {
