@@ -37,11 +37,9 @@ export function protocolPage(): string {
   const served = new Set(handlers.map(({ api }) => api.key))
   const rows = apis.map((api) => [
     String(api.key),
-    api.name,
-    range(api),
+    `[${api.name}](${apisDirectory}/${formatFileName(api)})`,
+    served.has(api.key) ? range(api) : 'not supported',
     api.listeners.join(', '),
-    served.has(api.key) ? 'yes' : 'no',
-    `[${formatFileName(api)}](${apisDirectory}/${formatFileName(api)})`,
   ])
   return [
     '# Protocol',
@@ -51,9 +49,9 @@ response and this table are all derived from those declarations. Tests compare t
 encoded bytes with the output of Kafka's own classes.`,
     '## Kafka APIs',
     `The broker supports ${apis.filter(({ key }) => served.has(key)).length} of ${apis.length} APIs and doesn't advertise the rest. A version in parentheses is unstable in Kafka 4.4 and isn't advertised.`,
-    table(['Key', 'API', 'Versions', 'Listeners', 'Supported', 'Source'], rows),
+    table(['Key', 'API', 'Versions', 'Listeners'], rows),
     '## Jackdaw extensions',
-    `Jackdaw adds a few APIs of its own, which are only available on the broker's Unix socket:`,
+    `Jackdaw adds ${ownApis.length} APIs of its own, which are only available on the broker's Unix socket:`,
     table(
       ['Key', 'API', 'Used for'],
       ownApis.map(([{ key, name }, use]) => [String(key), name, use]),
@@ -62,7 +60,7 @@ encoded bytes with the output of Kafka's own classes.`,
   ].join('\n\n')
 }
 
-const rollbacks = '[Checkpoints, reverts and rollbacks](test-api.md#checkpoints)'
+const rollbacks = '[Checkpoints](test-api.md#checkpoints)'
 const deliveries = '[Share group deliveries](../concepts/share-groups.md#inspecting-deliveries)'
 const ownApis: readonly (readonly [AnyApi, string])[] = [
   [
