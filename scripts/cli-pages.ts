@@ -102,7 +102,7 @@ provides Kafka's own script names, which don't have short forms such as \`topics
     "Each command's page lists the ones that it accepts. Of these, Kafka's own tools only have `--bootstrap-server`, `--command-config`, `--version` and `--help`.",
     formatRows(commonOptions.map(([flags, description]) => [flags, description])),
     '## Exit codes',
-    'The Kafka tools exit with 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C. [`lag`](../../guides/consumer-groups.md#checking-lag-in-scripts), [`why`](../why.md#findings), [`find`](../records.md#what-a-search-can-miss), [`run`](../test-api.md#jackdaw-run) and [`drill`](../../guides/drills.md#reading-a-result) have additional codes.',
+    'The Kafka tools exit with 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C. [`lag`](../../guides/consumer-groups.md#checking-lag-in-scripts), [`why`](../why.md#findings), [`find`](../records.md#what-a-search-can-miss), [`run`](../test-api.md#jackdaw-run) and [`drill`](../drill.md#exit-codes) have additional codes.',
     '## Terminals and scripts',
     `A *script written for Kafka* runs one of these tools without a terminal, with \`--bootstrap-server\` or \`--bootstrap-controller\`, and
 without an option that Jackdaw adds. It gets Kafka's exit codes, even where Kafka's tool exits with 0 after a failure. For every other
