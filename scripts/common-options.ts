@@ -14,7 +14,7 @@ export const commonOptions: readonly (readonly [string, string, RegExp])[] = [
   ],
   [
     '--cluster <name>',
-    'Use the addresses, client settings and registry of a [profile](../../guides/cluster-profiles.md)',
+    'Use the addresses, client settings and registry of a [profile](../../guides/production.md#cluster-profiles)',
     /^(Use|Connect) .* profile .*"jackdaw clusters"/,
   ],
   [
