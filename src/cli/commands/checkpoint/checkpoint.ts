@@ -20,7 +20,9 @@ export async function checkpoint(
   if (options.delete) return removeCheckpoint(context)
   ensureRuns({ host, home })
   await withBrokers(host, home, (brokers) => takeCheckpoint(brokers))
-  machine.stdout.write('Created a checkpoint. Run "jackdaw rollback" to restore it.\n')
+  machine.stdout.write(
+    'Created a checkpoint. Run "jackdaw revert" or "jackdaw rollback" to restore it.\n',
+  )
 }
 
 async function removeCheckpoint({ machine, host, home }: Context): Promise<void> {
