@@ -38,9 +38,9 @@ interface Case {
 }
 
 const cases: readonly Case[] = [
-  { what: 'the leader hangs', role: 'leader', how: 'hanging' },
-  { what: 'the leader hangs, the active controller', role: 'controller', how: 'hanging' },
-  { what: 'a follower hangs', role: 'follower', how: 'hanging' },
+  { what: 'the leader is suspended', role: 'leader', how: 'hanging' },
+  { what: 'the leader is suspended, the active controller', role: 'controller', how: 'hanging' },
+  { what: 'a follower is suspended', role: 'follower', how: 'hanging' },
   { what: 'the leader is killed, the active controller', role: 'controller', how: 'killed' },
 ]
 

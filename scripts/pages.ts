@@ -50,6 +50,10 @@ encoded bytes with the output of Kafka's own classes.`,
     '## Kafka APIs',
     `The broker supports ${apis.filter(({ key }) => served.has(key)).length} of ${apis.length} APIs and doesn't advertise the rest. A version in parentheses is unstable in Kafka 4.4 and isn't advertised.`,
     table(['Key', 'API', 'Versions', 'Listeners'], rows),
+    '## Creating many partitions',
+    `A broker creates the files for new replicas incrementally and serves clients in between. A topic with thousands of partitions therefore exists
+immediately, but some of its partitions briefly return \`NOT_LEADER_OR_FOLLOWER\`. As in Apache Kafka, one request can create at most 10,000
+topics and partitions in total, and a larger one fails with \`POLICY_VIOLATION\`.`,
     '## Jackdaw extensions',
     `Jackdaw adds ${ownApis.length} APIs of its own, which are only available on the broker's Unix socket:`,
     table(
