@@ -170,17 +170,30 @@ async function formatToolPage(tool: ToolDeclaration): Promise<string> {
       describeOptions(options.filter(({ ours }) => ours)),
       '## Options added by Jackdaw',
     ),
-    ...(tool.commands ?? []).flatMap((command) => {
-      const rows = describeOptions(command.options)
-      return [
-        `## ${command.name}`,
-        command.summary,
-        ...formatOwnRows(rows),
-        ...formatCommonOptions(rows),
-      ]
-    }),
+    ...formatToolCommands(tool),
     ...(await formatSubcommands(findToolCommands(name))),
   ])
+}
+
+/** Subcommands share most of their options, so each option has one row that names them. */
+function formatToolCommands({ commands = [] }: ToolDeclaration): string[] {
+  if (commands.length === 0) return []
+  const uses = new Map<string, { row: Row; names: string[] }>()
+  for (const { name, options } of commands) {
+    for (const row of describeOptions(options)) {
+      uses.set(row.join(), { row, names: [...(uses.get(row.join())?.names ?? []), name] })
+    }
+  }
+  const rows = [...uses.values()].map(({ row: [flags, description], names }) => [
+    quoted(cell(flags)),
+    names.length === commands.length ? 'All' : names.map(quoted).join(', '),
+    cell(description),
+  ])
+  return [
+    '## Subcommands',
+    formatRows(commands.map(({ name, summary }) => [name, summary])),
+    table(['Option', 'Subcommands', 'Description'], rows),
+  ]
 }
 
 /** Confluent's tools wrap Kafka's console tools, so their page only has the differences. */
