@@ -4,7 +4,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
-  rmSync,
+  renameSync,
   statSync,
   symlinkSync,
   truncateSync,
@@ -43,7 +43,8 @@ test('status, start and why ask to restart a broker from another build, and stil
     )
     expect(code).toBe(0)
   }
-  rmSync(old, { recursive: true })
+  // npm also renames a package first. A deletion would race with the broker saving compiled code.
+  renameSync(old, join(folder, 'uninstalled'))
   expect((await sh('jackdaw status')).stdout).toContain('whose files are gone')
   await sh('jackdaw restart')
   expect((await sh('jackdaw status')).stdout).not.toContain('note:')
