@@ -4,9 +4,11 @@
  */
 import type { Disk } from '../../host/disk.ts'
 
+const kinds = ['refill', 'repair', 'loss'] as const
+
 export interface Incident {
   /** A `refill` becomes a `repair` or a `loss` once the replica is in sync again. */
-  readonly kind: 'refill' | 'repair' | 'loss'
+  readonly kind: (typeof kinds)[number]
   readonly at: number
   /** A clause without a full stop. It doesn't name the broker or the partition. */
   readonly text: string
@@ -50,9 +52,14 @@ export function readIncidents(disk: Disk, path: string): Incident[] {
   return [{ kind: 'loss', at: Math.floor(stat.modifiedMs), text }]
 }
 
-function isIncident({ at, text, missing }: Incident): boolean {
+function isIncident({ kind, at, text, missing }: Incident): boolean {
   const offsets = missing === undefined ? [] : [missing.from, missing.to ?? '0']
-  return Number.isFinite(at) && typeof text === 'string' && offsets.every((x) => /^\d+$/.test(x))
+  return (
+    kinds.includes(kind) &&
+    Number.isFinite(at) &&
+    typeof text === 'string' &&
+    offsets.every((x) => /^\d+$/.test(x))
+  )
 }
 
 export function writeIncidents(disk: Disk, path: string, incidents: readonly Incident[]): void {

@@ -268,3 +268,22 @@ test('status and why show jackdaw.keep.before while it keeps expired records', a
   await run(/To let them expire, run: (.*)/.exec(status)![1]!)
   await session.until('jackdaw status', (stdout) => !stdout.includes(note))
 })
+
+test('a loss is still reported if its report is damaged, and when its broker is removed', async () => {
+  await run('jackdaw start --brokers 2 --no-registry')
+  await run('topics --create --topic t --replica-assignment 2 && jackdaw produce t a')
+  await run('jackdaw stop')
+  rmSync(inHome('data/2/t-0'), { recursive: true })
+  await run('jackdaw start')
+  const loss = /t-0 on broker 2: .* lost/
+  await session.until('jackdaw status', (stdout) => loss.test(stdout))
+  const path = inHome('history/2.jsonl.incidents')
+  const report = readFileSync(path, 'utf8')
+  writeFileSync(path, report.replace('"loss"', '"moss"'))
+  expect(await session.sh('jackdaw status')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('an earlier loss may be missing'),
+  })
+  writeFileSync(path, report)
+  expect((await run('jackdaw broker remove 2')).stderr).toMatch(loss)
+})

@@ -7,6 +7,7 @@ import * as operations from '../../../operations/brokers.ts'
 import type { Move } from '../../../operations/replicas.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { introduction } from '../../local/introduction.ts'
+import { warnAboutData } from '../../output/data-warning.ts'
 import type { Context } from '../../run/context.ts'
 
 export async function addBroker(context: Context): Promise<void> {
@@ -28,10 +29,11 @@ export async function removeBroker(context: Context, named: string): Promise<voi
   // A migration in progress takes precedence over an unknown ID.
   assertNotMoving(host, home)
   const [id] = brokersNamed(brokerIds(host, home), [named]) as [number]
-  await operations.removeBroker(context, id, {
+  const losses = await operations.removeBroker(context, id, {
     onMoved: (count) => machine.stdout.write(`${count} partitions moved away from broker ${id}\n`),
     onVotersChanged: (voters) => machine.stdout.write(describeVoters(voters)),
   })
+  for (const { text } of losses) warnAboutData(machine, 'jackdaw', text)
   machine.stdout.write(`broker ${id} removed\n`)
 }
 
