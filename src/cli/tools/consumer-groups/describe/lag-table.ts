@@ -39,11 +39,11 @@ export async function showLag(run: Run, how: Show): Promise<number> {
   printLag(sample.groups, how)
   const missing = [...scope.unlisted, ...sample.groups.flatMap(listMissing)]
   const code = reportMissing(machine, commandName('consumer-groups', machine), missing)
-  const down = new Set(
-    missing.flatMap(({ reason, brokers }) => (reason === 'leaderless' ? brokers : [])),
-  )
-  if (run.isLocal && down.size > 0)
-    machine.stderr.write(`Run "jackdaw start ${[...down].join(' ')}".\n`)
+  const absent = new Set(missing.flatMap(({ brokers }) => brokers))
+  if (run.isLocal && absent.size > 0) {
+    const { suggestRemedies } = await import('../../../local/absent-brokers.ts')
+    for (const command of suggestRemedies(absent, run)) machine.stderr.write(`Run "${command}".\n`)
+  }
   return code
 }
 
