@@ -11,7 +11,7 @@ const file = join(folder, 'result.json')
 try {
   const { status } = spawnSync(
     'npm',
-    ['run', script, '--', ...further, '--reporter=default', '--reporter=json', `--outputFile.json=${file}`],
+    ['run', script, '--', ...further, '--reporter=default', '--reporter=./.ci/skip-reporter.ts', '--reporter=json', `--outputFile.json=${file}`],
     { stdio: 'inherit' },
   )
   const result = JSON.parse(readFileSync(file, 'utf8'))
@@ -35,7 +35,6 @@ try {
       if (status === 'failed') console.log(`FAILED: ${file}: ${fullName}\n  ${said(failureMessages[0])}`)
     }
   }
-  if (result.numPendingTests > 0) console.log(`${result.numPendingTests} skipped, each with its reason above`)
   console.log(`${result.numPassedTests} passed, ${failed} failed`)
   process.exitCode = status === 0 && failed === 0 ? 0 : 1
 } finally {

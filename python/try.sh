@@ -6,10 +6,10 @@ cd "$(dirname "$0")"
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 
-python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' || { echo 'skipped: Python is too old'; exit 0; }
+python3 -c 'import sys; sys.exit(sys.version_info < (3, 10))' || { echo 'SKIPPED: the Python package requires Python 3.10'; exit 0; }
 install() { "$1/bin/pip" --quiet --disable-pip-version-check install "${@:2}"; }
-python3 -m venv "$folder/tools" && install "$folder/tools" ruff mypy pytest ||
-  { echo 'skipped: no venv, or PyPI cannot be reached'; exit 0; }
+python3 -m venv "$folder/tools"
+install "$folder/tools" ruff mypy pytest
 "$folder/tools/bin/pip" --quiet wheel --no-deps --wheel-dir "$folder" .
 ls -l "$folder"/*.whl
 

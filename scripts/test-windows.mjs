@@ -31,7 +31,9 @@ const wineCrash = /wineserver crashed|wineserver\w*: .*Assertion/
 const retryUntil = Date.now() + 300_000
 
 if (process.platform !== 'win32' && !installWine()) {
-  console.log(`The Windows tests need wine and ${linker} on Linux x64, and can't install them.`)
+  console.log(
+    `SKIPPED: the Windows tests need wine and ${linker} on Linux x64, and can't install them.`,
+  )
   if (!isOptional) process.exit(1)
   console.log('0 passed, 0 failed')
   process.exit(0)

@@ -3,8 +3,9 @@ import { cpSync, existsSync, readdirSync, readFileSync, renameSync, statSync } f
 import { delimiter, join } from 'node:path'
 import { startKafka } from '../../src/library/kafka.ts'
 import { mavenClasspath } from '../support/apache-tools.ts'
+import { remembered, tool } from '../support/cached-build.ts'
 import { flagsOfArchive } from '../support/class-data-archive.ts'
-import { pythonWith, remembered, tool } from '../support/client-programs.ts'
+import { pythonWith } from '../support/client-programs.ts'
 import { quickStart, scratchFlag } from '../support/java-process.ts'
 import { type Command, end, start } from '../support/processes.ts'
 import { type Available, projectRoot, which } from '../support/project.ts'
@@ -69,7 +70,7 @@ export function prepareGradle(name: string): Available<Service> {
     listFiles(source),
     (target) => {
       cpSync(source, target, { recursive: true })
-      return tool('gradle', [...flags, target, 'assemble'])
+      tool('gradle', [...flags, target, 'assemble'])
     },
     (target) => ({ command: 'gradle', args: [...flags, target, 'bootRun', '--args'] }),
   )
@@ -99,14 +100,13 @@ export async function prepareJava(name: string): Promise<Available<Service>> {
   return withSideLast({ ...java, args: [...flagsOfArchive(archive), ...java.args] })
 }
 
-function buildJar(source: string, classpath: string, target: string): Available<true> {
+function buildJar(source: string, classpath: string, target: string): void {
   const classes = join(target, 'classes')
   const sources = listFiles(join(source, 'src', 'main', 'java'))
-  const compiled = tool('javac', ['-parameters', '-cp', classpath, '-d', classes, ...sources])
-  if (!compiled.ok) return compiled
+  tool('javac', ['-parameters', '-cp', classpath, '-d', classes, ...sources])
   const resources = join(source, 'src', 'main', 'resources')
   if (existsSync(resources)) cpSync(resources, classes, { recursive: true })
-  return tool('jar', ['--create', '--file', join(target, 'billing.jar'), '-C', classes, '.'])
+  tool('jar', ['--create', '--file', join(target, 'billing.jar'), '-C', classes, '.'])
 }
 
 /** Lets the service bill one order, so that it loads the classes that it needs. */

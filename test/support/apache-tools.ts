@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { runExclusively, tool } from './cached-build.ts'
 import { archiveFlags } from './class-data-archive.ts'
 import { quickStart, runInJava, scratchFlag, toolRunnerClasses } from './java-process.ts'
 import { type Command, type Finished, run, type StartOptions } from './processes.ts'
@@ -96,18 +96,13 @@ export function mavenClasspath(folder: string, name: string): Available<string> 
   if (!mayFetch()) return { ok: false, reason: `${name} is ${notFetched}` }
   if (which('mvn') === null) return { ok: false, reason: 'no mvn (Maven) on the PATH' }
   const part = `${file}.${process.pid}`
-  const maven = spawnSync(
-    'mvn',
-    [
+  // Maven's local repository isn't safe for concurrent downloads.
+  runExclusively('maven', () =>
+    tool('mvn', [
       ...['--quiet', '--batch-mode', '--no-transfer-progress', '--file', join(folder, 'pom.xml')],
       ...['dependency:build-classpath', `-Dmdep.outputFile=${part}`, '-Dmdep.includeScope=runtime'],
-    ],
-    { encoding: 'utf8', timeout: 600_000 },
+    ]),
   )
-  if (maven.status !== 0 || !existsSync(part)) {
-    const said = `${maven.error ?? ''}${maven.stdout}${maven.stderr}`.trim().split('\n')[0]
-    return { ok: false, reason: `Maven could not fetch ${name}: ${said}` }
-  }
   renameSync(part, file)
   return { ok: true, value: readFileSync(file, 'utf8').trim() }
 }

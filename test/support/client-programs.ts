@@ -4,21 +4,13 @@
  * not need them.
  */
 import { spawnSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
-import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { mavenClasspath } from './apache-tools.ts'
+import { remembered, tool } from './cached-build.ts'
 import { javaProgram } from './java-process.ts'
 import { type Command, run } from './processes.ts'
-import {
-  type Available,
-  cacheFolder,
-  fetchEnvironment,
-  mayFetch,
-  notFetched,
-  projectRoot,
-  which,
-} from './project.ts'
+import { type Available, projectRoot, which } from './project.ts'
 
 const folder = join(projectRoot, 'test', 'client-libraries')
 
@@ -176,9 +168,8 @@ export function pythonWith(requirements: string, name: string): Available<string
     `python-${name}`,
     [requirements],
     (target) => {
-      const venv = tool('python3', ['-m', 'venv', target])
-      if (!venv.ok) return venv
-      return tool(join(target, 'bin', 'pip'), [
+      tool('python3', ['-m', 'venv', target])
+      tool(join(target, 'bin', 'pip'), [
         ...['install', '--quiet', '--disable-pip-version-check'],
         ...['--requirement', requirements],
       ])
@@ -222,7 +213,7 @@ function node(name: string, version: RegExp): Client {
         (target) => {
           copyFileSync(packages, join(target, 'package.json'))
           const quietly = ['--ignore-scripts', '--no-audit', '--no-fund']
-          return tool('npm', ['install', '--prefix', target, ...quietly])
+          tool('npm', ['install', '--prefix', target, ...quietly])
         },
         (target) => ({
           command: process.execPath,
@@ -263,39 +254,6 @@ function buildRust(): Available<Command> {
       ]),
     (target) => ({ command: join(target, 'debug', 'rskafka-client'), args: [] }),
   )
-}
-
-/** Keeps a build under a hash of the files that it is made from. */
-export function remembered(
-  name: string,
-  files: readonly string[],
-  build: (target: string) => Available<true>,
-  command: (target: string) => Command,
-): Available<Command> {
-  const hash = createHash('sha256')
-  for (const file of files) hash.update(readFileSync(file))
-  const folderName = `${name}-${hash.digest('hex').slice(0, 12)}`
-  const target = join(cacheFolder('clients'), folderName)
-  const done = join(target, '.done')
-  if (!existsSync(done)) {
-    if (!mayFetch()) return lacking(`${name} is ${notFetched}`)
-    rmSync(target, { recursive: true, force: true })
-    const built = build(cacheFolder('clients', folderName))
-    if (!built.ok) return built
-    writeFileSync(done, '')
-  }
-  return ready(command(target))
-}
-
-export function tool(command: string, args: readonly string[]): Available<true> {
-  const ran = spawnSync(command, args, {
-    encoding: 'utf8',
-    timeout: 600_000,
-    env: fetchEnvironment(),
-  })
-  if (ran.status === 0) return { ok: true, value: true }
-  const said = `${ran.error?.message ?? ''}${ran.stderr ?? ''}${ran.stdout ?? ''}`.trim()
-  return lacking(`${command} ${args[0]} failed: ${said.split('\n').slice(-3).join(' | ')}`)
 }
 
 function pinned(file: string, pattern: RegExp): string {

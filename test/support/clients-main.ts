@@ -65,7 +65,7 @@ async function runAll(
   for (const client of chosen) {
     const prepared = client.prepare()
     if (!prepared.ok) {
-      console.log(`skipped  ${client.name}: ${prepared.reason}`)
+      console.log(`SKIPPED: ${client.name}: ${prepared.reason}`)
       continue
     }
     const result = await played(client, prepared.value, bootstrap, `${client.name}-${process.pid}`)

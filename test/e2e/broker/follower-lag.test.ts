@@ -14,15 +14,15 @@ import { errorName } from '../../../src/protocol/errors.ts'
 import { apache } from '../../support/apache-tools.ts'
 import type { Kind } from '../../support/launch-node.ts'
 import { connect } from '../../support/one-broker.ts'
+import { optionalRows } from '../../support/optional-rows.ts'
 import { retryUntil, retryUntilSuccess } from '../../support/retry-until.ts'
 import { startThreeOn, type ThreeNodes } from '../../support/three-nodes.ts'
 import { newSession } from '../session.ts'
 
-const had = apache()
-const kinds: Kind[] = had.ok ? ['jackdaw', 'apache'] : ['jackdaw']
+const kinds: Kind[] = ['jackdaw', ...optionalRows('Apache Kafka', apache().ok, ['apache'])]
 
 test.each(kinds)(
-  `%s: a follower returns its log end offset to a debugging consumer only${had.ok ? '' : ` (without Apache Kafka: ${had.reason})`}`,
+  '%s: a follower returns its log end offset to a debugging consumer only',
   { timeout: 200_000 },
   async (kind) => {
     const root = mkdtempSync(join(tmpdir(), 'jackdaw-follower-'))

@@ -15,6 +15,7 @@ import { errorName } from '../../../src/protocol/errors.ts'
 import { apache } from '../../support/apache-tools.ts'
 import type { Kind } from '../../support/launch-node.ts'
 import { connect } from '../../support/one-broker.ts'
+import { optionalRows } from '../../support/optional-rows.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { startThreeOn, type ThreeNodes } from '../../support/three-nodes.ts'
 
@@ -28,12 +29,11 @@ afterEach(async () => {
   rmSync(root, { recursive: true, force: true })
 })
 
-const had = apache()
 const record = { timestamp: 1n, key: null, value: Buffer.from('refused'), headers: [] }
-const kinds: Kind[] = had.ok ? ['jackdaw', 'apache'] : ['jackdaw']
+const kinds: Kind[] = ['jackdaw', ...optionalRows('Apache Kafka', apache().ok, ['apache'])]
 
 test.each(kinds)(
-  `a broker of %s that does not lead a partition names its leader${had.ok ? '' : ` (without Apache Kafka: ${had.reason})`}`,
+  'a broker of %s that does not lead a partition names its leader',
   async (kind) => {
     nodes = await startThreeOn(root, kind)
     // Broker 2 leads, broker 3 follows, and broker 1 has no replica.

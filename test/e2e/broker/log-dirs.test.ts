@@ -123,7 +123,9 @@ const unthrottle =
 const moved = (verify: () => Promise<Said>) =>
   retryUntil(verify, ({ stdout }) => stdout.includes('t-0-1 completed successfully'))
 
-test('a broker that is killed during a move continues it, and Apache Kafka opens the result', async () => {
+test('a broker that is killed during a move continues it, and Apache Kafka opens the result', async ({
+  skip,
+}) => {
   await start()
   await filled()
   const reassign = plan(second)
@@ -155,7 +157,7 @@ test('a broker that is killed during a move continues it, and Apache Kafka opens
   await start()
   await expectAll(['meanwhile'])
   await stop('stop')
-  if (!had.ok) return
+  if (!had.ok) skip(`only Jackdaw's half ran: ${had.reason}`)
   await expectValidLogFiles(second, { filesMin: 3 })
   await start('apache')
   await expectAll(['meanwhile'])

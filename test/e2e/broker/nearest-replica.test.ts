@@ -27,7 +27,9 @@ afterEach(async () => {
   rmSync(root, { recursive: true, force: true })
 })
 
-test('the leader names the follower in the consumer’s rack, which serves up to its high watermark', async () => {
+test('the leader names the follower in the consumer’s rack, which serves up to its high watermark', async ({
+  skip,
+}) => {
   nodes = await startThreeOn(root, 'jackdaw', (id) => ({
     'broker.rack': `rack-${id}`,
     'replica.selector.class': rackAware,
@@ -117,7 +119,7 @@ test('the leader names the follower in the consumer’s rack, which serves up to
     { timeoutMs: 60_000 },
   )
   expect(consumed.stdout.toString().match(/^(order|late)-/gm)).toHaveLength(21)
-  if (which('kcat') === null) return
+  if (which('kcat') === null) skip('the last part requires kcat')
   const kcat = await run(
     {
       command: 'kcat',

@@ -13,6 +13,7 @@ import type { Connection } from '../../../src/wire/connection.ts'
 import { apache } from '../../support/apache-tools.ts'
 import type { Kind } from '../../support/launch-node.ts'
 import { connect, type OneBroker, startOn } from '../../support/one-broker.ts'
+import { optionalRows } from '../../support/optional-rows.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 import { createTopic } from '../../support/send-batches.ts'
 
@@ -71,7 +72,7 @@ async function read(connection: Connection, fetchOffset: bigint) {
   return { throttleMs: throttleTimeMs, bytes: responses[0]?.partitions[0]?.records?.length ?? 0 }
 }
 
-const kinds: readonly Kind[] = apache().ok ? ['jackdaw', 'apache'] : ['jackdaw']
+const kinds: readonly Kind[] = ['jackdaw', ...optionalRows('Apache Kafka', apache().ok, ['apache'])]
 
 test.each(kinds)('%s throttles a producer and a consumer', { timeout: 180_000 }, async (kind) => {
   broker = await startOn(root, kind)

@@ -12,11 +12,11 @@ import { startApacheKafka } from '../../support/apache-cluster.ts'
 import { apache } from '../../support/apache-tools.ts'
 import { jackdawCommand, startJackdaw } from '../../support/jackdaw-cluster.ts'
 import type { Kind } from '../../support/launch-node.ts'
+import { optionalRows } from '../../support/optional-rows.ts'
 import { runChecked } from '../../support/processes.ts'
 import { retryUntil } from '../../support/retry-until.ts'
 
-const had = apache()
-const kinds: Kind[] = had.ok ? ['jackdaw', 'apache'] : ['jackdaw']
+const kinds: Kind[] = ['jackdaw', ...optionalRows('Apache Kafka', apache().ok, ['apache'])]
 
 /** Three brokers, and the commands for them. */
 interface Three {
@@ -59,7 +59,7 @@ const begin: Record<Kind, () => Promise<Three>> = {
   },
 }
 
-describe.each(kinds)(`%s${had.ok ? '' : ` (without Apache Kafka: ${had.reason})`}`, (kind) => {
+describe.each(kinds)('%s', (kind) => {
   let three: Three
   let admin: Cluster
   beforeAll(async () => {

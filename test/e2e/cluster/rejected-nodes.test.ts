@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { apache } from '../../support/apache-tools.ts'
 import type { Kind } from '../../support/launch-node.ts'
+import { optionalRows } from '../../support/optional-rows.ts'
 import { QuorumNodes } from '../../support/quorum-nodes.ts'
 
 let root: string
@@ -21,11 +22,13 @@ afterEach(async () => {
   rmSync(root, { recursive: true, force: true })
 })
 
-const had = apache()
-const pairs: { quorum: Kind; stranger: Kind }[] = [{ quorum: 'jackdaw', stranger: 'jackdaw' }]
-if (had.ok) {
-  pairs.push({ quorum: 'jackdaw', stranger: 'apache' }, { quorum: 'apache', stranger: 'jackdaw' })
-}
+const pairs: { quorum: Kind; stranger: Kind }[] = [
+  { quorum: 'jackdaw', stranger: 'jackdaw' },
+  ...optionalRows('Apache Kafka', apache().ok, [
+    { quorum: 'jackdaw', stranger: 'apache' },
+    { quorum: 'apache', stranger: 'jackdaw' },
+  ]),
+]
 
 /** Short enough to wait for, and long enough for a valid node to register. */
 const timeoutMs = 5000

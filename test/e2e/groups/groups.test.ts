@@ -134,7 +134,6 @@ describe.each(clusters)(
       { timeout: buildAndRunMs },
       async (each, ctx) => {
         const name = await play(each, rollingMoves, ctx, { members: 3, env: rollingEnv })
-        if (name === undefined) return
         const told = await history(name)
         expect(told).toContain('the group moves to the consumer protocol')
         expect(told).toContain('the group moves to the classic protocol')
@@ -146,7 +145,7 @@ describe.each(clusters)(
       moves: readonly Move[],
       ctx: TestContext,
       { members = 5, env = {} }: { members?: number; env?: Record<string, string> } = {},
-    ): Promise<string | undefined> {
+    ): Promise<string> {
       await leadersAtHome()
       const prepared = await prepare()
       if (!prepared.ok) {

@@ -27,7 +27,7 @@ const config = {
 
 describe.skipIf(!release.ok)(`Kafka 4.4${missing}`, { timeout: 900_000 }, () => {
   test('a directory that it formatted runs on Jackdaw, on Kafka and on Jackdaw again', async () => {
-    if (!release.ok) return
+    if (!release.ok) throw new Error(release.reason)
     const scene = createScene()
     const root = join(scene.session.folder, 'node')
     mkdirSync(root)

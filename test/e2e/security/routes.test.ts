@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import tls from 'node:tls'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { issue } from '../../support/certificates.ts'
+import { optionalRows } from '../../support/optional-rows.ts'
 import { freePorts } from '../../support/ports.ts'
 import { httpProxy, listenOnLoopback, relay, socksProxy } from '../../support/private-network.ts'
 import { hasSshd, startSshd, wrapSsh } from '../../support/sshd.ts'
@@ -108,10 +109,9 @@ afterAll(async () => {
   for (const server of servers) server.close()
 })
 
-const routes = ['socks', 'http', 'forward', ...(hasSshd ? ['ssh'] : [])].flatMap((route) => [
-  route,
-  `tls-${route}`,
-])
+const routes = ['socks', 'http', 'forward', ...optionalRows('sshd', hasSshd, ['ssh'])].flatMap(
+  (route) => [route, `tls-${route}`],
+)
 const add = (name: string, route: string, addresses = bootstrap) =>
   `jackdaw clusters add ${name} ${addresses} --replace ${flags[route]} ` +
   `--config ${route.startsWith('tls-') ? 'tls-client' : 'client'}`

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { optionalRows } from '../../support/optional-rows.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
 import { newSession, type Session } from '../session.ts'
 
@@ -42,8 +43,9 @@ const targets = {
   profile: () => '--cluster prod',
   address: () => `--bootstrap-server ${address}`,
 }
+const _callers = ['script', ...optionalRows('script', hasTerminals, ['terminal'])]
 const callers = (['local', 'profile', 'address'] as const).flatMap((target) =>
-  (hasTerminals ? ['script', 'terminal'] : ['script']).map((place) => ({ target, place })),
+  places.map((place) => ({ target, place })),
 )
 
 describe.each(callers)('with the $target cluster in a $place', ({ target, place }) => {

@@ -58,11 +58,8 @@ test.each(seedsOf([2, 3, 6, 7, 10, 48, 70, 71, 1003, 1096]))(
   120_000,
 )
 
-test('the crashes include at least 10,000 points and every kind of operation', () => {
-  if (process.env.JACKDAW_CRASH_SEEDS !== undefined) {
-    process.stdout.write(`${tried} crash points\n`)
-    return
-  }
+test('the crashes include at least 10,000 points and every kind of operation', ({ skip }) => {
+  skip(process.env.JACKDAW_CRASH_SEEDS !== undefined, `the chosen seeds have ${tried} points`)
   expect(tried).toBeGreaterThanOrEqual(10_000)
   expect([...stopped].sort()).toEqual(Object.keys(wanted).sort())
 })
