@@ -1,0 +1,41 @@
+/** The code that protects data and access. Paths are prefixes. */
+export interface Area {
+  readonly sources: readonly string[]
+  /** The thorough tests that judge a mutant if it survives the quick ones. */
+  readonly tests: readonly string[]
+}
+
+export const areas: readonly Area[] = [
+  {
+    sources: ['src/log/'],
+    tests: ['test/log/', 'test/sim/logs/', 'test/sim/world/', 'test/e2e/cluster/damage'],
+  },
+  { sources: ['src/raft/'], tests: ['test/sim/raft', 'test/sim/world/'] },
+  { sources: ['src/partition/', 'src/broker/replication/'], tests: ['test/sim/world/'] },
+  {
+    sources: ['src/broker/authorization/', 'src/metadata/authorizer.ts'],
+    tests: ['test/e2e/security/acls'],
+  },
+  {
+    sources: ['src/client/producer', 'src/client/consumer'],
+    tests: ['test/client/', 'test/sim/world/', 'test/e2e/tools/reading'],
+  },
+  {
+    sources: [
+      'src/host/directory-lock.ts',
+      'src/host/lock-',
+      'src/host/file-lock.ts',
+      'src/host/guarded-disk.ts',
+    ],
+    tests: ['test/e2e/cluster/replaced-directories'],
+  },
+  {
+    sources: ['src/wire/read-requests.ts', 'src/cli/connect/settings/named-clusters.ts'],
+    tests: ['test/e2e/security/read-only', 'test/e2e/tools/cluster-profiles'],
+  },
+  { sources: ['src/operations/copy/'], tests: ['test/migration/', 'test/e2e/operations/copy'] },
+  { sources: ['src/operations/redrive/'], tests: ['test/e2e/operations/redrive'] },
+]
+
+export const findArea = (file: string): Area | undefined =>
+  areas.find(({ sources }) => sources.some((prefix) => file.startsWith(prefix)))

@@ -1,0 +1,87 @@
+/** Finds the tests that a mutant could affect, and runs them with it. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Mutant } from './mutants.ts'
+import { type FileResult, runTests } from './scratch-copy.ts'
+
+export interface Trace {
+  readonly files: readonly FileResult[]
+  /** Each entry has the ID of a mutant, and that of a test or file. */
+  readonly hits: ReadonlySet<string>
+}
+
+/** The tests of one file. */
+interface Selection {
+  readonly path: string
+  readonly ids: readonly string[]
+  readonly costMs: number
+}
+
+const loadMs = 300
+const firstBatchMs = 3000
+
+export async function traceTests(root: string, args: readonly string[]): Promise<Trace> {
+  const path = join(root, '.cache', 'trace')
+  writeFileSync(path, '')
+  const { files } = await runTests(root, args, { env: { JACKDAW_MUTANT_TRACE: path } })
+  if (files.length === 0) throw new Error(`no test ran for ${args.join(' ')}`)
+  return { files, hits: new Set(readFileSync(path, 'utf8').split('\n')) }
+}
+
+/** The tests next to the mutant come first, then the cheapest. */
+export function selectTests(mutant: Mutant, { files, hits }: Trace): Selection[] {
+  const isHit = ({ id }: { id: string }): boolean => hits.has(`${mutant.id} ${id}`)
+  const selections = files.flatMap((file): Selection[] => {
+    const tests = isHit(file) ? [file] : file.tests.filter(isHit)
+    if (file.hasFailed || tests.length === 0) return []
+    const costMs = tests.reduce((sum, { durationMs }) => sum + durationMs, loadMs)
+    return [{ path: file.path, ids: tests.map(({ id }) => id), costMs }]
+  })
+  const layer = mutant.file.split('/')[1]!
+  const isFar = ({ path }: Selection): number => Number(!path.includes(`/${layer}`))
+  return selections.sort((a, b) => isFar(a) - isFar(b) || a.costMs - b.costMs)
+}
+
+/** Returns what caught the mutant, or null. Tests beyond the budget don't run. */
+export async function judgeMutant(
+  root: string,
+  mutant: Mutant,
+  selections: readonly Selection[],
+  budgetMs: number,
+): Promise<string | null> {
+  for (const batch of planBatches(selections, budgetMs)) {
+    const timeoutMs = Math.round(batch.reduce((sum, { costMs }) => sum + 2 * costMs, 30_000))
+    const run = (some: readonly Selection[], id: string) =>
+      runTests(root, ['--bail=1', '--maxWorkers=1', ...some.map(({ path }) => path)], {
+        env: { JACKDAW_MUTANT: id, JACKDAW_MUTANT_TESTS: some.flatMap(({ ids }) => ids).join(' ') },
+        timeoutMs,
+      })
+    const { code, files } = await run(batch, mutant.id)
+    if (code === 0) continue
+    const failed = files.find(({ hasFailed }) => hasFailed)?.path
+    // A test may also fail because it needs one that was skipped, or because the machine is busy.
+    const control = await run(
+      batch.filter(({ path }) => path === (failed ?? path)),
+      'none',
+    )
+    if (control.code === 0) return failed ?? (code === null ? 'a timeout' : 'an unhandled error')
+  }
+  return null
+}
+
+/** Most mutants fail early, so the batches start small and grow. */
+function planBatches(selections: readonly Selection[], budgetMs: number): Selection[][] {
+  const batches: Selection[][] = []
+  let spentMs = 0
+  let batchEndMs = 0
+  for (const selection of selections) {
+    if (spentMs > 0 && spentMs + selection.costMs > budgetMs) continue
+    spentMs += selection.costMs
+    if (spentMs > batchEndMs) {
+      batches.push([])
+      batchEndMs = batches.length === 1 ? firstBatchMs : 6 * spentMs
+    }
+    batches.at(-1)!.push(selection)
+  }
+  return batches
+}

@@ -1,0 +1,110 @@
+/** `npm run mutate`: checks that the tests notice a changed condition (docs/internals/contributing.md). */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { projectRoot, scratchFolder } from '../support/project.ts'
+import { findArea } from './areas.ts'
+import { judgeMutant, selectTests, traceTests } from './judge.ts'
+import { drawMutants, listMutants, type Mutant } from './mutants.ts'
+import { createCopy } from './scratch-copy.ts'
+
+const usage = `npm run mutate -- [options] [test files]
+
+  --seed N      decides which mutants are drawn (1)
+  --count N     how many (100)
+  --only IDS    these mutants instead, separated by commas
+  --budget S    seconds of quick tests for each mutant, and as many of thorough ones (60)
+  --jobs N      how many mutants run at once (2)
+  --list        print the mutants without running tests
+
+This command requires Linux.`
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seed: { type: 'string', default: '1' },
+    count: { type: 'string', default: '100' },
+    only: { type: 'string' },
+    budget: { type: 'string', default: '60' },
+    jobs: { type: 'string', default: '2' },
+    list: { type: 'boolean', default: false },
+    help: { type: 'boolean', default: false },
+  },
+})
+
+const formatMutant = ({ id, file, line, condition, value }: Mutant): string =>
+  `${id} ${file}:${line}: ${condition} → ${value}`
+
+function readNumber(name: 'count' | 'budget' | 'jobs'): number {
+  if (!/^[1-9]\d*$/.test(values[name])) throw new Error(`--${name} must be a positive integer`)
+  return Number(values[name])
+}
+
+function chooseMutants(): Mutant[] {
+  const all = readdirSync(join(projectRoot, 'src'), { recursive: true })
+    .map((name) => `src/${name}`)
+    .filter((file) => file.endsWith('.ts') && findArea(file) !== undefined)
+    .flatMap((file) => listMutants(file, readFileSync(join(projectRoot, file), 'utf8')))
+  console.log(`${all.length} possible mutants`)
+  if (values.only === undefined) return drawMutants(all, values.seed, readNumber('count'))
+  return values.only.split(',').map((id) => {
+    const mutant = all.find((mutant) => mutant.id === id)
+    if (mutant === undefined) throw new Error(`no mutant has the ID ${id}`)
+    return mutant
+  })
+}
+
+/** Returns the survivors. */
+async function runRound(
+  root: string,
+  mutants: readonly Mutant[],
+  args: readonly string[],
+): Promise<Mutant[]> {
+  if (mutants.length === 0) return []
+  const [jobs, budgetMs] = [readNumber('jobs'), 1000 * readNumber('budget')]
+  console.log(`tracing ${args.join(' ')}`)
+  const trace = await traceTests(root, args)
+  for (const { path, hasFailed } of trace.files) {
+    if (hasFailed) console.log(`${path} is left out, because it fails without a mutant`)
+  }
+  const survivors = new Set(mutants)
+  const queue = mutants.values()
+  const work = async (): Promise<void> => {
+    for (const mutant of queue) {
+      const selections = selectTests(mutant, trace)
+      const catcher = await judgeMutant(root, mutant, selections, budgetMs)
+      if (catcher !== null) survivors.delete(mutant)
+      const verdict =
+        catcher === null
+          ? `not caught; ${selections.length} files reach it`
+          : `caught by ${catcher}`
+      console.log(`${formatMutant(mutant)}: ${verdict}`)
+    }
+  }
+  await Promise.all(Array.from({ length: jobs }, work))
+  return [...survivors]
+}
+
+async function findSurvivors(mutants: readonly Mutant[]): Promise<Mutant[]> {
+  const root = join(scratchFolder(), 'project')
+  createCopy(root, mutants)
+  if (positionals.length > 0) return runRound(root, mutants, positionals)
+  const rest = await runRound(root, mutants, ['--project=quick'])
+  const related = new Set(rest.flatMap(({ file }) => findArea(file)!.tests))
+  return runRound(root, rest, ['--project=thorough', ...related])
+}
+
+if (values.help || process.platform !== 'linux') {
+  console.log(usage)
+  process.exitCode = values.help ? 0 : 1
+} else if (values.list) {
+  for (const mutant of chooseMutants()) console.log(formatMutant(mutant))
+} else {
+  // The handlers of `exit` remove the copy and end its processes.
+  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
+  const mutants = chooseMutants()
+  const survivors = await findSurvivors(mutants)
+  for (const mutant of survivors) console.log(`SURVIVED ${formatMutant(mutant)}`)
+  console.log(`${mutants.length - survivors.length} of ${mutants.length} caught`)
+  process.exitCode = survivors.length === 0 ? 0 : 1
+}

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest'
+import { drawMutants, instrument, listMutants } from './mutants.ts'
+
+test.each([
+  ['if (a) b()', ['a true', 'a false']],
+  ['x = a || b ? 1 : 2', ['a || b true', 'a || b false', 'a false', 'b false']],
+  ['const x: boolean = a < 1 && b', ['a < 1 true']],
+  ['/* 🐦 */ x = a !== b', ['a !== b true', 'a !== b false']],
+  ['while (a < 1) assert(b > 2)', []],
+])('%s has the mutants %j', (source, expected) => {
+  const mutants = listMutants('a.ts', source)
+  expect(mutants.map(({ condition, value }) => `${condition} ${value}`)).toEqual(expected)
+})
+
+test('instrumented code behaves like the source with only the active mutant in it', () => {
+  const source = 'a > 0 && (b || a === 2) ? "yes" : "no"'
+  const mutants = listMutants('a.ts', source)
+  const evaluate = (code: string, activeId: string) => {
+    const run = new Function('a', 'b', 'switchMutant', `return ${code}`)
+    const switchMutant = (id: string, value: boolean, original: unknown) =>
+      id === activeId ? value : original
+    return [0, 1, 2].flatMap((a) => [true, false].map((b) => run(a, b, switchMutant)))
+  }
+  const instrumented = instrument(source, mutants)
+  expect(mutants).toHaveLength(6)
+  expect(evaluate(instrumented, '')).toEqual(evaluate(source, ''))
+  for (const { id, start, end, value } of mutants) {
+    const mutated = source.slice(0, start) + value + source.slice(end)
+    expect(evaluate(instrumented, id), mutated).toEqual(evaluate(mutated, ''))
+  }
+})
+
+test('a draw depends on its seed, but not on the order of the files', () => {
+  const mutants = listMutants('a.ts', 'if (a) b();'.repeat(20))
+  expect(drawMutants(mutants.toReversed(), '1', 5)).toEqual(drawMutants(mutants, '1', 5))
+  expect(drawMutants(mutants, '2', 5)).not.toEqual(drawMutants(mutants, '1', 5))
+})
