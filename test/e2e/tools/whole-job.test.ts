@@ -43,7 +43,7 @@ const targets = {
   profile: () => '--cluster prod',
   address: () => `--bootstrap-server ${address}`,
 }
-const _callers = ['script', ...optionalRows('script', hasTerminals, ['terminal'])]
+const places = ['script', ...optionalRows('script', hasTerminals, ['terminal'])]
 const callers = (['local', 'profile', 'address'] as const).flatMap((target) =>
   places.map((place) => ({ target, place })),
 )
