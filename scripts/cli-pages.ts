@@ -166,13 +166,33 @@ async function formatToolPage(tool: ToolDeclaration): Promise<string> {
       describeOptions(options.filter(({ ours }) => !ours)),
       "## Apache Kafka's options",
     ),
-    ...formatOwnRows(
-      describeOptions(options.filter(({ ours }) => ours)),
-      '## Options added by Jackdaw',
-    ),
+    ...formatAddedOptions(tool),
     ...formatToolCommands(tool),
     ...(await formatSubcommands(findToolCommands(name))),
   ])
+}
+
+/** Refers to the page of the tool's shorthand, such as `consume`, for the options that it describes. */
+function formatAddedOptions(tool: ToolDeclaration): string[] {
+  const heading = '## Options added by Jackdaw'
+  const added = tool.options.filter(({ ours }) => ours)
+  const shorthand = commands.filter(isShorthand).find((command) => command.tool === tool.name)
+  if (shorthand === undefined) return formatOwnRows(describeOptions(added), heading)
+  const { name, featured, descriptions = {} } = shorthand
+  const shared = added.filter(
+    (option) =>
+      featured.includes(option.name) &&
+      !(option.name in descriptions) &&
+      option.default === undefined,
+  )
+  const flags = describeOptions(shared)
+    .filter((row) => !isCommonOption(row))
+    .flatMap(([term]) => listFlags(term))
+  return [
+    heading,
+    `See [${quoted(`jackdaw ${name}`)}](${name}.md) for ${flags.map(quoted).join(', ')}.`,
+    ...formatOwnRows(describeOptions(added.filter((option) => !shared.includes(option)))),
+  ]
 }
 
 /** Subcommands share most of their options, so each option has one row that names them. */

@@ -141,14 +141,20 @@ function section(title: string, kind: ConfigKind, configs: Configs): string[] {
     .sort((a, b) => (a.name < b.name ? -1 : 1))
   const supported = shown.filter(({ name }) => supportOf(kind, name)?.fate === 'obeyed')
   const columns = ['Config', 'Type', 'Default', 'Valid values']
-  const isDynamic = shown.some(({ updateMode }) => updateMode !== undefined)
+  const isDynamic = ({ updateMode = 'read-only' }: Config<ConfigValue>) =>
+    updateMode !== 'read-only'
+  const dynamic = supported.filter(isDynamic).map((config) => [...row(config), config.updateMode!])
   return [
     `## ${title}`,
     `### Supported ${kind} configs (${supported.length})`,
-    table(
-      isDynamic ? [...columns, 'Dynamic update mode'] : columns,
-      supported.map((config) => row(config, isDynamic)),
-    ),
+    ...(dynamic.length === 0
+      ? []
+      : [
+          'You can change these while the broker is running:',
+          table([...columns, 'Dynamic update mode'], dynamic),
+          'These require a restart:',
+        ]),
+    table(columns, supported.filter((config) => !isDynamic(config)).map(row)),
     ...reasons(`Rejected ${kind} configs`, shown, (name) => findReason(kind, name, 'refused')),
     ...reasons(`Ignored ${kind} configs`, shown, (name) => findReason(kind, name, 'unused')),
   ]
@@ -176,15 +182,14 @@ function reasons(
   return [`### ${title} (${count})`, table(['Reason', 'Configs'], rows)]
 }
 
-function row(config: Config<ConfigValue>, isDynamic: boolean): string[] {
+function row(config: Config<ConfigValue>): string[] {
   const value = config.default === undefined ? undefined : formatConfig(config, config.default)
   const shown = value === undefined ? 'required' : value === null ? '' : `\`${value}\``
   const permitted = config.validator?.text ?? ''
-  const cells = [
+  return [
     `\`${config.name}\``,
     config.type,
     value === '' ? '' : shown,
     permitted === '' ? '' : `\`${permitted}\``,
   ]
-  return isDynamic ? [...cells, config.updateMode === 'read-only' ? '' : config.updateMode!] : cells
 }
