@@ -152,7 +152,7 @@ function section(title: string, kind: ConfigKind, configs: Configs): string[] {
       : [
           'You can change these while the broker is running:',
           table([...columns, 'Dynamic update mode'], dynamic),
-          'These require a restart:',
+          'These are read-only, so set them in the properties file:',
         ]),
     table(columns, supported.filter((config) => !isDynamic(config)).map(row)),
     ...reasons(`Rejected ${kind} configs`, shown, (name) => findReason(kind, name, 'refused')),
