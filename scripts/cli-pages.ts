@@ -24,7 +24,7 @@ import { listActions } from '../src/cli/program/short-forms.ts'
 import { describeTool, formatScriptName } from '../src/cli/program/tool-help.ts'
 import { toolGroups } from '../src/cli/program/tool-summaries.ts'
 import { type TerminalCondition, terminalRules } from '../src/cli/run/terminal-rules.ts'
-import { commonOptions, isCommonOption, listFlags } from './common-options.ts'
+import { commonOptions, guidesDirectory, isCommonOption, listFlags } from './common-options.ts'
 import { generated, table } from './markdown.ts'
 
 const confluentPage = 'confluent-console-tools'
@@ -102,7 +102,7 @@ provides Kafka's own script names, which don't have short forms such as \`topics
     "Each command's page lists the ones that it accepts. Of these, Kafka's own tools only have `--bootstrap-server`, `--command-config`, `--version` and `--help`.",
     formatRows(commonOptions.map(([flags, description]) => [flags, description])),
     '## Exit codes',
-    'The Kafka tools exit with 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C. [`lag`](../../guides/consumer-groups.md#checking-lag-in-scripts), [`why`](../why.md#findings), [`find`](../records.md#what-a-search-can-miss), [`run`](../test-api.md#jackdaw-run) and [`drill`](../drill.md#exit-codes) have additional codes.',
+    `The Kafka tools exit with 0 on success, 1 on failure or invalid usage, and 130 after Ctrl-C. [\`lag\`](${guidesDirectory}/consumer-groups.md#checking-lag-in-scripts), [\`why\`](../why.md#findings), [\`find\`](../records.md#what-a-search-can-miss), [\`run\`](../test-api.md#jackdaw-run) and [\`drill\`](../drill.md#exit-codes) have additional codes.`,
     '## Terminals and scripts',
     `A *script written for Kafka* runs one of these tools without a terminal, with \`--bootstrap-server\` or \`--bootstrap-controller\`, and
 without an option that Jackdaw adds. It gets Kafka's exit codes, even where Kafka's tool exits with 0 after a failure. For every other
@@ -172,7 +172,7 @@ async function formatToolPage(tool: ToolDeclaration): Promise<string> {
   ])
 }
 
-/** Refers to the page of the tool's shorthand, such as `consume`, for the options that it describes. */
+/** Links to the tool's shorthand, such as `consume`, for the options that its page describes. */
 function formatAddedOptions(tool: ToolDeclaration): string[] {
   const heading = '## Options added by Jackdaw'
   const added = tool.options.filter(({ ours }) => ours)

@@ -1,6 +1,9 @@
 /** The options that the CLI reference describes once, in its index. */
 
+import { posix } from 'node:path'
 import type { Row } from '../src/cli/program/layout.ts'
+
+export const guidesDirectory = posix.relative('docs/reference/cli', 'docs/guides')
 
 /**
  * The flags, their description, and the declared descriptions that it stands for. A command that
@@ -14,7 +17,7 @@ export const commonOptions: readonly (readonly [string, string, RegExp])[] = [
   ],
   [
     '--cluster <name>',
-    'Use the addresses, client settings and registry of a [profile](../../guides/production.md#cluster-profiles)',
+    `Use the addresses, client settings and registry of a [profile](${guidesDirectory}/production.md#cluster-profiles)`,
     /^(Use|Connect) .* profile .*"jackdaw clusters"/,
   ],
   [
