@@ -93,8 +93,11 @@ export function tlsNet(
   { checksHost, checksCertificate = true, ...options }: TlsOptions,
   dial?: Dial,
 ): Net {
-  const context = createClientContext(options)
+  ensureUsable(options)
+  let context: tls.SecureContext | undefined
   const connect = async (address: Address, events: SocketEvents): Promise<Socket> => {
+    // Parsing the system's authorities is slow, and checking settings doesn't need them.
+    context ??= createClientContext(options)
     const socket = dial && 'host' in address ? await dial(address) : undefined
     return new Promise((resolve, reject) => {
       const raw = tls.connect({
