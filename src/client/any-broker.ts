@@ -1,15 +1,13 @@
 /** Chooses a broker for the requests that any can answer, and makes a client's first contact. */
 import type { Address } from '../host/net.ts'
-import { type ErrorName, KafkaError } from '../protocol/errors.ts'
+import { KafkaError } from '../protocol/errors.ts'
 import type { Connection } from '../wire/connection.ts'
 import type { Connections } from './connections.ts'
 import { firstSuccess } from './first-success.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
+import { noResponse } from './unavailable.ts'
 import { within } from './within.ts'
-
-/** A broker that accepts the connection but doesn't respond causes the timeout. */
-const unreachable: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT']
 
 /** Long enough for a nearby broker to win, so that most commands open one connection. */
 const staggerMs = 500
@@ -62,7 +60,7 @@ export class AnyBroker {
       .toSorted((a, b) => rank(a) - rank(b))
       .map((address) => () => this.#connections.get(address, 'general'))
     const isFinal = (error: unknown) =>
-      !(error instanceof KafkaError) || !unreachable.includes(error.error)
+      !(error instanceof KafkaError) || !noResponse.includes(error.error)
     const opening = firstSuccess(attempts, { clock, staggerMs, isFinal })
     try {
       if (!this.#hasConnected && Number.isFinite(firstContactTimeoutMs)) {

@@ -1,7 +1,10 @@
 /** Why a cluster has no answer for a partition, a group or a broker. */
-import { KafkaError } from '../protocol/errors.ts'
+import { type ErrorName, KafkaError } from '../protocol/errors.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { TopicPartition } from './topic-partition.ts'
+
+/** A broker that accepts the connection but doesn't respond causes the timeout. */
+export const noResponse: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT']
 
 /** A call has stopped waiting. It isn't retried, but a later call may succeed. */
 export class Unavailable extends KafkaError {

@@ -16,6 +16,7 @@ import { metadata } from '../../src/protocol/apis/metadata.ts'
 import { produce } from '../../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 import { records } from '../../src/protocol/batch/reader.ts'
+import { code } from '../../src/protocol/errors.ts'
 import type { AnyApi } from '../../src/protocol/schema.ts'
 import { ScriptedCluster } from './support/scripted-cluster.ts'
 import { pass, play } from './support/time.ts'
@@ -250,4 +251,15 @@ test("a producer's batches grow on a long link, but not on a narrow one", async 
   }
   expect(await findLargest([apiVersions, metadata, initProducerId, produce])).toBeGreaterThan(3000)
   expect(await findLargest([produce])).toBeLessThan(1200)
+})
+
+test("a partition's timeout keeps the last error as its cause if it interrupts a retry", async () => {
+  const { scripted, cluster, clock, delay } = await begin({ defaultApiTimeoutMs: 1000 })
+  scripted.brokers.get(1)!.on(listOffsetsApi, () => {
+    delay(1, [listOffsetsApi], never)
+    const partitions = [{ partitionIndex: 0, errorCode: code('NOT_LEADER_OR_FOLLOWER') }]
+    return { topics: [{ name: 't', partitions }] }
+  })
+  const [result] = (await play(clock, listOffsets(cluster, all))).values()
+  expect(result).toMatchObject({ error: { cause: { error: 'NOT_LEADER_OR_FOLLOWER' } } })
 })

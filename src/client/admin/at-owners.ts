@@ -8,7 +8,7 @@ import type { Connection } from '../../wire/connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { failed, type Result } from '../result.ts'
 import { type Attempt, CallTimer, endsCall } from '../retry.ts'
-import { Unavailable } from '../unavailable.ts'
+import { noResponse, Unavailable } from '../unavailable.ts'
 import { createMissingResult, type Results } from './request-each.ts'
 
 export interface OwnedCall<K, V> {
@@ -52,6 +52,7 @@ export async function requestAtOwners<K, V>(
   const timer = new CallTimer(settings, call.timeoutMs ?? settings.defaultApiTimeoutMs)
   const all = [...new Set(items)]
   const results: Results<K, V> = new Map()
+  const lastErrors = new Map<K, KafkaError>()
 
   function settle(item: K, received: Result<V>): void {
     const result = received.ok ? received : failed(timer.qualify(received.error))
@@ -124,18 +125,20 @@ export async function requestAtOwners<K, V>(
 
   async function retry(some: readonly K[], error: KafkaError, tries: number, id: number | null) {
     cluster.noteError(error)
+    for (const item of some) lastErrors.set(item, error)
     if (await timer.backOff(tries)) await locate(some, tries + 1)
     else timeOut(some, error, tries, id)
   }
 
-  function timeOut(some: readonly K[], cause: KafkaError | null, tries: number, id: number | null) {
+  function timeOut(some: readonly K[], error: KafkaError | null, tries: number, id: number | null) {
+    const cause = error ?? lastErrors.get(some[0]!) ?? null
     const callName = `${call.callName}(api=${id === null ? owners.api : call.api})`
     const timeout = timer.createTimeout(callName, tries, cause)
     const options = {
       ...(cause !== null && { cause }),
       ...(settings.hasJavaTimeouts && { javaText: timeout.message }),
     }
-    const isUnanswered = cause === null || noResponse.includes(cause.error)
+    const isUnanswered = error === null || noResponse.includes(error.error)
     const outage =
       id !== null && isUnanswered && !settings.hasJavaTimeouts
         ? cluster.outages.explain(id, options)
@@ -147,5 +150,3 @@ export async function requestAtOwners<K, V>(
   if (all.length > 0) await locate(all, 1)
   return new Map(all.map((item) => [item, results.get(item)!]))
 }
-
-const noResponse: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT']
