@@ -1,4 +1,4 @@
-/** `npm run mutate`: checks that the tests notice a changed condition (docs/internals/contributing.md). */
+/** `npm run mutate`: checks that the tests notice a changed condition. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'

@@ -1,4 +1,4 @@
-/** Runs before each test file. It names the current test for `switch.ts`, and skips unselected ones. */
+/** Names the current test for `switch.ts`, and skips the tests that were not selected. */
 import { beforeAll, beforeEach } from 'vitest'
 
 const selected = process.env.JACKDAW_MUTANT_TESTS?.split(' ')

@@ -1,4 +1,4 @@
-/** Runs inside the instrumented code, in the tests' workers and in the processes that they start. */
+/** Runs inside the instrumented code, in test workers and in the processes that they start. */
 import { appendFileSync } from 'node:fs'
 
 const { JACKDAW_MUTANT: activeId, JACKDAW_MUTANT_TRACE: tracePath } = process.env
