@@ -1,7 +1,6 @@
 /** Everything that a drill does to its cluster. It connects only through the brokers' sockets. */
 
 import { describeAnyGroups } from '../client/admin/any-groups.ts'
-import { rollBack, takeCheckpoint } from '../client/admin/checkpoints.ts'
 import type { MemberDescription } from '../client/admin/describe-groups.ts'
 import { describeTopics, type PartitionDescription } from '../client/admin/describe-topics.ts'
 import { electLeaders } from '../client/admin/elect-leaders.ts'
@@ -13,6 +12,7 @@ import { removeMembers } from '../client/admin/remove-members.ts'
 import { createPartitions, createTopics, listTopics } from '../client/admin/topics.ts'
 import { fenceProducer, listTransactions } from '../client/admin/transactions.ts'
 import { waitForBrokers } from '../client/admin/wait-for-brokers.ts'
+import { rollBack, takeCheckpoint } from '../client/checkpoints/checkpoints.ts'
 import { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import type { ClientOptions } from '../client/settings.ts'

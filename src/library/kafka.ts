@@ -1,12 +1,12 @@
 /** `startKafka`: a cluster for the tests of a Node project. */
 
 import { uuidFrom } from '../base/uuid.ts'
-import { rollBack, takeCheckpoint } from '../client/admin/checkpoints.ts'
 import type { FaultChanges } from '../client/admin/faults.ts'
 import { setPasswordOver } from '../client/admin/scram.ts'
 import { splitIfTooLarge } from '../client/admin/split-batches.ts'
 import { createTopics } from '../client/admin/topics.ts'
 import { parseBootstrap } from '../client/bootstrap.ts'
+import { rollBack, takeCheckpoint } from '../client/checkpoints/checkpoints.ts'
 import { Cluster } from '../client/cluster.ts'
 import { orThrow } from '../client/result.ts'
 import { AttachedCluster } from '../cluster/attached.ts'
@@ -172,7 +172,8 @@ export class AttachedKafka implements Kafka {
     warn: (warning: string) => void,
     waitMaxMs?: number,
   ): Promise<void> {
-    const reset = how === 'revert' ? (await import('../client/admin/revert.ts')).revert : rollBack
+    const reset =
+      how === 'revert' ? (await import('../client/checkpoints/revert.ts')).revert : rollBack
     return this.#untilStopped(() =>
       this.#cluster.withBrokers((brokers) =>
         reset(brokers, {}, { warn: (text) => warn(`the ${how} ${text}`), waitMaxMs }),

@@ -1,4 +1,4 @@
-/** This broker's part of a revert. `client/admin/revert.ts` drives the steps. */
+/** This broker's part of a revert. `client/checkpoints/revert.ts` drives the steps. */
 import { pollUntil } from '../../host/clock.ts'
 import type { PartitionLog } from '../../log/partition-log.ts'
 import { type EarlierProducers, findEarlierProducers, removeRange } from '../../log/remove-range.ts'

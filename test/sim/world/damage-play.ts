@@ -5,11 +5,11 @@
  */
 import { uuidFrom } from '../../../src/base/uuid.ts'
 import { formatDirectory, kraftVersions } from '../../../src/broker/quorum/format.ts'
-import { rollBack, takeCheckpoint } from '../../../src/client/admin/checkpoints.ts'
 import { alterGroupOffsets, groupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { deleteRecords } from '../../../src/client/admin/offsets.ts'
-import { revert } from '../../../src/client/admin/revert.ts'
 import { createTopics, deleteTopics } from '../../../src/client/admin/topics.ts'
+import { rollBack, takeCheckpoint } from '../../../src/client/checkpoints/checkpoints.ts'
+import { revert } from '../../../src/client/checkpoints/revert.ts'
 import { isIntact } from '../../../src/protocol/batch/integrity.ts'
 import { baseOffsetOf } from '../../../src/protocol/batch/layout.ts'
 import { records } from '../../../src/protocol/batch/reader.ts'

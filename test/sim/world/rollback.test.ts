@@ -1,6 +1,6 @@
 /** Rollbacks while brokers lose power, at a random moment. */
 import { expect, test } from 'vitest'
-import { rollBack, takeCheckpoint } from '../../../src/client/admin/checkpoints.ts'
+import { rollBack, takeCheckpoint } from '../../../src/client/checkpoints/checkpoints.ts'
 import { soonMs, threeBrokers, withTopic } from './three.ts'
 import { topic } from './topics.ts'
 

@@ -1,5 +1,9 @@
 import { durationText } from '../../../base/duration.ts'
-import { deleteCheckpoint, rollBack, takeCheckpoint } from '../../../client/admin/checkpoints.ts'
+import {
+  deleteCheckpoint,
+  rollBack,
+  takeCheckpoint,
+} from '../../../client/checkpoints/checkpoints.ts'
 import { answeringBrokers, brokerIds, ClusterError } from '../../../cluster/brokers.ts'
 import { findCheckpointTime } from '../../../cluster/checkpoint-time.ts'
 import { checkpointPath } from '../../../cluster/home.ts'
@@ -39,7 +43,7 @@ type Confirmation = { readonly yes?: boolean }
 export async function revert(context: Context, { yes = false }: Confirmation): Promise<void> {
   const { machine, host, home } = context
   if (!(await confirmAge(context, 'revert', yes))) throw new ClusterError('nothing was reverted')
-  const reverts = await import('../../../client/admin/revert.ts')
+  const reverts = await import('../../../client/checkpoints/revert.ts')
   const warn = (warning: string) => warnAboutData(machine, 'jackdaw revert', warning)
   await withBrokers(host, home, (brokers) => reverts.revert(brokers, {}, { warn }))
   machine.stdout.write('Reverted to the checkpoint.\n')

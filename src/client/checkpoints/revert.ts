@@ -10,9 +10,12 @@ import { revertLogs } from '../../protocol/apis/revert-logs.ts'
 import { rollBackMetadata } from '../../protocol/apis/roll-back-metadata.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { Connection } from '../../wire/connection.ts'
+import { describeAnyGroups } from '../admin/any-groups.ts'
+import { groupOffsets } from '../admin/group-offsets.ts'
+import { isShareGroup, listGroups, readsTopics } from '../admin/list-groups.ts'
+import { shareGroupOffsets } from '../admin/share-groups.ts'
 import { ensureNone, orThrow } from '../result.ts'
 import type { ClientSettings } from '../settings.ts'
-import { describeAnyGroups } from './any-groups.ts'
 import {
   type BrokerConnection,
   type BrokerSocket,
@@ -20,8 +23,6 @@ import {
   timeoutMs,
   withConnections,
 } from './checkpoints.ts'
-import { groupOffsets } from './group-offsets.ts'
-import { isShareGroup, listGroups, readsTopics } from './list-groups.ts'
 import {
   awaitTransactions,
   describeAborted,
@@ -29,7 +30,6 @@ import {
   type ResetOptions,
 } from './quiet-cluster.ts'
 import { type CurrentGroup, type LogsPlan, planGroups, planLogs } from './revert-plan.ts'
-import { shareGroupOffsets } from './share-groups.ts'
 
 export async function revert(
   brokers: readonly BrokerSocket[],

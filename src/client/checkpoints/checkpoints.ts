@@ -10,16 +10,16 @@ import { saveCheckpoint } from '../../protocol/apis/save-checkpoint.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import type { RequestOf, ResponseOf } from '../../protocol/schema.ts'
 import type { Connection } from '../../wire/connection.ts'
+import { describeTopics } from '../admin/describe-topics.ts'
+import { groupOffsets } from '../admin/group-offsets.ts'
+import { listGroups } from '../admin/list-groups.ts'
+import { listOffsets } from '../admin/offsets.ts'
+import { listTopics } from '../admin/topics.ts'
 import { Cluster } from '../cluster.ts'
 import { ensureNone, orThrow } from '../result.ts'
 import type { ClientSettings } from '../settings.ts'
 import { requestTopics } from '../topic-partition.ts'
-import { describeTopics } from './describe-topics.ts'
-import { groupOffsets } from './group-offsets.ts'
-import { listGroups } from './list-groups.ts'
-import { listOffsets } from './offsets.ts'
 import { awaitTransactions, describeAborted, type ResetOptions } from './quiet-cluster.ts'
-import { listTopics } from './topics.ts'
 
 type SavedGroups = RequestOf<typeof saveCheckpoint>['groups']
 type SavedShareGroups = RequestOf<typeof saveCheckpoint>['shareGroups']
@@ -113,7 +113,7 @@ async function groupsOf(cluster: Cluster) {
 
 async function sharePartitions(cluster: Cluster, ids: string[]): Promise<SavedShareGroups> {
   if (ids.length === 0) return []
-  const { shareGroupOffsets } = await import('./share-groups.ts')
+  const { shareGroupOffsets } = await import('../admin/share-groups.ts')
   return [...(await shareGroupOffsets(cluster, ids))].flatMap(([groupId, offsets]) => {
     // `share.version` is 0. A rollback then leaves share groups alone.
     if (!offsets.ok && offsets.error.error === 'UNSUPPORTED_VERSION') return []
