@@ -21,7 +21,7 @@ test.each(seeds)('a copy is complete or says why not, with seed %i', async (seed
 const bugs = [
   {
     name: 'the copier reads aborted records',
-    file: 'src/operations/copy/read-range.ts',
+    file: 'src/client/read-committed.ts',
     from: "isolationLevel: 'read_committed',",
     to: "isolationLevel: 'read_uncommitted',",
     violation: /was never committed/,

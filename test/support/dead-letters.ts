@@ -1,9 +1,8 @@
 /** Writes dead letters as the frameworks do, and reads what came back. */
 import { createTopics } from '../../src/client/admin/topics.ts'
 import type { Cluster } from '../../src/client/cluster.ts'
+import { readOffsets, readRange } from '../../src/client/read-committed.ts'
 import { orThrow } from '../../src/client/result.ts'
-import { readOffsets } from '../../src/operations/copy/plan.ts'
-import { readRange } from '../../src/operations/copy/read-range.ts'
 import type { Header } from '../../src/protocol/batch/headers.ts'
 import { recordHeaders, recordKey, recordValue } from '../../src/protocol/batch/reader.ts'
 import { until } from './until.ts'

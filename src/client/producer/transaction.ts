@@ -136,3 +136,14 @@ function versionError(level: number): KafkaError {
     `Transactions in these tools require ${featureName}=${levelNeeded}; the cluster has ${level}`,
   )
 }
+
+/** Whether another producer has taken the transactional id, or the transaction has timed out. */
+export const isFenced = (error: unknown): boolean =>
+  error instanceof KafkaError &&
+  [
+    'PRODUCER_FENCED',
+    'INVALID_PRODUCER_EPOCH',
+    'INVALID_TXN_STATE',
+    'INVALID_PRODUCER_ID_MAPPING',
+    'TRANSACTION_ABORTABLE',
+  ].includes(error.error)

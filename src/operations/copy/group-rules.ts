@@ -1,7 +1,7 @@
 /** Decides where a group resumes in the target. */
 import { larger } from '../../base/bigint.ts'
+import { intersect, type Range, without } from '../../client/offset-ranges.ts'
 import type { Copied, Translation } from './offset-map.ts'
-import { intersect, type Range, without } from './ranges.ts'
 
 /** Why a group doesn't resume exactly where it is in the source. */
 export type Remark = 'further' | 'held' | 'mixed' | 'ahead'

@@ -6,14 +6,13 @@
 
 import { UserError } from '../../base/user-error.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
+import { type Range, union } from '../../client/offset-ranges.ts'
+import { readOffsets, readRange } from '../../client/read-committed.ts'
 import { pause } from '../../host/clock.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { journalTopic } from '../journal-topic.ts'
 import { decodeEntry, type Entry, LinkHistory } from './link-history.ts'
 import { Copied, type Step } from './offset-map.ts'
-import { readOffsets } from './plan.ts'
-import { type Range, union } from './ranges.ts'
-import { readRange } from './read-range.ts'
 import type { Side, Sides } from './sides.ts'
 
 /** The broker aborts the transaction of a killed copy after this time. */

@@ -1,11 +1,11 @@
 /** Finds records that a compacted target would reject. They can predate the source's compaction. */
 import { plural } from '../../base/format.ts'
 import { UserError } from '../../base/user-error.ts'
+import { readRange } from '../../client/read-committed.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { formatCommand } from '../../inspect/connect-options.ts'
 import { parsePolicies } from '../effective-settings.ts'
 import type { CopyRange } from './plan.ts'
-import { readRange } from './read-range.ts'
 import type { Sides } from './sides.ts'
 import { describeTopic, type TargetPlan } from './target-topic.ts'
 

@@ -4,7 +4,7 @@
  * the map consists of runs of records that follow each other on both sides.
  */
 import { larger, smaller } from '../../base/bigint.ts'
-import { addRange, type Range } from './ranges.ts'
+import { addRange, type Range } from '../../client/offset-ranges.ts'
 
 /** Records at offsets that follow each other. */
 export type Stretch = { readonly offset: bigint; count: number }

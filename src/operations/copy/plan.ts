@@ -3,13 +3,13 @@ import { smaller } from '../../base/bigint.ts'
 import { groupBy } from '../../base/group-by.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
-import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
+import type { IsolationLevel, OffsetSpec } from '../../client/admin/offsets.ts'
 import { findFirstRecords } from '../../client/admin/record-times.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { orThrow } from '../../client/result.ts'
+import { offsetsIn, type Range, without } from '../../client/offset-ranges.ts'
+import { readOffsets } from '../../client/read-committed.ts'
 import { type TopicPartition, withoutRepeats } from '../../client/topic-partition.ts'
 import { startOfLast } from '../../inspect/messages/last-records.ts'
-import { offsetsIn, type Range, without } from './ranges.ts'
 
 /**
  * The part of a topic to copy. Times are in milliseconds since 1970. Absent fields set no limit.
@@ -122,17 +122,6 @@ export async function planRecords(
     findFirstTime(cluster, ranges),
   ])
   return { ranges, offsets: offsetsIn(ranges), bytes, firstTime }
-}
-
-export async function readOffsets(
-  cluster: Cluster,
-  { topic, partitions }: { topic: string; partitions: readonly number[] },
-  spec: OffsetSpec,
-  level: IsolationLevel = isolationLevel,
-): Promise<Map<number, bigint>> {
-  const asked = partitions.map((partition) => ({ topic, partition, spec }))
-  const found = await listOffsets(cluster, asked, { isolationLevel: level })
-  return new Map([...found].map(([{ partition }, result]) => [partition, orThrow(result).offset]))
 }
 
 /** Each range has its share of its partition's size. Only some users may ask for sizes. */

@@ -1,7 +1,7 @@
 /** Accounts for every selected offset of a partition that the target doesn't have. */
 import { larger } from '../../base/bigint.ts'
+import { intersect, type Range, without } from '../../client/offset-ranges.ts'
 import type { Run } from './offset-map.ts'
-import { intersect, type Range, without } from './ranges.ts'
 
 export type Cause = 'deleted in source' | 'not copied' | 'open transaction' | 'deleted in target'
 

@@ -1,13 +1,13 @@
 /** Plans the schemas of a copy, and checks the IDs in the records before anything is written. */
 
 import { UserError } from '../../base/user-error.ts'
+import { readRange } from '../../client/read-committed.ts'
 import type { LocalCluster } from '../../cluster/local-cluster.ts'
 import { schemaTopicName } from '../../protocol/names.ts'
 import type { SchemaRegistry, SchemaVersion } from '../../registry/client/schema-registry.ts'
 import { parseSubject } from '../../registry/core/subject-name.ts'
 import type { Reporter } from '../reporter.ts'
 import type { Part } from './id-rules.ts'
-import { readRange } from './read-range.ts'
 import { type IdContext, type PartFacts, RecordIds } from './record-ids.ts'
 import {
   isShared,

@@ -7,6 +7,7 @@
 import { listOffsets } from '../../client/admin/offsets.ts'
 import { describeTransaction } from '../../client/admin/transactions.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { addRange, type Range } from '../../client/offset-ranges.ts'
 import type { Delivery } from '../../client/producer/settings.ts'
 import { Producer, type ProducerTopic } from '../../client/producer.ts'
 import { orThrow } from '../../client/result.ts'
@@ -18,7 +19,6 @@ import { journalTopic } from '../journal-topic.ts'
 import { type Journal, type Link, linkKey, transactionTimeoutMs } from './journal.ts'
 import { type Entry, encodeEntry } from './link-history.ts'
 import { pairStretches, type Step, type Stretch } from './offset-map.ts'
-import { addRange, type Range } from './ranges.ts'
 import { SendWindow } from './send-window.ts'
 
 export const transactionalIdPrefix = 'jackdaw-copy-'
@@ -312,17 +312,6 @@ export class StepWriter {
 function closeEpoch({ epoch, epochs, next }: Open): void {
   if (epoch >= 0) epochs.set(epoch, next)
 }
-
-/** Whether another copy has taken the transactional id, or the transaction has timed out. */
-export const isFenced = (error: unknown): boolean =>
-  error instanceof KafkaError &&
-  [
-    'PRODUCER_FENCED',
-    'INVALID_PRODUCER_EPOCH',
-    'INVALID_TXN_STATE',
-    'INVALID_PRODUCER_ID_MAPPING',
-    'TRANSACTION_ABORTABLE',
-  ].includes(error.error)
 
 /** Null if the cluster takes transactions. The id of the attempt belongs to no topic. */
 export async function refusalOfTransactions(cluster: Cluster): Promise<KafkaError | null> {

@@ -6,6 +6,7 @@ import { UserError } from '../../base/user-error.ts'
 import type { ConfigEntry } from '../../client/admin/configs.ts'
 import type { TopicDescription } from '../../client/admin/describe-topics.ts'
 import { createTopics, type NewTopic } from '../../client/admin/topics.ts'
+import { findFirstRecord, readOffsets, readRange } from '../../client/read-committed.ts'
 import { formatCommand } from '../../inspect/connect-options.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import {
@@ -23,8 +24,7 @@ import {
   unlimitedRetention,
   withConfigs,
 } from './config-rules.ts'
-import { listPartitions, type Plan, readOffsets } from './plan.ts'
-import { findFirstRecord, readRange } from './read-range.ts'
+import { listPartitions, type Plan } from './plan.ts'
 import type { Side, Sides } from './sides.ts'
 import { readTopicConfigs, setTopicConfigs, toEffective } from './topic-configs.ts'
 import { type CopiedSettings, settingsForCopy } from './topic-settings.ts'

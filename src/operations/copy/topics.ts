@@ -6,6 +6,7 @@ import { nearest } from '../../base/nearest.ts'
 import { UserError } from '../../base/user-error.ts'
 import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
 import { listTopics } from '../../client/admin/topics.ts'
+import { offsetsIn, union, without } from '../../client/offset-ranges.ts'
 import { orThrow } from '../../client/result.ts'
 import type { Clock } from '../../host/clock.ts'
 import { formatCommand } from '../../inspect/connect-options.ts'
@@ -26,7 +27,6 @@ import {
   readBounds,
   type Slice,
 } from './plan.ts'
-import { offsetsIn, union, without } from './ranges.ts'
 import type { Side, Sides } from './sides.ts'
 import { planTarget, type TargetPlan } from './target-topic.ts'
 import { readTopicConfigs, toEffective } from './topic-configs.ts'

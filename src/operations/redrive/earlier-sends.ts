@@ -6,11 +6,10 @@
 import { createHash } from 'node:crypto'
 import { larger } from '../../base/bigint.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { readOffsets, readRange } from '../../client/read-committed.ts'
 import type { PartitionRange } from '../../client/read-range.ts'
 import type { Positions } from '../../inspect/messages/types.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
-import { readOffsets } from '../copy/plan.ts'
-import { readRange } from '../copy/read-range.ts'
 import type { RedriveJournal } from './journal.ts'
 import {
   type Content,

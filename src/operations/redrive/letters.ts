@@ -2,6 +2,7 @@
 
 import { larger, smaller } from '../../base/bigint.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { readOffsets, readRange } from '../../client/read-committed.ts'
 import type { PartitionRange } from '../../client/read-range.ts'
 import {
   type Failure,
@@ -15,8 +16,6 @@ import { encodeBatch } from '../../protocol/batch/encode.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
-import { readOffsets } from '../copy/plan.ts'
-import { readRange } from '../copy/read-range.ts'
 
 /** The dead letter that a record was restored from, as `TOPIC:PARTITION:OFFSET`. */
 export const sourceHeader = 'jackdaw.redrive.source'

@@ -2,12 +2,12 @@
 
 import { groupBy } from '../../base/group-by.ts'
 import type { Cluster } from '../../client/cluster.ts'
+import { readOffsets } from '../../client/read-committed.ts'
 import { readRecords } from '../../inspect/messages/records-at.ts'
 import { messageOf } from '../../inspect/messages/scan.ts'
 import type { Positions } from '../../inspect/messages/types.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { topicNameFault } from '../../protocol/names.ts'
-import { readOffsets } from '../copy/plan.ts'
 import { findBase64Parts } from './base64-parts.ts'
 import { encodeKey } from './current-values.ts'
 import { copyContent, formatPlace, type Letter, listPartitions } from './letters.ts'

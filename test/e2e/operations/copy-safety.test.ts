@@ -15,6 +15,7 @@ import { rollBack, takeCheckpoint } from '../../../src/client/checkpoints/checkp
 import { Cluster } from '../../../src/client/cluster.ts'
 import type { ProducerOptions } from '../../../src/client/producer/settings.ts'
 import { Producer } from '../../../src/client/producer.ts'
+import { readRange } from '../../../src/client/read-committed.ts'
 import { orThrow } from '../../../src/client/result.ts'
 import { findHome } from '../../../src/cluster/home.ts'
 import { clusterHost } from '../../../src/cluster/system-host.ts'
@@ -26,7 +27,6 @@ import {
   copyCluster,
 } from '../../../src/operations/copy/copy.ts'
 import { readLogs } from '../../../src/operations/copy/plan.ts'
-import { readRange } from '../../../src/operations/copy/read-range.ts'
 import type { Side } from '../../../src/operations/copy/sides.ts'
 import {
   readTopicConfigs,

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { addRange, type Range, without } from '../../../src/client/offset-ranges.ts'
 import {
   Copied,
   decodeStep,
@@ -8,7 +9,6 @@ import {
   type Run,
   Translation,
 } from '../../../src/operations/copy/offset-map.ts'
-import { addRange, type Range, without } from '../../../src/operations/copy/ranges.ts'
 
 const small = fc.integer({ min: 0, max: 40 })
 const range = fc.tuple(small, small).map(([a, b]) => ({ start: BigInt(a), end: BigInt(b) }))

@@ -1,6 +1,6 @@
 /** Sets of offsets, as sorted ranges that do not touch each other. */
 
-import { larger, smaller } from '../../base/bigint.ts'
+import { larger, smaller } from '../base/bigint.ts'
 
 /** `end` is the offset after the last one. */
 export type Range = { readonly start: bigint; readonly end: bigint }

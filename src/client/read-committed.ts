@@ -1,10 +1,12 @@
 /** Reads the committed records of a range of offsets. */
 
-import type { Cluster } from '../../client/cluster.ts'
-import { Consumer } from '../../client/consumer.ts'
-import { type PartitionRange, type RecordVisitor, visitRange } from '../../client/read-range.ts'
-import type { TopicPartition } from '../../client/topic-partition.ts'
-import type { Range } from './ranges.ts'
+import { type IsolationLevel, listOffsets, type OffsetSpec } from './admin/offsets.ts'
+import type { Cluster } from './cluster.ts'
+import { Consumer } from './consumer.ts'
+import type { Range } from './offset-ranges.ts'
+import { type PartitionRange, type RecordVisitor, visitRange } from './read-range.ts'
+import { orThrow } from './result.ts'
+import type { TopicPartition } from './topic-partition.ts'
 
 const fetchBytesMax = 4 * 1024 * 1024
 const prefetchBytes = 2 * 1024 * 1024
@@ -46,3 +48,14 @@ export const readRange = (
   range: PartitionRange,
   visit: RecordVisitor,
 ): Promise<void> => visitRange(openConsumer(cluster, 'earliest'), range, visit)
+
+export async function readOffsets(
+  cluster: Cluster,
+  { topic, partitions }: { topic: string; partitions: readonly number[] },
+  spec: OffsetSpec,
+  isolationLevel: IsolationLevel = 'read_committed',
+): Promise<Map<number, bigint>> {
+  const asked = partitions.map((partition) => ({ topic, partition, spec }))
+  const found = await listOffsets(cluster, asked, { isolationLevel })
+  return new Map([...found].map(([{ partition }, result]) => [partition, orThrow(result).offset]))
+}
