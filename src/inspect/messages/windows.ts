@@ -194,11 +194,10 @@ function keepNewest(reading: Reading, limit: number): void {
 
 /** The offset after the last whole batch. */
 export function nextOffset(bytes: Uint8Array): bigint {
-  let last = -1
-  for (const at of layout.batches(bytes)) last = at
+  const next = layout.findNextOffset(bytes)
   // Since version 3 of Fetch, a broker sends at least the first batch completely, even if it is
   // larger than the limit.
-  if (last < 0) throw new KafkaError('CORRUPT_MESSAGE', 'the broker returned an incomplete batch')
-  const isOld = layout.magicOf(bytes, last) < 2
-  return (isOld ? layout.baseOffsetOf(bytes, last) : layout.lastOffsetOf(bytes, last)) + 1n
+  if (next === null)
+    throw new KafkaError('CORRUPT_MESSAGE', 'the broker returned an incomplete batch')
+  return next
 }

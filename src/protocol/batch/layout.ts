@@ -213,6 +213,14 @@ export function* batches(bytes: Uint8Array, start = 0, end = bytes.length): Gene
   }
 }
 
+/** The offset after the last whole batch, or null if there is none. */
+export function findNextOffset(bytes: Uint8Array): bigint | null {
+  let last = -1
+  for (const at of batches(bytes)) last = at
+  if (last < 0) return null
+  return (magicOf(bytes, last) < 2 ? baseOffsetOf(bytes, last) : lastOffsetOf(bytes, last)) + 1n
+}
+
 /**
  * The size of the batch at this position, or 0 if it is incomplete. Throws CORRUPT_MESSAGE for an
  * impossible size.
