@@ -17,12 +17,19 @@ import { securityProtocols } from '../../protocol/security-protocols.ts'
 import type { Broker } from '../broker.ts'
 import { own } from '../configs/jackdaw-configs.ts'
 import { controllerListener, controllerSocket, remoteVoters } from '../configs/quorum-configs.ts'
-import type { Settings } from '../configs/settings.ts'
 import { servedOn } from '../handlers/index.ts'
 import { fixedConfigsOf } from '../security/listener-configs.ts'
 import type { ListenerSecurity } from '../security/listener-security.ts'
 import type { BrokerProcess } from '../status-file.ts'
+import {
+  anyPort,
+  explainBindFailure,
+  isTaken,
+  listPortsToTry,
+  removeStaleSocket,
+} from './binding.ts'
 import { ConnectionLimit, type Limits, unlimited } from './connection-limit.ts'
+import { interBrokerListener } from './inter-broker.ts'
 import { LimitSettings } from './limit-settings.ts'
 import {
   addressesOf,
@@ -32,7 +39,6 @@ import {
   parseListeners,
   unixListener,
 } from './listener-addresses.ts'
-import { portReservedText, portTakenText } from './port-taken.ts'
 import { protocolOf, type SecurityProtocol } from './security-protocols.ts'
 import { Server } from './server.ts'
 
@@ -53,9 +59,6 @@ export interface ListenersOptions {
 
 type Kind = 'broker' | 'controller'
 
-/** With `jackdaw.port.fallback`, so many ports after the configured one are tried. */
-const fallbackPorts = 100
-const anyPort = 0
 const closeGraceMs = 1000
 const cannotChange = 'cannot change the listeners'
 
@@ -168,7 +171,7 @@ export class Listeners {
       for (const server of servers) {
         if (server.isListening || this.#isClosed) continue
         await server.listen().catch(async (cause) => {
-          throw await this.#bindFault(configured!, cause)
+          throw await explainBindFailure(this.#options, configured!, cause)
         })
       }
     }
@@ -364,23 +367,8 @@ export class Listeners {
     await Promise.all(this.#listeners.map(closeServers))
   }
 
-  /** Removes a socket that a dead process has left, but never one that a process listens on. */
   async #bindSocket(kind: Kind, path: string): Promise<void> {
-    const { disk, net } = this.#options
-    const existing = disk.stat(path)
-    if (existing !== null) {
-      // A socket has no size, so this is a file.
-      if (existing.isDirectory || existing.size > 0) {
-        throw new KafkaError('INVALID_CONFIG', `jackdaw.socket: ${path} is not a socket`)
-      }
-      if (!(await isStale(net, { path }))) {
-        throw new KafkaError(
-          'INVALID_CONFIG',
-          `jackdaw.socket: another process is listening on ${path}`,
-        )
-      }
-      disk.remove(path)
-    }
+    await removeStaleSocket(this.#options, path)
     try {
       const name = kind === 'broker' ? unixListener : controllerListener
       const server = await this.#serve({ kind, name, security: null }, { path })
@@ -405,8 +393,7 @@ export class Listeners {
     const others = more.filter(
       (each) => !this.#configured().some((other) => other.host === each && other.port === port),
     )
-    const hasFallback = port !== anyPort && own(this.#options.properties, 'jackdaw.port.fallback')
-    const ports = hasFallback ? [...range(port, port + fallbackPorts), anyPort] : [port]
+    const ports = listPortsToTry(port, this.#options.properties)
     for (const each of ports) {
       try {
         const server = await this.#serve(what, { host: first, port: each })
@@ -415,7 +402,7 @@ export class Listeners {
         return
       } catch (cause) {
         if ((isTaken(cause) || isPortReserved(cause)) && each !== ports.at(-1)) continue
-        throw await this.#bindFault({ host, port: each }, cause)
+        throw await explainBindFailure(this.#options, { host, port: each }, cause)
       }
     }
   }
@@ -441,26 +428,11 @@ export class Listeners {
     return servers
   }
 
-  async #bindFault(
-    { host, port }: Pick<ListenerAddress, 'host' | 'port'>,
-    cause: unknown,
-  ): Promise<KafkaError> {
-    const { net, properties } = this.#options
-    const isLocalCluster = own(properties, 'jackdaw.card.file') !== null
-    if (isPortReserved(cause)) {
-      return new KafkaError('INVALID_CONFIG', portReservedText(port, { isLocalCluster }), { cause })
-    }
-    const text = isTaken(cause)
-      ? portTakenText(port, (await net.portHolder?.(port)) ?? null, { isLocalCluster })
-      : `listeners: cannot listen on ${host}:${port}: ${(cause as Error).message}`
-    return new KafkaError('INVALID_CONFIG', text, { cause })
-  }
-
   /** A local cluster keeps its ports, because another one that starts looks for free ports. */
   #waits(kind: Kind, address: Address): boolean {
     const isFixed = 'port' in address && address.port !== anyPort
-    const isLocalCluster = own(this.#options.properties, 'jackdaw.socket') !== null
-    return isFixed && kind === 'broker' && !this.#isOpen && !isLocalCluster
+    const hasSocket = own(this.#options.properties, 'jackdaw.socket') !== null
+    return isFixed && kind === 'broker' && !this.#isOpen && !hasSocket
   }
 
   async #serve({ kind, name, security }: Served, address: Address): Promise<Server> {
@@ -501,56 +473,6 @@ export class Listeners {
   }
 }
 
-/** The listener that the other brokers connect to. In a local cluster it is the unix socket. */
-export function interBrokerListener(properties: Properties, settings: Settings): string {
-  const isLocalCluster = own(properties, 'jackdaw.controller.socket') !== null
-  if (isLocalCluster && own(properties, 'jackdaw.socket') !== null) return unixListener
-  return interBrokerPort(properties, settings)
-}
-
-/**
- * The listener for connections between brokers over TCP: `inter.broker.listener.name`, then the
- * listener with the name of `security.inter.broker.protocol`, then the first of `listeners`.
- */
-export function interBrokerPort(properties: Properties, settings: Settings): string {
-  if (settings.remote) return settings.remote.interBrokerListener
-  const named = settings.get('inter.broker.listener.name')
-  const hasProtocol = properties.has('security.inter.broker.protocol')
-  if (named !== null && hasProtocol) {
-    throw new KafkaError(
-      'INVALID_CONFIG',
-      'Only one of inter.broker.listener.name and security.inter.broker.protocol should be set.',
-    )
-  }
-  if (named !== null) return named.toUpperCase()
-  const listeners = parseListeners('listeners', settings.get('listeners'))
-  if (!hasProtocol) return listeners[0]?.name ?? 'PLAINTEXT'
-  const protocol = settings.get('security.inter.broker.protocol')
-  if (listeners.some(({ name }) => name === protocol)) return protocol
-  throw new KafkaError(
-    'INVALID_CONFIG',
-    `security.inter.broker.protocol: no listener is named ${protocol}; use ` +
-      'inter.broker.listener.name to choose another one',
-  )
-}
-
 async function closeServers({ servers }: Listener): Promise<void> {
   await Promise.all(servers.map((server) => server.close(closeGraceMs)))
-}
-
-const isTaken = (cause: unknown): boolean => (cause as NodeJS.ErrnoException).code === 'EADDRINUSE'
-
-/** Only a refused connection shows that no process listens. A busy one may just be slow. */
-async function isStale(net: Net, address: Address): Promise<boolean> {
-  try {
-    const socket = await net.connect(address, { data() {}, drain() {}, close() {} })
-    socket.destroy()
-    return false
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ECONNREFUSED'
-  }
-}
-
-function* range(from: number, to: number): Iterable<number> {
-  for (let each = from; each < to && each <= 65_535; each++) yield each
 }
