@@ -3,24 +3,21 @@
  * It reaches the machine only through `host`, so that a simulation can run many brokers.
  */
 
-import { resolve } from 'node:path'
 import { assert } from '../base/assert.ts'
 import { type Deferred, deferred } from '../base/deferred.ts'
 import { ResponseBudget } from '../base/reusable-buffers.ts'
 import { isSocketPath } from '../base/socket-path.ts'
-import { uuidFrom, zeroUuid } from '../base/uuid.ts'
-import type { Cancel, Clock } from '../host/clock.ts'
-import type { Disk } from '../host/disk.ts'
-import type { Net } from '../host/net.ts'
+import { zeroUuid } from '../base/uuid.ts'
+import type { Clock } from '../host/clock.ts'
 import type { Random } from '../host/random.ts'
-import { LogManager } from '../log/log-manager.ts'
+import type { LogManager } from '../log/log-manager.ts'
 import type { PartitionLog } from '../log/partition-log.ts'
-import { type BrokerImage, configsOf, emptyImage, type MetadataImage } from '../metadata/image.ts'
+import { configsOf, type MetadataImage } from '../metadata/image.ts'
 import { compressionOf } from '../protocol/batch/compression/codecs.ts'
-import type { BrokerConfigs, Properties } from '../protocol/configs/effective.ts'
+import type { BrokerConfigs } from '../protocol/configs/effective.ts'
 import { keepBeforeConfig } from '../protocol/configs/keep-before.ts'
 import { resourceTypes } from '../protocol/configs/resource-types.ts'
-import { KafkaError } from '../protocol/errors.ts'
+import type { KafkaError } from '../protocol/errors.ts'
 import { offsetsTopic } from '../protocol/names.ts'
 import type { Requester } from '../protocol/principal.ts'
 import { authorizeAndHandle } from './authorization/authorize.ts'
@@ -34,7 +31,7 @@ import { ConfigWarnings } from './configs/config-warnings.ts'
 import { own, withDefaults } from './configs/jackdaw-configs.ts'
 import { controllerListener, quorumConfig } from './configs/quorum-configs.ts'
 import { readRemoteAccess } from './configs/remote-access.ts'
-import { Settings } from './configs/settings.ts'
+import type { Settings } from './configs/settings.ts'
 import { coordinatorJournal } from './coordinators/journal.ts'
 import { DeletionFile } from './expiry/deletion-file.ts'
 import { ExpiryGuard } from './expiry/expiry-guard.ts'
@@ -58,12 +55,17 @@ import {
 import type { NewTopic } from './metadata/internal-topics.ts'
 import { shareStateTopic, transactionsTopic } from './metadata/internal-topics.ts'
 import { TopicCreation } from './metadata/topic-creation.ts'
-import { interBrokerListener, interBrokerPort } from './network/inter-broker.ts'
-import { hostAndPort, parseListeners, unixListener } from './network/listener-addresses.ts'
+import {
+  chooseClientListener,
+  interBrokerListener,
+  routeToBrokers,
+  securityFor,
+} from './network/inter-broker.ts'
+import { hostAndPort, unixListener } from './network/listener-addresses.ts'
 import { Listeners } from './network/listeners.ts'
-import { brokerConnections, type NodeConnectionsOptions } from './network/node-connections.ts'
-import { protocolOf, type SecurityProtocol } from './network/security-protocols.ts'
-import type { Registration } from './quorum/broker-lifecycle.ts'
+import { brokerConnections } from './network/node-connections.ts'
+import type { NodeOptions } from './node-options.ts'
+import { loadLogs, openStorage, type Storage } from './open-storage.ts'
 import { MetadataQuorum } from './quorum/metadata-quorum.ts'
 import type { Authorize } from './quorum/options.ts'
 import { QuorumPeers } from './quorum/peers.ts'
@@ -74,46 +76,17 @@ import { incidentsPath } from './recovery/incidents.ts'
 import { MetadataRecovery } from './recovery/metadata-recovery.ts'
 import { ReplicaRecovery } from './recovery/replica-recovery.ts'
 import { RollbackEpochs } from './recovery/rollback-epochs.ts'
+import { describeRegistration } from './registration.ts'
 import { HandOver } from './replication/hand-over.ts'
 import { LeaderCatchUp } from './replication/leader-catch-up.ts'
 import { Replicas } from './replication/replicas.ts'
 import { Replication } from './replication/replication.ts'
-import type { PeerSecurity } from './security/peer-security.ts'
 import type { ShareLeader } from './share/partitions/share-leader.ts'
 import { ShareStates } from './share/state/share-states.ts'
-import { type BrokerProcess, openingPartitions } from './status-file.ts'
+import type { BrokerProcess } from './status-file.ts'
 import { ClientTimeline } from './timeline/timeline.ts'
 import { ProducerIds, producerIdBlock } from './transactions/producer-ids.ts'
 import { TransactionCoordinator } from './transactions/transaction-coordinator.ts'
-
-export interface Host {
-  readonly clock: Clock
-  readonly random: Random
-  readonly disk: Disk
-  readonly net: Net
-  /** Whether another node is suspended. Absent: the machine does not tell. */
-  readonly isPaused?: ((nodeId: number) => boolean) | undefined
-}
-
-export interface NodeOptions {
-  readonly host: Host
-  readonly loggers: Loggers
-  /** The properties file with the overrides of the command line. */
-  readonly properties: Properties
-  /** How many files the logs may keep open. */
-  readonly logFilesMax?: number
-  /** Whether a file holds disk space back for the metadata log. */
-  readonly keepsReserve?: boolean
-}
-
-interface Parts {
-  readonly brokerId: number
-  readonly settings: Settings
-  readonly logs: LogManager
-  readonly metadata: { image: MetadataImage }
-}
-
-const reportIntervalMs = 10_000
 
 export class BrokerNode implements Broker {
   readonly id: number
@@ -166,33 +139,14 @@ export class BrokerNode implements Broker {
    * another process has locked a directory.
    */
   static async open(options: NodeOptions): Promise<BrokerNode> {
-    const { host, loggers } = options
+    const { loggers } = options
     const properties = withDefaults(options.properties)
     for (const warning of checkProperties(properties)) loggers.get('node').warn({}, warning)
-    const metadata = { image: emptyImage() }
-    const brokerId = nodeId(properties)
-    const settings = new Settings({ brokerId, fixed: properties, image: () => metadata.image })
-    const remote = readRemoteAccess(host.disk, properties)
-    if (remote !== null) settings.remote = remote
-    const metadataDirectory = settings.get('metadata.log.dir')
-    const logs = await LogManager.open({
-      ...host,
-      logger: loggers.get('logs'),
-      cleanerLogger: loggers.get('cleaner'),
-      directories: (settings.get('log.dirs') ?? settings.get('log.dir')).map((path) =>
-        resolve(path),
-      ),
-      metadataDirectory: metadataDirectory && resolve(metadataDirectory),
-      nodeId: brokerId,
-      clusterId: own(properties, 'jackdaw.cluster.id'),
-      settings: settings.broker,
-      keepsReserve: options.keepsReserve ?? false,
-      ...(options.logFilesMax !== undefined && { openFilesMax: options.logFilesMax }),
-    })
-    return new BrokerNode({ ...options, properties }, { brokerId, settings, logs, metadata })
+    const completed = { ...options, properties }
+    return new BrokerNode(completed, await openStorage(completed))
   }
 
-  private constructor(options: NodeOptions, { brokerId, settings, logs, metadata }: Parts) {
+  private constructor(options: NodeOptions, { brokerId, settings, logs, metadata }: Storage) {
     const { loggers, properties } = options
     const { clock, random } = options.host
     this.network = new FaultyNet({ ...options.host, brokerId })
@@ -276,15 +230,7 @@ export class BrokerNode implements Broker {
         mechanism: () => settings.get('sasl.mechanism.controller.protocol'),
       }),
     })
-    const listener = interBrokerListener(properties, settings)
-    const overTcp = () =>
-      listener === unixListener ? interBrokerPort(properties, settings) : listener
-    const choice = listener === unixListener ? socketOr(overTcp) : listener
-    const endpointOf = (id: number) => registeredEndpoint(this.image, id, choice)
-    const security = securityFor({ host, properties }, settings, {
-      listener: overTcp,
-      mechanism: () => settings.get('sasl.mechanism.inter.broker.protocol'),
-    })
+    const { endpointOf, security } = routeToBrokers({ host, properties }, settings, image)
     const toBrokers = (purpose: string) =>
       brokerConnections({
         ...{ host, brokerId, purpose, endpointOf, security },
@@ -429,7 +375,7 @@ export class BrokerNode implements Broker {
     this.settings.refresh()
     this.authorizer?.follow(quorum)
     this.#quorumReady.resolve()
-    await this.#openLogs()
+    await loadLogs(this)
     await quorum.join(() => {
       this.settings.refresh()
       this.recovery.inspect()
@@ -485,28 +431,10 @@ export class BrokerNode implements Broker {
       }),
       peers: this.#peers,
       isPaused: host.isPaused,
-      registration: this.#registration(),
+      registration: describeRegistration(this, this.#listeners),
       authorize: this.#authorize(),
       onFailure: (cause) => this.#failure.resolve(cause),
     })
-  }
-
-  async #openLogs(): Promise<void> {
-    const { clock, logs } = this
-    const logger = this.loggers.get('logs')
-    let cancel: Cancel = () => {}
-    const report = () => {
-      cancel = clock.schedule(reportIntervalMs, () => {
-        logger.info({ opened: [...logs.all()].length }, openingPartitions)
-        report()
-      })
-    }
-    report()
-    try {
-      await logs.load({ config: (topic) => this.settings.log(topic) })
-    } finally {
-      cancel()
-    }
   }
 
   /** The controller decides what a client may do, also if another broker forwards the request. */
@@ -518,37 +446,6 @@ export class BrokerNode implements Broker {
       const { image } = this.quorum
       const asked = { request, access, apiVersion: client.apiVersion, image, settings }
       return authorizeAndHandle(api, { ...asked, isFromQuorum: false }, submit)
-    }
-  }
-
-  #registration(): Registration {
-    const { logs, settings } = this
-    const listeners = this.#listeners
-    const onlineDirs = () =>
-      logs.directoryPlaces().flatMap(({ id, online }) => (online ? [id] : []))
-    // As in Kafka, without failed directories, because the id of such a directory may be unknown.
-    const logDirs = onlineDirs()
-    const { previousBrokerEpoch } = logs
-    return {
-      // Getters, because the listeners may change while the broker runs.
-      get endpoints() {
-        return listeners.endpoints()
-      },
-      get controllerEndpoints() {
-        return listeners.endpoints('controller')
-      },
-      rack: settings.get('broker.rack'),
-      incarnationId: uuidFrom(this.random),
-      logDirs,
-      offlineLogDirs: () => {
-        const online = onlineDirs()
-        return logDirs.filter((id) => !online.includes(id))
-      },
-      onDirectoryFailed: (listener) => logs.onDirectoryOffline(listener),
-      cordonedLogDirs: () =>
-        logs.directoryPlaces().flatMap(({ id, cordoned }) => (cordoned ? [id] : [])),
-      replicaLogs: () => this.recovery.listLogs(),
-      ...(previousBrokerEpoch === null ? {} : { previousBrokerEpoch }),
     }
   }
 
@@ -623,17 +520,8 @@ export class BrokerNode implements Broker {
     return fencedBrokers(this.image, this.#listenerFor(listener))
   }
 
-  /** A client of the unix socket cannot use the sockets of brokers in other containers. */
   #listenerFor(listener: string): ListenerChoice {
-    if (listener !== unixListener) return listener
-    const { properties } = this.#options
-    const { settings } = this
-    const forBrokers = interBrokerListener(properties, settings)
-    if (forBrokers !== unixListener) return forBrokers
-    // It has no certificate for a listener that only lets nodes in.
-    return socketOr(() =>
-      settings.remote?.protocol === 'SSL' ? 'PLAINTEXT' : interBrokerPort(properties, settings),
-    )
+    return chooseClientListener(listener, this.#options.properties, this.settings)
   }
 
   ensureInternalTopic(name: string): Promise<void> {
@@ -682,44 +570,4 @@ export class BrokerNode implements Broker {
         return null
     }
   }
-}
-
-/** Chooses the unix socket of a broker, or this listener if the broker has none. */
-const socketOr =
-  (listener: () => string) =>
-  ({ endpoints }: BrokerImage): string =>
-    endpoints.some(({ name }) => name === unixListener) ? unixListener : listener()
-
-/** How to connect to this listener of other nodes. In a local cluster it may change at any time. */
-function securityFor(
-  { host, properties }: Pick<NodeOptions, 'host' | 'properties'>,
-  settings: Settings,
-  { listener, mechanism }: { listener: () => string; mechanism: () => string },
-): NodeConnectionsOptions['security'] {
-  const listeners = parseListeners('listeners', settings.get('listeners'))
-  const protocolMap = settings.get('listener.security.protocol.map')
-  const known = new Map<string, PeerSecurity>()
-  const secured = async (listener: string, protocol: SecurityProtocol) => {
-    const { PeerSecurity } = await import('./security/peer-security.ts')
-    const key = `${listener} ${protocol}`
-    if (!known.has(key)) {
-      known.set(key, new PeerSecurity({ host, settings, listener, protocol, mechanism }))
-    }
-    return known.get(key)!.forConnection()
-  }
-  const protocolNow = () =>
-    settings.remote?.protocol ?? protocolOf(listener(), listeners, protocolMap)
-  // A node without sockets must not start with a protocol that does not exist.
-  if (own(properties, 'jackdaw.controller.socket') === null) protocolNow()
-  return () => {
-    const protocol = protocolNow()
-    return protocol === 'PLAINTEXT' ? undefined : secured(listener(), protocol)
-  }
-}
-
-function nodeId(properties: Properties): number {
-  const text = properties.get('node.id') ?? ''
-  const id = Number(text)
-  if (text !== '' && Number.isInteger(id) && id >= 0) return id
-  throw new KafkaError('INVALID_CONFIG', `node.id: ${text} is not a non-negative integer`)
 }

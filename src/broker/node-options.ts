@@ -1,0 +1,28 @@
+/** What a broker gets from the process or the simulation that runs it. */
+
+import type { Clock } from '../host/clock.ts'
+import type { Disk } from '../host/disk.ts'
+import type { Net } from '../host/net.ts'
+import type { Random } from '../host/random.ts'
+import type { Properties } from '../protocol/configs/effective.ts'
+import type { Loggers } from './loggers.ts'
+
+export interface Host {
+  readonly clock: Clock
+  readonly random: Random
+  readonly disk: Disk
+  readonly net: Net
+  /** Whether another node is suspended. Absent: the machine does not tell. */
+  readonly isPaused?: ((nodeId: number) => boolean) | undefined
+}
+
+export interface NodeOptions {
+  readonly host: Host
+  readonly loggers: Loggers
+  /** The properties file with the overrides of the command line. */
+  readonly properties: Properties
+  /** How many files the logs may keep open. */
+  readonly logFilesMax?: number
+  /** Whether a file holds disk space back for the metadata log. */
+  readonly keepsReserve?: boolean
+}
