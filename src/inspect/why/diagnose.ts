@@ -18,14 +18,13 @@ import { diagnoseGroup, type GroupDiagnosis } from './group-causes.ts'
 import { findListenerCauses } from './listener-causes.ts'
 import { listEarlierGroups } from './offset-causes.ts'
 import { findReaderCauses } from './reader-causes.ts'
+import { findRefusals, type RefusalFinding } from './refusal-causes.ts'
 import {
-  findRefusals,
   isConnectionRefusal,
   isJoinRefusal,
   isMembershipError,
   isProducerRefusal,
-  type RefusalFinding,
-} from './refusal-causes.ts'
+} from './refusals.ts'
 import {
   findFullDisks,
   findReplicaCauses,
