@@ -89,3 +89,17 @@ export function listGaps({ gaps = [], timelines, brokers }: Facts): Gap[] {
     ),
   ]
 }
+
+/** It was deleted in the meantime, or has never existed. */
+export const isGone = ({ error }: KafkaError): boolean =>
+  ['UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION', 'GROUP_ID_NOT_FOUND'].includes(error)
+
+/** For details that a broker may refuse or not know. The other facts are still worth showing. */
+export async function orEmpty<T>(request: () => Promise<T[]>): Promise<T[]> {
+  try {
+    return await request()
+  } catch (error) {
+    if (error instanceof KafkaError) return []
+    throw error
+  }
+}

@@ -5,20 +5,15 @@ import { describeAcls } from '../../client/admin/acls.ts'
 import { describeAnyGroups } from '../../client/admin/any-groups.ts'
 import { describeCluster } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'
-import { describeTopics, type TopicDescription } from '../../client/admin/describe-topics.ts'
+import { describeTopics } from '../../client/admin/describe-topics.ts'
 import { type GroupListing, listGroups, readsTopics } from '../../client/admin/list-groups.ts'
 import { describeLogDirs } from '../../client/admin/log-dirs.ts'
-import { type IsolationLevel, listOffsets, type OffsetSpec } from '../../client/admin/offsets.ts'
 import { describeClientQuotas, type QuotaEntityType } from '../../client/admin/quotas.ts'
-import { findFirstRecords } from '../../client/admin/record-times.ts'
 import { describeTimelines } from '../../client/admin/timeline.ts'
 import { listTopics } from '../../client/admin/topics.ts'
-import { describeProducers, listTransactions } from '../../client/admin/transactions.ts'
 import type { Cluster } from '../../client/cluster.ts'
-import { keyOf, type TopicPartition } from '../../client/topic-partition.ts'
 import { toGap } from '../../client/unavailable.ts'
 import { everyAcl } from '../../protocol/acls.ts'
-import { KafkaError } from '../../protocol/errors.ts'
 import { readExpiry } from '../expiry.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
@@ -29,22 +24,17 @@ import {
   type GroupFacts,
   isConsoleGroup,
   type ListenerFacts,
-  type OpenTransaction,
   type Quota,
-  type TopicFacts,
 } from './facts.ts'
-import { Gaps } from './gaps.ts'
+import { Gaps, isGone, orEmpty } from './gaps.ts'
 import { listSubscriptions } from './group-case.ts'
 import { measureGroups } from './measure-groups.ts'
+import { countRecords, prepareOffsets, readTopics } from './read-topics.ts'
 
 /** How long a connection to an advertised address may take. */
 const connectMs = 4000
 /** A disk with less room than the largest batch that a topic accepts by default counts as full. */
 const roomMinBytes = 1n << 20n
-/** Each needs a request of its own. */
-const transactionsMax = 20
-/** Each partition costs a fetch of one batch. */
-const abortChecksMax = 200
 const otherGroupsMax = 100
 
 /** `patienceMs` limits the time for groups whose speed is not known yet. */
@@ -83,98 +73,14 @@ async function readAll(
     // No request that needs a particular broker can succeed.
     return knowNothing(clock.now(), asked, brokerAddresses)
   }
-  const overview = await gaps.attempt(
-    { subject: 'cluster' },
-    Promise.all([
-      describeCluster(cluster, { includeFenced: true }),
-      listTopics(cluster),
-      listGroups(cluster),
-    ]),
-  )
+  const reading = { asked, hasTimeline, patienceMs, gaps }
+  const overview = await readOverview(cluster, reading)
   if (overview === null) return knowNothing(clock.now(), asked, brokerAddresses)
-  const [{ nodes, clusterId }, listed, { groups: listings, errors: allErrors }] = overview
-  // A broker that has just stopped is still listed, but coordinates nothing.
-  const errors = allErrors.filter((error) => {
-    const { reason, brokers } = toGap(error)
-    return (
-      reason !== 'unreachable' ||
-      !nodes.some(({ id, isFenced }) => isFenced && brokers.includes(id))
-    )
-  })
-  const names = listed.map(({ name }) => name)
-  const isTopic = asked !== null && names.includes(asked)
-  const isListed = isTopic || listings.some(({ groupId }) => groupId === asked)
-  // The unix socket, which serves the timeline, hides nothing.
-  if (asked !== null && !isListed && !hasTimeline)
-    listings.push(...(await askByName(cluster, asked, gaps)))
-  const isGroup = asked !== null && listings.some(({ groupId }) => groupId === asked)
-  const lacksGroups = errors.length > 0 && (isTopic || !isGroup)
-  if (lacksGroups) for (const error of errors) gaps.add({ subject: 'groups' }, error)
+  const { nodes, clusterId, names, listings, isTopic, isGroup, lacksGroups } = overview
   const descriptions = await describeTopics(cluster, names)
   const described = [...descriptions.values()].flatMap((each) => (each.ok ? [each.value] : []))
-  const led = new Set(
-    described.flatMap(({ name: topic, partitions }) =>
-      partitions.flatMap(({ partition, leader }) =>
-        leader === null ? [] : [keyOf({ topic, partition })],
-      ),
-    ),
-  )
-  const offsets = async (
-    partitions: readonly TopicPartition[],
-    spec: OffsetSpec,
-    isolationLevel: IsolationLevel = 'read_uncommitted',
-  ) => {
-    const wanted = partitions
-      .filter((at) => led.has(keyOf(at)))
-      .map(({ topic, partition }) => ({ topic, partition, spec }))
-    if (wanted.length === 0) return new Map()
-    const found = await listOffsets(cluster, wanted, { isolationLevel })
-    for (const [at, result] of found) {
-      // Only an age depends on the newest timestamp, which older brokers can't look up.
-      if (result.ok || spec === 'max-timestamp' || isGone(result.error)) continue
-      const name = `${at.topic} ${at.partition}`
-      gaps.add({ subject: 'offsets', name }, result.error)
-    }
-    return new Map([...found].flatMap(([at, each]) => (each.ok ? [[keyOf(at), each.value]] : [])))
-  }
-  const counts = new Map(described.map(({ name, partitions }) => [name, partitions.length]))
-  const countPartitions = (topic: string) => counts.get(topic) ?? 0
-  const countWritten = async (topic: string) => {
-    const all = Array.from({ length: countPartitions(topic) }, (_, partition) => ({
-      topic,
-      partition,
-    }))
-    const ends = [...(await offsets(all, 'latest')).values()]
-    return ends.length < all.length
-      ? null
-      : ends.reduce((sum, { offset }) => sum + Number(offset), 0)
-  }
-  const wantedGroups = listings.filter(
-    (each) =>
-      readsTopics(each) &&
-      (asked === null ? !isConsoleGroup(each.groupId) : isTopic || each.groupId === asked),
-  )
-  const measured = await measureGroups(cluster, wantedGroups, {
-    timeoutMs: cluster.settings.defaultApiTimeoutMs,
-    patienceMs,
-    hasTimeline,
-    topic: isTopic && !isGroup ? asked : null,
-  })
-  for (const [name, error] of measured.silent) gaps.add({ subject: 'group', name }, error)
-  const groups = isTopic
-    ? measured.groups.filter(({ group }) => group.id === asked || group.topics.includes(asked))
-    : measured.groups
-  // The program of a group without members may have another group.id now.
-  const isDeserted = isGroup && !isTopic && groups.some(({ group }) => group.members === 0)
-  const active = listings.filter(
-    (each) => isDeserted && readsTopics(each) && each.groupId !== asked && each.state !== 'Empty',
-  )
-  const others = await measureGroups(cluster, active.slice(0, otherGroupsMax), {
-    timeoutMs: cluster.settings.defaultApiTimeoutMs,
-    patienceMs: 0,
-    hasTimeline,
-    topic: null,
-  })
+  const offsets = prepareOffsets(cluster, described, gaps)
+  const { groups, otherGroups, silentGroups } = await readGroups(cluster, overview, reading)
   const subscribed = hasTimeline && isGroup ? await readSubscriptions(cluster, groups) : []
   const ofGroups = new Set([...groups.flatMap(({ group }) => group.topics), ...subscribed])
   const relevant = described.filter(
@@ -212,15 +118,9 @@ async function readAll(
         }),
       ),
     ),
-    topicFacts(cluster, relevant, offsets, gaps),
+    readTopics(cluster, relevant, offsets, gaps),
     hasTimeline ? readExpiry(cluster) : null,
   ])
-  const isThrottled = found?.timelines.some(({ refusals }) =>
-    refusals.some(({ throttledMs }) => throttledMs > 0),
-  )
-  const isDenied = found?.timelines.some(({ refusals }) =>
-    refusals.some(({ error }) => error.endsWith('AUTHORIZATION_FAILED')),
-  )
   return {
     now: clock.now(),
     asked,
@@ -233,21 +133,115 @@ async function readAll(
     topicNames: names,
     topics,
     groups: await Promise.all(
-      groups.map((group) => withShareConfigs(cluster, group, countWritten)),
+      groups.map((group) =>
+        withShareConfigs(cluster, group, (topic) => countRecords(topic, described, offsets)),
+      ),
     ),
-    otherGroups: others.groups.map(({ group }) => group),
-    silentGroups: [...measured.silent.keys()],
+    otherGroups,
+    silentGroups,
     ...(lacksGroups && { mayLackGroups: true }),
     timelines: found?.timelines ?? null,
     ...(expiry !== null && { expiry }),
+    ...(await readRestrictions(cluster, found?.timelines ?? null)),
+  }
+}
+
+type Reading = {
+  readonly asked: string | null
+  readonly hasTimeline: boolean
+  readonly patienceMs: number
+  readonly gaps: Gaps
+}
+
+type Overview = NonNullable<Awaited<ReturnType<typeof readOverview>>>
+
+/** Lists the brokers, topics and groups, and finds out what the user has asked about. */
+async function readOverview(cluster: Cluster, { asked, hasTimeline, gaps }: Reading) {
+  const overview = await gaps.attempt(
+    { subject: 'cluster' },
+    Promise.all([
+      describeCluster(cluster, { includeFenced: true }),
+      listTopics(cluster),
+      listGroups(cluster),
+    ]),
+  )
+  if (overview === null) return null
+  const [{ nodes, clusterId }, listed, { groups: listings, errors: allErrors }] = overview
+  // A broker that has just stopped is still listed, but coordinates nothing.
+  const errors = allErrors.filter((error) => {
+    const { reason, brokers } = toGap(error)
+    return (
+      reason !== 'unreachable' ||
+      !nodes.some(({ id, isFenced }) => isFenced && brokers.includes(id))
+    )
+  })
+  const names = listed.map(({ name }) => name)
+  const isTopic = asked !== null && names.includes(asked)
+  const isListed = isTopic || listings.some(({ groupId }) => groupId === asked)
+  // The unix socket, which serves the timeline, hides nothing.
+  if (asked !== null && !isListed && !hasTimeline)
+    listings.push(...(await askByName(cluster, asked, gaps)))
+  const isGroup = asked !== null && listings.some(({ groupId }) => groupId === asked)
+  const lacksGroups = errors.length > 0 && (isTopic || !isGroup)
+  if (lacksGroups) for (const error of errors) gaps.add({ subject: 'groups' }, error)
+  return { nodes, clusterId, names, listings, isTopic, isGroup, lacksGroups }
+}
+
+async function readGroups(
+  cluster: Cluster,
+  { listings, isTopic, isGroup }: Overview,
+  { asked, hasTimeline, patienceMs, gaps }: Reading,
+) {
+  const wantedGroups = listings.filter(
+    (each) =>
+      readsTopics(each) &&
+      (asked === null ? !isConsoleGroup(each.groupId) : isTopic || each.groupId === asked),
+  )
+  const measured = await measureGroups(cluster, wantedGroups, {
+    timeoutMs: cluster.settings.defaultApiTimeoutMs,
+    patienceMs,
+    hasTimeline,
+    topic: isTopic && !isGroup ? asked : null,
+  })
+  for (const [name, error] of measured.silent) gaps.add({ subject: 'group', name }, error)
+  const groups =
+    isTopic && asked !== null
+      ? measured.groups.filter(({ group }) => group.id === asked || group.topics.includes(asked))
+      : measured.groups
+  // The program of a group without members may have another group.id now.
+  const isDeserted = isGroup && !isTopic && groups.some(({ group }) => group.members === 0)
+  const active = listings.filter(
+    (each) => isDeserted && readsTopics(each) && each.groupId !== asked && each.state !== 'Empty',
+  )
+  const others = await measureGroups(cluster, active.slice(0, otherGroupsMax), {
+    timeoutMs: cluster.settings.defaultApiTimeoutMs,
+    patienceMs: 0,
+    hasTimeline,
+    topic: null,
+  })
+  return {
+    groups,
+    otherGroups: others.groups.map(({ group }) => group),
+    silentGroups: [...measured.silent.keys()],
+  }
+}
+
+/** Quotas and ACLs are read only if a client has run into them. */
+async function readRestrictions(
+  cluster: Cluster,
+  timelines: Facts['timelines'],
+): Promise<Pick<Facts, 'quotas' | 'acls'>> {
+  const isThrottled = timelines?.some(({ refusals }) =>
+    refusals.some(({ throttledMs }) => throttledMs > 0),
+  )
+  const isDenied = timelines?.some(({ refusals }) =>
+    refusals.some(({ error }) => error.endsWith('AUTHORIZATION_FAILED')),
+  )
+  return {
     quotas: isThrottled ? await readQuotas(cluster) : [],
     ...(isDenied && { acls: await orEmpty(() => describeAcls(cluster, everyAcl)) }),
   }
 }
-
-/** It was deleted in the meantime, or has never existed. */
-const isGone = ({ error }: KafkaError): boolean =>
-  ['UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION', 'GROUP_ID_NOT_FOUND'].includes(error)
 
 /** A list leaves out what the user may not describe. Only a request by name is denied. */
 async function askByName(cluster: Cluster, name: string, gaps: Gaps): Promise<GroupListing[]> {
@@ -303,158 +297,6 @@ async function withShareConfigs(
   }
 }
 
-type Offsets = (
-  partitions: readonly TopicPartition[],
-  spec: OffsetSpec,
-  isolationLevel?: IsolationLevel,
-) => Promise<Map<string, { readonly offset: bigint; readonly timestamp: bigint }>>
-
-async function topicFacts(
-  cluster: Cluster,
-  topics: readonly TopicDescription[],
-  offsets: Offsets,
-  gaps: Gaps,
-): Promise<TopicFacts[]> {
-  const partitions = topics
-    .filter(({ isInternal }) => !isInternal)
-    .flatMap(({ name, partitions }) =>
-      partitions.map(({ partition }) => ({ topic: name, partition })),
-    )
-  const [starts, ends, stable, newest, configs] = await Promise.all([
-    offsets(partitions, 'earliest'),
-    offsets(partitions, 'latest'),
-    offsets(partitions, 'latest', 'read_committed'),
-    offsets(partitions, 'max-timestamp'),
-    readConfigs(cluster, topics, gaps),
-  ])
-  const held = partitions.filter((at) => {
-    const [last, end] = [stable.get(keyOf(at)), ends.get(keyOf(at))]
-    return last !== undefined && end !== undefined && last.offset < end.offset
-  })
-  const transactions = await openTransactions(cluster, held.slice(0, transactionsMax), gaps)
-  const filled = partitions.flatMap((at) => {
-    const [start, end] = [starts.get(keyOf(at))?.offset, stable.get(keyOf(at))?.offset]
-    return start !== undefined && end !== undefined && end > start
-      ? { ...at, offset: start, end }
-      : []
-  })
-  const aborted = await findOnlyAborted(cluster, filled.slice(0, abortChecksMax))
-  return topics.map(({ name, isInternal, partitions: described }) => {
-    const logs = filled.filter(({ topic }) => topic === name)
-    const config = (key: string) => configs.get(name)?.get(key)
-    const bytesMax = config('max.message.bytes')
-    return {
-      name,
-      isInternal,
-      inSyncMin: Number(config('min.insync.replicas') ?? 1),
-      bytesMax: bytesMax === undefined ? null : Number(bytesMax),
-      isCompacted: config('cleanup.policy')?.includes('compact') ?? false,
-      hasAppendTimes: config('message.timestamp.type') === 'LogAppendTime',
-      retentionMs: Number(config('retention.ms') ?? -1),
-      hasOnlyAborted: logs.length > 0 && logs.every((log) => aborted.has(keyOf(log))),
-      transactions: transactions.filter(({ topic }) => topic === name),
-      partitions: described.map(({ partition, leader, replicas, isr }) => {
-        const key = keyOf({ topic: name, partition })
-        const time = newest.get(key)?.timestamp ?? -1n
-        return {
-          partition,
-          leader,
-          replicas,
-          isr,
-          start: starts.get(key)?.offset ?? null,
-          end: ends.get(key)?.offset ?? null,
-          stable: stable.get(key)?.offset ?? null,
-          writtenAt: time < 0n ? null : Number(time),
-        }
-      }),
-    }
-  })
-}
-
-/** The keys of the partitions that have records, but none for a `read_committed` consumer. */
-async function findOnlyAborted(
-  cluster: Cluster,
-  logs: readonly (TopicPartition & { readonly offset: bigint; readonly end: bigint })[],
-): Promise<Set<string>> {
-  const findFirst = (some: typeof logs, isolationLevel: IsolationLevel) =>
-    orEmpty(async () =>
-      some.length === 0 ? [] : [...(await findFirstRecords(cluster, some, { isolationLevel }))],
-    )
-  const hidden = (await findFirst(logs, 'read_committed')).flatMap(([log, first]) =>
-    first.ok && first.value.timestamp === null && first.value.offset >= log.end ? log : [],
-  )
-  const written = await findFirst(hidden, 'read_uncommitted')
-  return new Set(
-    written.flatMap(([log, first]) =>
-      first.ok && first.value.timestamp !== null && first.value.offset < log.end ? keyOf(log) : [],
-    ),
-  )
-}
-
-async function readConfigs(
-  cluster: Cluster,
-  topics: readonly TopicDescription[],
-  gaps: Gaps,
-): Promise<Map<string, Map<string, string | null>>> {
-  const resources = topics.map(({ name }) => ({ type: 'topic' as const, name }))
-  const names = [
-    'min.insync.replicas',
-    'max.message.bytes',
-    'cleanup.policy',
-    'retention.ms',
-    'message.timestamp.type',
-  ]
-  const found = await describeConfigs(cluster, resources, { names })
-  for (const [index, { name, isInternal, partitions }] of topics.entries()) {
-    const result = found.get(resources[index]!)!
-    // Without min.insync.replicas, it's unknown whether a missing replica blocks writes.
-    const isDetail = partitions.every(({ isr, replicas }) => isr.length >= replicas.length)
-    if (!result.ok && !isGone(result.error) && !(isInternal && isDetail))
-      gaps.add({ subject: 'configs', name, isDetail }, result.error)
-  }
-  return new Map(
-    [...found].flatMap(([{ name }, result]) =>
-      result.ok ? [[name, new Map(result.value.map((each) => [each.name, each.value]))]] : [],
-    ),
-  )
-}
-
-async function openTransactions(
-  cluster: Cluster,
-  partitions: readonly TopicPartition[],
-  gaps: Gaps,
-): Promise<OpenTransaction[]> {
-  if (partitions.length === 0) return []
-  const listed = await gaps.attempt(
-    { subject: 'transactional-ids', isDetail: true },
-    listTransactions(cluster),
-  )
-  const known = new Map(listed?.map((each) => [each.producerId, each]))
-  const found = await Promise.all(
-    partitions.map(async ({ topic, partition }) => {
-      const producers = await gaps.attempt(
-        {
-          subject: 'transactions',
-          name: `${topic} ${partition}`,
-        },
-        describeProducers(cluster, { topic, partition }),
-      )
-      return (producers ?? [])
-        .filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0n)
-        .map(({ producerId, currentTxnStartOffset, lastTimestamp }) => ({
-          topic,
-          partition,
-          producerId,
-          transactionalId: known.get(producerId)?.transactionalId ?? null,
-          isHanging: /^(Complete|Empty)/.test(known.get(producerId)?.state ?? ''),
-          firstOffset: currentTxnStartOffset,
-          writtenAt: Number(lastTimestamp),
-        }))
-    }),
-  )
-  return found.flat()
-}
-
 async function fullDirectories(cluster: Cluster, id: number, gaps: Gaps): Promise<string[]> {
   const directories = await gaps.attempt(
     { subject: 'disks', isDetail: true },
@@ -487,14 +329,4 @@ async function readQuotas(cluster: Cluster): Promise<Quota[]> {
     }),
   )
   return found.flat()
-}
-
-/** For details that a broker may refuse or not know. The other facts are still worth showing. */
-async function orEmpty<T>(request: () => Promise<T[]>): Promise<T[]> {
-  try {
-    return await request()
-  } catch (error) {
-    if (error instanceof KafkaError) return []
-    throw error
-  }
 }
