@@ -1,4 +1,6 @@
 /** The options and results of an append. */
+
+import { isDiskFull } from '../host/full-disk.ts'
 import type { ErrorName } from '../protocol/errors.ts'
 
 export interface Appended {
@@ -22,6 +24,7 @@ export interface Refused {
   readonly error: ErrorName
   readonly message: string | null
   readonly recordErrors: readonly { batchIndex: number; message: string | null }[]
+  readonly isDiskFull?: true
 }
 
 export interface AppendOptions {
@@ -41,9 +44,17 @@ export interface AppendOptions {
 export function refused({
   error,
   message,
+  cause,
 }: {
   readonly error: ErrorName
   readonly message: string | null
+  readonly cause?: unknown
 }): Refused {
-  return { ok: false, error, message, recordErrors: [] }
+  return {
+    ok: false,
+    error,
+    message,
+    recordErrors: [],
+    ...(isDiskFull(cause) && { isDiskFull: true }),
+  }
 }

@@ -185,7 +185,7 @@ export class PartitionLog {
 
   appendAsLeader(records: Uint8Array, options: AppendOptions): Appended | Refused {
     const offline = this.#unusable()
-    if (offline !== null) return refused({ error: 'KAFKA_STORAGE_ERROR', message: offline.message })
+    if (offline !== null) return refused(offline)
     return this.#appender.asLeader(records, options)
   }
 

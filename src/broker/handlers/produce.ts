@@ -202,9 +202,6 @@ function afterHandOver(
 
 const diskFull = 'The disk of the broker is full.'
 
-const isDiskFull = ({ error, message }: AppendOutcome & { ok: false }): boolean =>
-  error === 'KAFKA_STORAGE_ERROR' && message !== null && /^the disk of .* is full/.test(message)
-
 function refused(index: number, outcome: AppendOutcome & { ok: false }): PartitionResponse {
   const { error, message, recordErrors, logStartOffset } = outcome
   return {
@@ -217,7 +214,7 @@ function refused(index: number, outcome: AppendOutcome & { ok: false }): Partiti
       batchIndexErrorMessage: text,
     })),
     // Kafka only sends a message for errors of single records (KIP-467).
-    errorMessage: recordErrors.length > 0 ? message : isDiskFull(outcome) ? diskFull : null,
+    errorMessage: recordErrors.length > 0 ? message : outcome.isDiskFull ? diskFull : null,
   }
 }
 
