@@ -27,6 +27,7 @@ import {
 } from '../protocol/versions.ts'
 import { addressText } from './address.ts'
 import { FrameReader, finishFrame, frameSize, newFrame } from './frames.ts'
+import { HungUp } from './hung-up.ts'
 import { LostWrite } from './lost-write.ts'
 import { type ApiVersionsAnswer, negotiate } from './negotiate.ts'
 import { Pending, type PendingRequest } from './pending.ts'
@@ -390,8 +391,9 @@ export class Connection {
 
   #lost(cause: Error | undefined): void {
     if (this.#closed === null) this.isRefused = !this.#hasAnswered && this.#pending.size > 0
-    const why = cause === undefined ? '' : `: ${cause.message}`
-    this.#end(unreachable(`the connection to ${this.#text} was lost${why}`, cause))
+    const text = `the connection to ${this.#text} was lost`
+    if (cause === undefined) this.#end(new HungUp('NETWORK_EXCEPTION', text))
+    else this.#end(unreachable(`${text}: ${cause.message}`, cause))
   }
 
   #end(cause: KafkaError): void {

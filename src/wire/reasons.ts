@@ -13,54 +13,87 @@ type SystemError = Error & {
   isDenied?: boolean
 }
 
+type Reason = {
+  readonly text: string
+  /** What to check. */
+  readonly question?: string
+  readonly isCutOff?: boolean
+}
+
 /** Explains why a connection failed, and what to check. Null for other errors. */
-export function reasonOf(error: unknown): string | null {
+export function reasonOf(error: unknown, { withQuestion = true } = {}): string | null {
+  const texts = listReasons(error).map(({ text, question }) =>
+    withQuestion && question !== undefined ? `${text}: ${question}` : text,
+  )
+  return texts.length === 0 ? null : texts.join('; ')
+}
+
+/** Whether the host itself is out of reach, as one in a private network is. */
+export const isCutOff = (error: unknown): boolean =>
+  listReasons(error).some((found) => found.isCutOff)
+
+function listReasons(error: unknown): Reason[] {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     // The causes are those of the identity provider, and the texts below are about brokers.
-    if (cause instanceof TokenFailure) return cause.fate === 'final' ? null : cause.message
-    if (cause instanceof RouteFailed) return cause.message
+    if (cause instanceof TokenFailure)
+      return cause.fate === 'final' ? [] : [{ text: cause.message }]
+    if (cause instanceof RouteFailed) return [{ text: cause.message }]
     // Node tries all addresses of a host name and collects their errors.
     if (cause instanceof AggregateError) return reasonOfAll(cause.errors)
-    const text = reason(cause as SystemError)
-    if (text !== null) return text
+    const found = reason(cause as SystemError)
+    if (found !== null) return [found]
   }
-  return null
+  return []
 }
 
 /** Addresses with the same error are named together. */
-function reasonOfAll(errors: readonly SystemError[]): string | null {
+function reasonOfAll(errors: readonly SystemError[]): Reason[] {
   const codes = [...new Set(errors.map(({ code }) => code))]
-  const reasons = codes.flatMap((code) => {
+  return codes.flatMap((code) => {
     const alike = errors.filter((each) => each.code === code)
     return reason(alike[0]!, alike.map(placeOf).join(' and ')) ?? []
   })
-  return reasons.length === 0 ? null : reasons.join('; ')
 }
 
-function reason(error: SystemError, where = placeOf(error)): string | null {
+function reason(error: SystemError, where = placeOf(error)): Reason | null {
   switch (error.code) {
     case 'ECONNREFUSED':
       if (error.isDenied) {
-        return `can't write to ${where}: if the broker runs elevated, use an elevated terminal, or stop it there and start it from this one`
+        return {
+          text: `can't write to ${where}: if the broker runs elevated, use an elevated terminal, or stop it there and start it from this one`,
+        }
       }
-      return `nothing is listening on ${where}: is the broker running, and is the port correct?`
+      return {
+        text: `nothing is listening on ${where}`,
+        question: 'is the broker running, and is the port correct?',
+      }
     case 'ENOENT':
-      return `there is no socket ${where}: is the broker running?`
+      return { text: `there is no socket ${where}`, question: 'is the broker running?' }
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
-      return `the name ${error.hostname ?? where} cannot be resolved`
+      return { text: `the name ${error.hostname ?? where} cannot be resolved`, isCutOff: true }
     case 'ETIMEDOUT':
-      return `${where} does not respond: is a firewall blocking it?`
+      return {
+        text: `${where} does not respond`,
+        question: 'is a firewall blocking it?',
+        isCutOff: true,
+      }
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
-      return `there is no route to ${where}`
+      return { text: `there is no route to ${where}`, isCutOff: true }
     case 'EACCES':
-      return `the socket ${where} belongs to another user`
+      return { text: `the socket ${where} belongs to another user` }
     case 'ECONNRESET':
       if (/before secure TLS/.test(error.message)) {
-        return `${where === '' ? 'the peer' : where} closed the connection before the TLS handshake: does it use TLS?`
+        return {
+          text: `${where === '' ? 'the peer' : where} closed the connection before the TLS handshake`,
+          question: 'does it use TLS?',
+        }
       }
-      return `${where === '' ? 'the peer' : where} closed the connection: is it a Kafka listener without TLS?`
+      return {
+        text: `${where === '' ? 'the peer' : where} closed the connection`,
+        question: 'is it a Kafka listener without TLS?',
+      }
     default:
       return null
   }

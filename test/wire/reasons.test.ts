@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { TokenFailure } from '../../src/security/token-failure.ts'
-import { reasonOf } from '../../src/wire/reasons.ts'
+import { isCutOff, reasonOf } from '../../src/wire/reasons.ts'
 
 const system = (message: string, fields: object) => Object.assign(new Error(message), fields)
 
@@ -64,4 +64,17 @@ test.each([
 ])('$error.message: $reason', ({ error, reason }) => {
   expect(reasonOf(error)).toBe(reason)
   expect(reasonOf(new Error('around it', { cause: error }))).toBe(reason)
+})
+
+test.each([
+  ['ENOTFOUND', true, 'the name b:9092 cannot be resolved'],
+  ['ETIMEDOUT', true, 'b:9092 does not respond'],
+  ['EHOSTUNREACH', true, 'there is no route to b:9092'],
+  ['ECONNREFUSED', false, 'nothing is listening on b:9092'],
+])('a connection that failed with %s is classified by its code', (code, isOutOfReach, text) => {
+  const cause = Object.assign(new Error(), { code, address: 'b', port: 9092 })
+  for (const error of [new Error('failed', { cause }), new AggregateError([cause])]) {
+    expect(isCutOff(error)).toBe(isOutOfReach)
+    expect(reasonOf(error, { withQuestion: false })).toBe(text)
+  }
 })

@@ -20,6 +20,8 @@ export type Finding = {
   readonly text: string
   /** What the user can do about it. */
   readonly advice?: string
+  /** A tunnel or a proxy may help, and the advice doesn't say so yet. */
+  readonly mayNeedRoute?: boolean
 }
 
 export const routeAdvice =

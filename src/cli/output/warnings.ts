@@ -5,6 +5,7 @@ import { exceptionOf, textOf } from '../../compat/exceptions.ts'
 import type { Address } from '../../host/net.ts'
 import { KafkaError } from '../../protocol/errors.ts'
 import { addressText } from '../../wire/address.ts'
+import { HungUp } from '../../wire/hung-up.ts'
 import { reasonOf } from '../../wire/reasons.ts'
 import { type Call, isKafkaScript } from '../run/invocation.ts'
 import { commandName, isForPerson } from '../run/machine.ts'
@@ -66,10 +67,8 @@ function silence(cause: unknown, address: Address | undefined): string | null {
   return isLate && address !== undefined ? `${addressText(address)} doesn't respond` : null
 }
 
-/** The server closed the connection without an error. A listener with TLS does that. */
 function hangUp(cause: unknown, address: Address | undefined): string | null {
-  const isLost = cause instanceof KafkaError && / was lost$/.test(cause.message)
-  if (!isLost || address === undefined) return null
+  if (!(cause instanceof HungUp) || address === undefined) return null
   const where = addressText(address)
   return `${where} closed the connection; run "jackdaw doctor ${where}" to find out why`
 }

@@ -82,7 +82,7 @@ async function checkListener(
 
 /** Without the advice to check whether the broker is running, because it is. */
 const describeFailure = (error: Error): string =>
-  (reasonOf(error) ?? error.message).replace(/: [^:]*\?$/, '')
+  reasonOf(error, { withQuestion: false }) ?? error.message
 
 /** Empty if the server doesn't speak Kafka's protocol. Null if it's silent, as a busy broker is. */
 async function askClusterId({ host, port }: Listener, clock: Clock): Promise<string | null> {

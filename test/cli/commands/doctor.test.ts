@@ -54,6 +54,7 @@ test('doctor reports an address where nothing listens', async () => {
       verdict: 'bad',
       text: `127.0.0.1:${address.port} is unreachable`,
       advice: expect.stringMatching(/^nothing is listening on 127\.0\.0\.1:\d+/),
+      mayNeedRoute: false,
     },
   ])
 })

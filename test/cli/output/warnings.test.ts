@@ -2,10 +2,11 @@ import { expect, test } from 'vitest'
 import { Options } from '../../../src/cli/options/options.ts'
 import { contactSettings } from '../../../src/cli/output/warnings.ts'
 import { KafkaError } from '../../../src/protocol/errors.ts'
+import { HungUp } from '../../../src/wire/hung-up.ts'
 import { scriptedMachine } from '../machine.ts'
 
 const message = 'Connection to b:9092 could not be established. Node may not be available.'
-const lost = new KafkaError('NETWORK_EXCEPTION', 'the connection to b:9092 was lost')
+const lost = new HungUp('NETWORK_EXCEPTION', 'the connection to b:9092 was lost')
 const refused = new KafkaError('SASL_AUTHENTICATION_FAILED', 'invalid credentials')
 
 test.each([

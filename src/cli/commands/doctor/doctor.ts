@@ -72,8 +72,7 @@ export async function doctor(
     const advice = finding.advice === undefined ? '' : `\n    ${finding.advice}`
     const mark = finding.isWarning ? colour.yellow('!!') : marks[finding.verdict]
     machine.stdout.write(`${mark} ${finding.text}${advice}\n`)
-    const isCutOff = /cannot be resolved|no route to|is a firewall/.test(advice)
-    if (isCutOff && route === undefined && !advice.includes(routeAdvice)) {
+    if (finding.mayNeedRoute && route === undefined) {
       machine.stdout.write(`    ${routeAdvice}\n`)
     }
   }

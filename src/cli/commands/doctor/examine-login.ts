@@ -12,7 +12,7 @@ import { adminConfigs } from '../../../protocol/configs/admin.ts'
 import { parseJaas } from '../../../security/jaas.ts'
 import { TokenFailure } from '../../../security/token-failure.ts'
 import { Connection, type ConnectionOptions } from '../../../wire/connection.ts'
-import { reasonOf } from '../../../wire/reasons.ts'
+import { isCutOff, reasonOf } from '../../../wire/reasons.ts'
 import { examineHop, type Finding } from '../../connect/reachability.ts'
 import { ClientConfigs } from '../../connect/settings/client-configs.ts'
 import type { LoginFlags } from '../../connect/settings/login-flags.ts'
@@ -130,7 +130,10 @@ async function examineCertificate(
 ): Promise<Finding[]> {
   const where = addressText(address)
   const reached = await attempt(() => readTlsPeer(address, timeoutMs, route?.dial))
-  if (!reached.ok) return [bad(`${where} is unreachable`, reached.why)]
+  if (!reached.ok) {
+    const mayNeedRoute = isCutOff(reached.error)
+    return [{ ...bad(`${where} is unreachable`, reached.why), mayNeedRoute }]
+  }
   const peer = reached.value
   if (peer === null) {
     const advice = 'the client needs security.protocol=PLAINTEXT or SASL_PLAINTEXT, or another port'

@@ -6,6 +6,7 @@ import {
   type RegistryServer,
   SchemaRegistry,
 } from '../../../registry/client/schema-registry.ts'
+import { isCutOff } from '../../../wire/reasons.ts'
 import { applyProfile, findNamedServers } from '../../connect/find-registry.ts'
 import type { Finding } from '../../connect/reachability.ts'
 import type { NamedCluster } from '../../connect/settings/named-clusters.ts'
@@ -43,6 +44,11 @@ async function examineServer(server: RegistryServer): Promise<Finding> {
       const text = `${registry} responds, but doesn't let this user list subjects`
       return { verdict: 'good', isWarning: true, text, advice }
     }
-    return { verdict: 'bad', text: `${registry} can't be used`, advice }
+    return {
+      verdict: 'bad',
+      text: `${registry} can't be used`,
+      advice,
+      mayNeedRoute: isCutOff(error),
+    }
   }
 }

@@ -2,7 +2,7 @@ import { addressText } from '../../../client/bootstrap.ts'
 import { lookUpAddresses as lookUpSystemAddresses } from '../../../host/names.ts'
 import type { Address } from '../../../host/net.ts'
 import { exchange, readTlsName } from '../../../host/probe.ts'
-import { reasonOf } from '../../../wire/reasons.ts'
+import { isCutOff, reasonOf } from '../../../wire/reasons.ts'
 import { type Finding, versionsRequest } from '../../connect/reachability.ts'
 import type { Protection } from '../../connect/settings/security/protection.ts'
 
@@ -65,6 +65,7 @@ export async function knock(address: Address): Promise<Finding[]> {
         verdict: 'bad',
         text: `${where} is unreachable`,
         advice: reasonOf(error) ?? (error as Error).message,
+        mayNeedRoute: isCutOff(error),
       },
     ]
   }
