@@ -51,7 +51,7 @@ async function* examineProfile(profile: NamedCluster, machine: Machine): AsyncGe
   const protocol = configs.get('security.protocol').toUpperCase()
   const [isTls, isSasl] = [protocol.endsWith('SSL'), protocol.startsWith('SASL')]
   const options = { isTls, isSasl, route, flags: profile.login }
-  const { login, warnings, ...protection } = protectionOf(configs, options)
+  const { login, warnings, isVerified, ...protection } = protectionOf(configs, options)
   for (const warning of warnings) machine.stderr.write(`jackdaw: ${terminalText(warning)}\n`)
   const { net, clock } = protection.host ?? systemHost
   const limits = { connectTimeoutMs: timeoutMs, requestTimeoutMs: timeoutMs }
@@ -62,9 +62,8 @@ async function* examineProfile(profile: NamedCluster, machine: Machine): AsyncGe
   if (address === null) return
   const host = 'host' in address ? address.host : address.path
   if (isTls) {
-    const isChecked = !warnings.some((warning) => warning.includes('not verified'))
     yield good(
-      isChecked ? `TLS: the certificate matches ${host}` : 'TLS: encrypted, but unverified',
+      isVerified ? `TLS: the certificate matches ${host}` : 'TLS: encrypted, but unverified',
     )
   }
   if (login !== null) {

@@ -43,7 +43,12 @@ export async function* examineLogin(
   const isTls = protocol.endsWith('SSL')
   const isSasl = protocol.startsWith('SASL_')
   const configs = new ClientConfigs(adminConfigs, settings)
-  const { login, warnings, ...protection } = protectionOf(configs, { isTls, isSasl, route, flags })
+  const { login, warnings, isVerified, ...protection } = protectionOf(configs, {
+    isTls,
+    isSasl,
+    route,
+    flags,
+  })
   const unused = [describeUnusedSecurity(settings), describeMisnamedProtocol(settings)]
   for (const text of [...warnings, ...unused])
     if (text !== null) yield { ...good(`warning: ${text}`), isWarning: true }

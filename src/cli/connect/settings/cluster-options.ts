@@ -109,7 +109,7 @@ async function loadProtection(
   if (protocol === 'PLAINTEXT') return {}
   const { protectionOf } = await import('./security/protection.ts')
   const warn = (text: string) => contact.warn?.(text, undefined)
-  const { login, warnings, ...protection } = protectionOf(configs, {
+  const { login, warnings, isVerified, ...protection } = protectionOf(configs, {
     isTls,
     isSasl,
     flags,

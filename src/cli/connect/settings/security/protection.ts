@@ -61,7 +61,12 @@ const defaultClasses = {
 export function protectionOf(
   { properties }: Pick<ClientConfigs<CommonConfigs>, 'properties'>,
   { isTls, isSasl, flags = {}, route, warn = () => {} }: ProtectionOptions,
-): Protection & { readonly login: Login | null; readonly warnings: readonly string[] } {
+): Protection & {
+  readonly login: Login | null
+  readonly warnings: readonly string[]
+  /** With TLS: whether the brokers' certificates and host names are checked. */
+  readonly isVerified?: boolean
+} {
   const settings = new GivenSettings(translateLibrdkafka(properties, { isTls, isSasl }))
   const warnings: string[] = []
   const tls = isTls
@@ -92,7 +97,7 @@ function throughTls(
   given: GivenSettings,
   warnings: string[],
   route: Route | undefined,
-): Protection {
+): Protection & { readonly isVerified: boolean } {
   const configs: SslConfigs = { get: (name: SslName) => given.get(name) as never }
   const [chain, key] = ['certificate.chain', 'key'].map((part) =>
     given.peek(`ssl.keystore.${part}`),
@@ -133,7 +138,8 @@ function throughTls(
     )
   }
   try {
-    return { host: { ...systemHost, net: tlsNet(options, route?.dial) } }
+    const isVerified = options.checksCertificate && options.checksHost
+    return { host: { ...systemHost, net: tlsNet(options, route?.dial) }, isVerified }
   } catch (error) {
     throw notCreated(illegalArgument((error as Error).message))
   }
