@@ -11,7 +11,9 @@ import {
   cutValueObjects,
   listElementValues,
 } from '../record-input/detected-cutters.ts'
+import { AdvisedInputError } from '../record-input/input-error.ts'
 import { listPieces, type Piece } from '../record-input/pieces.ts'
+import { AdvisedError } from '../record-json/advised-error.ts'
 import { isJson, membersOf } from '../record-json/json-text.ts'
 import { listMemberNames } from '../record-json/object-kind.ts'
 import { readRecordJson, type WrittenRecord } from '../record-json/record-json.ts'
@@ -58,9 +60,7 @@ function readFile(topic: string, file: string): InputRecord[] {
   try {
     pieces = splitRecords(text)
   } catch (error) {
-    throw error instanceof UserError
-      ? new UserError(`${file}: ${dropInputHint(error.message)}`)
-      : error
+    throw error instanceof UserError ? new UserError(`${file}: ${dropInputHint(error)}`) : error
   }
   if (pieces.length === 0) throw new UserError(`${file} has no records`)
   if (pieces.length > recordsMax) {
@@ -76,7 +76,7 @@ export function parseRecord(topic: string, json: string, origin: string): InputR
     const bytes = readRecordJson(withoutSchemaNames(json))
     return { topic, bytes, json, origin, key: toText(bytes.key), value: toText(bytes.value) }
   } catch (error) {
-    throw new UserError(`${origin}: ${dropInputHint((error as Error).message)}`)
+    throw new UserError(`${origin}: ${dropInputHint(error as Error)}`)
   }
 }
 
@@ -133,8 +133,10 @@ function refuseBrokenJson(input: string): void {
 }
 
 /** A drill has no such option. */
-const dropInputHint = (message: string): string =>
-  message.replace(/[,;.] (or use |Use )?--input plain.*/, '')
+const dropInputHint = (error: Error): string =>
+  error instanceof AdvisedError || error instanceof AdvisedInputError
+    ? error.withoutPlainAdvice
+    : error.message
 
 const isSchemaName = ({ name }: { readonly name: string }): boolean =>
   /^(keySchema|valueSchema|mixedSchemas)$/.test(name)

@@ -4,6 +4,7 @@ import { convertKcatJson } from '../record-json/kcat-json.ts'
 import { isRecordJson } from '../record-json/record-json.ts'
 import { ConvertingCutter } from './converting-cutter.ts'
 import type { Detected } from './detect.ts'
+import { rejectRecord } from './input-error.ts'
 import { JsonCutter, RecordLineCutter, ValueCutter } from './json-cutter.ts'
 import { limitLineBytes } from './limits.ts'
 import { LineCutter } from './line-cutter.ts'
@@ -28,7 +29,7 @@ export const convertKcat = (cutter: Cutter): Cutter =>
     try {
       return convertKcatJson(line)
     } catch (error) {
-      throw kafkaException(`Line ${number} is not a valid record: ${(error as Error).message}`)
+      throw rejectRecord(number, error as Error)
     }
   })
 

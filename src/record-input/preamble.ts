@@ -1,5 +1,6 @@
+import { AdvisedError } from '../record-json/advised-error.ts'
 import { isJson } from '../record-json/json-text.ts'
-import { kafkaException } from './reader.ts'
+import { AdvisedInputError } from './input-error.ts'
 
 const preambleLinesMax = 50
 const comment = /^(\/\/|\/\*|#|--|<!--|```|~~~)|(\*\/|-->)$/
@@ -27,7 +28,10 @@ export function refuseJsonAfterText(input: string, isComplete: boolean): void {
     ? line.startsWith('[') && followsComment && isDocument
     : followsComment || isDocument
   if (!isSplit) return
-  throw kafkaException(
-    `Line ${text === input ? index + 1 : index} starts a JSON document, but the input starts with text. Remove the lines around the JSON, or use --input plain to write each line as it is`,
+  throw new AdvisedInputError(
+    new AdvisedError(
+      `Line ${text === input ? index + 1 : index} starts a JSON document, but the input starts with text. Remove the lines around the JSON`,
+      ', or use --input plain to write each line as it is',
+    ),
   )
 }

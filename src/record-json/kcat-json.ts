@@ -1,5 +1,6 @@
 /** Converts a line of `kcat -J` to a record as `readRecordJson` takes it. */
 import { isUtf8 } from 'node:buffer'
+import { AdvisedError } from './advised-error.ts'
 import { elementsOf, membersOf } from './json-text.ts'
 import { classifyObject, listMemberNames } from './object-kind.ts'
 import { formatPart } from './record-json.ts'
@@ -9,7 +10,7 @@ export function convertKcatJson(line: Buffer): string {
   const encoding = isUtf8(line) ? 'utf8' : 'latin1'
   const text = line.toString(encoding)
   if (classifyObject(listMemberNames(text) ?? []) !== 'kcat') {
-    throw new Error('expected a record as "kcat -J" prints it; --input sets the format')
+    throw new AdvisedError('expected a record as "kcat -J" prints it; --input sets the format')
   }
   const members = new Map(membersOf(text).map((member) => [member.name, member.text]))
   const failed = [...members.keys()].find((name) => name.endsWith('_error'))

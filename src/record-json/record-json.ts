@@ -13,6 +13,7 @@
 import { isUtf8 } from 'node:buffer'
 import { nearest } from '../base/nearest.ts'
 import type { Header } from '../protocol/batch/headers.ts'
+import { AdvisedError } from './advised-error.ts'
 import { containerText } from './json-container.ts'
 import { elementsOf, membersOf, withoutBlanks } from './json-text.ts'
 
@@ -59,13 +60,13 @@ export const recordFields: ReadonlySet<string> = new Set([
  * fault.
  */
 export function readRecordJson(text: string): WrittenRecord {
-  ensureObject(parseLine(text), notRecord)
+  if (!isObject(parseLine(text))) throw notRecord()
   // Like JSON.parse, takes the last one of duplicate members.
   const record = new Map(membersOf(text).map((member) => [member.name, member.text]))
   for (const name of record.keys()) {
     if (schemaFields.has(name)) throw decodedRecord(name)
     if (formatFields.has(name)) {
-      throw new Error(
+      throw new AdvisedError(
         `it was decoded as ${record.get(name)}; consume it without a format to copy its bytes, or remove "${name}" to write the text`,
       )
     }
@@ -85,7 +86,7 @@ export function readRecordJson(text: string): WrittenRecord {
 /** Whether a JSON text has a key or a value of a record, and no field that a record lacks. */
 export function isRecordJson(text: string): boolean {
   const json = parseLine(text)
-  if (typeof json !== 'object' || json === null || Array.isArray(json)) return false
+  if (!isObject(json)) return false
   const names = Object.keys(json)
   return names.every((name) => recordFields.has(name)) && ('key' in json || 'value' in json)
 }
@@ -96,13 +97,14 @@ function unknownField(name: string): Error {
     meant === null
       ? `put your own JSON into "value", as in {"value": {"${name}": …}}`
       : `write "${meant}"`
-  return new Error(
-    `a record has no field "${name}"; ${advice}, or use --input plain to write each line as a value`,
+  return new AdvisedError(
+    `a record has no field "${name}"; ${advice}`,
+    ', or use --input plain to write each line as a value',
   )
 }
 
 function decodedRecord(name: string): Error {
-  return new Error(
+  return new AdvisedError(
     `it was decoded with a schema; add --schema latest to encode it again, or remove "${name}" to write the JSON as text`,
   )
 }
@@ -118,13 +120,17 @@ function readExactPart(record: ReadonlyMap<string, string>, name: string): Uint8
   return withoutBlanks(json) === withoutBlanks(text) ? bytes : partOf(text, name)
 }
 
-const notRecord = 'a record is an object, such as {"value": "…"}; --input plain takes lines of text'
+const notRecord = () =>
+  new AdvisedError(
+    'a record is an object, such as {"value": "…"}',
+    '; --input plain takes lines of text',
+  )
 
 function parseLine(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch (error) {
-    throw text.startsWith('{') ? error : new Error(notRecord)
+    throw text.startsWith('{') ? error : notRecord()
   }
 }
 
@@ -194,5 +200,8 @@ function wholeOf(text: string | undefined, name: string): number | null {
 }
 
 function ensureObject(value: unknown, rule: string): void {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new Error(rule)
+  if (!isObject(value)) throw new Error(rule)
 }
+
+const isObject = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)

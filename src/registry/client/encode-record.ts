@@ -49,7 +49,18 @@ export const schemaOptions = { key: '--key-schema', value: '--schema' } as const
 export const messageOptions = { key: '--key-message', value: '--message' } as const
 
 /** The message continues a sentence that begins with "Line 3". */
-export class RecordError extends Error {}
+export class RecordError extends Error {
+  /** Whether the message names the option that helps. */
+  readonly namesOption: boolean
+
+  constructor(
+    message: string,
+    { namesOption = false, ...options }: ErrorOptions & { namesOption?: boolean } = {},
+  ) {
+    super(message, options)
+    this.namesOption = namesOption
+  }
+}
 
 /** The members of a record, each as JSON. */
 type Members = Map<string, string>
@@ -141,6 +152,7 @@ export class RecordEncoder {
       if (found !== undefined) return found
       throw new RecordError(
         `has a ${side} of schema ${origin.id}, which is not a version of ${subject}. Register that schema there, or convert the records with ${schemaOptions[side]} FILE`,
+        { namesOption: true },
       )
     }
     if (schema === undefined || (isConsumed && this.#isEncoded(part))) return undefined
@@ -183,6 +195,7 @@ export class RecordEncoder {
       choice === 'file' ? `the file of ${schemaOptions[side]}` : `a version of ${subject}`
     throw new RecordError(
       `has a ${side} that is already encoded with schema ${id}, which is not ${wanted}. Omit the schema options to copy the bytes, or consume with --registry to decode them`,
+      { namesOption: choice === 'file' },
     )
   }
 
@@ -237,6 +250,7 @@ export class RecordEncoder {
 function mixedInput(side: Side): RecordError {
   return new RecordError(
     `makes the input a mix of ${side}s with and without a schema. Consume without --registry and omit the schema options to copy the bytes, or convert all records with ${schemaOptions[side]} FILE`,
+    { namesOption: true },
   )
 }
 

@@ -15,11 +15,13 @@ import {
   cutValueObjects,
   listElementValues,
 } from '../../../record-input/detected-cutters.ts'
+import { AdvisedInputError } from '../../../record-input/input-error.ts'
 import { JsonCutter } from '../../../record-input/json-cutter.ts'
 import { limitJsonBytes, limitLineBytes, rejectLongInput } from '../../../record-input/limits.ts'
 import { LineCutter } from '../../../record-input/line-cutter.ts'
 import type { Cutter } from '../../../record-input/parts.ts'
 import { kafkaException } from '../../../record-input/reader.ts'
+import { AdvisedError } from '../../../record-json/advised-error.ts'
 import { isJson } from '../../../record-json/json-text.ts'
 import type { Options } from '../../options/options.ts'
 import { type Head, LookAhead, replayChunks } from './look-ahead.ts'
@@ -144,7 +146,7 @@ export class InputReader {
         if (measureOpenItem(bytes) > limitJsonBytes(recordBytesMax))
           throw rejectLongInput('A line or object')
       } catch (error) {
-        throw isException(error) ? rejectInput(error.message, { isDetected: true }) : error
+        throw isException(error) ? rejectInput(error, { isDetected: true }) : error
       }
     }
   }
@@ -175,15 +177,19 @@ export class InputReader {
     if (items === 'list' && !hasKeys) {
       if (!isDocument()) throw invalidJson()
       if (!isUtf8(bytes))
-        throw kafkaException(
-          'The input is not UTF-8. Set --input-encoding, or use --input file to write it as one record',
+        throw new AdvisedInputError(
+          new AdvisedError(
+            'The input is not UTF-8. Set --input-encoding, or use --input file to write it as one record',
+          ),
         )
       const values = listElementValues(bytes.toString())
       return sourceFromRecords(values.map((value) => this.#wrap(Buffer.from(value))))
     }
     if (this.#encoding === undefined && looksLikeUtf16(bytes)) {
-      throw kafkaException(
-        'The input looks like UTF-16 without a byte-order mark. Set --input-encoding to utf-16le or utf-16be, or use --input file to write it as one record',
+      throw new AdvisedInputError(
+        new AdvisedError(
+          'The input looks like UTF-16 without a byte-order mark. Set --input-encoding to utf-16le or utf-16be, or use --input file to write it as one record',
+        ),
       )
     }
     const requiresUtf8 = this.#encoding !== 'bytes'
@@ -316,14 +322,12 @@ function measureOpenItem(bytes: Buffer): number {
 }
 
 /** The error for an input that was cut off before any of it could be sent. */
-export const rejectCutOff = ({ message }: Error): ToolError =>
-  rejectInput(message, { isDetected: false })
+export const rejectCutOff = (error: Error): ToolError => rejectInput(error, { isDetected: false })
 
 /** The error for input that was rejected before anything was sent. */
-export function rejectInput(message: string, { isDetected }: { isDetected: boolean }): ToolError {
+export function rejectInput(error: Error, { isDetected }: { isDetected: boolean }): ToolError {
   const advice =
     'To write the input as it is, use --input plain (a record per line) or --input file (one record).'
-  const hint =
-    isDetected && !/--input |--schema|Format"|max\.request\.size/.test(message) ? advice : null
-  return new ToolError(`${message.replace(/\.$/, '')}. Nothing was sent.`, { hint })
+  const hint = isDetected && !(error instanceof AdvisedInputError) ? advice : null
+  return new ToolError(`${error.message.replace(/\.$/, '')}. Nothing was sent.`, { hint })
 }

@@ -193,7 +193,7 @@ async function checkSource(
   try {
     return { source: restarted, highestPartition: checkHead(head, cutter, parts, rules) }
   } catch (error) {
-    throw isException(error) ? rejectInput(error.message, { isDetected: format === 'auto' }) : error
+    throw isException(error) ? rejectInput(error, { isDetected: format === 'auto' }) : error
   }
 }
 

@@ -1,7 +1,9 @@
 import { isUtf8 } from 'node:buffer'
 import { ConvertingCutter } from '../../../../record-input/converting-cutter.ts'
+import { AdvisedInputError, rejectRecord } from '../../../../record-input/input-error.ts'
 import type { Cutter } from '../../../../record-input/parts.ts'
 import { kafkaException } from '../../../../record-input/reader.ts'
+import { AdvisedError } from '../../../../record-json/advised-error.ts'
 import { type RecordEncoder, RecordError } from '../../../../registry/client/encode-record.ts'
 
 /** Encodes the keys and values of JSON records with their schemas. */
@@ -13,9 +15,11 @@ export class SchemaCutter extends ConvertingCutter {
           throw new Error('its bytes are not UTF-8; --input-encoding sets the encoding')
         return encoder.encode(line.toString())
       } catch (error) {
-        const { message } = error as Error
-        const problem = error instanceof RecordError ? message : `is not a valid record: ${message}`
-        throw kafkaException(`Line ${number} ${problem}`)
+        if (!(error instanceof RecordError)) throw rejectRecord(number, error as Error)
+        const text = `Line ${number} ${error.message}`
+        throw error.namesOption
+          ? new AdvisedInputError(new AdvisedError(text))
+          : kafkaException(text)
       }
     })
   }
