@@ -139,6 +139,11 @@ export class DataError extends Error {
     this.#path = path
   }
 
+  /** The field as the message names it. Null if the whole value is at fault. */
+  get field(): string | null {
+    return this.#path === '' ? null : shortened(this.#path)
+  }
+
   /** The same error, seen from the value around. `step` is a field, or an index such as `[3]`. */
   within(step: string): DataError {
     const dot = this.#path === '' || this.#path.startsWith('[') ? '' : '.'

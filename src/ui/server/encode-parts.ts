@@ -95,7 +95,7 @@ export async function encodePart(
     if (!(error instanceof RecordError)) throw error
     const { cause } = error
     return cause instanceof DataError
-      ? refuse(cause.message, /^(.+?): /.exec(cause.message)?.[1] ?? null)
+      ? refuse(cause.message, cause.field)
       : refuse(`The record ${error.message}`)
   }
 }

@@ -26,11 +26,18 @@ export class ValidationError extends DataError {
   readonly report: string
   /** What Confluent's exception says: `#: required key [a] not found`. */
   readonly summary: string
+  readonly #firstPath: string
 
   constructor(failure: Failure) {
     super(messageFor(failure))
     this.report = JSON.stringify(reportOf(failure), null, 2)
     this.summary = `${pointerTo(failure.place)}: ${failure.message}`
+    this.#firstPath = pathTo(leavesOf(failure, 1)[0]!.place)
+  }
+
+  /** The first of the fields that the message names. */
+  override get field(): string | null {
+    return this.#firstPath || null
   }
 }
 
