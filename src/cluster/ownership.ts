@@ -1,5 +1,5 @@
 import { plainWord } from '../base/shell-word.ts'
-import { findForeignFile } from '../host/ownership.ts'
+import { findForeignFile, foreignOwnerText } from '../host/ownership.ts'
 import { ClusterError } from './brokers.ts'
 import type { Home } from './home.ts'
 
@@ -8,7 +8,8 @@ import type { Home } from './home.ts'
  * it is.
  */
 export function explainOwnership(error: unknown, { root, run, sockets }: Home): unknown {
-  if (!(error instanceof Error) || !/EACCES|EPERM|belongs to another user/.test(error.message))
+  if (!(error instanceof Error)) return error
+  if (!['EACCES', 'EPERM', foreignOwnerText].some((mark) => error.message.includes(mark)))
     return error
   const directories = [...new Set([root, run, sockets])].filter(
     (path, index) => index === 0 || !path.startsWith(`${root}/`),

@@ -5,6 +5,7 @@
 
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { startWarnings } from '../broker/configs/start-warnings.ts'
 import { readLog, rotateLog } from '../broker/log-rotation.ts'
 import type { AttachedStart } from '../broker/main.ts'
 import type { NewQuorum } from '../broker/quorum/format.ts'
@@ -385,10 +386,9 @@ async function startBroker(
   }
   const broker = await waitUntilRunning(host, home, { id, child, logStart, previous })
   if (!attached?.removesHome) noteBroker(host, home, broker)
-  const warning =
-    /"(unknown configuration: .*?|ignored configs: [^"]*\((?:every client|every listener) .*?)"/g
-  for (const [, message] of logSince(host, home, { id, logStart }).matchAll(warning)) {
-    onWarning(`broker ${id}: ${message}`)
+  const marks = Object.values(startWarnings)
+  for (const text of logSince(host, home, { id, logStart }).split('"')) {
+    if (marks.some((mark) => text.includes(mark))) onWarning(`broker ${id}: ${text}`)
   }
   return broker
 }

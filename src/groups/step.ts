@@ -4,6 +4,7 @@
  * written.
  */
 import { unreachable } from '../base/assert.ts'
+import { memberReasons } from '../protocol/reasons.ts'
 import { applyTransactionEnd } from './apply.ts'
 import { assignmentSummary } from './classic/assignment-summary.ts'
 import { heartbeat, keepSession, sessionTimedOut } from './classic/heartbeat.ts'
@@ -97,7 +98,7 @@ function timedOut(step: Step, timer: string): void {
 /** A static member keeps its partitions for the program that takes its place. */
 function onDisconnected(step: Step, memberId: string): void {
   const { classic, consumer } = step.group
-  const reason = 'its process exited'
+  const reason = memberReasons.processExited
   if (classic?.members.get(memberId)?.instanceId === null) {
     sessionTimedOut(step, classic, memberId, reason)
   }

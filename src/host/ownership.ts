@@ -31,3 +31,6 @@ function findUserName(uid: number): string {
   }
   return `user ${uid}`
 }
+
+/** Ends an error message. A broker that fails to start passes on only that message. */
+export const foreignOwnerText = 'belongs to another user'

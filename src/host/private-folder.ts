@@ -2,6 +2,7 @@ import { chmodSync, fstatSync, mkdirSync, mkdtempSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { UserError } from '../base/user-error.ts'
+import { foreignOwnerText } from './ownership.ts'
 import { isWindows } from './platform.ts'
 import { sharedTemporaryFolder, userId } from './user.ts'
 import { makePrivateDirectory } from './windows/profile.ts'
@@ -39,7 +40,7 @@ function makeOwnerOnlyFolder(path: string): void {
   mkdirSync(path, { recursive: true, mode: ownerOnly })
   const { uid, mode } = statSync(path)
   if (uid !== userId()) {
-    throw new Error(`${path} belongs to another user`)
+    throw new Error(`${path} ${foreignOwnerText}`)
   }
   if ((mode & others) !== 0) chmodSync(path, ownerOnly)
 }

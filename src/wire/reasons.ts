@@ -1,3 +1,4 @@
+import { foreignOwnerText } from '../host/ownership.ts'
 import { RouteFailed } from '../host/routes/dial.ts'
 import { TokenFailure } from '../security/token-failure.ts'
 
@@ -82,7 +83,7 @@ function reason(error: SystemError, where = placeOf(error)): Reason | null {
     case 'ENETUNREACH':
       return { text: `there is no route to ${where}`, isCutOff: true }
     case 'EACCES':
-      return { text: `the socket ${where} belongs to another user` }
+      return { text: `the socket ${where} ${foreignOwnerText}` }
     case 'ECONNRESET':
       if (/before secure TLS/.test(error.message)) {
         return {

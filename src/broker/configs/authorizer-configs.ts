@@ -2,6 +2,7 @@
 import type { AuthorizerSettings } from '../../metadata/authorizer.ts'
 import type { Properties } from '../../protocol/configs/effective.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { startWarnings } from './start-warnings.ts'
 
 const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
@@ -30,7 +31,7 @@ export function authorizerWarnings(properties: Properties): string[] {
       : ['allow.everyone.if.no.acl.found']),
   ]
   if (unused.length === 0) return []
-  const why = `every client has full access; see authorizer.class.name=${standardAuthorizer}`
+  const why = `${startWarnings.noAuthorizer}authorizer.class.name=${standardAuthorizer}`
   return [`ignored configs: ${unused.join(', ')} (${why})`]
 }
 

@@ -16,6 +16,7 @@ import {
   isTlsOrSaslConfig,
   resemblesAccessConfig,
 } from './misspelt-configs.ts'
+import { startWarnings } from './start-warnings.ts'
 import { isPerListener, type Support, supportOf } from './supported-configs.ts'
 
 /**
@@ -85,7 +86,7 @@ function securityWarnings(configs: BrokerConfigs, properties: Properties): strin
     checkPrefixes(names, [...protocols.keys()], configs)
     return []
   }
-  const why = 'every listener is PLAINTEXT; see listener.security.protocol.map'
+  const why = `${startWarnings.noSecurity}listener.security.protocol.map`
   return [`ignored configs: ${names.join(', ')} (${why})`]
 }
 

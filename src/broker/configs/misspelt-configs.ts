@@ -2,6 +2,7 @@
 import { nearest } from '../../base/nearest.ts'
 import { brokerConfigs } from '../../protocol/configs/broker.ts'
 import { authorizerConfigs } from './authorizer-configs.ts'
+import { startWarnings } from './start-warnings.ts'
 import { isPerListener } from './supported-configs.ts'
 
 const knownNames: readonly string[] = [...Object.keys(brokerConfigs), ...authorizerConfigs]
@@ -28,7 +29,7 @@ export const resemblesAccessConfig = (name: string): boolean =>
 export function describeUnknownConfig(name: string): string {
   const suggestion = suggestConfig(name)
   const hint = suggestion === null ? '' : `; did you mean ${suggestion.prefix}${suggestion.name}?`
-  return `unknown configuration: ${name}${hint}`
+  return `${startWarnings.unknownConfig}${name}${hint}`
 }
 
 interface Suggestion {

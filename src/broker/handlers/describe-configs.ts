@@ -1,3 +1,4 @@
+import { noEffectText } from '../../base/no-effect.ts'
 import { configsOf } from '../../metadata/image.ts'
 import { describeConfigs } from '../../protocol/apis/describe-configs.ts'
 import { clientMetricsConfigs } from '../../protocol/configs/client-metrics.ts'
@@ -121,7 +122,7 @@ function documentationFor(resourceType: number, name: string): string | null {
   const text = documentationOf(type, name)
   const support = supportFor[type](name)
   if (support === null || support.fate === 'obeyed') return text
-  const effect = `It has no effect on this broker: ${support.why}.`
+  const effect = `${noEffectText}: ${support.why}.`
   return text === null ? effect : `${text} ${effect}`
 }
 

@@ -8,6 +8,7 @@ import {
 } from '../../protocol/batch/layout.ts'
 import { code, type ErrorName, errorName } from '../../protocol/errors.ts'
 import { isInternalTopic } from '../../protocol/names.ts'
+import { refusalPrefixes } from '../../protocol/reasons.ts'
 import type { RequestOf, SentResponseOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
 import type { AppendOutcome, TopicPartition } from '../replication/replicas.ts'
@@ -84,7 +85,9 @@ function noResponse(broker: Broker, responses: readonly SettledResponse[]): null
   for (const response of responses) {
     const failed = response.partitionResponses.find(({ errorCode }) => errorCode !== 0)
     if (failed === undefined) continue
-    const error = new CloseConnection(`Produce with acks=0 failed: ${errorName(failed.errorCode)}`)
+    const error = new CloseConnection(
+      `${refusalPrefixes.unacknowledged}${errorName(failed.errorCode)}`,
+    )
     error.topic = findTopicName(response, broker.image)
     throw error
   }
@@ -102,7 +105,7 @@ function append(
   if (topic === null) return produceError(index, 'UNKNOWN_TOPIC_ID')
   const known = broker.image.topicsByName.get(topic)?.partitions[index]
   if (known === undefined) return produceError(index, 'UNKNOWN_TOPIC_OR_PARTITION')
-  if (records === null) throw new CloseConnection(`Produce without records for ${topic}-${index}`)
+  if (records === null) throw new CloseConnection(`${refusalPrefixes.noRecords}${topic}-${index}`)
   const { acks } = request
   if (acks !== 0 && acks !== 1 && acks !== -1) return produceError(index, 'INVALID_REQUIRED_ACKS')
   if (isInternalTopic(topic) && call.clientId !== adminClient) {

@@ -19,6 +19,7 @@ import { shareFetch } from '../../protocol/apis/share-fetch.ts'
 import { shareGroupHeartbeat } from '../../protocol/apis/share-group-heartbeat.ts'
 import { streamsGroupHeartbeat } from '../../protocol/apis/streams-group-heartbeat.ts'
 import { txnOffsetCommit } from '../../protocol/apis/txn-offset-commit.ts'
+import { refusalPrefixes } from '../../protocol/reasons.ts'
 import { readSubscription } from '../../protocol/records/member-bytes.ts'
 import type { AnyApi, RequestOf, SentResponseOf } from '../../protocol/schema.ts'
 import type { Broker } from '../broker.ts'
@@ -55,7 +56,10 @@ export function observe(
 /** The limit may have been raised by the time somebody reads the timeline. */
 const addSizeLimit = (refused: RefusedRequest, { settings }: Observer): RefusedRequest =>
   refused.error === 'MESSAGE_TOO_LARGE' && refused.topic
-    ? { ...refused, reason: `max.message.bytes=${settings.log(refused.topic).messageBytesMax}` }
+    ? {
+        ...refused,
+        reason: `${refusalPrefixes.sizeLimit}${settings.log(refused.topic).messageBytesMax}`,
+      }
     : refused
 
 type Recorder<A> = (observed: Observed, request: RequestOf<A>, response: SentResponseOf<A>) => void

@@ -1,6 +1,7 @@
 /** Heartbeat, and the session timeout of members. */
 
 import type { ErrorName } from '../../protocol/errors.ts'
+import { memberReasons } from '../../protocol/reasons.ts'
 import { heartbeatAsClassic } from '../consumer/migrate/classic-members.ts'
 import { addToHistory, arm, reply, type Step } from '../effects.ts'
 import type { GroupRequest, HeartbeatEvent } from '../events.ts'
@@ -37,7 +38,7 @@ export function sessionTimedOut(
   step: Step,
   group: ClassicGroup,
   memberId: string,
-  reason = `no heartbeat for ${group.members.get(memberId)?.sessionTimeoutMs} ms`,
+  reason = `${memberReasons.noHeartbeat} for ${group.members.get(memberId)?.sessionTimeoutMs} ms`,
 ): void {
   if (group.pendingMembers.delete(memberId)) return completeIfAllJoined(step, group)
   const member = group.members.get(memberId)

@@ -1,5 +1,6 @@
 /** JoinGroup: checks the request, gives new members an id and starts a rebalance. */
 
+import { memberReasons } from '../../protocol/reasons.ts'
 import { joinAsClassic } from '../consumer/migrate/classic-members.ts'
 import { deleteConsumerGroup } from '../consumer/persist.ts'
 import { addToHistory, arm, reply, type Step } from '../effects.ts'
@@ -122,7 +123,7 @@ function addAndRebalance(
   const member = newMember(memberId, event)
   addMember(group, member)
   arm(step, sessionTimer(memberId), newMemberJoinTimeoutMs)
-  const reason = event.reason ?? 'not provided'
+  const reason = event.reason ?? memberReasons.notProvided
   addToHistory(step, { kind: 'joined', member: memberIdentity(member), reason })
   rebalance(step, group, `${memberId} joined`)
 }

@@ -4,6 +4,7 @@
  */
 
 import type { ErrorName } from '../../protocol/errors.ts'
+import { memberReasons } from '../../protocol/reasons.ts'
 import { leaveAsClassic } from '../consumer/migrate/classic-members.ts'
 import { addToHistory, disarm, reply, type Step } from '../effects.ts'
 import type { GroupRequest, LeaveOutcome, LeavingMember } from '../events.ts'
@@ -60,7 +61,7 @@ function leaveOne(step: Step, group: ClassicGroup, leaving: LeavingMember): Erro
   addToHistory(step, {
     kind: 'left',
     member: memberIdentity(member),
-    reason: leaving.reason ?? 'not provided',
+    reason: leaving.reason ?? memberReasons.notProvided,
   })
   return 'NONE'
 }

@@ -1,5 +1,6 @@
 /** ConsumerGroupHeartbeat: a member joins, stays or leaves (KIP-848). */
 
+import { memberReasons } from '../../protocol/reasons.ts'
 import { addToHistory, arm, disarm, reply, type Step } from '../effects.ts'
 import type { ConsumerHeartbeatOutcome, GroupRequest } from '../events.ts'
 import { memberIdentity } from '../history-events.ts'
@@ -55,7 +56,11 @@ export function consumerHeartbeat(step: Step, event: Heartbeat): void {
   const isNew = before.epoch === joinEpoch && before.clientId === ''
   const after = withRequestFields(before, event)
   if (isNew)
-    addToHistory(step, { kind: 'joined', member: memberIdentity(after), reason: 'first heartbeat' })
+    addToHistory(step, {
+      kind: 'joined',
+      member: memberIdentity(after),
+      reason: memberReasons.firstHeartbeat,
+    })
   const member = updateMember(step, { before, after, reported: event.reported })
   const { sessionTimeoutMs, heartbeatIntervalMs } = world.config.consumer(group.id)
   arm(step, sessionTimer(member.id), sessionTimeoutMs)
@@ -169,7 +174,7 @@ function leave(step: Step, event: Heartbeat): void {
   if (wrong !== null) return refuse(step, event, wrong)
   const member = consumer.members.get(event.memberId)!
   if (event.memberEpoch === staticLeaveEpoch) leaveTemporarily(step, member)
-  else fenceMembers(step, consumer, [member], { kind: 'left', reason: 'it left' })
+  else fenceMembers(step, consumer, [member], { kind: 'left', reason: memberReasons.left })
   reply(step, event.requestId, leaveOutcome(event))
 }
 
@@ -192,7 +197,7 @@ function leaveTemporarily(step: Step, member: Member): void {
   addToHistory(step, {
     kind: 'left',
     member: memberIdentity(member),
-    reason: 'a static member left temporarily',
+    reason: memberReasons.leftTemporarily,
   })
 }
 

@@ -1,4 +1,6 @@
 /** The timeouts of members of a consumer group. Each of them removes the member. */
+
+import { memberReasons } from '../../protocol/reasons.ts'
 import { arm, type Step } from '../effects.ts'
 import { fenceMembers } from './fence.ts'
 import type { ConsumerGroup } from './state.ts'
@@ -6,7 +8,7 @@ import { sessionTimer } from './timers.ts'
 import { armRevocation } from './update-member.ts'
 
 const reasons: Readonly<Record<string, string>> = {
-  session: 'no heartbeat within its session timeout',
+  session: `${memberReasons.noHeartbeat} within its session timeout`,
   revoke: 'it did not revoke its partitions within its rebalance timeout',
   join: 'it did not rejoin within its rebalance timeout',
   sync: 'it did not ask for its assignment in time',

@@ -1,5 +1,6 @@
 /** Handles the events of share groups, and the requests for them. */
 
+import { memberReasons } from '../../protocol/reasons.ts'
 import { named } from '../consumer/describe.ts'
 import { sessionTimer } from '../consumer/timers.ts'
 import type { Step } from '../effects.ts'
@@ -32,12 +33,12 @@ export function handleShare(step: Step, event: GroupEvent): void {
     case 'timeout':
       return removeMember(step, share, {
         memberId: event.timer.slice(sessionTimer('').length),
-        reason: 'no heartbeat within its session timeout',
+        reason: `${memberReasons.noHeartbeat} within its session timeout`,
       })
     case 'disconnected':
       return removeMember(step, share, {
         memberId: event.memberId,
-        reason: 'its process exited',
+        reason: memberReasons.processExited,
       })
     case 'loaded':
       dropDeletedTopics(step, share)

@@ -1,4 +1,6 @@
 /** ShareGroupHeartbeat: a member joins, stays or leaves (KIP-932). */
+
+import { memberReasons } from '../../protocol/reasons.ts'
 import { sortedNames } from '../consumer/heartbeat.ts'
 import { listOf, samePartitions } from '../consumer/partitions.ts'
 import { joinEpoch, leaveEpoch } from '../consumer/state.ts'
@@ -26,7 +28,7 @@ export function shareHeartbeat(step: Step, event: GroupRequest<'share-heartbeat'
   const memberId = event.memberId!
   const known = share?.members.get(memberId)
   if (event.memberEpoch === leaveEpoch) {
-    fenceShareMember(step, share!, known!, { kind: 'left', reason: 'it left' })
+    fenceShareMember(step, share!, known!, { kind: 'left', reason: memberReasons.left })
     const left = { ...refusedShareHeartbeat('NONE', null), memberId, memberEpoch: leaveEpoch }
     return reply(step, event.requestId, left)
   }
@@ -42,7 +44,11 @@ export function shareHeartbeat(step: Step, event: GroupRequest<'share-heartbeat'
     persistShareMember(step, after)
   }
   if (known === undefined) {
-    addToHistory(step, { kind: 'joined', member: shareIdentity(after), reason: 'first heartbeat' })
+    addToHistory(step, {
+      kind: 'joined',
+      member: shareIdentity(after),
+      reason: memberReasons.firstHeartbeat,
+    })
   }
   // The record of the first member creates the group.
   const group = step.group.share!

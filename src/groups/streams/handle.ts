@@ -1,4 +1,6 @@
 /** Handles the events of streams groups, and the requests for them. */
+
+import { memberReasons } from '../../protocol/reasons.ts'
 import { reply, type Step } from '../effects.ts'
 import type { GroupEvent, GroupRequest, RequestId } from '../events.ts'
 import { isVacant } from '../group.ts'
@@ -55,7 +57,7 @@ function handleInGroup(step: Step, group: StreamsGroup, event: GroupEvent): void
     case 'disconnected':
       // A static member is expected to come back within its session timeout.
       if (group.members.get(event.memberId)?.instanceId !== null) return
-      return removeSilent(step, group, event.memberId, 'its process exited')
+      return removeSilent(step, group, event.memberId, memberReasons.processExited)
     case 'loaded':
       deleteOffsetsOfDeletedTopics(step, null)
       return startSessions(step, group)
@@ -70,7 +72,7 @@ function timedOut(step: Step, group: StreamsGroup, timer: string): void {
   const reason =
     kind === 'revoke'
       ? 'it did not give up its tasks within its rebalance timeout'
-      : 'no heartbeat within its session timeout'
+      : `${memberReasons.noHeartbeat} within its session timeout`
   removeSilent(step, group, memberId, reason)
 }
 

@@ -1,5 +1,6 @@
 /** StreamsGroupHeartbeat: a member joins, stays or leaves (KIP-1071). */
 
+import { memberReasons } from '../../protocol/reasons.ts'
 import { hashOfTopics } from '../consumer/subscriptions.ts'
 import { sessionTimer } from '../consumer/timers.ts'
 import type { Fault } from '../consumer/validate.ts'
@@ -195,7 +196,7 @@ function applyChange(step: Step, change: Change): StreamsGroup {
     const joined = {
       kind: 'joined',
       member: memberIdentity(after),
-      reason: 'first heartbeat',
+      reason: memberReasons.firstHeartbeat,
     } as const
     if (isNew) addToHistory(step, joined)
     persist(step, 'streamsMember', { groupId, memberId: after.id }, memberContent(after))
@@ -291,7 +292,7 @@ function statusesOf(group: StreamsGroup, member: Member, delay: Status | null): 
 function leave(step: Step, group: StreamsGroup, event: Heartbeat): void {
   const member = group.members.get(event.memberId)!
   if (event.shutdownApplication) group.shutdownBy ??= member.id
-  const reason = event.shutdownApplication ? 'it shut down the application' : 'it left'
+  const reason = event.shutdownApplication ? 'it shut down the application' : memberReasons.left
   const { memberEpoch } = event
   if (memberEpoch === staticLeaveEpoch) leaveTemporarily(step, member)
   else removeMember(step, group, member, { kind: 'left', reason })

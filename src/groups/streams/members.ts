@@ -1,5 +1,6 @@
 /** The timers of members, and what happens when they leave, time out or are replaced. */
 
+import { memberReasons } from '../../protocol/reasons.ts'
 import { revokeTimer, sessionTimer } from '../consumer/timers.ts'
 import { addToHistory, arm, disarm, persist, type Step } from '../effects.ts'
 import { memberIdentity } from '../history-events.ts'
@@ -48,7 +49,7 @@ export function leaveTemporarily(step: Step, member: Member): void {
   )
   const left = { epoch: staticLeaveEpoch, previousEpoch: member.epoch, state: 'Stable' } as const
   persistCurrentTasks(step, { ...member, ...left, assigned, revoking: noTasks })
-  const reason = 'a static member left temporarily'
+  const reason = memberReasons.leftTemporarily
   addToHistory(step, { kind: 'left', member: memberIdentity(member), reason })
 }
 

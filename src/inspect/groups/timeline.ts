@@ -6,6 +6,7 @@ import { durationText } from '../../base/duration.ts'
 import { groupEvents, type HistoryEvent } from '../../client/admin/history.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { memberReasons } from '../../protocol/reasons.ts'
 import { movedLines } from './moved-lines.ts'
 
 export interface TimelineEvent {
@@ -114,7 +115,12 @@ function describeEvent(event: HistoryEvent, { nameOf, tookMs }: Naming): string 
 }
 
 /** Reasons that only repeat the event. */
-const emptyReasons = new Set(['', 'not provided', 'first heartbeat', 'it left'])
+const emptyReasons = new Set([
+  '',
+  memberReasons.notProvided,
+  memberReasons.firstHeartbeat,
+  memberReasons.left,
+])
 
 function reasonOf({ reason }: HistoryEvent, nameOf: (memberId: string) => string): string {
   if (reason === null || emptyReasons.has(reason)) return ''

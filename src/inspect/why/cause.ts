@@ -1,4 +1,5 @@
 import { countText, timeText } from '../../base/format.ts'
+import { memberReasons } from '../../protocol/reasons.ts'
 import type { Gap } from './facts.ts'
 
 /** The most likely cause comes first. */
@@ -136,7 +137,7 @@ export const timesText = (count: number): string =>
 
 /** The broker sees only that the connections have closed, which a thread's end also causes. */
 export const removalText = (reason: string): string =>
-  reason === 'its process exited' ? 'it closed its connections without leaving' : reason
+  reason === memberReasons.processExited ? 'it closed its connections without leaving' : reason
 
 export const alterTopic = (name: string, config: string): string[] => [
   ...['configs', '--alter', '--entity-type', 'topics', '--entity-name', name],

@@ -2,6 +2,7 @@
 
 import { bytesText } from '../../base/format.ts'
 import { findFamily, pickFor, remedies, settingNames } from '../../client/libraries.ts'
+import { parseRefusalReason } from '../../protocol/reasons.ts'
 import { isDeparture } from '../groups/churn.ts'
 import { explainDenial } from './acl-causes.ts'
 import { alterTopic, type Candidate, removalText, secondsText } from './cause.ts'
@@ -57,7 +58,7 @@ export function explainRefusal(refusal: Refusal, facts: Facts, clients: Clients)
 function explainClosing(refusal: Refusal, facts: Facts, clients: Clients): Explained | null {
   const { topic, reason } = refusal
   const family = findFamily(refusal.connection === undefined ? [] : [refusal.connection])
-  const hidden = /^Produce with acks=0 failed: (\w+)$/.exec(reason)?.[1]
+  const hidden = parseRefusalReason(reason, 'unacknowledged')
   const inner =
     hidden && topic
       ? explainRefusal({ ...refusal, api: 'Produce', error: hidden }, facts, clients)
@@ -208,7 +209,9 @@ function explainTopicError(refusal: Refusal, facts: Facts): Explained | null {
         isFinal: true,
       }
     case 'MESSAGE_TOO_LARGE': {
-      const limit = Number(/=(\d+)$/.exec(reason)?.[1] ?? topicFacts?.bytesMax ?? 1 << 20)
+      const limit = Number(
+        parseRefusalReason(reason, 'sizeLimit') ?? topicFacts?.bytesMax ?? 1 << 20,
+      )
       const current = topicFacts?.bytesMax ?? limit
       if (current > limit) {
         return {

@@ -8,6 +8,7 @@ import {
   settingNames,
 } from '../../client/libraries.ts'
 import { keyOf } from '../../client/topic-partition.ts'
+import { memberReasons } from '../../protocol/reasons.ts'
 import { isDeparture, lastDeparture, type MemberEvent } from '../groups/churn.ts'
 import type { GroupView } from '../types.ts'
 import { type Candidate, type Finding, removalText, secondsText, timesText } from './cause.ts'
@@ -69,15 +70,20 @@ function mayHaveMissedPoll({
   return mayHaveInterval && rebalanceTimeoutMs > 0 && stayedMs >= rebalanceTimeoutMs
 }
 
+const vagueReasons = new Set([
+  '',
+  memberReasons.notProvided,
+  memberReasons.left,
+  memberReasons.leftTemporarily,
+])
+
 /** A consumer leaves its group when the application doesn't poll for `max.poll.interval.ms`. */
 export function findPollTimeouts(group: GroupCase): Finding[] {
   const { id, about, detail, evidence, facts } = group
   const timeouts = listLiveDepartures(group).filter(
     (left) =>
       saysPollTimeout(left) ||
-      (left.kind === 'left' &&
-        /^(not provided|it left|a static member left temporarily)?$/.test(left.reason ?? '') &&
-        mayHaveMissedPoll(left)),
+      (left.kind === 'left' && vagueReasons.has(left.reason ?? '') && mayHaveMissedPoll(left)),
   )
   const last = timeouts.at(-1)
   if (last === undefined) return []
@@ -142,7 +148,9 @@ export function findMissedHeartbeats(group: GroupCase): Finding[] {
   const { id, about, facts } = group
   const removals = listLiveDepartures(group).filter(
     ({ kind, at, reason }) =>
-      kind === 'timed-out' && at > facts.now - recentMs && /heartbeat/.test(reason ?? ''),
+      kind === 'timed-out' &&
+      at > facts.now - recentMs &&
+      reason?.startsWith(memberReasons.noHeartbeat),
   )
   const last = removals.at(-1)
   if (last === undefined || removals.length < 2) return []

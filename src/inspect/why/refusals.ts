@@ -1,5 +1,6 @@
 /** Classifies the errors in a broker's timeline, and finds out whether they persist. */
 
+import { refusalPrefixes } from '../../protocol/reasons.ts'
 import type { Clients, Refusal } from './clients.ts'
 import type { Facts } from './facts.ts'
 
@@ -12,7 +13,8 @@ export const isConnectionRefusal = ({ api }: Refusal): boolean => api === 'Conne
 export const isProducerRefusal = ({ api, error, reason }: Refusal): boolean =>
   error === 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED' ||
   ['Produce', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'].includes(api) ||
-  reason.startsWith('Produce')
+  reason.startsWith(refusalPrefixes.unacknowledged) ||
+  reason.startsWith(refusalPrefixes.noRecords)
 export const isJoinRefusal = ({ api }: Refusal): boolean =>
   api === 'JoinGroup' || api === 'FindCoordinator' || api.endsWith('GroupHeartbeat')
 const isMove = ({ error }: Refusal): boolean =>

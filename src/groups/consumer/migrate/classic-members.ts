@@ -3,6 +3,7 @@
  * reconciles the member, SyncGroup returns its assignment, and Heartbeat tells it when to rejoin.
  */
 import type { ErrorName } from '../../../protocol/errors.ts'
+import { memberReasons } from '../../../protocol/reasons.ts'
 import { readSubscription } from '../../../protocol/records/member-bytes.ts'
 import { copyProtocols } from '../../classic/protocols.ts'
 import { arm, armIfIdle, disarm, reply, type Step } from '../../effects.ts'
@@ -176,7 +177,8 @@ export function leaveAsClassic(
     return { memberId, instanceId, error: 'NONE' as const }
   })
   if (gone.length > 0) {
-    const reason = event.members.find((each) => each.reason !== null)?.reason ?? 'not provided'
+    const reason =
+      event.members.find((each) => each.reason !== null)?.reason ?? memberReasons.notProvided
     fenceMembers(step, group, gone, { kind: 'left', reason })
   }
   reply(step, event.requestId, { error: 'NONE', members })

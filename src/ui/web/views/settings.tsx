@@ -2,6 +2,7 @@
 import { useSignal } from '@preact/signals'
 import { useEffect } from 'preact/hooks'
 import { bytesText, plural, timeText } from '../../../base/format.ts'
+import { noEffectText } from '../../../base/no-effect.ts'
 import type { SettingsInput, SettingView } from '../../api.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Field } from '../parts/parts.tsx'
@@ -31,7 +32,7 @@ const rankSetting = ({ name, value, isOwn }: SettingView): number =>
         : common.length
 
 const isInert = ({ isOwn, documentation }: SettingView): boolean =>
-  !isOwn && (documentation ?? '').includes('It has no effect on this broker')
+  !isOwn && (documentation ?? '').includes(noEffectText)
 
 /** A button that shows the configs of a broker or a group. */
 export function ShowSettings({ of, title }: { of: SettingsInput; title: string }) {
