@@ -49,8 +49,7 @@ export async function readTimeline(
 
 /** Expects the oldest event first, as the client returns them. */
 export function timelineOf(events: readonly HistoryEvent[]): TimelineEvent[] {
-  const names = namesOf(events)
-  const nameOf = (memberId: string) => names.get(memberId) ?? memberId
+  const nameOf = nameMembers(events)
   const timeline: TimelineEvent[] = []
   let beganAt: number | null = null
   for (const event of events) {
@@ -69,19 +68,18 @@ export function timelineOf(events: readonly HistoryEvent[]): TimelineEvent[] {
  * Names members by their client ids. If several have the same one, the end of the member id is
  * added.
  */
-function namesOf(events: readonly HistoryEvent[]): Map<string, string> {
+export function nameMembers(events: readonly HistoryEvent[]): Naming['nameOf'] {
   const members = new Map<string, string>()
   for (const { memberId, clientId, groupInstanceId } of events) {
     if (memberId !== null) members.set(memberId, groupInstanceId ?? clientId ?? memberId)
   }
   const counts = new Map<string, number>()
   for (const name of members.values()) counts.set(name, (counts.get(name) ?? 0) + 1)
-  return new Map(
-    [...members].map(([memberId, name]) => [
-      memberId,
-      counts.get(name) === 1 ? name : `${name} (…${memberId.slice(-4)})`,
-    ]),
-  )
+  return (memberId) => {
+    const name = members.get(memberId)
+    if (name === undefined) return memberId
+    return counts.get(name) === 1 ? name : `${name} (…${memberId.slice(-4)})`
+  }
 }
 
 type Naming = { readonly nameOf: (memberId: string) => string; readonly tookMs: number | null }
@@ -94,11 +92,9 @@ function describeEvent(event: HistoryEvent, { nameOf, tookMs }: Naming): string 
     case 'joined':
       return `${who} joined from ${clientHost?.replace(/^\//, '')}${why}`
     case 'left':
-      return `${who} left${why}`
     case 'timed-out':
-      return `${who} was removed${why}`
     case 'fenced':
-      return `${who} was fenced${why}`
+      return `${who} ${describeDeparture(event, nameOf)}`
     case 'rebalance-began':
       return `rebalance started${why}`
     case 'assigned': {
@@ -112,6 +108,13 @@ function describeEvent(event: HistoryEvent, { nameOf, tookMs }: Naming): string 
     default:
       return `${kind.replaceAll('-', ' ')}${why}`
   }
+}
+
+/** The sentence without the member's name. */
+export function describeDeparture(event: HistoryEvent, nameOf: Naming['nameOf']): string {
+  const { kind } = event
+  const verb = kind === 'left' ? 'left' : kind === 'fenced' ? 'was fenced' : 'was removed'
+  return `${verb}${reasonOf(event, nameOf)}`
 }
 
 /** Reasons that only repeat the event. */

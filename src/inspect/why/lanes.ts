@@ -8,7 +8,7 @@ import { describeTimelines } from '../../client/admin/timeline.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { keyOf } from '../../client/topic-partition.ts'
 import { isDeparture } from '../groups/churn.ts'
-import { noHistoryText, timelineOf } from '../groups/timeline.ts'
+import { describeDeparture, nameMembers, noHistoryText, timelineOf } from '../groups/timeline.ts'
 import { secondsText, timesText } from './cause.ts'
 import {
   type Activity,
@@ -229,7 +229,7 @@ function buildMemberLanes(
   clients: Clients,
 ): OpenLane[] {
   const lanes: OpenLane[] = []
-  const sentences = timelineOf(history).reverse()
+  const nameOf = nameMembers(history)
   const findOpen = (memberId: string | null) =>
     lanes.find((lane) => lane.memberId === memberId && lane.to === null)
   function open(memberId: string, from: number, event?: HistoryEvent): OpenLane {
@@ -251,8 +251,8 @@ function buildMemberLanes(
     lanes.push(lane)
     return lane
   }
-  for (const [index, event] of history.entries()) {
-    const { kind, memberId, reason } = event
+  for (const event of history) {
+    const { kind, memberId } = event
     const at = Number(event.timestamp)
     const add = (lane: OpenLane, laneKind: LaneEvent['kind'], text: string) =>
       lane.events.push({ at, until: at, kind: laneKind, text })
@@ -270,9 +270,7 @@ function buildMemberLanes(
       add(lane, 'joined', [`joined from ${lane.host}${who}`, ...settings].join(', '))
     } else if (isDeparture(event)) {
       const lane = findOpen(memberId) ?? open(memberId!, at, event)
-      // The sentence starts with the member's name.
-      const text = / (left|was removed|was fenced)(: .*)?$/.exec(sentences[index]!.text)?.[0].trim()
-      add(lane, kind === 'left' ? 'left' : 'removed', text ?? reason ?? kind)
+      add(lane, kind === 'left' ? 'left' : 'removed', describeDeparture(event, nameOf))
       lane.to = at
     } else if (kind === 'emptied') {
       for (const lane of lanes) lane.to ??= at
