@@ -65,10 +65,10 @@ const listed = (offset: bigint): Partial<Listed> => ({
 })
 
 /** A replica with three records follows broker 2. The test answers its requests. */
-async function follower() {
+async function follower(epochs = [0, 0, 0]) {
   const { logs, clock } = await world()
   const log = logs.create('t', 0, topicId, defaults)
-  for (const text of ['a=1', 'b=2', 'c=3']) append(log, text)
+  for (const leaderEpoch of epochs) append(log, 'k=v', { leaderEpoch })
   const hosted = new HostedReplica(1, log)
   const requests: { api: string; request: FetchRequest; answer: (response: object) => void }[] = []
   const connections = {
@@ -106,7 +106,7 @@ async function follower() {
       },
       clock.now(),
     )
-  assign(2, 0)
+  assign(2, Math.max(...epochs))
   fetcher.add(hosted)
   await settled()
   return { fetcher, hosted, log, requests, assign, logs, clock }
@@ -120,6 +120,14 @@ const outOfRange = fetched('OFFSET_OUT_OF_RANGE')
 test('a follower truncates to the offset where its leader diverges', async () => {
   const { requests, log } = await follower()
   requests[0]!.answer(diverging)
+  await settled()
+  expect(log.logEndOffset).toBe(1n)
+})
+
+test('a follower truncates to its own end of the common epoch if that comes first (KIP-279)', async () => {
+  // The leader has one more record of epoch 0, and never saw epoch 1.
+  const { requests, log } = await follower([0, 1, 1])
+  requests[0]!.answer(fetched('NONE', { epoch: 0, endOffset: 2n }))
   await settled()
   expect(log.logEndOffset).toBe(1n)
 })

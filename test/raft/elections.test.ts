@@ -229,3 +229,33 @@ test('a leader that resigns is still written as the leader of its epoch, as in K
     state: { leaderId: 3, leaderEpoch: 6, votedFor: null },
   })
 })
+
+/** Node 2 grants a pre-vote after this timer has fired. Returns the request for its real vote. */
+function stand(core: RaftNode, timer: 'fetch' | 'election'): RaftRequest {
+  const [request] = sent(play(core, { kind: 'timeout', timer })).filter(isForNode2)
+  return sent(answerVote(core, request!, true)).find(isForNode2)!
+}
+
+const isForNode2 = (request: RaftRequest) => request.kind === 'vote' && request.voter.id === 2
+
+function answerVote(core: RaftNode, request: RaftRequest, granted: boolean): RaftEffect[] {
+  const response = {
+    kind: 'vote',
+    error: 'NONE',
+    epoch: core.epoch,
+    leaderId: -1,
+    granted,
+  } as const
+  return play(core, { kind: 'response', from: 2, request, response })
+}
+
+test('a candidate ignores a late refusal of its request from an earlier epoch', () => {
+  const core = follower(3)
+  const earlier = stand(core, 'fetch')
+  const current = stand(core, 'election')
+  expect(core).toMatchObject({ role: 'candidate', epoch: epoch + 2 })
+  answerVote(core, earlier, false)
+  expect(core.votes.get(2)).toBeUndefined()
+  answerVote(core, current, false)
+  expect(core.votes.get(2)).toBe(false)
+})

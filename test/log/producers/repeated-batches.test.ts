@@ -111,3 +111,20 @@ test('a log does not search for duplicates far from its end', async () => {
     error: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
   })
 })
+
+test.each([
+  { last: 2 ** 31 - 1, next: 0, ok: true },
+  { last: 2 ** 31 - 1, next: 1, ok: false },
+  { last: 2 ** 31 - 2, next: 0, ok: false },
+])(
+  'a sequence wraps to 0 only after its maximum ($last, then $next)',
+  async ({ last, next, ok }) => {
+    const log = (await world()).logs.create('t', 0, topicId, defaults)
+    // An empty log would insist on sequence 0.
+    send(log, { sequence: 0, producerId: 8n })
+    expect(send(log, { sequence: last })).toMatchObject({ ok: true })
+    expect(send(log, { sequence: next })).toMatchObject(
+      ok ? { ok, duplicate: false } : { error: 'OUT_OF_ORDER_SEQUENCE_NUMBER' },
+    )
+  },
+)
