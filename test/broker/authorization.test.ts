@@ -36,6 +36,7 @@ import { Reader } from '../../src/protocol/reader.ts'
 import type { AnyApi, Shape, Type } from '../../src/protocol/schema.ts'
 import { Writer } from '../../src/protocol/writer.ts'
 import { topology } from '../groups/streams/topologies.ts'
+import { batch } from '../log/support.ts'
 
 const zeroUuid = 'AAAAAAAAAAAAAAAAAAAAAA'
 const topicId = 'topictopictopictopicAA'
@@ -206,16 +207,49 @@ const committed = {
   ],
 }
 
+/** The operations that Kafka accepts in place of another. */
+const impliedBy: Partial<Record<string, readonly string[]>> = {
+  DESCRIBE: ['READ', 'WRITE', 'DELETE', 'ALTER'],
+  DESCRIBE_CONFIGS: ['ALTER_CONFIGS'],
+}
+
+/** Every operation on the same resource that doesn't imply the needed one. */
+function listOtherRights(need: Need): Need[] {
+  const [needed, ...resource] = need.split(' ')
+  const excluded = ['UNKNOWN', 'ANY', 'ALL', needed, ...(impliedBy[needed!] ?? [])]
+  return Object.keys(aclOperations)
+    .filter((operation) => !excluded.includes(operation))
+    .map((operation) => [operation, ...resource].join(' ') as Need)
+}
+
+const transactionalBatch = batch({ records: ['k=v'], producerId: 1n, transactional: true })
+
 interface Row {
   name: string
   request?: object
   options?: Options
   /** Each is needed, and without it the response has the error. */
   needs: [need: Need, error: string][]
+  /** A right that is enough by itself. */
+  alternative?: Need
 }
 
 describe('a client that lacks one right is refused, and one that has all is served', () => {
   const rows: Row[] = [
+    {
+      name: 'Produce',
+      request: {
+        transactionalId: 'x',
+        acks: -1,
+        topicData: [
+          { name: 't', topicId, partitionData: [{ index: 0, records: transactionalBatch }] },
+        ],
+      },
+      needs: [
+        ['WRITE TRANSACTIONAL_ID x', X],
+        ['WRITE TOPIC t', T],
+      ],
+    },
     { name: 'ListOffsets', request: named, needs: [['DESCRIBE TOPIC t', T]] },
     { name: 'DeleteRecords', request: named, needs: [['DELETE TOPIC t', T]] },
     {
@@ -392,6 +426,7 @@ describe('a client that lacks one right is refused, and one that has all is serv
     },
     {
       name: 'WriteTxnMarkers',
+      alternative: `ALTER ${cluster}`,
       request: { markers: [{ producerId: 1n, topics: [{ name: 't', partitionIndexes: [0] }] }] },
       needs: [[`CLUSTER_ACTION ${cluster}`, C]],
     },
@@ -454,16 +489,21 @@ describe('a client that lacks one right is refused, and one that has all is serv
     { name: 'DescribeCluster', options: { isFromQuorum: true }, needs: [[`ALTER ${cluster}`, C]] },
   ]
 
-  test.each(rows)('$name: $needs', ({ name, request = {}, options, needs }) => {
+  test.each(rows)('$name: $needs', ({ name, request = {}, options, needs, alternative }) => {
     const all = needs.map(([need]) => need)
     const served = ask(api(name), request, all, options)
     expect(errorsIn(served.answer)).toEqual([])
     expect(served.handled).toMatchObject(request)
     for (const [need, error] of needs) {
       const others = all.filter((each) => each !== need)
-      const refused = ask(api(name), request, others, options)
-      expect(new Set(errorsIn(refused.answer)), `without ${need}`).toEqual(new Set([error]))
+      const useless = listOtherRights(need).filter((right) => right !== alternative)
+      for (const rights of [others, [...others, ...useless]]) {
+        const refused = ask(api(name), request, rights, options)
+        expect(new Set(errorsIn(refused.answer)), `with only ${rights}`).toEqual(new Set([error]))
+      }
     }
+    if (alternative)
+      expect(errorsIn(ask(api(name), request, [alternative], options).answer)).toEqual([])
   })
 })
 
