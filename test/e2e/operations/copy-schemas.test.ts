@@ -143,3 +143,17 @@ test("a target with the local cluster's ID gets the schemas in its own registry"
     await Promise.all([local.end(), twin.end()])
   }
 })
+
+test('a copy in which only a schema is new registers nothing through a read-only profile', async () => {
+  await apply(session, 'guarded')
+  const { address } = (await staging.status()).brokers[0]!
+  await session.sh(
+    `jackdaw clusters add prod ${address} --read-only --property schema.registry.url=${url}`,
+  )
+  const copy = 'jackdaw copy guarded --to-cluster prod --yes'
+  expect(await session.sh(`${copy} --allow-writes`)).toMatchObject({ code: 0 })
+  await apply(session, 'guarded', [id, city, { name: 'z', type: 'int', default: 0 }])
+  const refused = await session.sh(copy)
+  expect(await (await fetch(`${url}/subjects/guarded-value/versions`)).json()).toEqual([1])
+  expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining('prod is read-only') })
+})

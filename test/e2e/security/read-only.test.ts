@@ -174,6 +174,15 @@ test('no setting overrides the protection, but --allow-writes does', async () =>
   }
 })
 
+test('even with --allow-writes, produce creates no remote topic with extra partitions', async () => {
+  const produce = `echo '{"partition":5,"value":"a"}' | jackdaw produce wide`
+  expect(await session.sh(`${produce} --cluster prod --allow-writes`)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('there is no topic wide'),
+  })
+  expect((await session.sh(produce)).stderr).toContain('was created with 6 partitions')
+})
+
 test.skipIf(!hasTerminals)('top hides its actions', async () => {
   takeWrites()
   const { text } = await atTerminal(
