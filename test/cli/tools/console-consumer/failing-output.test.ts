@@ -18,6 +18,18 @@ const scenarios = fc.record({
   groupProtocol: fc.constantFrom('classic' as const, 'consumer' as const),
 })
 
+const plainOptions = {
+  timeoutMs: -1,
+  bounds: null,
+  accepts: null,
+  schemas: null,
+  skipsErrors: false,
+  skipped: () => {},
+  commitsFailedRecord: false,
+  progress: null,
+  ledger: { noteRecords: () => {} },
+}
+
 test('a consumer never commits a record that its output has not accepted', async () => {
   let committedRecords = 0n
   const property = fc.asyncProperty(scenarios, async (scenario) => {
@@ -62,16 +74,8 @@ test('a consumer never commits a record that its output has not accepted', async
       formatter: {
         write: ({ partition }, out) => out.text(`${`${partition} `.padEnd(lineBytes - 1)}\n`),
       },
-      ledger: { noteRecords: () => {} },
       messagesMax: total,
-      timeoutMs: -1,
-      bounds: null,
-      accepts: null,
-      schemas: null,
-      skipsErrors: false,
-      skipped: () => {},
-      commitsFailedRecord: false,
-      progress: null,
+      ...plainOptions,
       machine,
     })
     const ending = await play(
@@ -87,3 +91,41 @@ test('a consumer never commits a record that its output has not accepted', async
   await fc.assert(property, { seed: 1, numRuns: 60 })
   expect(committedRecords).toBeGreaterThan(100)
 })
+
+test.each(['classic', 'consumer'] as const)(
+  'a signal in the middle of a batch commits exactly what was printed (%s protocol)',
+  async (groupProtocol) => {
+    const { cluster, groups } = await begin()
+    const records = Array.from({ length: 100 }, () => ({ key: null, value: Buffer.from('v') }))
+    cluster.topics
+      .get('t')!
+      .partitions[0]!.batches.push(
+        encodeBatch({ baseOffset: 0n, partitionLeaderEpoch: 0 }, records),
+      )
+    const lineBytes = 50_000
+    let printed = 0
+    const machine = { ...scriptedMachine(), clock: cluster.clock }
+    machine.stdout.writeLater = async (bytes) => {
+      await pause(cluster.clock, 20)
+      printed += bytes.length / lineBytes
+      consumption.stop()
+    }
+    const consumer = new Consumer(cluster.options(), {
+      groupId: 'g',
+      groupProtocol,
+      autoOffsetReset: 'earliest',
+    })
+    consumer.subscribe({ topics: ['t'] })
+    const consumption = new Consumption({
+      ...plainOptions,
+      consumer,
+      formatter: { write: (_, out) => out.text('\n'.padStart(lineBytes)) },
+      messagesMax: -1,
+      machine,
+    })
+    expect(await play(cluster.clock, consumption.run())).toEqual({ kind: 'stopped' })
+    await play(cluster.clock, consumer.close())
+    expect(printed).toBeLessThan(records.length)
+    expect(groups.committed('g', 't').get(0)).toBe(BigInt(printed))
+  },
+)
