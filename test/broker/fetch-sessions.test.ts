@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest'
-import { type FetchingClient, FetchSessions } from '../../src/broker/fetching/fetch-sessions.ts'
+import {
+  type FetchingClient,
+  FetchSessions,
+  hasNews,
+  remember,
+} from '../../src/broker/fetching/fetch-sessions.ts'
+import type { FetchTarget } from '../../src/broker/fetching/fetch-target.ts'
+import type { ReadOutcome } from '../../src/broker/fetching/read-partition.ts'
 import type { fetch } from '../../src/protocol/apis/fetch.ts'
 import { fetch as fetchApi } from '../../src/protocol/apis/fetch.ts'
 import { decode, encode } from '../../src/protocol/codec.ts'
@@ -191,4 +198,21 @@ describe('when all slots are taken by sessions in use', () => {
     expect(plan(large).sessionId).toBe(0)
     expect(plan(small, follower).sessionId).toBeGreaterThan(0)
   })
+})
+
+test('a session repeats the high watermark once after a divergence', () => {
+  const target = {} as FetchTarget
+  const outcome = {
+    error: 'NONE',
+    records: new Uint8Array(0),
+    highWatermark: 5n,
+    lastStableOffset: 5n,
+    logStartOffset: 0n,
+    divergingEpoch: null,
+    preferredReadReplica: null,
+  } as ReadOutcome
+  remember(target, { ...outcome, divergingEpoch: { epoch: 0, endOffset: 5n } })
+  expect(hasNews(target, outcome)).toBe(true)
+  remember(target, outcome)
+  expect(hasNews(target, outcome)).toBe(false)
 })

@@ -259,3 +259,12 @@ test('a candidate ignores a late refusal of its request from an earlier epoch', 
   answerVote(core, current, false)
   expect(core.votes.get(2)).toBe(false)
 })
+
+test('a leader waits a whole millisecond for its next quorum check, because clocks round', () => {
+  const core = follower(3)
+  answerVote(core, stand(core, 'fetch'), true)
+  const now = 1000 + 1.5 * core.timing.fetchTimeoutMs - 0.25
+  expect(step(core, { kind: 'timeout', timer: 'check-quorum' }, now)).toMatchObject([
+    { kind: 'arm', timer: 'check-quorum', at: now + 1 },
+  ])
+})

@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest'
 import { alterReplicaLogDirs } from '../../../src/client/admin/log-dirs.ts'
 import { createTopics } from '../../../src/client/admin/topics.ts'
+import { assignReplicasToDirs } from '../../../src/protocol/apis/assign-replicas-to-dirs.ts'
 import type { Operation } from '../disk.ts'
 import { soonMs, threeBrokers, withTopic, withTraceOnFailure } from './three.ts'
 import { topic } from './topics.ts'
@@ -85,6 +86,24 @@ test('a replica moves to another directory during writes and is there after a re
   await world.until(soonMs, 'it is back', () => broker.isReady)
   await settledIn(world, broker, '/more')
   expectAll(world, broker)
+})
+
+test('a broker corrects the metadata when the report of a cancelled move arrives late', async () => {
+  const { world, broker } = await started(1)
+  await settledIn(world, broker, '/data')
+  // Until then the broker is still checking its first report.
+  await world.run(2000)
+  const node = broker.node!
+  const { id } = node.logs.directoryPlaces().find(({ path }) => path === '/more')!
+  const { topicId } = hostedOf(broker)!.log
+  void node.quorum.forward(assignReplicasToDirs, {
+    brokerId: 1,
+    brokerEpoch: node.quorum.brokerEpoch,
+    directories: [{ id, topics: [{ topicId, partitions: [{ partitionIndex: 0 }] }] }],
+  })
+  const isRecorded = () => node.image.topicsById.get(topicId)!.partitions[0]!.directories[0] === id
+  await world.until(soonMs, 'the controller records the move', isRecorded)
+  await settledIn(world, broker, '/data')
 })
 
 const inMore = (operation: Operation) => operation.path.startsWith('/more/')
