@@ -5,7 +5,11 @@ import { expect, test } from 'vitest'
 import { alterReplicaLogDirs } from '../../../src/client/admin/log-dirs.ts'
 import { createTopics } from '../../../src/client/admin/topics.ts'
 import { assignReplicasToDirs } from '../../../src/protocol/apis/assign-replicas-to-dirs.ts'
+import { produce } from '../../../src/protocol/apis/produce.ts'
+import { code } from '../../../src/protocol/errors.ts'
+import { batch } from '../../log/support.ts'
 import type { Operation } from '../disk.ts'
+import { ask } from './asking.ts'
 import { soonMs, threeBrokers, withTopic, withTraceOnFailure } from './three.ts'
 import { topic } from './topics.ts'
 import { ClusterWorld } from './world.ts'
@@ -256,3 +260,24 @@ test.each([
   },
   120_000,
 )
+
+test.each([
+  ['ENOSPC', 'The disk of the broker is full.'],
+  ['EIO', null],
+] as const)('a producer is told whether the disk is full after %s', async (fault, errorMessage) => {
+  const { world, broker } = await started(1)
+  await asked(world, '/more')
+  await settledIn(world, broker, '/more')
+  await written(world, 1)
+  broker.disk.faults.refuse = (operation) => (inMore(operation) ? fault : null)
+  const { topicId } = hostedOf(broker)!.log
+  const partitionData = [{ index: 0, records: batch({ records: ['k=v'], at: 0 }) }]
+  const { responses } = await ask(world, 1, produce, {
+    acks: 1,
+    timeoutMs: 1000,
+    topicData: [{ name: topic, topicId, partitionData }],
+  })
+  expect(responses[0]!.partitionResponses).toMatchObject([
+    { errorCode: code('KAFKA_STORAGE_ERROR'), errorMessage },
+  ])
+})
