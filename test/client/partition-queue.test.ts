@@ -66,6 +66,7 @@ test('a queue that retries a batch sends no new batch until all earlier ones are
   expect(sendAll(queue)).toEqual([1, 4, 5])
   queue.delivered(inFlight(queue, 1))
   queue.delivered(inFlight(queue, 4))
+  expect(sendAll(queue)).toEqual([])
   queue.delivered(inFlight(queue, 5))
   expect(sendAll(queue)).toEqual([6, 7, 8])
 })
