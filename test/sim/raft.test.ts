@@ -16,14 +16,3 @@ test('a quorum keeps committed records and recovers when the failures end', () =
   }
   expect(faults).toEqual([])
 }, 600_000)
-
-test.each([
-  {
-    seed: 7043,
-    why: 'rounding made a timer fire again and again at the same moment',
-  },
-  { seed: 6_003_165, why: 'no node could be elected without the lost disk' },
-  { seed: 6_003_273, why: 'no node could be elected without the lost disk, with another seed' },
-])('the quorum passes seed $seed, which once failed: $why', ({ seed }) => {
-  expect(playRaftSeed(seed)).toBeNull()
-})

@@ -49,7 +49,7 @@ const wanted = {
 const stopped = new Set<string>()
 
 let tried = 0
-// Seeds that have found a bug come first.
+// The next test checks that these seeds reach every kind of operation.
 test.each(seedsOf([2, 3, 6, 7, 10, 48, 70, 71, 1003, 1096]))(
   'no acknowledged record is lost in a crash (seed %i)',
   async (seed) => {
