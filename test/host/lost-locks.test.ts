@@ -1,0 +1,147 @@
+/** Who holds a directory, and what happens to a holder that loses it. */
+import fs from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import {
+  type DirectoryLock,
+  DirectoryLocked,
+  DirectoryReplaced,
+  lockDirectory,
+} from '../../src/host/directory-lock.ts'
+import { systemDisk } from '../../src/host/disk.ts'
+import { guardLocks } from '../../src/host/guarded-disk.ts'
+import { findLockHolder } from '../../src/host/lock-holder.ts'
+import { findOwnPlace, formatMark, type Mark, parseMark } from '../../src/host/lock-mark.ts'
+import { startOf, systemProcesses } from '../../src/host/processes.ts'
+
+let root: string
+let directory: string
+let lock: DirectoryLock | undefined
+beforeEach(() => {
+  root = fs.mkdtempSync(join(tmpdir(), 'jackdaw-lock-'))
+  directory = join(root, 'data')
+  fs.mkdirSync(directory)
+})
+afterEach(() => {
+  lock?.release()
+  fs.rmSync(root, { recursive: true, force: true })
+})
+
+const write = (name: string, text = '') => fs.writeFileSync(join(directory, name), text)
+/** Above the highest process ID of Linux and macOS. */
+const endedIdentity = `${2 ** 22 + 1}@1`
+
+/** By default, the mark of the parent process, which is alive. */
+function writeMark(changes: Partial<Mark>): void {
+  const identity = systemProcesses.identity(process.ppid)!
+  const inode = fs.statSync(directory).ino
+  const mark = { identity, inode, place: findOwnPlace(), hasFileLock: false, ...changes }
+  write(
+    '.lock',
+    mark.place === null ? mark.identity : formatMark(mark, { host: 'ann', renewals: 9 }),
+  )
+}
+
+function replaceWithCopy(): void {
+  fs.renameSync(directory, `${directory}.old`)
+  fs.cpSync(`${directory}.old`, directory, { recursive: true })
+}
+
+test.each([
+  ['a copy replaces the directory', replaceWithCopy, DirectoryReplaced],
+  ['a pinned file is deleted', () => fs.rmSync(join(directory, 'pinned')), DirectoryReplaced],
+  ['a forbidden file appears', () => write('forbidden'), DirectoryReplaced],
+  [
+    'its own mark is restored',
+    () => writeMark({ identity: systemProcesses.identity(process.pid)! }),
+    DirectoryReplaced,
+  ],
+  ['another process takes over', () => writeMark({}), DirectoryLocked],
+])('a holder is told once that it has lost its lock when %s', (_why, change, type) => {
+  const onLost = vi.fn()
+  lock = lockDirectory(directory, { onLost })
+  write('pinned')
+  lock.pin!('pinned')
+  lock.forbid!('forbidden')
+  expect(lock.verify!()).toBeNull()
+  change()
+  expect(lock.verify!()).toBeInstanceOf(type)
+  expect(lock.verify!()).toBeInstanceOf(type)
+  expect(onLost).toHaveBeenCalledOnce()
+})
+
+test('a file may appear once it is no longer forbidden', () => {
+  lock = lockDirectory(directory)
+  lock.forbid!('file')
+  lock.forbid!(null)
+  write('file')
+  expect(lock.verify!()).toBeNull()
+})
+
+test('a released lock leaves a copy of its directory alone and ignores the next holder', () => {
+  lock = lockDirectory(directory)
+  replaceWithCopy()
+  lock.release()
+  expect(fs.readdirSync(directory)).toEqual(['.lock'])
+  writeMark({})
+  expect(lock.verify!()).toBeNull()
+})
+
+test.each<[string, Partial<Mark>, 'held' | 'ended' | null]>([
+  ['a running process', {}, 'held'],
+  ['a running earlier release', { place: null }, 'held'],
+  ['a process without a start time', { identity: `${process.ppid}` }, 'held'],
+  ['an earlier release without a start time', { identity: `${process.ppid}`, place: null }, 'held'],
+  ['an ended process', { identity: endedIdentity }, 'ended'],
+  ['the holder of another directory', { inode: 0 }, null],
+])('the mark of %s decides whether a directory is free', (_why, mark, expected) => {
+  writeMark(mark)
+  // The start time from `ps` is inexact.
+  fs.utimesSync(join(directory, '.lock'), 0, new Date(Date.now() + 86_400_000))
+  const holder = findLockHolder(directory)
+  expect(holder && (holder.liveness === 'ended' ? 'ended' : 'held')).toBe(expected)
+  const take = () => lockDirectory(directory).release()
+  if (expected === 'held') expect(take).toThrow(`in use by process ${process.ppid} (`)
+  else expect(take).not.toThrow()
+})
+
+test('a process that started after the mark was written is not its holder', () => {
+  writeMark({ identity: `${process.ppid}` })
+  fs.utimesSync(join(directory, '.lock'), 1, 1)
+  const hasPs = startOf(process.ppid) !== null
+  expect(findLockHolder(directory)?.liveness).toBe(hasPs ? 'ended' : 'unknown')
+})
+
+test('a missing, empty or foreign mark names no process of this machine', () => {
+  expect(findLockHolder(directory)).toBeNull()
+  write('.lock')
+  expect(findLockHolder(directory)).toBeNull()
+  writeMark({ identity: `${process.ppid}@1`, place: 'another-container' })
+  expect(findLockHolder(directory)).toBeNull()
+  expect(parseMark('0@1')).toBeNull()
+})
+
+test('a guarded disk refuses changes in a lost directory, and only there', () => {
+  const disk = guardLocks(systemDisk, () => {})
+  const [inside, beside, bytes] = [join(directory, 'file'), `${directory}-2`, Buffer.from('x')]
+  lock = disk.lock(directory)
+  const file = disk.open(inside, 'create')
+  try {
+    writeMark({})
+    disk.verifyLocks()
+    disk.writeFile(beside, bytes)
+    for (const change of [
+      () => file.write(bytes, 0),
+      () => disk.writeFile(inside, bytes),
+      () => disk.rename(beside, inside),
+      () => disk.rename(inside, beside),
+      () => disk.removeTree(directory),
+    ]) {
+      expect(change).toThrow(DirectoryLocked)
+    }
+    expect(fs.readFileSync(inside, 'utf8')).toBe('')
+  } finally {
+    file.close()
+  }
+})
