@@ -1,0 +1,112 @@
+/** What a log accepts, when it starts a new segment, and where a read ends. */
+import { expect, test } from 'vitest'
+import { checkIncoming } from '../../src/log/check-incoming.ts'
+import type { LogConfig } from '../../src/log/log-config.ts'
+import type { ReadOptions } from '../../src/log/read.ts'
+import { append, appendMarker, batch, defaults, marker, topicId, world } from './support.ts'
+
+const encode = (offset: number, at = 0) =>
+  batch({ records: ['k=v'], baseOffset: BigInt(offset), at })
+const encodeAll = (offsets: number[]) => Buffer.concat(offsets.map((offset) => encode(offset)))
+const batchBytes = encode(0).length
+const everything = { bytesMax: 9999, upTo: 99n, atLeastOneBatch: false }
+const createLog = async (config: Partial<LogConfig> = {}) =>
+  (await world()).logs.create('t', 0, topicId, { ...defaults, ...config })
+
+test.each([
+  ['No complete batch', encode(5).subarray(0, -1)],
+  ['Unexpected offset', encodeAll([4, 5])],
+  ['Unexpected offset', batch({ records: ['a=1', 'b=2'], baseOffset: 4n })],
+  ['Out of order', encodeAll([5, 5])],
+  ['Out of order', batch({ records: ['a=1'], baseOffset: 5n, lastOffsetDelta: -1 })],
+])('a follower refuses fetched batches with "%s"', (message, bytes) => {
+  expect(() => checkIncoming(bytes, 5n, 't-0')).toThrow(message)
+})
+
+test('a follower ignores a partial last batch', () => {
+  const bytes = Buffer.concat([encode(5, 20), encode(7, 10), encode(8, 30)]).subarray(0, -1)
+  expect(checkIncoming(bytes, 5n, 't-0')).toMatchObject({
+    firstOffset: 5n,
+    lastOffset: 7n,
+    maxTimestamp: 20n,
+  })
+})
+
+test.each<[string, Partial<LogConfig>, lastOffset: number, bases: number[]]>([
+  ['has room', { segmentBytes: 3 * batchBytes, segmentMs: 20 }, 5, [0]],
+  ['is full', { segmentBytes: 3 * batchBytes - 1 }, 5, [0, 2]],
+  ['is old', { segmentMs: 19 }, 5, [0, 2]],
+  ['is due for compaction', { cleanupPolicies: ['compact'], compactionLagMaxMs: 19 }, 5, [0, 2]],
+  ['is not compacted', { compactionLagMaxMs: 19 }, 5, [0]],
+  ['has a full index', { indexIntervalBytes: 0, segmentIndexBytes: 24 }, 5, [0, 2]],
+  ['is too far back', {}, 2 ** 32, [0, 2 ** 32]],
+])('an append finds its segment when the active one %s', async (_why, config, last, bases) => {
+  const log = await createLog(config)
+  for (const bytes of [encode(0, 0), encode(1, 10), encode(last, 20)]) log.appendAsFollower(bytes)
+  expect([...log.store.segments].map(({ baseOffset }) => Number(baseOffset))).toEqual(bases)
+})
+
+test('a log refuses an oversized batch, an uncommitted start and any use once closed', async () => {
+  const log = await createLog({ segmentBytes: batchBytes })
+  expect(() => append(log, 'k=long')).toThrow('RECORD_LIST_TOO_LARGE')
+  append(log, 'k=v')
+  expect(() => log.advanceLogStartOffset(1n)).toThrow('high watermark')
+  expect([9n, 1n, 0n].map((offset) => log.advanceHighWatermark(offset))).toEqual([
+    true,
+    false,
+    false,
+  ])
+  for (const offset of [1n, 0n]) log.advanceLogStartOffset(offset)
+  log.close()
+  log.beginEpoch(7)
+  expect(() => append(log, 'k=v')).toThrow('closed')
+  expect(() => log.appendAsFollower(encode(1))).toThrow('closed')
+  expect([log.logStartOffset, log.logEndOffset, log.epochs.latest]).toEqual([1n, 1n, 0])
+})
+
+test.each<[Partial<ReadOptions>, number[]]>([
+  [{}, [1, 2, 3]],
+  [{ upTo: 3n }, [1, 2]],
+  [{ upTo: 1n }, []],
+  [{ lastWanted: 2n }, [1, 2]],
+  [{ bytesMax: 3 * batchBytes - 1 }, [1, 2]],
+  [{ bytesMax: 1 }, []],
+  [{ bytesMax: 1, atLeastOneBatch: true }, [1]],
+])('a read with %o returns the batches %j', async (options, offsets) => {
+  const log = await createLog()
+  log.appendAsFollower(encodeAll([0, 1, 2, 3]))
+  expect(Buffer.from(log.read(1n, { ...everything, ...options }).bytes)).toEqual(encodeAll(offsets))
+})
+
+test.each([-1, 1, 3 * batchBytes, 9999])(
+  'a read ignores an index entry that points to byte %s',
+  async (position) => {
+    const log = await createLog()
+    log.appendAsFollower(encodeAll([0, 1, 2, 3]))
+    log.store.segments.active.offsetIndex.append(1, position)
+    expect(Buffer.from(log.read(1n, everything).bytes)).toEqual(encodeAll([1, 2, 3]))
+  },
+)
+
+test('a read lists exactly the aborted transactions that overlap it', async () => {
+  const log = await createLog()
+  for (const producerId of [1n, 2n, 3n]) {
+    append(log, {
+      records: ['k=v'],
+      producerId,
+      producerEpoch: 0,
+      baseSequence: 0,
+      transactional: true,
+    })
+  }
+  log.roll()
+  for (const producerId of [2n, 1n, 3n]) appendMarker(log, marker('ABORT', { producerId }))
+  const listed = [0n, 1n, 2n, 3n, 4n, 5n, 6n].map((offset) => {
+    const { bytes } = log.read(offset, { ...everything, lastWanted: offset })
+    return log
+      .abortedTransactions(offset, bytes, 6n)
+      .map(({ producerId }) => producerId)
+      .join()
+  })
+  expect(listed).toEqual(['1', '2,1', '2,1,3', '2,1,3', '1,3', '3', ''])
+})

@@ -1,0 +1,72 @@
+/** The room that a log directory leaves on its disk. */
+import { expect, test, vi } from 'vitest'
+import { DiskSpace, reserveFile } from '../../src/log/directories/disk-space.ts'
+import { SimDisk } from '../sim/disk.ts'
+import { SeededRandom } from '../sim/random.ts'
+import { batch, defaults, topicId, world } from './support.ts'
+
+/** On a disk of this size, records leave 8000 bytes free, copies 4000 and state 1000. */
+const totalBytes = 64_000n
+
+test.each([
+  ['records', 8100, true, 0],
+  ['records', 8099, false, 0],
+  ['copies', 4100, true, 0],
+  ['copies', 4099, false, 0],
+  ['state', 1100, true, 0],
+  ['state', 1099, true, 2000],
+] as const)(
+  'only state may use the reserve: %s, %s bytes free',
+  (use, free, isAdmitted, released) => {
+    const disk = new SimDisk()
+    disk.makeDirectory('/data')
+    disk.writeFile(`/data/${reserveFile}`, Buffer.alloc(2000))
+    const countReleased = () => (disk.stat(`/data/${reserveFile}`) === null ? 2000 : 0)
+    disk.space = () => ({ totalBytes, usableBytes: BigInt(free + countReleased()) })
+    const removeNow = vi.fn()
+    const space = new DiskSpace({ disk, random: new SeededRandom(1) }, '/data', { removeNow })
+    expect([space.admits(100, use), countReleased()]).toEqual([isAdmitted, released])
+    expect(removeNow.mock.calls.length > 0).toBe(free < 8100)
+  },
+)
+
+test.each([
+  [true, 60_000n, true],
+  [true, 25_000n, false],
+  [false, 60_000n, false],
+])(
+  'a reserve is only created if it is wanted (%s) and fits (%s)',
+  async (keepsReserve, usableBytes, isCreated) => {
+    const { disk, logs } = await world(new SimDisk(), { keepsReserve })
+    disk.space = () => ({ totalBytes, usableBytes })
+    expect(logs.hasRoomForPartition()).toBe(true)
+    expect([logs.freeSpace(), logs.freeSpace()]).toEqual([isCreated, false])
+  },
+)
+
+test.each([
+  ['t', 'client', 5000n, false],
+  ['t', 'coordinator', 5000n, true],
+  ['__consumer_offsets', 'client', 5000n, true],
+  ['__consumer_offsets', 'coordinator', 500n, false],
+  ['__cluster_metadata', 'raft', 500n, true],
+] as const)(
+  'a nearly full disk decides on %s from %s with %s free',
+  async (topic, origin, usableBytes, isAccepted) => {
+    const { disk, logs } = await world()
+    disk.space = () => ({ totalBytes, usableBytes })
+    const log = logs.create(topic, 0, topicId, defaults)
+    const send = () =>
+      log.appendAsLeader(batch({ records: ['k=v'], at: 0 }), { origin, leaderEpoch: 0, now: 0 }).ok
+    expect([send(), logs.hasRoomForPartition()]).toEqual([isAccepted, false])
+    // A disk that reports no size is never full.
+    disk.space = () => ({ totalBytes: 0n, usableBytes: 0n })
+    expect(send()).toBe(true)
+  },
+)
+
+test('a new partition avoids a full disk', async () => {
+  const { disk, logs } = await world(new SimDisk(), { directories: ['/a', '/b'] })
+  disk.space = (path?: string) => ({ totalBytes, usableBytes: path === '/a' ? 0n : totalBytes })
+  expect(logs.create('t', 0, topicId, defaults).directory).toBe('/b/t-0')
+})
