@@ -105,3 +105,13 @@ test.each([
 ])('%j is no step', (value) => {
   expect(decodeStep(value)).toBeNull()
 })
+
+test.each([
+  { offset: 10n, afterRead: null, firstUnread: 100n },
+  { offset: 12n, afterRead: 102n, firstUnread: 102n },
+  { offset: 15n, afterRead: 105n, firstUnread: null },
+])('a group at offset $offset has read the part of a run before it', (expected) => {
+  const translation = new Translation(expected.offset)
+  translation.add([{ source: 10n, target: 100n, count: 5 }])
+  expect(translation).toMatchObject(expected)
+})
