@@ -18,6 +18,7 @@ const toRecord = ({ key = 'k', value, headers = {}, timestamp = 5000 }: Given) =
   timestamp,
 })
 const stamped = { 'x-original-timestamp': 5000 }
+const undeserializable = { 'kafka_dlt-exception-fqcn': 'a.DeserializationException' }
 
 // biome-ignore format: a table
 test.each<[string, letter: Given, record: Given, Likeness]>([
@@ -39,6 +40,27 @@ test.each<[string, letter: Given, record: Given, Likeness]>([
   ['only the stated time agrees', { value: 'a', headers: stamped }, { key: 'other', value: 'b' }, 'none'],
   ['the schemas differ', { value: '\0\0\0\0\x01a' }, { value: '\0\0\0\0\x02ab' }, 'likely'],
   ['one schema has other data', { value: '\0\0\0\0\x01a' }, { value: '\0\0\0\0\x01b' }, 'none'],
+  ['a binary value was read as text', { value: 'a\xef\xbf\xbd' }, { value: 'a\xff' }, 'similar'],
+  ['a binary value has other text', { value: 'a\xef\xbf\xbd' }, { value: 'b\xff' }, 'none'],
+  ['only a null is shared', { value: '{"n":null,"a":1}' }, { value: '{"n":null}' }, 'none'],
+  ['an array is longer', { value: '[1]' }, { value: '[1,2]' }, 'none'],
+  ['an array became an object', { value: '{"id":1,"n":{}}' }, { value: '{"id":1,"n":[]}' }, 'none'],
+  ['a string is escaped otherwise', { value: '["a"]' }, { value: '["\\u0061"]' }, 'similar'],
+  ['the record is a tombstone', { value: 'v' }, { value: null }, 'none'],
+  ['an equal record is newer', { value: 'v' }, { value: 'v', timestamp: 9000 }, 'certain'],
+  ['an equal tombstone is newer', { value: null }, { value: null, timestamp: 9000 }, 'none'],
+  ['the framework replaced headers', { value: 'v' }, { value: 'v', headers: { __TypeId__: 'A', ...stamped } }, 'certain'],
+  ['a header has another name', { value: 'v', headers: { a: 1 } }, { value: 'v', headers: { b: 1 } }, 'none'],
+  ['undeserializable bytes became Base64', { value: '"YQ=="', headers: undeserializable }, { value: 'a' }, 'certain'],
+  ['the Base64 has other bytes', { value: '"YQ=="', headers: { ...undeserializable, ...stamped } }, { value: 'b' }, 'none'],
+  ['nothing says that a string is Base64', { value: '"YQ=="', headers: { 'kafka_dlt-exception-fqcn': 'a.B' } }, { value: 'a' }, 'none'],
+  ['the Base64 lacks its padding', { value: '"YQ"', headers: undeserializable }, { value: 'a' }, 'none'],
+  ['the Base64 lacks its first quote', { value: 'xYQ=="', headers: undeserializable }, { value: 'a' }, 'none'],
+  ['the Base64 lacks its last quote', { value: '"YQ==x', headers: undeserializable }, { value: 'a' }, 'none'],
+  ['the schemas and keys differ', { value: '\0\0\0\0\x01a' }, { key: 'other', value: '\0\0\0\0\x02a' }, 'none'],
+  ['the schemas differ without keys', { key: null, value: '\0\0\0\0\x01a' }, { key: null, value: '\0\0\0\0\x02a' }, 'none'],
+  ['the schemas and headers differ', { value: '\0\0\0\0\x01a' }, { value: '\0\0\0\0\x02a', headers: { a: 1 } }, 'none'],
+  ['a newer record has another schema', { value: '\0\0\0\0\x01a' }, { value: '\0\0\0\0\x02a', timestamp: 5001 }, 'none'],
 ])('%s', (_, given, record, expected) => {
   const content = toRecord({ ...given, headers: { ...given.headers, 'x-original-topic': 't' } })
   const place = { topic: 't-dlt', partition: 0, offset: 0n }
