@@ -28,6 +28,7 @@ const thorough = [
   'test/log/{restart,reader-in-the-middle,first-segment,interrupted-compaction}.test.ts',
   'test/metadata/placement.test.ts',
   'test/migration/*.test.ts',
+  'test/operations/copy/{access,groups,schemas,topics}.test.ts',
   'test/package/notices.test.ts',
   'test/protocol/batch/engine-source.test.ts',
   'test/protocol/fuzz.test.ts',

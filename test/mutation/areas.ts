@@ -33,7 +33,10 @@ export const areas: readonly Area[] = [
     sources: ['src/wire/read-requests.ts', 'src/cli/connect/settings/named-clusters.ts'],
     tests: ['test/e2e/security/read-only', 'test/e2e/tools/cluster-profiles'],
   },
-  { sources: ['src/operations/copy/'], tests: ['test/migration/', 'test/e2e/operations/copy'] },
+  {
+    sources: ['src/operations/copy/'],
+    tests: ['test/operations/copy/', 'test/migration/', 'test/e2e/operations/copy'],
+  },
   { sources: ['src/operations/redrive/'], tests: ['test/e2e/operations/redrive'] },
 ]
 
