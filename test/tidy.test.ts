@@ -420,9 +420,9 @@ describe('packages', () => {
     return [...new Set(packages)].sort()
   }
 
-  test('package.json declares exactly the imported packages', () => {
-    const used = importedBy(sources.filter(({ folder }) => folder !== 'ui/web'))
-    expect(used).toEqual(Object.keys(dependencies!).sort())
+  test('package.json declares every imported package', () => {
+    const declared = { ...dependencies, ...devDependencies }
+    expect(importedBy(sources).filter((name) => !(name in declared))).toEqual([])
   })
 
   test('the build knows every package that is loaded at its first use', async () => {
@@ -435,9 +435,10 @@ describe('packages', () => {
     expect(loaded.sort()).toEqual([...bundledPackages, ...nativePackages].sort())
   })
 
-  test('the packages of the page are bundled, so that users need not install them', () => {
-    const packages = importedBy(sources.filter(({ folder }) => folder === 'ui/web'))
-    expect(packages.filter((name) => !(name in devDependencies!))).toEqual([])
+  test("users install only the native packages and the CLI's libraries", async () => {
+    const { nativePackages } = await import(join(root, 'scripts/lazy-packages.mjs'))
+    const installed = [...nativePackages, 'chalk', 'cli-table3', 'commander', 'ora']
+    expect(Object.keys(dependencies!).sort()).toEqual(installed.sort())
   })
 })
 

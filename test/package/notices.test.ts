@@ -17,7 +17,7 @@ function createProject(files: Record<string, string | object>): string {
   return root
 }
 
-test('the notices name every package that the source maps or the code of dist mention', () => {
+test('the notices and the SBOM name every package that the source maps or the code of dist mention', () => {
   const texts = ['.cache/source-maps', 'dist'].flatMap((directory) =>
     readdirSync(join(projectRoot, directory))
       .filter((name) => /\.(map|c?js)$/.test(name))
@@ -27,10 +27,14 @@ test('the notices name every package that the source maps or the code of dist me
   const path = /"(?:\.\.\/)*(?:node_modules\/((?:@[\w.-]+\/)?[\w.-]+)\/)+[^"]+\.[cm]?js"/g
   const mentioned = texts.flatMap((text) => [...text.matchAll(path)].map((match) => match[1]!))
   const declared = Object.keys(JSON.parse(read('package.json')).dependencies)
+  // These are files of their own, without source maps.
+  const separate = ['@aws-sdk/credential-providers', 're2js', 'string-width', 'preact', 'uplot']
+  const components: { name: string }[] = JSON.parse(read('dist', 'third-party.json'))
   const notices = read('dist', 'THIRD-PARTY-NOTICES.txt')
   expect(mentioned).toContain('commander')
-  const missing = [...new Set([...mentioned, ...declared, 'preact', 'uplot'])].filter(
-    (name) => !notices.includes(`\n${name} `),
+  const missing = [...new Set([...mentioned, ...declared, ...separate])].filter(
+    (name) =>
+      !notices.includes(`\n${name} `) || !components.some((component) => component.name === name),
   )
   expect(missing).toEqual([])
   expect(notices).toContain(read('node_modules/commander/LICENSE').trim())
