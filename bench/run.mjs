@@ -2,7 +2,6 @@
 // npm run bench -- NAME …          those with these names
 // npm run bench -- --runs FILE …   also adds the figures to FILE, and ends with the medians of all runs there
 import { readdirSync } from 'node:fs'
-import { register } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
@@ -29,7 +28,7 @@ if (unknown.length > 0) {
 buildIfStale()
 // The first run fetches Apache Kafka, if Java and Maven are there.
 process.env.JACKDAW_FETCH ??= '1'
-register('../scripts/ts.mjs', import.meta.url)
+await import('../scripts/ts.mjs')
 
 const { setCertificatesAside } = await import('../test/support/project.ts')
 setCertificatesAside()

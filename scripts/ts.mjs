@@ -6,7 +6,10 @@ import { register } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import { isMainThread } from 'node:worker_threads'
 
-if (isMainThread) register(import.meta.url)
+// Node.js 25 strips types without a warning, and 26 warns that `register` is deprecated.
+const stripsTypes = process.features.typescript && Number.parseInt(process.versions.node, 10) >= 25
+
+if (isMainThread && !stripsTypes) register(import.meta.url)
 
 export async function load(url, context, nextLoad) {
   if (!url.startsWith('file:') || !url.endsWith('.ts')) return nextLoad(url, context)
