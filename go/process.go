@@ -20,7 +20,7 @@ import (
 const (
 	exitTimeout      = 10 * time.Second
 	diagnosisTimeout = 30 * time.Second
-	installHint      = `To install it, run "npm ci && npm install --global ." in a clone of Jackdaw, ` +
+	installHint      = `To install it, run "npm ci && npm run build && npm install --global ." in a clone of Jackdaw, ` +
 		"or unpack its archive and set JACKDAW_BIN to the path of bin/jackdaw"
 )
 

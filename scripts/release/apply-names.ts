@@ -22,6 +22,9 @@ export function applyNames(files: Files, names: OwnedNames, version: string): Fi
   }
   edit('package.json', (text) => editManifest(text, names))
   edit('package-lock.json', (text) => editLockFile(text, names))
+  for (const [path, hint, replacement] of listHints(names)) {
+    edit(path, (text) => text.replace(hint, replacement))
+  }
   edit('python/pyproject.toml', (text) => text.replace('[project.scripts]', formatUrls(names)))
   edit('python/README.md', (text) => makeLinksAbsolute(text, names))
   edit('java/pom.xml', (text) => text.replace('  <licenses>', formatPomMetadata(names)))
@@ -33,6 +36,21 @@ export function applyNames(files: Files, names: OwnedNames, version: string): Fi
     )
   }
   return result
+}
+
+/** Instructions that can install by name once there is one. */
+function listHints({ npm }: OwnedNames): [path: string, hint: RegExp, replacement: string][] {
+  const install = `npm install --global ${npm}`
+  return [
+    [
+      'README.md',
+      /^(With Node\.js .*), in a clone of this repository:$/m,
+      `$1:\n\n\`\`\`sh\n${install}\n\`\`\`\n\nOr, in a clone of this repository:`,
+    ],
+    ['README.md', /Run `npm install --global \.`[^.]*, and\spoint/, 'Point'],
+    ['go/process.go', /"npm ci [^"]*" in a clone of Jackdaw/, `"${install}"`],
+    ['scripts/package/launcher.sh', /and the npm package\./g, `and the npm package: ${install}`],
+  ]
 }
 
 /** See "Names in the documentation" in docs/internals/releasing.md. */
@@ -85,7 +103,7 @@ function listRules(path: string, names: OwnedNames): Rule[] {
   if (path.startsWith('go/')) return [...go, ['npmPackage = "', 'jackdaw', names.npm]]
   if (path.startsWith('java/')) return maven
   if (path.startsWith('python/pyproject')) return pypi
-  if (path.startsWith('package')) return []
+  if (/^(package|scripts\/)/.test(path)) return []
   const repository: Rule[] = [
     [String.raw`\bgit\+|\bgit clone `, 'URL', `${names.repository}.git`],
     [String.raw`\b`, 'URL(?=/releases)', names.repository],

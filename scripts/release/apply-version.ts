@@ -8,12 +8,15 @@ export function applyVersion(files: Files, names: Names, version: string): Files
   if (!/^[01]\.\d+\.\d+$/.test(version)) {
     throw new Error(`The version must be 0.MINOR.PATCH or 1.MINOR.PATCH, but it's ${version}.`)
   }
-  const stems = Object.values(formatFileStems(names))
-  const published = [names.npm, names.pypi, names.image, names.goModule, ...stems]
-    .map((name) => name.replaceAll('.', '\\.'))
-    .join('|')
+  const { tarball, wheel } = formatFileStems(names)
+  const quote = (name: string) => name.replaceAll('.', '\\.')
+  const published = [`${names.npm}@`, `${names.pypi}==`, `${names.image}:`, `${names.goModule}@v`]
   const prefixes = [
-    `(?:jackdaw[a-z_-]*|${published})(?:[-:@]|==|@v)`,
+    'jackdaw[a-z_-]*(?:[-:@]|==|@v)',
+    // The owner's names may be part of other projects' names.
+    String.raw`(?<![\w/-])(?:${published.map(quote).join('|')})`,
+    String.raw`(?<![\w-])${quote(tarball)}-(?=[\d.]+tgz)`,
+    String.raw`(?<![\w-])${wheel}-(?=[\d.]+-py3)`,
     String.raw`<artifactId>jackdaw[a-z-]*</artifactId>\s*<version>`,
     '/releases/download/v',
     "jackdawVersion = '",

@@ -10,6 +10,7 @@ const mentionsNames = [
   /^(?!test\/|bench\/|docs\/internals\/releasing\.md).*\.md$/,
   /^(examples|go|java|test\/fixtures)\//,
   /^(package(-lock)?\.json|python\/pyproject\.toml|src\/base\/version\.ts)$/,
+  /^scripts\/package\/launcher\.sh$/,
 ]
 
 export function readFiles(root: string): Files {

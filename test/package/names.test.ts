@@ -48,12 +48,39 @@ test('every file has the version of package.json', () => {
   expect([...files.keys()].filter((path) => applied.get(path) !== files.get(path))).toEqual([])
 })
 
-test('a new version leaves the old one only in the changelog and in reports of measurements', () => {
-  const applied = new Map(applyVersion(files, project.names, '1.98.76'))
-  for (const path of ['CHANGELOG.md', 'package.json', 'package-lock.json']) applied.delete(path)
-  const old = new RegExp(`(?<!Jackdaw |[\\d.])${project.version.replaceAll('.', '\\.')}(?!\\.?\\d)`)
-  expect(findLines(applied, old).filter((line) => !line.includes('go.sum'))).toEqual([])
+test.each([project.version, '1.0.0'])(
+  'a new version replaces %s wherever it names a file or a package',
+  (version) => {
+    const before = applyVersion(files, project.names, version)
+    const applied = new Map(applyVersion(before, project.names, `${version.slice(0, 2)}987.654`))
+    for (const path of ['CHANGELOG.md', 'package.json', 'package-lock.json']) applied.delete(path)
+    // Other software in the docs and examples may have our version, but none has our first one.
+    const first = String.raw`(?<!Jackdaw |[\d.])0\.1\.0`
+    const named = String.raw`jackdaw\S*(?<![\d.])${version.replaceAll('.', '\\.')}`
+    const old = new RegExp(String.raw`(${first}|${named})(?!\.?\d)`)
+    expect(findLines(applied, old).filter((line) => !line.includes('go.sum'))).toEqual([])
+  },
+)
+
+test('a new version leaves other projects alone, even if their names end in ours', () => {
+  const others = 'apache/kafka:4.3.1 confluent-kafka==2.1.0 @other/kafka@1.22.0 kafka-4.3.1-src.tgz'
+  const page = (version: string) =>
+    `${others} kafka@V kafka==V ./kafka-V.tgz kafka-V-py3`.replaceAll('V', version)
+  const short = deriveNames({ ...chosen, npm: 'kafka', pypi: 'kafka' })
+  const applied = applyVersion(new Map([['page.md', page('0.3.0')]]), short, '0.4.0')
+  expect(applied.get('page.md')).toBe(page('0.4.0'))
 })
+
+test.each(['README.md', 'docs/installation.md', 'go/process.go', 'scripts/package/launcher.sh'])(
+  'with an owner, %s installs by name before it mentions another way',
+  (path) => {
+    const hasOwner = project.names.repository !== null
+    const text = (hasOwner ? files : applyNames(files, names, project.version)).get(path)!
+    expect(/npm (ci|install --global [\w@/.-]+)/.exec(text)?.[0]).toBe(
+      `npm install --global ${hasOwner ? project.names.npm : names.npm}`,
+    )
+  },
+)
 
 test.each(['2.0.0', '0.2.0-beta.1'])('the version %s is refused', (version) => {
   expect(() => applyVersion(files, project.names, version)).toThrow('The version must be')
