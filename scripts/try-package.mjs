@@ -4,6 +4,7 @@
 // image. The last line is "N passed, N failed". A git URL installs the last commit.
 // `npm run try-package -- archive image` tries only these two. With `--from DIRECTORY`, it
 // takes the tarball, the archive and the image from there instead of building them.
+// `npm run try-package -- npm` runs the documented installations with npm 10, 11 and 12.
 // Everything happens in a temporary folder, which is removed at the end.
 import {
   chownSync,
@@ -39,6 +40,10 @@ import {
   temporary,
 } from './package/trial.mjs'
 
+await import('./ts.mjs')
+const { tryNpmVersions } = await import('./package/npm-versions.ts')
+const { packTarball } = await import('./package/tarball.ts')
+
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const { name: packageName, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 // This catches files that are packed by mistake, such as docs/images or dist/compiled. It leaves
@@ -54,18 +59,21 @@ const nodePackage = `node-${process.platform}-${process.arch}`
 
 let packing = Promise.resolve()
 
-const tries = {
+const defaultTries = {
   tarball: tryTarball,
   git: tryGitUrl,
   clone: tryFreshClone,
   archive: tryArchive,
   image: tryImage,
 }
+const tries = { ...defaultTries, npm: tryNpm }
 const { values, positionals: wanted } = parseArgs({
   options: { from: { type: 'string' } },
   allowPositionals: true,
 })
-await Promise.all((wanted.length > 0 ? wanted : Object.keys(tries)).map((name) => tries[name]()))
+await Promise.all(
+  (wanted.length > 0 ? wanted : Object.keys(defaultTries)).map((name) => tries[name]()),
+)
 await report()
 
 async function tryTarball() {
@@ -73,9 +81,7 @@ async function tryTarball() {
   const isPacked = await check(
     `npm pack makes a tarball of less than ${tarballBytesMax / 1e6} MB`,
     async () => {
-      await obtain(temporary, '.tgz', () =>
-        run(root, 'npm', ['pack', '--pack-destination', temporary]),
-      )
+      await obtain(temporary, '.tgz', () => packTarball(root, temporary))
       tarball = join(
         temporary,
         readdirSync(temporary).find((name) => name.endsWith('.tgz')),
@@ -89,6 +95,10 @@ async function tryTarball() {
   const isInstalled = await check('the tarball installs', () => install(folder, [tarball]))
   if (!isInstalled) return
 
+  await check('the installed package has no scripts for npm to warn about', () => {
+    const manifest = readFileSync(join(folder, 'node_modules', packageName, 'package.json'), 'utf8')
+    equal(Object.keys(JSON.parse(manifest).scripts ?? {}).join(), '', 'its scripts')
+  })
   await check(`the tarball's main job, Node ${process.versions.node}`, () => mainJob({ folder }))
   await check('npx runs the main job from the tarball', () =>
     mainJob({
@@ -125,17 +135,19 @@ async function tryTarball() {
   })
 }
 
+async function tryNpm() {
+  const folder = emptyFolder('packed')
+  const pack = () => obtain(folder, '.tgz', () => packTarball(root, folder))
+  if (!(await check('the tarball is packed', pack))) return
+  const tarball = readdirSync(folder).find((name) => name.endsWith('.tgz'))
+  await tryNpmVersions(root, join(folder, tarball))
+}
+
 async function tryGitUrl() {
   const folder = emptyFolder('git')
-  const isInstalled = await check('a git URL installs', async () => {
-    try {
-      await install(folder, [`git+file://${root}`])
-    } catch (error) {
-      // npm 12 fetches from git only if its user has allowed it.
-      if (!error.message.includes('EALLOWGIT')) throw error
-      return 'skipped: this npm does not install from git'
-    }
-  })
+  const isInstalled = await check('a git URL installs', () =>
+    install(folder, ['--allow-git=all', `git+file://${root}`]),
+  )
   if (isInstalled) await check("the git URL's main job", () => mainJob({ folder }))
 }
 
@@ -200,19 +212,18 @@ async function tryImage() {
   const store = ['--root', join(folder, 'store'), '--runroot', join(folder, 'run')]
   const buildah = (...args) =>
     run(folder, 'buildah', [...store, '--storage-driver', 'vfs', ...args], { isCleanup: true })
-  const canStart = await check('containers can be started here', async () => {
-    const platform = `${process.platform}-${process.arch}`
-    if (!/^linux-(x64|arm64)$/.test(platform)) return 'skipped: this is not Linux'
-    try {
-      await run(folder, 'buildah', ['--version'])
-      await run(folder, 'ip', ['netns', 'add', network])
-      networks.add(network)
-      await run(folder, 'ip', ['-n', network, 'link', 'set', 'lo', 'up'])
-    } catch (error) {
-      return `skipped: ${error.message.split('\n')[0]}`
+  try {
+    await run(folder, 'buildah', ['--version'])
+    await run(folder, 'ip', ['netns', 'add', network])
+    networks.add(network)
+    await run(folder, 'ip', ['-n', network, 'link', 'set', 'lo', 'up'])
+  } catch (error) {
+    // The workflow must not publish an image that has never started.
+    if (process.env.GITHUB_ACTIONS && values.from !== undefined) {
+      return check('containers can start here', () => Promise.reject(error))
     }
-  })
-  if (!canStart) return
+    return console.log(`SKIPPED: the image requires Buildah and root: ${error.message.trim()}`)
+  }
   try {
     let image
     const isLoaded = await check('npm run image makes an image of less than 160 MB', async () => {

@@ -130,15 +130,15 @@ export function environment() {
   return { ...Object.fromEntries(own), TMPDIR: temporary, ...npm }
 }
 
-/** Runs one check and prints its result; a check may return a remark. */
+/** Runs one check and prints its result. Returns whether it passed. */
 export async function check(name, body) {
   const began = performance.now()
   try {
-    const remark = await body()
+    await body()
     passed++
     const seconds = ((performance.now() - began) / 1000).toFixed(1)
-    console.log(`ok ${name} (${remark ?? `${seconds} s`})`)
-    return remark === undefined
+    console.log(`ok ${name} (${seconds} s)`)
+    return true
   } catch (error) {
     failed++
     console.log(`FAILED: ${name}\n${shorten(error.message).replaceAll(/^/gm, '  ')}`)

@@ -6,15 +6,16 @@ import { createSbom } from './sbom.mjs'
 import { computeChecksums, git, names, output, root, show, version } from './workspace.mjs'
 
 const { tarOf } = await import('../package/tar.ts')
+const { packTarball } = await import('../package/tarball.ts')
 
-export function build() {
+export async function build() {
   const notes = readChangelogEntry()
   const isClean = git('status', '--porcelain') === ''
   const commit = git('rev-parse', 'HEAD') + (isClean ? '' : ' with uncommitted changes')
   rmSync(output.directory, { recursive: true, force: true })
   mkdirSync(output.files, { recursive: true })
 
-  show('npm', ['pack', '--silent', '--pack-destination', output.files])
+  await packTarball(root, output.files)
   for (const script of ['package.mjs', 'image.mjs']) {
     show('node', [join(root, 'scripts', script)], { cwd: output.files })
   }

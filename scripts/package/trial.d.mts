@@ -1,0 +1,28 @@
+type Environment = Record<string, string>
+
+export function check(name: string, body: () => unknown): Promise<boolean>
+export function emptyFolder(name: string): string
+export function install(folder: string, packages: string[]): Promise<void>
+export function mainJob(options: {
+  folder: string
+  command: string[]
+  env: Environment
+}): Promise<void>
+export function run(
+  folder: string,
+  file: string,
+  args: string[],
+  options?: { env: Environment },
+): Promise<string>
+export function outcome(
+  folder: string,
+  file: string,
+  args: string[],
+): Promise<{ code: number | null }>
+export function fails(
+  folder: string,
+  command: string[],
+  args: string[],
+  expected: RegExp,
+  env?: Environment,
+): Promise<void>
