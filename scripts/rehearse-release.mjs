@@ -1,5 +1,7 @@
 // npm run rehearse-release: releases the last commit from a temporary clone to registries on
 // loopback, and uses it from there. The last line is "N passed, N failed".
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import {
   appendFileSync,
   chmodSync,
@@ -13,8 +15,10 @@ import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import {
   check,
+  children,
   cleanups,
   emptyFolder,
+  environment,
   equal,
   fails,
   installed,
@@ -23,6 +27,7 @@ import {
   run,
   temporary,
 } from './package/trial.mjs'
+import { receiveBundle } from './release/central-requirements.mjs'
 import {
   createProject,
   replaceModule,
@@ -30,7 +35,6 @@ import {
   useFromMaven,
   useFromNode,
 } from './release/consumers.mjs'
-import { FakeCentral } from './release/fake-central.mjs'
 import {
   serve,
   startDeadEnd,
@@ -41,6 +45,7 @@ import {
 
 await import('./ts.mjs')
 const { readProject } = await import('./release/names.ts')
+const { FakeCentral, FakeGitHub, secrets } = await import('./release/stand-ins.ts')
 
 const exampleOwner = [
   ...['--repository', 'https://example.com/owner/jackdaw', '--npm', '@example/jackdaw-rehearsal'],
@@ -75,6 +80,7 @@ const npmRun = (cwd, ...args) => run(cwd, 'npm', ['run', '--silent', ...args])
 const publishArguments = ['run', '--silent', 'release', '--', 'publish', '--to', registriesFile]
 const readChecksums = (folder) => readFileSync(join(folder, 'release/files/SHA256SUMS'), 'utf8')
 
+const github = new FakeGitHub()
 let names
 let version
 let registries
@@ -122,11 +128,31 @@ await must('the release refuses to publish a file that changed after its trial',
   await refusesToPublish(/haven't passed/)
   truncateSync(file, size)
 })
-await must('the release publishes, although its last step fails the first time', async () => {
-  central.isBroken = true
-  await refusesToPublish(/Maven Central answered 500: out of order/)
-  central.isBroken = false
-  await run(clone, 'npm', publishArguments, { env: isolated })
+await must(
+  'the release waits for the owner to push the Go tag and create the npm package',
+  async () => {
+    await refusesToPublish(/The tag go\/\S+ is missing.*until you create/s)
+    equal(central.uploads + github.releases.length, 0, 'the uploads')
+    await git('push', 'origin', `HEAD:refs/tags/go/v${version}`)
+    const manifest = JSON.stringify({ name: names.npm, version: '0.0.0' })
+    const args = ['publish', '--access=public', `--registry=${registries.npm}`]
+    await run(createProject({ 'package.json': manifest }), 'npm', args, { env: isolated })
+  },
+)
+await must('the release publishes, although it is killed after each step', async () => {
+  const confirmed = new Set()
+  for (let step = await publishOneStep(); step !== undefined; step = await publishOneStep()) {
+    if (confirmed.has(step)) throw new Error(`it repeats the step "${step}"`)
+    confirmed.add(step)
+    console.log(`  killed after: ${step}`)
+  }
+  equal(central.uploads, 1, 'the uploads to Maven Central')
+  equal(github.releases.map(({ draft }) => draft).join(), 'false', 'the drafts on GitHub')
+  const { assets } = github.releases[0]
+  const sums = assets
+    .filter(({ name }) => name !== 'SHA256SUMS')
+    .map(({ name, digest }) => `${digest.replace('sha256:', '')}  ${name}\n`)
+  equal(sums.join(''), readChecksums(clone), 'the files on GitHub')
 })
 await usePublishedRelease()
 await useEarlierNames()
@@ -148,6 +174,36 @@ function refusesToPublish(reason) {
   return fails(clone, ['npm'], publishArguments, reason, isolated)
 }
 
+/** Returns the step after which it killed the release, or undefined if nothing was left to do. */
+async function publishOneStep() {
+  const args = ['scripts/release.mjs', 'publish', '--to', registriesFile]
+  const child = spawn('node', args, { cwd: clone, env: { ...environment(), ...isolated } })
+  children.add(child)
+  let output = ''
+  const findStep = () => /^confirmed (.*)\n/m.exec(output)?.[1]
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (text) => {
+      output += text
+      if (findStep()) child.kill('SIGKILL')
+    })
+  }
+  const [code, signal] = await once(child, 'close')
+  children.delete(child)
+  if (code !== 0 && !(signal && findStep())) throw new Error(output)
+  return findStep()
+}
+
+/** Only other people's artifacts are redirected to the real repository. */
+function handleCentral(request, groupPath) {
+  const { pathname } = new URL(request.url)
+  const isOurs = pathname.includes('jackdaw') || pathname.startsWith(`/maven2/${groupPath}/`)
+  if (pathname.startsWith('/maven2/') && !isOurs) {
+    return Response.redirect(`https://repo.maven.apache.org${pathname}`)
+  }
+  central.advance()
+  return central.handle(request)
+}
+
 async function startRegistries() {
   await run(temporary, 'python3', ['-m', 'venv', 'tools'])
   await run(temporary, join(tools, 'pip'), ['install', 'uv==0.13.15', 'pypiserver==2.4.3'])
@@ -159,7 +215,8 @@ async function startRegistries() {
   await run(temporary, 'gpg', ['--batch', '--pinentry-mode=loopback', ...newKey])
 
   const groupPath = names.mavenGroup.replaceAll('.', '/')
-  central = new FakeCentral({ token: 'user:secret', keyring, groupPath })
+  central = new FakeCentral((zip) => receiveBundle(zip, { keyring, groupPath }))
+  const centralUrl = await serve((request) => handleCentral(request, groupPath))
   const [npm, pypi, images] = await Promise.all([
     startNpm(names.npm),
     startPypi(tools),
@@ -169,7 +226,9 @@ async function startRegistries() {
     npm: `${npm}/`,
     pypiUpload: `${pypi}/`,
     pypiIndex: `${pypi}/simple/`,
-    central: await serve(central),
+    central: centralUrl,
+    mavenRepository: `${centralUrl}/maven2`,
+    github: await serve((request) => github.handle(request)),
     image: `${new URL(images).host}/owner/jackdaw`,
     git: origin,
   }
@@ -178,7 +237,7 @@ async function startRegistries() {
     npmConfig,
     `registry=${npm}/\n//${new URL(npm).host}/:_authToken=throwaway\nupdate-notifier=false\n`,
   )
-  const mirror = `<id>rehearsal</id><mirrorOf>*</mirrorOf><url>${registries.central}/maven2</url>`
+  const mirror = `<id>rehearsal</id><mirrorOf>*</mirrorOf><url>${registries.mavenRepository}</url>`
   mkdirSync(join(mavenHome, '.m2'))
   writeFileSync(
     join(mavenHome, '.m2/settings.xml'),
@@ -199,8 +258,7 @@ async function startRegistries() {
     npm_config_userconfig: npmConfig,
     npm_config_cache: join(temporary, 'npm-cache'),
     UV_PUBLISH_TOKEN: 'throwaway',
-    CENTRAL_USERNAME: 'user',
-    CENTRAL_PASSWORD: 'secret',
+    ...secrets,
     SIGNING_PASSPHRASE: 'throwaway',
   }
 }
@@ -251,13 +309,13 @@ async function usePublishedRelease() {
       options,
     })
   })
-  await check('the registry has the images that were built, for both processors', async () => {
+  await check('the tag latest has the images that were built, for both processors', async () => {
     const get = async (reference, type) => {
       const url = `http://${registries.image.replace('/', '/v2/')}/manifests/${reference}`
       const headers = { accept: `application/vnd.docker.distribution.${type}.v2+json` }
       return (await fetch(url, { headers })).json()
     }
-    const { manifests } = await get(version, 'manifest.list')
+    const { manifests } = await get('latest', 'manifest.list')
     for (const [architecture, cpu] of [
       ['amd64', 'x64'],
       ['arm64', 'arm64'],
@@ -292,8 +350,8 @@ async function useEarlierNames() {
     await useFromMaven({ group: 'jackdaw', version })
   })
   await check('the tests of the names and the docs pass under the new names', async () => {
-    const tests = ['docs', 'cli/tools', 'package/names', 'e2e/cluster/fixtures']
-    await npmRun(clone, 'test:all', '--', ...tests.map((name) => `test/${name}.test.ts`))
+    const tests = ['docs', 'cli/tools', 'package/', 'e2e/cluster/fixtures']
+    await npmRun(clone, 'test:all', '--', ...tests.map((name) => `test/${name}`))
     for (const module of ['go', 'examples/go'])
       await run(join(clone, module), 'go', ['vet', './...'])
   })

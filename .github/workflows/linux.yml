@@ -5,6 +5,7 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
@@ -26,3 +27,23 @@ jobs:
       - run: npm ci && npm run build && npm run demo
       - run: npm run typecheck && npm run lint
       - run: npm run test:all
+
+  packages:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        check: [java/check.sh, go/check.sh, python/try.sh, npm run try-package -- npm]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        if: matrix.check == 'go/check.sh'
+        with:
+          go-version-file: go/go.mod
+          cache: false
+      - run: npm ci && npm run build
+      - run: ${{ matrix.check }}

@@ -1,4 +1,4 @@
-# See docs/internals/releasing.md. Only the second job can publish.
+# See docs/internals/releasing.md. Only the last job can publish.
 name: Release
 
 on:
@@ -8,7 +8,12 @@ on:
 permissions:
   contents: read
 
+concurrency: release
+
 jobs:
+  test:
+    uses: ./.github/workflows/linux.yml
+
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -38,9 +43,9 @@ jobs:
           compression-level: 0
 
   publish:
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 150
     environment: release
     permissions:
       attestations: write
@@ -52,7 +57,6 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
           package-manager-cache: false
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
@@ -62,8 +66,11 @@ jobs:
       - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-checksums: release/files/SHA256SUMS
-      - name: Import the signing key, and log in to the image registry
+      - name: Publish what the registries lack
         env:
+          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
+          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
+          SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
           IMAGE_USERNAME: ${{ secrets.IMAGE_USERNAME || github.actor }}
           IMAGE_PASSWORD: ${{ secrets.IMAGE_PASSWORD }}
@@ -73,14 +80,5 @@ jobs:
           registry=$(jq -r '.release.image | split("/")[0]' package.json)
           if [ "$registry" = ghcr.io ]; then export IMAGE_PASSWORD=$GH_TOKEN; fi
           printenv IMAGE_PASSWORD | buildah login --username "$IMAGE_USERNAME" --password-stdin "$registry"
-      - run: npm run release -- publish ${{ vars.WITHOUT_MAVEN && '--without-maven' || '' }}
-        env:
-          # npm can't trust a workflow until the package exists.
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
-          NPM_CONFIG_PROVENANCE: 'true'
-          CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
-          CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
-          SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
-      - run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file release/notes.md release/files/*
-        env:
-          GH_TOKEN: ${{ github.token }}
+          unset SIGNING_KEY
+          npm run release -- publish ${{ vars.WITHOUT_MAVEN && '--without-maven' || '' }}

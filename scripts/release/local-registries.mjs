@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { readdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { children, emptyFolder, environment, install, run } from '../package/trial.mjs'
 
@@ -68,10 +69,22 @@ export async function startDeadEnd(repository) {
   return `http://${await listen(server)}`
 }
 
-export async function serve(handler) {
-  const server = createServer({ requestTimeout: 0 }, (request, response) =>
-    handler.handle(request, response).catch((error) => response.writeHead(500).end(error.stack)),
-  )
+/** `handle` takes a Request and returns a Response. */
+export async function serve(handle) {
+  const server = createServer({ requestTimeout: 0 }, async (request, response) => {
+    try {
+      const { method, headers, url } = request
+      const bytes = await buffer(request)
+      const body = bytes.length > 0 ? bytes : null
+      const answer = await handle(
+        new Request(`http://${headers.host}${url}`, { method, headers, body }),
+      )
+      const content = Buffer.from(await answer.arrayBuffer())
+      response.writeHead(answer.status, Object.fromEntries(answer.headers)).end(content)
+    } catch (error) {
+      response.writeHead(500).end(error.stack)
+    }
+  })
   return `http://${await listen(server)}`
 }
 

@@ -1,16 +1,20 @@
 // Publishes the files that have passed their trial. After a failure, it's safe to run this again.
-import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { stageJars } from './central.mjs'
-import { digest, git, hasPassedTrial, names, output, show, version } from './workspace.mjs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { git, hasPassedTrial, names, output, root, version } from './workspace.mjs'
+
+const { applyRelease } = await import('./publishing/apply.ts')
 
 export const publicRegistries = {
   npm: 'https://registry.npmjs.org/',
   pypiUpload: 'https://upload.pypi.org/legacy/',
   pypiIndex: 'https://pypi.org/simple/',
   central: 'https://central.sonatype.com',
+  mavenRepository: 'https://repo.maven.apache.org/maven2',
+  github: 'https://api.github.com',
   image: names.image,
   git: 'origin',
 }
@@ -20,16 +24,25 @@ export async function publish(registries, { withMaven }) {
   if (obstacle !== null) throw new Error(`Nothing was published. ${obstacle}`)
   const scratch = mkdtempSync(join(tmpdir(), 'jackdaw-publish-'))
   try {
-    // Maven Central is the strictest, and it can validate without publishing.
-    const publishJars = withMaven ? await stageJars(registries.central, scratch) : null
-    publishImage(registries.image, scratch)
-    publishTarball(registries.npm)
-    const pypi = ['--publish-url', registries.pypiUpload, '--check-url', registries.pypiIndex]
-    show('uv', ['publish', ...pypi, output.wheel])
-    // The tag of a Go module begins with the module's directory.
-    show('git', ['push', registries.git, `HEAD:refs/tags/go/v${version}`])
-    await publishJars?.()
-    console.log(`Published ${version}.`)
+    const maven = join(scratch, 'maven')
+    mkdirSync(maven)
+    if (withMaven) run('tar', ['-xf', output.maven, '-C', maven])
+    const all = readdirSync(output.files).map((name) => join(output.files, name))
+    const { tarball, wheel, images } = output
+    await applyRelease({
+      version,
+      commit: git('rev-parse', 'HEAD'),
+      notes: readFileSync(output.notes, 'utf8'),
+      names,
+      registries,
+      withMaven,
+      files: { all, tarball, wheel, images, maven, scratch },
+      env: process.env,
+      run,
+      fetch,
+      sleep,
+      log: console.log,
+    })
   } finally {
     rmSync(scratch, { recursive: true, force: true })
   }
@@ -45,8 +58,8 @@ function findObstacle(registries) {
   ) {
     return `${names.repository} is only an example, so it can't go to the public registries.`
   }
-  if (!git('tag', '--points-at', 'HEAD').split('\n').includes(`v${version}`)) {
-    return `This commit doesn't have the tag v${version}.`
+  if (registries === publicRegistries && !process.env.GITHUB_ACTIONS) {
+    return `Only the release workflow publishes, after the tests pass. Push the tag v${version}.`
   }
   if (
     !existsSync(output.commit) ||
@@ -58,32 +71,7 @@ function findObstacle(registries) {
   return null
 }
 
-function publishTarball(registry) {
-  // A scope's own registry would override --registry.
-  const scope = /^@[^/]+/.exec(names.npm)?.[0]
-  const target = [`--registry=${registry}`, ...(scope ? [`--${scope}:registry=${registry}`] : [])]
-  const view = ['view', `${names.npm}@${version}`, 'dist.integrity', ...target]
-  const existing = spawnSync('npm', view, { encoding: 'utf8' }).stdout.trim()
-  if (existing === `sha512-${digest('sha512', readFileSync(output.tarball), 'base64')}`) {
-    console.log('npm already has this tarball.')
-  } else {
-    show('npm', ['publish', output.tarball, '--access=public', '--loglevel=warn', ...target])
-  }
-}
-
-function publishImage(image, scratch) {
-  const store = ['--root', join(scratch, 'store'), '--runroot', join(scratch, 'run')]
-  const manifest = (...args) =>
-    show('buildah', [...store, '--storage-driver=vfs', 'manifest', ...args])
-  const list = 'localhost/release'
-  manifest('create', list)
-  for (const file of output.images) manifest('add', list, `docker-archive:${file}`)
-  const options = [
-    '--all',
-    '--quiet',
-    '--format=v2s2',
-    `--tls-verify=${!image.startsWith('127.0.0.1:')}`,
-  ]
-  for (const tag of [version, 'latest'])
-    manifest('push', ...options, list, `docker://${image}:${tag}`)
+function run(command, args, input = '') {
+  const stdio = ['pipe', 'pipe', 'inherit']
+  return execFileSync(command, args, { cwd: root, encoding: 'utf8', input, stdio })
 }

@@ -1,12 +1,12 @@
 // The files of a release, and the record of which commit they came from and whether they passed.
 import { execFileSync, spawnSync } from 'node:child_process'
-import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 await import('../ts.mjs')
 const { formatFileStems, readProject } = await import('./names.ts')
+const { digest } = await import('./publishing/release.ts')
 
 export const root = fileURLToPath(new URL('../..', import.meta.url))
 export const { version, names } = readProject(root)
@@ -28,9 +28,6 @@ export const output = {
   sbom: join(files, `jackdaw-${version}.cdx.json`),
   images: ['x64', 'arm64'].map((cpu) => join(files, `jackdaw-${version}-image-linux-${cpu}.tar`)),
 }
-
-export const digest = (algorithm, bytes, encoding = 'hex') =>
-  createHash(algorithm).update(bytes).digest(encoding)
 
 /** The format of `sha256sum`. */
 export function computeChecksums() {
