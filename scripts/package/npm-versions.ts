@@ -62,7 +62,8 @@ function listInstallations(root: string, tarball: string, npm: number): Installa
 
 async function installTools(folder: string, npm: number, node: string): Promise<void> {
   await install(folder, [`npm@${npm}`, `node-${process.platform}-${process.arch}@${node}`])
-  for (const name of ['git', 'sh']) {
+  // npm clones with submodules, and git-submodule is a shell script.
+  for (const name of ['git', 'sh', 'basename', 'sed', 'uname']) {
     const path = await run(folder, 'sh', ['-c', `command -v ${name}`])
     symlinkSync(path.trim(), join(folder, 'node_modules/.bin', name))
   }

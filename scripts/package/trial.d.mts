@@ -14,11 +14,6 @@ export function run(
   args: string[],
   options?: { env: Environment },
 ): Promise<string>
-export function outcome(
-  folder: string,
-  file: string,
-  args: string[],
-): Promise<{ code: number | null }>
 export function fails(
   folder: string,
   command: string[],
