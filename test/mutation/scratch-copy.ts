@@ -46,7 +46,8 @@ export async function runTests(
     killProcessesWith(`JACKDAW_MUTANT_REPORT=${report}`)
     rmSync(home, { recursive: true, force: true, maxRetries: 5 })
   }
-  process.once('exit', cleanUp)
+  // The tests must end before an earlier handler removes the copy.
+  process.prependOnceListener('exit', cleanUp)
   try {
     const vitest = [
       'node_modules/vitest/vitest.mjs',
