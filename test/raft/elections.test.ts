@@ -1,58 +1,10 @@
 /** Elections among three voters: pre-votes (KIP-996), split votes, and voters that are down. */
 import { expect, test } from 'vitest'
 import { hasLostMajority } from '../../src/raft/elect.ts'
-import type { RaftEffect, RaftEvent, RaftRequest } from '../../src/raft/messages.ts'
+import type { RaftEffect, RaftRequest } from '../../src/raft/messages.ts'
 import type { RaftNode } from '../../src/raft/node.ts'
-import { newNode, step } from '../../src/raft/raft.ts'
-
-const key = (id: number) => ({ id, directoryId: `directory-${id}` })
-const kraftVersion = { min: 0, max: 1 }
-const voters = [1, 2, 3].map((id) => ({ ...key(id), endpoints: [], kraftVersion }))
-const epoch = 5
-
-/** A voter in epoch 5, which node 1 leads. */
-function node(id: number): RaftNode {
-  return newNode({
-    key: key(id),
-    voterSets: [{ offset: 0n, kraftVersion: 1, voters }],
-    timing: {
-      electionTimeoutMs: 300,
-      electionBackoffMaxMs: 100,
-      fetchTimeoutMs: 600,
-      retryBackoffMs: 20,
-      fetchWaitMs: 200,
-    },
-    log: { startOffset: 0n, endOffset: 10n, epochs: [{ epoch, startOffset: 0n }], snapshot: null },
-    state: { leaderId: 1, leaderEpoch: epoch, votedFor: null },
-    highWatermark: 10n,
-    seed: 1,
-  })
-}
-
-const play = (core: RaftNode, event: RaftEvent): RaftEffect[] => step(core, event, 1000)
-const sent = (effects: readonly RaftEffect[]): RaftRequest[] =>
-  effects.flatMap((each) => (each.kind === 'send' ? [each.request] : []))
-
-/** A follower of node 1. Node 1 has answered its first fetch. */
-function follower(id: number): RaftNode {
-  const core = node(id)
-  const [fetch] = sent(play(core, { kind: 'started' }))
-  const response = {
-    kind: 'fetch',
-    error: 'NONE',
-    epoch,
-    leaderId: 1,
-    highWatermark: 10n,
-    startOffset: 0n,
-    diverging: null,
-    snapshotId: null,
-    records: null,
-  } as const
-  expect(fetch).toMatchObject({ kind: 'fetch' })
-  play(core, { kind: 'response', from: 1, request: fetch!, response })
-  expect(core.role).toBe('follower')
-  return core
-}
+import { step } from '../../src/raft/raft.ts'
+import { epoch, follower, key, node, play, sent } from './nodes.ts'
 
 test('a follower that loses its leader sends pre-votes and keeps its epoch until they succeed', () => {
   const core = follower(3)
