@@ -71,10 +71,11 @@ async function follower(epochs = [0, 0, 0]) {
   for (const leaderEpoch of epochs) append(log, 'k=v', { leaderEpoch })
   const hosted = new HostedReplica(1, log)
   const requests: { api: string; request: FetchRequest; answer: (response: object) => void }[] = []
+  const link = { isCreating: false, dropped: [] as number[] }
   const connections = {
     call: (_: number, { name }: { name: string }, request: FetchRequest) =>
       new Promise<object>((answer) => requests.push({ api: name, request, answer })),
-    drop: () => {},
+    drop: (id: number) => link.dropped.push(id),
   } as unknown as FetcherOptions['connections']
   const image = emptyImage()
   const settings = new Settings({ brokerId: 1, fixed: new Map(), image: () => image })
@@ -84,7 +85,7 @@ async function follower(epochs = [0, 0, 0]) {
     leaderId: 2,
     brokerEpoch: () => 1n,
     connections,
-    isCreating: () => false,
+    isCreating: () => link.isCreating,
     beforeTruncation: () => {},
     logger: listeningLogger(),
     throttle: new ReplicationThrottle({ ...of, side: 'follower', image: () => image }),
@@ -109,7 +110,7 @@ async function follower(epochs = [0, 0, 0]) {
   assign(2, Math.max(...epochs))
   fetcher.add(hosted)
   await settled()
-  return { fetcher, hosted, log, requests, assign, logs, clock }
+  return { fetcher, hosted, log, requests, assign, logs, clock, link }
 }
 
 const settled = () => new Promise((resolve) => setImmediate(resolve))
@@ -275,3 +276,17 @@ test('a follower that could not use a response begins a new session, because the
   await settled()
   expect(requests[1]!.request).toMatchObject({ sessionId: 7, sessionEpoch: 0, topics: [{}] })
 })
+
+test.each([
+  ['the last new replica', false, [2]],
+  ['a replica that others will follow', true, []],
+])(
+  'for %s, a follower drops a waiting fetch only if no more are coming',
+  async (_, isCreating, dropped) => {
+    const { fetcher, logs, link } = await follower()
+    link.isCreating = isCreating
+    fetcher.add(new HostedReplica(1, logs.create('t', 1, topicId, defaults)))
+    await settled()
+    expect(link.dropped).toEqual(dropped)
+  },
+)
