@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { ConsumerOptions } from '../../src/client/consumer/settings.ts'
 import { Consumer } from '../../src/client/consumer.ts'
 import { fetch } from '../../src/protocol/apis/fetch.ts'
@@ -408,4 +408,43 @@ describe('a consumer continues or reports an error', () => {
       expect(await reading).toEqual(['b'])
     },
   )
+})
+
+test('a consumer closes its own connections, but not those of a shared cluster', async () => {
+  const { cluster, consumer } = await begin([1])
+  const close = vi.spyOn(consumer.cluster, 'close')
+  await play(cluster.clock, new Consumer(consumer.cluster).close())
+  expect(close).not.toHaveBeenCalled()
+  await play(cluster.clock, Promise.all([consumer.close(), consumer.close()]))
+  expect(close).toHaveBeenCalledOnce()
+  await expect(consumer.poll(0)).rejects.toThrow('already been closed')
+})
+
+test('a consumer refuses a partition that it no longer has, and a group without an ID', async () => {
+  const { consumer, assign } = await begin([1, 1])
+  assign()
+  consumer.seek(at(0), 5n)
+  consumer.assign([at(0)])
+  expect(consumer.position(at(0))).toBe(5n)
+  expect(() => consumer.seek(at(1), 0n)).toThrow('t-1 is not assigned')
+  expect(() => consumer.subscribe({ topics: ['t'] })).toThrow('valid group.id')
+})
+
+test('a member without partitions revokes none when it closes', async () => {
+  const { cluster, consumer } = await begin([1], { groupId: 'g' })
+  const revoked = vi.fn()
+  consumer.subscribe({ topics: ['t'] }, { revoked })
+  await play(cluster.clock, consumer.close())
+  expect(revoked).not.toHaveBeenCalled()
+})
+
+test("a malformed record before the position doesn't move the position back", async () => {
+  const { partitions, consumer, assign, read } = await begin([1], { checkCrcs: false })
+  append(partitions[0]!, ['a', 'b', 'c'])
+  const firstRecordLengthAt = 61
+  partitions[0]!.batches[0]![firstRecordLengthAt] = 0x7e
+  assign()
+  consumer.seek(at(), 2n)
+  await expect(read(1)).rejects.toThrow()
+  expect(consumer.position(at())).toBe(2n)
 })

@@ -125,3 +125,16 @@ test('a producer sends a batch again when its silent leader has lost the leaders
   expect(failures).toEqual([])
   await play(cluster.clock, producer.close())
 })
+
+test('records without a key avoid the partitions that have no leader', async () => {
+  const cluster = await ScriptedCluster.start(1)
+  const partitions = cluster.addTopic('t', [-1, 1, -1])
+  const { producer, topic } = await begin(
+    cluster,
+    { deliveryTimeoutMs: 2000 },
+    { requestTimeoutMs: 1000 },
+  )
+  for (const value of numbered(200)) topic.append(1, null, Buffer.from(value), [])
+  await play(cluster.clock, producer.close())
+  expect(partitions[1]!.values).toEqual(numbered(200))
+})
