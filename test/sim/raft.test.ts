@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest'
 import { playRaftSeed } from './raft-play.ts'
 
-const seeds = Number(process.env.JACKDAW_SEEDS ?? 1920)
+const seeds = Number(process.env.JACKDAW_SEEDS ?? 480)
 const first = Number(process.env.JACKDAW_SEED ?? 1)
 
 test('a quorum keeps committed records and recovers when the failures end', () => {

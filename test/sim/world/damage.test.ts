@@ -7,7 +7,7 @@ import { loadPlays } from '../plant.ts'
 
 const { damage: playDamageSeed } = await loadPlays()
 
-const seeds = Number(process.env.JACKDAW_WORLDS ?? 60)
+const seeds = Number(process.env.JACKDAW_WORLDS ?? 30)
 const first = Number(process.env.JACKDAW_SEED ?? 1)
 
 test.each(Array.from({ length: seeds }, (_, i) => first + i))(

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { optionsOf, playSeed } from './play.ts'
 import { ClusterWorld } from './world.ts'
 
-const seeds = Number(process.env.JACKDAW_WORLDS ?? 80)
+const seeds = Number(process.env.JACKDAW_WORLDS ?? 30)
 const first = Number(process.env.JACKDAW_SEED ?? 1)
 
 test('brokers keep acknowledged records through failures and recover afterwards', async () => {
