@@ -2,6 +2,18 @@
 import { text } from 'node:stream/consumers'
 
 const allowed: readonly (readonly [RegExp, string])[] = [
+  [/sasl.test.ts: OAUTHBEARER > the broker refuses/, 'a token has no password'],
+  [/core\/recorded.test.ts: .* writes the records/, "a client's recording has no topic"],
+  [/rollback-kafkajs.test.ts: .* can seek to the beginning/, 'it only applies to one broker'],
+  [/disks.test.ts: apache > the best remaining log/, 'it only applies to Jackdaw'],
+  [/crash.test.ts: .*the chosen seeds/, 'the thorough tests have run all seeds'],
+  [/names.test.ts: before the owner is set/, 'the owner is set'],
+  [/powershell.test.ts/, 'Debian has no PowerShell'],
+  [/graduate.test.ts: .* > (a move goes on|three brokers|a secured)/, 'set JACKDAW_GRADUATION=all'],
+  [/kafka-4.4.test.ts: .* an upgraded cluster/, 'set JACKDAW_GRADUATION=all'],
+  [/redrive.test.ts: .* a million dead letters/, 'set JACKDAW_REDRIVE=all'],
+  [/production-logins.test.ts: signatures equal/, 'set JACKDAW_LOGINS=all'],
+  [/drill-snapshots.test.ts: .* a total across/, 'set JACKDAW_SNAPSHOTS=all'],
   [/the remaining Windows scenarios/, "Wine's own server crashes at random"],
 ]
 
