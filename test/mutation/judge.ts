@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Mutant } from './mutants.ts'
-import { type FileResult, runTests } from './scratch-copy.ts'
+import { type FileResult, runTests, type TestRun } from './scratch-copy.ts'
 
 export interface Trace {
   readonly files: readonly FileResult[]
@@ -42,31 +42,45 @@ export function selectTests(mutant: Mutant, { files, hits }: Trace): Selection[]
   return selections.sort((a, b) => isFar(a) - isFar(b) || a.costMs - b.costMs)
 }
 
-/** Returns what caught the mutant, or null. Tests beyond the budget don't run. */
+export interface Verdict {
+  /** What caught the mutant, or null. */
+  readonly catcher: string | null
+  /** The test files that passed with it. Others were beyond the budget, or unreliable. */
+  readonly passedCount: number
+}
+
 export async function judgeMutant(
   root: string,
   mutant: Mutant,
   selections: readonly Selection[],
   budgetMs: number,
-): Promise<string | null> {
-  for (const batch of planBatches(selections, budgetMs)) {
-    const timeoutMs = Math.round(batch.reduce((sum, { costMs }) => sum + 2 * costMs, 30_000))
-    const run = (some: readonly Selection[], id: string) =>
-      runTests(root, ['--bail=1', '--maxWorkers=1', ...some.map(({ path }) => path)], {
-        env: { JACKDAW_MUTANT: id, JACKDAW_MUTANT_TESTS: some.flatMap(({ ids }) => ids).join(' ') },
-        timeoutMs,
-      })
+): Promise<Verdict> {
+  const run = (some: readonly Selection[], id: string): Promise<TestRun> =>
+    runTests(root, ['--bail=1', '--maxWorkers=1', ...some.map(({ path }) => path)], {
+      env: { JACKDAW_MUTANT: id, JACKDAW_MUTANT_TESTS: some.flatMap(({ ids }) => ids).join(' ') },
+      timeoutMs: Math.round(some.reduce((sum, { costMs }) => sum + 2 * costMs, 30_000)),
+    })
+  const batches = planBatches(selections, budgetMs)
+  let passedCount = 0
+  for (const batch of batches) {
     const { code, files } = await run(batch, mutant.id)
-    if (code === 0) continue
-    const failed = files.find(({ hasFailed }) => hasFailed)?.path
+    if (code === 0) {
+      passedCount += batch.length
+      continue
+    }
     // A test may also fail because it needs one that was skipped, or because the machine is busy.
-    const control = await run(
-      batch.filter(({ path }) => path === (failed ?? path)),
-      'none',
-    )
-    if (control.code === 0) return failed ?? (code === null ? 'a timeout' : 'an unhandled error')
+    const failed = files.find(({ hasFailed }) => hasFailed)?.path
+    const suspects = batch.filter(({ path }) => path === (failed ?? path))
+    if ((await run(suspects, 'none')).code === 0 && (await run(suspects, mutant.id)).code !== 0) {
+      return {
+        catcher: failed ?? (code === null ? 'a timeout' : 'an unhandled error'),
+        passedCount,
+      }
+    }
+    const rest = batch.filter((selection) => !suspects.includes(selection))
+    if (rest.length > 0) batches.push(rest)
   }
-  return null
+  return { catcher: null, passedCount }
 }
 
 /** Most mutants fail early, so the batches start small and grow. */

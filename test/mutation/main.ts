@@ -72,11 +72,11 @@ async function runRound(
   const work = async (): Promise<void> => {
     for (const mutant of queue) {
       const selections = selectTests(mutant, trace)
-      const catcher = await judgeMutant(root, mutant, selections, budgetMs)
+      const { catcher, passedCount } = await judgeMutant(root, mutant, selections, budgetMs)
       if (catcher !== null) survivors.delete(mutant)
       const verdict =
         catcher === null
-          ? `not caught; ${selections.length} files reach it`
+          ? `passed ${passedCount} of the ${selections.length} files that reach it`
           : `caught by ${catcher}`
       console.log(`${formatMutant(mutant)}: ${verdict}`)
     }
