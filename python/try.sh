@@ -26,4 +26,4 @@ echo "a new project has a green test after $((SECONDS - began)) s"
 "$folder/tools/bin/ruff" format --check .
 "$folder/tools/bin/mypy"
 install "$folder/project/.venv" pytest-asyncio pytest-xdist confluent-kafka kafka-python aiokafka
-PATH="$folder/project/.venv/bin:$PATH" pytest -q
+PATH="$folder/project/.venv/bin:$PATH" pytest -q -rs | sed 's/^SKIPPED /SKIPPED: /'

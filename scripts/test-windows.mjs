@@ -126,7 +126,7 @@ function giveUp(passedCount) {
     'SKIPPED: the remaining Windows scenarios, because Wine is too slow or keeps crashing.',
   )
   console.log(`${passedCount} passed, 0 failed`)
-  return isOptional ? 0 : 1
+  return isOptional && passedCount > 0 ? 0 : 1
 }
 
 /** After a crash of the server, `output` has only what came before it. */
