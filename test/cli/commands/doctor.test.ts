@@ -1,11 +1,12 @@
 import http from 'node:http'
 import net, { type AddressInfo, type Server } from 'node:net'
 import tls from 'node:tls'
-import { afterEach, describe, expect, onTestFinished, test } from 'vitest'
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { examine, knock } from '../../../src/cli/commands/doctor/examine.ts'
 import { examineCluster } from '../../../src/cli/commands/doctor/examine-cluster.ts'
 import { examineLogin } from '../../../src/cli/commands/doctor/examine-login.ts'
 import { Cluster } from '../../../src/client/cluster.ts'
+import { systemNet } from '../../../src/host/net.ts'
 import { issue } from '../../support/certificates.ts'
 
 const open: Server[] = []
@@ -137,4 +138,13 @@ test('doctor reports a host name with two addresses if only one answers', async 
     text: `localhost resolves to ::1 and 127.0.0.1, but [::1]:${port} is unreachable`,
     advice: 'a client that tries only that address will fail; use 127.0.0.1 instead of localhost',
   })
+})
+
+test('doctor suggests a route if a host without TLS is out of reach', async () => {
+  const address = await listening(net.createServer())
+  const error = Object.assign(new Error('connect failed'), { code: 'EHOSTUNREACH' })
+  const connect = vi.spyOn(systemNet, 'connect').mockRejectedValue(error)
+  onTestFinished(() => connect.mockRestore())
+  const { value } = await examineLogin(address, new Map()).next()
+  expect(value).toMatchObject({ verdict: 'bad', mayNeedRoute: true })
 })

@@ -74,11 +74,9 @@ export async function* examineLogin(
     })
   const opened = await attempt(() => open())
   if (!opened.ok) {
-    yield bad(
-      `${where} does not respond to this client`,
-      opened.why,
-      adviceFor(opened.why, protocol),
-    )
+    const text = `${where} does not respond to this client`
+    const mayNeedRoute = isCutOff(opened.error)
+    yield { ...bad(text, opened.why, adviceFor(opened.why, protocol)), mayNeedRoute }
     return null
   }
   yield good(`${where} speaks Kafka's protocol`)
