@@ -34,7 +34,7 @@ export const areas: readonly Area[] = [
     tests: ['test/e2e/security/read-only', 'test/e2e/tools/cluster-profiles'],
   },
   {
-    sources: ['src/operations/copy/'],
+    sources: ['src/operations/copy/', 'src/client/offset-ranges', 'src/client/read-committed'],
     tests: ['test/operations/copy/', 'test/migration/', 'test/e2e/operations/copy'],
   },
   { sources: ['src/operations/redrive/'], tests: ['test/e2e/operations/redrive'] },
