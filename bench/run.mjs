@@ -35,7 +35,8 @@ setCertificatesAside()
 const { hardware } = await import('./support/machine.ts')
 const { print, printedRows } = await import('./support/table.ts')
 const { addRun, medians } = await import('./support/runs.ts')
-console.log(hardware())
+const { apacheVersion } = await import('../test/support/apache-tools.ts')
+console.log(`${hardware()}, Apache Kafka ${apacheVersion}`)
 const began = performance.now()
 const failed = []
 for (const name of positionals.length > 0 ? positionals : onThePage) {

@@ -9,9 +9,9 @@ import { type Available, cacheFolder, mayFetch, notFetched, projectRoot, which }
 
 /**
  * The version of Apache Kafka for transcripts, vectors and tests.
- * test/client-libraries/java/pom.xml names the same version.
+ * Benchmarks may choose another one as their peer.
  */
-export const apacheVersion = '4.3.1'
+export const apacheVersion = process.env.JACKDAW_APACHE_VERSION ?? '4.3.1'
 
 /** The Java class of each of Apache Kafka's tools. */
 const mainClasses: Record<string, string> = {
@@ -77,14 +77,18 @@ export function apache(): Available<string> {
 function find(): Available<string> {
   if (which('java') === null) return { ok: false, reason: 'no java on the PATH (17 or newer)' }
   const folder = join(projectRoot, 'test', 'client-libraries', 'java')
-  return mavenClasspath(folder, `apache-${apacheVersion}`)
+  return mavenClasspath(folder, `apache-${apacheVersion}`, [`-Dkafka.version=${apacheVersion}`])
 }
 
 /**
  * The class path of a `pom.xml`. Maven fetches it the first time, and again after each change of
  * the pom.
  */
-export function mavenClasspath(folder: string, name: string): Available<string> {
+export function mavenClasspath(
+  folder: string,
+  name: string,
+  properties: readonly string[] = [],
+): Available<string> {
   const pom = readFileSync(join(folder, 'pom.xml'))
   const digest = createHash('sha256').update(pom).digest('hex').slice(0, 12)
   const file = join(cacheFolder('classpath'), `${name}-${digest}.txt`)
@@ -101,6 +105,7 @@ export function mavenClasspath(folder: string, name: string): Available<string> 
     tool('mvn', [
       ...['--quiet', '--batch-mode', '--no-transfer-progress', '--file', join(folder, 'pom.xml')],
       ...['dependency:build-classpath', `-Dmdep.outputFile=${part}`, '-Dmdep.includeScope=runtime'],
+      ...properties,
     ]),
   )
   renameSync(part, file)
