@@ -66,6 +66,7 @@ export default defineConfig({
           name: 'thorough',
           include: thorough,
           globalSetup: ['test/support/current-build.ts'],
+          setupFiles: process.env.JACKDAW_SAMPLE === '1' ? ['.ci/sample.ts'] : [],
         },
       },
     ],

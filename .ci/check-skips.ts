@@ -6,7 +6,7 @@ const allowed: readonly (readonly [RegExp, string])[] = [
   [/core\/recorded.test.ts: .* writes the records/, "a client's recording has no topic"],
   [/rollback-kafkajs.test.ts: .* can seek to the beginning/, 'it only applies to one broker'],
   [/disks.test.ts: apache > the best remaining log/, 'it only applies to Jackdaw'],
-  [/crash.test.ts: .*the chosen seeds/, 'the thorough tests have run all seeds'],
+  [/\((not in the sample\)|the chosen seeds)/, 'run .ci/run all'],
   [/names.test.ts: before the owner is set/, 'the owner is set'],
   [/powershell.test.ts/, 'Debian has no PowerShell'],
   [/graduate.test.ts: .* > (a move goes on|three brokers|a secured)/, 'set JACKDAW_GRADUATION=all'],

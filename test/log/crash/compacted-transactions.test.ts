@@ -26,7 +26,7 @@ test.each(seedsOf([2, 3]))(
 
 const wanted = ['.txnindex.cleaned', '.log.cleaned', '.txnindex.swap', '.log.swap', '.txnindex']
 
-test('the crashes include every step of the cleaner', () => {
-  if (process.env.JACKDAW_CRASH_SEEDS === undefined)
-    expect([...stoppedAt].sort()).toEqual(wanted.sort())
+test('the crashes include every step of the cleaner', ({ skip }) => {
+  skip(process.env.JACKDAW_CRASH_SEEDS !== undefined, 'the chosen seeds may miss a step')
+  expect([...stoppedAt].sort()).toEqual(wanted.sort())
 })
