@@ -2,7 +2,7 @@
  * Keeps CI under 45 minutes. Each of these tests is a slow variant of one that still runs, with
  * another client, seed or direction. `npm run test:all` and `.ci/run all` include them.
  */
-import { beforeEach } from 'vitest'
+import { aroundEach } from 'vitest'
 
 const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/broker/log-dirs': /'jackdaw' begins a move/,
@@ -30,7 +30,11 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'migration/copy': /with seed ([4-9]|10)$/,
 }
 
-beforeEach(({ task, skip }) => {
+// After a skip in `beforeEach`, the file's `afterEach` hooks would still run.
+aroundEach(async (runTest, { task, annotate, skip }) => {
   const pattern = slowVariants[task.file.name.slice('test/'.length, -'.test.ts'.length)]
-  skip(pattern?.test(task.fullTestName) === true, 'not in the sample')
+  if (!pattern?.test(task.fullTestName)) return runTest()
+  // Vitest drops the note of a skip in this hook.
+  await annotate('not in the sample')
+  skip()
 })

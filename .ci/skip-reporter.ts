@@ -7,7 +7,8 @@ export default class SkipReporter implements Reporter {
       for (const test of children.allTests()) {
         const result = test.result()
         if (result.state !== 'skipped') continue
-        const note = result.note === undefined ? '' : ` (${result.note})`
+        const reason = result.note ?? test.annotations()[0]?.message
+        const note = reason === undefined ? '' : ` (${reason})`
         console.log(`SKIPPED: ${relativeModuleId}: ${test.fullName}${note}`)
       }
     }
