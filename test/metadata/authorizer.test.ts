@@ -230,6 +230,26 @@ describe('ann may write to any topic', () => {
       allowed: true,
     },
     {
+      why: 'only the name that equals the prefix is denied',
+      acls: ['ALLOW User:ann WRITE TOPIC PREFIXED a', 'DENY User:ann WRITE TOPIC LITERAL a'],
+      allowed: true,
+    },
+    {
+      why: 'another name is denied',
+      acls: ['ALLOW User:ann WRITE TOPIC LITERAL a', 'DENY User:ann WRITE TOPIC LITERAL b'],
+      allowed: true,
+    },
+    {
+      why: 'only another host is denied',
+      acls: ['ALLOW User:ann WRITE TOPIC LITERAL a', 'DENY User:ann ALL TOPIC LITERAL a from ::1'],
+      allowed: true,
+    },
+    {
+      why: 'a star as a prefix is no wildcard',
+      acls: ['ALLOW User:ann WRITE TOPIC PREFIXED *', 'DENY User:ann WRITE TOPIC PREFIXED *'],
+      allowed: false,
+    },
+    {
       why: 'all names are denied',
       acls: ['ALLOW User:ann WRITE TOPIC LITERAL a', 'DENY User:ann ALL TOPIC LITERAL *'],
       allowed: false,
