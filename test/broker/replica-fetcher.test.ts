@@ -10,9 +10,18 @@ import { ReplicationThrottle } from '../../src/broker/replication/replication-th
 import { emptyImage } from '../../src/metadata/image.ts'
 import type { fetch } from '../../src/protocol/apis/fetch.ts'
 import type { listOffsets } from '../../src/protocol/apis/list-offsets.ts'
+import { resourceTypes } from '../../src/protocol/configs/resource-types.ts'
 import { code, type ErrorName } from '../../src/protocol/errors.ts'
 import type { RequestOf, ResponseOf } from '../../src/protocol/schema.ts'
-import { append, defaults, listeningLogger, topicId, world } from '../log/support.ts'
+import {
+  append,
+  batch,
+  contents,
+  defaults,
+  listeningLogger,
+  topicId,
+  world,
+} from '../log/support.ts'
 
 type Fetched = ResponseOf<typeof fetch>
 type FetchRequest = RequestOf<typeof fetch>
@@ -110,7 +119,7 @@ async function follower(epochs = [0, 0, 0]) {
   assign(2, Math.max(...epochs))
   fetcher.add(hosted)
   await settled()
-  return { fetcher, hosted, log, requests, assign, logs, clock, link }
+  return { fetcher, hosted, log, requests, assign, logs, clock, link, image }
 }
 
 const settled = () => new Promise((resolve) => setImmediate(resolve))
@@ -290,3 +299,79 @@ test.each([
     expect(link.dropped).toEqual(dropped)
   },
 )
+
+function fetchedWith(fields: Partial<Fetched['responses'][number]['partitions'][number]>) {
+  const response = fetched('NONE')
+  Object.assign(response.responses![0]!.partitions[0]!, fields)
+  return response
+}
+
+const batchAt = (baseOffset: bigint) =>
+  batch({ records: ['new=v'], baseOffset, partitionLeaderEpoch: 0 })
+
+test.each([
+  ['no records', { records: new Uint8Array(), highWatermark: 2n }, [0n, 2n, 3n]],
+  ['records', { records: batchAt(3n), highWatermark: 9n }, [0n, 4n, 4n]],
+  ['a log start that it has reached', { logStartOffset: 2n, highWatermark: 2n }, [2n, 2n, 3n]],
+  ['a log start beyond its records', { logStartOffset: 5n, highWatermark: 9n }, [0n, 3n, 3n]],
+])(
+  'a follower that receives %s continues at once from its new offsets',
+  async (_why, fields, [logStartOffset, highWatermark, fetchOffset]) => {
+    const { requests } = await follower()
+    requests[0]!.answer(fetchedWith(fields))
+    await settled()
+    expect(requests[1]?.request.topics[0]?.partitions).toMatchObject([
+      { logStartOffset, highWatermark, fetchOffset },
+    ])
+  },
+)
+
+test('a follower that receives a corrupt batch backs off and fetches it again', async () => {
+  const { requests, log, clock } = await follower()
+  requests[0]!.answer(fetchedWith({ records: batchAt(3n).fill(0, 17, 21), highWatermark: 4n }))
+  await settled()
+  clock.advance(999)
+  await settled()
+  expect([requests.length, log.highWatermark, log.logEndOffset]).toEqual([1, 0n, 3n])
+  clock.advance(1)
+  await settled()
+  requests[1]!.answer(fetchedWith({ records: batchAt(3n) }))
+  await settled()
+  expect(contents(log, 3n)).toEqual(['3 new=v'])
+})
+
+test.each([
+  ['keeps its log if the leader has the next record', 3n, [0n, 3n]],
+  ['starts again if the leader has deleted the next record', 4n, [4n, 4n]],
+])('a follower that was out of range %s', async (_why, leaderStart, expected) => {
+  const { requests, log } = await follower()
+  for (const response of [outOfRange, listed(9n), listed(leaderStart)]) {
+    requests.at(-1)!.answer(response)
+    await settled()
+  }
+  expect([log.logStartOffset, log.logEndOffset]).toEqual(expected)
+})
+
+// Each rate is in force for one response. Only the first response has records.
+test.each([
+  ['pauses above the rate', '0:1', ['10'], 9n, true],
+  ['continues below the rate', '0:1', ['1000'], 9n, false],
+  ['continues once it has caught up', '0:1', ['10'], 4n, false],
+  ['continues if only another replica is listed', '0:2', ['10'], 9n, false],
+  ['is not charged for what it copied before a rate was set', '0:1', [null, '10'], 9n, false],
+])('a follower of a throttled topic %s', async (_why, replicas, rates, highWatermark, isPaused) => {
+  const { requests, image, clock } = await follower()
+  const configure = (type: 'topic' | 'broker', name: string, key: string, value: string) =>
+    image.configs.set(resourceTypes[type], new Map([[name, new Map([[key, value]])]]))
+  configure('topic', 't', 'follower.replication.throttled.replicas', replicas)
+  for (const [index, rate] of rates.entries()) {
+    if (rate !== null) configure('broker', '1', 'follower.replication.throttled.rate', rate)
+    const records = index === 0 ? batchAt(3n) : null
+    requests[index]!.answer(fetchedWith({ records, highWatermark }))
+    await settled()
+  }
+  expect(requests).toHaveLength(rates.length + (isPaused ? 0 : 1))
+  clock.advance(20_000)
+  await settled()
+  expect(requests).toHaveLength(rates.length + 1)
+})

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { expandInSync, outOfSync } from '../../src/partition/in-sync.ts'
+import { expandInSync, isJoining, outOfSync } from '../../src/partition/in-sync.ts'
 import { newPartition, step } from '../../src/partition/partition.ts'
 import type { Follower, Partition } from '../../src/partition/partition-state.ts'
 import { caughtUp } from './follower.ts'
@@ -20,6 +20,14 @@ describe('a follower may join the in-sync replicas', () => {
     { logEndOffset: 5n, isr: null, why: 'not below the high watermark' },
   ])('$why', ({ logEndOffset, isr }) => {
     expect(expandInSync(led([1, 3], { logEndOffset }), 2)).toEqual(isr)
+  })
+
+  test('not below a high watermark that has passed the start of the epoch', () => {
+    expect(expandInSync({ ...led([1], { logEndOffset: 8n }), highWatermark: 9n }, 2)).toBe(null)
+  })
+
+  test('not if the leader knows nothing about it', () => {
+    expect(expandInSync(led([1], {}), 3)).toBe(null)
   })
 
   test('not if it is one of them already', () => {
@@ -62,4 +70,14 @@ test.each([
   step(partition, { kind: 'appended', logEndOffset: 11n }, 100_001)
   const kinds = step(partition, { kind: 'check-in-sync' }, 100_002).map(({ kind }) => kind)
   expect(kinds.filter((kind) => kind === 'propose')).toEqual(effects)
+})
+
+test.each<[string, boolean, number[], Partial<Follower>]>([
+  ['has had the whole log for a long time', true, [1], {}],
+  ['caught up 30 s ago', true, [1], { logEndOffset: 9n, caughtUpAt: 70_000 }],
+  ['caught up before that', false, [1], { logEndOffset: 9n, caughtUpAt: 69_999 }],
+  ['is not eligible', false, [1], { isEligible: false }],
+  ['is already in sync', false, [1, 2], {}],
+])('a follower that %s is about to join: %s', (_why, expected, inSync, follower) => {
+  expect(isJoining(led(inSync, follower), 2, 100_000)).toBe(expected)
 })
