@@ -10,6 +10,7 @@ import {
   lockDirectory,
 } from '../../src/host/directory-lock.ts'
 import { systemDisk } from '../../src/host/disk.ts'
+import { probeFileLock } from '../../src/host/file-lock.ts'
 import { guardLocks } from '../../src/host/guarded-disk.ts'
 import { findLockHolder } from '../../src/host/lock-holder.ts'
 import { findOwnPlace, formatMark, type Mark, parseMark } from '../../src/host/lock-mark.ts'
@@ -69,6 +70,21 @@ test.each([
   expect(lock.verify!()).toBeInstanceOf(type)
   expect(lock.verify!()).toBeInstanceOf(type)
   expect(onLost).toHaveBeenCalledOnce()
+})
+
+test("a mark claims the kernel's file lock only if its holder has that lock", () => {
+  lock = lockDirectory(directory)
+  const path = join(directory, '.lock')
+  const hasFileLock = probeFileLock(path) === 'held'
+  expect(parseMark(fs.readFileSync(path, 'utf8'))).toMatchObject({ pid: process.pid, hasFileLock })
+})
+
+test('releasing a lock again does not release the next one', () => {
+  const first = lockDirectory(directory)
+  first.release()
+  lock = lockDirectory(directory)
+  first.release()
+  expect(fs.readdirSync(directory)).toEqual(['.lock'])
 })
 
 test('a file may appear once it is no longer forbidden', () => {
