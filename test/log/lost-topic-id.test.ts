@@ -3,6 +3,7 @@
  * with the same name.
  */
 import { expect, test } from 'vitest'
+import { readTopicId } from '../../src/log/directories/directory-files.ts'
 import { SimDisk } from '../sim/disk.ts'
 import { append, contents, defaults, listeningLogger, topicId, world } from './support.ts'
 
@@ -35,4 +36,25 @@ test('an empty partition without its topic id gets the id from the metadata', as
   expect(logs.get('t', 0, anotherId)?.topicId).toBe(anotherId)
   const text = Buffer.from(left.readFile('/data/t-0/partition.metadata')).toString()
   expect(text).toBe(`version: 0\ntopic_id: ${anotherId}`)
+})
+
+function readId(text: string): string | null {
+  const disk = new SimDisk()
+  disk.makeDirectory('/t-0')
+  disk.writeFile('/t-0/partition.metadata', Buffer.from(text))
+  return readTopicId(disk, '/t-0')
+}
+
+test.each([
+  ['a damaged key', `version: 0\ntopic-id: ${topicId}`],
+  ['a damaged version', `version: x\ntopic_id: ${topicId}`],
+  ['zeros for an ID', `version: 0\ntopic_id: ${'\0'.repeat(22)}`],
+  ['only its first line', 'version: 1\n'],
+])('a partition.metadata with %s counts as lost', (_why, text) => {
+  expect(readId(text)).toBeNull()
+})
+
+test('a partition.metadata of a newer version is refused', () => {
+  expect(readId(`version: 0\ntopic_id: ${topicId}\n`)).toBe(topicId)
+  expect(() => readId(`version: 1\ntopic_id: ${topicId}\n`)).toThrow('has version 1')
 })

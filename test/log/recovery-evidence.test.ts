@@ -47,6 +47,10 @@ async function recover(files: Files, options: Partial<LoadOptions> = {}, epochs?
 const compacted = { cleanedUpTo: 0n }
 const flushed = (offset: bigint) => ({ recoveryPoint: offset, highWatermark: offset })
 const skipping = { '0.log': [0, 3] }
+/** An offset index entry that points into the middle of the first batch. */
+const misplacedEntry = Buffer.from([0, 0, 0, 1, 0, 0, 0, 30])
+const misindexed = { '0.log': [0, 1], '0.index': [misplacedEntry], '0.timeindex': [] }
+const emptied = { '0.log': [], '0.timeindex': [Buffer.alloc(12).fill(1, 7, 8)] }
 const apart = { '0.log': [0], '3.log': [3] }
 type Row = [why: string, Files, Partial<LoadOptions>, end: bigint, missing: string[], number[]?]
 
@@ -101,6 +105,10 @@ test.each<Row>([
     4n,
     [],
   ],
+  ['a wrong index entry', { ...misindexed, '2.log': [2] }, flushed(3n), 3n, []],
+  ['a wrong index and a gap', { ...apart, ...misindexed }, flushed(4n), 4n, ['2..3 compacted']],
+  ['an emptied segment', { ...apart, ...emptied }, { ...flushed(4n), ...compacted }, 4n, ['0..3']],
+  ['an empty cleaned segment', { ...apart, '0.log': [] }, { ...flushed(4n), ...compacted }, 4n, []],
   ['a lost end', { '0.log': [0] }, flushed(3n), 1n, ['1..3']],
   ['a gap and a lost end', skipping, flushed(6n), 4n, ['1..3 compacted', '4..6']],
   ['an end before the start', { '0.log': [0] }, { logStartOffset: 5n }, 5n, ['0..1'], [0]],
@@ -166,4 +174,16 @@ test.each([
   expect(log.setAside(offset)).toEqual(copies.length ? expect.stringContaining(' are in ') : null)
   expect(listCopies()).toEqual(copies)
   expect(contents(log)).toHaveLength(4)
+})
+
+test.each([true, false])('loading an empty log keeps no file open (clean: %s)', async (clean) => {
+  const countOpen = async (files: Files) => {
+    const { log } = await recover(files, { clean })
+    const pool = log.store.context.files
+    const before = pool.openCount
+    log.close()
+    return before - pool.openCount
+  }
+  expect(await countOpen({ '0.log': [] })).toBe(0)
+  expect(await countOpen({ '0.log': [0] })).toBeGreaterThan(0)
 })

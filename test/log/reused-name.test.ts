@@ -86,3 +86,26 @@ test('damage in a new topic is logged even if the old topic was damaged at the s
   }
   expect(logger.lines.filter((line) => line.includes('CORRUPT_MESSAGE'))).toHaveLength(2)
 })
+
+test.each(['highWatermark', 'recoveryPoint'] as const)(
+  'deleted logs with only a %s leave its checkpoint before their names are reused',
+  async (kind) => {
+    const { disk, logs, clock } = await world()
+    for (const partition of [0, 1, 2]) {
+      const log = logs.create('t', partition, topicId, defaults)
+      // The recovery point stays at the last record, because the indexes aren't flushed.
+      append(log, { records: ['a=1', 'b=2'] })
+      if (kind === 'highWatermark') log.advanceHighWatermark(1n)
+      else await log.flush()
+    }
+    clock.advance(60_000)
+    await new Promise((resolve) => setImmediate(resolve))
+    const read = () => Buffer.from(disk.readFile(`/data/${checkpointFiles[kind]}`)).toString()
+    expect(read()).toBe('0\n3\nt 0 1\nt 1 1\nt 2 1\n')
+    const { highWatermark, recoveryPoint } = logs.get('t', 0)!
+    expect([highWatermark, recoveryPoint]).toContain(0n)
+    for (const partition of [0, 2, 9]) logs.delete('t', partition)
+    await Promise.resolve()
+    expect(read()).toBe('0\n1\nt 1 1\n')
+  },
+)
