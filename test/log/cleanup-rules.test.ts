@@ -150,3 +150,33 @@ test.each<[string, Partial<LogConfig>, expiredEnd: bigint, start: bigint]>([
   expect(log.logStartOffset).toBe(start)
   expect(logger.lines.join()).not.toContain('warn')
 })
+
+test('an aborted transaction stays indexed until compaction finds no batch of it', async () => {
+  const log = await createLog({}, [])
+  const producer = { producerId: 1n, producerEpoch: 0, transactional: true }
+  for (const [baseSequence, outcome] of (['ABORT', 'COMMIT'] as const).entries()) {
+    append(log, { ...producer, baseSequence, records: ['k=v'] })
+    appendMarker(log, marker(outcome, producer))
+  }
+  log.roll()
+  log.advanceHighWatermark(log.logEndOffset)
+  for (const expected of [[{ producerId: 1n, firstOffset: 0n, lastOffset: 1n }], []]) {
+    await play(compact(log))
+    expect([...log.store.segments.first.transactionIndex.all()]).toMatchObject(expected)
+  }
+})
+
+test('a producer snapshot is deleted with its segment, and survives its compaction', async () => {
+  const log = await createLog({}, [])
+  for (const baseSequence of [0, 1, 2, 3]) {
+    append(log, { records: ['k=v'], producerId: 1n, producerEpoch: 0, baseSequence })
+    log.roll()
+  }
+  log.advanceHighWatermark(4n)
+  expect(log.store.snapshots.offsets).toEqual([1n, 2n, 3n, 4n])
+  log.advanceLogStartOffset(2n)
+  log.dropSegments([...log.store.segments].slice(0, 2))
+  expect(log.store.snapshots.offsets).toEqual([2n, 3n, 4n])
+  await play(compact(log))
+  expect(log.store.snapshots.offsets).toEqual([2n, 4n])
+})
