@@ -2,7 +2,9 @@
 import { describe, expect, test } from 'vitest'
 import type { ConsumerOptions } from '../../src/client/consumer/settings.ts'
 import { Consumer } from '../../src/client/consumer.ts'
+import { heartbeat } from '../../src/protocol/apis/heartbeat.ts'
 import type { offsetCommit } from '../../src/protocol/apis/offset-commit.ts'
+import { code } from '../../src/protocol/errors.ts'
 import { decodeAssignment } from '../../src/protocol/records/member-bytes.ts'
 import type { RequestOf } from '../../src/protocol/schema.ts'
 import { joinEvent, syncEvent } from '../groups/classic-requests.ts'
@@ -188,3 +190,46 @@ describe('a retried commit', () => {
     await place.close(a, b)
   })
 })
+
+test.each([
+  { error: 'UNKNOWN_MEMBER_ID', outcome: 'loses its partitions and ID', loses: true, isNew: true },
+  { error: 'ILLEGAL_GENERATION', outcome: 'loses its partitions', loses: true },
+  { error: 'REBALANCE_IN_PROGRESS', outcome: 'rejoins with its partitions' },
+  { error: 'NOT_COORDINATOR', outcome: 'carries on', rejoins: false },
+  { error: 'REQUEST_TIMED_OUT', outcome: 'carries on', rejoins: false },
+] as const)('a member whose heartbeat fails with $error $outcome', async (row) => {
+  const { error, loses = false, isNew = false, rejoins = true } = row
+  const place = await begin()
+  const a = place.enter({ assignors: ['cooperative-sticky'], heartbeatIntervalMs: 50 })
+  await place.settled(a)
+  const [memberId] = place.groups.groups.get('g')!.classic!.members.keys()
+  const joinedAs: string[] = []
+  place.groups.refuses = (api, request) => {
+    if (api === 'JoinGroup') joinedAs.push((request as { memberId: string }).memberId)
+    return false
+  }
+  const errors = [code(error)]
+  place.cluster.brokers.get(1)!.on(heartbeat, () => ({ errorCode: errors.pop() ?? 0 }))
+  await place.until(() => errors.length === 0)
+  await pass(place.cluster.clock, 100)
+  expect(a.events.some(({ what }) => what === 'lost')).toBe(loses)
+  expect(joinedAs.slice(0, 1)).toEqual(rejoins ? [isNew ? '' : memberId] : [])
+  await place.close(a)
+})
+
+test.each([true, false])(
+  'a member commits at intervals only with enable.auto.commit (%s)',
+  async (enableAutoCommit) => {
+    const place = await begin()
+    const a = place.enter({ assignors: ['range'], enableAutoCommit, autoCommitIntervalMs: 300 })
+    place.append(1)
+    await place.until(() => place.read.length === partitionCount)
+    const { requests } = place.cluster.brokers.get(1)!
+    requests.length = 0
+    await pass(place.cluster.clock, 550)
+    expect(requests.filter((api) => api === 'OffsetCommit').length).toBeLessThanOrEqual(2)
+    expect(place.groups.committed('g', 't').get(0)).toBe(enableAutoCommit ? 1n : undefined)
+    await place.close(a)
+    expect(place.groups.committed('g', 't').size).toBe(enableAutoCommit ? partitionCount : 0)
+  },
+)

@@ -545,3 +545,73 @@ test.each([
   const cluster = await ScriptedCluster.start(1)
   expect(() => new Producer(cluster.options(), options)).toThrow(text)
 })
+
+test('a producer chooses partitions only for the records of a chunk that have none', async () => {
+  const cluster = await ScriptedCluster.start(1)
+  const partitions = cluster.addTopic('t', [1, 1, 1])
+  const { producer, topic } = await begin(cluster, { partitioner: (key) => Number(`${key}`) })
+  topic.appendSpans(1, cut('1\ta\n1\tb\n2\tc\n0\td\n'), Int32Array.of(0, -1, -1, 2))
+  await play(cluster.clock, producer.close())
+  expect(partitions.map(({ values }) => values)).toEqual([['a'], ['b'], ['c', 'd']])
+})
+
+test('a producer reports record numbers in as few ranges as possible', async () => {
+  const cluster = await ScriptedCluster.start(1)
+  cluster.addTopic('t', [1])
+  const { producer, topic, delivered } = await begin(cluster, {
+    batchSize: 200,
+    maxRequestSize: 400,
+  })
+  // The records of 500 bytes are rejected, and the last one needs a new batch.
+  for (const size of [1, 1, 500, 1, 500, 150]) topic.appendSpans(1, cut(`${'x'.repeat(size)}\n`))
+  await play(cluster.clock, producer.close())
+  const batches = delivered.map(({ ranges }) =>
+    ranges.map(({ first, count }) => `${first}+${count}`),
+  )
+  expect(batches).toEqual([['0+2', '3+1'], ['5+1']])
+})
+
+test('a producer refreshes stale metadata only when it has records to send', async () => {
+  const cluster = await ScriptedCluster.start(1)
+  cluster.addTopic('t', [1])
+  const { producer, topic } = await begin(cluster)
+  const { requests } = cluster.brokers.get(1)!
+  const refreshes = async () => {
+    requests.length = 0
+    await play(cluster.clock, producer.flush())
+    await pass(cluster.clock, 200)
+    return requests.includes('Metadata')
+  }
+  await pass(cluster.clock, 20)
+  producer.cluster.markStale()
+  expect(await refreshes()).toBe(false)
+  for (const isStale of [true, false]) {
+    topic.append(1, null, bytes('value'))
+    expect(await refreshes()).toBe(isStale)
+  }
+  await play(cluster.clock, producer.close())
+})
+
+test.each([
+  ['waits for a silent leader that is still elected', { leader: 1, isOpen: true }],
+  ['waits for a silent leader that has no successor', { leader: -1, isOpen: true }],
+  ['leaves a silent leader that has a successor', { leader: 2, isOpen: false }],
+])('a producer %s', async (_, { leader, isOpen }) => {
+  const cluster = await ScriptedCluster.start(2)
+  const [partition] = cluster.addTopic('t', [1])
+  const { producer, topic, delivered } = await begin(cluster)
+  const broker = cluster.brokers.get(1)!
+  broker.on(produce, () => new Promise(() => {}))
+  topic.append(1, null, bytes('value'))
+  await pass(cluster.clock, 50)
+  const connection = producer.cluster.openConnection(1)!
+  cluster.move('t', 0, leader)
+  await pass(cluster.clock, 400)
+  expect(connection.isOpen).toBe(true)
+  await pass(cluster.clock, 200)
+  expect(connection.isOpen).toBe(isOpen)
+  cluster.move('t', 0, 2)
+  await pass(cluster.clock, 600)
+  expect([delivered.length, partition!.values]).toEqual([1, ['value']])
+  await play(cluster.clock, producer.close())
+})
