@@ -1,5 +1,7 @@
 import { expect } from 'vitest'
+import { alterGroupOffsets } from '../../../src/client/admin/group-offsets.ts'
 import { alterClientQuotas } from '../../../src/client/admin/quotas.ts'
+import { createPartitions } from '../../../src/client/admin/topics.ts'
 import { Consumer } from '../../../src/client/consumer.ts'
 import {
   allBrokers,
@@ -80,5 +82,25 @@ copyTest(
     expect(await readQuotas(target.cluster)).toEqual(await readQuotas(source.cluster))
     expect([...(await readGroupConfigs(target.cluster, null)).keys()]).toEqual(['idle'])
     expect(internal.filter((topic) => target.has(topic))).toEqual([])
+  },
+)
+
+copyTest(
+  'an offset in a partition that is added during a copy arrives with the next one',
+  async ({ source, target, copy }) => {
+    await source.write('t', ['a', 'b'])
+    await source.commit('g', 't', 1n)
+    const added = { topic: 't', partition: 1, offset: 1n, metadata: 'added' }
+    const addPartition = async () => {
+      await createPartitions(source.cluster, new Map([['t', { count: 2 }]]))
+      await source.wait()
+      await source.cluster.metadata(['t'])
+      await source.write('t', Array(2).fill({ value: 'c', partition: 1 }))
+      await alterGroupOffsets(source.cluster, 'g', [added])
+    }
+    expect(await copy(afterPlan(addPartition))).toBe(true)
+    expect(await target.readCommits('g')).toMatchObject([{ offset: 1n, metadata: '' }])
+    expect(await copy()).toBe(true)
+    expect(await target.readCommits('g')).toEqual(await source.readCommits('g'))
   },
 )
