@@ -1,12 +1,15 @@
 /** Redrives from `dlt` to `t` in a simulated cluster. */
 import { expect, test } from 'vitest'
+import { parseFailure } from '../../src/inspect/messages/dead-letter-formats.ts'
 import { redriveJournalTopic as journal } from '../../src/operations/journal-topic.ts'
 import { countHeader, sourceHeader } from '../../src/operations/redrive/letters.ts'
+import { attachOriginals } from '../../src/operations/redrive/originals.ts'
 import { type RedriveRequest, redrive } from '../../src/operations/redrive/redrive.ts'
 import { sendBack } from '../../src/operations/redrive/send-back.ts'
 import { findReaders } from '../../src/operations/redrive/targets.ts'
 import { recordHeaders } from '../../src/protocol/batch/reader.ts'
 import { KafkaError } from '../../src/protocol/errors.ts'
+import { toHeaders } from '../support/dead-letters.ts'
 import {
   Simulation,
   type TestCluster,
@@ -424,4 +427,52 @@ redriveTest('the readers of a target are the groups with offsets in it', async (
     groupsByTopic: new Map([['t', ['b']]]),
     isComplete: false,
   })
+})
+
+redriveTest(
+  'after a copy has moved the letters, each send in the target stands for exactly one',
+  async ({ kafka, run }) => {
+    await kafka.write('dlt', [letter('twin'), letter('moved'), letter('twin')])
+    const headers = { [sourceHeader]: 'dlt:0:0', [countHeader]: 1 }
+    await kafka.write('t', [{ value: 'moved', headers }])
+    expect(await run({ records: [at(0n)] })).toEqual({ sent: 1 })
+    expect(await run()).toEqual({ sent: 1, sentEarlier: 2, foundInTarget: 1 })
+    expect(await kafka.readValues('t')).toEqual(['moved', 'twin', 'twin'])
+  },
+)
+
+redriveTest(
+  'a letter does without its original if the read is denied, but not if it fails',
+  async ({ kafka }) => {
+    const headers = toHeaders(letter('a', { offset: 0 }).headers!)
+    const record = { topic: 'dlt', ...at(0n), timestamp: 0, key: null, value: Buffer.from('a') }
+    const failure = parseFailure(headers)
+    const attach = () =>
+      attachOriginals(kafka.cluster, [{ ...record, headers, failure, original: 'no-offset' }])
+    for (const api of ['Metadata', 'ListOffsets']) {
+      kafka.before(api, () => Promise.reject(new KafkaError('UNKNOWN_SERVER_ERROR', 'failed')))
+      await expect(attach()).rejects.toMatchObject({ error: 'UNKNOWN_SERVER_ERROR' })
+    }
+    await kafka.write('t', ['a'])
+    await kafka.deny('READ TOPIC t')
+    expect(await attach()).toMatchObject([{ original: 'denied' }])
+  },
+)
+
+redriveTest('a run tolerates a failed abort, but never hides a bug', async ({ kafka, run }) => {
+  await kafka.write('dlt', [letter('a')])
+  const bug = new TypeError('a bug')
+  for (const api of ['InitProducerId', 'EndTxn']) {
+    kafka.before(api, () => Promise.reject(bug))
+    await expect(run()).rejects.toBe(bug)
+  }
+  const failAbort = (error: Error) => {
+    kafka.before('Produce', () => Promise.reject(new KafkaError('INVALID_RECORD', 'rejected')))
+    kafka.before('EndTxn', () => Promise.reject(error))
+    return run()
+  }
+  expect(await failAbort(new KafkaError('UNKNOWN_SERVER_ERROR'))).toMatchObject({
+    error: 'rejected',
+  })
+  await expect(failAbort(bug)).rejects.toBe(bug)
 })
