@@ -1,8 +1,8 @@
 /**
  * Keeps CI under 45 minutes. Each of these tests is a slow variant of one that still runs, with
- * another client, seed or direction. `npm run test:all` and `.ci/run all` include them.
+ * another client, option, seed or direction. `npm run test:all` and `.ci/run all` include them.
  */
-import { aroundEach } from 'vitest'
+import { aroundEach, expect } from 'vitest'
 
 const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/broker/log-dirs': /'jackdaw' begins a move/,
@@ -26,15 +26,19 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/operations/graduate': /three brokers move|a kill of the command/,
   'e2e/registry/schema-clients': /confluentinc-schemaregistry|franz-go-sr/,
   'e2e/security/production-logins': /a steady identity/,
+  'e2e/tools/wrong-values': /--'broker-list'/,
   'log/crash/crash': /seed (3|6|7|10|48|71|1096)\)|10,000 points/,
   'migration/copy': /with seed ([4-9]|10)$/,
 }
 
-// After a skip in `beforeEach`, the file's `afterEach` hooks would still run.
-aroundEach(async (runTest, { task, annotate, skip }) => {
-  const pattern = slowVariants[task.file.name.slice('test/'.length, -'.test.ts'.length)]
-  if (!pattern?.test(task.fullTestName)) return runTest()
-  // Vitest drops the note of a skip in this hook.
-  await annotate('not in the sample')
-  skip()
-})
+const { testPath } = expect.getState()
+for (const [name, pattern] of Object.entries(slowVariants)) {
+  if (!testPath?.endsWith(`/test/${name}.test.ts`)) continue
+  // After a skip in `beforeEach`, the file's `afterEach` hooks would still run.
+  aroundEach(async (runTest, { task, annotate, skip }) => {
+    if (!pattern.test(task.fullTestName)) return runTest()
+    // Vitest drops the note of a skip in this hook.
+    await annotate('not in the sample')
+    skip()
+  })
+}
