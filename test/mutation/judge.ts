@@ -71,7 +71,10 @@ export async function judgeMutant(
     // A test may also fail because it needs one that was skipped, or because the machine is busy.
     const failed = files.find(({ hasFailed }) => hasFailed)?.path
     const suspects = batch.filter(({ path }) => path === (failed ?? path))
-    if ((await run(suspects, 'none')).code === 0 && (await run(suspects, mutant.id)).code !== 0) {
+    if (
+      (await run(suspects, 'none')).code === 0 &&
+      (await run(suspects, mutant.id)).code === code
+    ) {
       return {
         catcher: failed ?? (code === null ? 'a timeout' : 'an unhandled error'),
         passedCount,
