@@ -1,6 +1,6 @@
 /**
- * Keeps CI under 45 minutes. Each of these tests is a slow variant of one that still runs, with
- * another client, option, seed or direction. `npm run test:all` and `.ci/run all` include them.
+ * The slow tests that CI leaves out. Most are variants of one that still runs, with another client,
+ * option, seed or direction. `npm run test:all` and `.ci/run all` include them.
  */
 import { aroundEach, expect } from 'vitest'
 
@@ -23,7 +23,7 @@ const slowVariants: Readonly<Record<string, RegExp>> = {
   'e2e/interop/revert-clients': /Java, classic protocol/,
   'e2e/operations/drill': /the pair '(outbox|replay)'|fields for an upsert/,
   'e2e/operations/drill-snapshots': /the change "(avro-union|dead-letter)"/,
-  'e2e/operations/graduate': /three brokers move|a kill of the command/,
+  'e2e/operations/graduate': /a kill of the command/,
   'e2e/registry/schema-clients': /confluentinc-schemaregistry|franz-go-sr/,
   'e2e/security/production-logins': /a steady identity/,
   'e2e/tools/wrong-values': /--'broker-list'/,

@@ -13,7 +13,7 @@ permissions:
 jobs:
   test:
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
