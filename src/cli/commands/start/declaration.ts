@@ -5,6 +5,9 @@ export const startCommand: Command = {
   name: 'start',
   group: 'Cluster',
   summary: 'Start the local cluster in the background',
+  details: [
+    'Brokers listen only on localhost. An app in a container needs a second listener, as in the last example, and connects to host.docker.internal:19092. On Linux, also pass --add-host=host.docker.internal:host-gateway to "docker run". Anyone who can reach that port has full access.',
+  ],
   arguments: [
     { syntax: '[ids...]', description: 'Brokers to start (default: all)', completes: 'broker' },
   ],
@@ -59,6 +62,11 @@ export const startCommand: Command = {
     { does: 'Start a three-broker cluster', command: 'jackdaw start --brokers 3' },
     { does: 'Restart a broker that you stopped', command: 'jackdaw start 2' },
     { does: 'Add TLS and SASL authentication', command: 'jackdaw start --secure' },
+    {
+      does: 'Let containers connect (run "jackdaw stop" first)',
+      command:
+        'jackdaw start --override listeners=PLAINTEXT://127.0.0.1:9092,DOCKER://0.0.0.0:19092 --override advertised.listeners=DOCKER://host.docker.internal:19092',
+    },
   ],
   async run(context, { ids, ...options }) {
     if (options.attached || options.existing !== undefined)
