@@ -56,6 +56,8 @@ const terminalStreams: Record<TerminalCondition, string> = {
   stderr: 'stderr',
   output: 'stdout or stderr',
   prompt: 'stdin and stderr',
+  screen: 'stdout and stderr',
+  console: 'stdin and stdout',
   dialogue: 'stdin, and stdout or stderr',
   person: "stdout or stderr, or none for Jackdaw's commands and short forms",
 }

@@ -77,7 +77,7 @@ const variants: { readonly [command: string]: readonly string[] } = {
 }
 
 /** The only files outside a command's directory that may import from it. */
-const commandTables = /^src\/cli\/(tools\.ts|declarations\.ts|program\/)/
+const commandTables = /^src\/cli\/(tools\.ts|declarations\.ts|option-names\.ts|program\/)/
 
 /** Entry points and tables of other files. All other imports must name the file itself. */
 const registries = [
@@ -257,29 +257,40 @@ test('the browser imports only types from operations', () => {
   expect(wrong).toEqual([])
 })
 
-test("in Jackdaw's own commands, no warning about data depends on a terminal", () => {
-  // Print such a warning with `warnAboutData`. These files have another reason to look.
-  const reasons: Record<string, string> = {
-    'commands/checkpoint/checkpoint.ts': 'asks for confirmation',
-    'commands/copy/copy.ts': 'shows progress',
-    'commands/deliveries/deliveries.ts': 'suggests the next command',
-    'commands/drill/printer.ts': 'shows a spinner',
-    'commands/find/find.ts': 'shows progress and a summary',
-    'commands/given-up/given-up.ts': 'explains an empty output',
-    'commands/schemas/show.ts': 'prints a heading',
-    'commands/signals/signals.ts': 'explains an empty output',
-    'local/needed-brokers.ts': 'asks for confirmation',
-    'local/start.ts': 'explains the choice of a port',
-    'tools/console-producer/console-producer.ts': 'shows progress and a prompt',
-    'tools/console-producer/record-options.ts': 'turns a warning into an error',
-  }
-  const wrong = complaints(({ path, code }) => {
-    const name = path.slice('src/cli/'.length)
-    const isOwn = /^src\/cli\/(commands|local|tools\/console-producer)\//.test(path)
-    const looks = /\bstderr\.isTerminal\b|\bhasTerminal\(/.test(code)
-    return isOwn && looks && !(name in reasons) ? ['checks whether stderr is a terminal'] : []
-  })
-  expect(wrong).toEqual([])
+/** The files of `src/cli` that match `pattern`, apart from those in `directories`. */
+const findInCli = (pattern: RegExp, directories: RegExp): string[] =>
+  sources
+    .filter(({ folder, code }) => folder === 'cli' && pattern.test(code))
+    .map(({ path }) => path.slice('src/cli/'.length))
+    .filter((name) => !directories.test(name))
+
+// In both tests, an exception that no longer matches fails too.
+test('only cli/run and cli/output ask about the terminal', () => {
+  // Use `applies` for what a command does, and `shows` for how it reports.
+  const exceptions = [
+    'commands/consume/declaration.ts',
+    'commands/find/find.ts',
+    'formatters/choice.ts',
+    'tools/console-consumer/prepare.ts',
+    'tools/console-consumer/shared.ts',
+    'tools/console-consumer/verdict.ts',
+    'tools/console-producer/console-producer.ts',
+    'tools/console-producer/feed.ts',
+    'tools/console-producer/interruptible-input.ts',
+    'tools/console-producer/look-ahead.ts',
+    'tools/console-producer/prepare.ts',
+  ]
+  const asks = /\.isTerminal\b|[{,] isTerminal[ ,]|\b(hasTerminal|isWatched|terminalConditions)\b/
+  expect(findInCli(asks, /^(run|output)\//)).toEqual(exceptions)
+})
+
+test('only the runner parses the command line of a tool', () => {
+  const exceptions = [
+    'tools/console-consumer/console-consumer.ts',
+    'tools/console-producer/console-producer.ts',
+  ]
+  const parses = /options\/(parse|version)\.ts|\bparseCommand\b|\b(create|resolve)Invocation\b/
+  expect(findInCli(parses, /^(run|options|program)\//)).toEqual(exceptions)
 })
 
 test('src/cli contains no HTTP server', () => {

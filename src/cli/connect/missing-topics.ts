@@ -34,10 +34,10 @@ export async function openTopic<T>(
   if (missing !== null && !isConfirmed) await confirmNewNames('topic', [topic], user)
   try {
     const opened = await open()
-    if (missing !== null) tell(topic, user, { ...missing, became: created })
+    if (missing !== null) reportMissingTopic(topic, user, { ...missing, became: created })
     return opened
   } catch (error) {
-    if (missing !== null) tell(topic, user, { ...missing, became: 'does not exist' })
+    if (missing !== null) reportMissingTopic(topic, user, { ...missing, became: 'does not exist' })
     throw error
   }
 }
@@ -61,7 +61,7 @@ export async function ensureTopic(
   if (create) await confirmNewNames('topic', [topic], user)
   const isCreated = create && (await createTopic(topic, user))
   const became = isCreated ? created : ownCall ? awaited : 'does not exist'
-  tell(topic, user, { ...missing, became })
+  reportMissingTopic(topic, user, { ...missing, became })
 }
 
 /** Throws if the topic does not exist. This is for options that Kafka's tool does not have. */
@@ -110,12 +110,12 @@ async function createTopic(topic: string, { cluster, machine }: TopicUser): Prom
   return false
 }
 
-function tell(
+function reportMissingTopic(
   topic: string,
   { tool, machine }: TopicUser,
   { meant, became }: { meant: string | null; became: string },
 ): void {
-  const wasAsked = became === created && machine.stderr.isTerminal
+  const wasAsked = became === created && applies('confirmNewName', machine)
   const question = meant === null || wasAsked ? '' : `; did you mean ${meant}?`
   machine.stderr.write(`${commandName(tool, machine)}: the topic ${topic} ${became}${question}\n`)
 }

@@ -1,10 +1,12 @@
 /** Keeps a command away from a cluster when its command line also points to another. */
+
 import { plainWord } from '../../base/shell-word.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { isLocalAddress, normalizeAddress } from '../../cluster/addresses.ts'
 import { findHome, type Home } from '../../cluster/home.ts'
 import { clusterHost } from '../../cluster/system-host.ts'
 import { ToolError } from '../../compat/tool-error.ts'
+import type { ToolOption } from '../option-names.ts'
 import type { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'
 import { parsePairs, readProperties } from './settings/file.ts'
@@ -19,7 +21,7 @@ const addressSettings = ['bootstrap.servers', 'bootstrap.controllers', 'metadata
  * address instead would make existing scripts start changing a remote cluster.
  */
 export function rejectOtherCluster(
-  names: readonly string[],
+  names: readonly ToolOption[],
   options: Options,
   machine: Machine,
 ): void {
@@ -50,7 +52,7 @@ const credentials =
 
 /** Throws if one of these options would send another cluster's credentials to the profile's. */
 export function rejectOtherCredentials(
-  names: readonly string[],
+  names: readonly ToolOption[],
   profile: NamedCluster,
   { options, machine }: { options: Options; machine: Machine },
 ): void {
@@ -93,7 +95,7 @@ function listAddressSettings(settings: ReadonlyMap<string, string>): string[] {
 }
 
 function readSettings(
-  name: string,
+  name: ToolOption,
   options: Options,
   machine: Machine,
 ): [source: string, settings: ReadonlyMap<string, string>][] {

@@ -1,5 +1,7 @@
 /** The cluster that a command addresses: its brokers, route, credentials and schema registry. */
+
 import type { ConnectOptions } from '../../inspect/connect-options.ts'
+import type { ToolOption } from '../option-names.ts'
 import type { Options } from '../options/options.ts'
 import type { Machine } from '../run/machine.ts'
 import { findServer, type Server } from './server.ts'
@@ -23,12 +25,18 @@ export async function findTarget(options: Options, machine: Machine): Promise<Ta
   return { server: await findServer(options, machine), options: readTargetOptions(options) }
 }
 
-const configOptions = ['command-config', 'consumer.config', 'producer.config', 'consumer-config']
-const propertyOptions = ['command-property', 'consumer-property', 'producer-property']
+const configOptions = [
+  'command-config',
+  'consumer.config',
+  'producer.config',
+  'consumer-config',
+] as const
+const propertyOptions = ['command-property', 'consumer-property', 'producer-property'] as const
 
 /** A repeated option is an error, which the tool reports in the same order as Kafka's. */
 export function readTargetOptions(options: Options): TargetOptions {
-  const readFirst = (...names: readonly string[]) => names.flatMap((name) => options.all(name))[0]
+  const readFirst = (...names: readonly ToolOption[]) =>
+    names.flatMap((name) => options.all(name))[0]
   const texts = {
     home: readFirst('home'),
     cluster: readFirst('profile', 'cluster'),

@@ -1,4 +1,5 @@
 import { usageError } from '../../compat/tool-error.ts'
+import type { ToolOption } from '../option-names.ts'
 import { refuseTogether, requireOptions } from '../options/checks.ts'
 import type { Options } from '../options/options.ts'
 
@@ -56,7 +57,7 @@ type Warn = (text: string, forPerson: string) => void
  * Checks everything that can be checked without a broker. Like Kafka's tool, it counts the actions
  * last.
  */
-export function ensureSensible(
+export function validateOptions(
   options: Options,
   { needsServer, warn }: { needsServer: boolean; warn: Warn },
 ): Action {
@@ -106,13 +107,13 @@ export function requireGroups(options: Options, action: Action): void {
 
 export function ensureDescribable(options: Options): void {
   requireGroups(options, 'describe')
-  const views = ['members', 'offsets', 'state'].filter((view) => options.has(view))
+  const views = (['members', 'offsets', 'state'] as const).filter((view) => options.has(view))
   if (views.length > 1) {
     throw usageError(
       'Option [describe] takes at most one of these options: [members], [offsets], [state]',
     )
   }
-  for (const view of ['members', 'state']) refuseTogether(options, view, lagModes)
+  for (const view of ['members', 'state'] as const) refuseTogether(options, view, lagModes)
   refuseTogether(options, 'since', lagModes.slice(0, -1))
   if (options.has('state') && options.text('state') !== undefined) {
     throw usageError('Option [describe] does not take a value for [state]')
@@ -138,7 +139,10 @@ export function requireMode(options: Options): void {
   )
 }
 
-export function ensureOneScenario(options: Options, names: readonly string[] = scenarios): void {
+export function ensureOneScenario(
+  options: Options,
+  names: readonly ToolOption[] = scenarios,
+): void {
   for (const name of names) {
     refuseTogether(
       options,

@@ -4,6 +4,7 @@ import { logTime } from '../../base/format.ts'
 import { scramMechanisms } from '../../base/scram-keys.ts'
 import type { RunningBroker } from '../../cluster/run-broker.ts'
 import type { Output } from '../../host/stdio.ts'
+import { shows } from '../output/display.ts'
 import type { Machine } from '../run/machine.ts'
 
 /**
@@ -11,7 +12,7 @@ import type { Machine } from '../run/machine.ts'
  * JSON for programs.
  */
 export async function readableLog(machine: Machine): Promise<Pick<Output, 'write'> | undefined> {
-  if (!machine.stdout.isTerminal) return undefined
+  if (!shows('layout', machine)) return undefined
   const { LogReader } = await import('./log-lines.ts')
   const { colours } = await import('../output/table.ts')
   const reader = new LogReader(colours(machine))

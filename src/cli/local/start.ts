@@ -7,6 +7,7 @@ import { brokersMax } from '../../cluster/properties.ts'
 import { plannedRegistryUrl, runningRegistry } from '../../cluster/registry.ts'
 import { startBrokers } from '../../cluster/start.ts'
 import { readPlan } from '../../cluster/unfinished-home.ts'
+import { shows } from '../output/display.ts'
 import type { Context } from '../run/context.ts'
 import { brokersNamed } from './ids.ts'
 import { introduction } from './introduction.ts'
@@ -72,7 +73,7 @@ export async function start(
     onWarning: warn,
   })
   const isNew = known.length === 0 && port === undefined
-  const note = isNew && machine.stderr.isTerminal ? portNote(host, home) : null
+  const note = isNew && shows('remarks', machine) ? portNote(host, home) : null
   if (note !== null) warn(note)
   const schemas = runningRegistry(host, home)
   for (const brokerProcess of brokerProcesses) {

@@ -2,20 +2,29 @@ import { illegalArgument } from '../../compat/exceptions.ts'
 import { javaSplit } from '../../compat/java/text.ts'
 import { usageError } from '../../compat/tool-error.ts'
 import { addressFault } from '../connect/addresses.ts'
+import type { ToolOption } from '../option-names.ts'
 import { withHelp } from '../run/reports.ts'
+import type { Declarations } from './declare.ts'
 import type { Options } from './options.ts'
 
 /**
  * Throws for the first of these options that is missing. Kafka's tools check them in this order.
  */
-export function requireOptions(options: Options, ...names: readonly string[]): void {
+export function requireOptions<Name extends ToolOption>(
+  options: Options<Name>,
+  ...names: readonly NoInfer<Name>[]
+): void {
   for (const name of names) {
     if (options.has(name)) continue
     throw usageError(`Missing required argument "[${name}]"`, `--${name} is missing`)
   }
 }
 
-export function refuseTogether(options: Options, used: string, refused: readonly string[]): void {
+export function refuseTogether<Name extends ToolOption>(
+  options: Options<Name>,
+  used: NoInfer<Name>,
+  refused: readonly NoInfer<Name>[],
+): void {
   if (!options.has(used)) return
   for (const name of refused) {
     if (options.has(name)) {
@@ -27,13 +36,33 @@ export function refuseTogether(options: Options, used: string, refused: readonly
   }
 }
 
-export function refuseBoth(options: Options, a: string, b: string): void {
+/** Enforces `actions` and `conflicts`, in the order in which the options are declared. */
+export function refuseMisplaced(
+  options: Options,
+  declarations: Declarations,
+  action: ToolOption,
+): void {
+  for (const { name, actions, isIgnoredElsewhere, conflicts = [] } of declarations) {
+    const isMisplaced = actions !== undefined && !isIgnoredElsewhere && !actions.includes(action)
+    const refused = isMisplaced ? [action, ...conflicts] : conflicts
+    refuseTogether(options, name as ToolOption, refused as ToolOption[])
+  }
+}
+
+export function refuseBoth<Name extends ToolOption>(
+  options: Options<Name>,
+  a: NoInfer<Name>,
+  b: NoInfer<Name>,
+): void {
   if (options.has(a) && options.has(b)) {
     throw usageError(`Options --${a} and --${b} cannot be specified together.`)
   }
 }
 
-export function requireExactlyOne(options: Options, names: readonly string[]): void {
+export function requireExactlyOne<Name extends ToolOption>(
+  options: Options<Name>,
+  names: readonly NoInfer<Name>[],
+): void {
   if (names.filter((name) => options.has(name)).length === 1) return
   throw usageError(
     `Exactly one of the following arguments is required: ${names.map((name) => `[${name}]`).join(', ')}`,

@@ -2,9 +2,11 @@
  * Declares one of Jackdaw's own commands as data. The parser, `--help`, shell completion and the
  * pages in docs/reference/cli are all generated from it.
  */
+
 import type { Context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import type { Tool } from '../run/tool.ts'
+import type { CommandValues } from './command-values.ts'
 import type { Example } from './declare.ts'
 
 export const commandGroups = [
@@ -51,8 +53,25 @@ export interface Command extends Described {
   readonly run?: (context: Context, values: Values) => Promise<unknown>
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: commander doesn't type what it parses
+// biome-ignore lint/suspicious/noExplicitAny: `defineCommand` gives each command its own type
 export type Values = any
+
+/** Declares a command whose `run` can read only the arguments and options that it declares. */
+export const defineCommand = <
+  const Arguments extends readonly CommandArgument[] = [],
+  const Own extends readonly CommandOption[] = [],
+  const Shared extends readonly CommandOption[] = [],
+>(
+  command: Omit<Command, 'arguments' | 'options' | 'shared' | 'run'> & {
+    readonly arguments?: Arguments
+    readonly options?: Own
+    readonly shared?: Shared
+    readonly run?: (
+      context: Context,
+      values: NoInfer<CommandValues<Arguments[number], Own[number] | Shared[number]>>,
+    ) => Promise<unknown>
+  },
+): Command => command
 
 /** What the shell offers for a value: names to look up, or a fixed list. */
 export type Completion =

@@ -18,6 +18,15 @@ export type OptionDeclaration = {
   readonly deprecated?: string | true
   /** The option requires one of these options. */
   readonly availableIf?: readonly string[]
+  /**
+   * The actions, such as `create`, that use the option. The help of their short forms describes it,
+   * and `refuseMisplaced` rejects it with any other action.
+   */
+  readonly actions?: readonly string[]
+  /** Other actions accept the option and ignore it. */
+  readonly isIgnoredElsewhere?: true
+  /** Options that `refuseMisplaced` rejects together with this one. */
+  readonly conflicts?: readonly string[]
   /** True for an option that Apache Kafka's tool does not have. */
   readonly ours?: true
 }
@@ -75,8 +84,21 @@ export type Alternatives = { readonly names: readonly string[]; readonly require
 
 export type Example = { readonly does: string; readonly command: string }
 
+type CommandOptions<Tool> = Tool extends { commands: readonly { options: infer Options }[] }
+  ? Options
+  : never
+
+/** The names of the options that a tool and its commands declare. */
+export type OptionName<Tool extends ToolDeclaration> = Extract<
+  Tool['options'] | CommandOptions<Tool>,
+  Declarations
+>[number]['name']
+
 /** Picks options of another tool by their names, in the order of the names. */
 export const optionsOf =
-  ({ options }: ToolDeclaration) =>
-  (...names: readonly string[]): Declarations =>
-    names.map((name) => options.find((option) => option.name === name)!)
+  <Tool extends ToolDeclaration>({ options }: Tool) =>
+  <Name extends OptionName<Tool>>(...names: readonly Name[]) =>
+    names.map(
+      (name) =>
+        options.find((option) => option.name === name) as OptionDeclaration & { name: Name },
+    )

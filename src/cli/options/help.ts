@@ -1,5 +1,6 @@
 import type { CommandNames } from '../../compat/command-names.ts'
-import { hasTerminal, type Machine } from '../run/machine.ts'
+import { shows } from '../output/display.ts'
+import type { Machine } from '../run/machine.ts'
 import type { OptionDeclaration, ToolDeclaration } from './declare.ts'
 import { formatExample, nameExamples } from './examples.ts'
 
@@ -37,11 +38,13 @@ export function helpText(tool: ToolDeclaration, commands: CommandNames): string 
 /** The answer to `--help`. A terminal gets a wrapped summary, and an example before the table. */
 export function askedHelp(
   tool: ToolDeclaration,
-  machine: Pick<Machine, 'commands' | 'stdout' | 'stderr'>,
+  machine: Pick<Machine, 'commands' | 'stdin' | 'stdout' | 'stderr'>,
   summary = tool.summary,
 ): string {
   const first = nameExamples(tool, machine.commands.of).slice(0, 1).flatMap(formatExample)
-  const head = hasTerminal(machine) ? [...wrap(summary, widthMax), '', ...first, ''] : [summary]
+  const head = shows('guidance', machine)
+    ? [...wrap(summary, widthMax), '', ...first, '']
+    : [summary]
   return `${head.join('\n')}\n${helpText(tool, machine.commands)}`
 }
 

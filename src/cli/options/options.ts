@@ -1,14 +1,16 @@
 import { javaError } from '../../compat/exceptions.ts'
 import { isJavaInteger, isJavaLong } from '../../compat/java/numbers.ts'
+import type { ToolOption } from '../option-names.ts'
 import type { Declarations, OptionDeclaration } from './declare.ts'
 
 export type Occurrence = { readonly name: string; readonly value?: string }
 
 /**
  * The options of a command line. Like Kafka's parser, the methods convert a value when it is read,
- * and throw if it is invalid.
+ * and throw if it is invalid. A tool can read only the names that it declares, and shared code only
+ * names that some tool declares.
  */
-export class Options {
+export class Options<Name extends ToolOption = ToolOption> {
   readonly #given: ReadonlyMap<string, readonly string[]>
   readonly #declarations: Map<string, OptionDeclaration>
   readonly #order: readonly Occurrence[]
@@ -30,7 +32,7 @@ export class Options {
   }
 
   /** Whether the command line has the option, with or without a value. */
-  has(name: string): boolean {
+  has(name: Name): boolean {
     return this.#given.has(name)
   }
 
@@ -40,7 +42,7 @@ export class Options {
   }
 
   /** Whether the tool has the option at all. */
-  declares(name: string): boolean {
+  declares(name: ToolOption): boolean {
     return this.#declarations.has(name)
   }
 
@@ -50,7 +52,7 @@ export class Options {
   }
 
   /** All values of the option, in order, without the default. */
-  all(name: string): readonly string[] {
+  all(name: Name): readonly string[] {
     return this.#given.get(name) ?? []
   }
 
@@ -60,37 +62,37 @@ export class Options {
   }
 
   /** The deprecated options on the command line that `name` replaces. */
-  findFormerNames(name: string): string[] {
-    return [...this.#given.keys()].filter(
+  findFormerNames(name: Name): ToolOption[] {
+    return ([...this.#given.keys()] as ToolOption[]).filter(
       (given) => this.#declarations.get(given)?.deprecated === name,
     )
   }
 
   /** These options as they occur on the command line. */
-  inOrder(...names: readonly string[]): readonly Occurrence[] {
-    return this.#order.filter(({ name }) => names.includes(name))
+  inOrder(...names: readonly Name[]): readonly Occurrence[] {
+    return this.#order.filter(({ name }) => names.includes(name as Name))
   }
 
   /** The value or the default. Undefined if there is neither. */
-  text(name: string): string | undefined {
+  text(name: Name): string | undefined {
     return this.#one(name, this.#texts(name))
   }
 
-  integer(name: string): number | undefined {
+  integer(name: Name): number | undefined {
     return this.#one(name, this.#convert(name, isJavaInteger, Number))
   }
 
-  long(name: string): bigint | undefined {
+  long(name: Name): bigint | undefined {
     return this.#one(name, this.longs(name))
   }
 
   /** All values in order, or the default. */
-  longs(name: string): bigint[] {
+  longs(name: Name): bigint[] {
     return this.#convert(name, isJavaLong, (text) => BigInt(text.replace('+', '')))
   }
 
   #texts(name: string): readonly string[] {
-    const given = this.all(name)
+    const given = this.#given.get(name) ?? []
     const preset = this.#declarations.get(name)?.default
     return given.length > 0 || preset === undefined ? given : [preset]
   }

@@ -1,4 +1,5 @@
 import { refused } from '../../compat/tool-error.ts'
+import type { ToolOption } from '../option-names.ts'
 import type { Options } from './options.ts'
 
 const forms = {
@@ -13,7 +14,7 @@ const forms = {
 export function recordForm<O extends keyof typeof forms>(
   options: Options,
   option: O,
-  others: readonly string[],
+  others: readonly ToolOption[],
 ): (typeof forms)[O][number] {
   const text = options.text(option) ?? 'plain'
   const form = forms[option].find((each) => each === (text === 'json' ? 'jsonl' : text))

@@ -3,28 +3,28 @@ import { formatNames } from '../../base/format-names.ts'
 import { defaultHomeText } from '../../host/default-home.ts'
 import type { CommandOption } from './command.ts'
 
-export const debugOption: CommandOption = {
+export const debugOption = {
   flags: '--debug',
   description: 'Print the stack trace of errors',
-}
+} as const satisfies CommandOption
 
-const homeOption: CommandOption = {
+const homeOption = {
   flags: '--home <directory>',
   description: 'Directory of the local cluster',
   default: `$JACKDAW_HOME, or ${defaultHomeText}`,
   completes: 'file',
-}
+} as const satisfies CommandOption
 
 /** For commands that only work with the local cluster. */
-export const localOptions: readonly CommandOption[] = [homeOption, debugOption]
+export const localOptions = [homeOption, debugOption] as const satisfies readonly CommandOption[]
 
-export const allowWritesOption: CommandOption = {
+export const allowWritesOption = {
   flags: '--allow-writes',
   description: 'Allow changes through a read-only profile',
-}
+} as const satisfies CommandOption
 
 /** For a cluster in a private network. */
-export const routeOptions: readonly CommandOption[] = [
+export const routeOptions = [
   { flags: '--ssh <destination>', description: "Connect through this host with the system's ssh" },
   {
     flags: '--proxy <url>',
@@ -35,10 +35,10 @@ export const routeOptions: readonly CommandOption[] = [
     description: 'Connect to another HOST:PORT than the advertised one, such as a forwarded port',
     repeatable: true,
   },
-]
+] as const satisfies readonly CommandOption[]
 
 /** For commands that work with any cluster. */
-export const connectOptions: readonly CommandOption[] = [
+export const connectOptions = [
   {
     flags: '--bootstrap-server <addresses>',
     aliases: ['-b'],
@@ -57,10 +57,10 @@ export const connectOptions: readonly CommandOption[] = [
     completes: 'file',
   },
   ...localOptions,
-]
+] as const satisfies readonly CommandOption[]
 
 /** `program.ts` reduces both to the value `json`. */
-export const jsonOptions: readonly CommandOption[] = [
+export const jsonOptions = [
   { flags: '--json', description: 'Print JSON' },
   {
     flags: '--output <format>',
@@ -69,22 +69,22 @@ export const jsonOptions: readonly CommandOption[] = [
     completes: ['text', 'json'],
     conflicts: ['--json'],
   },
-]
+] as const satisfies readonly CommandOption[]
 
-export const recordFormatOption: CommandOption = {
+export const recordFormatOption = {
   flags: '--output <format>',
   description: 'Record format: pretty, jsonl or objects',
   default: 'pretty at a terminal, otherwise jsonl',
   completes: ['pretty', 'jsonl', 'objects'],
-}
+} as const satisfies CommandOption
 
-export const decodingRegistryOption: CommandOption = {
+export const decodingRegistryOption = {
   flags: '--registry <url>',
   description:
     'Schema registry to decode records with. Without it, jsonl and objects print the raw bytes.',
-}
+} as const satisfies CommandOption
 
-export const formatOptions: readonly CommandOption[] = [
+export const formatOptions = [
   {
     flags: '--key-format <format>',
     aliases: ['--key-deserializer', '--key-schema'],
@@ -108,26 +108,26 @@ export const formatOptions: readonly CommandOption[] = [
     description: 'Protobuf message of the keys',
     needs: ['--key-format'],
   },
-]
+] as const satisfies readonly CommandOption[]
 
-export const overrideOption: CommandOption = {
+export const overrideOption = {
   flags: '--override <name=value>',
   description: 'Override a broker config until the broker stops',
   repeatable: true,
-}
+} as const satisfies CommandOption
 
-export const timeRangeOptions: readonly CommandOption[] = [
+export const timeRangeOptions = [
   {
     flags: '--from <time>',
     aliases: ['--since'],
     description: 'Only records at or after this time, such as 2026-11-25T09:00 or 15m (ago)',
   },
   { flags: '--to <time>', aliases: ['--until'], description: 'Only records before this time' },
-]
+] as const satisfies readonly CommandOption[]
 
-export const envOption: CommandOption = {
+export const envOption = {
   flags: '--env <name[=text]>',
   description:
     'Set another environment variable to the address, or to the text with {address} replaced',
   repeatable: true,
-}
+} as const satisfies CommandOption

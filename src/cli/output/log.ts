@@ -16,29 +16,24 @@ export function logEvent(
   return error === undefined ? head : head + exceptionText(error)
 }
 
-/**
- * Logs an event to stderr in the format of Kafka's tools. A verb of `jackdaw` prints a sentence
- * instead.
- */
+export type Logging = Pick<Machine, 'stderr' | 'clock' | 'verb' | 'isKafkaScript'>
+
+/** Prints a log event in a script for Kafka, and a sentence anywhere else. */
 export function report(
-  { stderr, clock, verb }: Pick<Machine, 'stderr' | 'clock' | 'verb'>,
+  { stderr, clock, verb, isKafkaScript }: Logging,
   level: 'WARN' | 'ERROR',
   message: string,
   about: { logger: string; error?: unknown },
 ): void {
-  if (verb === undefined) return stderr.write(logEvent(clock, level, message, about))
+  if (isKafkaScript) return stderr.write(logEvent(clock, level, message, about))
   const reason = about.error === undefined ? '' : `: ${describeError(about.error)}`
-  stderr.write(`jackdaw ${verb}: ${message}${reason}\n`)
+  stderr.write(`jackdaw${verb === undefined ? '' : ` ${verb}`}: ${message}${reason}\n`)
 }
 
 const warnings = new WeakMap<object, Set<string>>()
 
 /** For a warning that each of a command's clients would repeat. */
-export function warnOnce(
-  machine: Pick<Machine, 'stderr' | 'clock' | 'verb'>,
-  message: string,
-  logger: string,
-): void {
+export function warnOnce(machine: Logging, message: string, logger: string): void {
   const given = warnings.get(machine.stderr) ?? new Set()
   if (!given.has(message)) report(machine, 'WARN', message, { logger })
   warnings.set(machine.stderr, given.add(message))

@@ -5,15 +5,15 @@ import type { Machine } from '../run/machine.ts'
 import { adminEvent } from './log.ts'
 
 /**
- * Logs a failed offset lookup as Kafka's admin client does. A person gets the message of the tool
- * instead.
+ * Logs a failed offset lookup as Kafka's admin client does. Only a script for Kafka gets the
+ * event.
  */
 export function logOffsetFault(
   { topic, partition }: TopicPartition,
   error: KafkaError,
-  { machine: { stderr, clock }, clientId }: { machine: Machine; clientId?: string },
+  { machine: { stderr, clock, isKafkaScript }, clientId }: { machine: Machine; clientId?: string },
 ): void {
-  if (stderr.isTerminal) return
+  if (!isKafkaScript) return
   // If the broker's version is too old, Kafka's client sends no request and logs no error.
   const wasAnswered =
     error.error !== 'UNSUPPORTED_VERSION' || error.message === errorTexts.UNSUPPORTED_VERSION

@@ -8,7 +8,7 @@ import { addressText } from '../../wire/address.ts'
 import { HungUp } from '../../wire/hung-up.ts'
 import { reasonOf } from '../../wire/reasons.ts'
 import { type Call, isKafkaScript } from '../run/invocation.ts'
-import { commandName, isForPerson } from '../run/machine.ts'
+import { commandName } from '../run/machine.ts'
 import { applies } from '../run/terminal-rules.ts'
 import { adminEvent, logEvent } from './log.ts'
 
@@ -28,13 +28,15 @@ const patienceMs = {
   missing: 1000,
 }
 
+const isKafkas = (tool: string, call: Call): boolean => tool !== 'jackdaw' && isKafkaScript(call)
+
 /**
- * How a client reports connection problems and when it gives up. A person gets a sentence, a script
- * gets Kafka's log events.
+ * How a client reports connection problems and when it gives up. A script for Kafka gets Kafka's
+ * log events, and everyone else a sentence.
  */
 export function contactSettings(tool: string, call: Call): Contact {
   const { options, machine } = call
-  const isForKafka = tool !== 'jackdaw' && isKafkaScript(call)
+  const isForKafka = isKafkas(tool, call)
   const { stderr, clock } = machine
   // The group tools have an option for the timeout of each call.
   const hasTimeout = tool.endsWith('-groups') && options.has('timeout')
@@ -43,7 +45,7 @@ export function contactSettings(tool: string, call: Call): Contact {
   return {
     warn(message, cause, address) {
       const isOurs = cause instanceof Unavailable
-      if (!isForPerson(machine) && !isOurs) {
+      if (isForKafka && !isOurs) {
         stderr.write(logEvent(clock, 'WARN', message, { logger }))
         return
       }
@@ -82,7 +84,7 @@ export function adminContact(tool: string, call: Call, clientId: string): Contac
     ...contact,
     warn(message, cause, address) {
       const isRefused = /\.S\w+AuthenticationException$/.test(exceptionOf(cause))
-      if (isForPerson(machine) || !isRefused || address === undefined) {
+      if (!isKafkas(tool, call) || !isRefused || address === undefined) {
         return contact.warn(message, cause, address)
       }
       const node = `node -1 (${javaAddress(address)})`

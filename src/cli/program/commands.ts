@@ -1,5 +1,6 @@
 import { addBrokerCommand, removeBrokerCommand } from '../commands/add-remove-broker/declaration.ts'
 import { applyCommand } from '../commands/apply/declaration.ts'
+import { archivedCommand } from '../commands/archived/declaration.ts'
 import { brokerCommand } from '../commands/broker/declaration.ts'
 import {
   checkpointCommand,
@@ -17,7 +18,6 @@ import { drillCommand } from '../commands/drill/declaration.ts'
 import { exportCommand } from '../commands/export/declaration.ts'
 import { failCommand } from '../commands/fail/declaration.ts'
 import { findCommand } from '../commands/find/declaration.ts'
-import { givenUpCommand } from '../commands/given-up/declaration.ts'
 import { graduateCommand } from '../commands/graduate/declaration.ts'
 import { lagCommand } from '../commands/lag/declaration.ts'
 import { logsCommand } from '../commands/logs/declaration.ts'
@@ -65,7 +65,7 @@ const declared: readonly (Command | Shorthand)[] = [
   applyCommand,
   exportCommand,
   deliveriesCommand,
-  givenUpCommand,
+  archivedCommand,
   lagCommand,
   whyCommand,
   topCommand,

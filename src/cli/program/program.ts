@@ -1,10 +1,12 @@
 /** Runs one of Jackdaw's own commands, or prints help. A command loads its code when it runs. */
+
 import { UserError } from '../../base/user-error.ts'
 import { type Command, isShorthand, type Shorthand } from '../options/command.ts'
 import { respell } from '../options/words.ts'
 import { context } from '../run/context.ts'
 import type { Machine } from '../run/machine.ts'
 import { runToEnd } from '../run/run-tool.ts'
+import { applies } from '../run/terminal-rules.ts'
 import { findTool } from '../tools.ts'
 import { commands, findToolCommands } from './commands.ts'
 import { parseCommand, selectSubcommand } from './parse-command.ts'
@@ -38,7 +40,7 @@ async function dispatch(machine: Machine): Promise<number> {
     return 0
   }
   const { formatAllCommands, formatOverview, versions } = await import('./help.ts')
-  if (name === undefined && !stdout.isTerminal) {
+  if (name === undefined && !applies('greet', machine)) {
     stderr.write(formatOverview())
     return 1
   }

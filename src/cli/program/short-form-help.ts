@@ -8,12 +8,14 @@ const connectOptions = ['cluster', 'bootstrap-server', 'command-config']
 /** `title` is the command as it was typed, without its arguments. */
 export function formatShortFormHelp(
   title: string,
-  { flag, subject, takesSeveral, aliases = {}, options = [], example }: ShortForm,
+  { flag, subject, takesSeveral, aliases = {}, example }: ShortForm,
   tool: ToolDeclaration,
 ): string {
   const [does, words] = example!
   const shorts = Object.entries({ ...aliases, '-b': '--bootstrap-server' })
-  const rows = [...options, ...connectOptions].flatMap((name) => {
+  const own = tool.options.filter(({ actions }) => actions?.includes(flag!.slice(2)))
+  const output = flag === '--list' || flag === '--describe' ? ['output'] : []
+  const rows = [...own.map(({ name }) => name), ...output, ...connectOptions].flatMap((name) => {
     const option = tool.options.find((declared) => declared.name === name)
     const others = shorts.flatMap(([alias, meant]) => (meant === `--${name}` ? alias : []))
     return option === undefined ? [] : [describeToolOption(option, others)]

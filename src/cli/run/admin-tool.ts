@@ -2,39 +2,38 @@ import type { Cluster } from '../../client/cluster.ts'
 import type { ToolError } from '../../compat/tool-error.ts'
 import { withCluster } from '../connect/admin.ts'
 import type { Server } from '../connect/server.ts'
-import { findTarget } from '../connect/target.ts'
+import type { ToolOption } from '../option-names.ts'
 import { requireOptions } from '../options/checks.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import type { Options } from '../options/options.ts'
-import { parse } from '../options/parse.ts'
-import { printsVersion } from '../options/version.ts'
 import { chosenForm, type Form } from '../output/form.ts'
 import { Gaps, reportMissing } from '../output/gaps.ts'
-import { type Call, isKafkaScript } from './invocation.ts'
-import { commandName, type Machine } from './machine.ts'
+import { type Declared, defineTool, joptSimple } from './define-tool.ts'
+import type { Call, Invocation, LazyInvocation } from './invocation.ts'
+import type { Machine } from './machine.ts'
 import type { Tool } from './tool.ts'
 
-export type Run = {
-  readonly options: Options
+export type Run<Name extends ToolOption = ToolOption> = Invocation<Name> & {
   readonly cluster: Cluster
-  readonly machine: Machine
   readonly form: Form
   /** Whatever the action adds is reported after it, with exit code 1. */
   readonly gaps: Gaps
 }
 
 /** Returns the exit code, or nothing for 0. `wanted` is the result of `check`. */
-export type Act<Wanted = unknown> = (run: Run & { readonly wanted: Wanted }) => Promise<unknown>
+export type Act<Name extends ToolOption, Wanted = unknown> = (
+  run: Run<Name> & { readonly wanted: Wanted },
+) => Promise<unknown>
 
 /** Without a server, `needsServer` is true: the command line must name one. */
-export type Check<Wanted> = (
-  options: Options,
+export type Check<Name extends ToolOption, Wanted> = (
+  options: Options<Name>,
   at: { needsServer: boolean; server: Server; machine: Machine },
 ) => Wanted | Promise<Wanted>
 
 /** Creates a tool that sends its requests to a cluster and ends, as most of Kafka's tools do. */
-export function adminTool<Wanted = void>(
-  declaration: ToolDeclaration,
+export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
+  declaration: Declaration,
   {
     check,
     required = [],
@@ -43,45 +42,46 @@ export function adminTool<Wanted = void>(
     callFailure,
     parserFailure,
     countBrokers,
-    configFile = (options) => options.text('command-config'),
+    configFile = (options: Options) => options.text('command-config'),
   }: {
     /** Checks the command line in the order of Kafka's tool, before there is a client. */
-    check?: Check<Wanted>
-    required?: readonly string[]
-    act: Act<Wanted>
+    check?: Check<Declared<Declaration>, Wanted>
+    required?: readonly Declared<Declaration>[]
+    act: Act<Declared<Declaration>, Wanted>
     failure: NonNullable<Tool['failure']>
     /** Replaces `failure` once the command line is parsed, if the exit code depends on it. */
     callFailure?: (error: unknown, call: Call) => unknown
     /** The output for an error of the option parser, if it is not that of other errors. */
     parserFailure?: (error: ToolError) => ToolError
     /** How many brokers the command needs, in case it creates the local cluster. */
-    countBrokers?: (options: Options, wanted: Wanted) => number
-    configFile?: (options: Options, machine: Machine) => string | undefined
+    countBrokers?: (options: Options<Declared<Declaration>>, wanted: Wanted) => number
+    configFile?: (options: Options<Declared<Declaration>>, machine: Machine) => string | undefined
   },
 ): Tool {
-  const run = async (machine: Machine): Promise<number> => {
-    const options = parse(machine.argv, declaration.options, parserFailure)
-    if (printsVersion(options, declaration, machine)) return 0
-    return perform({ options, machine }).catch((error) => {
-      throw callFailure?.(error, { options, machine }) ?? error
-    })
-  }
-  const perform = async (call: Call): Promise<number> => {
-    const { options, machine } = call
-    let { server } = await findTarget(options, machine)
+  const perform = async ({ resolve }: LazyInvocation<Declared<Declaration>>): Promise<number> => {
+    const invocation = await resolve()
+    const { options, machine, presentation } = invocation
+    let { server } = invocation.target
     const needsServer = server.kind === 'none'
-    if (check === undefined && needsServer) requireOptions(options, 'bootstrap-server')
+    if (check === undefined && needsServer) requireOptions<ToolOption>(options, 'bootstrap-server')
     requireOptions(options, ...required)
     const wanted = (await check?.(options, { needsServer, server, machine })) as Wanted
     server = { ...server, brokers: countBrokers?.(options, wanted) }
     const form = chosenForm(options, machine)
     const at = { tool: declaration.name, server, machine, file: configFile(options, machine) }
-    const gaps = new Gaps(isKafkaScript(call))
+    const gaps = new Gaps(presentation.isKafkaScript)
     const code = await withCluster(options, at, (cluster, quiet) =>
-      act({ options, cluster, machine: quiet, form, wanted, gaps }),
+      act({ ...invocation, cluster, machine: quiet, form, wanted, gaps }),
     )
-    const gapCode = reportMissing(machine, commandName(declaration.name, machine), gaps.missing)
+    const gapCode = reportMissing(machine, presentation.name, gaps.missing)
     return (typeof code === 'number' && code) || gapCode
   }
-  return { declaration, run, failure }
+  return defineTool(declaration, {
+    parser: joptSimple(parserFailure),
+    run: (invocation) =>
+      perform(invocation).catch((error) => {
+        throw callFailure?.(error, invocation) ?? error
+      }),
+    failure,
+  })
 }

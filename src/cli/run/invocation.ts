@@ -1,21 +1,34 @@
 /** Decides who is calling a tool and which cluster they mean, once its command line is parsed. */
+
 import { formatCommand } from '../../inspect/connect-options.ts'
 import { findTarget, readTargetOptions, type Target } from '../connect/target.ts'
+import type { ToolOption } from '../option-names.ts'
 import type { Options } from '../options/options.ts'
 import { warnAboutData } from '../output/data-warning.ts'
 import { commandName, isForPerson, type Machine } from './machine.ts'
 
 /** A parsed command line, and where it runs. */
-export interface Call {
-  readonly options: Options
+export interface Call<Name extends ToolOption = ToolOption> {
+  readonly options: Options<Name>
   readonly machine: Machine
 }
 
-export interface Invocation extends Call {
+/**
+ * What the runner hands to a tool. The target is resolved on demand, because that can fail, and
+ * each of Kafka's tools has its own order of errors.
+ */
+export interface LazyInvocation<Name extends ToolOption = ToolOption> extends Call<Name> {
   /** The name of the tool. */
   readonly tool: string
+  /** The command that was selected, if the tool has commands. */
+  readonly command: string | null
   readonly behaviour: Behaviour
   readonly presentation: Presentation
+  resolve(): Promise<Invocation<Name>>
+}
+
+export interface Invocation<Name extends ToolOption = ToolOption>
+  extends Omit<LazyInvocation<Name>, 'command' | 'resolve'> {
   readonly target: Target
 }
 
@@ -43,17 +56,26 @@ export interface Presentation {
   notify(text: string): void
 }
 
-export async function resolveInvocation(tool: string, call: Call): Promise<Invocation> {
-  const { options, machine } = call
-  return {
+export function createInvocation<Name extends ToolOption>(
+  tool: string,
+  call: Call<Name>,
+  command: string | null = null,
+): LazyInvocation<Name> {
+  const { options } = call
+  const machine = { ...call.machine, isKafkaScript: isKafkaScript(call) }
+  const parts = {
     tool,
     options,
     machine,
     behaviour: { isOwnCommand: machine.verb !== undefined },
     presentation: resolvePresentation(tool, call),
-    target: await findTarget(options, machine),
   }
+  const resolve = async () => ({ ...parts, target: await findTarget(options, machine) })
+  return { ...parts, command, resolve }
 }
+
+export const resolveInvocation = (tool: string, call: Call): Promise<Invocation> =>
+  createInvocation(tool, call).resolve()
 
 export function resolvePresentation(tool: string, call: Call): Presentation {
   const { machine } = call
@@ -80,7 +102,7 @@ const neutralOptions = ['debug', 'home', 'no-start', 'allow-writes']
  * script gets exactly the output and the exit codes of that tool, even if ours would be better.
  */
 export function isKafkaScript({ options, machine }: Call): boolean {
-  const addresses = ['bootstrap-server', 'bootstrap-controller'].filter((name) =>
+  const addresses = (['bootstrap-server', 'bootstrap-controller'] as const).filter((name) =>
     options.declares(name),
   )
   return (

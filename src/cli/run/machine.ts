@@ -15,6 +15,8 @@ export interface Machine {
   readonly readAnswer?: () => Promise<string>
   /** The verb of `jackdaw` that runs the tool, such as `produce`. */
   readonly verb?: string
+  /** The runner's result of `isKafkaScript`. Only such a script gets Kafka's log events. */
+  readonly isKafkaScript?: boolean
   readonly commands: CommandNames
   /** The aliases that the user typed, so that errors can use the same names. */
   readonly spellings?: Spellings

@@ -5,20 +5,22 @@
  */
 import { hasTerminal, isForPerson, type Machine } from './machine.ts'
 
-type Streams = Pick<Machine, 'stdin' | 'stdout' | 'stderr' | 'verb'>
+export type Streams = Pick<Machine, 'stdin' | 'stdout' | 'stderr' | 'verb'>
 
 /** What has to be a terminal. `person` also holds for Jackdaw's own commands and short forms. */
-const conditions = {
+export const terminalConditions = {
   stdin: ({ stdin }) => stdin.isTerminal,
   stdout: ({ stdout }) => stdout.isTerminal,
   stderr: ({ stderr }) => stderr.isTerminal,
   output: hasTerminal,
   dialogue: (machine) => machine.stdin.isTerminal && hasTerminal(machine),
   prompt: ({ stdin, stderr }) => stdin.isTerminal && stderr.isTerminal,
+  screen: ({ stdout, stderr }) => stdout.isTerminal && stderr.isTerminal,
+  console: ({ stdin, stdout }) => stdin.isTerminal && stdout.isTerminal,
   person: isForPerson,
 } as const satisfies Record<string, (machine: Streams) => boolean>
 
-export type TerminalCondition = keyof typeof conditions
+export type TerminalCondition = keyof typeof terminalConditions
 
 export const terminalRules = {
   confirmNewName: [
@@ -51,7 +53,14 @@ export const terminalRules = {
   ],
   readTypedLines: ['stdin', '`produce` sends each typed line at once, as plain text by default'],
   giveUpEarly: ['stderr', 'Waits five seconds for the first broker and for the last commit'],
+  listByDefault: [
+    'output',
+    '`topics` and `groups` with an address and no action list instead of failing',
+  ],
+  greet: ['stdout', '`jackdaw` without a command prints the overview and succeeds'],
+  openConsole: ['console', '`top` runs until you quit, instead of printing its tables once'],
+  checkProfile: ['stdout', '`clusters add` connects to the cluster after saving the profile'],
 } as const satisfies Record<string, readonly [when: TerminalCondition, effect: string]>
 
 export const applies = (rule: keyof typeof terminalRules, machine: Streams): boolean =>
-  conditions[terminalRules[rule][0]](machine)
+  terminalConditions[terminalRules[rule][0]](machine)

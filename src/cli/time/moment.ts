@@ -1,6 +1,7 @@
 import { momentForms, momentText, parseMoment } from '../../base/moment.ts'
 import { refused } from '../../compat/tool-error.ts'
-import { hasTerminal, type Machine } from '../run/machine.ts'
+import { shows } from '../output/display.ts'
+import type { Machine } from '../run/machine.ts'
 
 /** Parses the time in an option. */
 export function momentOf(text: string, option: string, now: number): number {
@@ -31,6 +32,8 @@ export function parseBoundary(
  * Tells a person how a time was understood. A time without a zone, or with a word such as
  * "yesterday", may have been meant differently.
  */
-export function tellMoment(machine: Machine, option: string, text: string, at: number): void {
-  if (hasTerminal(machine)) machine.stderr.write(`--${option} ${text} is ${momentText(at)}\n`)
+export function reportMoment(machine: Machine, option: string, text: string, at: number): void {
+  if (shows('guidance', machine)) machine.stderr.write(`--${option} ${text} is ${momentText(at)}\n`)
 }
+
+export { reportMoment as tellMoment }

@@ -104,7 +104,8 @@ test.each([
 ])('`$line` is parsed as by argparse4j', ({ line, given }) => {
   const { command, options } = parseCommand(line.split(' '), tool)
   expect(command).toBe('go')
-  for (const [name, values] of Object.entries(given)) expect(options.all(name)).toEqual(values)
+  for (const [name, values] of Object.entries(given))
+    expect(options.all(name as never)).toEqual(values)
 })
 
 test("Jackdaw's own options do not make abbreviations of Kafka's options ambiguous", () => {

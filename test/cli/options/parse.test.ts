@@ -74,7 +74,7 @@ test.each([
   { argv: ['--size', 'x'], size: [], why: 'another word is ignored' },
   { argv: ['--size', '--list'], size: [], why: 'another option is not the argument' },
 ])('optional number, $argv: $why', ({ argv, size }) => {
-  expect(parse(argv, declarations).all('size')).toEqual(size)
+  expect(parse(argv, declarations).all('size' as never)).toEqual(size)
 })
 
 test.each([

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { momentText, parseMoment } from '../../../src/base/moment.ts'
-import { tellMoment } from '../../../src/cli/time/moment.ts'
+import { reportMoment } from '../../../src/cli/time/moment.ts'
 import { scriptedMachine } from '../machine.ts'
 
 const now = new Date(2026, 10, 25, 12).getTime()
@@ -53,7 +53,7 @@ test.each([
 test('at a terminal, the tool prints how it understood a time', () => {
   const told = (terminal: boolean) => {
     const machine = scriptedMachine({ terminal })
-    tellMoment(machine, 'from', 'today', new Date(2026, 10, 25).getTime())
+    reportMoment(machine, 'from', 'today', new Date(2026, 10, 25).getTime())
     return machine.err()
   }
   expect(told(true)).toMatch(/^--from today is 2026-11-25T00:00:00[+-]\d\d:\d\d\n$/)

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { parse } from '../../../src/cli/options/parse.ts'
-import { ensureSensible, onlyAction } from '../../../src/cli/tools/acls/checks.ts'
+import { onlyAction, validateOptions } from '../../../src/cli/tools/acls/checks.ts'
 import { aclsDeclaration } from '../../../src/cli/tools/acls/declaration.ts'
 import { entriesOf, resourcesOf } from '../../../src/cli/tools/acls/entries.ts'
 import { entryText, resourceText } from '../../../src/cli/tools/acls/show.ts'
@@ -81,7 +81,7 @@ test.each([
   const options = optionsOf(line)
   const check = () => {
     onlyAction(options)
-    ensureSensible(options)
+    validateOptions(options)
     entriesOf(options)
   }
   expect(check).toThrow(message)

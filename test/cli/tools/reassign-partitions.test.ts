@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import { zeroUuid } from '../../../src/base/uuid.ts'
 import { parse } from '../../../src/cli/options/parse.ts'
 import { Gaps } from '../../../src/cli/output/gaps.ts'
+import { createInvocation } from '../../../src/cli/run/invocation.ts'
 import { reassignPartitionsDeclaration } from '../../../src/cli/tools/reassign-partitions/declaration.ts'
 import {
   dirMoveLine,
@@ -187,10 +188,11 @@ test('--verify of a completed plan keeps the throttles while another plan is in 
   const machine = scriptedMachine()
   const argv = ['--verify', '--reassignment-json-file', plan]
   const options = parse(argv, reassignPartitionsDeclaration.options)
+  const invocation = await createInvocation('reassign-partitions', { options, machine }).resolve()
   try {
     await play(
       scripted.clock,
-      verify({ options, cluster, machine, form: 'plain', gaps: new Gaps(true) }),
+      verify({ ...invocation, cluster, form: 'plain', gaps: new Gaps(true) }),
     )
   } finally {
     cluster.close()

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
-export const addBrokerCommand: Command = {
+export const addBrokerCommand = defineCommand({
   name: 'add-broker',
   nestedAs: ['broker', 'add'],
   group: 'Cluster',
@@ -9,9 +9,9 @@ export const addBrokerCommand: Command = {
   shared: localOptions,
   examples: [{ does: 'Add a broker with the next free ID', command: 'jackdaw broker add' }],
   run: async (context) => (await import('./add-remove-broker.ts')).addBroker(context),
-}
+})
 
-export const removeBrokerCommand: Command = {
+export const removeBrokerCommand = defineCommand({
   name: 'remove-broker',
   nestedAs: ['broker', 'remove'],
   group: 'Cluster',
@@ -26,4 +26,4 @@ export const removeBrokerCommand: Command = {
   ],
   run: async (context, values) =>
     (await import('./add-remove-broker.ts')).removeBroker(context, values.id),
-}
+})

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { connectOptions } from '../../options/shared-options.ts'
 
-export const applyCommand: Command = {
+export const applyCommand = defineCommand({
   name: 'apply',
   group: 'Data',
   summary: 'Create or update topics from a YAML or JSON file',
@@ -34,4 +34,4 @@ export const applyCommand: Command = {
     { does: 'Apply them', command: 'jackdaw apply topics.yaml' },
   ],
   run: async (context, values) => (await import('./apply.ts')).apply(context, values.file, values),
-}
+})

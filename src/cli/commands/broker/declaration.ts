@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions, overrideOption } from '../../options/shared-options.ts'
 
-export const brokerCommand: Command = {
+export const brokerCommand = defineCommand({
   name: 'broker',
   group: 'Cluster',
   summary: 'Run one broker in the foreground, or add or remove one',
@@ -26,4 +26,4 @@ export const brokerCommand: Command = {
     },
   ],
   run: async (context, values) => (await import('./broker.ts')).broker(context, values),
-}
+})

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
-export const checkpointCommand: Command = {
+export const checkpointCommand = defineCommand({
   name: 'checkpoint',
   group: 'Testing',
   summary: 'Save topics, records and offsets for a rollback',
@@ -12,9 +12,9 @@ export const checkpointCommand: Command = {
   shared: localOptions,
   examples: [{ does: 'Save the current state', command: 'jackdaw checkpoint' }],
   run: async (context, values) => (await import('./checkpoint.ts')).checkpoint(context, values),
-}
+})
 
-export const revertCommand: Command = {
+export const revertCommand = defineCommand({
   name: 'revert',
   group: 'Testing',
   summary: 'Undo everything since the last checkpoint',
@@ -26,9 +26,9 @@ export const revertCommand: Command = {
   shared: localOptions,
   examples: [{ does: 'Clean up after a test', command: 'jackdaw revert' }],
   run: async (context, values) => (await import('./checkpoint.ts')).revert(context, values),
-}
+})
 
-export const rollbackCommand: Command = {
+export const rollbackCommand = defineCommand({
   name: 'rollback',
   group: 'Testing',
   summary: 'Restore the last checkpoint',
@@ -39,4 +39,4 @@ export const rollbackCommand: Command = {
   shared: localOptions,
   examples: [{ does: 'Discard everything since the checkpoint', command: 'jackdaw rollback' }],
   run: async (context, values) => (await import('./checkpoint.ts')).rollback(context, values),
-}
+})

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
-export const clientConfigCommand: Command = {
+export const clientConfigCommand = defineCommand({
   name: 'client-config',
   nestedAs: ['user', 'config'],
   group: 'Setup',
@@ -33,4 +33,4 @@ export const clientConfigCommand: Command = {
   ],
   run: async (context, values) =>
     (await import('./client-config.ts')).clientConfig(context, values.user, values),
-}
+})

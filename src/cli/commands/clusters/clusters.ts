@@ -29,8 +29,10 @@ import {
 import { resolveVariables } from '../../connect/settings/providers.ts'
 import { openRoute, type RouteFlags, selectRouteFlags } from '../../connect/settings/route-flags.ts'
 import { columns } from '../../output/columns.ts'
+import { shows } from '../../output/display.ts'
 import type { Context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { applyLogin, selectLoginFlag } from './login.ts'
 
 /** How long a cluster may take to answer. All clusters are asked at the same time. */
@@ -57,7 +59,7 @@ export async function listClusters(
   for (const { route } of clusters) await openRoute(route).catch(() => {})
   const all = await Promise.all(clusters.map((each) => tryToReach(each, machine)))
   if (json) return machine.stdout.write(`${JSON.stringify(all)}\n`)
-  if (machine.stdout.isTerminal) machine.stdout.write(localClusters({ host, home }))
+  if (shows('layout', machine)) machine.stdout.write(localClusters({ host, home }))
   if (all.length === 0) {
     machine.stdout.write(
       'no cluster profiles; run "jackdaw clusters add NAME HOST:PORT" to add one\n',
@@ -151,7 +153,7 @@ export async function addCluster(
   if (replaced?.route && !route) machine.stderr.write(`jackdaw: ${name} now connects directly\n`)
   if (replaced?.isReadOnly && !readOnly)
     machine.stderr.write(`jackdaw: ${name} is no longer read-only\n`)
-  if (!stdout.isTerminal)
+  if (!applies('checkProfile', machine))
     return stdout.write(`${name} is ${address}; saved in ${clustersFile(env)}\n`)
   await (await import('./check-profile.ts')).checkProfile(profile, machine)
   stdout.write(`Saved ${name}${readOnly ? ' (read-only)' : ''}.\n`)

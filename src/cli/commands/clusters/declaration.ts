@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { debugOption, jsonOptions, routeOptions } from '../../options/shared-options.ts'
 
-export const clustersCommand: Command = {
+export const clustersCommand = defineCommand({
   name: 'clusters',
   group: 'Setup',
   summary: 'List, add and remove cluster profiles',
@@ -15,7 +15,7 @@ export const clustersCommand: Command = {
     { does: 'Add a profile', command: 'jackdaw clusters add staging kafka.staging:9092' },
   ],
   subcommands: [
-    {
+    defineCommand({
       name: 'add',
       summary: "Save a cluster's address and client settings",
       arguments: [
@@ -70,8 +70,8 @@ export const clustersCommand: Command = {
           values.addresses,
           values,
         ),
-    },
-    {
+    }),
+    defineCommand({
       name: 'remove',
       summary: 'Remove a profile',
       arguments: [{ syntax: '<name>', description: 'Profile to remove', completes: 'cluster' }],
@@ -84,7 +84,7 @@ export const clustersCommand: Command = {
       ],
       run: async (context, values) =>
         (await import('./clusters.ts')).removeCluster(context.machine, values.name),
-    },
+    }),
   ],
   run: async (context, values) => (await import('./clusters.ts')).listClusters(context, values),
-}
+})

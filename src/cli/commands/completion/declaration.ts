@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { debugOption } from '../../options/shared-options.ts'
 
-export const completionCommand: Command = {
+export const completionCommand = defineCommand({
   name: 'completion',
   group: 'Setup',
   summary: 'Print a shell completion script',
@@ -25,4 +25,4 @@ export const completionCommand: Command = {
   ],
   run: async (context, values) =>
     (await import('./scripts.ts')).completion(context.machine, values.shell),
-}
+})

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { allowWritesOption, localOptions, timeRangeOptions } from '../../options/shared-options.ts'
 
-export const copyCommand: Command = {
+export const copyCommand = defineCommand({
   name: 'copy',
   group: 'Migration',
   summary: 'Copy a topic or a whole cluster to another cluster',
@@ -108,4 +108,4 @@ export const copyCommand: Command = {
     },
   ],
   run: async (context, values) => (await import('./copy.ts')).copy(context, values.topic, values),
-}
+})

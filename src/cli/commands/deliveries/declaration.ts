@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { connectOptions, jsonOptions } from '../../options/shared-options.ts'
 
-export const deliveriesCommand: Command = {
+export const deliveriesCommand = defineCommand({
   name: 'deliveries',
   nestedAs: ['share-groups', 'deliveries'],
   group: 'Data',
@@ -17,4 +17,4 @@ export const deliveriesCommand: Command = {
   ],
   run: async (context, values) =>
     (await import('./deliveries.ts')).deliveries(context, values.group, values),
-}
+})

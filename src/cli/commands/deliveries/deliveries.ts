@@ -13,6 +13,7 @@ import {
 import { readDeliveries } from '../../../inspect/groups/read-deliveries.ts'
 import { type Column, givenUpColumns, inFlightColumns } from '../../../inspect/watch/columns.ts'
 import { withReadOnlyCluster } from '../../connect/cluster.ts'
+import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
 import { colours, sheetText } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
@@ -37,7 +38,7 @@ export async function deliveries(
     machine.stderr.write(`${text}: ${formatCommand(words, options)}\n`)
   for (const text of found.missing) machine.stderr.write(`${text}\n`)
   if (!found.isKnown) hint('To see how many records are outstanding', ['lag', group])
-  else if (!json && found.givenUpCount > 0 && machine.stderr.isTerminal) {
+  else if (!json && found.givenUpCount > 0 && shows('remarks', machine)) {
     hint(
       'To print the archived records, or send them to a dead-letter topic with --send-to TOPIC',
       ['share-groups', 'archived', group],
@@ -57,7 +58,7 @@ function deliveriesText(group: string, found: Deliveries, machine: Machine): str
     }: { columns: readonly Column<Row>[]; rows: readonly Row[]; total: number },
   ): string => {
     if (rows.length === 0) return ''
-    const shown = machine.stdout.isTerminal ? rows.slice(0, rowsMax) : rows
+    const shown = shows('layout', machine) ? rows.slice(0, rowsMax) : rows
     const sheet = {
       head: columns.map((column) => column.title),
       rows: shown.map((row) => columns.map(({ text }) => terminalText(text(row)))),

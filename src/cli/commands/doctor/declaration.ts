@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions, routeOptions } from '../../options/shared-options.ts'
 
-export const doctorCommand: Command = {
+export const doctorCommand = defineCommand({
   name: 'doctor',
   group: 'Setup',
   summary: 'Check whether clients can connect to a cluster',
@@ -34,4 +34,4 @@ export const doctorCommand: Command = {
   ],
   run: async (context, values) =>
     (await import('./doctor.ts')).doctor(context.machine, values.address, values),
-}
+})

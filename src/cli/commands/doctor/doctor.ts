@@ -20,6 +20,7 @@ import { resolveVariables } from '../../connect/settings/providers.ts'
 import { openRoute, type RouteFlags, selectRouteFlags } from '../../connect/settings/route-flags.ts'
 import { Options } from '../../options/options.ts'
 import { causeLines } from '../../output/cause-lines.ts'
+import { shows } from '../../output/display.ts'
 import type { Machine } from '../../run/machine.ts'
 import { examine } from './examine.ts'
 import { examineCluster } from './examine-cluster.ts'
@@ -78,7 +79,7 @@ export async function doctor(
   }
   if (!isGood) {
     client?.close()
-    if (machine.stdout.isTerminal)
+    if (shows('layout', machine))
       machine.stdout.write(await runningElsewhere(machine, addresses, home))
     return 1
   }

@@ -1,5 +1,5 @@
 import { drillIds } from '../../../drill/drill-ids.ts'
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import {
   debugOption,
   envOption,
@@ -7,7 +7,7 @@ import {
   overrideOption,
 } from '../../options/shared-options.ts'
 
-export const drillCommand: Command = {
+export const drillCommand = defineCommand({
   name: 'drill',
   group: 'Testing',
   summary: 'Find out whether your service loses records',
@@ -120,4 +120,4 @@ export const drillCommand: Command = {
   ],
   run: async (context, values) =>
     (await import('./drill.ts')).drill(context, [values.command, ...values.arguments], values),
-}
+})

@@ -1,4 +1,5 @@
 /** Prints each result as soon as it's known. */
+
 import { plural } from '../../../base/format.ts'
 import { plainWord } from '../../../base/shell-word.ts'
 import { terminalText } from '../../../base/terminal-text.ts'
@@ -6,6 +7,7 @@ import type { DrillEvent, DrillReport, DrillResult } from '../../../drill/report
 import { listKeyEvents } from '../../../drill/reports/text.ts'
 import type { Listener } from '../../../drill/run-drills.ts'
 import { findErrors } from '../../../drill/service-log.ts'
+import { shows } from '../../output/display.ts'
 import { turning } from '../../output/ora.ts'
 import { colours } from '../../output/table.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -56,7 +58,7 @@ export function createPrinter(machine: Machine, isJson: boolean): Printer {
     onResult,
     onStart(title) {
       stop()
-      if (machine.stderr.isTerminal) spinner = turning(title)
+      if (shows('progress', machine)) spinner = turning(title)
     },
     onBaseline({ service, notes, baseline }) {
       if (service !== null)

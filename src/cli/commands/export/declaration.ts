@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { connectOptions } from '../../options/shared-options.ts'
 
-export const exportCommand: Command = {
+export const exportCommand = defineCommand({
   name: 'export',
   group: 'Data',
   summary: 'Export topics as a file for "jackdaw apply"',
@@ -25,4 +25,4 @@ export const exportCommand: Command = {
     },
   ],
   run: async (context, values) => (await import('./export.ts')).exportTopics(context, values),
-}
+})

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
-export const failCommand: Command = {
+export const failCommand = defineCommand({
   name: 'fail',
   group: 'Testing',
   summary: 'Inject errors, delays and network partitions',
@@ -91,4 +91,4 @@ export const failCommand: Command = {
     { does: 'Remove all faults', command: 'jackdaw fail --end' },
   ],
   run: async (context, values) => (await import('./fail.ts')).fail(context, values),
-}
+})

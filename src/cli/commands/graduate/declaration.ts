@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
-export const graduateCommand: Command = {
+export const graduateCommand = defineCommand({
   name: 'graduate',
   group: 'Migration',
   summary: 'Migrate the running cluster to Apache Kafka',
@@ -48,4 +48,4 @@ export const graduateCommand: Command = {
     },
   ],
   run: async (context, values) => (await import('./graduate.ts')).graduate(context, values),
-}
+})

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
-export const logsCommand: Command = {
+export const logsCommand = defineCommand({
   name: 'logs',
   group: 'Cluster',
   summary: 'Print the broker logs',
@@ -24,4 +24,4 @@ export const logsCommand: Command = {
     { does: 'Search the log of broker 2', command: 'jackdaw logs 2 --text | grep WARN' },
   ],
   run: async (context, values) => (await import('./logs.ts')).logs(context, values.ids, values),
-}
+})

@@ -3,6 +3,7 @@ import { logPath, olderLogPath } from '../../../cluster/home.ts'
 import { pause } from '../../../host/clock.ts'
 import { brokersNamed } from '../../local/ids.ts'
 import { inOrder, type LogLine, LogReader } from '../../local/log-lines.ts'
+import { shows } from '../../output/display.ts'
 import { colours } from '../../output/table.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Signal } from '../../run/machine.ts'
@@ -41,7 +42,7 @@ export async function logs(
     position: -1,
     reader: new LogReader(colour),
   }))
-  const isText = text || (stdout.isTerminal && !json)
+  const isText = text || (shows('layout', machine) && !json)
   const copyAll = () => {
     const lines: LogLine[] = []
     for (const file of files) {
@@ -59,7 +60,7 @@ export async function logs(
     return lines
   }
   const first = inOrder(copyAll())
-  const isShort = follow && stdout.isTerminal
+  const isShort = follow && shows('layout', machine)
   stdout.write(isShort ? first.split('\n').slice(-lastLines).join('\n') : first)
   if (!follow) return 0
   let signal: Signal | null = null

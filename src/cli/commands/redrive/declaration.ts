@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { connectOptions, jsonOptions, timeRangeOptions } from '../../options/shared-options.ts'
 
-export const redriveCommand: Command = {
+export const redriveCommand = defineCommand({
   name: 'redrive',
   group: 'Data',
   summary: 'Send dead letters back to their original topics',
@@ -61,4 +61,4 @@ export const redriveCommand: Command = {
   ],
   run: async (context, values) =>
     (await import('./redrive.ts')).runRedrive(context, values.topic, values),
-}
+})

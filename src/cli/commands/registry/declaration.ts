@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { connectOptions, localOptions } from '../../options/shared-options.ts'
 
-export const registryCommand: Command = {
+export const registryCommand = defineCommand({
   name: 'registry',
   nestedAs: ['schemas', 'serve'],
   group: 'Cluster',
@@ -27,12 +27,12 @@ export const registryCommand: Command = {
     },
   ],
   run: async (context, values) => (await import('./registry.ts')).registry(context, values),
-}
+})
 
-export const serveSchemasCommand: Command = {
+export const serveSchemasCommand = defineCommand({
   name: 'serve-schemas',
   summary: 'Serve the registry connections that a broker accepts',
   shared: localOptions,
   examples: [],
   run: async (context) => (await import('./registry.ts')).serveSchemas(context),
-}
+})

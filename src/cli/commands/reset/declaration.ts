@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
-export const resetCommand: Command = {
+export const resetCommand = defineCommand({
   name: 'reset',
   group: 'Cluster',
   summary: 'Stop the local cluster and delete its data',
@@ -9,4 +9,4 @@ export const resetCommand: Command = {
   shared: localOptions,
   examples: [{ does: 'Delete everything, after confirmation', command: 'jackdaw reset' }],
   run: async (context, values) => (await import('./reset.ts')).reset(context, values),
-}
+})

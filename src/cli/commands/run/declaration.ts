@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { debugOption, envOption, overrideOption } from '../../options/shared-options.ts'
 
-export const runCommand: Command = {
+export const runCommand = defineCommand({
   name: 'run',
   group: 'Testing',
   summary: 'Run a command against a temporary cluster',
@@ -43,4 +43,4 @@ export const runCommand: Command = {
   ],
   run: async (context, values) =>
     (await import('./run.ts')).run(context, [values.command, ...values.arguments], values),
-}
+})

@@ -1,7 +1,8 @@
-import type { Command, CommandOption } from '../../options/command.ts'
+import type { CommandOption } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { allowWritesOption, debugOption, jsonOptions } from '../../options/shared-options.ts'
 
-const registryOptions: readonly CommandOption[] = [
+const registryOptions = [
   {
     flags: '--registry <url>',
     description: 'URL of the schema registry',
@@ -15,9 +16,9 @@ const registryOptions: readonly CommandOption[] = [
   },
   allowWritesOption,
   debugOption,
-]
+] as const satisfies readonly CommandOption[]
 
-const fileOptions: readonly CommandOption[] = [
+const fileOptions = [
   {
     flags: '--subject <name>',
     description: 'Subject, such as orders-value',
@@ -29,9 +30,9 @@ const fileOptions: readonly CommandOption[] = [
     description: 'A registered schema that the file refers to',
     repeatable: true,
   },
-]
+] as const satisfies readonly CommandOption[]
 
-export const schemasCommand: Command = {
+export const schemasCommand = defineCommand({
   name: 'schemas',
   group: 'Data',
   summary: 'List, check, register and delete schemas',
@@ -42,7 +43,7 @@ export const schemasCommand: Command = {
     { does: "Print a subject's latest schema", command: 'jackdaw schemas show orders-value' },
   ],
   subcommands: [
-    {
+    defineCommand({
       name: 'show',
       summary: 'Print a schema',
       arguments: [
@@ -55,8 +56,8 @@ export const schemasCommand: Command = {
       ],
       run: async (context, values) =>
         (await import('./show.ts')).showSchema(context.machine, values, values),
-    },
-    {
+    }),
+    defineCommand({
       name: 'check',
       summary: 'Check whether a schema is compatible with a subject',
       details: ['The exit code is 1 if the registry would reject the schema.'],
@@ -73,8 +74,8 @@ export const schemasCommand: Command = {
       ],
       run: async (context, values) =>
         (await import('./check.ts')).checkSchema(context.machine, values.file, values),
-    },
-    {
+    }),
+    defineCommand({
       name: 'register',
       summary: 'Register a schema under a subject',
       arguments: [
@@ -97,8 +98,8 @@ export const schemasCommand: Command = {
           values.file,
           values,
         ),
-    },
-    {
+    }),
+    defineCommand({
       name: 'compare',
       summary: 'Show the differences between two versions',
       arguments: [
@@ -119,8 +120,8 @@ export const schemasCommand: Command = {
           { subject: values.subject, versions: [values.version, values.other] },
           values,
         ),
-    },
-    {
+    }),
+    defineCommand({
       name: 'delete',
       summary: 'Delete a subject or one of its versions',
       arguments: [
@@ -139,7 +140,7 @@ export const schemasCommand: Command = {
       ],
       run: async (context, values) =>
         (await import('./delete.ts')).deleteSchemas(context.machine, values, values),
-    },
+    }),
   ],
   run: async (context, values) => (await import('./list.ts')).listSchemas(context.machine, values),
-}
+})

@@ -3,6 +3,7 @@
 import { terminalText } from '../../../base/terminal-text.ts'
 import { findVersion, linesOf } from '../../../registry/client/versions.ts'
 import { findRegistry, type RegistryOptions } from '../../connect/find-registry.ts'
+import { shows } from '../../output/display.ts'
 import type { Machine } from '../../run/machine.ts'
 
 const width = 80
@@ -15,7 +16,7 @@ export async function showSchema(
   const registry = await findRegistry(options, machine)
   const found = await findVersion(registry, subject, version)
   const { stdout, stderr } = machine
-  if (stdout.isTerminal && stderr.isTerminal) {
+  if (shows('captions', machine)) {
     const { schemaType, id, references } = found
     const others = references.map(
       (each) => `${each.name} (${each.subject}, version ${each.version})`,
@@ -26,5 +27,5 @@ export async function showSchema(
   }
   // A file gets the schema as it is.
   const lines = linesOf(found, width)
-  stdout.write(`${(stdout.isTerminal ? lines.map(terminalText) : lines).join('\n')}\n`)
+  stdout.write(`${(shows('escapes', machine) ? lines.map(terminalText) : lines).join('\n')}\n`)
 }

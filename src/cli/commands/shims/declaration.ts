@@ -1,8 +1,8 @@
 import { UserError } from '../../../base/user-error.ts'
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { debugOption } from '../../options/shared-options.ts'
 
-export const shimsCommand: Command = {
+export const shimsCommand = defineCommand({
   name: 'shims',
   group: 'Setup',
   summary: "Install the tools under Kafka's script names",
@@ -32,9 +32,9 @@ export const shimsCommand: Command = {
     if (directory === undefined) throw new UserError('missing argument <directory>')
     return (await import('./shims.ts')).shims(context, directory, options)
   },
-}
+})
 
-export const kafkaRunClassCommand: Command = {
+export const kafkaRunClassCommand = defineCommand({
   name: 'kafka-run-class',
   summary: "Stand in for Kafka's kafka-run-class.sh",
   passesThrough: true,
@@ -52,4 +52,4 @@ export const kafkaRunClassCommand: Command = {
       { ...context, folder: values.kafkaHome },
       values.words,
     ),
-}
+})

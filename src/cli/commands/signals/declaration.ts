@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
-export const killCommand: Command = {
+export const killCommand = defineCommand({
   name: 'kill',
   group: 'Testing',
   summary: 'Stop brokers, or crash them with --hard',
@@ -10,9 +10,9 @@ export const killCommand: Command = {
   shared: localOptions,
   examples: [{ does: 'Crash broker 2', command: 'jackdaw kill 2 --hard' }],
   run: async (context, values) => (await import('./signals.ts')).kill(context, values.ids, values),
-}
+})
 
-export const pauseCommand: Command = {
+export const pauseCommand = defineCommand({
   name: 'pause',
   group: 'Testing',
   summary: 'Freeze brokers with SIGSTOP',
@@ -21,9 +21,9 @@ export const pauseCommand: Command = {
   shared: localOptions,
   examples: [{ does: 'Simulate a long garbage collection pause', command: 'jackdaw pause 2' }],
   run: async (context, values) => (await import('./signals.ts')).pauseBrokers(context, values.ids),
-}
+})
 
-export const resumeCommand: Command = {
+export const resumeCommand = defineCommand({
   name: 'resume',
   group: 'Testing',
   summary: 'Resume paused brokers',
@@ -31,9 +31,9 @@ export const resumeCommand: Command = {
   shared: localOptions,
   examples: [{ does: 'Resume broker 2', command: 'jackdaw resume 2' }],
   run: async (context, values) => (await import('./signals.ts')).resumeBrokers(context, values.ids),
-}
+})
 
-export const watchPausedCommand: Command = {
+export const watchPausedCommand = defineCommand({
   name: 'watch-paused',
   summary: 'Resume paused brokers when their owner exits',
   arguments: [{ syntax: '<processes>', description: 'The processes, as JSON' }],
@@ -43,4 +43,4 @@ export const watchPausedCommand: Command = {
       context.host,
       JSON.parse(values.processes),
     ),
-}
+})

@@ -1,6 +1,7 @@
 import { brokerIds, stopBrokers } from '../../../cluster/brokers.ts'
 import { pauseOrResume } from '../../../cluster/pause.ts'
 import { brokersNamed } from '../../local/ids.ts'
+import { shows } from '../../output/display.ts'
 import type { Context } from '../../run/context.ts'
 
 /** Stops brokers. With `hard` it kills them (SIGKILL), as a crash would. */
@@ -12,7 +13,7 @@ export async function kill(
   const ids = brokersNamed(brokerIds(host, home), named)
   const stopped = await stopBrokers(host, home, ids, hard ? 'SIGKILL' : 'SIGTERM')
   for (const id of stopped) machine.stdout.write(`broker ${id} ${hard ? 'killed' : 'stopped'}\n`)
-  if (!machine.stderr.isTerminal) return
+  if (!shows('remarks', machine)) return
   for (const id of ids.filter((id) => !stopped.includes(id))) {
     machine.stderr.write(`broker ${id} is not running\n`)
   }

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions, overrideOption } from '../../options/shared-options.ts'
 
-export const startCommand: Command = {
+export const startCommand = defineCommand({
   name: 'start',
   group: 'Cluster',
   summary: 'Start the local cluster in the background',
@@ -73,9 +73,9 @@ export const startCommand: Command = {
       return (await import('./start-attached.ts')).startAttached(context, options, ids)
     return (await import('../../local/start.ts')).start(context, options, ids)
   },
-}
+})
 
-export const superviseCommand: Command = {
+export const superviseCommand = defineCommand({
   name: 'supervise',
   summary: 'Restart a broker when it crashes',
   arguments: [{ syntax: '<id>', description: 'Broker ID' }],
@@ -84,4 +84,4 @@ export const superviseCommand: Command = {
   examples: [],
   run: async (context, values) =>
     (await import('./supervise.ts')).superviseBroker(context, values.id, values),
-}
+})

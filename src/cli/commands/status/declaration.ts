@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { jsonOptions, localOptions } from '../../options/shared-options.ts'
 
-export const statusCommand: Command = {
+export const statusCommand = defineCommand({
   name: 'status',
   group: 'Cluster',
   summary: "Show the local cluster's health and brokers",
@@ -17,4 +17,4 @@ export const statusCommand: Command = {
     { does: 'Watch a failover', command: 'jackdaw status --watch' },
   ],
   run: async (context, values) => (await import('./status.ts')).status(context, values),
-}
+})

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { localOptions } from '../../options/shared-options.ts'
 
-export const stopCommand: Command = {
+export const stopCommand = defineCommand({
   name: 'stop',
   group: 'Cluster',
   summary: 'Stop the local cluster gracefully',
@@ -14,13 +14,13 @@ export const stopCommand: Command = {
     { does: 'Stop one broker', command: 'jackdaw stop 2' },
   ],
   run: async (context, values) => (await import('./stop.ts')).stop(context, values.ids),
-}
+})
 
-export const restartCommand: Command = {
+export const restartCommand = defineCommand({
   name: 'restart',
   group: 'Cluster',
   summary: 'Restart the brokers that are running',
   shared: localOptions,
   examples: [{ does: 'Restart the local cluster', command: 'jackdaw restart' }],
   run: async (context) => (await import('./stop.ts')).restart(context),
-}
+})

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { connectOptions, formatOptions } from '../../options/shared-options.ts'
 
-export const topCommand: Command = {
+export const topCommand = defineCommand({
   name: 'top',
   group: 'Monitoring',
   summary: 'Monitor a cluster in the terminal',
@@ -15,4 +15,4 @@ export const topCommand: Command = {
     { does: 'Monitor another cluster', command: 'jackdaw top --cluster staging' },
   ],
   run: async (context, values) => (await import('./top.ts')).top(context, values),
-}
+})

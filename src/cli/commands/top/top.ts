@@ -14,6 +14,7 @@ import type { TargetOptions } from '../../connect/target.ts'
 import { type FormatOptions, loadFormats } from '../../formatters/formats.ts'
 import type { Context } from '../../run/context.ts'
 import { exitCodeOf, type Machine } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import { withoutStart } from '../../run/without-start.ts'
 import { TopConsole } from '../../top/console.ts'
 import { Painter } from '../../top/grid.ts'
@@ -42,8 +43,8 @@ export async function top(
     const name = options.cluster ?? options.bootstrapServer ?? 'local cluster'
     const watch = new Watch(cluster, { name, local })
     try {
-      const { env, stdin, stdout } = machine
-      const isScreen = stdin.isTerminal && stdout.isTerminal && env.TERM !== 'dumb'
+      const { env, stdout } = machine
+      const isScreen = applies('openConsole', machine) && env.TERM !== 'dumb'
       if (isScreen) {
         stderr.isOpen = false
         const decoder = await openDecoder(options, withoutStart(machine), () => {}, formats)

@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { connectOptions, formatOptions } from '../../options/shared-options.ts'
 
-export const uiCommand: Command = {
+export const uiCommand = defineCommand({
   name: 'ui',
   group: 'Monitoring',
   summary: 'Open the web UI',
@@ -26,4 +26,4 @@ export const uiCommand: Command = {
     },
   ],
   run: async (context, values) => (await import('./ui.ts')).ui(context, values),
-}
+})

@@ -1,14 +1,14 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { jsonOptions, localOptions } from '../../options/shared-options.ts'
 
-export const userCommand: Command = {
+export const userCommand = defineCommand({
   name: 'user',
   group: 'Setup',
   summary: 'Manage SASL users of the local cluster',
   details: ['Users can authenticate once the cluster has been started with --secure.'],
   examples: [{ does: 'Create a user with a random password', command: 'jackdaw user add alice' }],
   subcommands: [
-    {
+    defineCommand({
       name: 'add',
       summary: 'Create a user, or change their password',
       arguments: [{ syntax: '<name>', description: 'User name' }],
@@ -30,22 +30,22 @@ export const userCommand: Command = {
       ],
       run: async (context, values) =>
         (await import('./users.ts')).addUser(context, values.name, values),
-    },
-    {
+    }),
+    defineCommand({
       name: 'list',
       summary: 'List all users',
       options: jsonOptions,
       shared: localOptions,
       examples: [{ does: 'List all users', command: 'jackdaw user list' }],
       run: async (context, values) => (await import('./users.ts')).listUsers(context, values),
-    },
-    {
+    }),
+    defineCommand({
       name: 'remove',
       summary: 'Remove a user',
       arguments: [{ syntax: '<name>', description: 'User name' }],
       shared: localOptions,
       examples: [{ does: 'Remove a user', command: 'jackdaw user remove alice' }],
       run: async (context, values) => (await import('./users.ts')).removeUser(context, values.name),
-    },
+    }),
   ],
-}
+})

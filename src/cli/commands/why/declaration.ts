@@ -1,7 +1,7 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import { connectOptions, jsonOptions } from '../../options/shared-options.ts'
 
-export const whyCommand: Command = {
+export const whyCommand = defineCommand({
   name: 'why',
   group: 'Monitoring',
   summary: "Diagnose why records aren't arriving",
@@ -36,7 +36,8 @@ export const whyCommand: Command = {
   ],
   async run(context, { name, place, timeline, ...options }) {
     if (timeline) return (await import('./timeline.ts')).printTimeline(context, name, options)
-    if (place === undefined) return (await import('./why.ts')).why(context, name, options)
+    if (name === undefined || place === undefined)
+      return (await import('./why.ts')).why(context, name, options)
     return (await import('./record.ts')).whyRecord(context, { name, place }, options)
   },
-}
+})

@@ -4,11 +4,12 @@ import { configError, javaError } from '../../../compat/exceptions.ts'
 import { javaPattern } from '../../../compat/java/regex/pattern.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { resolveVariables as resolve } from '../../../security/config-providers.ts'
+import type { Logging } from '../../output/log.ts'
 import { report } from '../../output/log.ts'
 import type { Machine } from '../../run/machine.ts'
 import { readJavaProperties } from './file.ts'
 
-export type ProviderContext = Pick<Machine, 'env' | 'stderr' | 'clock' | 'verb'>
+export type ProviderContext = Logging & Pick<Machine, 'env'>
 
 /** Returns the properties with all variables replaced. As in Kafka, one without a value stays. */
 export function resolveVariables(

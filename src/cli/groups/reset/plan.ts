@@ -1,5 +1,6 @@
 import { widthOf } from '../../output/characters.ts'
 import { plainLines } from '../../output/declared-columns.ts'
+import { shows } from '../../output/display.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { Target } from './scenarios.ts'
 
@@ -16,7 +17,7 @@ export function plainPlan(offsets: readonly GroupTarget[], machine: Machine): st
       ['PARTITION', 10, ({ partition }) => partition],
       ['NEW-OFFSET', 0, ({ offset }) => offset],
     ],
-    machine.stdout.isTerminal ? widthOf : undefined,
+    shows('layout', machine) ? widthOf : undefined,
   )
   return `\n${lines.join('\n')}\n`
 }

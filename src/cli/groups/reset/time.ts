@@ -6,7 +6,7 @@ import { isKafkaScript } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import { durationMs } from '../../time/duration.ts'
-import { momentOf, tellMoment } from '../../time/moment.ts'
+import { momentOf, reportMoment } from '../../time/moment.ts'
 
 /**
  * Milliseconds since the epoch. For scripts, a time in Kafka's format without a zone is in UTC, as
@@ -27,7 +27,7 @@ export function resetTime(options: Options, machine: Machine): number {
   }
   const time =
     option === 'to-datetime' ? momentOf(text, option, now) : now - durationMs(text, option)
-  tellMoment(machine, option, text, time)
+  reportMoment(machine, option, text, time)
   return time
 }
 

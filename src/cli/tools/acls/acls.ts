@@ -22,12 +22,13 @@ import { isForPerson, type Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import type { Tool } from '../../run/tool.ts'
-import { type Action, ensureSensible, onlyAction, refuseProfileAsResource } from './checks.ts'
+import { type Action, onlyAction, refuseProfileAsResource, validateOptions } from './checks.ts'
+import type { AclsOption } from './declaration.ts'
 import { aclsDeclaration } from './declaration.ts'
 import { anyEntry, entriesOf, patternTypeOf, resourcesOf } from './entries.ts'
 import { entryLines, entryText, inOrder, plainAcls, resourceText, shownAcls } from './show.ts'
 
-const admin = adminTool<Action>(aclsDeclaration, {
+const admin = adminTool(aclsDeclaration, {
   check(options, { needsServer, machine }) {
     const hasBoth = options.has('bootstrap-server') && options.has('bootstrap-controller')
     if (hasBoth || needsServer) {
@@ -35,7 +36,7 @@ const admin = adminTool<Action>(aclsDeclaration, {
       throw usageError(`${which} must be specified`)
     }
     const action = onlyAction(options)
-    ensureSensible(options)
+    validateOptions(options)
     if (options.has('command-config') && options.text('command-config') === undefined) {
       if (!isForPerson(machine)) machine.stdout.write(noFileNote)
     }
@@ -56,7 +57,7 @@ const wildcardWarning =
   'acls: * is only a wildcard when it is the whole name of a literal pattern; here it matches a literal *.\n' +
   'To match names that start with "orders", use the name orders with --resource-pattern-type prefixed.\n'
 
-function describeUpgrade({ options }: Call): string {
+function describeUpgrade({ options }: Call<AclsOption>): string {
   const upgrade = ['features', 'upgrade', '--release-version', '4.4']
   return `No ACL was added. To enable ranges of hosts, run "${formatCommand(upgrade, readTargetOptions(options))}".`
 }
@@ -70,9 +71,13 @@ function failure(error: unknown, hint: string | null = null): ToolError {
   return new ToolError(describeError(cause), { output: { stdout }, cause, hint })
 }
 
-const actions: { readonly [A in Action]: (run: Run) => Promise<void> } = { add, remove, list }
+const actions: { readonly [A in Action]: (run: Run<AclsOption>) => Promise<void> } = {
+  add,
+  remove,
+  list,
+}
 
-async function add({ options, cluster, machine, form }: Run): Promise<void> {
+async function add({ options, cluster, machine, form }: Run<AclsOption>): Promise<void> {
   const patternType = patternTypeOf(options)
   if (patternType !== patternTypes.LITERAL && patternType !== patternTypes.PREFIXED) {
     const name = aclNameOf(patternTypes, patternType)
@@ -123,7 +128,7 @@ async function add({ options, cluster, machine, form }: Run): Promise<void> {
   await show(shownAcls(added, 'These ACLs already exist.\n'), { form, machine })
 }
 
-async function list({ options, cluster, machine, form }: Run): Promise<void> {
+async function list({ options, cluster, machine, form }: Run<AclsOption>): Promise<void> {
   const resources = resourcesOf(options)
   const principals = [...new Set(principalsOf(options, 'principal'))]
   const found = new Map<string, Acl>()
@@ -150,7 +155,7 @@ const anyResource = {
   patternType: patternTypes.ANY,
 } as const satisfies Partial<AclFilter>
 
-async function remove({ options, cluster, machine, form }: Run): Promise<void> {
+async function remove({ options, cluster, machine, form }: Run<AclsOption>): Promise<void> {
   const wanted = entriesOf(options).map(({ resource, entries }) => ({
     question: questionFor(resourceText(resource), entryLines(entries), entries.length),
     filters: (entries.length === 0 ? [anyEntry] : entries).map((each) => ({
@@ -185,7 +190,12 @@ function questionFor(resource: string, entries: string, count: number): string {
 /** Shows the matching ACLs before the question. Afterwards only prints how many were removed. */
 async function removeForPerson(
   filters: readonly AclFilter[],
-  { cluster, machine, form, isAsked }: Omit<Run, 'options' | 'gaps'> & { isAsked: boolean },
+  {
+    cluster,
+    machine,
+    form,
+    isAsked,
+  }: Pick<Run<AclsOption>, 'cluster' | 'machine' | 'form'> & { isAsked: boolean },
 ): Promise<void> {
   if (isAsked) {
     const described = await Promise.all(filters.map((each) => describeAcls(cluster, each)))

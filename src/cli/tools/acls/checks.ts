@@ -4,11 +4,12 @@ import { refuseTogether } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import { hasOption } from '../../options/words.ts'
 import type { Machine } from '../../run/machine.ts'
+import type { AclsOption } from './declaration.ts'
 
 export type Action = 'add' | 'remove' | 'list'
 const actions = ['list', 'add', 'remove'] as const
 
-export function onlyAction(options: Options): Action {
+export function onlyAction(options: Options<AclsOption>): Action {
   const given = actions.filter((action) => options.has(action))
   if (given.length === 1) return given[0]!
   throw usageError('Command must include exactly one action: --list, --add, --remove. ')
@@ -17,10 +18,13 @@ export function onlyAction(options: Options): Action {
 const conveniences = ['producer', 'consumer'] as const
 
 /** Checks the options in the order of Kafka's tool. */
-export function ensureSensible(options: Options): void {
+export function validateOptions(options: Options<AclsOption>): void {
   refuseTogether(options, 'list', [
     ...conveniences,
-    ...['allow-host', 'allow-principal', 'deny-host', 'deny-principal'],
+    'allow-host',
+    'allow-principal',
+    'deny-host',
+    'deny-principal',
   ])
   for (const each of conveniences) {
     refuseTogether(options, each, ['operation', 'deny-principal', 'deny-host'])
@@ -41,7 +45,7 @@ export function ensureSensible(options: Options): void {
   }
 }
 
-function isForConsumer(options: Options): boolean {
+function isForConsumer(options: Options<AclsOption>): boolean {
   const isOther = options.has('cluster') || options.has('transactional-id')
   return options.has('topic') && options.has('group') && (options.has('producer') || !isOther)
 }

@@ -5,7 +5,7 @@ import {
   outputOption,
   ownOptions,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const aclsDeclaration = {
   name: 'acls',
@@ -121,3 +121,5 @@ export const aclsDeclaration = {
     { does: 'List a topic’s ACLs', command: 'acls --list --topic orders' },
   ],
 } as const satisfies ToolDeclaration
+
+export type AclsOption = OptionName<typeof aclsDeclaration>

@@ -18,6 +18,7 @@ import {
 } from '../../../protocol/acls.ts'
 import type { Options } from '../../options/options.ts'
 import { principalsOf } from '../../options/principals.ts'
+import type { AclsOption } from './declaration.ts'
 
 export type Resource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternType'>
 export type Entry = Pick<Acl, 'principal' | 'host' | 'operation' | 'permissionType'>
@@ -32,7 +33,7 @@ export const anyEntry = {
 
 const typeOption = 'resource-pattern-type'
 
-export function patternTypeOf(options: Options): number {
+export function patternTypeOf(options: Options<AclsOption>): number {
   const text = options.text(typeOption)!
   const name = text.toUpperCase()
   if (Object.hasOwn(patternTypes, name)) return patternTypes[name as keyof typeof patternTypes]
@@ -42,7 +43,7 @@ export function patternTypeOf(options: Options): number {
   )
 }
 
-const resourceOptions: readonly (readonly [option: string, type: AclResourceType])[] = [
+const resourceOptions: readonly (readonly [option: AclsOption, type: AclResourceType])[] = [
   ['topic', 'TOPIC'],
   ['group', 'GROUP'],
   ['transactional-id', 'TRANSACTIONAL_ID'],
@@ -57,7 +58,7 @@ const cluster: Resource = {
 }
 
 /** The resources in the options, without duplicates. */
-export function resourcesOf(options: Options): Resource[] {
+export function resourcesOf(options: Options<AclsOption>): Resource[] {
   const patternType = patternTypeOf(options)
   const hasCluster = options.has('cluster') || options.has('idempotent')
   return [
@@ -74,7 +75,7 @@ export function resourcesOf(options: Options): Resource[] {
   ]
 }
 
-function someResourcesOf(options: Options): Resource[] {
+function someResourcesOf(options: Options<AclsOption>): Resource[] {
   const found = resourcesOf(options)
   if (found.length > 0) return found
   throw usageError(
@@ -83,14 +84,14 @@ function someResourcesOf(options: Options): Resource[] {
 }
 
 /** The ACLs to add or to remove. Without principals, the resources have no entries. */
-export function entriesOf(options: Options): ResourceEntries[] {
+export function entriesOf(options: Options<AclsOption>): ResourceEntries[] {
   const isConvenient = options.has('producer') || options.has('consumer')
   const found = isConvenient ? convenientEntries(options) : givenEntries(options)
   for (const each of found) ensureSupported(each)
   return found
 }
 
-function givenEntries(options: Options): ResourceEntries[] {
+function givenEntries(options: Options<AclsOption>): ResourceEntries[] {
   const names = options.has('operation') ? options.all('operation') : [options.text('operation')!]
   const entries = entriesFor(options, [...new Set(names.map(operationNamed))])
   return someResourcesOf(options).map((resource) => ({ resource, entries }))
@@ -105,7 +106,7 @@ const forConsumer: Operations = { TOPIC: ['READ', 'DESCRIBE'], GROUP: ['READ'] }
 
 type Operations = { readonly [T in AclResourceType]?: readonly AclOperation[] }
 
-function convenientEntries(options: Options): ResourceEntries[] {
+function convenientEntries(options: Options<AclsOption>): ResourceEntries[] {
   const needed = [
     ...(options.has('producer') ? [forProducer] : []),
     ...(options.has('consumer') ? [forConsumer] : []),
@@ -120,9 +121,9 @@ function convenientEntries(options: Options): ResourceEntries[] {
   })
 }
 
-function entriesFor(options: Options, operations: readonly number[]): Entry[] {
+function entriesFor(options: Options<AclsOption>, operations: readonly number[]): Entry[] {
   return (['ALLOW', 'DENY'] as const).flatMap((permission) => {
-    const kind = permission.toLowerCase()
+    const kind = permission === 'ALLOW' ? 'allow' : 'deny'
     const principals = [...new Set(principalsOf(options, `${kind}-principal`))]
     const hosts = trimmed(options, `${kind}-host`)
     return principals.flatMap((principal) =>
@@ -138,7 +139,7 @@ function entriesFor(options: Options, operations: readonly number[]): Entry[] {
   })
 }
 
-const trimmed = (options: Options, name: string): string[] => [
+const trimmed = (options: Options<AclsOption>, name: AclsOption): string[] => [
   ...new Set(options.all(name).map((each) => each.trim())),
 ]
 

@@ -4,13 +4,15 @@ import { javaError, textOf } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { formatApiVersions } from '../../output/api-versions.ts'
+import { shows } from '../../output/display.ts'
 import { show } from '../../output/show.ts'
 import { type Act, adminTool } from '../../run/admin-tool.ts'
 import { traced } from '../../run/reports.ts'
+import type { BrokerApiVersionsOption } from './declaration.ts'
 import { brokerApiVersionsDeclaration } from './declaration.ts'
 
-const act: Act = async ({ cluster, machine, form, gaps }) => {
-  if (!machine.stderr.isTerminal) await ensureSomebody(cluster)
+const act: Act<BrokerApiVersionsOption> = async ({ cluster, machine, form, gaps }) => {
+  if (!shows('remarks', machine)) await ensureSomebody(cluster)
   await show(formatApiVersions(await brokerVersions(cluster), gaps), { form, machine })
 }
 

@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const brokerApiVersionsDeclaration = {
   name: 'broker-api-versions',
@@ -17,3 +17,5 @@ export const brokerApiVersionsDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type BrokerApiVersionsOption = OptionName<typeof brokerApiVersionsDeclaration>

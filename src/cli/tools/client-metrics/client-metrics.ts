@@ -14,9 +14,10 @@ import { isForPerson, type Machine } from '../../run/machine.ts'
 import { executionFailure, traced, withHelp } from '../../run/reports.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import { alterResource, listNames, readConfigs } from '../configs/resources.ts'
+import type { ClientMetricsOption } from './declaration.ts'
 import { clientMetricsDeclaration } from './declaration.ts'
 
-export const tool = adminTool<Action>(clientMetricsDeclaration, {
+export const tool = adminTool(clientMetricsDeclaration, {
   check(options, { needsServer, machine }) {
     const given = actionNames.filter((name) => options.has(name))
     if (given.length !== 1) {
@@ -25,7 +26,7 @@ export const tool = adminTool<Action>(clientMetricsDeclaration, {
       )
     }
     if (needsServer) throw illegalArgument('--bootstrap-server must be specified.')
-    const settings = ['generate-name', 'interval', 'match', 'metrics']
+    const settings = ['generate-name', 'interval', 'match', 'metrics'] as const
     refuseTogether(options, 'delete', settings)
     refuseTogether(options, 'describe', settings)
     refuseTogether(options, 'list', ['name', ...settings])
@@ -40,7 +41,7 @@ export const tool = adminTool<Action>(clientMetricsDeclaration, {
   parserFailure: withHelp,
 })
 
-type Action = (run: Run) => Promise<unknown>
+type Action = (run: Run<ClientMetricsOption>) => Promise<unknown>
 
 const actionNames = ['alter', 'delete', 'describe', 'list'] as const
 const actions: { readonly [A in (typeof actionNames)[number]]: Action } = {
@@ -50,7 +51,7 @@ const actions: { readonly [A in (typeof actionNames)[number]]: Action } = {
   list,
 }
 
-function ensureAlterable(options: Options, machine: Machine): void {
+function ensureAlterable(options: Options<ClientMetricsOption>, machine: Machine): void {
   if (options.has('name') === options.has('generate-name')) {
     throw illegalArgument('One of --name or --generate-name must be specified with --alter.')
   }
@@ -81,7 +82,7 @@ function failure(error: unknown, { clock }: Machine): ToolError {
 const settingNames = ['interval', 'metrics', 'match'] as const
 const configNames = { interval: 'interval.ms', metrics: 'metrics', match: 'match' } as const
 
-async function alter({ options, cluster, machine }: Run): Promise<void> {
+async function alter({ options, cluster, machine }: Run<ClientMetricsOption>): Promise<void> {
   const name = options.text('name') ?? uuidFrom(systemRandom)
   const given = settingNames
     .filter((each) => options.has(each))
@@ -100,7 +101,10 @@ async function alter({ options, cluster, machine }: Run): Promise<void> {
 }
 
 /** A list may be in several options. Like Kafka's parser, this drops its empty elements. */
-function settingOf(options: Options, name: (typeof settingNames)[number]): string {
+function settingOf(
+  options: Options<ClientMetricsOption>,
+  name: (typeof settingNames)[number],
+): string {
   if (name === 'interval') return options.text(name)!
   const elements = options.all(name).flatMap((text) => {
     const found = text.split(',').filter((each) => each !== '')
@@ -114,7 +118,7 @@ async function hasReceiver(cluster: Cluster): Promise<boolean> {
   return (await cluster.any()).version(getTelemetrySubscriptions) !== null
 }
 
-async function remove({ options, cluster, machine }: Run): Promise<void> {
+async function remove({ options, cluster, machine }: Run<ClientMetricsOption>): Promise<void> {
   const name = options.text('name')!
   if (applies('refuseEarly', machine)) ensureKnown(name, await listNames(cluster, 'client-metrics'))
   const entries = await readConfigs(cluster, { type: 'client-metrics', name, all: true })
@@ -130,7 +134,12 @@ function ensureKnown(name: string, names: readonly string[]): void {
   throw new ToolError(`there is no subscription ${name}${advice}`)
 }
 
-async function describe({ options, cluster, machine, form }: Run): Promise<void> {
+async function describe({
+  options,
+  cluster,
+  machine,
+  form,
+}: Run<ClientMetricsOption>): Promise<void> {
   const wanted = options.text('name')
   const names = await listNames(cluster, 'client-metrics')
   if (wanted !== undefined && applies('refuseEarly', machine)) ensureKnown(wanted, names)
@@ -177,7 +186,7 @@ function plainText({ name, settings }: Subscription): string {
   return `Client metrics configs for ${name} are:\n${lines.join('')}`
 }
 
-async function list({ cluster, machine, form }: Run): Promise<void> {
+async function list({ cluster, machine, form }: Run<ClientMetricsOption>): Promise<void> {
   const names = await listNames(cluster, 'client-metrics')
   const sheet = { head: ['NAME'], rows: names.map((name) => [name]), aligns: ['left'] as const }
   const plain = () => `${names.join('\n')}\n`

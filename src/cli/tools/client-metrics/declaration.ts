@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const clientMetricsDeclaration = {
   name: 'client-metrics',
@@ -46,3 +46,5 @@ export const clientMetricsDeclaration = {
     { does: 'Describe all subscriptions', command: 'client-metrics --describe' },
   ],
 } as const satisfies ToolDeclaration
+
+export type ClientMetricsOption = OptionName<typeof clientMetricsDeclaration>

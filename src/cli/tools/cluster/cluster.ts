@@ -20,9 +20,10 @@ import { type Shown, show } from '../../output/show.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'
 import { type Call, failureCode } from '../../run/invocation.ts'
 import { traced } from '../../run/reports.ts'
+import type { ClusterOption } from './declaration.ts'
 import { clusterDeclaration } from './declaration.ts'
 
-const clusterId: Command = ({ withCluster, form }) =>
+const clusterId: Command<ClusterOption> = ({ withCluster, form }) =>
   withCluster(async (cluster, machine) => {
     const { clusterId: id } = await wrapErrors(describeCluster(cluster))
     const sentence =
@@ -39,7 +40,7 @@ const clusterId: Command = ({ withCluster, form }) =>
     )
   })
 
-const unregister: Command = ({ withCluster, options }) =>
+const unregister: Command<ClusterOption> = ({ withCluster, options }) =>
   withCluster(async (cluster, machine) => {
     const id = options.integer('id')!
     try {
@@ -54,7 +55,7 @@ const unregister: Command = ({ withCluster, options }) =>
 function unregisterFailure(
   { id, kind }: { id: number; kind: 'broker' | 'controller' },
   error: unknown,
-  { options, machine }: Call,
+  { options, machine }: Call<ClusterOption>,
 ): unknown {
   if (!(error instanceof KafkaError)) return error
   if (error.error === 'UNSUPPORTED_VERSION') {
@@ -72,7 +73,7 @@ function unregisterFailure(
   return traced(executionError(error), { log })
 }
 
-const unregisterControllerCommand: Command = ({ withCluster, options }) =>
+const unregisterControllerCommand: Command<ClusterOption> = ({ withCluster, options }) =>
   withCluster(async (cluster, machine) => {
     const id = options.integer('id')!
     try {
@@ -83,7 +84,7 @@ const unregisterControllerCommand: Command = ({ withCluster, options }) =>
     }
   })
 
-const apiVersions: Command = ({ withCluster, form, gaps }) =>
+const apiVersions: Command<ClusterOption> = ({ withCluster, form, gaps }) =>
   withCluster(async (cluster, machine) => {
     const { formatApiVersions } = await import('../../output/api-versions.ts')
     const nodes = await wrapErrors(brokerVersions(cluster))
@@ -96,7 +97,7 @@ const apiVersions: Command = ({ withCluster, form, gaps }) =>
     )
   })
 
-const listEndpoints: Command = async ({ withCluster, options, form }) => {
+const listEndpoints: Command<ClusterOption> = async ({ withCluster, options, form }) => {
   const includeFenced = options.has('include-fenced-brokers')
   const isController = options.has('bootstrap-controller')
   if (isController && includeFenced) {

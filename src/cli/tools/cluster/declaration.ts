@@ -1,5 +1,10 @@
 import { outputOption, ownOptions } from '../../options/common.ts'
-import type { Alternatives, Declarations, ToolDeclaration } from '../../options/declare.ts'
+import type {
+  Alternatives,
+  Declarations,
+  OptionName,
+  ToolDeclaration,
+} from '../../options/declare.ts'
 
 const connection = [
   {
@@ -98,3 +103,5 @@ export const clusterDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ClusterOption = OptionName<typeof clusterDeclaration>

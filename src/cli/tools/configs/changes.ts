@@ -3,6 +3,7 @@ import { javaSplit } from '../../../compat/java/text.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { readProperties } from '../../connect/settings/file.ts'
 import type { Options } from '../../options/options.ts'
+import type { ConfigsOption } from './declaration.ts'
 
 export type Changes = {
   /** In the order of the hash map of Kafka's tool. */
@@ -10,7 +11,7 @@ export type Changes = {
   readonly removed: readonly string[]
 }
 
-export function changesOf(options: Options): Changes {
+export function changesOf(options: Options<ConfigsOption>): Changes {
   const set = new Map<string, string>()
   const file = options.text('add-config-file')
   if (file !== undefined) for (const [name, value] of readProperties(file)) set.set(name, value)

@@ -4,7 +4,7 @@ import {
   commandConfigOption,
   usualOptions,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const configsDeclaration = {
   name: 'configs',
@@ -125,3 +125,5 @@ export const configsDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ConfigsOption = OptionName<typeof configsDeclaration>

@@ -5,6 +5,7 @@ import { isJavaInteger } from '../../../compat/java/numbers.ts'
 import { refused } from '../../../compat/tool-error.ts'
 import { resolves } from '../../../host/names.ts'
 import type { Options } from '../../options/options.ts'
+import type { ConfigsOption } from './declaration.ts'
 
 /** In the order in which Kafka's messages name them. */
 export const entityTypes = [
@@ -38,7 +39,8 @@ const defaults = {
   'ip-defaults': 'ips',
 } as const satisfies Record<string, EntityType>
 
-const flags = Object.entries({ ...named, ...defaults })
+type Flag = keyof typeof named | keyof typeof defaults
+const flags = Object.entries({ ...named, ...defaults }) as [Flag, EntityType][]
 
 export type Entities = {
   readonly types: readonly EntityType[]
@@ -50,7 +52,7 @@ export type Entities = {
  * Reads and checks the options in Kafka's order, so that of two errors the same one is reported.
  */
 export async function parseEntities(
-  options: Options,
+  options: Options<ConfigsOption>,
   { needsServer }: { needsServer: boolean },
 ): Promise<Entities> {
   const types = typesOf(options)
@@ -69,7 +71,7 @@ export async function parseEntities(
   if (types.length > 1 && types.some((type) => !['users', 'clients'].includes(type))) {
     throw refused("Only 'users' and 'clients' entity types may be specified together")
   }
-  const isOldWay = ['entity-name', 'entity-type', 'entity-default'].some((name) =>
+  const isOldWay = (['entity-name', 'entity-type', 'entity-default'] as const).some((name) =>
     options.has(name),
   )
   if (isOldWay && flags.some(([flag]) => options.has(flag))) {
@@ -88,22 +90,20 @@ export async function parseEntities(
   return entities
 }
 
-function typesOf(options: Options): string[] {
+function typesOf(options: Options<ConfigsOption>): string[] {
   const given = flags.filter(([flag]) => options.has(flag)).map(([, type]) => type)
   return [...options.all('entity-type'), ...given]
 }
 
-function namesOf(options: Options): string[] {
+function namesOf(options: Options<ConfigsOption>): string[] {
   return [
     ...options
       .inOrder('entity-name', 'entity-default')
       .map(({ name, value }) => (name === 'entity-name' ? (value ?? '') : '')),
-    ...Object.keys(named)
+    ...(Object.keys(named) as Flag[])
       .filter((flag) => options.has(flag))
       .map((flag) => options.text(flag) ?? ''),
-    ...Object.keys(defaults)
-      .filter((flag) => options.has(flag))
-      .map(() => ''),
+    ...(Object.keys(defaults) as Flag[]).filter((flag) => options.has(flag)).map(() => ''),
   ]
 }
 
@@ -127,7 +127,7 @@ async function ensureNames({ types, names }: Entities): Promise<void> {
 
 const withDefaults: readonly EntityType[] = ['users', 'clients', 'brokers', 'ips']
 
-function ensureDescribable(options: Options, { types, names }: Entities): void {
+function ensureDescribable(options: Options<ConfigsOption>, { types, names }: Entities): void {
   const hasDefaults = types.some((type) => withDefaults.includes(type))
   if (!hasDefaults && options.has('entity-default')) {
     throw refused(`--entity-default must not be specified with --describe of ${types.join(',')}`)
@@ -137,7 +137,7 @@ function ensureDescribable(options: Options, { types, names }: Entities): void {
   }
 }
 
-function ensureAlterable(options: Options, { types, names }: Entities): void {
+function ensureAlterable(options: Options<ConfigsOption>, { types, names }: Entities): void {
   const hasName = names.some((name) => name !== '')
   if (types.some((type) => withDefaults.includes(type))) {
     if (names.length === 0) {
@@ -151,7 +151,7 @@ function ensureAlterable(options: Options, { types, names }: Entities): void {
   if (options.has('add-config') && options.has('add-config-file')) {
     throw refused('Only one of --add-config or --add-config-file must be specified')
   }
-  const given = ['add-config', 'add-config-file', 'delete-config']
+  const given = ['add-config', 'add-config-file', 'delete-config'] as const
   if (!given.some((name) => options.has(name))) {
     throw refused(
       'At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter',

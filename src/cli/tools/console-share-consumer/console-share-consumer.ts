@@ -4,18 +4,16 @@ import { isException } from '../../../compat/exceptions.ts'
 import { usageError } from '../../../compat/tool-error.ts'
 import { ensureTopic } from '../../connect/missing-topics.ts'
 import { confirmNewNames } from '../../connect/new-names.ts'
-import { findServer } from '../../connect/server.ts'
 import { openShareConsumer } from '../../connect/share-consumer.ts'
 import { formatterChoice } from '../../formatters/choice.ts'
 import { requireOptions } from '../../options/checks.ts'
-import type { Options } from '../../options/options.ts'
-import { parse } from '../../options/parse.ts'
-import { printsVersion } from '../../options/version.ts'
+import { shows } from '../../output/display.ts'
+import { defineTool, joptSimple } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import { type Call, failureCode, notify } from '../../run/invocation.ts'
 import { exitCodeOf, isForPerson, type Machine } from '../../run/machine.ts'
 import { uncaught, withHelp } from '../../run/reports.ts'
 import { applies } from '../../run/terminal-rules.ts'
-import type { Tool } from '../../run/tool.ts'
 import type { Ending } from '../console-consumer/consume.ts'
 import { collectProperties, onlyGroup } from '../console-consumer/settings.ts'
 import {
@@ -29,18 +27,23 @@ import {
   schemasFor,
 } from '../console-consumer/shared.ts'
 import { ShareConsumption } from './consume.ts'
+import type { ConsoleShareConsumerOption } from './declaration.ts'
 import { consoleShareConsumerDeclaration as declaration, defaultGroup } from './declaration.ts'
-import { tellWait } from './waiting.ts'
+import { reportWait } from './waiting.ts'
 
 const { failure, log } = reportsOf('org.apache.kafka.tools.consumer.ConsoleShareConsumer')
 
-export const tool: Tool = { declaration, run, failure, endsWithReader: true }
+export const tool = defineTool(declaration, {
+  parser: joptSimple(withHelp),
+  run,
+  failure,
+  endsWithReader: true,
+})
 
-async function run(machine: Machine): Promise<number> {
-  const options = parse(machine.argv, declaration.options, withHelp)
-  if (printsVersion(options, declaration, machine)) return 0
+async function run(invocation: LazyInvocation<ConsoleShareConsumerOption>): Promise<number> {
+  const { options, machine } = invocation
   // Kafka's tool does not catch errors before the consumer exists, so Java prints the exception.
-  const { server, properties, ...printing } = await prepare(options, machine).catch((error) => {
+  const { server, properties, ...printing } = await prepare(invocation).catch((error) => {
     throw isException(error) ? uncaught(error) : error
   })
   const timeoutMs = options.integer('timeout-ms') ?? -1
@@ -57,7 +60,7 @@ async function run(machine: Machine): Promise<number> {
     { tool: declaration.name, cluster: consumer.cluster, machine },
     { create },
   )
-  if (isForPerson(machine)) consumer.onAcknowledged = (results) => tellFailures(results, machine)
+  if (isForPerson(machine)) consumer.onAcknowledged = (results) => reportFailures(results, machine)
   const messagesMax = limit(options)
   const progress = progressOf(machine, messagesMax)
   const onRejected = (error: unknown) =>
@@ -76,10 +79,9 @@ async function run(machine: Machine): Promise<number> {
     progress,
     machine,
   })
-  const isWatched = machine.stderr.isTerminal && machine.stdout.isTerminal
   const hasRecords = () => consumption.count > 0
-  const cancelNote = isWatched
-    ? tellWait({ consumer, topic, options, hasRecords }, machine)
+  const cancelNote = shows('captions', machine)
+    ? reportWait({ consumer, topic, options, hasRecords }, machine)
     : () => {}
   let signalCode: number | null = null
   machine.onSignal((signal) => {
@@ -91,7 +93,7 @@ async function run(machine: Machine): Promise<number> {
     if (typeof messagesMax !== 'number') throw messagesMax
     const ending = await consumption.run()
     progress?.clear()
-    code = tellEnding(ending, { options, machine })
+    code = reportEnding(ending, { options, machine })
   } finally {
     progress?.clear()
     cancelNote()
@@ -103,8 +105,9 @@ async function run(machine: Machine): Promise<number> {
 }
 
 /** Checks the command line in the order of Kafka's tool. */
-async function prepare(options: Options, machine: Machine) {
-  const server = await findServer(options, machine)
+async function prepare(invocation: LazyInvocation<ConsoleShareConsumerOption>) {
+  const { options, machine } = invocation
+  const { server } = (await invocation.resolve()).target
   if (!options.has('topic')) throw usageError('--topic is a required argument')
   if (server.kind === 'none') requireOptions(options, 'bootstrap-server')
   if (options.has('reject') && options.has('release')) {
@@ -125,9 +128,12 @@ async function prepare(options: Options, machine: Machine) {
 }
 
 /** Returns the exit code. */
-function tellEnding(ending: Ending, { options, machine }: Call): number {
+function reportEnding(
+  ending: Ending,
+  { options, machine }: Call<ConsoleShareConsumerOption>,
+): number {
   // A person who has added `| head` knows why the output ends.
-  if (ending.kind === 'closed' && !machine.stderr.isTerminal) {
+  if (ending.kind === 'closed' && !shows('remarks', machine)) {
     machine.stderr.write('Unable to write to standard out, closing consumer.\n')
   }
   if (ending.kind !== 'failed') return 0
@@ -135,7 +141,7 @@ function tellEnding(ending: Ending, { options, machine }: Call): number {
   return isTimeout(ending.error) ? 0 : failureCode({ options, machine })
 }
 
-function tellFailures(results: readonly Acknowledged[], { stderr }: Machine): void {
+function reportFailures(results: readonly Acknowledged[], { stderr }: Machine): void {
   for (const { topic, partition, error } of results) {
     if (error === null) continue
     const what = `records of ${topic}-${partition} may be redelivered, because they were not acknowledged`

@@ -4,6 +4,7 @@ import {
   helpAndVersion,
   ownOptions,
 } from '../../options/common.ts'
+import type { OptionName } from '../../options/declare.ts'
 import { optionsOf, type ToolDeclaration } from '../../options/declare.ts'
 import { consoleConsumerDeclaration } from '../console-consumer/declaration.ts'
 
@@ -86,3 +87,5 @@ export const consoleShareConsumerDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ConsoleShareConsumerOption = OptionName<typeof consoleShareConsumerDeclaration>

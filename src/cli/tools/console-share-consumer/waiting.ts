@@ -7,6 +7,7 @@ import { KafkaError } from '../../../protocol/errors.ts'
 import { rewindCommand } from '../../connect/share-consumer.ts'
 import type { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
+import type { ConsoleShareConsumerOption } from './declaration.ts'
 
 /** Long enough for a new group to get its partitions and their first records. */
 const noticeMs = 3000
@@ -14,12 +15,12 @@ const noticeMs = 3000
 export interface Waiting {
   readonly consumer: ShareConsumer
   readonly topic: string
-  readonly options: Options
+  readonly options: Options<ConsoleShareConsumerOption>
   readonly hasRecords: () => boolean
 }
 
 /** Tells a person why nothing is printed: a new share group begins after the existing records. */
-export function tellWait(waiting: Waiting, machine: Machine): Cancel {
+export function reportWait(waiting: Waiting, machine: Machine): Cancel {
   const { consumer, topic, options, hasRecords } = waiting
   const { clock, stderr } = machine
   const look = async () => {

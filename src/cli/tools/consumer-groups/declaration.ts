@@ -5,7 +5,7 @@ import {
   outputOption,
   ownOptions,
 } from '../../options/common.ts'
-import type { Declarations, ToolDeclaration } from '../../options/declare.ts'
+import type { Declarations, OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 const lagOptions = [
   {
@@ -77,6 +77,7 @@ const lagOptions = [
   {
     name: 'wait',
     description: 'Wait for the group’s members to leave before --reset-offsets resets it.',
+    actions: ['reset-offsets'],
     availableIf: ['reset-offsets'],
     ours: true,
   },
@@ -122,6 +123,8 @@ export const consumerGroupsDeclaration = {
     {
       name: 'topic',
       description: 'Topic, optionally with partitions, such as orders:0,2. Repeatable.',
+      actions: ['reset-offsets'],
+      isIgnoredElsewhere: true,
       argument: { type: 'String', name: 'topic', completes: 'topic' },
     },
     {
@@ -138,12 +141,16 @@ export const consumerGroupsDeclaration = {
       name: 'state',
       description:
         'Show the group’s state. With --list, add a state column, or filter by a comma-separated list of states.',
+      actions: ['list'],
+      isIgnoredElsewhere: true,
       argument: { type: 'String', isList: true, optional: true },
       availableIf: listOrDescribe,
     },
     {
       name: 'type',
       description: 'With --list, add a type column, or filter by a comma-separated list of types.',
+      actions: ['list'],
+      isIgnoredElsewhere: true,
       argument: { type: 'String', isList: true, optional: true },
       availableIf: ['list'],
     },
@@ -155,36 +162,57 @@ export const consumerGroupsDeclaration = {
       default: '30000',
     },
     { name: 'dry-run', description: 'Print the plan of --reset-offsets without applying it.' },
-    { name: 'execute', description: 'Apply the plan of --reset-offsets.' },
-    { name: 'export', description: 'Print the plan as CSV, for --from-file.' },
+    {
+      name: 'execute',
+      description: 'Apply the plan of --reset-offsets.',
+      actions: ['reset-offsets'],
+    },
+    {
+      name: 'export',
+      description: 'Print the plan as CSV, for --from-file.',
+      actions: ['reset-offsets'],
+    },
     {
       name: 'to-offset',
       description: 'Reset to this offset.',
+      actions: ['reset-offsets'],
       argument: { type: 'Long', name: 'offset' },
     },
     {
       name: 'to-datetime',
       description:
         'Reset to the first record at or after this time, such as 2026-11-25T09:00:00.000, 2026-11-25 09:00 or yesterday.',
+      actions: ['reset-offsets'],
       argument: { type: 'String', name: 'datetime' },
     },
     {
       name: 'by-duration',
       description: 'Reset to the first record of this period, such as 15m or PT15M.',
+      actions: ['reset-offsets'],
       argument: { type: 'String', name: 'duration' },
     },
-    { name: 'to-earliest', description: 'Reset to the earliest offset.' },
-    { name: 'to-latest', description: 'Reset to the latest offset.' },
-    { name: 'to-current', description: 'Reset to the current committed offset.' },
+    {
+      name: 'to-earliest',
+      description: 'Reset to the earliest offset.',
+      actions: ['reset-offsets'],
+    },
+    { name: 'to-latest', description: 'Reset to the latest offset.', actions: ['reset-offsets'] },
+    {
+      name: 'to-current',
+      description: 'Reset to the current committed offset.',
+      actions: ['reset-offsets'],
+    },
     {
       name: 'shift-by',
       description:
         'Move the offset forward by this many records, or back if the number is negative.',
+      actions: ['reset-offsets'],
       argument: { type: 'Long', name: 'number-of-offsets' },
     },
     {
       name: 'from-file',
       description: 'Reset to the offsets in this CSV file.',
+      actions: ['reset-offsets'],
       argument: { type: 'String', name: 'path to CSV file', completes: 'file' },
     },
     ...helpAndVersion,
@@ -223,3 +251,5 @@ export const consumerGroupsDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ConsumerGroupsOption = OptionName<typeof consumerGroupsDeclaration>

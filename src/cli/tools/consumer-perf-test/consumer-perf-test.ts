@@ -9,19 +9,19 @@ import { clientEvents, consumerFailure } from '../../connect/client-events.ts'
 import { type OpenConsumer, openConsumer, subscribe } from '../../connect/consumer.ts'
 import type { ConsumerConfigs } from '../../connect/consumer-options.ts'
 import { ensureTopic } from '../../connect/missing-topics.ts'
-import { findServer } from '../../connect/server.ts'
 import { parsePairs, readProperties } from '../../connect/settings/file.ts'
 import { refuseTogether, requireExactlyOne, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
-import { parse } from '../../options/parse.ts'
-import { printsVersion } from '../../options/version.ts'
 import { clientMetricsText } from '../../output/client-metrics.ts'
+import { shows } from '../../output/display.ts'
 import { figure, figuresShown, rateFigures } from '../../output/figures.ts'
 import { chosenForm, type Form } from '../../output/form.ts'
 import { show } from '../../output/show.ts'
+import { defineTool, joptSimple } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 import { traced, withHelp } from '../../run/reports.ts'
-import type { Tool } from '../../run/tool.ts'
+import type { ConsumerPerfTestOption } from './declaration.ts'
 import { consumerPerfTestDeclaration as declaration } from './declaration.ts'
 import {
   detailHeader,
@@ -32,13 +32,16 @@ import {
   timeoutWarning,
 } from './rows.ts'
 
-export const tool: Tool = { declaration, run, failure: (error) => traced(error) }
+export const tool = defineTool(declaration, {
+  parser: joptSimple(withHelp),
+  run,
+  failure: (error) => traced(error),
+})
 
-async function run(machine: Machine): Promise<number> {
+async function run(invocation: LazyInvocation<ConsumerPerfTestOption>): Promise<number> {
+  const { options, machine } = invocation
   const { stdout } = machine
-  const options = parse(machine.argv, declaration.options, withHelp)
-  if (printsVersion(options, declaration, machine)) return 0
-  const server = await findServer(options, machine)
+  const { server } = (await invocation.resolve()).target
   if (server.kind === 'none') requireOptions(options, 'bootstrap-server')
   requireExactlyOne(options, ['messages', 'num-records'])
   if (options.has('messages')) {
@@ -78,7 +81,7 @@ function asLogged(opened: OpenConsumer, { clock }: Machine): (error: unknown) =>
 
 const randomGroups = 100_000
 
-function propertiesOf(options: Options): Map<string, string> {
+function propertiesOf(options: Options<ConsumerPerfTestOption>): Map<string, string> {
   const file = options.text('command-config') ?? options.text('consumer.config')
   const group = `perf-consumer-${Math.floor(systemRandom.number() * randomGroups)}`
   const properties = new Map([
@@ -103,7 +106,12 @@ const pollMs = 100
 
 type Times = { startedAt: number; endedAt: number; elapsedMs: number }
 
-type Parts = { options: Options; form: Form; machine: Machine; configs: ConsumerConfigs }
+type Parts = {
+  options: Options<ConsumerPerfTestOption>
+  form: Form
+  machine: Machine
+  configs: ConsumerConfigs
+}
 
 class PerfTest {
   readonly #parts: Parts
@@ -239,7 +247,7 @@ class PerfTest {
    * we measure.
    */
   #metrics(): void {
-    if (this.#parts.form === 'plain' && !this.#parts.machine.stdout.isTerminal) {
+    if (this.#parts.form === 'plain' && !shows('layout', this.#parts.machine)) {
       const consumed = { group: 'consumer-fetch-manager-metrics', name: 'records-consumed-total' }
       const ofTopics = [...this.#perTopic].map(([topic, value]) => ({ ...consumed, topic, value }))
       const all = [...ofTopics, { ...consumed, value: this.#records }]

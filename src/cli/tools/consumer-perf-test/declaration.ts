@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const consumerPerfTestDeclaration = {
   name: 'consumer-perf-test',
@@ -98,3 +98,5 @@ export const consumerPerfTestDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ConsumerPerfTestOption = OptionName<typeof consumerPerfTestDeclaration>

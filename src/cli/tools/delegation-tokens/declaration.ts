@@ -1,5 +1,5 @@
 import { usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const delegationTokensDeclaration = {
   name: 'delegation-tokens',
@@ -65,3 +65,5 @@ export const delegationTokensDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type DelegationTokensOption = OptionName<typeof delegationTokensDeclaration>

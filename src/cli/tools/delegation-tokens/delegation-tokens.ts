@@ -16,9 +16,10 @@ import { principalsOf } from '../../options/principals.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { adminTool, type Run } from '../../run/admin-tool.ts'
 import { traced } from '../../run/reports.ts'
+import type { DelegationTokensOption } from './declaration.ts'
 import { delegationTokensDeclaration } from './declaration.ts'
 
-export const tool = adminTool<Action>(delegationTokensDeclaration, {
+export const tool = adminTool(delegationTokensDeclaration, {
   check(options) {
     const given = actionNames.filter((name) => options.has(name))
     if (given.length !== 1) {
@@ -38,9 +39,9 @@ export const tool = adminTool<Action>(delegationTokensDeclaration, {
 })
 
 interface Action {
-  readonly required: readonly string[]
-  readonly refused: readonly string[]
-  readonly act: (run: Run) => Promise<void>
+  readonly required: readonly DelegationTokensOption[]
+  readonly refused: readonly DelegationTokensOption[]
+  readonly act: (run: Run<DelegationTokensOption>) => Promise<void>
 }
 
 const actionNames = ['create', 'renew', 'expire', 'describe'] as const
@@ -68,7 +69,12 @@ const actions: { readonly [A in (typeof actionNames)[number]]: Action } = {
   },
 }
 
-async function create({ options, cluster, machine, form }: Run): Promise<void> {
+async function create({
+  options,
+  cluster,
+  machine,
+  form,
+}: Run<DelegationTokensOption>): Promise<void> {
   const renewers = principalsOf(options, 'renewer-principal').map(principalOf)
   const maxLifetimeMs = periodOf(options, 'max-life-time-period')
   const print = (text: string) => form === 'plain' && machine.stdout.write(text)
@@ -82,7 +88,7 @@ async function create({ options, cluster, machine, form }: Run): Promise<void> {
 }
 
 async function prolong(
-  { options, cluster, machine, form }: Run,
+  { options, cluster, machine, form }: Run<DelegationTokensOption>,
   what: 'renew' | 'expire',
 ): Promise<void> {
   const hmac = options.text('hmac') ?? null
@@ -109,7 +115,12 @@ async function prolong(
   )
 }
 
-async function describe({ options, cluster, machine, form }: Run): Promise<void> {
+async function describe({
+  options,
+  cluster,
+  machine,
+  form,
+}: Run<DelegationTokensOption>): Promise<void> {
   const owners = principalsOf(options, 'owner-principal').map(principalOf)
   const whose = owners.length === 0 ? 'current user.' : `owners: ${listed(owners)}`
   const print = (text: string) => form === 'plain' && machine.stdout.write(text)
@@ -123,7 +134,7 @@ async function describe({ options, cluster, machine, form }: Run): Promise<void>
 }
 
 /** Parses a period. The value of this option is optional. */
-function periodOf(options: Options, name: string): bigint {
+function periodOf(options: Options<DelegationTokensOption>, name: DelegationTokensOption): bigint {
   const period = options.long(name)
   if (period !== undefined) return period
   throw javaError(

@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const deleteRecordsDeclaration = {
   name: 'delete-records',
@@ -32,3 +32,5 @@ export const deleteRecordsDeclaration = {
     { does: 'Empty a topic', command: 'delete-records --topic orders' },
   ],
 } as const satisfies ToolDeclaration
+
+export type DeleteRecordsOption = OptionName<typeof deleteRecordsDeclaration>

@@ -16,14 +16,15 @@ import { failureCode } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { traced } from '../../run/reports.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import type { DeleteRecordsOption } from './declaration.ts'
 import { deleteRecordsDeclaration } from './declaration.ts'
 import { type DeleteBefore, parseOffsets } from './offsets-file.ts'
 
-const act: Act = async ({ options, cluster, machine, form }) => {
+const act: Act<DeleteRecordsOption> = async ({ options, cluster, machine, form }) => {
   const path = options.text('offset-json-file')
   const wanted =
     path === undefined
-      ? await selectWholeTopic({ options, cluster, machine, form })
+      ? await selectWholeTopic({ options, cluster, machine })
       : parseNamedFile(path, {
           parse: parseOffsets,
           unreadable: () => unreadableFile(path),
@@ -54,7 +55,7 @@ async function selectWholeTopic({
   options,
   cluster,
   machine,
-}: Omit<Run, 'gaps'>): Promise<DeleteBefore[]> {
+}: Pick<Run<DeleteRecordsOption>, 'options' | 'cluster' | 'machine'>): Promise<DeleteBefore[]> {
   const topic = options.text('topic')!
   const described = (await describeTopics(cluster, [topic])).get(topic)!
   if (!described.ok && described.error.error === 'UNKNOWN_TOPIC_OR_PARTITION')
@@ -72,8 +73,8 @@ async function selectWholeTopic({
 type Results = ReadonlyMap<DeleteBefore, Result<{ lowWatermark: bigint }>>
 
 // Kafka's admin client logs errors that it does not retry. A person finds them in the table.
-function logFailures(results: Results, { stderr, clock }: Machine): void {
-  if (stderr.isTerminal) return
+function logFailures(results: Results, { stderr, clock, isKafkaScript }: Machine): void {
+  if (!isKafkaScript) return
   const nameless = [...results].flatMap(([{ topic }, result]) =>
     !result.ok && result.error.error === 'INVALID_TOPIC_EXCEPTION' ? [topic] : [],
   )

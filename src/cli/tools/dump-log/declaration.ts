@@ -1,5 +1,5 @@
 import { helpAndVersion, outputOption } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 const stringDecoder = 'org.apache.kafka.tools.api.StringDecoder'
 
@@ -92,3 +92,5 @@ export const dumpLogDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type DumpLogOption = OptionName<typeof dumpLogDeclaration>

@@ -2,6 +2,7 @@
  * Turns keys and values into text: with one of Kafka's decoder classes, or as records of an
  * internal topic.
  */
+
 import { int32At, int64At } from '../../../base/bytes.ts'
 import { javaError, textOf } from '../../../compat/exceptions.ts'
 import { javaUtf8 } from '../../../compat/java/text.ts'
@@ -26,13 +27,14 @@ import {
 import type { Message } from '../../../protocol/schema.ts'
 import { base64Json, messageJson } from '../../formatters/message-json.ts'
 import type { Options } from '../../options/options.ts'
+import type { DumpLogOption } from './declaration.ts'
 import type { Content, Part } from './entries.ts'
 
 export type Undecoded = { offset: bigint; key: Uint8Array | null; value: Uint8Array | null }
 export type Decoder = (record: Undecoded) => Content
 
 /** If several of these options are given, Kafka's tool uses the first one in this order. */
-export function chosenDecoder(options: Options): Decoder {
+export function chosenDecoder(options: Options<DumpLogOption>): Decoder {
   if (options.has('offsets-decoder')) return coordinatorDecoder(groupRecords)
   if (options.has('transaction-log-decoder')) return coordinatorDecoder(transactionRecords)
   if (options.has('cluster-metadata-decoder')) return metadataDecoder

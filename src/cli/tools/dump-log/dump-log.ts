@@ -6,13 +6,13 @@ import { systemDisk } from '../../../host/disk.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
-import { parse } from '../../options/parse.ts'
-import { printsVersion } from '../../options/version.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
+import { defineTool } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
-import type { Tool } from '../../run/tool.ts'
+import type { DumpLogOption } from './declaration.ts'
 import { dumpLogDeclaration } from './declaration.ts'
 import { chosenDecoder, decoderOptions } from './decoders.ts'
 import { dump, type Reading } from './dump.ts'
@@ -20,11 +20,10 @@ import type { ControlEntry, Entry, Fault, Part } from './entries.ts'
 import { faultsText } from './faults.ts'
 import { bareRecordText, entryText, warningText } from './text.ts'
 
-export const tool: Tool = { declaration: dumpLogDeclaration, run, failure, endsWithReader: true }
+export const tool = defineTool(dumpLogDeclaration, { run, failure, endsWithReader: true })
 
-async function run(machine: Machine): Promise<number> {
-  const options = parse(machine.argv, dumpLogDeclaration.options)
-  if (printsVersion(options, dumpLogDeclaration, machine)) return 0
+async function run(invocation: LazyInvocation<DumpLogOption>): Promise<number> {
+  const { options, machine } = invocation
   requireOptions(options, 'files')
   await show(options, machine)
   return 0
@@ -42,7 +41,7 @@ function isOfDisk(error: unknown): boolean {
 
 const flushBytes = 1 << 16
 
-async function show(options: Options, machine: Machine): Promise<void> {
+async function show(options: Options<DumpLogOption>, machine: Machine): Promise<void> {
   const { stdout, stderr } = machine
   const isJson = chosenForm(options, machine) === 'json'
   const line = isJson ? entryJson : plainLine(options)
@@ -69,12 +68,12 @@ async function show(options: Options, machine: Machine): Promise<void> {
   stderr.write(faultsText(faults))
 }
 
-function plainLine(options: Options): (entry: Entry) => string {
+function plainLine(options: Options<DumpLogOption>): (entry: Entry) => string {
   if (!options.has('skip-record-metadata')) return entryText
   return (entry) => (entry.kind === 'record' ? bareRecordText(entry) : entryText(entry))
 }
 
-function readingOf(options: Options): Reading {
+function readingOf(options: Options<DumpLogOption>): Reading {
   const isPrinting =
     options.has('print-data-log') || decoderOptions.some((name) => options.has(name))
   return {

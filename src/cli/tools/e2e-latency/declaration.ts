@@ -1,5 +1,5 @@
 import { bootstrapOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const endToEndLatencyDeclaration = {
   name: 'e2e-latency',
@@ -67,3 +67,5 @@ export const endToEndLatencyDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type EndToEndLatencyOption = OptionName<typeof endToEndLatencyDeclaration>

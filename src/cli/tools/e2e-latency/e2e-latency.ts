@@ -9,33 +9,40 @@ import type { Output } from '../../../host/stdio.ts'
 import type { Header } from '../../../protocol/batch/headers.ts'
 import { openConsumer } from '../../connect/consumer.ts'
 import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
-import { findServer, type Server } from '../../connect/server.ts'
+import type { Server } from '../../connect/server.ts'
 import { readProperties } from '../../connect/settings/file.ts'
 import type { Options } from '../../options/options.ts'
-import { parse } from '../../options/parse.ts'
-import { printsVersion } from '../../options/version.ts'
 import { figure, figuresShown, percentileFigures } from '../../output/figures.ts'
 import { chosenForm } from '../../output/form.ts'
 import { type Shown, show } from '../../output/show.ts'
+import { defineTool, joptSimple, type Parser } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { traced, withHelp } from '../../run/reports.ts'
-import type { Tool } from '../../run/tool.ts'
+import type { EndToEndLatencyOption } from './declaration.ts'
 import { endToEndLatencyDeclaration as declaration } from './declaration.ts'
-import { ensureSensible, parsePositional, positionalWarning } from './settings.ts'
+import { parsePositional, positionalWarning, validateOptions } from './settings.ts'
 
-export const tool: Tool = { declaration, run, failure: (error) => traced(error) }
+export const tool = defineTool(declaration, {
+  parser: parseEitherForm,
+  run,
+  failure: (error) => traced(error),
+})
 
-async function run(machine: Machine): Promise<number> {
+function parseEitherForm(...[tool, machine]: Parameters<Parser>): ReturnType<Parser> {
   const old = parsePositional(machine.argv)
   if (old !== null) machine.stdout.write(positionalWarning)
-  const options = parse(old ?? machine.argv, declaration.options, withHelp)
-  if (printsVersion(options, declaration, machine)) return 0
-  const server = await findServer(options, machine)
-  ensureSensible(options, { needsServer: server.kind === 'none' })
+  return joptSimple(withHelp)(tool, { ...machine, argv: old ?? machine.argv })
+}
+
+async function run(invocation: LazyInvocation<EndToEndLatencyOption>): Promise<number> {
+  const { options, machine } = invocation
+  const { server } = (await invocation.resolve()).target
+  validateOptions(options, { needsServer: server.kind === 'none' })
   return measure({ options, server, machine })
 }
 
-type Parts = { options: Options; server: Server; machine: Machine }
+type Parts = { options: Options<EndToEndLatencyOption>; server: Server; machine: Machine }
 
 const randomGroups = 1_000_000
 
@@ -78,7 +85,7 @@ type Stage = {
   producer: Producer
   consumer: Consumer
   failures: readonly DeliveryFailure[]
-  options: Options
+  options: Options<EndToEndLatencyOption>
   machine: Machine
 }
 
@@ -166,7 +173,7 @@ function letters(size: number): Buffer {
   return bytes
 }
 
-function headers(options: Options): Header[] {
+function headers(options: Options<EndToEndLatencyOption>): Header[] {
   const size = options.integer('record-header-size')!
   return Array.from({ length: options.integer('num-headers')! }, () => ({
     key: letters(options.integer('record-header-key-size')!).toString(),

@@ -1,8 +1,9 @@
 import { refused, usageError } from '../../../compat/tool-error.ts'
 import { requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import type { EndToEndLatencyOption } from './declaration.ts'
 
-const required = ['topic', 'num-records', 'producer-acks', 'record-size']
+const required = ['topic', 'num-records', 'producer-acks', 'record-size'] as const
 const positional = ['bootstrap-server', 'topic', 'num-records', 'producer-acks', 'record-size']
 
 export const positionalWarning =
@@ -20,8 +21,11 @@ export function parsePositional(argv: readonly string[]): string[] | null {
   return argv.flatMap((word, index) => [`--${names[index]}`, word])
 }
 
-export function ensureSensible(options: Options, { needsServer }: { needsServer: boolean }): void {
-  requireOptions(options, ...(needsServer ? ['bootstrap-server'] : []), ...required)
+export function validateOptions(
+  options: Options<EndToEndLatencyOption>,
+  { needsServer }: { needsServer: boolean },
+): void {
+  requireOptions(options, ...(needsServer ? (['bootstrap-server'] as const) : []), ...required)
   if (!['1', 'all'].includes(options.text('producer-acks')!)) {
     throw usageError(
       "Invalid value for --producer-acks. Latency testing requires synchronous acknowledgement. Please use '1' or 'all'.",
@@ -37,7 +41,11 @@ export function ensureSensible(options: Options, { needsServer }: { needsServer:
   ensureAtLeast(options, 'record-header-size', -1)
 }
 
-function ensureAtLeast(options: Options, name: string, least: number): void {
+function ensureAtLeast(
+  options: Options<EndToEndLatencyOption>,
+  name: EndToEndLatencyOption,
+  least: number,
+): void {
   if (options.integer(name)! >= least) return
   const what =
     least === 0 ? 'a non-negative integer' : 'a non-negative integer or -1 for null header value'

@@ -5,7 +5,7 @@ import {
   outputOption,
   ownOptions,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 const dryRun = {
   name: 'dry-run',
@@ -99,3 +99,5 @@ export const featuresDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type FeaturesOption = OptionName<typeof featuresDeclaration>

@@ -10,9 +10,9 @@ import { left } from '../../../compat/java/text.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
-
 import { type Shown, show } from '../../output/show.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'
+import type { FeaturesOption } from './declaration.ts'
 import { featuresDeclaration } from './declaration.ts'
 import {
   defaultVersion,
@@ -25,7 +25,7 @@ import {
   versionNamed,
 } from './levels.ts'
 
-const describe: Command = async ({ options, withCluster, form }) => {
+const describe: Command<FeaturesOption> = async ({ options, withCluster, form }) => {
   const nodeId = options.integer('node-id')
   if (nodeId !== undefined && nodeId < 0) {
     throw new ToolError(`Invalid node id ${nodeId}: must be non-negative.`)
@@ -62,7 +62,7 @@ function shown({ features, epoch }: ClusterFeatures): Shown {
 type Verb = 'upgrade' | 'downgrade' | 'disable'
 
 const changeLevels =
-  (verb: Verb): Command =>
+  (verb: Verb): Command<FeaturesOption> =>
   async ({ options, withCluster, machine: { stdout } }) => {
     const levels =
       verb === 'disable'
@@ -111,7 +111,7 @@ async function change(
   }: {
     levels: Levels
     validateOnly: boolean
-    machine: Parameters<Command>[0]['machine']
+    machine: Parameters<Command<FeaturesOption>>[0]['machine']
   },
 ): Promise<number> {
   const results = await answer
@@ -132,7 +132,7 @@ async function change(
   return 1
 }
 
-const versionMapping: Command = async ({ options, form, machine }) => {
+const versionMapping: Command<FeaturesOption> = async ({ options, form, machine }) => {
   const asked = options.text('release-version')
   const version = asked === undefined ? defaultVersion() : versionNamed(asked)
   const levels = [...levelsOf(version)]
@@ -151,7 +151,7 @@ const versionMapping: Command = async ({ options, form, machine }) => {
   )
 }
 
-const dependencies: Command = async ({ options, form, machine }) => {
+const dependencies: Command<FeaturesOption> = async ({ options, form, machine }) => {
   const found = options.all('feature').map((text) => {
     const wanted = parseLevel(text)
     return { ...wanted, needs: needsOf(wanted) }

@@ -11,6 +11,7 @@ import {
   metadataVersions,
 } from '../../../protocol/features.ts'
 import type { Options } from '../../options/options.ts'
+import type { FeaturesOption } from './declaration.ts'
 
 export type Levels = Map<string, number>
 
@@ -18,7 +19,11 @@ export type Levels = Map<string, number>
  * The levels that `upgrade` and `downgrade` ask for. `verb` appears in the message if there are
  * none.
  */
-export function parseLevels(options: Options, verb: string, warn: (text: string) => void): Levels {
+export function parseLevels(
+  options: Options<FeaturesOption>,
+  verb: string,
+  warn: (text: string) => void,
+): Levels {
   const release = options.text('release-version')
   const named = options.text('metadata')
   if (release !== undefined) {

@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const getOffsetsDeclaration = {
   name: 'get-offsets',
@@ -57,3 +57,5 @@ export const getOffsetsDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type GetOffsetsOption = OptionName<typeof getOffsetsDeclaration>

@@ -1,9 +1,11 @@
 /** Selects partitions by --topic, --partitions and --topic-partitions. */
+
 import { javaError, notNumber, runtimeError } from '../../../compat/exceptions.ts'
 import { isJavaInteger } from '../../../compat/java/numbers.ts'
 import { javaSplit } from '../../../compat/java/text.ts'
 import type { Options } from '../../options/options.ts'
 import { topicPattern } from '../../options/topic-pattern.ts'
+import type { GetOffsetsOption } from './declaration.ts'
 
 export type PartitionFilter = {
   /** Whether the filter can match any partition of the topic. */
@@ -14,7 +16,7 @@ export type PartitionFilter = {
 /** The tool prints the message of this exception without its class. */
 export const terseException = 'org.apache.kafka.tools.TerseException'
 
-export function partitionFilter(options: Options): PartitionFilter {
+export function partitionFilter(options: Options<GetOffsetsOption>): PartitionFilter {
   const rules = options.text('topic-partitions')
   if (rules !== undefined) return anyOf(javaSplit(rules, ',').map(parseRule))
   const pattern = options.text('topic')

@@ -17,14 +17,15 @@ import { adminTool } from '../../run/admin-tool.ts'
 import { isKafkaScript } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { traced } from '../../run/reports.ts'
-import { momentOf, tellMoment } from '../../time/moment.ts'
+import { momentOf, reportMoment } from '../../time/moment.ts'
+import type { GetOffsetsOption } from './declaration.ts'
 import { getOffsetsDeclaration } from './declaration.ts'
 import { type PartitionFilter, partitionFilter, terseException } from './filter.ts'
 import { kafkaTime, malformedTime } from './time.ts'
 
 const lead = 'Error occurred: '
 
-export const tool = adminTool<Wanted>(getOffsetsDeclaration, {
+export const tool = adminTool(getOffsetsDeclaration, {
   check(options, { needsServer, server, machine }) {
     if (needsServer) requireOptions(options, 'bootstrap-server')
     if (server.kind === 'given') ensureAddresses(server.text)
@@ -55,12 +56,12 @@ function inOneLine(error: unknown): ToolError {
 }
 
 /** Parses --time: one of Kafka's names, or a time in any other form that people write. */
-function specOf(text: string, options: Options, machine: Machine): OffsetSpec {
+function specOf(text: string, options: Options<GetOffsetsOption>, machine: Machine): OffsetSpec {
   const spec = kafkaTime(text)
   if (spec !== null) return spec
   if (isKafkaScript({ options, machine })) throw malformedTime(text)
   const moment = momentOf(text, 'time', machine.clock.now())
-  tellMoment(machine, 'time', text, moment)
+  reportMoment(machine, 'time', text, moment)
   return BigInt(moment)
 }
 

@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const groupsDeclaration = {
   name: 'groups',
@@ -33,3 +33,5 @@ export const groupsDeclaration = {
     { does: 'List only consumer groups', command: 'groups --list --consumer' },
   ],
 } as const satisfies ToolDeclaration
+
+export type GroupsOption = OptionName<typeof groupsDeclaration>

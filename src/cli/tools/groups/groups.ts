@@ -12,9 +12,10 @@ import { type Shown, show } from '../../output/show.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import { executionFailure, traced, withHelp } from '../../run/reports.ts'
+import type { GroupsOption } from './declaration.ts'
 import { groupsDeclaration } from './declaration.ts'
 
-export const tool = adminTool<Filter>(groupsDeclaration, {
+export const tool = adminTool(groupsDeclaration, {
   check(options, { needsServer }) {
     if (needsServer) throw usageError('Missing required option(s) [bootstrap-server]')
     if (!options.has('list')) {
@@ -48,7 +49,7 @@ const typeOf = ({ type }: GroupListing) => (type ?? 'classic').toLowerCase()
 const typeText = ({ type }: GroupListing) =>
   type === null ? '' : `${type.charAt(0).toUpperCase()}${type.slice(1).toLowerCase()}`
 
-function filterOf(options: Options): Filter {
+function filterOf(options: Options<GroupsOption>): Filter {
   const wanted = options.text('group-type')?.toLowerCase()
   if (wanted !== undefined && !types.includes(wanted)) {
     throw illegalArgument('--group-type must be a valid group type.')

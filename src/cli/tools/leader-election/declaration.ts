@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const leaderElectionDeclaration = {
   name: 'leader-election',
@@ -47,3 +47,5 @@ export const leaderElectionDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type LeaderElectionOption = OptionName<typeof leaderElectionDeclaration>

@@ -13,6 +13,7 @@ import {
 } from '../../../compat/java/json.ts'
 import { parseNamedFile, unreadableFile } from '../../connect/settings/file.ts'
 import type { Options } from '../../options/options.ts'
+import type { LeaderElectionOption } from './declaration.ts'
 
 export type ElectionRequest = {
   readonly type: ElectionType
@@ -27,7 +28,10 @@ const wrong = (message: string) => javaError(operation, message)
 
 const places = ['topic', 'all-topic-partitions', 'path-to-json-file'] as const
 
-export function ensureComplete(options: Options, { needsServer }: { needsServer: boolean }): void {
+export function ensureComplete(
+  options: Options<LeaderElectionOption>,
+  { needsServer }: { needsServer: boolean },
+): void {
   const missing = [
     ...(needsServer ? ['bootstrap-server'] : []),
     ...(options.has('election-type') ? [] : ['election-type']),
@@ -48,7 +52,7 @@ function ensureNone(missing: readonly string[]): void {
   if (missing.length > 0) throw commandFailed(`Missing required option(s): ${missing.join(', ')}`)
 }
 
-export function electionRequest(options: Options): ElectionRequest {
+export function electionRequest(options: Options<LeaderElectionOption>): ElectionRequest {
   const type = typeOf(options.text('election-type')!)
   const file = options.text('path-to-json-file')
   if (file !== undefined) return { type, partitions: partitionsOf(file) }

@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const logDirsDeclaration = {
   name: 'log-dirs',
@@ -28,3 +28,5 @@ export const logDirsDeclaration = {
     { does: 'Show the size of one topic', command: 'log-dirs --describe --topic-list orders' },
   ],
 } as const satisfies ToolDeclaration
+
+export type LogDirsOption = OptionName<typeof logDirsDeclaration>

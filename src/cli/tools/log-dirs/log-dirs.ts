@@ -13,9 +13,10 @@ import type { Missing } from '../../output/gaps.ts'
 import { type Shown, show } from '../../output/show.ts'
 import { type Act, adminTool } from '../../run/admin-tool.ts'
 import { traced } from '../../run/reports.ts'
+import type { LogDirsOption } from './declaration.ts'
 import { logDirsDeclaration } from './declaration.ts'
 
-const act: Act = async ({ options, cluster, machine, form, gaps }) => {
+const act: Act<LogDirsOption> = async ({ options, cluster, machine, form, gaps }) => {
   const topics = new Set(items(options, 'topic-list'))
   const brokers = await chooseBrokers(cluster, items(options, 'broker-list'))
   const { stdout } = machine
@@ -45,7 +46,7 @@ export const tool = adminTool(logDirsDeclaration, {
   failure: (error) => traced(error),
 })
 
-const items = (options: Options, name: string) =>
+const items = (options: Options<LogDirsOption>, name: LogDirsOption) =>
   javaSplit(options.text(name) ?? '', ',').filter((each) => each !== '')
 
 async function chooseBrokers(cluster: Cluster, wanted: readonly string[]): Promise<number[]> {

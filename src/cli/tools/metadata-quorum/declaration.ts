@@ -4,7 +4,7 @@ import {
   outputOption,
   ownOptions,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 const dryRun = { name: 'dry-run', description: 'Print the change without applying it.' } as const
 
@@ -74,3 +74,5 @@ export const metadataQuorumDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type MetadataQuorumOption = OptionName<typeof metadataQuorumDeclaration>

@@ -15,10 +15,11 @@ import { show } from '../../output/show.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'
 import { terse, traced } from '../../run/reports.ts'
 import { controllerOf } from './controller-file.ts'
+import type { MetadataQuorumOption } from './declaration.ts'
 import { metadataQuorumDeclaration } from './declaration.ts'
 import { quorumStatus, replicaRows, shownReplicas, shownStatus } from './view.ts'
 
-const describe: Command = async ({ options, withCluster, form }) => {
+const describe: Command<MetadataQuorumOption> = async ({ options, withCluster, form }) => {
   const [status, replication] = [options.has('status'), options.has('replication')]
   const isReadable = options.has('human-readable')
   if (status && replication) {
@@ -45,7 +46,7 @@ const describe: Command = async ({ options, withCluster, form }) => {
   })
 }
 
-const addController: Command = async ({ options, withCluster }) => {
+const addController: Command<MetadataQuorumOption> = async ({ options, withCluster }) => {
   const file = options.text('command-config')
   if (file === undefined) {
     throw new ToolError(
@@ -66,7 +67,7 @@ const addController: Command = async ({ options, withCluster }) => {
   })
 }
 
-const removeController: Command = async ({ options, withCluster }) => {
+const removeController: Command<MetadataQuorumOption> = async ({ options, withCluster }) => {
   const id = options.integer('controller-id')!
   if (id < 0) throw new ToolError(`Invalid negative --controller-id: ${id}`)
   const directoryId = directoryOf(options.text('controller-directory-id')!)

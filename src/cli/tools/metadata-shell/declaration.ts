@@ -1,5 +1,5 @@
 import { ownOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const metadataShellDeclaration = {
   name: 'metadata-shell',
@@ -26,3 +26,5 @@ export const metadataShellDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type MetadataShellOption = OptionName<typeof metadataShellDeclaration>

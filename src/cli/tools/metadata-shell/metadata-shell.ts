@@ -6,37 +6,40 @@ import { DirectoryLocked, lockDirectory } from '../../../host/directory-lock.ts'
 import { systemDisk } from '../../../host/disk.ts'
 import { fileExists } from '../../../host/files.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
-import { parseCommand } from '../../options/argparse.ts'
-import { askedHelp } from '../../options/help.ts'
 import type { Options } from '../../options/options.ts'
+import { shows } from '../../output/display.ts'
 import { logEvent } from '../../output/log.ts'
+import { argparse4j } from '../../run/argparse4j.ts'
+import { defineTool } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import { failureCode } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
-import type { Tool } from '../../run/tool.ts'
 import { runCommand, type Shell } from './commands.ts'
+import type { MetadataShellOption } from './declaration.ts'
 import { metadataShellDeclaration as declaration } from './declaration.ts'
 import { rootOf } from './nodes.ts'
 import { readMetadata } from './read-metadata.ts'
 
-export const tool: Tool = { declaration, run, failure }
+export const tool = defineTool(declaration, {
+  parser: (tool, machine) =>
+    argparse4j()(applies('acceptMoreForms', machine) ? forPeople : tool, machine),
+  run,
+  failure,
+})
 
 const [{ required: _, ...optionalSnapshot }, ...otherOptions] = declaration.options
 const forPeople = { ...declaration, options: [optionalSnapshot, ...otherOptions] }
 
-async function run(machine: Machine): Promise<number> {
+async function run(invocation: LazyInvocation<MetadataShellOption>): Promise<number> {
+  const { options, machine } = invocation
   const { stdout, stderr, clock } = machine
   const isPerson = applies('acceptMoreForms', machine)
-  const { options } = parseCommand(machine.argv, isPerson ? forPeople : declaration)
-  if (options.has('help')) {
-    stdout.write(askedHelp(declaration, machine))
-    return 0
-  }
   const path = options.text('snapshot') ?? (await localMetadataLog(options, machine))
   // Reading harms no running broker, so only scripts get Kafka's refusal.
   if (!isPerson) ensureUnused(dirname(dirname(resolve(path))))
   const loaded = readMetadata(path, (type, offset) => {
-    if (isPerson) return
+    if (!machine.isKafkaScript) return
     const logger = 'org.apache.kafka.metadata.util.SnapshotFileReader'
     const text = `Ignoring control record with type ${type} at offset ${offset}`
     stderr.write(logEvent(clock, 'ERROR', text, { logger }))
@@ -46,8 +49,8 @@ async function run(machine: Machine): Promise<number> {
     directory: [],
     history: null,
     hasFailed: false,
-    print: (line) => stdout.write(`${stdout.isTerminal ? terminalText(line) : line}\n`),
-    columns: () => (stdout.isTerminal ? stdout.columns() : 0),
+    print: (line) => stdout.write(`${shows('escapes', machine) ? terminalText(line) : line}\n`),
+    columns: () => (shows('layout', machine) ? stdout.columns() : 0),
   }
   if (options.operands.length > 0) {
     runCommand(shell, options.operands)
@@ -58,7 +61,10 @@ async function run(machine: Machine): Promise<number> {
   return 0
 }
 
-async function localMetadataLog(options: Options, { env }: Machine): Promise<string> {
+async function localMetadataLog(
+  options: Options<MetadataShellOption>,
+  { env }: Machine,
+): Promise<string> {
   const [{ dataPath, findHome }, { brokerIds }] = await Promise.all([
     import('../../../cluster/home.ts'),
     import('../../../cluster/brokers.ts'),

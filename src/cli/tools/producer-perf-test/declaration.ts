@@ -4,7 +4,7 @@ import {
   outputOption,
   ownOptions,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 const pairs = 'PROP-NAME=PROP-VALUE [PROP-NAME=PROP-VALUE ...]'
 
@@ -120,3 +120,5 @@ export const producerPerfTestDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ProducerPerfTestOption = OptionName<typeof producerPerfTestDeclaration>

@@ -6,6 +6,7 @@ import { SplittableRandom } from '../../../compat/java/splittable-random.ts'
 import { readBinaryFile } from '../../../host/files.ts'
 import { readNamed } from '../../connect/settings/file.ts'
 import type { Options } from '../../options/options.ts'
+import type { ProducerPerfTestOption } from './declaration.ts'
 
 /** Returns the key or the value of a record by its number. A record's value is asked for first. */
 export interface Payloads {
@@ -13,7 +14,10 @@ export interface Payloads {
   key(number: number): Uint8Array | null
 }
 
-export function createPayloads(options: Options, write: (text: string) => void): Payloads {
+export function createPayloads(
+  options: Options<ProducerPerfTestOption>,
+  write: (text: string) => void,
+): Payloads {
   // Kafka's tool draws values and keys from one generator, so a seed gives the same records.
   const random = new SplittableRandom(options.long('random-seed') ?? 0n)
   const keyCount = options.integer('record-key-range')
@@ -28,7 +32,7 @@ export function createPayloads(options: Options, write: (text: string) => void):
 }
 
 function createValues(
-  options: Options,
+  options: Options<ProducerPerfTestOption>,
   random: SplittableRandom,
   write: (text: string) => void,
 ): Payloads['value'] {

@@ -7,46 +7,48 @@ import type { Suggest } from '../../../inspect/connect-options.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { openTopic } from '../../connect/missing-topics.ts'
 import { openProducer } from '../../connect/producer.ts'
-import { findServer, type Server } from '../../connect/server.ts'
+import type { Server } from '../../connect/server.ts'
 import { userOf, type Writer, writeRefusal } from '../../connect/write-refusal.ts'
-import { parseCommand, serverMissing } from '../../options/argparse.ts'
-import { askedHelp } from '../../options/help.ts'
+import { serverMissing } from '../../options/argparse.ts'
 import type { Options } from '../../options/options.ts'
 import { clientMetricsText } from '../../output/client-metrics.ts'
+import { shows } from '../../output/display.ts'
 import { figuresShown } from '../../output/figures.ts'
 import { chosenForm, type Form } from '../../output/form.ts'
 import { clientTopicsRefusedEvent } from '../../output/log.ts'
 import { show } from '../../output/show.ts'
+import { argparse4j } from '../../run/argparse4j.ts'
+import { defineTool } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import { suggest } from '../../run/invocation.ts'
 import { exitCodeOf, isForPerson, type Machine, type Signal } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
-import type { Tool } from '../../run/tool.ts'
 import { unlessStuck } from '../../run/unless-stuck.ts'
 import { ThroughputThrottle } from '../../time/throughput-throttle.ts'
+import type { ProducerPerfTestOption } from './declaration.ts'
 import { producerPerfTestDeclaration as declaration } from './declaration.ts'
 import { createPayloads, type Payloads } from './payloads.ts'
-import { ensureSensible, propertiesOf } from './settings.ts'
+import { propertiesOf, validateOptions } from './settings.ts'
 import { StartTimes } from './start-times.ts'
 import { Stats } from './stats.ts'
 import { TimedTransaction } from './timed-transaction.ts'
 
-export const tool: Tool = { declaration, run, failure: uncaught }
+export const tool = defineTool(declaration, {
+  parser: argparse4j({ helpCode: 1, helpsIfEmpty: true }),
+  run,
+  failure: uncaught,
+})
 
-async function run(machine: Machine): Promise<number> {
-  const { argv, stdout } = machine
-  const { options } = argv.length === 0 ? { options: null } : parseCommand(argv, declaration)
-  if (options === null || options.has('help')) {
-    stdout.write(askedHelp(declaration, machine))
-    return options === null ? 0 : 1
-  }
-  const server = findServerInProperties(options) ?? (await findServer(options, machine))
-  ensureSensible(options, { needsServer: server.kind === 'none' })
+async function run(invocation: LazyInvocation<ProducerPerfTestOption>): Promise<number> {
+  const { options, machine } = invocation
+  const server = findServerInProperties(options) ?? (await invocation.resolve()).target.server
+  validateOptions(options, { needsServer: server.kind === 'none' })
   if (server.kind === 'none') throw serverMissing(declaration, null)
   return measure(options, server, machine)
 }
 
 // The address may also be in the producer's properties.
-function findServerInProperties(options: Options): Server | null {
+function findServerInProperties(options: Options<ProducerPerfTestOption>): Server | null {
   if (options.has('bootstrap-server') || options.has('cluster')) return null
   const pairs = [...options.all('command-property'), ...options.all('producer-props')]
   const text = pairs.find((pair) => pair.startsWith('bootstrap.servers='))?.split('=')[1]
@@ -57,7 +59,11 @@ const reportingIntervalMs = 5000
 const transactionDurationMs = 3000
 const breathBytes = 256 * 1024
 
-async function measure(options: Options, server: Server, machine: Machine): Promise<number> {
+async function measure(
+  options: Options<ProducerPerfTestOption>,
+  server: Server,
+  machine: Machine,
+): Promise<number> {
   const { clock } = machine
   const form = chosenForm(options, machine)
   const properties = propertiesOf(options, machine)
@@ -99,7 +105,7 @@ async function measure(options: Options, server: Server, machine: Machine): Prom
 }
 
 type Parts = {
-  options: Options
+  options: Options<ProducerPerfTestOption>
   payloads: Payloads
   count: number
   warmup: number
@@ -191,7 +197,7 @@ class PerfTest {
       const user = { tool: declaration.name, cluster: producer.cluster, machine }
       return await openTopic(name, user, () => producer.topic(name))
     } catch (error) {
-      if (!(error instanceof KafkaError) || stderr.isTerminal) throw error
+      if (!(error instanceof KafkaError) || !machine.isKafkaScript) throw error
       stderr.write(
         clientTopicsRefusedEvent(clock, error, `Producer clientId=${this.#parts.clientId}`),
       )
@@ -231,12 +237,12 @@ class PerfTest {
       // was sent.
       const isRefused =
         error instanceof KafkaError && error.error === 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'
-      if (!isRefused) this.#tell(failure.topic, error)
+      if (!isRefused) this.#reportFailure(failure.topic, error)
       this.#transaction?.fail(error)
     }
   }
 
-  #tell(topic: string, error: KafkaError): void {
+  #reportFailure(topic: string, error: KafkaError): void {
     const { machine } = this.#parts
     const isRead = isForPerson(machine)
     const { user, suggest } = this.#parts
@@ -263,7 +269,7 @@ class PerfTest {
    */
   #metrics(): void {
     const { clientName, form, machine, options } = this.#parts
-    if (form === 'plain' && !machine.stdout.isTerminal) {
+    if (form === 'plain' && !shows('layout', machine)) {
       const sent = [...this.#perPartition.values()].reduce((sum, count) => sum + count, 0)
       const counted = { 'record-send-total': sent, 'record-error-total': this.#failed }
       const metrics = Object.entries(counted).flatMap(([name, value]) => [

@@ -6,6 +6,7 @@ import { parsePairs, readProperties } from '../../connect/settings/file.ts'
 import { fault } from '../../options/argparse.ts'
 import type { Options } from '../../options/options.ts'
 import type { Machine } from '../../run/machine.ts'
+import type { ProducerPerfTestOption } from './declaration.ts'
 import { producerPerfTestDeclaration as declaration } from './declaration.ts'
 
 const sources = [
@@ -14,10 +15,13 @@ const sources = [
   'producer-props',
   'producer.config',
   'command-config',
-]
+] as const
 
 /** Checks the options in the order of Kafka's tool. */
-export function ensureSensible(options: Options, { needsServer }: { needsServer: boolean }): void {
+export function validateOptions(
+  options: Options<ProducerPerfTestOption>,
+  { needsServer }: { needsServer: boolean },
+): void {
   ensurePositive(options, 'num-records')
   const warmup = options.long('warmup-records') ?? 0n
   if (warmup >= options.long('num-records')!) {
@@ -26,7 +30,7 @@ export function ensureSensible(options: Options, { needsServer }: { needsServer:
       'The value for --warmup-records must be strictly fewer than the number of records in the test, --num-records.',
     )
   }
-  for (const name of ['record-size', 'reporting-interval', 'transaction-duration-ms']) {
+  for (const name of ['record-size', 'reporting-interval', 'transaction-duration-ms'] as const) {
     ensurePositive(options, name)
   }
   if (needsServer && !sources.some((name) => options.has(name))) {
@@ -48,17 +52,27 @@ export function ensureSensible(options: Options, { needsServer }: { needsServer:
   )
 }
 
-function ensurePositive(options: Options, name: string): void {
+function ensurePositive(
+  options: Options<ProducerPerfTestOption>,
+  name: ProducerPerfTestOption,
+): void {
   const value = options.long(name) ?? 1n
   if (value <= 0n) throw fault(declaration, `--${name} should be greater than zero.`)
 }
 
-function refuseBoth(options: Options, current: string, old: string): void {
+function refuseBoth(
+  options: Options<ProducerPerfTestOption>,
+  current: ProducerPerfTestOption,
+  old: ProducerPerfTestOption,
+): void {
   if (!options.has(current) || !options.has(old)) return
   throw fault(declaration, `--${current} and --${old} cannot be specified together.`)
 }
 
-export function propertiesOf(options: Options, { stdout }: Machine): Map<string, string> {
+export function propertiesOf(
+  options: Options<ProducerPerfTestOption>,
+  { stdout }: Machine,
+): Map<string, string> {
   for (const [old, current] of [
     ['producer-props', 'command-property'],
     ['producer.config', 'command-config'],

@@ -1,13 +1,18 @@
 import { listPartitionReassignments, movePartitions } from '../../../client/admin/cluster.ts'
 import { keyOf } from '../../../client/topic-partition.ts'
 import type { Run } from '../../run/admin-tool.ts'
+import type { ReassignPartitionsOption } from './declaration.ts'
 import { dirMovesOf, readDirMoveStates, startDirMoves } from './log-dir-moves.ts'
 import { commandFailed, parseTargets, readPlan } from './plan-file.ts'
 import { names, placeOf, pluralSuffix, startOf } from './run.ts'
 import { clearThrottles } from './throttles.ts'
 
 /** `--cancel`. */
-export async function cancel({ options, cluster, machine: { stdout } }: Run): Promise<unknown> {
+export async function cancel({
+  options,
+  cluster,
+  machine: { stdout },
+}: Run<ReassignPartitionsOption>): Promise<unknown> {
   const targets = readPlan(options.text('reassignment-json-file')!, parseTargets)
   const start = startOf(options, stdout)
   const active = new Set((await listPartitionReassignments(cluster)).map(keyOf))

@@ -1,5 +1,6 @@
 import { usageError } from '../../../compat/tool-error.ts'
 import type { Options } from '../../options/options.ts'
+import type { ReassignPartitionsOption } from './declaration.ts'
 
 export const actions = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
 export type Action = (typeof actions)[number]
@@ -10,9 +11,9 @@ const required = {
   verify: ['reassignment-json-file'],
   cancel: ['reassignment-json-file'],
   list: [],
-} as const satisfies Record<Action, readonly string[]>
+} as const satisfies Record<Action, readonly ReassignPartitionsOption[]>
 
-const permitted: Record<Action, readonly string[]> = {
+const permitted: Record<Action, readonly ReassignPartitionsOption[]> = {
   generate: ['disable-rack-aware'],
   execute: [
     'additional',
@@ -35,14 +36,17 @@ const always = [
  * Checks the command line and returns its only action. The order of the checks is that of Kafka's
  * tool.
  */
-export function onlyAction(options: Options, { needsServer }: { needsServer: boolean }): Action {
+export function onlyAction(
+  options: Options<ReassignPartitionsOption>,
+  { needsServer }: { needsServer: boolean },
+): Action {
   const chosen = actions.filter((action) => options.has(action))
   if (chosen.length !== 1) {
     const names = actions.map((action) => `--${action}`).join(', ')
     throw usageError(`Command must include exactly one action: ${names}`)
   }
   const action = chosen[0]!
-  const [server, controller] = ['bootstrap-server', 'bootstrap-controller'].map((name) =>
+  const [server, controller] = (['bootstrap-server', 'bootstrap-controller'] as const).map((name) =>
     options.has(name),
   )
   if (server && controller) {

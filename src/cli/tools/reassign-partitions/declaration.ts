@@ -1,5 +1,5 @@
 import { commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const reassignPartitionsDeclaration = {
   name: 'reassign-partitions',
@@ -99,3 +99,5 @@ export const reassignPartitionsDeclaration = {
     { does: 'List the reassignments in progress', command: 'reassign-partitions --list' },
   ],
 } as const satisfies ToolDeclaration
+
+export type ReassignPartitionsOption = OptionName<typeof reassignPartitionsDeclaration>

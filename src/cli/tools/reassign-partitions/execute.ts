@@ -2,6 +2,7 @@ import { listPartitionReassignments, movePartitions } from '../../../client/admi
 import { keyOf } from '../../../client/topic-partition.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
 import type { Run } from '../../run/admin-tool.ts'
+import type { ReassignPartitionsOption } from './declaration.ts'
 import { dirMovesOf, startDirMoves } from './log-dir-moves.ts'
 import { ensureMovable, parseTargets, readPlan } from './plan-file.ts'
 import { assignmentJson, ensureBrokers, readReplicas } from './replicas.ts'
@@ -15,7 +16,11 @@ const goingOn =
   'Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one. The --additional flag can also be used to change the throttle by resubmitting the current reassignment.'
 
 /** `--execute`. */
-export async function execute({ options, cluster, machine: { stdout } }: Run): Promise<unknown> {
+export async function execute({
+  options,
+  cluster,
+  machine: { stdout },
+}: Run<ReassignPartitionsOption>): Promise<unknown> {
   const targets = readPlan(options.text('reassignment-json-file')!, parseTargets)
   const [rate, ioRate] = [
     options.long('throttle')!,

@@ -4,11 +4,12 @@ import { javaHashMapOrder, topicPartitionHash } from '../../../protocol/java-has
 import { show } from '../../output/show.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import { suggest } from '../../run/invocation.ts'
+import type { ReassignPartitionsOption } from './declaration.ts'
 import { parseBrokers, parseTopics, readPlan, type Target } from './plan-file.ts'
 import { placesOf, propose } from './propose.ts'
 import { assignmentJson, readReplicasOfTopics } from './replicas.ts'
 
-export async function generate(run: Run): Promise<void> {
+export async function generate(run: Run<ReassignPartitionsOption>): Promise<void> {
   const { options, cluster, machine, form } = run
   const file = options.text('topics-to-move-json-file')!
   let brokers: number[] = []
@@ -39,7 +40,7 @@ export async function generate(run: Run): Promise<void> {
 }
 
 async function proposeFor(
-  { options, cluster }: Run,
+  { options, cluster }: Run<ReassignPartitionsOption>,
   { current, brokers: wanted }: { current: readonly Target[]; brokers: readonly number[] },
 ): Promise<Target[]> {
   const isRackAware = !options.has('disable-rack-aware')

@@ -10,6 +10,7 @@ import { adminTool, type Run } from '../../run/admin-tool.ts'
 import { uncaught } from '../../run/reports.ts'
 import { cancel } from './cancel.ts'
 import { type Action, onlyAction } from './checks.ts'
+import type { ReassignPartitionsOption } from './declaration.ts'
 import { reassignPartitionsDeclaration as declaration } from './declaration.ts'
 import { execute } from './execute.ts'
 import { generate } from './generate.ts'
@@ -28,7 +29,7 @@ function isOfController(error: unknown): boolean {
   return error instanceof KafkaError && error.error === 'MISMATCHED_ENDPOINT_TYPE'
 }
 
-const perform: { readonly [A in Action]: (run: Run) => Promise<void> } = {
+const perform: { readonly [A in Action]: (run: Run<ReassignPartitionsOption>) => Promise<void> } = {
   generate,
   execute: withJson(execute),
   verify,
@@ -40,7 +41,9 @@ const perform: { readonly [A in Action]: (run: Run) => Promise<void> } = {
  * For actions that print Kafka's messages while they run. With `--output json` the messages go to
  * stderr, and the result goes to stdout as JSON.
  */
-function withJson(act: (run: Run) => Promise<unknown>): (run: Run) => Promise<void> {
+function withJson(
+  act: (run: Run<ReassignPartitionsOption>) => Promise<unknown>,
+): (run: Run<ReassignPartitionsOption>) => Promise<void> {
   return async (run) => {
     const { form, machine } = run
     if (form !== 'json') return void (await act(run))
@@ -56,7 +59,7 @@ export const tool = adminTool(declaration, {
   parserFailure: uncaught,
 })
 
-async function list({ cluster, machine, form }: Run): Promise<void> {
+async function list({ cluster, machine, form }: Run<ReassignPartitionsOption>): Promise<void> {
   const active = (await listPartitionReassignments(cluster)).sort(comparePartitions)
   await show(
     {

@@ -2,6 +2,7 @@ import { listPartitionReassignments } from '../../../client/admin/cluster.ts'
 import { comparePartitions, keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { type Shown, show } from '../../output/show.ts'
 import type { Run } from '../../run/admin-tool.ts'
+import type { ReassignPartitionsOption } from './declaration.ts'
 import {
   type DirMove,
   type DirMoveState,
@@ -21,7 +22,12 @@ type Progress = TopicPartition & {
 }
 type DirProgress = readonly [DirMove, DirMoveState]
 
-export async function verify({ options, cluster, machine, form }: Run): Promise<void> {
+export async function verify({
+  options,
+  cluster,
+  machine,
+  form,
+}: Run<ReassignPartitionsOption>): Promise<void> {
   const targets = readPlan(options.text('reassignment-json-file')!, parseTargets)
   const active = new Set((await listPartitionReassignments(cluster)).map(keyOf))
   const current = await readExistingReplicas(cluster, targets)

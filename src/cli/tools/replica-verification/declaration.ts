@@ -1,5 +1,5 @@
 import { helpAndVersion, ownOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const replicaVerificationDeclaration = {
   name: 'replica-verification',
@@ -51,3 +51,5 @@ export const replicaVerificationDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ReplicaVerificationOption = OptionName<typeof replicaVerificationDeclaration>

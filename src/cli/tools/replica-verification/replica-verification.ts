@@ -11,25 +11,25 @@ import { pause } from '../../../host/clock.ts'
 import { fetch } from '../../../protocol/apis/fetch.ts'
 import { errorName, KafkaError } from '../../../protocol/errors.ts'
 import { withCluster } from '../../connect/admin.ts'
-import { findServer, type Server } from '../../connect/server.ts'
+import type { Server } from '../../connect/server.ts'
 import { ensureAddresses, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
-import { parse } from '../../options/parse.ts'
 import { topicPattern } from '../../options/topic-pattern.ts'
-import { printsVersion } from '../../options/version.ts'
 import { logEvent } from '../../output/log.ts'
+import { defineTool, joptSimple, type Parser } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
 import { traced } from '../../run/reports.ts'
-import type { Tool } from '../../run/tool.ts'
 import { compareReplicas, type Fetched } from './compare.ts'
+import type { ReplicaVerificationOption } from './declaration.ts'
 import { replicaVerificationDeclaration as declaration } from './declaration.ts'
 
-export const tool: Tool = {
-  declaration,
+export const tool = defineTool(declaration, {
+  parser: warnAndParse,
   endsWithReader: true,
   run,
   failure: (error) => traced(error),
-}
+})
 
 const logger = 'org.apache.kafka.tools.ReplicaVerificationTool'
 /** Followers answer this id too, although it is no broker. */
@@ -42,32 +42,39 @@ type Partition = TopicPartition & {
   offset: bigint
 }
 
-async function run(machine: Machine): Promise<number> {
+/** Kafka's tool warns before it parses, when any script may still be one for Kafka. */
+function warnAndParse(...[tool, machine]: Parameters<Parser>): ReturnType<Parser> {
   if (!isForPerson(machine)) {
     const text = 'This tool is deprecated and may be removed in a future major release.'
     machine.stderr.write(logEvent(machine.clock, 'WARN', text, { logger }))
   }
-  const options = parse(machine.argv, declaration.options)
-  if (printsVersion(options, declaration, machine)) return 0
-  const at = { tool: declaration.name, server: await serverOf(options, machine), machine }
+  return joptSimple()(tool, machine)
+}
+
+async function run(invocation: LazyInvocation<ReplicaVerificationOption>): Promise<number> {
+  const { options, machine } = invocation
+  const at = { tool: declaration.name, server: await serverOf(invocation), machine }
   return withCluster(options, at, async (cluster, quiet) => {
     const partitions = await findPartitions(cluster, options, quiet)
     return verify(partitions, { cluster, options, machine: quiet })
   })
 }
 
-async function serverOf(options: Options, machine: Machine): Promise<Server> {
+async function serverOf({
+  options,
+  resolve,
+}: LazyInvocation<ReplicaVerificationOption>): Promise<Server> {
   const text = options.text('broker-list')
   if (text !== undefined) ensureAddresses(text)
   const server: Server =
-    text === undefined ? await findServer(options, machine) : { kind: 'given', text }
+    text === undefined ? (await resolve()).target.server : { kind: 'given', text }
   if (server.kind === 'none') requireOptions(options, 'broker-list')
   return server
 }
 
 async function findPartitions(
   cluster: Cluster,
-  options: Options,
+  options: Options<ReplicaVerificationOption>,
   { clock }: Machine,
 ): Promise<Partition[]> {
   const pattern = topicPattern(options.text('topics-include')!, 'is an invalid regex')
@@ -103,7 +110,7 @@ async function findPartitions(
   return partitions
 }
 
-type Verifying = { cluster: Cluster; options: Options; machine: Machine }
+type Verifying = { cluster: Cluster; options: Options<ReplicaVerificationOption>; machine: Machine }
 
 /** Runs until a signal ends the process, or until the replicas of a partition have diverged. */
 async function verify(partitions: readonly Partition[], at: Verifying): Promise<number> {

@@ -1,4 +1,5 @@
 import { usualOptions } from '../../options/common.ts'
+import type { OptionName } from '../../options/declare.ts'
 import { optionsOf, type ToolDeclaration } from '../../options/declare.ts'
 import { consumerPerfTestDeclaration } from '../consumer-perf-test/declaration.ts'
 
@@ -54,3 +55,5 @@ export const shareConsumerPerfTestDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ShareConsumerPerfTestOption = OptionName<typeof shareConsumerPerfTestDeclaration>

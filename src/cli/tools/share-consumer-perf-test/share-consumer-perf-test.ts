@@ -2,25 +2,28 @@ import type { ShareConsumer } from '../../../client/share-consumer.ts'
 import { illegalArgument } from '../../../compat/exceptions.ts'
 import { dateFormat } from '../../../compat/java/date-format.ts'
 import { ensureTopic } from '../../connect/missing-topics.ts'
-import { findServer } from '../../connect/server.ts'
 import { parsePairs, readProperties } from '../../connect/settings/file.ts'
 import { openShareConsumer, rewindCommand } from '../../connect/share-consumer.ts'
 import { refuseTogether, requireExactlyOne, requireOptions } from '../../options/checks.ts'
 import type { Declarations } from '../../options/declare.ts'
 import type { Options } from '../../options/options.ts'
-import { parse } from '../../options/parse.ts'
-import { printsVersion } from '../../options/version.ts'
 import { clientMetricsText } from '../../output/client-metrics.ts'
 import { figuresShown, rateFigures } from '../../output/figures.ts'
 import { chosenForm, type Form } from '../../output/form.ts'
 import { show } from '../../output/show.ts'
+import { defineTool, joptSimple } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import { exitCodeOf, isForPerson, type Machine, type Signal } from '../../run/machine.ts'
 import { traced, withHelp } from '../../run/reports.ts'
-import type { Tool } from '../../run/tool.ts'
 import { four, megabytes, rate, talkOf, timeoutWarning } from '../consumer-perf-test/rows.ts'
+import type { ShareConsumerPerfTestOption } from './declaration.ts'
 import { shareConsumerPerfTestDeclaration as declaration } from './declaration.ts'
 
-export const tool: Tool = { declaration, run, failure: (error) => traced(error) }
+export const tool = defineTool(declaration, {
+  parser: joptSimple(withHelp),
+  run,
+  failure: (error) => traced(error),
+})
 
 /** The highest value of `group.share.max.size`. */
 const membersMax = 1000
@@ -28,16 +31,19 @@ const membersMax = 1000
 const header =
   'start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms\n'
 
-async function run(machine: Machine): Promise<number> {
+async function run(invocation: LazyInvocation<ShareConsumerPerfTestOption>): Promise<number> {
+  const { options, machine } = invocation
   const { stdout } = machine
-  const options = parse(machine.argv, declaration.options, withHelp)
-  if (printsVersion(options, declaration, machine)) return 0
-  const server = await findServer(options, machine)
-  requireOptions(options, 'topic', ...(server.kind === 'none' ? ['bootstrap-server'] : []))
+  const { server } = (await invocation.resolve()).target
+  requireOptions(
+    options,
+    'topic',
+    ...(server.kind === 'none' ? (['bootstrap-server'] as const) : []),
+  )
   requireExactlyOne(options, ['messages', 'num-records'])
   refuseTogether(options, 'consumer.config', ['command-config'])
   for (const { name, deprecated } of declaration.options as Declarations) {
-    if (deprecated === undefined || !options.has(name)) continue
+    if (deprecated === undefined || !options.given.includes(name)) continue
     stdout.write(`Warning: --${name} is deprecated. Use --${deprecated} instead.\n`)
   }
   const form = chosenForm(options, machine)
@@ -56,7 +62,7 @@ async function run(machine: Machine): Promise<number> {
   }
 }
 
-function propertiesOfMembers(options: Options): Map<string, string>[] {
+function propertiesOfMembers(options: Options<ShareConsumerPerfTestOption>): Map<string, string>[] {
   const count = options.integer('threads')!
   if (count < 1 || count > membersMax) {
     throw illegalArgument(`--threads takes a number from 1 to ${membersMax}`)
@@ -87,7 +93,7 @@ function propertiesOfMembers(options: Options): Map<string, string>[] {
 type Counts = { records: number; bytes: number }
 type Member = Counts & { readonly consumer: ShareConsumer; readonly number: number }
 type Period = { readonly startedAt: number; readonly endedAt: number }
-type Parts = { options: Options; form: Form; machine: Machine }
+type Parts = { options: Options<ShareConsumerPerfTestOption>; form: Form; machine: Machine }
 
 class PerfTest {
   readonly #parts: Parts

@@ -2,17 +2,18 @@ import { usageError } from '../../../compat/tool-error.ts'
 import { ensureDescribable, ensureOneScenario, requireMode } from '../../groups/checks.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import type { ShareGroupsOption } from './declaration.ts'
 
 const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const
 export type Action = (typeof actions)[number]
 
 /** Usage errors name these as Kafka 4.3 does. */
-const namedScenarios = ['to-datetime', 'to-earliest', 'to-latest']
-const scenarios = [...namedScenarios, 'to-offset', 'to-current', 'from-file']
+const namedScenarios = ['to-datetime', 'to-earliest', 'to-latest'] as const
+const scenarios = [...namedScenarios, 'to-offset', 'to-current', 'from-file'] as const
 
 /** Checks the command line in the order of Kafka's tool. */
-export function ensureSensible(
-  options: Options,
+export function validateOptions(
+  options: Options<ShareGroupsOption>,
   { needsServer }: { needsServer: boolean },
 ): Action {
   if (needsServer) requireOptions(options, 'bootstrap-server')
@@ -31,7 +32,7 @@ export function ensureSensible(
   )
 }
 
-function ensureDeletable(options: Options): void {
+function ensureDeletable(options: Options<ShareGroupsOption>): void {
   const [isNamed, isOfAll] = [options.has('group'), options.has('all-groups')]
   if (!isNamed && !isOfAll) {
     throw usageError(
@@ -50,14 +51,14 @@ function ensureDeletable(options: Options): void {
   }
 }
 
-function ensureResettable(options: Options): void {
+function ensureResettable(options: Options<ShareGroupsOption>): void {
   requireMode(options)
   if (!options.has('group')) {
     throw usageError('Option [reset-offsets] takes the option: [group]', 'add --group NAME')
   }
   refuseTogether(options, 'topic', ['from-file'])
   refuseTogether(options, 'all-topics', ['from-file'])
-  if (!['topic', 'all-topics', 'from-file'].some((scope) => options.has(scope))) {
+  if (!(['topic', 'all-topics', 'from-file'] as const).some((scope) => options.has(scope))) {
     throw usageError(
       'Option [reset-offsets] takes one of these options: [all-topics], [topic]',
       'add --topic NAME or --all-topics',

@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const shareGroupsDeclaration = {
   name: 'share-groups',
@@ -106,3 +106,5 @@ export const shareGroupsDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type ShareGroupsOption = OptionName<typeof shareGroupsDeclaration>

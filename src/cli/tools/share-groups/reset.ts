@@ -15,6 +15,7 @@ import { plainPlan } from '../../groups/reset/plan.ts'
 import { exportText, planTargets } from '../../groups/reset/reset.ts'
 import type { Target } from '../../groups/reset/scenarios.ts'
 import { resetTime } from '../../groups/reset/time.ts'
+import { shows } from '../../output/display.ts'
 import { chosenForm } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import { failureCode } from '../../run/invocation.ts'
@@ -55,7 +56,7 @@ async function ensureEmpty(group: string, { options, admin, machine }: Run): Pro
   const waiting = { wait: options.has('wait'), machine, describe: describeShareGroups }
   const view = (await findLiveGroups(admin, [group], waiting)).get(group)
   if (view === undefined) return
-  if (machine.stderr.isTerminal) machine.stderr.write(whoIsThere(view))
+  if (shows('remarks', machine)) machine.stderr.write(whoIsThere(view))
   throw new ToolError(`Share group '${group}' is not empty.`)
 }
 

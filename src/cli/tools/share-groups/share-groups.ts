@@ -10,14 +10,14 @@ import { adminTool } from '../../run/admin-tool.ts'
 import { failureCode } from '../../run/invocation.ts'
 import { isForPerson } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
-import { type Action, ensureSensible } from './checks.ts'
+import { type Action, validateOptions } from './checks.ts'
 import { shareGroupsDeclaration } from './declaration.ts'
 import { deleteOffsets } from './delete-offsets.ts'
 import { describe } from './describe.ts'
 import { resetOffsets } from './reset.ts'
 
-export const tool = adminTool<Action>(shareGroupsDeclaration, {
-  check: ensureSensible,
+export const tool = adminTool(shareGroupsDeclaration, {
+  check: validateOptions,
   async act({ options, cluster, machine, wanted, gaps }) {
     const isReport = wanted === 'list' || wanted === 'describe'
     const admin = adminOf(cluster, Number(options.long('timeout')), isReport ? gaps : undefined)

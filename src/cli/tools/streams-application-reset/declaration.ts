@@ -1,5 +1,5 @@
 import { commandConfigOption, helpAndVersion, ownOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const streamsApplicationResetDeclaration = {
   name: 'streams-application-reset',
@@ -89,3 +89,5 @@ export const streamsApplicationResetDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type StreamsApplicationResetOption = OptionName<typeof streamsApplicationResetDeclaration>

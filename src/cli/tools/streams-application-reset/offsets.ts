@@ -1,4 +1,5 @@
 /** Moves the offsets of an application, with the messages of Kafka's tool. */
+
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
 import { illegalArgument, javaError } from '../../../compat/exceptions.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
@@ -11,6 +12,7 @@ import { commit } from '../../groups/reset/reset.ts'
 import { inKafkasOrder, type Target } from '../../groups/reset/scenarios.ts'
 import { resetTime } from '../../groups/reset/time.ts'
 import type { Options } from '../../options/options.ts'
+import type { StreamsApplicationResetOption } from './declaration.ts'
 
 /** In the order in which Kafka's tool compares them. */
 export const scenarios = [
@@ -21,10 +23,12 @@ export const scenarios = [
   'to-latest',
   'from-file',
   'shift-by',
-]
+] as const
 
-export const topicsIn = (options: Options, name: string): string[] =>
-  options.all(name).flatMap((text) => text.split(',').filter((topic) => topic !== ''))
+export const topicsIn = (
+  options: Options<StreamsApplicationResetOption>,
+  name: StreamsApplicationResetOption,
+): string[] => options.all(name).flatMap((text) => text.split(',').filter((topic) => topic !== ''))
 
 export const listText = (items: readonly string[]): string => `[${items.join(', ')}]`
 
@@ -42,13 +46,13 @@ export async function moveOffsets(run: Run, existing: readonly string[]): Promis
   if (inputs.length > 0) say(`Reset-offsets for input topics ${listText(inputs)}`)
   if (intermediates.length > 0)
     say(`Seek-to-end for intermediate topics ${listText(intermediates)}`)
-  const tellMissing = (kind: string, topics: readonly string[], lead: string) => {
+  const reportMissing = (kind: string, topics: readonly string[], lead: string) => {
     const missing = topics.filter((topic) => !existing.includes(topic))
     if (missing.length > 0) say(`Following ${kind} topics are not found, skipping them`)
     for (const topic of missing) say(lead + topic)
   }
-  tellMissing('input', inputs, 'Topic: ')
-  tellMissing('intermediate', intermediates, 'Topic:')
+  reportMissing('input', inputs, 'Topic: ')
+  reportMissing('intermediate', intermediates, 'Topic:')
   const found = named.filter((topic) => existing.includes(topic))
   if (found.length === 0) return named.length === 0
 

@@ -18,6 +18,7 @@ import { adminTool } from '../../run/admin-tool.ts'
 import { isForPerson, type Machine } from '../../run/machine.ts'
 import { withHelp } from '../../run/reports.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import type { StreamsApplicationResetOption } from './declaration.ts'
 import { streamsApplicationResetDeclaration } from './declaration.ts'
 import { ensureStopped } from './members.ts'
 import { listText, moveOffsets, scenarios, topicsIn } from './offsets.ts'
@@ -52,14 +53,17 @@ export const tool = adminTool(streamsApplicationResetDeclaration, {
   parserFailure: withHelp,
 })
 
-function check(options: Options): void {
+function check(options: Options<StreamsApplicationResetOption>): void {
   if (!options.has('application-id')) {
     throw usageError('Missing required option(s) [application-id]', '--application-id is missing')
   }
   ensureOneScenario(options, scenarios)
 }
 
-function configFile(options: Options, { stdout }: Machine): string | undefined {
+function configFile(
+  options: Options<StreamsApplicationResetOption>,
+  { stdout }: Machine,
+): string | undefined {
   if (options.has('config-file')) {
     stdout.write(
       'Option --config-file has been deprecated and will be removed in a future version. Use --command-config instead.\n',
@@ -68,7 +72,10 @@ function configFile(options: Options, { stdout }: Machine): string | undefined {
   return options.text('command-config') ?? options.text('config-file')
 }
 
-function chooseInternalTopics(options: Options, topics: readonly string[]): readonly string[] {
+function chooseInternalTopics(
+  options: Options<StreamsApplicationResetOption>,
+  topics: readonly string[],
+): readonly string[] {
   const own = [...topicsIn(options, 'input-topics'), ...topicsIn(options, 'intermediate-topics')]
   const applicationId = options.text('application-id')!
   const inferred = topics.filter(

@@ -7,20 +7,21 @@ import {
 } from '../../groups/checks.ts'
 import { refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import type { StreamsGroupsOption } from './declaration.ts'
 
 const actions = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const
 export type Action = (typeof actions)[number]
 
 /** Checks the command line in the order of Kafka's tool. */
-export function ensureSensible(
-  options: Options,
+export function validateOptions(
+  options: Options<StreamsGroupsOption>,
   { needsServer }: { needsServer: boolean },
 ): Action {
   if (needsServer) requireOptions(options, 'bootstrap-server')
   if (options.has('describe')) ensureDescribable(options)
   if (
     options.has('topology') &&
-    ['members', 'offsets', 'state'].some((view) => options.has(view))
+    (['members', 'offsets', 'state'] as const).some((view) => options.has(view))
   ) {
     throw usageError(
       'Option [describe] takes at most one of these options: [members], [offsets], [state], [topology]',
@@ -50,10 +51,10 @@ export function ensureSensible(
   )
 }
 
-const hasTopics = (options: Options) =>
+const hasTopics = (options: Options<StreamsGroupsOption>) =>
   options.has('input-topic') || options.has('all-input-topics')
 
-function ensureDeletable(options: Options): void {
+function ensureDeletable(options: Options<StreamsGroupsOption>): void {
   requireGroups(options, 'delete')
   if (!hasTopics(options)) return
   throw usageError(
@@ -62,7 +63,7 @@ function ensureDeletable(options: Options): void {
   )
 }
 
-function ensureOffsetsDeletable(options: Options): void {
+function ensureOffsetsDeletable(options: Options<StreamsGroupsOption>): void {
   if (!hasTopics(options) || !options.has('group')) {
     throw usageError(
       'Option [delete-offsets] takes the [group] and one of these options: [all-input-topics], [input-topic]',
@@ -77,7 +78,7 @@ function ensureOffsetsDeletable(options: Options): void {
   )
 }
 
-function ensureTopicsDeletable(options: Options): void {
+function ensureTopicsDeletable(options: Options<StreamsGroupsOption>): void {
   const [isReset, isExecuted] = [options.has('reset-offsets'), options.has('execute')]
   if (options.has('delete-all-internal-topics')) {
     if (!isReset && !options.has('delete')) {

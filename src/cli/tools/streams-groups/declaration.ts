@@ -1,4 +1,5 @@
 import { bootstrapOption, commandConfigOption, usualOptions } from '../../options/common.ts'
+import type { OptionName } from '../../options/declare.ts'
 import { optionsOf, type ToolDeclaration } from '../../options/declare.ts'
 import { consumerGroupsDeclaration } from '../consumer-groups/declaration.ts'
 import { shareGroupsDeclaration } from '../share-groups/declaration.ts'
@@ -83,3 +84,5 @@ export const streamsGroupsDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type StreamsGroupsOption = OptionName<typeof streamsGroupsDeclaration>

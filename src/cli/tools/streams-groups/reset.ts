@@ -56,7 +56,7 @@ export async function resetOffsets(run: Run): Promise<number> {
     if (!(await deleteState(group, run))) isComplete = false
   }
   machine.stdout.write(planText([...plans.values()].flat(), groups.length, run))
-  if (isForPerson(machine) && options.has('execute') && plans.size > 0) tellAboutState(run)
+  if (isForPerson(machine) && options.has('execute') && plans.size > 0) reportLocalState(run)
   return isComplete ? 0 : failureCode({ options, machine })
 }
 
@@ -141,7 +141,7 @@ function planText(plan: readonly GroupTarget[], groupCount: number, run: Run): s
   return `\n${lines.join('\n')}\n`
 }
 
-function tellAboutState({ options, machine }: Run): void {
+function reportLocalState({ options, machine }: Run): void {
   const isDeleted =
     options.has('delete-all-internal-topics') || options.has('delete-internal-topic')
   machine.stderr.write(

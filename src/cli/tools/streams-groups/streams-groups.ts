@@ -7,15 +7,15 @@ import { readScenarioValues } from '../../groups/reset/scenarios.ts'
 import { adminTool } from '../../run/admin-tool.ts'
 import { isForPerson } from '../../run/machine.ts'
 import { terse, withHelp } from '../../run/reports.ts'
-import { type Action, ensureSensible } from './checks.ts'
+import { type Action, validateOptions } from './checks.ts'
 import { streamsGroupsDeclaration } from './declaration.ts'
 import { deleteGroups } from './delete.ts'
 import { describe } from './describe.ts'
 import { readInputOffsets } from './requests.ts'
 import { resetOffsets } from './reset.ts'
 
-export const tool = adminTool<Action>(streamsGroupsDeclaration, {
-  check: ensureSensible,
+export const tool = adminTool(streamsGroupsDeclaration, {
+  check: validateOptions,
   async act({ options, cluster, machine, wanted, gaps }) {
     readScenarioValues(options)
     const isReport = wanted === 'list' || wanted === 'describe'

@@ -1,38 +1,15 @@
 import { ToolError, usageError } from '../../../compat/tool-error.ts'
 import { formatCommand } from '../../../inspect/connect-options.ts'
 import { readTargetOptions } from '../../connect/target.ts'
-import { refuseTogether, requireOptions } from '../../options/checks.ts'
+import { refuseMisplaced, refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import type { TopicsOption } from './declaration.ts'
+import { topicsDeclaration } from './declaration.ts'
 
 export type Action = 'create' | 'list' | 'describe' | 'alter' | 'delete'
 const actions = ['create', 'list', 'describe', 'alter', 'delete'] as const
 
-const reports = [
-  'under-replicated-partitions',
-  'under-min-isr-partitions',
-  'at-min-isr-partitions',
-  'unavailable-partitions',
-] as const
-
-// Options that exclude each other, in the order in which Kafka's tool checks them.
-const exclusions: readonly (readonly [used: string, refused: readonly string[]])[] = [
-  ['config', ['describe', 'delete', 'list']],
-  ['partitions', ['describe', 'delete', 'list']],
-  ['replication-factor', ['describe', 'alter', 'delete', 'list']],
-  ['replica-assignment', ['describe', 'delete', 'list']],
-]
-
-const laterExclusions: readonly (readonly [used: string, refused: readonly string[]])[] = [
-  ...reports.map(
-    (report) => [report, ['alter', 'delete', 'create', 'list', 'topics-with-overrides']] as const,
-  ),
-  ['topics-with-overrides', ['alter', 'delete', 'create', 'list', ...reports]],
-  ['if-exists', ['create', 'list']],
-  ['if-not-exists', ['describe', 'alter', 'delete', 'list']],
-  ['exclude-internal', ['alter', 'delete', 'create']],
-]
-
-export function onlyAction(options: Options): Action {
+export function onlyAction(options: Options<TopicsOption>): Action {
   const given = actions.filter((action) => options.has(action))
   if (given.length === 1) return given[0]!
   throw usageError(
@@ -41,7 +18,7 @@ export function onlyAction(options: Options): Action {
 }
 
 /** Checks the options before any request is sent. */
-export function ensureSensible(options: Options, action: Action): void {
+export function validateOptions(options: Options<TopicsOption>, action: Action): void {
   const hasTopic = options.has('topic')
   if (action === 'describe' && options.has('if-exists') && !hasTopic && !options.has('topic-id')) {
     throw usageError('--topic or --topic-id is required to describe a topic')
@@ -53,14 +30,13 @@ export function ensureSensible(options: Options, action: Action): void {
     }
     requireOptions(options, 'partitions')
   }
-  for (const [used, refused] of exclusions) refuseTogether(options, used, refused)
   if (action === 'create') {
     refuseTogether(options, 'replica-assignment', ['partitions', 'replication-factor'])
   }
-  for (const [used, refused] of laterExclusions) refuseTogether(options, used, refused)
+  refuseMisplaced(options, topicsDeclaration.options, action)
 }
 
-function rejectConfigChange(options: Options): ToolError {
+function rejectConfigChange(options: Options<TopicsOption>): ToolError {
   const stderr =
     'Option combination "[[bootstrap-server], [config]]" can\'t be used with option "[alter]" ' +
     '(To alter topic configurations, the kafka-configs tool can be used.)\n'

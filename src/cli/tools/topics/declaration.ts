@@ -5,7 +5,7 @@ import {
   outputOption,
   ownOptions,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const topicsDeclaration = {
   name: 'topics',
@@ -31,61 +31,84 @@ export const topicsDeclaration = {
       description: 'Describe the topic with this ID.',
       argument: { type: 'String', name: 'topic-id' },
     },
+    // Kafka's tool checks the conflicts of these options in this order.
+    {
+      name: 'config',
+      description: 'Topic config for --create, such as cleanup.policy=compact. Repeatable.',
+      actions: ['create'],
+      argument: { type: 'String', name: 'name=value' },
+    },
     {
       name: 'partitions',
       description: 'Number of partitions. With --alter, the new total.',
+      actions: ['create', 'alter'],
       argument: { type: 'Integer', name: '# of partitions' },
     },
     {
       name: 'replication-factor',
       description: 'Number of replicas per partition.',
+      actions: ['create'],
       argument: { type: 'Integer', name: 'replication factor' },
     },
     {
       name: 'replica-assignment',
       description:
         'Brokers for each partition. For example, 1:2,2:3 creates two partitions with two replicas each.',
+      actions: ['create', 'alter'],
       argument: {
         type: 'String',
         name: 'broker_id_for_part1_replica1 : broker_id_for_part1_replica2 , broker_id_for_part2_replica1 : broker_id_for_part2_replica2 , ...',
       },
     },
     {
-      name: 'config',
-      description: 'Topic config for --create, such as cleanup.policy=compact. Repeatable.',
-      argument: { type: 'String', name: 'name=value' },
+      name: 'under-replicated-partitions',
+      description: 'Describe only partitions that have out-of-sync replicas.',
+      actions: ['describe'],
+      conflicts: ['topics-with-overrides'],
+    },
+    {
+      name: 'under-min-isr-partitions',
+      description: 'Describe only partitions with fewer in-sync replicas than min.insync.replicas.',
+      actions: ['describe'],
+      conflicts: ['topics-with-overrides'],
+    },
+    {
+      name: 'at-min-isr-partitions',
+      description: 'Describe only partitions with exactly min.insync.replicas in-sync replicas.',
+      actions: ['describe'],
+      conflicts: ['topics-with-overrides'],
+    },
+    {
+      name: 'unavailable-partitions',
+      description: 'Describe only partitions without a leader.',
+      actions: ['describe'],
+      conflicts: ['topics-with-overrides'],
+    },
+    {
+      name: 'topics-with-overrides',
+      description: 'Describe only topics that override a default config.',
+      actions: ['describe'],
+    },
+    {
+      name: 'if-exists',
+      description: "With --alter, --delete or --describe, succeed even if the topic doesn't exist.",
+      actions: ['describe', 'alter', 'delete'],
+    },
+    {
+      name: 'if-not-exists',
+      description: 'With --create, succeed even if the topic already exists.',
+      actions: ['create'],
+    },
+    {
+      name: 'exclude-internal',
+      description: 'Exclude Kafka’s internal topics.',
+      actions: ['list', 'describe'],
     },
     {
       name: 'delete-config',
       description: 'Ignored since Kafka 4.0. Use the configs tool to remove configs.',
       argument: { type: 'String', name: 'name' },
       deprecated: true,
-    },
-    {
-      name: 'if-exists',
-      description: "With --alter, --delete or --describe, succeed even if the topic doesn't exist.",
-    },
-    {
-      name: 'if-not-exists',
-      description: 'With --create, succeed even if the topic already exists.',
-    },
-    { name: 'exclude-internal', description: 'Exclude Kafka’s internal topics.' },
-    {
-      name: 'under-replicated-partitions',
-      description: 'Describe only partitions that have out-of-sync replicas.',
-    },
-    { name: 'unavailable-partitions', description: 'Describe only partitions without a leader.' },
-    {
-      name: 'under-min-isr-partitions',
-      description: 'Describe only partitions with fewer in-sync replicas than min.insync.replicas.',
-    },
-    {
-      name: 'at-min-isr-partitions',
-      description: 'Describe only partitions with exactly min.insync.replicas in-sync replicas.',
-    },
-    {
-      name: 'topics-with-overrides',
-      description: 'Describe only topics that override a default config.',
     },
     {
       name: 'partition-size-limit-per-response',
@@ -99,6 +122,8 @@ export const topicsDeclaration = {
       name: 'yes',
       description:
         'Skip the confirmation when --alter or --delete matches topics by regular expression.',
+      actions: ['alter', 'delete'],
+      isIgnoredElsewhere: true,
       ours: true,
     },
     ...ownOptions,
@@ -115,3 +140,5 @@ export const topicsDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type TopicsOption = OptionName<typeof topicsDeclaration>

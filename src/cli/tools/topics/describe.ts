@@ -9,6 +9,7 @@ import type { Gaps } from '../../output/gaps.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
+import type { TopicsOption } from './declaration.ts'
 import { findTopicsOrFail, internalTopics } from './selection.ts'
 import { listTopicNames } from './shared.ts'
 import {
@@ -22,7 +23,13 @@ import {
   type TopicView,
 } from './topic-view.ts'
 
-export async function describe({ options, cluster, machine, form, gaps }: Run): Promise<void> {
+export async function describe({
+  options,
+  cluster,
+  machine,
+  form,
+  gaps,
+}: Run<TopicsOption>): Promise<void> {
   const views = await chooseTopics(options, cluster, gaps)
   const report: Report = {
     underReplicated: options.has('under-replicated-partitions'),
@@ -37,7 +44,11 @@ export async function describe({ options, cluster, machine, form, gaps }: Run): 
   await showTopics(shown, { report, form, machine, isNamed })
 }
 
-async function chooseTopics(options: Options, cluster: Cluster, gaps: Gaps): Promise<TopicView[]> {
+async function chooseTopics(
+  options: Options<TopicsOption>,
+  cluster: Cluster,
+  gaps: Gaps,
+): Promise<TopicView[]> {
   const idText = options.text('topic-id')
   const topicId = idText === undefined ? zeroUuid : parseUuid(idText)
   if (topicId === zeroUuid) {

@@ -2,9 +2,10 @@ import type { Form } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
+import type { TopicsOption } from './declaration.ts'
 import { findTopics } from './selection.ts'
 
-export async function list({ options, cluster, machine, form }: Run): Promise<void> {
+export async function list({ options, cluster, machine, form }: Run<TopicsOption>): Promise<void> {
   const found = await findTopics(options, cluster)
   const none = options.has('topic') ? 'No matching topics.' : 'There are no topics yet.'
   await showNames(found, { form, machine, none })

@@ -9,8 +9,12 @@ import { topicPattern } from '../../options/topic-pattern.ts'
 import { confirm } from '../../output/confirm.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
+import type { TopicsOption } from './declaration.ts'
 
-export async function findTopics(options: Options, cluster: Cluster): Promise<string[]> {
+export async function findTopics(
+  options: Options<TopicsOption>,
+  cluster: Cluster,
+): Promise<string[]> {
   const candidates = await listCandidates(cluster, options.text('topic'))
   return matchingTopics(
     candidates.map(({ name }) => name),
@@ -21,7 +25,10 @@ export async function findTopics(options: Options, cluster: Cluster): Promise<st
   )
 }
 
-export async function findTopicsOrFail(options: Options, cluster: Cluster): Promise<string[]> {
+export async function findTopicsOrFail(
+  options: Options<TopicsOption>,
+  cluster: Cluster,
+): Promise<string[]> {
   const found = await findTopics(options, cluster)
   const pattern = options.text('topic') ?? ''
   if (found.length > 0 || options.has('if-exists') || pattern === '') return found
@@ -45,7 +52,11 @@ const words = {
  */
 export async function chooseTopicsToChange(
   action: keyof typeof words,
-  { options, cluster, machine }: { options: Options; cluster: Cluster; machine: Machine },
+  {
+    options,
+    cluster,
+    machine,
+  }: { options: Options<TopicsOption>; cluster: Cluster; machine: Machine },
 ): Promise<string[]> {
   if (!applies('confirmPattern', machine)) return findTopicsOrFail(options, cluster)
   const text = options.text('topic') ?? ''

@@ -8,6 +8,7 @@ import { configValue } from '../../../protocol/configs.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import type { Options } from '../../options/options.ts'
+import type { TopicsOption } from './declaration.ts'
 
 /** The options of --create and --alter. */
 export type TopicRequest = {
@@ -23,7 +24,7 @@ export type TopicRequest = {
  * Parses the options in the order of Kafka's tool, so that the same error is reported if there are
  * several.
  */
-export function topicRequest(options: Options): TopicRequest {
+export function topicRequest(options: Options<TopicsOption>): TopicRequest {
   const name = options.text('topic') ?? ''
   const partitions = options.integer('partitions')
   const replicationFactor = options.integer('replication-factor')

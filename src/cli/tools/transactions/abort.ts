@@ -8,10 +8,11 @@ import { ToolError } from '../../../compat/tool-error.ts'
 import type { Options } from '../../options/options.ts'
 import type { Command } from '../../run/command-tool.ts'
 import type { Machine } from '../../run/machine.ts'
+import type { TransactionsOption } from './declaration.ts'
 import { logRefusedTopic, orFail, placeOf } from './shared.ts'
 
 /** `transactions abort`. */
-export const abort: Command = async ({ options, withCluster }) => {
+export const abort: Command<TransactionsOption> = async ({ options, withCluster }) => {
   ensureIdentified(options)
   await withCluster(async (cluster, machine) => {
     const found = await findTransaction(cluster, { options, machine })
@@ -23,14 +24,16 @@ export const abort: Command = async ({ options, withCluster }) => {
   })
 }
 
-function ensureIdentified(options: Options): void {
+function ensureIdentified(options: Options<TransactionsOption>): void {
   if (options.has('start-offset')) return
   if (!options.has('producer-id')) {
     throw new ToolError(
       'The transaction to abort must be identified either with --start-offset (for brokers on 3.0 or above) or with --producer-id, --producer-epoch, and --coordinator-epoch (for older brokers)',
     )
   }
-  const missing = ['producer-epoch', 'coordinator-epoch'].find((name) => !options.has(name))
+  const missing = (['producer-epoch', 'coordinator-epoch'] as const).find(
+    (name) => !options.has(name),
+  )
   if (missing !== undefined) {
     throw new ToolError(`Missing required argument --${missing}`)
   }
@@ -38,7 +41,7 @@ function ensureIdentified(options: Options): void {
 
 async function findTransaction(
   cluster: Cluster,
-  { options, machine }: { options: Options; machine: Machine },
+  { options, machine }: { options: Options<TransactionsOption>; machine: Machine },
 ): Promise<HangingTransaction> {
   const at = placeOf(options)
   const startOffset = options.long('start-offset')

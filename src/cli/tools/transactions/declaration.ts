@@ -5,7 +5,7 @@ import {
   ownOptions,
   versionOption,
 } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 const topic = {
   name: 'topic',
@@ -142,3 +142,5 @@ export const transactionsDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type TransactionsOption = OptionName<typeof transactionsDeclaration>

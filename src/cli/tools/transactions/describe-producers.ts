@@ -1,10 +1,11 @@
 import { type ActiveProducer, describeProducers } from '../../../client/admin/transactions.ts'
 import { type Shown, show } from '../../output/show.ts'
 import type { Command } from '../../run/command-tool.ts'
+import type { TransactionsOption } from './declaration.ts'
 import { logRefusedTopic, orFail, placeOf, shownTable } from './shared.ts'
 
 /** `transactions describe-producers`. */
-export const describeProducersAt: Command = ({ options, withCluster, form }) =>
+export const describeProducersAt: Command<TransactionsOption> = ({ options, withCluster, form }) =>
   withCluster(async (cluster, machine) => {
     const at = placeOf(options)
     const brokerId = options.integer('broker-id') ?? null

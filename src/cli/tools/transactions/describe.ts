@@ -4,10 +4,11 @@ import {
 } from '../../../client/admin/transactions.ts'
 import { type Shown, show } from '../../output/show.ts'
 import type { Command } from '../../run/command-tool.ts'
+import type { TransactionsOption } from './declaration.ts'
 import { orFail, shownTable } from './shared.ts'
 
 /** `transactions describe`. */
-export const describe: Command = ({ options, withCluster, form }) =>
+export const describe: Command<TransactionsOption> = ({ options, withCluster, form }) =>
   withCluster(async (cluster, machine) => {
     const id = options.text('transactional-id')!
     const what = `Failed to describe transaction state of transactional-id \`${id}\``

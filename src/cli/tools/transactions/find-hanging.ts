@@ -14,6 +14,7 @@ import { KafkaError } from '../../../protocol/errors.ts'
 import type { Gaps } from '../../output/gaps.ts'
 import { type Shown, show } from '../../output/show.ts'
 import type { Command } from '../../run/command-tool.ts'
+import type { TransactionsOption } from './declaration.ts'
 import { logRefusedTopic, orFail, shownTable } from './shared.ts'
 
 const minuteMs = 60_000
@@ -24,7 +25,12 @@ const maxTransactionTimeoutMin = 15
  * `transactions find-hanging`: finds open transactions that no coordinator knows. Nothing will ever
  * end them (KIP-664).
  */
-export const findHangingTransactions: Command = async ({ options, withCluster, form, gaps }) => {
+export const findHangingTransactions: Command<TransactionsOption> = async ({
+  options,
+  withCluster,
+  form,
+  gaps,
+}) => {
   const topic = options.text('topic') ?? null
   const partition = options.integer('partition') ?? null
   const brokerId = options.integer('broker-id') ?? null

@@ -5,10 +5,11 @@ import { adminEvent } from '../../output/log.ts'
 import { type Shown, show } from '../../output/show.ts'
 import type { Command } from '../../run/command-tool.ts'
 import type { Machine } from '../../run/machine.ts'
+import type { TransactionsOption } from './declaration.ts'
 import { orFail, shownTable } from './shared.ts'
 
 /** `transactions list`. */
-export const list: Command = ({ options, withCluster, form, gaps }) =>
+export const list: Command<TransactionsOption> = ({ options, withCluster, form, gaps }) =>
   withCluster(async (cluster, machine) => {
     const durationMs = options.long('duration-filter') ?? -1n
     const pattern = options.text('transactional-id-pattern') ?? null
@@ -22,14 +23,14 @@ export const list: Command = ({ options, withCluster, form, gaps }) =>
     await show(shownListings(found), { form, machine })
   })
 
-/** For scripts, an invalid pattern is logged and reported as Kafka's admin client does it. */
+/** In a script for Kafka, logs and reports an invalid pattern as its admin client does. */
 function logInvalidPattern(
   error: unknown,
   { cache }: Cluster,
-  { stderr, clock }: Machine,
+  { stderr, clock, isKafkaScript }: Machine,
 ): unknown {
   if (!(error instanceof KafkaError) || error.error !== 'INVALID_REGULAR_EXPRESSION') return error
-  if (stderr.isTerminal) return error
+  if (!isKafkaScript) return error
   const sent = `sent to broker ${Math.min(...cache.brokers.keys())} failed`
   const event = `The \`ListTransactions\` request ${sent} because of an unexpected error ${error.error}`
   stderr.write(adminEvent(clock, event, { of: 'ListTransactionsHandler' }))

@@ -6,6 +6,7 @@ import { prettyTable } from '../../output/columns.ts'
 import { adminTopicRefusedEvent } from '../../output/log.ts'
 import type { Shown } from '../../output/show.ts'
 import type { Machine } from '../../run/machine.ts'
+import type { TransactionsOption } from './declaration.ts'
 
 /** One value in all output formats. `none` is the sentence for an empty table. */
 export const shownTable = (
@@ -20,7 +21,7 @@ export const shownTable = (
   table: () => ({ head, rows, aligns: head.map(() => 'left') }),
 })
 
-export const placeOf = (options: Options) => ({
+export const placeOf = (options: Options<TransactionsOption>) => ({
   topic: options.text('topic')!,
   partition: options.integer('partition')!,
 })
@@ -50,11 +51,11 @@ export function inOneLine(error: ToolError): ToolError {
  */
 export async function logRefusedTopic<T>(
   topic: string,
-  { stderr, clock }: Machine,
+  { stderr, clock, isKafkaScript }: Machine,
   answer: Promise<T>,
 ): Promise<T> {
   return answer.catch((error: unknown) => {
-    if (!(error instanceof KafkaError) || stderr.isTerminal) throw error
+    if (!(error instanceof KafkaError) || !isKafkaScript) throw error
     const { error: name, message } = error
     const isOfMetadata = message.startsWith('Failed to fetch metadata')
     if (

@@ -4,6 +4,7 @@ import { kafkaCommit, kafkaVersion } from '../../options/common.ts'
 import { type Command, commandTool } from '../../run/command-tool.ts'
 import { uncaught } from '../../run/reports.ts'
 import { abort } from './abort.ts'
+import type { TransactionsOption } from './declaration.ts'
 import { transactionsDeclaration } from './declaration.ts'
 import { describe } from './describe.ts'
 import { describeProducersAt } from './describe-producers.ts'
@@ -11,7 +12,7 @@ import { findHangingTransactions } from './find-hanging.ts'
 import { list } from './list.ts'
 import { inOneLine, orFail } from './shared.ts'
 
-const forceTerminate: Command = ({ options, withCluster }) =>
+const forceTerminate: Command<TransactionsOption> = ({ options, withCluster }) =>
   withCluster(async (cluster) => {
     const id = options.text('transactionalId')!
     await orFail(`Failed to force terminate transactionalId \`${id}\``, () =>

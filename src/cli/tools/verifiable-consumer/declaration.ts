@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, ownOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const verifiableConsumerDeclaration = {
   name: 'verifiable-consumer',
@@ -82,3 +82,5 @@ export const verifiableConsumerDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type VerifiableConsumerOption = OptionName<typeof verifiableConsumerDeclaration>

@@ -7,34 +7,29 @@ import { KafkaError } from '../../../protocol/errors.ts'
 import { clientEvents, consumerFailure } from '../../connect/client-events.ts'
 import { type OpenConsumer, openConsumer, subscribe } from '../../connect/consumer.ts'
 import { ensureTopic } from '../../connect/missing-topics.ts'
-import { findServer } from '../../connect/server.ts'
 import { readArgumentFile } from '../../connect/settings/argument-file.ts'
-import { fault, parseCommand, serverMissing } from '../../options/argparse.ts'
-import { askedHelp } from '../../options/help.ts'
+import { fault, serverMissing } from '../../options/argparse.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
+import { argparse4j } from '../../run/argparse4j.ts'
+import { defineTool } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
-import type { Tool } from '../../run/tool.ts'
+import type { VerifiableConsumerOption } from './declaration.ts'
 import { verifiableConsumerDeclaration as declaration } from './declaration.ts'
 import { printEvent, recordData } from './events.ts'
 
-export const tool: Tool = {
-  declaration,
+export const tool = defineTool(declaration, {
+  parser: argparse4j({ helpCode: 1, helpsIfEmpty: true }),
   run,
   failure: uncaught,
   endsWithReader: true,
-}
+})
 
-async function run(machine: Machine): Promise<number> {
-  const { argv, stdout } = machine
-  const { options } = argv.length === 0 ? { options: null } : parseCommand(argv, declaration)
-  if (options === null || options.has('help')) {
-    stdout.write(askedHelp(declaration, machine))
-    // Like Kafka's tool, exits with 1 after --help.
-    return options === null ? 0 : 1
-  }
-  const server = await findServer(options, machine)
+async function run(invocation: LazyInvocation<VerifiableConsumerOption>): Promise<number> {
+  const { options, machine } = invocation
+  const { server } = (await invocation.resolve()).target
   if (server.kind === 'none') throw serverMissing(declaration, null)
   const at = { tool: declaration.name, server, options, machine }
   const opened = await openConsumer(at, propertiesOf(options, machine))
@@ -44,7 +39,10 @@ async function run(machine: Machine): Promise<number> {
 const sessionTimeoutMsDefault = 30_000
 const rangeAssignor = 'org.apache.kafka.clients.consumer.RangeAssignor'
 
-function propertiesOf(options: Options, { stdout }: Machine): Map<string, string> {
+function propertiesOf(
+  options: Options<VerifiableConsumerOption>,
+  { stdout }: Machine,
+): Map<string, string> {
   const old = options.text('consumer.config')
   if (old !== undefined) {
     if (options.has('command-config')) {
@@ -89,7 +87,7 @@ function propertiesOf(options: Options, { stdout }: Machine): Map<string, string
 class Run {
   readonly #consumer: Consumer
   readonly #opened: OpenConsumer
-  readonly #options: Options
+  readonly #options: Options<VerifiableConsumerOption>
   readonly #machine: Machine
   readonly #max: number
   /** The maximum number of records from one poll. */
@@ -98,7 +96,10 @@ class Run {
   #signal: Signal | null = null
   #isReaderGone = false
 
-  constructor(opened: OpenConsumer, { options, machine }: { options: Options; machine: Machine }) {
+  constructor(
+    opened: OpenConsumer,
+    { options, machine }: { options: Options<VerifiableConsumerOption>; machine: Machine },
+  ) {
     this.#recordsMax = opened.configs.get('max.poll.records')
     this.#opened = opened
     this.#consumer = opened.consumer
@@ -146,8 +147,8 @@ class Run {
       consumer,
       { topic },
       {
-        revoked: (partitions) => this.#tellPartitions('partitions_revoked', partitions),
-        assigned: (partitions) => this.#tellPartitions('partitions_assigned', partitions),
+        revoked: (partitions) => this.#reportPartitions('partitions_revoked', partitions),
+        assigned: (partitions) => this.#reportPartitions('partitions_assigned', partitions),
       },
     )
     while (this.#signal === null && !this.#isReaderGone && !this.#isEnough) {
@@ -158,7 +159,7 @@ class Run {
 
   #logEnd(error: KafkaError | ToolError): void {
     const { stderr, clock } = this.#machine
-    if (stderr.isTerminal) {
+    if (!this.#machine.isKafkaScript) {
       stderr.write(`${declaration.name}: ${error.message}\n`)
       return
     }
@@ -216,7 +217,7 @@ class Run {
     }
   }
 
-  #tellPartitions(name: string, partitions: readonly TopicPartition[]): void {
+  #reportPartitions(name: string, partitions: readonly TopicPartition[]): void {
     const named = partitions.map(({ topic, partition }) => ({ topic, partition }))
     this.#printEvent({ name, partitions: named })
   }

@@ -1,5 +1,5 @@
 import { bootstrapOption, commandConfigOption, ownOptions } from '../../options/common.ts'
-import type { ToolDeclaration } from '../../options/declare.ts'
+import type { OptionName, ToolDeclaration } from '../../options/declare.ts'
 
 export const verifiableProducerDeclaration = {
   name: 'verifiable-producer',
@@ -66,3 +66,5 @@ export const verifiableProducerDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type VerifiableProducerOption = OptionName<typeof verifiableProducerDeclaration>

@@ -6,34 +6,29 @@ import { pause } from '../../../host/clock.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { openTopic } from '../../connect/missing-topics.ts'
 import { ensureNoTransactions, openProducer } from '../../connect/producer.ts'
-import { findServer } from '../../connect/server.ts'
 import { readArgumentFile } from '../../connect/settings/argument-file.ts'
-import { fault, parseCommand, serverMissing } from '../../options/argparse.ts'
-import { askedHelp } from '../../options/help.ts'
+import { fault, serverMissing } from '../../options/argparse.ts'
 import type { Options } from '../../options/options.ts'
 import { clientTopicsRefusedEvent } from '../../output/log.ts'
+import { argparse4j } from '../../run/argparse4j.ts'
+import { defineTool } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
-import type { Tool } from '../../run/tool.ts'
 import { unlessStuck } from '../../run/unless-stuck.ts'
 import { ThroughputThrottle } from '../../time/throughput-throttle.ts'
+import type { VerifiableProducerOption } from './declaration.ts'
 import { verifiableProducerDeclaration as declaration } from './declaration.ts'
 
-export const tool: Tool = { declaration, run, failure: uncaught }
+export const tool = defineTool(declaration, {
+  parser: argparse4j({ helpCode: 1, helpsIfEmpty: true }),
+  run,
+  failure: uncaught,
+})
 
-async function run(machine: Machine): Promise<number> {
-  const { argv, stdout } = machine
-  if (argv.length === 0) {
-    stdout.write(askedHelp(declaration, machine))
-    return 0
-  }
-  const { options } = parseCommand(argv, declaration)
-  if (options.has('help')) {
-    stdout.write(askedHelp(declaration, machine))
-    // Like Kafka's tool, exits with 1 after --help.
-    return 1
-  }
-  const server = await findServer(options, machine)
+async function run(invocation: LazyInvocation<VerifiableProducerOption>): Promise<number> {
+  const { options, machine } = invocation
+  const { server } = (await invocation.resolve()).target
   if (server.kind === 'none') throw serverMissing(declaration, null)
   const at = { tool: declaration.name, server, options, machine }
   const properties = propertiesOf(options, machine)
@@ -46,7 +41,10 @@ async function run(machine: Machine): Promise<number> {
   return run.play(producer)
 }
 
-function propertiesOf(options: Options, { stdout }: Machine): Map<string, string> {
+function propertiesOf(
+  options: Options<VerifiableProducerOption>,
+  { stdout }: Machine,
+): Map<string, string> {
   const old = options.text('producer.config')
   const file = options.text('command-config') ?? old
   if (old !== undefined) {
@@ -74,7 +72,7 @@ const untold = -1
 
 /** Sends numbers, and prints the outcome of each as JSON. */
 class Run {
-  readonly #options: Options
+  readonly #options: Options<VerifiableProducerOption>
   readonly #machine: Machine
   /** The client id in Kafka's log. */
   readonly #clientId: string
@@ -90,7 +88,7 @@ class Run {
    */
   readonly #shifts = [{ from: 0, by: 0 }]
 
-  constructor(options: Options, machine: Machine, clientId: string) {
+  constructor(options: Options<VerifiableProducerOption>, machine: Machine, clientId: string) {
     this.#clientId = clientId
     this.#options = options
     this.#machine = machine
@@ -157,7 +155,7 @@ class Run {
       this.#logEvent(error)
       const { by } = this.#shifts.at(-1)!
       this.#shifts.push({ from: producer.recordCount, by: by + 1 })
-      this.#tellFailure(topic, number, error)
+      this.#reportFailure(topic, number, error)
     }
   }
 
@@ -185,7 +183,7 @@ class Run {
 
   #logEvent(error: KafkaError): void {
     const { stderr, clock } = this.#machine
-    if (!stderr.isTerminal)
+    if (this.#machine.isKafkaScript)
       stderr.write(clientTopicsRefusedEvent(clock, error, `Producer clientId=${this.#clientId}`))
   }
 
@@ -215,11 +213,11 @@ class Run {
 
   failed(failure: DeliveryFailure): void {
     for (const { number, error } of failure.records()) {
-      this.#tellFailure(failure.topic, this.#numberOf(number), error)
+      this.#reportFailure(failure.topic, this.#numberOf(number), error)
     }
   }
 
-  #tellFailure(topic: string, number: number, error: KafkaError): void {
+  #reportFailure(topic: string, number: number, error: KafkaError): void {
     const { key, value } = this.#textsOf(number)
     const exception = `class ${exceptionOf(error)}`
     const name = 'producer_send_error'

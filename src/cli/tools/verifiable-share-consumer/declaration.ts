@@ -1,4 +1,5 @@
 import { ownOptions } from '../../options/common.ts'
+import type { OptionName } from '../../options/declare.ts'
 import { optionsOf, type ToolDeclaration } from '../../options/declare.ts'
 import { verifiableConsumerDeclaration } from '../verifiable-consumer/declaration.ts'
 
@@ -47,3 +48,5 @@ export const verifiableShareConsumerDeclaration = {
     },
   ],
 } as const satisfies ToolDeclaration
+
+export type VerifiableShareConsumerOption = OptionName<typeof verifiableShareConsumerDeclaration>

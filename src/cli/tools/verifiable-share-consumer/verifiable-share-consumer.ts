@@ -8,27 +8,28 @@ import { isClosedPipe } from '../../../compat/tool-error.ts'
 import { describeError } from '../../../protocol/describe-error.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { ensureTopic } from '../../connect/missing-topics.ts'
-import { findServer } from '../../connect/server.ts'
 import { readArgumentFile } from '../../connect/settings/argument-file.ts'
 import { openShareConsumer } from '../../connect/share-consumer.ts'
-import { parseCommand, serverMissing } from '../../options/argparse.ts'
-import { askedHelp } from '../../options/help.ts'
+import { serverMissing } from '../../options/argparse.ts'
 import type { Options } from '../../options/options.ts'
 import { logEvent } from '../../output/log.ts'
+import { argparse4j } from '../../run/argparse4j.ts'
+import { defineTool } from '../../run/define-tool.ts'
+import type { LazyInvocation } from '../../run/invocation.ts'
 import { failureCode } from '../../run/invocation.ts'
-import { exitCodeOf, isForPerson, type Machine } from '../../run/machine.ts'
+import { exitCodeOf, type Machine } from '../../run/machine.ts'
 import { uncaught } from '../../run/reports.ts'
-import type { Tool } from '../../run/tool.ts'
 import { printEvent, recordData } from '../verifiable-consumer/events.ts'
 import { countAckTypes, parseAckPattern } from './ack-pattern.ts'
+import type { VerifiableShareConsumerOption } from './declaration.ts'
 import { verifiableShareConsumerDeclaration as declaration } from './declaration.ts'
 
-export const tool: Tool = {
-  declaration,
+export const tool = defineTool(declaration, {
+  parser: argparse4j({ helpCode: 1, helpsIfEmpty: true }),
   run,
   failure: uncaught,
   endsWithReader: true,
-}
+})
 
 const logger = 'org.apache.kafka.tools.VerifiableShareConsumer'
 
@@ -38,15 +39,9 @@ type Mode = (typeof modes)[number]
 // A signal interrupts the poll, so it can be long.
 const pollMs = 60_000
 
-async function run(machine: Machine): Promise<number> {
-  const { argv, stdout } = machine
-  const { options } = argv.length === 0 ? { options: null } : parseCommand(argv, declaration)
-  if (options === null || options.has('help')) {
-    stdout.write(askedHelp(declaration, machine))
-    // Like Kafka's tool, exits with 1 after --help.
-    return options === null ? 0 : 1
-  }
-  const server = await findServer(options, machine)
+async function run(invocation: LazyInvocation<VerifiableShareConsumerOption>): Promise<number> {
+  const { options, machine } = invocation
+  const { server } = (await invocation.resolve()).target
   if (server.kind === 'none') throw serverMissing(declaration, null)
   const mode = modeOf(options.text('acknowledgement-mode') ?? 'auto')
   const pattern = parseAckPattern(options.text('ack-pattern') ?? '', { isAuto: mode === 'auto' })
@@ -70,7 +65,12 @@ function modeOf(text: string): Mode {
   )
 }
 
-type Parts = { options: Options; machine: Machine; mode: Mode; pattern: readonly AcknowledgeType[] }
+type Parts = {
+  options: Options<VerifiableShareConsumerOption>
+  machine: Machine
+  mode: Mode
+  pattern: readonly AcknowledgeType[]
+}
 
 /** A delivered record, and its position in the pattern. */
 type Delivery = { readonly offset: bigint; readonly index: number; readonly event: object | null }
@@ -96,7 +96,7 @@ class Run {
     machine.onSignal((signal) => this.#end(exitCodeOf[signal]))
     machine.stdout.onReaderGone(() => this.#end(0))
     consumer.onAcknowledged = (results) => {
-      for (const result of results) this.#tellAcknowledged(result)
+      for (const result of results) this.#reportAcknowledged(result)
     }
     this.#print({ name: 'startup_complete' })
     try {
@@ -182,7 +182,7 @@ class Run {
     )
   }
 
-  #tellAcknowledged({ topic, partition, batches, error }: Acknowledged): void {
+  #reportAcknowledged({ topic, partition, batches, error }: Acknowledged): void {
     const offsets = batches.flatMap(({ firstOffset, lastOffset }) =>
       Array.from(
         { length: Number(lastOffset - firstOffset) + 1 },
@@ -208,7 +208,7 @@ class Run {
     const { machine } = this.#parts
     const text = 'Error during processing, terminating share consumer process: '
     machine.stderr.write(
-      isForPerson(machine)
+      !machine.isKafkaScript
         ? `${declaration.name}: ${describeError(error)}\n`
         : logEvent(machine.clock, 'ERROR', text, { logger, error }),
     )

@@ -14,6 +14,7 @@ import { findExistingTopic } from '../../../../inspect/messages/existing-topic.t
 import { remark, type Show } from '../../../groups/describe/shared.ts'
 import { type Admin, type Run, viewOf } from '../../../groups/requests.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
+import { shows } from '../../../output/display.ts'
 import { reportMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { colours, fits, sheetText, tableWidth } from '../../../output/table.ts'
@@ -114,7 +115,7 @@ function jsonOffsets(group: GroupLag, rows: readonly LagRow[]) {
  */
 function offsetsTable(rows: readonly LagRow[], total: GroupLag, machine: Machine): string {
   const colour = colours(machine)
-  const unknown = machine.stdout.isTerminal ? '?' : '-'
+  const unknown = shows('layout', machine) ? '?' : '-'
   const lagText = (lag: bigint | null) =>
     lag === 0n ? colour.green('0') : colour.yellow(String(lag ?? unknown))
   const formatAge = ({ unread, timeLagMs }: LagRow) => {
@@ -122,7 +123,7 @@ function offsetsTable(rows: readonly LagRow[], total: GroupLag, machine: Machine
     return timeLagMs === null ? '?' : durationText(timeLagMs)
   }
   // Scripts may rely on the columns, and can get the ages as JSON.
-  const hasAges = machine.stdout.isTerminal
+  const hasAges = shows('layout', machine)
   const hasMembers = rows.some(({ consumerId }) => consumerId !== null)
   const shown = (value: unknown) => (value === null ? colour.dim('-') : terminalText(String(value)))
   const sheetWith = (name: (row: LagRow) => string | null) =>

@@ -14,12 +14,14 @@ import { type GroupLag, type LagReport, LagTracker } from '../../../../inspect/l
 import { KafkaError } from '../../../../protocol/errors.ts'
 import type { Run } from '../../../groups/requests.ts'
 import type { Options } from '../../../options/options.ts'
+import { shows } from '../../../output/display.ts'
 import { chosenForm } from '../../../output/form.ts'
 import { describeMissing } from '../../../output/gaps.ts'
 import { jsonLine } from '../../../output/json.ts'
 import { inTurn, redrawn } from '../../../output/screen.ts'
 import { exitCodeOf, type Machine, type Signal } from '../../../run/machine.ts'
 import { durationMs } from '../../../time/duration.ts'
+import type { ConsumerGroupsOption } from '../declaration.ts'
 import { lagJson } from './json.ts'
 import { listMissing } from './missing.ts'
 import { prometheusText } from './prometheus.ts'
@@ -138,7 +140,7 @@ const listStartingGroups = ({ groups }: LagReport): string[] =>
     .filter((group) => isIdle(group) && !['Stable', 'Empty'].includes(group.state))
     .map(({ group }) => `group ${group} has no partitions assigned yet`)
 
-function limitsOf(options: Options): Limits {
+function limitsOf(options: Options<ConsumerGroupsOption>): Limits {
   const time = options.text('max-time-lag')
   return {
     lag: notNegative(options, 'max-lag'),
@@ -146,7 +148,10 @@ function limitsOf(options: Options): Limits {
   }
 }
 
-function notNegative(options: Options, name: string): bigint | undefined {
+function notNegative(
+  options: Options<ConsumerGroupsOption>,
+  name: ConsumerGroupsOption,
+): bigint | undefined {
   const value = options.long(name)
   if (value !== undefined && value < 0n) {
     throw refused(`--${name} must be a non-negative integer, not "${value}"`)
@@ -166,10 +171,10 @@ function shown(measurement: Measurement, { options, machine }: Run): string {
   return lagTextWithin(machine.stdout.rows() - 1, report.groups, what)
 }
 
-const isInPlace = (options: Options, machine: Machine): boolean =>
-  options.has('watch') && machine.stdout.isTerminal && chosenForm(options, machine) === 'table'
+const isInPlace = (options: Options<ConsumerGroupsOption>, machine: Machine): boolean =>
+  options.has('watch') && shows('layout', machine) && chosenForm(options, machine) === 'table'
 
-function positive(options: Options, name: string): number {
+function positive(options: Options<ConsumerGroupsOption>, name: ConsumerGroupsOption): number {
   const value = options.integer(name)!
   if (value > 0) return value
   throw refused(`--${name} must be a positive integer, not "${value}"`)
@@ -200,7 +205,7 @@ async function watch(request: Run, measure: Measure): Promise<number> {
   }
 }
 
-function intervalOf(options: Options): number {
+function intervalOf(options: Options<ConsumerGroupsOption>): number {
   const text = options.text('interval')!
   const ms = durationMs(text, 'interval')
   if (ms > 0) return ms

@@ -24,7 +24,7 @@ export type LagScope = {
 
 export type Measurement = { readonly scope: LagScope; readonly sample: LagSample }
 
-const gates = ['until-lag', 'max-lag', 'max-time-lag']
+const gates = ['until-lag', 'max-lag', 'max-time-lag'] as const
 
 export const isGate = ({ options }: Run): boolean => gates.some((gate) => options.has(gate))
 

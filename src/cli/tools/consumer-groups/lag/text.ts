@@ -1,6 +1,7 @@
 /**
  * The lag report for a terminal: one line for each group, then the partitions with the most lag.
  */
+
 import { stripVTControlCharacters } from 'node:util'
 import { durationText } from '../../../../base/duration.ts'
 import { terminalText } from '../../../../base/terminal-text.ts'
@@ -10,6 +11,7 @@ import { formatBehind, formatLag } from '../../../../inspect/lag/figure.ts'
 import { formatGroupNotes, listWarnings } from '../../../../inspect/lag/notes.ts'
 import { compareByLag, type GroupLag, type RatedRow } from '../../../../inspect/lag/tracker.ts'
 import { sheetOf } from '../../../output/declared-columns.ts'
+import { shows } from '../../../output/display.ts'
 import { colours, cutLine, sheetText, tableWidth } from '../../../output/table.ts'
 import type { Machine } from '../../../run/machine.ts'
 
@@ -131,7 +133,7 @@ function table(rows: readonly RatedRow[], machine: Machine): string {
   if (rows.length === 0) return ''
   const colour = colours(machine)
   const none = colour.dim('-')
-  const unknown = machine.stdout.isTerminal ? '?' : '-'
+  const unknown = shows('layout', machine) ? '?' : '-'
   const shade = (row: RatedRow) => {
     if (row.isEndangered) return colour.red
     if (row.unread === 0n) return colour.green
@@ -140,7 +142,7 @@ function table(rows: readonly RatedRow[], machine: Machine): string {
   const orNone = <T>(value: T | null, text: (value: T) => string) =>
     value === null ? none : text(value)
   // At a terminal, the line above the table already names a single group.
-  const hasGroups = !machine.stdout.isTerminal || rows.some(({ group }) => group !== rows[0]!.group)
+  const hasGroups = !shows('layout', machine) || rows.some(({ group }) => group !== rows[0]!.group)
   const sheet = sheetOf(rows, [
     hasGroups && ['GROUP', 'left', ({ group }) => terminalText(group)],
     ['TOPIC', 'left', ({ topic }) => topic],

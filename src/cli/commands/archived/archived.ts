@@ -24,6 +24,7 @@ import {
 import { withNamedCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
 import { makeOutputFormatter } from '../../formatters/choice.ts'
+import { shows } from '../../output/display.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Context } from '../../run/context.ts'
 import type { Machine } from '../../run/machine.ts'
@@ -48,7 +49,7 @@ type Run = {
 }
 
 /** The exit code is 1 if a broker does not answer, or if a record was not sent. */
-export async function givenUp(
+export async function handleArchived(
   { machine }: Context,
   { group, places }: { readonly group: string; readonly places: readonly string[] },
   options: GivenUpOptions,
@@ -110,7 +111,7 @@ function chosen(
 
 async function print({ cluster, machine, group, ranges, options }: Run): Promise<string[]> {
   const { stdout, stderr } = machine
-  const output = options.output ?? (stdout.isTerminal && !options.json ? 'pretty' : 'jsonl')
+  const output = options.output ?? (shows('layout', machine) && !options.json ? 'pretty' : 'jsonl')
   const formatter = await makeOutputFormatter(output, machine)
   const decoder =
     output === 'pretty' || options.registry !== undefined
@@ -133,7 +134,7 @@ async function print({ cluster, machine, group, ranges, options }: Run): Promise
   }
   const gone = countOf(ranges) - printed
   if (gone > 0) stderr.write(`${plural(gone, 'offset')} no longer had a record.\n`)
-  if (ranges.length === 0 && stderr.isTerminal) {
+  if (ranges.length === 0 && shows('remarks', machine)) {
     stderr.write(`Share group ${terminalText(group)} has no archived records.\n`)
   }
   return []

@@ -1,11 +1,11 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import {
   connectOptions,
   decodingRegistryOption,
   recordFormatOption,
 } from '../../options/shared-options.ts'
 
-export const givenUpCommand: Command = {
+export const archivedCommand = defineCommand({
   name: 'given-up',
   nestedAs: ['share-groups', 'archived'],
   group: 'Data',
@@ -52,5 +52,6 @@ export const givenUpCommand: Command = {
       command: 'jackdaw share-groups archived jobs 0:17 --forget',
     },
   ],
-  run: async (context, values) => (await import('./given-up.ts')).givenUp(context, values, values),
-}
+  run: async (context, values) =>
+    (await import('./archived.ts')).handleArchived(context, values, values),
+})
