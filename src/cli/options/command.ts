@@ -111,6 +111,8 @@ export interface Shorthand extends Described {
   readonly load: () => Promise<Tool>
   /** The tool's option that receives the first argument. */
   readonly subject: 'topic' | 'group'
+  /** Whether several adjacent names are allowed. The subject gets them as a list with commas. */
+  readonly takesSeveral?: true
   /** The tool's options that this command implies. */
   readonly presets: (words: readonly string[], machine: Machine) => string[]
   /** The tool's options that the help describes. It only lists the others. */

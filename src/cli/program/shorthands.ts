@@ -52,7 +52,12 @@ export function translateShorthand(
   // The name may follow options, as in `jackdaw consume --from-beginning orders`.
   const position = ignored.find((index) => !words[index]!.startsWith('-'))
   if (position !== undefined && !hasOption(given, subject) && !hasOption(given, 'include')) {
-    words.unshift(...words.splice(position, 1))
+    // A number or an option's name is more likely a mistake, which refuseStrays explains.
+    const isName = (word = '') =>
+      /^(?!\d+$)[\w.,][\w.,-]*$/.test(word) && !options.some(({ name }) => name === word)
+    let count = 1
+    while (shorthand.takesSeveral && isName(words[position + count])) count++
+    words.unshift(words.splice(position, count).join(','))
   }
   const argv = [
     ...presets(words, machine),
