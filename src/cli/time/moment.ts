@@ -35,5 +35,3 @@ export function parseBoundary(
 export function reportMoment(machine: Machine, option: string, text: string, at: number): void {
   if (shows('guidance', machine)) machine.stderr.write(`--${option} ${text} is ${momentText(at)}\n`)
 }
-
-export { reportMoment as tellMoment }
