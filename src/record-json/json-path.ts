@@ -4,12 +4,12 @@ import { elementsOf, membersOf, withoutBlanks } from './json-text.ts'
 /** The names and indexes on the way to a value. Null if the text is not a path. */
 export function pathSteps(path: string): string[] | null {
   const steps: string[] = []
-  const step = /\.([\w-]+)|\[(\d+)\]|\["([^"]*)"\]/y
+  const step = /\.([\w-]+)|\[(\d+)\]|\["([^"]*)"\]|\['([^']*)'\]/y
   step.lastIndex = 1
   while (step.lastIndex < path.length) {
     const match = step.exec(path)
     if (match === null) return null
-    steps.push(match[1] ?? match[2] ?? match[3]!)
+    steps.push(match[1] ?? match[2] ?? match[3] ?? match[4]!)
   }
   return path.startsWith('$') ? steps : null
 }

@@ -2,20 +2,34 @@
  * What the bytes of a record must contain to meet a condition of `--where`. A search tests this
  * first, because decoding a record takes much longer.
  */
-import { conditionParts } from './where.ts'
+import { type Comparison, type Expression, tryParseExpression } from './where-syntax.ts'
 
 /**
- * A regular expression for the bytes as Latin-1. Null if nothing is certain. Bytes that match may
- * still not meet the condition.
+ * Regular expressions for the bytes as Latin-1, all of which match if a record meets the condition.
+ * Empty if nothing is certain. Bytes that match may still not meet the condition.
  */
-export function whereHint(condition: string): string | null {
-  const parts = conditionParts(condition)
-  if (parts === null) return null
-  const { field, operator, wanted } = parts
+export function listWhereHints(condition: string): string[] {
+  const expression = tryParseExpression(condition)
+  return expression === null ? [] : listHints(expression)
+}
+
+function listHints(expression: Expression): string[] {
+  if (expression.kind === 'comparison') {
+    const hint = findHint(expression)
+    return hint === null ? [] : [hint]
+  }
+  const hints = expression.parts.map(listHints)
+  if (expression.kind === 'and') return hints.flat()
+  // One alternative without a hint can be met by any bytes.
+  return hints.some(({ length }) => length === 0) ? [] : [hints.map(([hint]) => hint).join('|')]
+}
+
+function findHint({ field, operator, wanted }: Comparison): string | null {
   if (operator?.startsWith('!') === true) return null
   if (field.startsWith('$')) return jsonHint(field, operator, wanted)
   if (!/^(?:key|value|headers?\..*)$/s.test(field)) return null
-  if (operator === '=' || operator === '==') return textHint(wanted)
+  // A null key, value or header equals `null`, and has no bytes.
+  if (operator === '=') return wanted === 'null' ? null : textHint(wanted)
   const literal = operator === '~' ? /^\^?([\w -]+)\$?$/.exec(wanted)?.[1] : undefined
   return literal === undefined ? null : `${bytesPattern(literal)}|${escaped}`
 }
@@ -24,10 +38,12 @@ export function whereHint(condition: string): string | null {
 const escaped = '\\\\u'
 
 function jsonHint(path: string, operator: string | undefined, wanted: string): string | null {
-  const isEqual = operator === '=' || operator === '=='
-  const value = isEqual ? jsonValueHint(wanted) : null
+  // The length of an array is not in its bytes.
+  if (/\blength\W*$/.test(path)) return null
+  const value = operator === '=' ? jsonValueHint(wanted) : null
   if (value !== null) return value
-  const name = /\.([\w-]+)$/.exec(path)?.[1]
+  // Digits may be an index in an array.
+  const name = /\.(?!\d+$)([\w-]+)$/.exec(path)?.[1]
   return name === undefined ? null : `${bytesPattern(name)}|${escaped}`
 }
 

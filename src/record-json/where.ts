@@ -1,36 +1,37 @@
 /**
- * A condition on records, as `--where` takes it: a part of the record, an operator and a value.
+ * What a condition of `--where` means. `where-syntax.ts` has the grammar.
  *
  *   key=user-1       value~^ERROR    header.trace!=abc   partition<3   timestamp>=2026-11-25T09:00
- *   $.user.age>=18   $.tags[0]=red   $.error
+ *   $.user.age>=18   $.tags[0]=red   $.error             $.status>=500 and (key=a or key=b)
  *
- * A part alone means that it exists and is not null. The operators are `=` `!=` `<` `<=` `>` `>=`,
- * and `~` `!~` for regular expressions. If both sides are numbers, they are compared as numbers,
- * otherwise as text. If several headers have the name, one match is enough; `!=` and `!~` mean that
- * none matches.
+ * A field alone means that it exists and is not null. Two numbers are ordered as numbers, and two
+ * texts as text. A number and a text have no order, unless quotes ask for that of text. If several
+ * headers have the name, one match is enough; `!=` and `!~` mean that none matches.
  */
 
+import { memoizeLast } from '../base/memoize-last.ts'
 import { momentForms, parseMoment } from '../base/moment.ts'
 import { recordHeaders, recordKey, recordValue } from '../protocol/batch/reader.ts'
 import { matchesText } from './json-escapes.ts'
 import { pathSteps, sourceAt, valueAt } from './json-path.ts'
 import { withoutBlanks } from './json-text.ts'
 import type { RecordView } from './record-view.ts'
+import {
+  type Comparison,
+  ConditionError,
+  type Expression,
+  listComparisons,
+  parseExpression,
+} from './where-syntax.ts'
+
+export { ConditionError }
 
 export type Condition = (record: RecordView) => boolean
-
-/** The text is not a valid condition. The message explains the syntax. */
-export class ConditionError extends Error {
-  override name = 'ConditionError'
-}
 
 /** An integer above 2^53 is a bigint, because a number would round it. */
 type Candidate = string | number | boolean | bigint | null | object
 /** The values of a field: none, one, or several for headers. */
 type Field = (record: RecordView) => readonly Candidate[]
-
-const shape =
-  /^(key|value|partition|offset|timestamp|headers?\.[^=!<>~]+|\$[^=!<>~]*)\s*(?:(=|==|!=|~|!~|<=|>=|<|>)\s*(.*))?$/s
 
 type Given = {
   readonly now: number
@@ -38,38 +39,95 @@ type Given = {
   readonly name: string
 }
 
-type Parts = {
-  /** Such as `key` or `$.user.id`. */
-  readonly field: string
-  /** Undefined for a field alone. */
-  readonly operator: string | undefined
-  readonly wanted: string
-}
-
-/** Null if the text does not have the form of a condition. */
-export function conditionParts(text: string): Parts | null {
-  const match = shape.exec(text.trim())
-  if (match === null) return null
-  const [, left, operator, right = ''] = match as unknown as [string, string, string?, string?]
-  return { field: left.trimEnd(), operator, wanted: unquoted(right) }
+/** A comparison in its two steps, so that a read can say which of them no record has passed. */
+export interface CompiledComparison {
+  readonly read: Field
+  readonly isMetBy: (values: readonly Candidate[]) => boolean
+  /** False if the comparison would have to order a number against something else. */
+  readonly isComparable: (value: Candidate) => boolean
 }
 
 /** Throws a ConditionError. */
-export function parseWhere(text: string, { now, name }: Given): Condition {
-  const parts = conditionParts(text)
-  if (parts === null) throw refused(text, name)
-  const { operator } = parts
-  const field = fieldOf(parts.field, text, name)
-  if (operator === undefined) return (record) => field(record).some((each) => each !== null)
-  const isNegative = operator.startsWith('!')
-  const isTime = parts.field === 'timestamp' && !operator.endsWith('~')
-  const isCount = ['partition', 'offset'].includes(parts.field) && !operator.endsWith('~')
-  if (isCount && !numeric.test(parts.wanted)) {
-    throw new ConditionError(`${name} ${parts.field} takes a number, not "${parts.wanted}"`)
+export function parseWhere(text: string, given: Given): Condition {
+  const compile = (expression: Expression): Condition => {
+    if (expression.kind === 'comparison') {
+      const { read, isMetBy } = compileComparison(expression, text, given)
+      return (record) => isMetBy(read(record))
+    }
+    const parts = expression.parts.map(compile)
+    return expression.kind === 'and'
+      ? (record) => parts.every((part) => part(record))
+      : (record) => parts.some((part) => part(record))
   }
-  const wanted = isTime ? timestampOf(parts.wanted, { now, name }) : parts.wanted
-  const fits = comparison(isNegative ? operator.slice(1) : operator, wanted, text)
-  return (record) => field(record).some(fits) !== isNegative
+  return compile(parseExpression(text, given.name))
+}
+
+/** Whether a valid condition looks into JSON values. */
+export const readsJsonFields = (text: string): boolean =>
+  listComparisons(parseExpression(text, '')).some(({ field }) => field.startsWith('$'))
+
+/** `text` is the whole condition. Throws a ConditionError. */
+export function compileComparison(
+  comparison: Comparison,
+  text: string,
+  given: Given,
+): CompiledComparison {
+  const { field, operator, isQuoted } = comparison
+  const read = compileField(field)
+  const isComparable = () => true
+  if (operator === undefined) {
+    return { read, isComparable, isMetBy: (values) => values.some((value) => value !== null) }
+  }
+  const isNegative = operator.startsWith('!')
+  const meet = (fits: (value: Candidate) => boolean) => (values: readonly Candidate[]) =>
+    values.some(fits) !== isNegative
+  if (operator.endsWith('~')) {
+    const pattern = regularExpression(comparison.wanted, text)
+    const fits = (value: Candidate) => value !== null && matchesText(pattern, textOf(value))
+    return { read, isComparable, isMetBy: meet(fits) }
+  }
+  validateValue(comparison, given)
+  const wanted = field === 'timestamp' ? timestampOf(comparison.wanted, given) : comparison.wanted
+  const number = numberOf(wanted)
+  if (operator === '=' || operator === '!=') {
+    const fits = (value: Candidate) =>
+      textOf(value) === wanted || (typeof value === 'number' && value === number)
+    return { read, isComparable, isMetBy: meet(fits) }
+  }
+  const hasOrder = (value: Candidate) =>
+    value !== null &&
+    ((numberOf(value) === null) === (number === null) || (isQuoted && typeof value === 'string'))
+  const isInOrder = orderings[operator as keyof typeof orderings]
+  return {
+    read,
+    isComparable: hasOrder,
+    isMetBy: meet((value) => hasOrder(value) && isInOrder(orderOf(value, wanted))),
+  }
+}
+
+const orderings = {
+  '<': (order: number) => order < 0,
+  '<=': (order: number) => order <= 0,
+  '>': (order: number) => order > 0,
+  '>=': (order: number) => order >= 0,
+}
+
+/** A number or a quoted text, then `and` or `or`. */
+const unfinished = /^(?:[-+]?\d[\d.]*|"[^"]*"|'[^']*')\s+(and|or|&&|\|\|)(?:\s+(.*))?$/is
+
+/** Refuses values that can only be mistakes, and that would otherwise be compared as text. */
+function validateValue({ field, operator, wanted, isQuoted }: Comparison, { name }: Given): void {
+  const [, joiner, rest = ''] = (isQuoted ? null : unfinished.exec(wanted)) ?? []
+  const isOrdering = Object.hasOwn(orderings, operator!)
+  if (joiner !== undefined && (isOrdering || (field.startsWith('$') && /[=<>~]/.test(rest)))) {
+    throw new ConditionError(
+      `${name} needs a complete comparison after "${joiner}", such as $.status<300` +
+        `${rest === '' ? '' : `, not "${rest}"`}; to compare with the whole text, put it in double quotes`,
+    )
+  }
+  if (['partition', 'offset'].includes(field) && !numeric.test(wanted)) {
+    throw new ConditionError(`${name} ${field} takes a number, not "${wanted}"`)
+  }
 }
 
 /** A number is milliseconds, as records have it. */
@@ -78,30 +136,6 @@ function timestampOf(text: string, { now, name }: Given): string {
   const moment = parseMoment(text, now)
   if (moment !== null) return String(moment)
   throw new ConditionError(`${name} timestamp takes ${momentForms}; not "${text}"`)
-}
-
-function comparison(
-  operator: string,
-  wanted: string,
-  condition: string,
-): (candidate: Candidate) => boolean {
-  if (operator === '~') {
-    const pattern = regularExpression(wanted, condition)
-    return (candidate) => candidate !== null && matchesText(pattern, textOf(candidate))
-  }
-  const number = numberOf(wanted)
-  if (operator === '=' || operator === '==') {
-    return (candidate) =>
-      textOf(candidate) === wanted ||
-      (typeof candidate === 'number' && number !== null && candidate === number)
-  }
-  return (candidate) => {
-    if (candidate === null) return false
-    const order = orderOf(candidate, wanted)
-    if (operator === '<') return order < 0
-    if (operator === '<=') return order <= 0
-    return operator === '>' ? order > 0 : order >= 0
-  }
 }
 
 /** Negative if the candidate comes before the wanted text, 0 if both are equal. */
@@ -116,7 +150,7 @@ function orderOf(candidate: Candidate, wanted: string): number {
     : 0
 }
 
-function fieldOf(name: string, condition: string, option: string): Field {
+function compileField(name: string): Field {
   switch (name) {
     case 'key':
       return ({ cursor }) => [partText(recordKey(cursor))]
@@ -129,11 +163,7 @@ function fieldOf(name: string, condition: string, option: string): Field {
     case 'timestamp':
       return ({ cursor }) => [cursor.timestamp()]
   }
-  if (name.startsWith('$')) {
-    const steps = pathSteps(name)
-    if (steps === null) throw refused(condition, option)
-    return jsonField(steps)
-  }
+  if (name.startsWith('$')) return jsonField(pathSteps(name)!)
   const header = name.slice(name.indexOf('.') + 1)
   return ({ cursor }) =>
     recordHeaders(cursor)
@@ -147,16 +177,20 @@ function jsonField(steps: readonly string[]): Field {
     const value = recordValue(cursor)
     if (value === null) return []
     const json = bufferOf(value).toString()
-    let at: unknown
-    try {
-      at = valueAt(JSON.parse(json), steps)
-    } catch {
-      return []
-    }
+    const at = valueAt(parseJson(json), steps)
     if (at === undefined) return []
     return [mayBeRounded(at, json) ? exactly(sourceAt(json, steps)) : (at as Candidate)]
   }
 }
+
+/** The comparisons of a condition read the same value one after the other. */
+const parseJson = memoizeLast((json: string): unknown => {
+  try {
+    return JSON.parse(json)
+  } catch {
+    return undefined
+  }
+})
 
 const longNumber = /\d{16}/
 
@@ -178,18 +212,6 @@ export function regularExpression(source: string, origin: string): RegExp {
     throw new ConditionError(`${(cause as Error).message} (in "${origin}")`, { cause })
   }
 }
-
-function refused(text: string, name: string): ConditionError {
-  const isField = /^[\p{L}_][^\s=!<>~]*\s*[=!<>~]/u.test(text.trim())
-  const meant = isField
-    ? `; did you mean "$.${text.trim().replace(/\s*([=!<>~]+)\s*/, '$1')}"?`
-    : ''
-  return new ConditionError(
-    `${name} takes a part of the record, an operator and a text (key=a, header.trace!=b, $.user.age>=18, value~^E), not "${text}"${meant}`,
-  )
-}
-
-const unquoted = (text: string): string => /^"(.*)"$/s.exec(text)?.[1] ?? text
 
 const bufferOf = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { RecordCursor } from '../../src/protocol/batch/cursor.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 import { parseWhere } from '../../src/record-json/where.ts'
-import { whereHint } from '../../src/record-json/where-hint.ts'
+import { listWhereHints } from '../../src/record-json/where-hint.ts'
 
 const numbers = [
   '1200',
@@ -38,7 +38,7 @@ test('a record that meets a condition contains the text of its hint', () => {
   fc.assert(
     fc.property(field, operator, wanted, json, (left, sign, right, value) => {
       const condition = `${left}${sign}${sign === '' ? '' : right}`
-      const hint = whereHint(condition)
+      const [hint = null] = listWhereHints(condition)
       const text = Buffer.from(value)
       const part = Buffer.from(right)
       const record = { key: part, value: text, headers: [{ key: 'h', value: part }] }
@@ -60,7 +60,8 @@ test.each([
   { condition: '$.id=12345678', bytes: '{"id":123}', why: 'the number differs' },
   { condition: '$.color=red', bytes: '{"color":"blue"}', why: 'the text differs' },
   { condition: 'value~ERROR', bytes: 'WARN', why: 'the text of the expression is missing' },
+  { condition: 'key=ann or key=bob', bytes: 'eve', why: 'both alternatives are missing' },
   { condition: '$.error', bytes: '{"id":1}', why: 'the name is missing' },
 ])('$condition rules out $bytes: $why', ({ condition, bytes }) => {
-  expect(bytes).not.toMatch(new RegExp(whereHint(condition)!))
+  expect(bytes).not.toMatch(new RegExp(listWhereHints(condition)[0]!))
 })

@@ -102,3 +102,59 @@ test('a field without $. is refused with the condition that was meant', () => {
 test('an invalid regular expression is reported with its position', () => {
   expect(() => parseWhere('value~(', given)).toThrow(/\(in "value~\("\)$/)
 })
+
+const order = '{"status":500,"path":"/pay","day":"2026-11-25","name":"O\'Brien","a=b":1}'
+
+test.each([
+  ['$.status==500', order, true, 'as in jq'],
+  ['$.status === 500 && $.path !== "/x"', order, true, 'as in JavaScript'],
+  ["$.status <> 200 AND $.path = '/pay'", order, true, 'as in SQL'],
+  ["$.name='O''Brien'", order, true, 'SQL doubles a quote'],
+  ["$.name=O'Brien", order, true, 'a quote inside a value is a character'],
+  [`$['a=b']=1 and $["a=b"]=1`, order, true, 'a path may quote an operator'],
+  ['$.path=~^/p', order, true, '=~ takes a regular expression'],
+  ['$.status>100 and $.status<300', order, false, 'both sides count'],
+  ['$.status=500 or $.status=1 and $.path=x', order, true, 'and binds more tightly'],
+  ['($.status=500 or $.status=1) and $.path=x', order, false, 'parentheses group'],
+  ['$.status=500 and $.path', order, true, 'a JSON field alone is complete'],
+  ['$.path="/pay" and value', order, true, 'any field may follow a quoted value'],
+  ['header.trace and $.status=500', order, true, 'the name of a header ends at and'],
+  ['value=rock and roll', 'rock and roll', true, 'no comparison follows'],
+  ['value=lock and key', 'lock and key', true, 'a word is no comparison'],
+  ['value=a and key=', 'a and key=', true, 'the comparison has no value'],
+  ['value=1 or x=2', '1 or x=2', true, 'x is no field'],
+  ['value="a and key=b"', 'a and key=b', true, 'double quotes give the literal text'],
+  [`value="'a'"`, "'a'", true, 'double quotes keep single ones'],
+  ['value="{"a":"x or key=b"}"', '{"a":"x or key=b"}', true, 'and keep double ones'],
+  ['value="a\\b"', 'a\\b', true, 'and have no escapes'],
+  ['(value=":)" or key=a)', ':)', true, 'and keep parentheses'],
+  ['value=:)', ':)', true, 'no group is open'],
+  ['(value=f(x))', 'f(x)', true, 'the value closes its own parentheses'],
+  ['value=<b>', '<b>', true, 'an operator may start a value'],
+  ['value~^(a or key=b)$', 'a or key=b', true, 'a group of a pattern is not split'],
+  ['(value~^[)]\\)(x|y)$ or key=a)', '))y', true, 'nor is a class or an escape'],
+  ['$.path>100', order, false, 'a text has no order with a number'],
+  ['$.path<100', order, false, 'in either direction'],
+  ['$.status>1,000', order, false, 'nor has a number with a text'],
+  ['$.status<"abc"', order, false, 'a JSON number is never text'],
+  ['$.day>="2026"', order, true, 'quotes ask for the order of text'],
+  ['$.day>=2026-11', order, true, 'two texts have an order'],
+  ['$.status>"60"', order, true, 'two numbers stay numbers in quotes'],
+])('%s on %s is %s: %s', (condition, value, expected) => {
+  expect(holds(condition, { value })).toBe(expected)
+})
+
+test.each([
+  ['$.status>100 and status<300', 'needs a complete comparison after "and"'],
+  ['$.status>100 and <300', 'needs a complete comparison after "and"'],
+  ['$.status>100 or', 'needs a complete comparison after "or"'],
+  ['$.a!=1 and not $.b=2', 'needs a complete comparison after "and"'],
+  ['($.a=1 or $.a=2', 'lacks a closing parenthesis'],
+  ['($.a=1))', '--where takes'],
+  ['($.a=1) and b=2', 'did you mean "($.a=1) and $.b=2"?'],
+  ['.status == 500', 'did you mean "$.status==500"?'],
+  ['keyword=a', 'did you mean "$.keyword=a"?'],
+  [`${'('.repeat(10_000)}key`, 'more than 100 nested parentheses'],
+])('the mistake in condition %# is explained', (text, message) => {
+  expect(() => parseWhere(text, given)).toThrow(message)
+})

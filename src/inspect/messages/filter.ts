@@ -8,7 +8,7 @@ import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/read
 import { unescapeJson } from '../../record-json/json-escapes.ts'
 import type { RecordDecoder } from '../../record-json/record-view.ts'
 import { type Condition, parseWhere } from '../../record-json/where.ts'
-import { whereHint } from '../../record-json/where-hint.ts'
+import { listWhereHints } from '../../record-json/where-hint.ts'
 import { type ByteSearch, byteSearch, PatternSearch } from './byte-search.ts'
 import type { MessageFilter } from './types.ts'
 
@@ -54,8 +54,7 @@ export function recordFilter(
   }
   for (const each of where) {
     conditions.push(parseWhere(each, { now, name: 'the filter' }))
-    const hint = whereHint(each)
-    if (hint !== null) searches.push(new PatternSearch(hint))
+    for (const hint of listWhereHints(each)) searches.push(new PatternSearch(hint))
   }
   if (conditions.length === 0) return null
   return {

@@ -1,6 +1,10 @@
 /** Finds what a search has found in a record, for lists that show only a part of each value. */
 import { revealCharacters, unescapeJson } from '../../record-json/json-escapes.ts'
-import { conditionParts } from '../../record-json/where.ts'
+import {
+  type Comparison,
+  listComparisons,
+  tryParseExpression,
+} from '../../record-json/where-syntax.ts'
 import type { MessageFilter, MessageView, PartView } from './types.ts'
 
 /** The part of a record that fits the search, on one line. */
@@ -66,7 +70,10 @@ interface Wanted {
 }
 
 function patternsOf({ text = '', ignoresCase = false, where = [] }: MessageFilter): Wanted[] {
-  const patterns = where.flatMap(patternOf)
+  const patterns = where
+    .flatMap((condition) => tryParseExpression(condition) ?? [])
+    .flatMap(listComparisons)
+    .flatMap(patternOf)
   if (text === '') return patterns
   return [{ part: null, pattern: new RegExp(escaped(text), ignoresCase ? 'iu' : 'u') }, ...patterns]
 }
@@ -74,10 +81,9 @@ function patternsOf({ text = '', ignoresCase = false, where = [] }: MessageFilte
 const escaped = (text: string) => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
 
 /** For a member of JSON, its name and its value. */
-function patternOf(condition: string): Wanted[] {
-  const { field = '', operator, wanted = '' } = conditionParts(condition) ?? {}
+function patternOf({ field, operator, wanted }: Comparison): Wanted[] {
   if (operator?.startsWith('!')) return []
-  const isText = operator === '=' || operator === '=='
+  const isText = operator === '='
   const name = /^\$.*?([^.[\]"']+)["']?(?:\[\d+\])*\]?$/.exec(field)?.[1]
   if (name !== undefined) {
     const value = isText ? `"?${escaped(wanted)}"?` : String.raw`(?:"(?:\\.|[^"\\])*"|[^\s,}\]]+)?`
