@@ -48,10 +48,13 @@ const formatters: { readonly [name: string]: Make } = {
 }
 
 /** Errors become usage errors, without the class of the exception. */
-export function formatterChoice(options: Options, out: (text: string) => void): FormatterChoice {
+export function formatterChoice(
+  options: Options,
+  out: (text: string) => void,
+  { isOfSeveral = false } = {},
+): FormatterChoice {
   const form = recordForm(options, 'output', formatterOptions)
   if (form === 'pretty') {
-    const isOfSeveral = options.has('include')
     return { make: (machine) => makePretty(machine, { isOfSeveral }), notes: [] }
   }
   if (form === 'jsonl') {

@@ -58,7 +58,7 @@ export const consoleConsumerDeclaration = {
     {
       name: 'isolation-level',
       description:
-        'With read_committed, skip the records of open and aborted transactions. "jackdaw consume" defaults to that, except with --output pretty.',
+        'With read_committed, skip the records of open and aborted transactions. "jackdaw consume" defaults to that, except with --output pretty and no group.',
       argument: { type: 'String', oneOf: ['read_committed', 'read_uncommitted'] },
       default: 'read_uncommitted',
     },
@@ -158,7 +158,7 @@ export const consoleConsumerDeclaration = {
     {
       name: 'tail',
       description:
-        'Read this many records from the end of each partition, without a consumer group. With --from or --to, only records of that period count.',
+        'Read this many records from the end of each partition, without a consumer group. They are sorted by time unless you add --follow. With --from or --to, only records of that period count.',
       argument: { type: 'Integer', name: 'records' },
       ours: true,
     },
@@ -208,7 +208,7 @@ export const consoleConsumerDeclaration = {
     {
       name: 'where',
       description:
-        'Only print records that match this condition: key=a, header.trace!=b, value~^E, $.user.age>=18. Repeatable; all conditions must match.',
+        'Only print records that match this condition: key=a, header.trace!=b, value~^E, $.user.age>=18. Combine comparisons with and, or and parentheses. Repeatable; all conditions must match.',
       argument: { type: 'String', name: 'condition' },
       ours: true,
     },

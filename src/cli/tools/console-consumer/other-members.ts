@@ -8,7 +8,7 @@ import type { Machine } from '../../run/machine.ts'
 const noticeMs = 3000
 
 /** Tells a person why a consumer gets no partitions: its group has other members. */
-export function tellOtherMembers(
+export function reportOtherMembers(
   { cluster, consumer }: { cluster: Cluster; consumer: Consumer },
   { clock, stderr }: Pick<Machine, 'clock' | 'stderr'>,
 ): Cancel {

@@ -1,19 +1,22 @@
 /** Decides what a read does, from its command line. Nothing here contacts the cluster. */
 import { isJavaLong } from '../../../compat/java/numbers.ts'
 import { refused, usageError } from '../../../compat/tool-error.ts'
-import type { Condition } from '../../../record-json/where.ts'
+import type { Filter } from '../../../inspect/messages/filter-tally.ts'
 import { findReadOnlyProfile } from '../../connect/server.ts'
 import { type FormatterChoice, formatterChoice } from '../../formatters/choice.ts'
 import { requireExactlyOne, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import { applies } from '../../run/terminal-rules.ts'
-import { acceptance } from './select/conditions.ts'
+import { parseFilters } from './select/conditions.ts'
 import { findOwnStart, hasSelection, parseSelection, type Selection } from './select/selection.ts'
 import { collectProperties, onlyGroup } from './settings.ts'
 
 export interface ConsumePlan {
-  readonly topics: { readonly topic: string | undefined; readonly include: string | undefined }
+  /** `names` is empty if `include` is set. */
+  readonly topics: { readonly names: readonly string[]; readonly include: string | undefined }
+  /** The group at whose offsets the read starts, if the user has named one. */
+  readonly group: string | undefined
   readonly properties: ReadonlyMap<string, string>
   readonly isOwnCommand: boolean
   /**
@@ -34,8 +37,10 @@ export interface ConsumePlan {
    * The part of the topic to read. With null, the group and its offsets decide, as in Kafka's tool.
    */
   readonly selection: Selection | null
-  /** The condition for records to be printed. Null for all records. */
-  readonly accepts: Condition | null
+  /** A record is printed if it passes all of these. */
+  readonly filters: readonly Filter[]
+  /** Whether the read says why it prints nothing. A script with only Kafka's options is spared. */
+  readonly explainsItself: boolean
   /** What happens to the group's offsets, if the user may not expect it. */
   readonly groupNote: string | null
 }
@@ -63,7 +68,9 @@ export function planConsume(
   if (hasGroup && options.has('partition')) {
     throw usageError('Options group and partition cannot be specified together.')
   }
-  const formatter = formatterChoice(options, presentation.notify)
+  const isOfSeveral =
+    options.has('include') || (isOwnCommand && listTopicNames(options, true).length > 1)
+  const formatter = formatterChoice(options, presentation.notify, { isOfSeveral })
   const filter = filterOptions.find((name) => options.has(name))
   // A search with an application's settings must not move that application's group.
   const startsAtGroup = hasGroup && filter !== undefined && !properties.isGroupOnCommandLine
@@ -81,15 +88,17 @@ export function planConsume(
   if (isReadOnly || isOwnCommand) merged.set('allow.auto.create.topics', 'false')
   const hasIsolation = options.has('isolation-level') || properties.merged.has('isolation.level')
   // Only `pretty` marks aborted records. In any other format they would pass for committed ones.
-  if (isOwnCommand && !hasIsolation && options.text('output') !== 'pretty') {
+  // A terminal chooses that format, and must not change what a group commits.
+  if (isOwnCommand && !hasIsolation && (hasGroup || options.text('output') !== 'pretty')) {
     merged.set('isolation.level', 'read_committed')
   }
   const commits = merged.get('enable.auto.commit')?.trim().toLowerCase() !== 'false'
   return {
     // Kafka's tool only reports a repeated --topic after it has created its consumer.
     get topics() {
-      return { topic: options.text('topic'), include: options.text('include') }
+      return { names: listTopicNames(options, isOwnCommand), include: options.text('include') }
     },
+    group,
     properties: merged,
     isOwnCommand,
     isReadOnly,
@@ -100,9 +109,17 @@ export function planConsume(
     timeoutMs: options.long('timeout-ms') ?? -1n,
     formatter,
     selection,
-    accepts: acceptance(options, { random, now }),
+    filters: parseFilters(options, { random, now }),
+    explainsItself: presentation.isForPerson || isSelected || filter !== undefined,
     groupNote: describeGroupUse(options, { group, filter, isReadOnly, commits }),
   }
+}
+
+/** A topic's name can't contain a comma, so `consume` takes one as a separator. */
+function listTopicNames(options: Options, acceptsLists: boolean): string[] {
+  const listed = acceptsLists ? options.all('topic').flatMap((list) => list.split(',')) : []
+  const names = [...new Set(listed.map((name) => name.trim()).filter((name) => name !== ''))]
+  return names.length > 0 || !options.has('topic') ? names : [options.text('topic')!]
 }
 
 interface GroupUse {

@@ -1,6 +1,7 @@
 /** Asks the brokers whether there are records where a read hasn't been. */
 import { describeTopics } from '../../../client/admin/describe-topics.ts'
-import { listOffsets } from '../../../client/admin/offsets.ts'
+import { type IsolationLevel, listOffsets } from '../../../client/admin/offsets.ts'
+import type { Cluster } from '../../../client/cluster.ts'
 import type { Consumer } from '../../../client/consumer.ts'
 import { orThrow } from '../../../client/result.ts'
 import { keyOf, type TopicPartition } from '../../../client/topic-partition.ts'
@@ -12,7 +13,7 @@ import { describeHeldBack } from './select/open-transactions.ts'
 import { listMatching } from './select/start-reading.ts'
 
 /** A consumer that has timed out shouldn't wait long for a broker again. */
-const timeoutMs = 5000
+export const timeoutMs = 5000
 
 interface Leftovers {
   /** The offsets that are left, or that may be. */
@@ -55,12 +56,14 @@ async function findPositions(
   })
 }
 
-async function listPartitions(
+export async function listPartitions(
   consumer: Consumer,
-  { topic, include }: ConsumePlan['topics'],
+  topics: ConsumePlan['topics'],
 ): Promise<TopicPartition[]> {
   const names =
-    topic === undefined ? await listMatching(consumer, include!, { timeoutMs }) : [topic]
+    topics.include === undefined
+      ? topics.names
+      : await listMatching(consumer, topics.include, { timeoutMs })
   if (names.length === 0) return []
   const described = await describeTopics(consumer.cluster, names, { timeoutMs })
   return [...described].flatMap(([topic, result]) => {
@@ -71,7 +74,7 @@ async function listPartitions(
 
 /** Narrows each span to the log, and drops those with only markers, gaps or aborted records. */
 export async function keepWithRecords(
-  { cluster, settings }: Consumer,
+  { cluster, settings }: { cluster: Cluster; settings: { isolationLevel: IsolationLevel } },
   spans: readonly Span[],
 ): Promise<Span[]> {
   const isCommittedOnly = settings.isolationLevel === 'read_committed'

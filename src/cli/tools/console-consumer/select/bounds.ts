@@ -60,13 +60,13 @@ export class Bounds {
   /** Whether all that is left to read is in partitions without a leader that responds. */
   get isCutOff(): boolean {
     const { cluster } = this.#consumer
-    const left = this.#consumer.assignment().filter((at) => !this.#isFinished(at))
+    const left = this.#consumer.assignment().filter((at) => !this.isFinished(at))
     const isOut = ({ topic, partition }: TopicPartition) =>
       !cluster.outages.isResponsive(cluster.leaderOf(topic, partition)?.id ?? -1)
     return left.length > 0 && left.every(isOut)
   }
 
-  #isFinished(at: TopicPartition): boolean {
+  isFinished(at: TopicPartition): boolean {
     const [position, end] = [this.#consumer.position(at), this.findEnd(at)]
     return end === 0n || (position !== null && end !== null && position >= end)
   }
@@ -74,7 +74,7 @@ export class Bounds {
   /** Pauses the partitions that have been read, and returns whether that is all of them. */
   pauseFinished(): boolean {
     const assigned = this.#consumer.assignment()
-    const finished = assigned.filter((at) => this.#isFinished(at))
+    const finished = assigned.filter((at) => this.isFinished(at))
     this.#consumer.pause(finished)
     return finished.length === assigned.length && (assigned.length > 0 || this.#isSettled)
   }

@@ -1,4 +1,5 @@
 import { refused } from '../../../../compat/tool-error.ts'
+import type { Filter } from '../../../../inspect/messages/filter-tally.ts'
 import { recordKey, recordValue } from '../../../../protocol/batch/reader.ts'
 import { matchesText } from '../../../../record-json/json-escapes.ts'
 import {
@@ -10,22 +11,25 @@ import {
 import type { Options } from '../../../options/options.ts'
 import { parseBoundary } from '../../../time/moment.ts'
 
-/** Combines all conditions of the command line. Null if there are none. */
-export function acceptance(
+/** The filters of the command line, in the order in which they're tested. */
+export function parseFilters(
   options: Options,
   { now, random }: { now: number; random: () => number },
-): Condition | null {
-  const conditions = [
-    ...timeConditions(options, now),
-    ...options.all('grep').map((text) => parseOrRefuse(() => grep(text))),
-    ...options
-      .all('where')
-      .map((text) => parseOrRefuse(() => parseWhere(text, { now, name: '--where' }))),
+): Filter[] {
+  const parseEach = (option: Filter['option'], parse: (text: string) => Condition): Filter[] =>
+    options
+      .all(option)
+      .map((text) => ({ option, values: [text], test: parseOrRefuse(() => parse(text)) }))
+  const keys = options.all('key')
+  return [
+    ...(keys.length === 0 ? [] : [{ option: 'key' as const, values: keys, test: matchKeys(keys) }]),
+    ...parseTimeFilter(options, 'from', now),
+    ...parseTimeFilter(options, 'to', now),
+    ...parseEach('grep', grep),
+    ...parseEach('where', (text) => parseWhere(text, { now, name: '--where' })),
     // The sample comes last, so that it is taken from the records that meet the other conditions.
-    ...options.all('sample').map((text) => sample(text, random)),
+    ...parseEach('sample', (text) => sample(text, random)),
   ]
-  if (conditions.length === 0) return null
-  return (record) => conditions.every((condition) => condition(record))
 }
 
 /** An invalid condition is an error in the command line. */
@@ -38,15 +42,14 @@ function parseOrRefuse(parse: () => Condition): Condition {
   }
 }
 
-function timeConditions(options: Options, now: number): Condition[] {
-  const from = parseBoundary(options.text('from'), 'from', now)
-  const to = parseBoundary(options.text('to'), 'to', now)
-  return [
-    ...(from === undefined
-      ? []
-      : ([({ cursor }) => cursor.timestamp() >= from] satisfies Condition[])),
-    ...(to === undefined ? [] : ([({ cursor }) => cursor.timestamp() < to] satisfies Condition[])),
-  ]
+function parseTimeFilter(options: Options, option: 'from' | 'to', now: number): Filter[] {
+  const time = parseBoundary(options.text(option), option, now)
+  if (time === undefined) return []
+  const test: Condition =
+    option === 'from'
+      ? ({ cursor }) => cursor.timestamp() >= time
+      : ({ cursor }) => cursor.timestamp() < time
+  return [{ option, values: options.all(option), test }]
 }
 
 /** `--key`. Each of several keys is enough. */

@@ -1,0 +1,140 @@
+/** Decides when a read says why it prints nothing. `empty-read.ts` decides what it says. */
+import type { Consumer } from '../../../client/consumer.ts'
+import { orThrow } from '../../../client/result.ts'
+import { byTopic } from '../../../client/topic-partition.ts'
+import type { Cancel } from '../../../host/clock.ts'
+import type { FilterTally } from '../../../inspect/messages/filter-tally.ts'
+import { KafkaError } from '../../../protocol/errors.ts'
+import { formatAdvice } from '../../formatters/advice.ts'
+import type { Invocation } from '../../run/invocation.ts'
+import type { Consumption } from './consume.ts'
+import type { Unseen } from './empty-read.ts'
+import type { Ledger } from './ledger.ts'
+import type { ConsumePlan } from './plan.ts'
+
+/** A read without an end explains itself once it has caught up, but not before this time. */
+const noticeMs = 1000
+/** An explanation isn't worth a long wait for the group's coordinator. */
+const timeoutMs = 5000
+
+interface Parts {
+  readonly consumer: Consumer
+  readonly ledger: Ledger
+  readonly consumption: Pick<Consumption, 'count'>
+  readonly tally: FilterTally | null
+}
+
+export class Explainer {
+  readonly #parts: Parts
+  readonly #plan: ConsumePlan
+  readonly #invocation: Invocation
+  readonly #printed = new Set<string>()
+  #newTopics: Promise<ReadonlySet<string>> | null = null
+  #hasStarted = false
+  #isWatching = false
+  #cancel: Cancel = () => {}
+
+  constructor(parts: Parts, plan: ConsumePlan, invocation: Invocation) {
+    this.#parts = parts
+    this.#plan = plan
+    this.#invocation = invocation
+  }
+
+  /** Explains a start at the end, and a wait, while the read goes on. */
+  watch(): Cancel {
+    const { group, selection } = this.#plan
+    const { presentation, options } = this.#invocation
+    const { consumer, ledger } = this.#parts
+    this.#isWatching = true
+    if (group !== undefined && consumer.settings.autoOffsetReset === 'latest') {
+      ledger.onStart = () => void this.#announceNewGroup()
+    }
+    // For a script, waiting is normal, unless it has asked for the old records.
+    const isOverridden = group !== undefined && options.has('from-beginning')
+    if ((selection?.follows ?? true) && (presentation.isWatched || isOverridden)) this.#awaitIdle()
+    return () => {
+      this.#isWatching = false
+      this.#cancel()
+    }
+  }
+
+  /** After a signal, the user shouldn't have to wait for the brokers. */
+  async explainEnd({ asksBrokers }: { asksBrokers: boolean }): Promise<void> {
+    if (this.#parts.consumption.count > 0) return
+    if (asksBrokers) await this.#report(await this.#findUnseen())
+    else if (this.#printed.size === 0) await this.#report({ kind: 'none known' })
+  }
+
+  async #announceNewGroup(): Promise<void> {
+    const { consumer } = this.#parts
+    // The first position is the last moment at which this consumer can't have committed yet.
+    this.#newTopics ??= this.#listNewTopics()
+    if (this.#hasStarted || consumer.assignment().some((at) => consumer.position(at) === null))
+      return
+    this.#hasStarted = true
+    if ((await this.#newTopics).size === 0) return
+    const unseen = await this.#findUnseen()
+    if (this.#isWatching && unseen.kind === 'new group') await this.#report(unseen)
+  }
+
+  async #listNewTopics(): Promise<Set<string>> {
+    const { consumer } = this.#parts
+    try {
+      const commits = byTopic(await consumer.committed(consumer.assignment(), { timeoutMs }))
+      const isNew = (topic: string) =>
+        commits.get(topic)!.every(({ result }) => orThrow(result).offset < 0n)
+      return new Set([...commits.keys()].filter(isNew))
+    } catch (error) {
+      if (error instanceof KafkaError) return new Set()
+      throw error
+    }
+  }
+
+  #awaitIdle(): void {
+    const { consumer, consumption } = this.#parts
+    const isWaiting = () => this.#isWatching && consumption.count === 0
+    const look = async () => {
+      const assigned = consumer.assignment()
+      const isBehind = assigned.some((at) => {
+        const [position, end] = [consumer.position(at), consumer.endOffset(at)]
+        return position === null || end === null || position < end
+      })
+      if (assigned.length === 0 || isBehind) return this.#awaitIdle()
+      const unseen = await this.#findUnseen()
+      if (isWaiting() && unseen.kind !== 'empty') await this.#report(unseen)
+      const { presentation, machine } = this.#invocation
+      const awaited = unseen.kind === 'empty' ? 'the first record' : 'new records'
+      if (isWaiting() && presentation.isWatched) {
+        machine.stderr.write(`waiting for ${awaited}; press Ctrl-C to stop\n`)
+      }
+    }
+    this.#cancel = this.#invocation.machine.clock.schedule(noticeMs, () => {
+      if (isWaiting()) void look()
+    })
+  }
+
+  async #findUnseen(): Promise<Unseen> {
+    const { consumer, ledger, tally } = this.#parts
+    const { findUnseen } = await import('./unseen.ts')
+    const newTopics = (await this.#newTopics) ?? new Set<string>()
+    const hasRecords = (tally?.rejected ?? 0) > 0
+    try {
+      return await findUnseen(consumer, { plan: this.#plan, ledger, newTopics, hasRecords })
+    } catch (error) {
+      // The consumer itself reports what it can't reach.
+      if (error instanceof KafkaError) return { kind: 'none known' }
+      throw error
+    }
+  }
+
+  async #report(unseen: Unseen): Promise<void> {
+    const { tally } = this.#parts
+    const { options, presentation, target } = this.#invocation
+    const { explainEmptyRead } = await import('./empty-read.ts')
+    const filtered = { rejected: tally?.rejected ?? 0, diagnosis: tally?.diagnose() ?? null }
+    const advice = explainEmptyRead({ plan: this.#plan, options, unseen, ...filtered })
+    if (advice === null || this.#printed.has(advice.reasons.join())) return
+    this.#printed.add(advice.reasons.join())
+    presentation.warn(...formatAdvice(advice, target.options))
+  }
+}

@@ -1,0 +1,226 @@
+/** Applies the filters of a read, and until a record matches, notes what the records lacked. */
+import { nearest } from '../../base/nearest.ts'
+import { recordHeaders, recordValue } from '../../protocol/batch/reader.ts'
+import { fieldPaths } from '../../record-json/json-path.ts'
+import type { RecordView } from '../../record-json/record-view.ts'
+import {
+  type CompiledComparison,
+  type Condition,
+  compileComparison,
+} from '../../record-json/where.ts'
+import {
+  type Comparison,
+  listComparisons,
+  parseExpression,
+} from '../../record-json/where-syntax.ts'
+
+/** An option that selects records. */
+export interface FilterOption {
+  readonly option: 'from' | 'to' | 'key' | 'grep' | 'where' | 'sample'
+  /** Only `key` has several values, of which one must match. */
+  readonly values: readonly string[]
+}
+
+export interface Filter extends FilterOption {
+  readonly test: Condition
+}
+
+/** Why no record matched. */
+export interface Diagnosis {
+  readonly reasons: readonly string[]
+  /** The filters with misspelled fields and missing quotes corrected. Null if there are none. */
+  readonly corrected: readonly FilterOption[] | null
+  /** A part of the filters that at least one record has met. It may be empty. */
+  readonly relaxed: readonly FilterOption[]
+}
+
+interface Probe extends CompiledComparison {
+  readonly comparison: Comparison
+  isMet: boolean
+  hasField: boolean
+  hasValue: boolean
+  hasText: boolean
+  hasComparable: boolean
+}
+
+interface Entry {
+  readonly filter: Filter
+  /** One for each comparison of a `--where`. */
+  readonly probes: readonly Probe[]
+  isMet: boolean
+}
+
+/** Field names come from this many records, and after those from one record in this many. */
+const sampledRecords = 500
+const namesMax = 1000
+const shownNamesMax = 8
+const reasonsMax = 5
+
+export class FilterTally {
+  /** The number of records that were tested before the first match. */
+  rejected = 0
+  readonly #entries: readonly Entry[]
+  /** The JSON paths and `header.NAME`s of the sampled records. */
+  readonly #names = new Set<string>()
+  /** The longest run of leading filters that one record has passed. */
+  #passedMax = 0
+  #hasMatch = false
+
+  /** A `sample` must come last, so that it's drawn from the records that meet the others. */
+  constructor(filters: readonly Filter[], now: number) {
+    this.#entries = filters.map((filter) => ({
+      filter,
+      probes: filter.option === 'where' ? createProbes(filter.values[0]!, now) : [],
+      isMet: false,
+    }))
+  }
+
+  readonly accepts: Condition = (record) => {
+    const failed = this.#entries.findIndex(({ filter }) => !filter.test(record))
+    if (failed < 0) this.#hasMatch = true
+    else if (!this.#hasMatch) this.#noteRejected(record, failed)
+    return failed < 0
+  }
+
+  #noteRejected(record: RecordView, failed: number): void {
+    this.#passedMax = Math.max(this.#passedMax, failed)
+    const isSampled = this.rejected < sampledRecords || this.rejected % sampledRecords === 0
+    this.rejected++
+    for (let index = 0; index < this.#entries.length; index++) {
+      const entry = this.#entries[index]!
+      if (entry.isMet || entry.filter.option === 'sample') continue
+      entry.isMet = index < failed || (index > failed && entry.filter.test(record))
+      for (const probe of entry.probes) if (!probe.isMet) runProbe(probe, record)
+      if (isSampled && entry.probes.some(({ hasField }) => !hasField)) this.#noteNames(record)
+    }
+  }
+
+  #noteNames({ cursor }: RecordView): void {
+    if (this.#names.size >= namesMax) return
+    const value = recordValue(cursor)
+    for (const path of fieldPaths(value === null ? [] : [Buffer.from(value).toString()])) {
+      this.#names.add(path)
+    }
+    for (const { key } of recordHeaders(cursor)) this.#names.add(`header.${key}`)
+  }
+
+  /** Null if a record has matched, or if none was tested. */
+  diagnose(): Diagnosis | null {
+    if (this.#hasMatch || this.rejected === 0) return null
+    const filters = this.#entries.map(({ filter }) => filter)
+    const relaxed = filters.slice(0, this.#passedMax)
+    const last = filters[this.#passedMax]!
+    if (last.option === 'sample') {
+      return { reasons: [`${describeFilter(last)} drew none of them`], corrected: null, relaxed }
+    }
+    const findings = this.#entries.map((entry) => this.#diagnoseFilter(entry))
+    const reasons = [...new Set(findings.flatMap(({ reasons }) => reasons))].slice(0, reasonsMax)
+    const corrected = findings.map(({ corrected }) => corrected)
+    return {
+      reasons:
+        reasons.length > 0 ? reasons : ['each filter matches some of them, but none matches all'],
+      corrected: corrected.some((filter, index) => filter !== filters[index]) ? corrected : null,
+      relaxed,
+    }
+  }
+
+  #diagnoseFilter({ filter, probes, isMet }: Entry): {
+    reasons: string[]
+    corrected: FilterOption
+  } {
+    if (isMet || filter.option === 'sample') return { reasons: [], corrected: filter }
+    const text = filter.values[0]!
+    const unmet = probes.filter((probe) => !probe.isMet)
+    if (unmet.length === 0) {
+      const together = probes.length > 1 ? ', although each comparison matches some' : ''
+      return { reasons: [`none matches ${describeFilter(filter)}${together}`], corrected: filter }
+    }
+    const reasons: string[] = []
+    let corrected = text
+    // From right to left, so that a correction doesn't move the other comparisons.
+    for (const probe of unmet.toReversed()) {
+      const { start, end } = probe.comparison
+      const { reason, replacement } = this.#diagnoseProbe(probe, text.slice(start, end).trimEnd())
+      reasons.unshift(reason)
+      if (replacement) corrected = corrected.slice(0, start) + replacement + corrected.slice(end)
+    }
+    return { reasons, corrected: corrected === text ? filter : { ...filter, values: [corrected] } }
+  }
+
+  #diagnoseProbe(probe: Probe, source: string): { reason: string; replacement?: string } {
+    const { field, operator, wanted, isQuoted } = probe.comparison
+    if (!probe.hasField) {
+      const prefix = field.startsWith('$') ? '$' : 'header.'
+      const known = [...this.#names].filter((name) => name.startsWith(prefix))
+      const meant = findMeantField(field.replace(/^headers\./, 'header.'), known)
+      if (meant === null) return { reason: `none has ${field}${describeKnown(known, prefix)}` }
+      return {
+        reason: `none has ${field}; did you mean ${meant}?`,
+        replacement: meant + source.slice(field.length),
+      }
+    }
+    if (probe.hasValue && !probe.hasComparable) {
+      const isNumber = wanted !== '' && !Number.isNaN(Number(wanted))
+      const reason = isNumber
+        ? `${field} is never a number, so it can't be compared with ${wanted}`
+        : `${field} is a number, so it can't be compared with "${wanted}"`
+      if (!isNumber || !probe.hasText || isQuoted) return { reason }
+      return {
+        reason: `${reason}; to compare text, use quotes`,
+        replacement: `${field}${operator}"${wanted}"`,
+      }
+    }
+    // The quotes show that an `and` or `or` was read as a part of the value.
+    const isAmbiguous = /\s(and|or)\s|&&|\|\|/i.test(wanted)
+    return {
+      reason: `none matches ${isAmbiguous ? `${field} ${operator} the text "${wanted}"` : source}`,
+    }
+  }
+}
+
+function createProbes(text: string, now: number): Probe[] {
+  return listComparisons(parseExpression(text, '--where')).map((comparison) => ({
+    ...compileComparison(comparison, text, { now, name: '--where' }),
+    comparison,
+    isMet: false,
+    hasField: false,
+    hasValue: false,
+    hasText: false,
+    hasComparable: false,
+  }))
+}
+
+function runProbe(probe: Probe, record: RecordView): void {
+  const values = probe.read(record)
+  probe.isMet = probe.isMetBy(values)
+  for (const value of values) {
+    probe.hasField = true
+    probe.hasValue ||= value !== null
+    probe.hasText ||= typeof value === 'string'
+    probe.hasComparable ||= probe.isComparable(value)
+  }
+}
+
+/** Prefers another case or word separator, then a typo, then the same name at another depth. */
+function findMeantField(field: string, known: readonly string[]): string | null {
+  const fold = (name: string) => name.toLowerCase().replaceAll(/[-_]/g, '')
+  const lastName = (name: string) => fold(name.slice(name.lastIndexOf('.') + 1))
+  // The prefix `header.` would count towards the length, and so allow more typos.
+  const shorten = (name: string) => name.replace(/^header\./, '')
+  const typo = nearest(shorten(field), known.map(shorten))
+  return (
+    known.find((name) => fold(name) === fold(field)) ??
+    known.find((name) => shorten(name) === typo) ??
+    known.find((name) => lastName(name) === lastName(field)) ??
+    null
+  )
+}
+
+function describeKnown(known: readonly string[], prefix: string): string {
+  if (known.length === 0) return prefix === '$' ? '; the values may not be JSON objects' : ''
+  const more = known.length > shownNamesMax ? ' and more' : ''
+  return `; they have ${known.slice(0, shownNamesMax).join(', ')}${more}`
+}
+
+const describeFilter = ({ option, values }: FilterOption): string =>
+  values.map((value) => `--${option} ${value}`).join(' or ')
