@@ -1,0 +1,98 @@
+/**
+ * Explains a search without a match. The search skips most batches by their bytes, so this tests
+ * the newest records again, one comparison at a time.
+ */
+import { plural } from '../../../base/format.ts'
+import type { Cluster } from '../../../client/cluster.ts'
+import { type FilterOption, FilterTally } from '../../../inspect/messages/filter-tally.ts'
+import { recordOf } from '../../../inspect/messages/scan.ts'
+import { type MatchEvents, searchMatches } from '../../../inspect/messages/search.ts'
+import type { MessageQuery } from '../../../inspect/messages/types.ts'
+import type { RecordDecoder } from '../../../record-json/record-view.ts'
+import { parseWhere } from '../../../record-json/where.ts'
+import { type Advice, formatFilters, repeatOptions } from '../../formatters/advice.ts'
+
+const sampledRecords = 1000
+
+interface Given {
+  /** The options of the command line, by their names in camel case. */
+  readonly options: {
+    readonly [name in
+      | 'from'
+      | 'to'
+      | 'keyFormat'
+      | 'valueFormat'
+      | 'message'
+      | 'keyMessage'
+      | 'registry']?: string | undefined
+  }
+  readonly decoder: RecordDecoder
+  readonly signal: AbortSignal
+}
+
+/** Null if the conditions aren't the reason. */
+export async function explainNoMatch(
+  cluster: Cluster,
+  { filter = {}, ...query }: MessageQuery,
+  { options, decoder, signal }: Given,
+): Promise<Advice | null> {
+  const { topic, since, until } = query
+  const now = cluster.settings.host.clock.now()
+  const filters = (filter.where ?? []).map((text) => ({
+    option: 'where' as const,
+    values: [text],
+    test: parseWhere(text, { now, name: '--where' }),
+  }))
+  const tally = new FilterTally(filters, now)
+  const onMatches: MatchEvents['onMatches'] = async (matches) => {
+    for (const match of matches) tally.accepts(await decoder.decode(recordOf(topic, match)))
+  }
+  const limit = filters.length === 0 ? 1 : sampledRecords
+  const sample = { ...query, from: 'newest', limit, allowsUnorderedTimes: true } as const
+  const { why, progress } = await searchMatches(cluster, sample, { onMatches, signal })
+  if (why === 'stopped') return null
+
+  const repeat = (given: Record<string, string | undefined>) =>
+    repeatOptions(
+      Object.entries(given).flatMap(([name, value]) =>
+        value === undefined ? [] : { name, value },
+      ),
+    )
+  const period = repeat({ from: options.from, to: options.to })
+  const formats = repeat({
+    'key-format': options.keyFormat,
+    'value-format': options.valueFormat,
+    message: options.message,
+    'key-message': options.keyMessage,
+    registry: options.registry,
+  })
+  const buildFind = (flags: readonly string[], text?: string) => {
+    const names = text === undefined ? [topic] : [topic, text]
+    const needsDashes = names.some((name) => name.startsWith('-'))
+    return [
+      'find',
+      ...(needsDashes ? [...flags, ...formats, '--', ...names] : [...names, ...flags, ...formats]),
+    ]
+  }
+  const buildSearch = (conditions: readonly FilterOption[], times: readonly string[]) =>
+    buildFind([...repeat({ key: filter.key }), ...formatFilters(conditions), ...times], filter.text)
+
+  if (progress.found === 0) {
+    if (since === undefined && until === undefined) return { reasons: [`${topic} has no records`] }
+    return {
+      reasons: [`${topic} has no records within ${period.join(' ')}`],
+      next: { purpose: 'To search all records', words: buildSearch(filters, []) },
+    }
+  }
+  const diagnosis = tally.diagnose()
+  if (diagnosis === null) return null
+  const records = `${why === 'limit' ? 'the newest ' : ''}${plural(tally.rejected, 'record')}`
+  const [first, ...others] = diagnosis.reasons
+  return {
+    reasons: [`checked each condition on ${records}, and ${first}`, ...others],
+    next:
+      diagnosis.corrected === null
+        ? { purpose: 'To see the newest records', words: buildFind([...period, '--limit', '5']) }
+        : { purpose: 'To search with that', words: buildSearch(diagnosis.corrected, period) },
+  }
+}
