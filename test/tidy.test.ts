@@ -268,12 +268,6 @@ const findInCli = (pattern: RegExp, directories: RegExp): string[] =>
 test('only cli/run and cli/output ask about the terminal', () => {
   // Use `applies` for what a command does, and `shows` for how it reports.
   const exceptions = [
-    'commands/consume/declaration.ts',
-    'commands/find/find.ts',
-    'formatters/choice.ts',
-    'tools/console-consumer/prepare.ts',
-    'tools/console-consumer/shared.ts',
-    'tools/console-consumer/verdict.ts',
     'tools/console-producer/console-producer.ts',
     'tools/console-producer/feed.ts',
     'tools/console-producer/interruptible-input.ts',
@@ -285,10 +279,7 @@ test('only cli/run and cli/output ask about the terminal', () => {
 })
 
 test('only the runner parses the command line of a tool', () => {
-  const exceptions = [
-    'tools/console-consumer/console-consumer.ts',
-    'tools/console-producer/console-producer.ts',
-  ]
+  const exceptions = ['tools/console-producer/console-producer.ts']
   const parses = /options\/(parse|version)\.ts|\bparseCommand\b|\b(create|resolve)Invocation\b/
   expect(findInCli(parses, /^(run|options|program)\//)).toEqual(exceptions)
 })

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
+import { filterOf } from '../../src/inspect/messages/filter-text.ts'
 import { RecordCursor } from '../../src/protocol/batch/cursor.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
-import { parseWhere } from '../../src/record-json/where.ts'
+import { parseWhere, readsJsonFields } from '../../src/record-json/where.ts'
 
 const given = { now: 1700000060000, name: '--where' }
 
@@ -157,4 +158,21 @@ test.each([
   [`${'('.repeat(10_000)}key`, 'more than 100 nested parentheses'],
 ])('the mistake in condition %# is explained', (text, message) => {
   expect(() => parseWhere(text, given)).toThrow(message)
+})
+
+test.each([
+  ['key=a or ($.id=1)', true],
+  ['value=$5', false],
+])('%s reads JSON fields: %s', (condition, expected) => {
+  expect(readsJsonFields(condition)).toBe(expected)
+})
+
+test.each([
+  ['(key=a or key=b) and $.n', true],
+  ['($.n=1)', true],
+  ['(offset=5)', false],
+  ['(key and value)', false],
+  ['key and value', false],
+])('a search takes %s as a condition: %s', (text, expected) => {
+  expect('where' in filterOf(text)).toBe(expected)
 })

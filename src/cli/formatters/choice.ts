@@ -8,6 +8,7 @@ import { readTargetOptions } from '../connect/target.ts'
 import { refuseBoth } from '../options/checks.ts'
 import type { Options } from '../options/options.ts'
 import { recordForm } from '../options/record-form.ts'
+import { shows } from '../output/display.ts'
 import type { Machine } from '../run/machine.ts'
 import { withHelp } from '../run/reports.ts'
 import { DefaultFormatter, type Deserialize, formatterSettingNames } from './default.ts'
@@ -104,9 +105,9 @@ function schemaFormatter(
   }
 }
 
-async function makeObjects({ stdout }: Machine): Promise<Formatter> {
+async function makeObjects(machine: Machine): Promise<Formatter> {
   const { objectsFormatter } = await import('./json.ts')
-  return objectsFormatter({ isForTerminal: stdout.isTerminal })
+  return objectsFormatter({ isForTerminal: shows('escapes', machine) })
 }
 
 async function makePretty(
@@ -136,7 +137,12 @@ function notesOn(properties: ReadonlyMap<string, string>, make: Make): string[] 
 
 const separators = ['key.separator', 'line.separator', 'headers.separator']
 
-const formatterOptions = ['formatter', 'formatter-config', 'formatter-property', 'property']
+const formatterOptions = [
+  'formatter',
+  'formatter-config',
+  'formatter-property',
+  'property',
+] as const
 
 function formatterNamed(name: string): Make {
   const make = Object.hasOwn(formatters, name) ? formatters[name] : undefined
@@ -160,7 +166,7 @@ function formatterProperties(options: Options, out: (text: string) => void): Map
   const file = options.text('formatter-config')
   const fromFile = file === undefined ? new Map<string, string>() : readProperties(file)
   const properties = new Map(fromFile)
-  for (const side of printsFormats(options) ? [] : ['key', 'value']) {
+  for (const side of printsFormats(options) ? [] : (['key', 'value'] as const)) {
     const name = options.text(`${side}-deserializer`)
     if (name !== undefined && name !== '') properties.set(`${side}.deserializer`, name)
   }

@@ -1,9 +1,10 @@
+import type { ToolOption } from '../option-names.ts'
 import type { Options } from '../options/options.ts'
 
 /** Like Kafka's tool, prints the note to stdout, among the records. */
 export function reportDeprecated(
   options: Options,
-  old: string,
+  old: ToolOption,
   current: string,
   out: (text: string) => void,
 ): void {

@@ -69,7 +69,7 @@ export async function loadFormats(
 
 /** Whether Jackdaw decodes what a console consumer prints, instead of Kafka's formatter. */
 export function printsFormats(options: Options): boolean {
-  const own = ['key-format', 'value-format', 'key-message', 'message']
+  const own = ['key-format', 'value-format', 'key-message', 'message'] as const
   if (own.some((name) => options.has(name))) return true
   const output = options.text('output')
   const deserializers = sides.flatMap((side) => options.all(`${side}-deserializer`))
@@ -80,7 +80,7 @@ export function printsFormats(options: Options): boolean {
 /** The formats of a console consumer. Filters use them even if Kafka's formatter prints. */
 export function loadToolFormats(options: Options): Promise<Formats | null> {
   const [key, value] = sides.map((side) => {
-    const [own, kafkas] = [`${side}-format`, `${side}-deserializer`]
+    const [own, kafkas] = [`${side}-format`, `${side}-deserializer`] as const
     if (options.has(own) && options.has(kafkas))
       throw refused(`--${own} can't be used with --${kafkas}`)
     const name = options.has(own) ? own : kafkas

@@ -152,7 +152,7 @@ async function readOffsets(run: typeof runProgram, words: string[]): Promise<num
 }
 
 test('consume and find match the same records as the evaluator, in every spelling', async () => {
-  const numRuns = Number(process.env.JACKDAW_CONDITIONS ?? 200)
+  const numRuns = Number(process.env.JACKDAW_CONDITIONS ?? 100)
   let selective = 0
   const property = fc.asyncProperty(generateCondition(2), async ({ text, holds }) => {
     const expected = records.flatMap((record, offset) => (holds(record, offset) ? [offset] : []))

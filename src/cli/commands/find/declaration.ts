@@ -1,4 +1,4 @@
-import type { Command } from '../../options/command.ts'
+import { defineCommand } from '../../options/command.ts'
 import {
   connectOptions,
   decodingRegistryOption,
@@ -7,7 +7,7 @@ import {
   timeRangeOptions,
 } from '../../options/shared-options.ts'
 
-export const findCommand: Command = {
+export const findCommand = defineCommand({
   name: 'find',
   group: 'Data',
   summary: 'Search the records of a topic',
@@ -66,4 +66,4 @@ export const findCommand: Command = {
       ...(values.json && { output: 'jsonl' }),
       ...values,
     }),
-}
+})

@@ -7,7 +7,7 @@ import { defaultMaxAttempts, redrive, type Selection } from '../../../operations
 import { listWarnings } from '../../../operations/redrive/summary.ts'
 import { findReaders } from '../../../operations/redrive/targets.ts'
 import { describeUndecoded } from '../../../record-json/record-view.ts'
-import { ConditionError, parseWhere } from '../../../record-json/where.ts'
+import { ConditionError, parseWhere, readsJsonFields } from '../../../record-json/where.ts'
 import { framedPartOf } from '../../../registry/client/record-schemas.ts'
 import { withNamedCluster, withReadOnlyCluster } from '../../connect/cluster.ts'
 import { openDecoder } from '../../connect/record-decoder.ts'
@@ -114,7 +114,7 @@ async function parseConditions(
     }
   })
   if (conditions.length === 0) return undefined
-  const readsFields = options.where!.some((text) => text.trim().startsWith('$'))
+  const readsFields = options.where!.some(readsJsonFields)
   const decoder = await openDecoder(options, machine, (reason) => reporter.warn(reason))
   let hasWarned = false
   return async (record) => {

@@ -1,10 +1,9 @@
 import { isException } from '../../../compat/exceptions.ts'
 import { systemRandom } from '../../../host/random.ts'
 import type { ToolDeclaration } from '../../options/declare.ts'
-import { parse } from '../../options/parse.ts'
-import { printsVersion } from '../../options/version.ts'
-import { type Invocation, resolveInvocation } from '../../run/invocation.ts'
-import { exitCodeOf, type Machine, type Signal } from '../../run/machine.ts'
+import { defineTool, joptSimple } from '../../run/define-tool.ts'
+import type { Invocation, LazyInvocation } from '../../run/invocation.ts'
+import { exitCodeOf, type Signal } from '../../run/machine.ts'
 import { uncaught, withHelp } from '../../run/reports.ts'
 import type { Tool } from '../../run/tool.ts'
 import { consoleConsumerDeclaration } from './declaration.ts'
@@ -17,15 +16,18 @@ export const tool = consumerWith(consoleConsumerDeclaration)
 /** The console consumer with another name and other defaults. */
 export function consumerWith(declaration: ToolDeclaration): Tool {
   const { failure } = reports
-  return { declaration, run: (machine) => run(declaration, machine), failure, endsWithReader: true }
+  return defineTool(declaration, {
+    parser: joptSimple(withHelp),
+    run,
+    failure,
+    endsWithReader: true,
+  })
 }
 
-async function run(declaration: ToolDeclaration, machine: Machine): Promise<number> {
-  const options = parse(machine.argv, declaration.options, withHelp)
-  if (printsVersion(options, declaration, machine)) return 0
+async function run({ machine, resolve }: LazyInvocation): Promise<number> {
   const now = machine.clock.now()
   const { invocation, plan } = await asUncaught(async () => {
-    const invocation = await resolveInvocation(declaration.name, { options, machine })
+    const invocation = await resolve()
     return {
       invocation,
       plan: planConsume(invocation, { now, random: () => systemRandom.number() }),

@@ -2,9 +2,11 @@
  * Explains a read that has printed nothing. A record of the topic was either outside the offsets in
  * the ledger, hidden by the isolation level, or rejected by a filter, so those are all the reasons.
  */
+
 import { plural } from '../../../base/format.ts'
 import type { Diagnosis, FilterOption } from '../../../inspect/messages/filter-tally.ts'
 import { type Advice, formatFilters, repeatOptions } from '../../formatters/advice.ts'
+import type { ToolOption } from '../../option-names.ts'
 import type { Options } from '../../options/options.ts'
 import type { ConsumePlan } from './plan.ts'
 import { findOwnStart } from './select/selection.ts'
@@ -39,7 +41,7 @@ export function explainEmptyRead(read: EmptyRead): Advice | null {
 
 function describeUnseen({ plan, options, unseen }: EmptyRead): string | null {
   const { group, topics } = plan
-  const describeOption = (name: string) => `--${name} ${options.all(name).join(',')}`
+  const describeOption = (name: ToolOption) => `--${name} ${options.all(name).join(',')}`
   switch (unseen.kind) {
     case 'none known':
       return null
@@ -104,8 +106,8 @@ function advise(read: EmptyRead): Pick<Advice, 'next'> {
 }
 
 /** These change which records a read sees, or what they look like to a filter. */
-const optionsOfFind = ['key-format', 'value-format', 'message', 'key-message', 'registry']
-const optionsOfConsume = ['key-deserializer', 'value-deserializer', 'isolation-level']
+const optionsOfFind = ['key-format', 'value-format', 'message', 'key-message', 'registry'] as const
+const optionsOfConsume = ['key-deserializer', 'value-deserializer', 'isolation-level'] as const
 
 const repeatReadOptions = (options: Options): string[] =>
   repeatOptions(options.inOrder(...optionsOfFind, ...optionsOfConsume))

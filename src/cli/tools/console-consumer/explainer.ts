@@ -1,4 +1,5 @@
 /** Decides when a read says why it prints nothing. `empty-read.ts` decides what it says. */
+
 import type { Consumer } from '../../../client/consumer.ts'
 import { orThrow } from '../../../client/result.ts'
 import { byTopic } from '../../../client/topic-partition.ts'
@@ -6,6 +7,7 @@ import type { Cancel } from '../../../host/clock.ts'
 import type { FilterTally } from '../../../inspect/messages/filter-tally.ts'
 import { KafkaError } from '../../../protocol/errors.ts'
 import { formatAdvice } from '../../formatters/advice.ts'
+import { shows } from '../../output/display.ts'
 import type { Invocation } from '../../run/invocation.ts'
 import type { Consumption } from './consume.ts'
 import type { Unseen } from './empty-read.ts'
@@ -43,7 +45,7 @@ export class Explainer {
   /** Explains a start at the end, and a wait, while the read goes on. */
   watch(): Cancel {
     const { group, selection } = this.#plan
-    const { presentation, options } = this.#invocation
+    const { machine, options } = this.#invocation
     const { consumer, ledger } = this.#parts
     this.#isWatching = true
     if (group !== undefined && consumer.settings.autoOffsetReset === 'latest') {
@@ -51,7 +53,8 @@ export class Explainer {
     }
     // For a script, waiting is normal, unless it has asked for the old records.
     const isOverridden = group !== undefined && options.has('from-beginning')
-    if ((selection?.follows ?? true) && (presentation.isWatched || isOverridden)) this.#awaitIdle()
+    if ((selection?.follows ?? true) && (shows('remarks', machine) || isOverridden))
+      this.#awaitIdle()
     return () => {
       this.#isWatching = false
       this.#cancel()
@@ -102,9 +105,9 @@ export class Explainer {
       if (assigned.length === 0 || isBehind) return this.#awaitIdle()
       const unseen = await this.#findUnseen()
       if (isWaiting() && unseen.kind !== 'empty') await this.#report(unseen)
-      const { presentation, machine } = this.#invocation
+      const { machine } = this.#invocation
       const awaited = unseen.kind === 'empty' ? 'the first record' : 'new records'
-      if (isWaiting() && presentation.isWatched) {
+      if (isWaiting() && shows('remarks', machine)) {
         machine.stderr.write(`waiting for ${awaited}; press Ctrl-C to stop\n`)
       }
     }

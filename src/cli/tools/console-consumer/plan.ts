@@ -45,7 +45,7 @@ export interface ConsumePlan {
   readonly groupNote: string | null
 }
 
-const filterOptions = ['key', 'grep', 'where', 'sample']
+const filterOptions = ['key', 'grep', 'where', 'sample'] as const
 
 /** Reports mistakes in the same order as Kafka's tool. */
 export function planConsume(

@@ -2,13 +2,14 @@ import { usageError } from '../../../compat/tool-error.ts'
 import { javaHashMapOrder } from '../../../protocol/java-hash-map.ts'
 import { parsePairs, readProperties } from '../../connect/settings/file.ts'
 import { reportDeprecated } from '../../formatters/deprecated.ts'
+import type { ToolOption } from '../../option-names.ts'
 import { refuseBoth } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
 
 type Out = (text: string) => void
 
 /** `oldConfig` is the old name of --command-config. */
-export function collectProperties(options: Options, oldConfig: string, out: Out) {
+export function collectProperties(options: Options, oldConfig: ToolOption, out: Out) {
   refuseBoth(options, 'consumer-property', 'command-property')
   refuseBoth(options, oldConfig, 'command-config')
   reportDeprecated(options, 'consumer-property', 'command-property', out)

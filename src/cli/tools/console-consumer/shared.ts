@@ -9,6 +9,7 @@ import type { FormatterChoice } from '../../formatters/choice.ts'
 import { loadToolFormats, printsFormats } from '../../formatters/formats.ts'
 import type { Formatter } from '../../formatters/formatter.ts'
 import type { Options } from '../../options/options.ts'
+import { shows } from '../../output/display.ts'
 import { logEvent } from '../../output/log.ts'
 import { Progress } from '../../output/progress.ts'
 import { commandName, isForPerson, type Machine } from '../../run/machine.ts'
@@ -60,7 +61,8 @@ export async function schemasFor(
   const arePrinted =
     properties === undefined &&
     (form === 'pretty' || registry !== undefined || printsFormats(options))
-  if (!arePrinted && !['where', 'grep', 'key'].some((name) => options.has(name))) return null
+  if (!arePrinted && !(['where', 'grep', 'key'] as const).some((name) => options.has(name)))
+    return null
   const formats = await loadToolFormats(options)
   const report = (reason: string) =>
     machine.stderr.write(`${commandName(tool, machine)}: ${terminalText(reason)}\n`)
@@ -78,8 +80,7 @@ export async function schemasFor(
  * terminal itself.
  */
 export function progressOf(machine: Machine, messagesMax: unknown): Progress | null {
-  const { stdout, stderr } = machine
-  if (!stderr.isTerminal || stdout.isFile !== true) return null
+  if (!shows('progress', machine) || machine.stdout.isFile !== true) return null
   const isCounted = typeof messagesMax === 'number' && messagesMax > 0
   return new Progress(machine, isCounted ? { records: messagesMax } : null)
 }

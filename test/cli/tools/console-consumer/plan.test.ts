@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { consumeCommand } from '../../../../src/cli/commands/consume/declaration.ts'
 import { parse } from '../../../../src/cli/options/parse.ts'
 import { translateShorthand } from '../../../../src/cli/program/shorthands.ts'
-import { resolveInvocation } from '../../../../src/cli/run/invocation.ts'
+import { createInvocation } from '../../../../src/cli/run/invocation.ts'
 import { withHelp } from '../../../../src/cli/run/reports.ts'
 import { consoleConsumerDeclaration as declaration } from '../../../../src/cli/tools/console-consumer/declaration.ts'
 import { planConsume } from '../../../../src/cli/tools/console-consumer/plan.ts'
@@ -17,7 +17,7 @@ async function plan(line: string, terminal: boolean) {
       ? { ...given, ...translateShorthand(consumeCommand, declaration, given), verb: 'consume' }
       : given
   const options = parse(machine.argv, declaration.options, withHelp)
-  const invocation = await resolveInvocation(declaration.name, { options, machine })
+  const invocation = await createInvocation(declaration.name, { options, machine }).resolve()
   const planned = planConsume(invocation, { now: 0, random: () => 0 })
   return {
     topics: planned.topics.names,

@@ -1,5 +1,7 @@
 /** Reads where to start and where to stop from the command line. */
+
 import { refused } from '../../../../compat/tool-error.ts'
+import type { ToolOption } from '../../../option-names.ts'
 import type { Options } from '../../../options/options.ts'
 import { parseBoundary } from '../../../time/moment.ts'
 
@@ -20,11 +22,11 @@ export type Selection = {
   readonly until: number | undefined
 }
 
-const rangeOptions = ['from', 'to', 'tail']
+const rangeOptions = ['from', 'to', 'tail'] as const
 
 /** The option with which the read chooses its own start. Such a read never uses a group. */
-export const findOwnStart = (options: Options): string | undefined =>
-  ['tail', 'from', 'offset'].find((name) => options.has(name))
+export const findOwnStart = (options: Options): ToolOption | undefined =>
+  (['tail', 'from', 'offset'] as const).find((name) => options.has(name))
 
 type Given = {
   readonly now: number
@@ -71,7 +73,7 @@ export const hasSelection = (options: Options, acceptsMoreForms: boolean): boole
   (acceptsMoreForms && (options.has('offset') || options.has('partition')))
 
 /** Ignores the option's default. */
-const readGiven = (options: Options, name: string) =>
+const readGiven = (options: Options, name: ToolOption) =>
   options.has(name) ? options.text(name) : undefined
 
 function parsePartitions(lists: readonly string[]): number[] | undefined {
@@ -83,7 +85,9 @@ function parsePartitions(lists: readonly string[]): number[] | undefined {
 
 function parseStart(options: Options, now: number): Start | undefined {
   const starts = new Map<string, Start>()
-  const [from, offset, tail] = ['from', 'offset', 'tail'].map((name) => readGiven(options, name))
+  const [from, offset, tail] = (['from', 'offset', 'tail'] as const).map((name) =>
+    readGiven(options, name),
+  )
   if (options.has('from-beginning')) starts.set('--from-beginning', { kind: 'beginning' })
   if (from !== undefined) {
     const time = parseBoundary(from, 'from', now)
