@@ -65,3 +65,32 @@ test.each([
 ])('$condition rules out $bytes: $why', ({ condition, bytes }) => {
   expect(bytes).not.toMatch(new RegExp(listWhereHints(condition)[0]!))
 })
+
+test('a record that meets a condition with and and or contains all of its hints', () => {
+  const part = fc.constantFrom(
+    ...['key=ann', 'key=bob', 'key=null', 'key!=ann', 'offset=0', '$.color=red', '$.color=blue'],
+    ...['$.id=1200', '$.error', '$.tags.length=1', '$.tags.0'],
+  )
+  const joiner = fc.constantFrom(' and ', ' or ')
+  const condition = fc.tuple(part, joiner, part, joiner, part, fc.boolean())
+  const key = fc.constantFrom('ann', 'bob', null)
+  const value = fc.constantFrom('{"color":"red"}', '{"color":"blue","id":1200}', '{"tags":["x"]}')
+  let checked = 0
+  fc.assert(
+    fc.property(condition, key, value, ([a, first, b, second, c, isGrouped], key, value) => {
+      const text = isGrouped ? `(${a}${first}${b})${second}${c}` : a + first + b + second + c
+      const record = { key: key === null ? null : Buffer.from(key), value: Buffer.from(value) }
+      const batch = encodeBatch({}, [record])
+      const cursor = new RecordCursor().open(batch)
+      cursor.next()
+      const view = { topic: 't', partition: 0, leaderEpoch: 0, cursor }
+      if (!parseWhere(text, { now: 0, name: 'it' })(view)) return
+      for (const hint of listWhereHints(text)) {
+        checked++
+        expect(Buffer.from(batch).toString('latin1'), text).toMatch(new RegExp(hint))
+      }
+    }),
+    { numRuns: 3000, seed: 1 },
+  )
+  expect(checked).toBeGreaterThan(100)
+})
