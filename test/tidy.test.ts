@@ -267,21 +267,13 @@ const findInCli = (pattern: RegExp, directories: RegExp): string[] =>
 // In both tests, an exception that no longer matches fails too.
 test('only cli/run and cli/output ask about the terminal', () => {
   // Use `applies` for what a command does, and `shows` for how it reports.
-  const exceptions = [
-    'tools/console-producer/console-producer.ts',
-    'tools/console-producer/feed.ts',
-    'tools/console-producer/interruptible-input.ts',
-    'tools/console-producer/look-ahead.ts',
-    'tools/console-producer/prepare.ts',
-  ]
   const asks = /\.isTerminal\b|[{,] isTerminal[ ,]|\b(hasTerminal|isWatched|terminalConditions)\b/
-  expect(findInCli(asks, /^(run|output)\//)).toEqual(exceptions)
+  expect(findInCli(asks, /^(run|output)\//)).toEqual([])
 })
 
 test('only the runner parses the command line of a tool', () => {
-  const exceptions = ['tools/console-producer/console-producer.ts']
   const parses = /options\/(parse|version)\.ts|\bparseCommand\b|\b(create|resolve)Invocation\b/
-  expect(findInCli(parses, /^(run|options|program)\//)).toEqual(exceptions)
+  expect(findInCli(parses, /^(run|options|program)\//)).toEqual([])
 })
 
 test('src/cli contains no HTTP server', () => {

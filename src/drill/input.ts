@@ -4,19 +4,16 @@ import { partitionForKey } from '../base/murmur2.ts'
 import { decodeText } from '../base/text.ts'
 import { UserError } from '../base/user-error.ts'
 import { readBinaryFile } from '../host/files.ts'
-import { type Detected, detectFormat, invalidJson } from '../record-input/detect.ts'
-import {
-  cutRecords,
-  cutValueLines,
-  cutValueObjects,
-  listElementValues,
-} from '../record-input/detected-cutters.ts'
-import { AdvisedInputError } from '../record-input/input-error.ts'
-import { listPieces, type Piece } from '../record-input/pieces.ts'
+import { createCutter } from '../record-input/cutters.ts'
+import { invalidJson } from '../record-input/detect.ts'
+import { AdvisedInputError, rejectRecord } from '../record-input/input-error.ts'
+import { listPieces } from '../record-input/pieces.ts'
+import { chooseReading, type Request } from '../record-input/reading.ts'
 import { AdvisedError } from '../record-json/advised-error.ts'
 import { isJson, membersOf } from '../record-json/json-text.ts'
+import { readKcatJson } from '../record-json/kcat-json.ts'
 import { listMemberNames } from '../record-json/object-kind.ts'
-import { readRecordJson, type WrittenRecord } from '../record-json/record-json.ts'
+import { formatPart, readRecordJson, type WrittenRecord } from '../record-json/record-json.ts'
 import type { Content } from './judge/recording.ts'
 
 export interface InputRecord extends Content {
@@ -90,27 +87,51 @@ export function readText(file: string): string {
   }
 }
 
+interface Piece {
+  readonly text: string
+  readonly line: number
+}
+
+const request: Request = {
+  origin: 'stream',
+  format: 'auto',
+  isStated: false,
+  key: { kind: 'none' },
+  valueOption: undefined,
+  hasSchema: false,
+  encoding: 'utf-8',
+}
+
 /** Splits the text into JSON records as `jackdaw produce` does, but skips blank lines. */
 function splitRecords(text: string): Piece[] {
   const bytes = Buffer.from(text)
-  const detected = hasArrayPerLine(text) ? arrayLines : detectFormat(bytes, true)!
-  const { items, isLines } = detected
-  const wrap = (value: Buffer | string) => JSON.stringify({ value: value.toString() })
-  const options = { requiresUtf8: true }
-  if (items === 'record' || items === 'kcat') return [...listPieces(bytes, cutRecords(detected))]
-  if (items === 'list') {
-    if (!isJson(text)) throw invalidJson()
-    const line = text.slice(0, text.indexOf('[')).split('\n').length
-    return listElementValues(text).map((value) => ({ text: wrap(value), line }))
-  }
-  if (!isLines) return [...listPieces(bytes, cutValueObjects(bytes, wrap, options))]
-  if (items === 'text') refuseBrokenJson(text)
-  return [...listPieces(bytes, cutValueLines(items, options))]
-    .filter((piece) => piece.text.trim() !== '')
-    .map((piece) => ({ ...piece, text: wrap(piece.text) }))
+  const reading = hasArrayPerLine(text)
+    ? ({ format: 'json lines', key: request.key, reason: 'content' } as const)
+    : chooseReading(request, { bytes, isComplete: true, isFile: true })!
+  const { format } = reading
+  if (format === 'text') refuseBrokenJson(text)
+  return [...listPieces(bytes, createCutter(reading, { isText: true }))]
+    .filter((piece) => format === 'json' || piece.bytes.toString().trim() !== '')
+    .map(({ bytes: piece, line }) => {
+      if (format === 'kcat') return { text: convertKcat(piece, line), line }
+      const value = piece.toString()
+      return { text: format === 'records' ? value : JSON.stringify({ value }), line }
+    })
 }
 
-const arrayLines: Detected = { items: 'value', isLines: true }
+/** A drill keeps each record as JSON, from which it makes variants. */
+function convertKcat(json: Buffer, line: number): string {
+  const format = (part: Uint8Array | null) => formatPart(part && Buffer.from(part))
+  try {
+    const { partition, timestamp, key, value, headers } = readKcatJson(json)
+    const list = headers.map(
+      (header) => `{"key":${JSON.stringify(header.key)},"value":${format(header.value)}}`,
+    )
+    return `{"partition":${partition},"timestamp":${timestamp ?? -1},"key":${format(key)},"value":${format(value)},"headers":[${list}]}`
+  } catch (error) {
+    throw rejectRecord(line, error as Error)
+  }
+}
 
 /** A service may expect an array in each record, and a drill has no `--input plain` to say so. */
 function hasArrayPerLine(text: string): boolean {
@@ -135,7 +156,7 @@ function refuseBrokenJson(input: string): void {
 /** A drill has no such option. */
 const dropInputHint = (error: Error): string =>
   error instanceof AdvisedError || error instanceof AdvisedInputError
-    ? error.withoutPlainAdvice
+    ? error.withoutInputAdvice
     : error.message
 
 const isSchemaName = ({ name }: { readonly name: string }): boolean =>

@@ -1,15 +1,17 @@
 /** Recognizes the format of the input by its first item. */
 import { isJson } from '../record-json/json-text.ts'
 import { classifyObject, listMemberNames } from '../record-json/object-kind.ts'
-import { ValueCutter } from './json-cutter.ts'
 import { refuseJsonAfterText } from './preamble.ts'
 import { kafkaException } from './reader.ts'
+import { ValueCutter } from './value-cutter.ts'
 
 export type Detected = {
   /** `text` lines and `value` objects are bare values. `list` is an array of other things. */
   readonly items: 'text' | 'value' | 'record' | 'kcat' | 'list'
   /** Whether items end with their line. Otherwise they end with their closing brace. */
   readonly isLines: boolean
+  /** The JSON of the first item, if that is an object. */
+  readonly firstObject?: string
 }
 
 const text: Detected = { items: 'text', isLines: true }
@@ -32,7 +34,7 @@ export function detectFormat(head: Buffer, isComplete: boolean): Detected | null
   if (lineEnd === head.length && !isComplete) return null
   const line = head.toString('utf8', start, lineEnd).trim()
   const names = listMemberNames(line)
-  if (names !== null) return { items: classify(names), isLines: true }
+  if (names !== null) return { items: classify(names), isLines: true, firstObject: line }
   if (!isComplete && /^(\[\s*\{?|\{|\[\s*\])\s*$/.test(beginning)) return null
   if (/^(\[\s*\{\s*("|\}|$)|\{\s*["}]|\[\s*\]\s*([[{]|$))/.test(beginning)) {
     return detectObjects(head, isComplete)
@@ -72,10 +74,12 @@ function detectObjects(head: Buffer, isComplete: boolean): Detected | null {
     cutter.finish()
     return records
   }
-  const object = first.source.subarray(first.bounds[0], first.bounds[1])
-  const names = listMemberNames(Buffer.from(object).toString())
+  const firstObject = Buffer.from(
+    first.source.subarray(first.bounds[0], first.bounds[1]),
+  ).toString()
+  const names = listMemberNames(firstObject)
   if (names === null) throw invalidJson()
-  return { items: classify(names), isLines: false }
+  return { items: classify(names), isLines: false, firstObject }
 }
 
 export const invalidJson = () => kafkaException('The input starts like JSON, but is not valid JSON')

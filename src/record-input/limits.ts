@@ -1,7 +1,6 @@
 /** How much input a cutter may hold for one record, so that an endless line can't fill memory. */
 import type { ToolError } from '../compat/tool-error.ts'
-import { AdvisedError } from '../record-json/advised-error.ts'
-import { AdvisedInputError } from './input-error.ts'
+import { rejectWithAdvice } from './input-error.ts'
 
 /** Separators are part of a line, but not of its record. */
 export const limitLineBytes = (recordBytesMax: number): number => recordBytesMax + 64 * 1024
@@ -11,9 +10,8 @@ export const limitJsonBytes = (recordBytesMax: number): number =>
   16 * Math.max(recordBytesMax, 1024 * 1024)
 
 /** `what` is such as `Line 3`. */
-export const rejectLongInput = (what: string): ToolError =>
-  new AdvisedInputError(
-    new AdvisedError(
-      `${what} is too large for one record. Split it, or raise the limit with --command-property max.request.size=BYTES`,
-    ),
+export const rejectLongInput = (what: string, hint?: string): ToolError =>
+  rejectWithAdvice(
+    `${what} is too large for one record. Split it, or raise the limit with --command-property max.request.size=BYTES`,
+    hint,
   )

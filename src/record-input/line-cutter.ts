@@ -11,7 +11,7 @@ export type LineCutterOptions = {
   /** Whether to replace invalid UTF-8, as Kafka's tool does. */
   replaces?: boolean
   /** Called with the number of the first line that had invalid UTF-8. */
-  onReplaced?: (line: number) => void
+  onReplaced?: ((line: number) => void) | undefined
   /** An unfinished line that grows beyond this is an error. */
   lineBytesMax?: number
 }

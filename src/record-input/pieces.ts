@@ -1,16 +1,33 @@
+/** Pieces of the input as objects, for small inputs and unusual lines. */
 import type { CutLines, Cutter } from './parts.ts'
 
-export type Piece = { readonly text: string; readonly line: number }
+export type Piece = { readonly bytes: Buffer; readonly line: number }
 
-/** Splits a whole input. Unlike a pipe's path, this creates a string for each piece. */
+/** Splits a whole input. */
 export function* listPieces(input: Uint8Array, cutter: Cutter): Generator<Piece> {
   let total = 0
-  const decode = ({ source, bounds, count, numbers }: CutLines): Piece[] =>
+  const copy = ({ source, bounds, count, numbers }: CutLines): Piece[] =>
     Array.from({ length: count }, (_, i) => ({
-      text: Buffer.from(source.subarray(bounds[i * 2], bounds[i * 2 + 1])).toString(),
+      bytes: Buffer.from(source.subarray(bounds[i * 2], bounds[i * 2 + 1])),
       line: numbers?.[i] ?? ++total,
     }))
-  for (const lines of cutter.push(input)) yield* decode(lines)
+  for (const lines of cutter.push(input)) yield* copy(lines)
   const last = cutter.finish()
-  if (last !== null) yield* decode(last)
+  if (last !== null) yield* copy(last)
+}
+
+export function joinPieces(pieces: readonly Piece[]): CutLines {
+  const bounds = new Int32Array(pieces.length * 2)
+  let at = 0
+  for (const [i, { bytes }] of pieces.entries()) {
+    bounds[i * 2] = at
+    at += bytes.length
+    bounds[i * 2 + 1] = at
+  }
+  return {
+    source: Buffer.concat(pieces.map(({ bytes }) => bytes)),
+    bounds,
+    count: pieces.length,
+    numbers: Int32Array.from(pieces, ({ line }) => line),
+  }
 }

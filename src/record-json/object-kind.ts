@@ -21,7 +21,8 @@ export function classifyObject(names: readonly string[]): ObjectKind {
   if (['topic', 'partition', 'offset', 'payload'].every((name) => names.includes(name)))
     return 'kcat'
   const fields = names.map(findField)
-  if (fields.includes('key') && fields.includes('value')) return 'doubtful'
+  const isPlaced = fields.includes('partition') && fields.includes('offset')
+  if ((fields.includes('key') || isPlaced) && fields.includes('value')) return 'doubtful'
   const isMisspelt = fields.every((field) => field !== undefined) && !names.includes('payload')
   return isMisspelt ? 'doubtful' : 'value'
 }

@@ -13,7 +13,7 @@
 import { isUtf8 } from 'node:buffer'
 import { nearest } from '../base/nearest.ts'
 import type { Header } from '../protocol/batch/headers.ts'
-import { AdvisedError } from './advised-error.ts'
+import { AdvisedError, valuesAdvice } from './advised-error.ts'
 import { containerText } from './json-container.ts'
 import { elementsOf, membersOf, withoutBlanks } from './json-text.ts'
 
@@ -62,7 +62,11 @@ export const recordFields: ReadonlySet<string> = new Set([
 export function readRecordJson(text: string): WrittenRecord {
   if (!isObject(parseLine(text))) throw notRecord()
   // Like JSON.parse, takes the last one of duplicate members.
-  const record = new Map(membersOf(text).map((member) => [member.name, member.text]))
+  return readRecordMembers(new Map(membersOf(text).map((member) => [member.name, member.text])))
+}
+
+/** The same for the members of a record, each as valid JSON. */
+export function readRecordMembers(record: ReadonlyMap<string, string>): WrittenRecord {
   for (const name of record.keys()) {
     if (schemaFields.has(name)) throw decodedRecord(name)
     if (formatFields.has(name)) {
@@ -72,14 +76,23 @@ export function readRecordJson(text: string): WrittenRecord {
     }
     if (!fields.has(name)) throw unknownField(name)
   }
-  const timestamp = record.get('timestamp')
-  const isTimeless = timestamp !== undefined && JSON.parse(timestamp) === -1
   return {
     key: readExactPart(record, 'key'),
     value: readExactPart(record, 'value'),
     headers: headersOf(record.get('headers')),
+    ...readPlace(record.get('partition'), record.get('timestamp')),
+  }
+}
+
+/** Parses the JSON of a partition and a timestamp. */
+export function readPlace(
+  partition: string | undefined,
+  timestamp: string | undefined,
+): Pick<WrittenRecord, 'partition' | 'timestamp'> {
+  const isTimeless = timestamp !== undefined && JSON.parse(timestamp) === -1
+  return {
     timestamp: isTimeless ? null : wholeOf(timestamp, 'timestamp'),
-    partition: wholeOf(record.get('partition'), 'partition'),
+    partition: wholeOf(partition, 'partition'),
   }
 }
 
@@ -97,10 +110,7 @@ function unknownField(name: string): Error {
     meant === null
       ? `put your own JSON into "value", as in {"value": {"${name}": …}}`
       : `write "${meant}"`
-  return new AdvisedError(
-    `a record has no field "${name}"; ${advice}`,
-    ', or use --input plain to write each line as a value',
-  )
+  return new AdvisedError(`a record has no field "${name}"; ${advice}`, valuesAdvice)
 }
 
 function decodedRecord(name: string): Error {
@@ -113,11 +123,11 @@ function decodedRecord(name: string): Error {
 function readExactPart(record: ReadonlyMap<string, string>, name: string): Uint8Array | null {
   const text = record.get(name)
   const exact = record.get(`${name}Text`)
-  if (text === undefined || exact === undefined) return partOf(text, name)
-  const bytes = partOf(exact, `${name}Text`)
+  if (text === undefined || exact === undefined) return readPartJson(text, name)
+  const bytes = readPartJson(exact, `${name}Text`)
   const json = bytes && containerText(bytes)
   if (json === null) throw new Error(`"${name}Text" must be the text of a JSON object or array`)
-  return withoutBlanks(json) === withoutBlanks(text) ? bytes : partOf(text, name)
+  return withoutBlanks(json) === withoutBlanks(text) ? bytes : readPartJson(text, name)
 }
 
 const notRecord = () =>
@@ -138,7 +148,7 @@ function parseLine(text: string): unknown {
  * The bytes of a string, or of `{"base64": "…"}`. Any other JSON keeps its text, so that numbers
  * keep all their digits.
  */
-function partOf(text: string | undefined, name: string): Uint8Array | null {
+export function readPartJson(text: string | undefined, name: string): Uint8Array | null {
   if (text === undefined || text === 'null') return null
   if (text.startsWith('"')) return Buffer.from(parseString(text, name))
   const base64 = base64In(text)
@@ -177,16 +187,23 @@ function headersOf(text: string | undefined): Header[] {
   if (text.startsWith('{')) {
     return membersOf(text).map((header) => ({
       key: header.name,
-      value: partOf(header.text, header.name),
+      value: readPartJson(header.text, header.name),
     }))
   }
   if (!text.startsWith('[')) throw new Error('"headers" must be a list or an object')
   return elementsOf(text).map((element) => {
     ensureObject(JSON.parse(element), 'a header must be an object with key and value')
     const header = new Map(membersOf(element).map((member) => [member.name, member.text]))
+    const unknown = [...header.keys()].find((name) => name !== 'key' && name !== 'value')
+    if (unknown !== undefined) {
+      throw new AdvisedError(
+        `a header has no field "${unknown}", only "key" and "value". Rename it`,
+        valuesAdvice,
+      )
+    }
     const key = header.get('key') ?? ''
     if (!key.startsWith('"')) throw new Error('the key of a header must be a string')
-    return { key: parseString(key, 'key'), value: partOf(header.get('value'), 'value') }
+    return { key: parseString(key, 'key'), value: readPartJson(header.get('value'), 'value') }
   })
 }
 

@@ -112,7 +112,7 @@ test('the fast parser reads a record of console-consumer', () => {
     '{"topic":"t","partition":0,"offset":7,"leaderEpoch":-1,"timestamp":1,"timestampType":"CreateTime","key":null,"value":"\\n","headers":[{"key":"a","value":null}]}',
   )
   const lines = { source: line, bounds: Int32Array.of(0, line.length), count: 1 }
-  expect(scanRecords(loadLines(lines), 0, recordRows().headers)).toBe(1)
+  expect(scanRecords(loadLines(lines), 0, recordRows(1).headers)).toBe(1)
 })
 
 test('a record that is too large for the fast parser is read, too', () => {

@@ -3,7 +3,7 @@ import type { ToolOption } from '../option-names.ts'
 import type { Options } from './options.ts'
 
 const forms = {
-  input: ['auto', 'plain', 'jsonl', 'kcat', 'file'],
+  input: ['auto', 'plain', 'values', 'csv', 'tsv', 'jsonl', 'kcat', 'file'],
   output: ['plain', 'jsonl', 'objects', 'pretty'],
 } as const
 

@@ -46,6 +46,10 @@ export const terminalRules = {
     'Refuses misspelled reader settings, missing topics and other mistakes before it changes anything',
   ],
   refuseFileName: ['output', '`produce` refuses a value that is the name of a file'],
+  refuseDoubtfulInput: [
+    'stderr',
+    '`produce` refuses input that it would probably misread, unless it has begun to send',
+  ],
   refuseNearMiss: ['stdout', '`consume` refuses a missing topic whose name looks like a typo'],
   acceptMoreForms: [
     'person',

@@ -28,8 +28,13 @@ export class HeaderBytes {
 
   all(headers: readonly Header[]): void {
     const bytes = encodeHeaders(headers)
-    this.#reserve(bytes.length)
-    this.length = copyInto(this.bytes, this.length, bytes, 0, bytes.length)
+    this.encoded(bytes, 0, bytes.length)
+  }
+
+  /** Appends headers that are encoded already. */
+  encoded(source: Uint8Array, start: number, end: number): void {
+    this.#reserve(end - start)
+    this.length = copyInto(this.bytes, this.length, source, start, end)
   }
 
   #reserve(size: number): void {

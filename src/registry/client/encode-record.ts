@@ -1,19 +1,23 @@
 /**
- * Replaces the keys and values of JSON records with the bytes of Confluent's serializers:
- *
- *   {"key":"k","value":{"id":5}}   becomes   {"key":"k","value":{"base64":"AAAAAAEK"}}
- *   {"id":5}                       becomes   {"value":{"base64":"AAAAAAEK"}}
- *
- * A record that `jackdaw consume` decoded gets its original bytes back, or is rejected.
+ * Encodes the keys and values of records as Confluent's serializers do. A record that
+ * `jackdaw consume` decoded gets its original bytes back, or is rejected.
  */
+import { isUtf8 } from 'node:buffer'
 import { readVarint } from '../../base/varint.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
-import { membersOf, withoutBlanks } from '../../record-json/json-text.ts'
-import { base64In, isRecordJson, readRecordJson } from '../../record-json/record-json.ts'
+import { membersOf } from '../../record-json/json-text.ts'
+import {
+  base64In,
+  formatPart,
+  isRecordJson,
+  readRecordMembers,
+  recordFields,
+  type WrittenRecord,
+} from '../../record-json/record-json.ts'
 import { DataError, type Schema } from '../../schemas/format.ts'
 import { valueKey } from '../../schemas/json/value-text.ts'
 import { JsonError, parseJson } from '../../schemas/json-value.ts'
-import { encodeValue } from './encode-value.ts'
+import { encodeText, encodeValue } from './encode-value.ts'
 import { findIdHeader, guidEnd, headOf, readIdHeader, readPrefix, type Side } from './frames.ts'
 import { decodeText, fitsExactly, type Origin, parseOrigin } from './origin.ts'
 
@@ -67,7 +71,8 @@ type Members = Map<string, string>
 
 interface Part {
   readonly side: Side
-  readonly json: string
+  /** Undefined if the bytes are text that the input had outside of JSON. */
+  readonly json: string | undefined
   readonly bytes: Uint8Array
   readonly headers: readonly Header[]
   readonly origin: Origin | undefined
@@ -87,9 +92,15 @@ export class RecordEncoder {
     this.#targets = targets
   }
 
-  /** Returns the record on one line. A line that isn't a record is the value of one. */
-  encode(line: string): string {
+  /** A line of JSON that isn't a record is the value of one. */
+  encode(line: string): WrittenRecord {
     const asValue = () => this.#encodeRecord(new Map([['value', line]]))
+    if (this.#targets.value.schema !== undefined && startsWithOwnMember(line)) {
+      // The codec parses the line in any case. Only a fault needs the usual order of checks.
+      try {
+        return asValue()
+      } catch {}
+    }
     if (!isRecordJson(line)) return asValue()
     const members: Members = new Map(membersOf(line).map(({ name, text }) => [name, text]))
     const { schema, message } = this.#targets.value
@@ -108,8 +119,18 @@ export class RecordEncoder {
     )
   }
 
+  /** For a record whose key and value are bytes of the input, rather than members of JSON. */
+  encodeBare(record: WrittenRecord): WrittenRecord {
+    const describe = (_: Side, bytes: Uint8Array) => ({
+      json: isUtf8(bytes) ? undefined : formatPart(Buffer.from(bytes)),
+      origin: undefined,
+      isConsumed: false,
+    })
+    return this.#encodeParts(record, describe)
+  }
+
   /** `line` is given if it could also have been meant as the value. */
-  #encodeRecord(given: Members, line?: string): string {
+  #encodeRecord(given: Members, line?: string): WrittenRecord {
     const members = new Map(given).set('value', given.get('value') ?? 'null')
     const [keyOrigin, valueOrigin] = sides.map((side) => takeOrigin(members, `${side}Schema`))
     if (members.delete('mixedSchemas') && this.#targets.value.choice !== 'file')
@@ -117,28 +138,34 @@ export class RecordEncoder {
     const origins = { key: keyOrigin, value: valueOrigin }
     const isDecoded = keyOrigin !== undefined || valueOrigin !== undefined
     this.#hasRestored ||= isDecoded
-    const record = readRecordJson(joinMembers(members))
-    const headers = [...record.headers]
     const isConsumed = isDecoded || members.has('offset')
+    const describe = (side: Side) => ({
+      json: members.get(side),
+      origin: origins[side],
+      isConsumed,
+    })
+    return this.#encodeParts(readRecordMembers(members), describe, line)
+  }
+
+  #encodeParts(
+    record: WrittenRecord,
+    describe: (side: Side, bytes: Uint8Array) => Pick<Part, 'json' | 'origin' | 'isConsumed'>,
+    line?: string,
+  ): WrittenRecord {
+    const encoded = { ...record, headers: [...record.headers] }
+    const { headers } = encoded
     for (const side of sides) {
       const bytes = record[side]
       if (bytes === null) continue
-      const json = members.get(side)!
-      const part = { side, json, bytes, headers, origin: origins[side], isConsumed }
+      const { json, origin, isConsumed } = describe(side, bytes)
+      const part = { side, json, bytes, headers, origin, isConsumed }
       const schema = this.#chooseSchema(part)
       if (schema === undefined) continue
       const data = this.#encodePart(part, schema, line)
-      members.set(side, formatBytes(data && frame(data, schema, side, headers)))
-      members.delete(`${side}Text`)
+      encoded[side] = data && frame(data, schema, side, headers)
     }
     if (this.#hasRestored && this.#converted !== undefined) throw mixedInput(this.#converted)
-    if (headers.some((header, at) => header !== record.headers[at])) {
-      const texts = headers.map(
-        ({ key, value }) => `{"key":${JSON.stringify(key)},"value":${formatBytes(value)}}`,
-      )
-      members.set('headers', `[${texts.join(',')}]`)
-    }
-    return joinMembers(members)
+    return encoded
   }
 
   /** Undefined: the part stays as it is. */
@@ -156,7 +183,10 @@ export class RecordEncoder {
       )
     }
     if (schema === undefined || (isConsumed && this.#isEncoded(part))) return undefined
-    if (choice === 'implied' && (base64In(json) !== null || (isConsumed && this.#hasRestored))) {
+    if (
+      choice === 'implied' &&
+      (base64In(json ?? '') !== null || (isConsumed && this.#hasRestored))
+    ) {
       return undefined
     }
     const implied = isConsumed && side === 'value' ? this.#findImplied(part) : undefined
@@ -169,7 +199,7 @@ export class RecordEncoder {
   /** `--output objects` leaves out the origin of a value if this finds its schema. */
   #findImplied({ json, bytes }: Part): RegisteredSchema | undefined {
     const { choice, versions, message } = this.#targets.value
-    if (choice !== 'latest' || message !== undefined || !/^[[{]/.test(json)) return undefined
+    if (choice !== 'latest' || message !== undefined || !/^[[{]/.test(json ?? '')) return undefined
     const text = Buffer.from(bytes).toString()
     return versions.findLast(({ parsed }) => fitsExactly(text, parsed.codec))
   }
@@ -216,6 +246,7 @@ export class RecordEncoder {
     const { codec } = schema.parsed
     try {
       const original = isSameSchema ? findOriginal(part, schema.parsed) : undefined
+      if (json === undefined) return encodeText(Buffer.from(part.bytes).toString(), codec, message)
       return original ?? encodeValue(json, codec, message)
     } catch (error) {
       if (!(error instanceof DataError)) throw error
@@ -316,12 +347,8 @@ function succeeds(attempt: () => unknown): boolean {
   }
 }
 
-const formatBytes = (bytes: Uint8Array | null): string =>
-  bytes === null ? 'null' : `{"base64":"${Buffer.from(bytes).toString('base64')}"}`
-
-function joinMembers(members: Members): string {
-  const texts = [...members].map(
-    ([name, json]) => `${JSON.stringify(name)}:${/[\n\r]/.test(json) ? withoutBlanks(json) : json}`,
-  )
-  return `{${texts.join(',')}}`
+/** Whether the line starts with a member that no record has. */
+function startsWithOwnMember(line: string): boolean {
+  const name = /^\{\s*"([^"\\]*)"/.exec(line)?.[1]
+  return name !== undefined && name !== 'base64' && !recordFields.has(name)
 }

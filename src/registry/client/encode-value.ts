@@ -6,17 +6,25 @@ import { DataError, type SchemaCodec } from '../../schemas/format.ts'
  * of `jackdaw consume --output jsonl`.
  */
 export function encodeValue(json: string, codec: SchemaCodec, message?: string): Uint8Array | null {
-  const content = json.startsWith('"') ? (JSON.parse(json) as string) : null
-  if (content === null) return codec.encode(json, 'plain', message)
-  const [first, second] = /^\s*[[{]/.test(content) ? [content, json] : [json, content]
+  if (!json.startsWith('"')) return codec.encode(json, 'plain', message)
+  return encodeText(JSON.parse(json) as string, codec, message)
+}
+
+/** The text may be a string, or JSON. */
+export function encodeText(
+  content: string,
+  codec: SchemaCodec,
+  message?: string,
+): Uint8Array | null {
+  const isContainer = /^\s*[[{]/.test(content)
   try {
-    return codec.encode(first, 'plain', message)
+    return codec.encode(isContainer ? content : JSON.stringify(content), 'plain', message)
   } catch (error) {
     if (!(error instanceof DataError)) throw error
     // The text is a faulty object, even if the schema has no `type` and so accepts any string.
     if (/^\s*{/.test(content) && codec.describesObject?.()) throw error
     try {
-      return codec.encode(second, 'plain', message)
+      return codec.encode(isContainer ? JSON.stringify(content) : content, 'plain', message)
     } catch {
       throw error
     }

@@ -4,7 +4,6 @@ import { isDeepStrictEqual } from 'node:util'
 import { UserError } from '../../base/user-error.ts'
 import type { Header } from '../../protocol/batch/headers.ts'
 import { jsonLayout } from '../../record-json/json-layout.ts'
-import { readRecordJson } from '../../record-json/record-json.ts'
 import { RecordEncoder, RecordError } from '../../registry/client/encode-record.ts'
 import type { Side } from '../../registry/client/frames.ts'
 import { parseOrigin } from '../../registry/client/origin.ts'
@@ -89,7 +88,7 @@ export async function encodePart(
     })),
   })
   try {
-    const record = readRecordJson(new RecordEncoder(draft).encode(line))
+    const record = new RecordEncoder(draft).encode(line)
     return { bytes: record[side], headers: record.headers }
   } catch (error) {
     if (!(error instanceof RecordError)) throw error

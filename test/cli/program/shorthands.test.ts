@@ -33,9 +33,7 @@ test.each([
     '--output jsonl --topic orders --from=5m',
     'the topic may follow options',
   ],
-  ['produce orders', true, '--input plain --topic orders', 'a person types text'],
-  ['produce orders', false, '--input auto --topic orders', 'a pipe may have any format'],
-  ['produce orders v', true, '--input auto --topic orders v', 'a value after the topic'],
+  ['produce orders v', true, '--topic orders v', 'a value after the topic'],
 ])('jackdaw %s (terminal: %s) runs the tool with %s: %s', async (line, terminal, expected) => {
   expect((await translate(line, terminal)).argv.join(' ')).toBe(expected)
 })

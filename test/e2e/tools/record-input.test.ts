@@ -153,12 +153,17 @@ test.each([
     'a timestamp in microseconds',
     piped,
     '{"timestamp":1798364000000000,"value":1}',
-    /future.*--input plain/s,
+    /future.*--input values/s,
   ],
   ['UTF-16 without a byte-order mark', piped, 'a\0\r\0\n\0', /--input-encoding/],
   ['an array in Latin-1', piped, '["K\xf6ln"]', /--input-encoding/],
   ['half a surrogate pair in an array', piped, '["a","\\ud800"]', /Element 2.*surrogate/],
-  ['a record after a value in an array', piped, '["a",{"key":"k"}]', /Element 2.*whole record/],
+  [
+    'a record after a value in an array',
+    piped,
+    '["a",{"key":"k"}]',
+    /whole record.*--input values/,
+  ],
   [
     '--input jsonl with an argument',
     `jackdaw produce T --input jsonl '{"key":"k"}'`,
@@ -186,7 +191,7 @@ test.each([
 
 test.each([
   ['own JSON that has only record fields', piped, '{"timestamp":5,"topic":"a"}', 'empty record'],
-  ['a timestamp in seconds', piped, '{"timestamp":1798364000,"value":21.5}', '--input plain'],
+  ['a timestamp in seconds', piped, '{"timestamp":1798364000,"value":21.5}', '--input values'],
   [
     'a later object without a value',
     piped,
@@ -206,7 +211,12 @@ test.each([
     'line 3001 is read as a whole record and has the timestamp',
   ],
   ['own JSON with a topic and an offset', piped, '{"topic":"news","offset":20}', 'empty record'],
-  ['an offset that is no position', piped, '{"topic":"a","offset":0.5,"value":1}', '--input plain'],
+  [
+    'an offset that is no position',
+    piped,
+    '{"topic":"a","offset":0.5,"value":1}',
+    '--input values',
+  ],
   [
     'a timestamp in seconds beside a position',
     piped,
@@ -341,6 +351,7 @@ $ echo a | jackdaw produce ordres
 There is no topic ordres, but there is orders. Create ordres? [y/N]
 < y
 jackdaw produce: the topic ordres did not exist and was created
+Wrote 1 record to ordres (one per line).
 $ jackdaw produce orders a.json
 jackdaw produce: a.json is a file
 Use --file a.json <any>

@@ -53,7 +53,7 @@ async function produce(topic: string, ...lines: string[]): Promise<Parts[]> {
   const encoder = new RecordEncoder(
     (await planTargets(registry, topic, wanted, { needsHistory: true })).draft,
   )
-  return lines.map((line) => readRecordJson(encoder.encode(line)))
+  return lines.map((line) => encoder.encode(line))
 }
 
 const toHex = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes).toString('hex')

@@ -1,3 +1,4 @@
+import { formatNames } from '../../../base/format-names.ts'
 import {
   bootstrapOption,
   commandConfigOption,
@@ -150,11 +151,11 @@ export const consoleProducerDeclaration = {
     {
       name: 'input',
       description:
-        'Input format: plain (each line is a value), jsonl (records as "jackdaw consume" prints them), kcat (the output of kcat -J), file (the whole input is one value), or auto, which is the default of "jackdaw produce".',
+        'Input format: plain (each line is a value), values (each JSON object or array element is a value), csv or tsv (each row is a JSON object), jsonl (records as "jackdaw consume" prints them), kcat (the output of kcat -J), file (the whole input is one value), or auto, which is the default of "jackdaw produce".',
       argument: {
         type: 'String',
         name: 'format',
-        oneOf: ['auto', 'plain', 'json', 'jsonl', 'kcat', 'file'],
+        oneOf: ['auto', 'plain', 'values', 'csv', 'tsv', 'json', 'jsonl', 'kcat', 'file'],
       },
       ours: true,
     },
@@ -190,8 +191,28 @@ export const consoleProducerDeclaration = {
     },
     {
       name: 'key-separator',
-      description: 'Split each line into key and value at the first occurrence of this text.',
+      description:
+        'Split each line into key and value at the first occurrence of this text outside JSON.',
       argument: { type: 'String', name: 'text' },
+      ours: true,
+    },
+    {
+      name: 'key-field',
+      description: 'Take each key from this CSV column or JSON field, such as id or $.user.id.',
+      argument: { type: 'String', name: 'field' },
+      ours: true,
+    },
+    {
+      name: 'key-format',
+      description:
+        'Write keys as Kafka’s serializers do: long, int, short, double, float, boolean or uuid. hex takes any bytes as digits.',
+      argument: { type: 'String', name: 'format', oneOf: formatNames },
+      ours: true,
+    },
+    {
+      name: 'value-format',
+      description: 'Write values in this format, as --key-format does for keys.',
+      argument: { type: 'String', name: 'format', oneOf: formatNames },
       ours: true,
     },
     {

@@ -51,7 +51,7 @@ export class Failures {
   readonly #machine: Machine
   readonly #style: FailureStyle
   readonly #isQuiet: boolean
-  /** Lines that failed as those before them did. They are told together. */
+  /** Consecutive lines with the same error, which are reported together. */
   #more: Run | null = null
   #last: Run | null = null
   /** Whether the hint about the missing permission was printed. */
@@ -100,15 +100,15 @@ export class Failures {
       this.#more =
         this.#more === null ? run : { ...this.#more, count: this.#more.count + run.count }
     } else {
-      this.tellRest()
-      this.#tellLines(run)
+      this.reportRest()
+      this.#reportLines(run)
     }
     this.#last = run
   }
 
   /** Reports the lines that `take` has put together. */
-  tellRest(): void {
-    if (this.#more !== null) this.#tellLines(this.#more)
+  reportRest(): void {
+    if (this.#more !== null) this.#reportLines(this.#more)
     this.#more = null
   }
 
@@ -122,7 +122,7 @@ export class Failures {
     if (this.#style.isKafkaScript) stderr.write(this.#event(record, error))
     else {
       const { topic, line } = record
-      this.#tellLines({ topic, first: line - 1 - this.linesBefore, count: 1, error })
+      this.#reportLines({ topic, first: line - 1 - this.linesBefore, count: 1, error })
     }
   }
 
@@ -151,7 +151,7 @@ export class Failures {
    * Reports consecutive lines with the same error in one sentence. Otherwise a lost connection
    * could give millions of messages.
    */
-  #tellLines({ topic, first, count, error, mayBeAppended }: Run): void {
+  #reportLines({ topic, first, count, error, mayBeAppended }: Run): void {
     const { unit = 'line', user = null } = this.#style
     const line = this.linesBefore + first + 1
     const lines =

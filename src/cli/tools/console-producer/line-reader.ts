@@ -12,11 +12,12 @@ import type { Invocation } from '../../run/invocation.ts'
 import type { Machine } from '../../run/machine.ts'
 import { applies } from '../../run/terminal-rules.ts'
 import { lineReader } from './declaration.ts'
-import { readerOptions, wrappingOptions } from './record-options.ts'
+import { readerOptions, wrappingOptions } from './plan.ts'
 import { readerProperties } from './settings.ts'
 
 export interface LineReader {
-  makeParts(): Parts | LateParts
+  /** Absent if the options leave each line as a bare value. */
+  makeParts?(): Parts | LateParts
   /** Throws if the reader's schema registry belongs to another cluster. */
   ensurePaired?(cluster: Cluster): Promise<void>
 }
@@ -26,7 +27,7 @@ export async function prepareLineReader(invocation: Invocation): Promise<LineRea
   const { options, machine } = invocation
   const name = options.text('line-reader')!
   const type = typeOfClass(name, 'Reader')
-  const isSingle = ['value', 'no-value', 'file'].some((option) => options.has(option))
+  const isSingle = (['value', 'no-value', 'file'] as const).some((option) => options.has(option))
   const own = wrappingOptions.find((option) => options.has(option))
   const kafkas = readerOptions.find((option) => options.has(option))
   if (own !== undefined && kafkas !== undefined)
@@ -49,7 +50,7 @@ export async function prepareLineReader(invocation: Invocation): Promise<LineRea
   const properties = readerProperties(options)
   if (applies('refuseEarly', machine)) ensureMeant(properties, machine)
   const settings = readerSettings(properties)
-  return { makeParts: () => new LineParts(settings) }
+  return kafkas === undefined ? {} : { makeParts: () => new LineParts(settings) }
 }
 
 async function prepareSchemaReader(
@@ -62,7 +63,7 @@ async function prepareSchemaReader(
     import('../../connect/registry-owner.ts'),
   ])
   const properties = readerProperties(options)
-  if (presentation.isForPerson) tellEscapes(properties, machine)
+  if (presentation.isForPerson) reportEscapes(properties, machine)
   const chosen = { ...target.options, properties }
   const registry = await registryOf(chosen, machine)
   const parts = await schemaParts({
@@ -85,10 +86,10 @@ async function prepareSchemaReader(
 function ensureMeant(properties: ReadonlyMap<string, string>, machine: Machine): void {
   const [fault] = settingFaults(properties, readerSettingNames)
   if (fault !== undefined) throw refused(fault)
-  tellEscapes(properties, machine)
+  reportEscapes(properties, machine)
 }
 
-function tellEscapes(properties: ReadonlyMap<string, string>, { stderr }: Machine): void {
+function reportEscapes(properties: ReadonlyMap<string, string>, { stderr }: Machine): void {
   // headers.separator is missing here, because it is a regular expression, in which \t is a tab.
   const literal = ['key.separator', 'headers.delimiter', 'headers.key.separator']
   for (const hint of escapeHints(properties, literal)) stderr.write(`${hint}\n`)

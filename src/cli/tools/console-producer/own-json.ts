@@ -1,6 +1,7 @@
 /** Warns if input that was recognized as whole records may be the user's own JSON. */
 import { spanWidth } from '../../../protocol/batch/spans.ts'
 import type { CutLines, Parts, Taken } from '../../../record-input/parts.ts'
+import { ownJsonHint } from '../../../record-input/reading.ts'
 import { isJson } from '../../../record-json/json-text.ts'
 import {
   findLosses,
@@ -14,9 +15,6 @@ import {
  * examined that became a tombstone or got a timestamp in seconds.
  */
 const fullyExaminedMax = 1000
-
-export const ownJsonHint =
-  'If this is your own JSON, use --input plain to write each line as a value.'
 
 type Warn = (message: string, hint: string) => void
 

@@ -11,13 +11,13 @@ import {
 import type { ProducerSettings } from '../../../client/producer/settings.ts'
 import { orThrow } from '../../../client/result.ts'
 import { ToolError } from '../../../compat/tool-error.ts'
+import type { Head } from '../../../host/look-ahead.ts'
 import type { Suggest } from '../../../inspect/connect-options.ts'
 import { type Slices, spanWidth } from '../../../protocol/batch/spans.ts'
 import { BatchWriter } from '../../../protocol/batch/writer.ts'
 import type { CutLines, Cutter, Parts } from '../../../record-input/parts.ts'
+import { ownJsonHint } from '../../../record-input/reading.ts'
 import { isMissing } from '../../connect/missing-topics.ts'
-import type { Head } from './look-ahead.ts'
-import { ownJsonHint } from './own-json.ts'
 import type { TopicRules } from './topic-rules.ts'
 
 /** A higher partition number is more likely a mistake than a wish for that many. */
@@ -45,11 +45,10 @@ export function checkHead(
   const sizeMax = Math.min(limits.maxRequestSize, limits.bufferMemory)
   const [earliest, latest] = [now - topic.beforeMaxMs, now + topic.afterMaxMs]
   const check = (lines: CutLines) => {
-    const mayBeLarge =
-      lines.bounds[lines.count * 2 - 1]! - lines.bounds[0]! + sizeMargin >
-      Math.min(sizeMax, topic.batchBytesMax)
     const { slices, partitions, fault } = parts.take(lines)
-    const { spans, count, timestamps } = slices
+    const { source, headers, spans, count, timestamps } = slices
+    const mayBeLarge =
+      source.length + (headers?.length ?? 0) + sizeMargin > Math.min(sizeMax, topic.batchBytesMax)
     for (let i = 0; mayBeLarge && i < count; i++) {
       const size = spanSizeMax(spans, i)
       if (size > sizeMax) throw rejectSize(recordCount + i + 1, size, limits)
@@ -73,7 +72,11 @@ export function checkHead(
       highest = Math.max(highest, partitions[i]!)
   }
   // Parsing overwrites its input.
-  for (const chunk of chunks) for (const lines of cutter.push(Buffer.from(chunk))) check(lines)
+  const copy = Buffer.allocUnsafeSlow(chunks.reduce((max, { length }) => Math.max(max, length), 0))
+  for (const chunk of chunks) {
+    copy.set(chunk)
+    for (const lines of cutter.push(copy.subarray(0, chunk.length))) check(lines)
+  }
   const last = isComplete ? cutter.finish() : null
   if (last !== null) check(last)
   return highest
@@ -125,7 +128,7 @@ function rejectForTopic(
 
 const rejectKeyless = (number: number, { topic }: TopicRules): ToolError =>
   new ToolError(`record ${number} has no key, but ${topic} is compacted. Nothing was sent.`, {
-    hint: 'Give every record a key, for example with --key or --key-separator.',
+    hint: 'Give every record a key, for example with --key, --key-field or --key-separator.',
   })
 
 function rejectTimestamp(number: number, timestamp: number, { topic, now }: Rules): ToolError {

@@ -1,6 +1,7 @@
 import { describeExpired } from '../../../operations/expired-records.ts'
+import { ownJsonHint } from '../../../record-input/reading.ts'
 import { type Invocation, suggest } from '../../run/invocation.ts'
-import { type OwnJsonWarning, ownJsonHint } from './own-json.ts'
+import type { OwnJsonWarning } from './own-json.ts'
 
 interface Written {
   /** Infinite if the topic doesn't delete records by age, or if the user may not know. */

@@ -17,6 +17,9 @@ const omitted = [
   'key-message',
   'file',
   'key-separator',
+  'key-field',
+  'key-format',
+  'value-format',
   'empty-as-null',
 ]
 

@@ -1,31 +1,20 @@
-/** Encodes the keys and values of the input with the schemas of `--schema` and `--key-schema`. */
+/** Finds or registers the schemas of `--schema` and `--key-schema`, and encodes the input. */
 
 import type { Cluster } from '../../../client/cluster.ts'
 import { refused, ToolError } from '../../../compat/tool-error.ts'
+import { replayChunks } from '../../../host/look-ahead.ts'
 import type { Input } from '../../../host/stdio.ts'
 import { topicNameFault } from '../../../protocol/names.ts'
-import { JsonCutter } from '../../../record-input/json-cutter.ts'
-import type { Cutter } from '../../../record-input/parts.ts'
-import { RecordEncoder } from '../../../registry/client/encode-record.ts'
 import { planTargets, type Targets } from '../../../registry/client/targets.ts'
 import { findRegistryForWrites } from '../../connect/registry-owner.ts'
-import type { Invocation } from '../../run/invocation.ts'
-import { checkedInput } from './checked-input.ts'
-import type { Source } from './input.ts'
-import { replayChunks } from './look-ahead.ts'
-import { SchemaCutter } from './reader/schema-cutter.ts'
-
-interface Sending {
-  readonly cluster: Cluster
-  /** Whether the record comes from the command line. */
-  readonly isSingle: boolean
-  readonly isHasty: boolean
-  readonly recordBytesMax: number
-}
+import { holdRecords } from './held-records.ts'
+import type { OpenInput } from './input.ts'
+import { createSchemaSteps } from './schema-steps.ts'
+import { createSource, type Source, type SourceOptions } from './source.ts'
 
 export interface Encoding {
   /** If there is a `register`, these records lack their schema IDs and can only be checked. */
-  readonly draft: Source
+  readonly source: Source
   /** Registers the new schemas, and returns the records to send. */
   readonly register?: () => Promise<Source>
 }
@@ -35,10 +24,13 @@ export interface Encoding {
  * --sync, which send each record at once.
  */
 export async function encodeSource(
-  given: Source,
-  { options, machine, target }: Invocation,
-  { cluster, isSingle, isHasty, recordBytesMax }: Sending,
+  opened: OpenInput,
+  steps: SourceOptions,
+  cluster: Cluster,
+  recordBytesMax: number,
 ): Promise<Encoding> {
+  const { options, machine, target } = steps.invocation
+  const { topic, input: request, formats, isTyped, isSync } = steps.plan
   const value = { schema: options.text('schema'), message: options.text('message') }
   const key = { schema: options.text('key-schema'), message: options.text('key-message') }
   const registry = await findRegistryForWrites(cluster, target.options, machine)
@@ -46,29 +38,26 @@ export async function encodeSource(
     const option = options.has('schema') ? '--schema' : '--key-schema'
     throw refused(`${option} requires a schema registry: add --registry URL`)
   }
-  const topic = options.text('topic')!
   const nameFault = topicNameFault(topic)
   if (nameFault !== null) throw new ToolError(nameFault)
+  const isSingle = request.origin !== 'stream'
   const plan = await planTargets(registry, topic, { key, value }, { needsHistory: !isSingle })
-  const createCutter = (targets: Targets) =>
-    new SchemaCutter(given.makeCutter(recordBytesMax), new RecordEncoder(targets))
-  if (isHasty && !isSingle) {
-    const targets = await plan.register()
-    return { draft: { ...given, makeCutter: () => createCutter(targets) } }
+  const encode = (input: Input, targets: Targets) => {
+    // A format replaces the schema that the topic's subject would imply.
+    const choose = (side: 'key' | 'value') =>
+      formats[side] === undefined ? targets[side] : { ...targets[side], schema: undefined }
+    const schema = createSchemaSteps({ key: choose('key'), value: choose('value') })
+    return createSource({ ...opened, input }, steps, schema)
   }
-  if (!plan.isNew) return { draft: await encodeAll(given.input, createCutter(plan.draft)) }
-  const { input, replay } = recordInput(given.input)
+  if ((isTyped || isSync) && !isSingle)
+    return { source: await encode(opened.input, await plan.register()) }
+  const encodeAll = async (input: Input, targets: Targets) =>
+    holdRecords(await encode(input, targets), recordBytesMax)
+  if (!plan.isNew) return { source: await encodeAll(opened.input, plan.draft) }
+  const { input, replay } = recordInput(opened.input)
   return {
-    draft: await encodeAll(input, createCutter(plan.draft)),
-    register: async () => encodeAll(replay(), createCutter(await plan.register())),
-  }
-}
-
-async function encodeAll(input: Source['input'], cutter: Cutter): Promise<Source> {
-  return {
-    input: await checkedInput(input, cutter),
-    makeCutter: () => new JsonCutter(),
-    isJson: true,
+    source: await encodeAll(input, plan.draft),
+    register: async () => encodeAll(replay(), await plan.register()),
   }
 }
 

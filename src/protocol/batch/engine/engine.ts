@@ -5,6 +5,7 @@
  *   result       3 × 8                  further results of a call
  *   patterns     3 × patternMax         separators
  *   names        9 × 16                 the fields of a record in JSON
+ *   prefix       prefixMax              a key that all lines share
  *   lines        beginningMax and       the lines that `cutLines` returns
  *                windowSize
  *   bounds       linesMax × 2 × int32   their starts and ends
@@ -31,7 +32,9 @@ import { engineBytes } from './engine-bytes.ts'
 export const windowSize = 256 * 1024
 /** How much of a line from an earlier source `cutLines` takes. */
 export const beginningMax = 4096
-const linesMax = 8192
+/** How many lines are handled together. */
+export const linesMax = 8192
+const prefixMax = 1024
 const outSize = 3 * windowSize
 const patternMax = 256
 /** Without key, value and headers. */
@@ -97,6 +100,8 @@ export type CheckedRecords = {
 type Calls = {
   checkRecords(...places: number[]): number
   cutLines(...places: number[]): number
+  findOddQuotes(...places: number[]): number
+  findUnbalancedLine(...places: number[]): number
   splitHeaders(...places: number[]): number
   splitLines(...places: number[]): number
   scanRecords(...places: number[]): number
@@ -117,6 +122,7 @@ class Engine {
   readonly #result: DataView
   readonly #patterns: readonly Uint8Array[]
   readonly #names: Uint8Array
+  readonly #prefix: Uint8Array
   readonly #lines: Uint8Array
   readonly #bounds: Int32Array
   readonly #rests: Int32Array
@@ -144,6 +150,7 @@ class Engine {
       this.#names.set(Buffer.from(`"${name}"`), field * nameBytes)
       this.#names[(field + 1) * nameBytes - 1] = name.length + 2
     })
+    this.#prefix = this.#bytes(prefixMax)
     this.#lines = this.#bytes(beginningMax + windowSize)
     this.#bounds = this.#integers(linesMax * 2)
     this.#rests = this.#integers(linesMax * 2)
@@ -171,6 +178,22 @@ class Engine {
     const next = count === 0 ? from : from + this.#result.getInt32(0, true) - beginning.length
     const hasMore = end < source.length || count === linesMax
     return { source: lines, bounds: this.#bounds, count, next, hasMore }
+  }
+
+  findLine(
+    kind: 'findOddQuotes' | 'findUnbalancedLine',
+    { source, bounds, count }: Lines,
+    from: number,
+  ): number {
+    if (!this.#has(source) || !this.#has(bounds)) return from
+    return this.#calls[kind](source.byteOffset, bounds.byteOffset, from, count)
+  }
+
+  prependToLines(source: Uint8Array, bytes: Uint8Array): Uint8Array | null {
+    if (source !== this.#lines || bytes.length > prefixMax) return null
+    this.#prefix.set(bytes)
+    const { byteOffset } = this.#prefix
+    return new Uint8Array(this.#buffer, byteOffset, source.byteOffset + source.length - byteOffset)
   }
 
   splitHeaders(
@@ -423,9 +446,39 @@ export function loadLines(lines: Lines): Lines {
   return started().loadLines(lines)
 }
 
-/** The rows that `scanRecords` fills. There is one set of them, without headers at first. */
-export function recordRows(): RecordRows {
-  return started().recordRows()
+/**
+ * The rows that `scanRecords` fills. There is one set of them, without headers at first. More rows
+ * than that get memory of their own, and the caller has to fill them.
+ */
+export function recordRows(count: number): RecordRows {
+  if (count <= linesMax) return started().recordRows()
+  return {
+    spans: new Int32Array(count * spanWidth),
+    timestamps: new Float64Array(count),
+    partitions: new Int32Array(count),
+    headers: new HeaderBytes(),
+  }
+}
+
+/**
+ * The first line from number `from` on that has an odd number of quotes, or the number of lines.
+ * That is `from` for lines in other memory.
+ */
+export function findOddQuotes(lines: Lines, from: number): number {
+  return started().findLine('findOddQuotes', lines, from)
+}
+
+/** The same for a line that starts with a brace or bracket, and doesn't end where that closes. */
+export function findUnbalancedLine(lines: Lines, from: number): number {
+  return started().findLine('findUnbalancedLine', lines, from)
+}
+
+/**
+ * A longer view of the source of `cutLines` or `loadLines`, which starts with these bytes. Null for
+ * another source, and for too many bytes.
+ */
+export function prependToLines(source: Uint8Array, bytes: Uint8Array): Uint8Array | null {
+  return started().prependToLines(source, bytes)
 }
 
 /**

@@ -53,7 +53,7 @@ test('batches that fail one after the other with the same error are reported tog
   const [one, others, later] = ['lines 5 to 6', 'lines 7 to 10', 'lines 21 to 22']
   const text = (lines: string) => `${lines} were not delivered: the reason (KafkaStorage)\n`
   expect(machine.err()).toBe(text(one) + text(others) + text(later))
-  failures.tellRest()
+  failures.reportRest()
   expect(machine.err()).toBe(text(one) + text(others) + text(later))
 })
 

@@ -1,11 +1,12 @@
 /** `--schema`: JSON values become those of Confluent's serializers. */
 
 import { describe, expect, test } from 'vitest'
-import { checkedInput } from '../../../../src/cli/tools/console-producer/checked-input.ts'
-import { replayChunks } from '../../../../src/cli/tools/console-producer/look-ahead.ts'
-import { SchemaCutter } from '../../../../src/cli/tools/console-producer/reader/schema-cutter.ts'
+import { holdRecords } from '../../../../src/cli/tools/console-producer/held-records.ts'
+import { createSchemaSteps } from '../../../../src/cli/tools/console-producer/schema-steps.ts'
+import { replayChunks } from '../../../../src/host/look-ahead.ts'
 import { JsonCutter } from '../../../../src/record-input/json-cutter.ts'
-import { RecordEncoder } from '../../../../src/registry/client/encode-record.ts'
+import type { Taken } from '../../../../src/record-input/parts.ts'
+import { readPart } from '../../../../src/record-input/stages.ts'
 import { formats } from '../../../../src/schemas/formats.ts'
 
 const order = {
@@ -20,24 +21,36 @@ const order = {
 const parseSchema = (type: string, schema: object) =>
   formats.get(type)!.parse(JSON.stringify(schema))
 
-/** Returns the lines for the producer. */
-async function encode(text: string | Buffer, parsed = parseSchema('AVRO', order)): Promise<string> {
+/** Returns the records for the producer. */
+async function encode(text: string | Buffer, parsed = parseSchema('AVRO', order)) {
   const schema = { id: 258, guid: '', title: 'order.avsc', parsed }
   const none = { versions: [], message: undefined }
-  const encoder = new RecordEncoder({
+  const steps = createSchemaSteps({
     key: { ...none, subject: 'orders-key', choice: 'implied', schema: undefined },
     value: { ...none, subject: 'orders-value', choice: 'file', schema },
   })
-  const cutter = new SchemaCutter(new JsonCutter(), encoder)
-  const input = await checkedInput(replayChunks([Buffer.from(text as string)]), cutter)
-  const chunks: Uint8Array[] = []
-  input.start({ chunk: (bytes) => chunks.push(bytes), end() {} })
-  return Buffer.concat(chunks).toString()
+  const held = await holdRecords({
+    input: replayChunks([Buffer.from(text as string)]),
+    makeCutter: () => new JsonCutter(),
+    makeParts: steps.makeJsonParts,
+  })
+  const groups = held.head!.chunks.flatMap((chunk) => [...held.makeCutter().push(chunk)])
+  return groups.flatMap((lines) => {
+    const { slices, partitions } = held.makeParts().take(lines) as Taken
+    return Array.from(lines.numbers!, (line, i) => ({
+      line,
+      partition: partitions![i],
+      key: readPart(slices, i, 'key')?.toString() ?? null,
+      value: readPart(slices, i, 'value')?.toString('hex') ?? null,
+    }))
+  })
 }
 
-const base64 = (...bytes: number[]) =>
-  `{"base64":"${Buffer.from([0, 0, 0, 1, 2, ...bytes]).toString('base64')}"}`
-const anna = base64(10, 2, 8, ...Buffer.from('anna'))
+const framed = (...bytes: number[]) => Buffer.from([0, 0, 0, 1, 2, ...bytes]).toString('hex')
+const record = (value: string | null, key: string | null = null) => [
+  { line: 1, partition: -1, key, value },
+]
+const anna = framed(10, 2, 8, ...Buffer.from('anna'))
 
 describe('the value', () => {
   test.each([
@@ -45,22 +58,22 @@ describe('the value', () => {
     { why: 'with wrappers', value: '{"id":5,"customer":{"string":"anna"}}' },
     { why: 'as text, from the command line', value: '"{\\"id\\":5,\\"customer\\":\\"anna\\"}"' },
   ])('can be JSON $why', async ({ value }) => {
-    expect(await encode(`{"key":"k","value":${value}}`)).toBe(`{"key":"k","value":${anna}}\n`)
+    expect(await encode(`{"key":"k","value":${value}}`)).toEqual(record(anna, 'k'))
   })
 
   test('can be missing, which deletes the key', async () => {
-    expect(await encode('{"key":"k"}')).toBe('{"key":"k","value":null}\n')
+    expect(await encode('{"key":"k"}')).toEqual(record(null, 'k'))
   })
 
   test('can be the whole line, or an element of an array', async () => {
-    expect(await encode('{"id":5,"customer":"anna"}')).toBe(`{"value":${anna}}\n`)
-    expect(await encode('[{"id":5,"customer":"anna"}]')).toBe(`{"value":${anna}}\n`)
+    expect(await encode('{"id":5,"customer":"anna"}')).toEqual(record(anna))
+    expect(await encode('[{"id":5,"customer":"anna"}]')).toEqual(record(anna))
     const likeRecord = parseSchema('AVRO', {
       ...{ type: 'record', name: 'Setting' },
       fields: ['name', 'value'].map((name) => ({ name, type: 'string' })),
     })
-    const bytes = base64(2, ...Buffer.from('a'), 2, ...Buffer.from('b'))
-    expect(await encode('{"name":"a","value":"b"}', likeRecord)).toBe(`{"value":${bytes}}\n`)
+    const bytes = framed(2, ...Buffer.from('a'), 2, ...Buffer.from('b'))
+    expect(await encode('{"name":"a","value":"b"}', likeRecord)).toEqual(record(bytes))
   })
 
   test.each([
@@ -79,22 +92,24 @@ describe('the value', () => {
     {},
   ])('can be a string that begins with a brace, with the schema %j', async (schema) => {
     const text = '"{name} has joined"'
-    expect(await encode(`{"value":${text}}`, parseSchema('JSON', schema))).toBe(
-      `{"value":${base64(...Buffer.from(text))}}\n`,
+    expect(await encode(`{"value":${text}}`, parseSchema('JSON', schema))).toEqual(
+      record(framed(...Buffer.from(text))),
     )
   })
 
   test('can be a string that looks like JSON', async () => {
     const string = parseSchema('AVRO', { type: 'string' })
-    const bytes = base64(4, ...Buffer.from('{}'))
-    expect(await encode('{"value":"{}"}', string)).toBe(`{"value":${bytes}}\n`)
+    const bytes = framed(4, ...Buffer.from('{}'))
+    expect(await encode('{"value":"{}"}', string)).toEqual(record(bytes))
   })
 })
 
 test('records keep their other fields and the numbers of their lines', async () => {
   const text = '\n{"value":{"id":5,"customer":"anna"},"partition":2}\n\n\n{"value":null}'
-  const lines = ['', `{"value":${anna},"partition":2}`, '', '', '{"value":null}', '']
-  expect(await encode(text)).toBe(lines.join('\n'))
+  expect(await encode(text)).toEqual([
+    { line: 2, partition: 2, key: null, value: anna },
+    { line: 5, partition: -1, key: null, value: null },
+  ])
 })
 
 test.each([
@@ -129,18 +144,18 @@ describe('a line that has only the members of a record', () => {
   const reading = withFields({ timestamp: 'long', value: 'int' })
 
   test('is the value if only that reading fits', async () => {
-    expect(await encode('{"timestamp":1,"value":3}', reading)).toBe(`{"value":${base64(2, 6)}}\n`)
+    expect(await encode('{"timestamp":1,"value":3}', reading)).toEqual(record(framed(2, 6)))
   })
 
   test('is refused if both readings fit, and either can be chosen', async () => {
     await expect(encode('{"key":"a","value":null}', setting)).rejects.toThrow(
       /Line 1 is ambiguous: .* \{"value": …\}.* "headers": \[\]/,
     )
-    expect(await encode('{"value":{"key":"a","value":null}}', setting)).toBe(
-      `{"value":${base64(2, 97, 0)}}\n`,
+    expect(await encode('{"value":{"key":"a","value":null}}', setting)).toEqual(
+      record(framed(2, 97, 0)),
     )
     const tombstone = '{"key":"a","value":null,"headers":[]}'
-    expect(await encode(tombstone, setting)).toBe(`${tombstone}\n`)
+    expect(await encode(tombstone, setting)).toEqual(record(null, 'a'))
   })
 
   test('has both reasons if neither reading fits', async () => {
@@ -152,9 +167,7 @@ describe('a line that has only the members of a record', () => {
   test('is a record if a JSON Schema merely allows those members', async () => {
     const open = parseSchema('JSON', { properties: { id: { type: 'integer' } } })
     await expect(encode('{"key":"a","value":{"id":"x"}}', open)).rejects.toThrow('does not fit')
-    const bytes = base64(...Buffer.from('{"id":1}'))
-    expect(await encode('{"key":"a","value":{"id":1}}', open)).toBe(
-      `{"key":"a","value":${bytes}}\n`,
-    )
+    const bytes = framed(...Buffer.from('{"id":1}'))
+    expect(await encode('{"key":"a","value":{"id":1}}', open)).toEqual(record(bytes, 'a'))
   })
 })

@@ -1,6 +1,6 @@
 /** Holds back the beginning of the input, so that it can be checked before anything is sent. */
-import type { Cancel, Clock } from '../../../host/clock.ts'
-import type { Input } from '../../../host/stdio.ts'
+import type { Cancel, Clock } from './clock.ts'
+import type { Input } from './stdio.ts'
 
 const heldBytesMax = 64 * 1024 * 1024
 /** A stream such as `tail -f` never ends, so it's held only until it pauses, and not for long. */

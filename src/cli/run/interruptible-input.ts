@@ -1,10 +1,10 @@
 /** Owns standard input and signals from the first byte, so that no record is lost in silence. */
-import { deferred } from '../../../base/deferred.ts'
-import { within } from '../../../client/within.ts'
-import { type Cancel, type Clock, pause } from '../../../host/clock.ts'
-import type { Input } from '../../../host/stdio.ts'
-import type { Cutter } from '../../../record-input/parts.ts'
-import type { Signal } from '../../run/machine.ts'
+import { deferred } from '../../base/deferred.ts'
+import { within } from '../../client/within.ts'
+import { type Cancel, type Clock, pause } from '../../host/clock.ts'
+import type { Input } from '../../host/stdio.ts'
+import type { Cutter } from '../../record-input/parts.ts'
+import type { Signal } from './machine.ts'
 
 /** How long the writer of a pipe gets to finish. `docker stop` waits ten seconds. */
 const drainMs = 5000
@@ -54,6 +54,7 @@ export class InterruptibleInput implements Input {
   #hasBytes = false
   #endsWithLine = true
   #drainedBytes = 0
+  #setupDeadline: number | undefined
   #cancelDrain: Cancel = () => {}
 
   constructor(input: Input, clock: Clock, { drainsPipe }: { drainsPipe: boolean }) {
@@ -91,7 +92,8 @@ export class InterruptibleInput implements Input {
     await Promise.race([work, this.signalled.then(() => this.#ended.promise)])
     if (this.signal === null) return work
     if (this.isAbandoned || (this.#ending !== null && !this.#hasBytes)) return null
-    const outcome = await within(this.#clock, setupMsMax, work)
+    this.#setupDeadline ??= this.#clock.monotonic() + setupMsMax
+    const outcome = await within(this.#clock, this.#setupDeadline - this.#clock.monotonic(), work)
     return outcome.ended ? outcome.value : null
   }
 

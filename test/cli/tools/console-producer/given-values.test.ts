@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { parse } from '../../../../src/cli/options/parse.ts'
 import { resolvePresentation } from '../../../../src/cli/run/invocation.ts'
 import { consoleProducerDeclaration } from '../../../../src/cli/tools/console-producer/declaration.ts'
-import { listGivenRecords } from '../../../../src/cli/tools/console-producer/record-options.ts'
+import { listGivenValues } from '../../../../src/cli/tools/console-producer/given-values.ts'
 import { scriptedMachine } from '../../machine.ts'
 
 function written(...words: readonly string[]) {
@@ -14,19 +14,18 @@ function written(...words: readonly string[]) {
     behaviour: { isOwnCommand: true },
     presentation: resolvePresentation('console-producer', call),
   }
-  const text = listGivenRecords(invocation, () => 1000)?.[0] ?? null
-  return { record: text === null ? null : JSON.parse(text), said: machine.err() }
+  const { bytes } = listGivenValues(invocation, () => 1000)![0]!
+  return { value: bytes?.toString() ?? null, said: machine.err() }
 }
 
 test('--no-value writes null, and the text "null" gets a hint to this option', () => {
   const none = written('--key', 'ann', '--no-value')
-  expect(none).toEqual({ record: { key: 'ann', value: null, headers: [] }, said: '' })
+  expect(none).toEqual({ value: null, said: '' })
   const text = written('--key', 'ann', 'null')
-  expect(text.record).toEqual({ key: 'ann', value: 'null', headers: [] })
+  expect(text.value).toBe('null')
   expect(text.said).toContain('use --no-value to write a tombstone')
 })
 
 test('a record cannot have both a value and --no-value', () => {
   expect(() => written('--no-value', 'x')).toThrow('cannot be used with a value')
-  expect(written().record).toBeNull()
 })

@@ -1,0 +1,102 @@
+/** The values of `--value`, `--no-value`, `--file` and `jackdaw produce TOPIC VALUE`. */
+import { plainWord } from '../../../base/shell-word.ts'
+import { refused, ToolError } from '../../../compat/tool-error.ts'
+import { isFile, readSmallFile } from '../../../host/files.ts'
+import { rejectLongInput } from '../../../record-input/limits.ts'
+import type { Options } from '../../options/options.ts'
+import type { Invocation } from '../../run/invocation.ts'
+import { applies } from '../../run/terminal-rules.ts'
+import { namesStdin, readerOptions } from './plan.ts'
+
+export interface GivenValue {
+  readonly bytes: Buffer | null
+  /** The file that the bytes are from. */
+  readonly path?: string
+}
+
+/** Null for `--file -`, whose value is standard input. */
+export function listGivenValues(
+  call: Omit<Invocation, 'tool' | 'target'>,
+  findFileBytesMax: () => number,
+): GivenValue[] | null {
+  const { options, machine, behaviour, presentation } = call
+  const words = behaviour.isOwnCommand ? options.operands : []
+  const values = [...options.all('value'), ...words]
+  const files = options.all('file')
+  const isEmpty = options.has('no-value')
+  if (isEmpty && values.length > 0) throw refused('--no-value cannot be used with a value')
+  if (files.length > 0 && (isEmpty || values.length > 0)) {
+    throw refused(`--file cannot be used with ${isEmpty ? '--no-value' : 'a value'}`)
+  }
+  const idle = ([...readerOptions, 'input-encoding'] as const).find((name) => options.has(name))
+  if (idle !== undefined) throw refused(`--${idle} only applies to standard input`)
+  const { warn } = presentation
+  if (files.length > 0) {
+    if (!['auto', 'file', undefined].includes(options.text('input'))) {
+      throw refused(
+        `--file writes a whole file as one record; with --input, use < ${plainWord(files[0]!)}`,
+      )
+    }
+    if (namesStdin(call, files)) return null
+    return files.map((path) => ({ path, bytes: readValueFile(path, findFileBytesMax()) }))
+  }
+  ensureInputFits(options, values)
+  if (words.length > 0 && words.every(isFile)) {
+    const file = plainWord(words[0]!)
+    const choices = `--file ${file} to write it as one record, < ${file} to write its lines, or --value ${file} to write its name`
+    if (applies('refuseFileName', machine) || values.length > 1)
+      throw new ToolError(`${file} is a file`, { hint: `Use ${choices}.` })
+    warn(`writing the name of the file ${file}; use ${choices}`)
+  }
+  if (values.length > 1) {
+    throw refused(
+      `a record has one value, not ${values.length}; quote a value that contains spaces`,
+    )
+  }
+  if (values[0] === 'null' && presentation.isForPerson) {
+    warn('the value is the string "null"; use --no-value to write a tombstone')
+  }
+  // Node.js decodes arguments as UTF-8, so the original bytes are lost by now.
+  if (
+    [...values, ...options.all('key'), ...options.all('header')].some((text) =>
+      text.includes('\ufffd'),
+    )
+  ) {
+    warn(
+      'an argument contains U+FFFD, which replaces bytes that are not UTF-8; use --file or standard input to write such bytes',
+    )
+  }
+  return [{ bytes: isEmpty ? null : Buffer.from(values[0]!) }]
+}
+
+/** An argument is always one bare value, so `--input` mustn't promise anything else. */
+function ensureInputFits(options: Options, values: readonly string[]): void {
+  const format = options.text('input') ?? 'auto'
+  const isSplit =
+    format === 'plain' &&
+    !options.has('key-separator') &&
+    values.some((value) => /[\n\r]/.test(value))
+  if (!isSplit && ['auto', 'plain', 'values', 'file'].includes(format)) return
+  throw refused(
+    `--input ${format} only applies to standard input; pipe the records in, or omit --input to write one value as it is`,
+  )
+}
+
+function readValueFile(path: string, bytesMax: number): Buffer {
+  let content: Buffer | null
+  try {
+    content = readSmallFile(path, bytesMax)
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException
+    throw new ToolError(
+      code === 'ENOENT' ? `there is no file ${path}` : `can't read ${path}: ${message}`,
+      { cause },
+    )
+  }
+  if (content === null)
+    throw rejectLongInput(
+      `The file ${path}`,
+      `To write its lines, use < ${plainWord(path)} instead of --file.`,
+    )
+  return content
+}

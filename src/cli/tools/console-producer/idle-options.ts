@@ -1,0 +1,40 @@
+/** Warns of options that won't do what they seem to say. */
+import { plainWord } from '../../../base/shell-word.ts'
+import type { Presentation } from '../../run/invocation.ts'
+import type { ProducePlan } from './plan.ts'
+
+const serializerFormats = new Map(
+  ['Long', 'Short', 'Double', 'Float', 'Boolean', 'UUID']
+    .map((type) => [type, type.toLowerCase()] as const)
+    .concat([['Integer', 'int']]),
+)
+/** These write the input as it is, and so does `produce`. */
+const neutralTypes = ['String', 'ByteArray', 'ByteBuffer', 'Bytes']
+
+export function warnOfIdleOptions(
+  plan: ProducePlan,
+  properties: ReadonlyMap<string, string>,
+  { warn, isKafkaScript }: Presentation,
+): void {
+  if (isKafkaScript) return
+  const { fixedKey, formats, input } = plan
+  if (fixedKey !== undefined && /^\$[.[]\S+$|^\.[a-z_][\w.]*$/i.test(fixedKey)) {
+    warn(
+      `every record gets the text ${fixedKey} as its key`,
+      `To take each key from the value, use --key-field ${plainWord(fixedKey)} instead.`,
+    )
+  }
+  for (const side of ['key', 'value'] as const) {
+    const name = properties.get(`${side}.serializer`)
+    const type = name?.replace(/^.*\./, '').replace(/Serializer$/, '') ?? 'String'
+    const format = serializerFormats.get(type)
+    const needsSchema = /^Kafka(Avro|Protobuf|JsonSchema)$/.test(type)
+    if (neutralTypes.includes(type) || formats[side] !== undefined) continue
+    if (needsSchema && input.hasSchema) continue
+    const option = needsSchema
+      ? `${side === 'key' ? '--key-schema' : '--schema'} FILE`
+      : format && `--${side}-format ${format}`
+    const problem = `${side}.serializer has no effect, so ${side}s are written as they are in the input`
+    warn(problem, ...(option === undefined ? [] : [`To encode them, use ${option}.`]))
+  }
+}

@@ -1,0 +1,73 @@
+/** Encodes keys and values with their schemas, on the path from the input to records. */
+import { isUtf8 } from 'node:buffer'
+import { decodeHeaders } from '../../../protocol/batch/headers.ts'
+import { spanWidth } from '../../../protocol/batch/spans.ts'
+import { convertParts } from '../../../record-input/converted-parts.ts'
+import { rejectRecord, rejectWithAdvice } from '../../../record-input/input-error.ts'
+import { packEach, RecordPacker } from '../../../record-input/packed-records.ts'
+import type { Taken } from '../../../record-input/parts.ts'
+import { kafkaException } from '../../../record-input/reader.ts'
+import { readPart } from '../../../record-input/stages.ts'
+import { AdvisedError } from '../../../record-json/advised-error.ts'
+import type { WrittenRecord } from '../../../record-json/record-json.ts'
+import { RecordEncoder, RecordError } from '../../../registry/client/encode-record.ts'
+import type { Targets } from '../../../registry/client/targets.ts'
+import { createTypedFormatter } from '../../../registry/client/typed-cells.ts'
+import type { SchemaSteps } from './source.ts'
+
+export function createSchemaSteps(targets: Targets): SchemaSteps {
+  const { schema, message } = targets.value
+  return {
+    makeJsonParts() {
+      const encoder = new RecordEncoder(targets)
+      return convertParts((json, line) => {
+        try {
+          if (isUtf8(json)) return encoder.encode(json.toString())
+          throw new Error('its bytes are not UTF-8; --input-encoding sets the encoding')
+        } catch (error) {
+          throw rejectLine(line, error as Error)
+        }
+      })
+    },
+    makeStage() {
+      const encoder = new RecordEncoder(targets)
+      const packer = new RecordPacker()
+      return (taken, findLine) =>
+        packEach(packer, { count: taken.slices.count, fault: taken.fault }, (i) => {
+          try {
+            packer.add(encoder.encodeBare(readRecord(taken, i)), findLine(i))
+          } catch (error) {
+            throw rejectLine(findLine(i), error as Error)
+          }
+        })
+    },
+    createFormatter:
+      schema && ((names) => createTypedFormatter(names, schema.parsed.codec, message)),
+  }
+}
+
+function readRecord({ slices, partitions }: Taken, index: number): WrittenRecord {
+  const { spans, headers: bytes = slices.source, timestamps } = slices
+  const at = index * spanWidth
+  return {
+    key: readPart(slices, index, 'key'),
+    value: readPart(slices, index, 'value'),
+    headers: decodeHeaders(
+      { bytes, position: spans[at + 5]!, end: spans[at + 6]! },
+      spans[at + 4]!,
+    ),
+    timestamp: timestamps?.[index] ?? null,
+    partition: partitions?.[index] ?? null,
+  }
+}
+
+function rejectLine(line: number, error: Error): Error {
+  if (!(error instanceof RecordError)) {
+    // Advice on another --input format doesn't hold with a schema.
+    const reason =
+      error instanceof AdvisedError ? new AdvisedError(error.withoutInputAdvice) : error
+    return rejectRecord(line, reason)
+  }
+  const text = `Line ${line} ${error.message}`
+  return error.namesOption ? rejectWithAdvice(text) : kafkaException(text)
+}

@@ -1,0 +1,61 @@
+/** The last step of a producer: sends the records, and says what was stored. */
+
+import { KafkaError } from '../../../protocol/errors.ts'
+import { shows } from '../../output/display.ts'
+import { Progress } from '../../output/progress.ts'
+import type { Checked } from './check.ts'
+import { Feed } from './feed.ts'
+import { KeyLayoutWarning } from './key-layout.ts'
+import type { Job } from './open.ts'
+import { RetentionWarning } from './retention.ts'
+import type { Signals } from './signals.ts'
+
+/** Returns 0 only if the brokers have acknowledged every record of the whole input. */
+export async function send(
+  job: Job,
+  { source, isEmpty }: Checked,
+  signals: Signals,
+): Promise<number> {
+  const { plan, invocation, producer, failures, ownJson } = job
+  const { topic, partition } = plan
+  const { warn, isKafkaScript } = invocation.presentation
+  const readRetentionMs = () =>
+    job.readRules().then(({ retentionMs }) => retentionMs, ignoreKafkaError)
+  const mayNamePartitions = partition === undefined && !isKafkaScript
+  const feed = new Feed(
+    {
+      plan,
+      invocation,
+      producer,
+      failures,
+      input: source.input,
+      cutter: source.makeCutter(plan.checksInput ? job.recordBytesMax : undefined),
+      parts: source.makeParts(),
+      progress: createProgress(job, source.input.sizeBytes ?? 0),
+      retention: new RetentionWarning({ topic, readRetentionMs, ownJson, invocation }),
+      keyLayout: mayNamePartitions ? new KeyLayoutWarning({ topic, isEmpty, warn }) : null,
+    },
+    signals.stdin,
+  )
+  signals.feed = feed
+  const code = await feed.run()
+  job.separator?.review(warn)
+  if (!feed.hasStopped) job.summary.report(failures, invocation)
+  return code
+}
+
+/** The producer reports a lost broker itself, so a warning does without the topic's limit. */
+function ignoreKafkaError(error: unknown): number {
+  if (error instanceof KafkaError) return Number.POSITIVE_INFINITY
+  throw error
+}
+
+function createProgress({ plan, invocation, opened, reader }: Job, bytes: number): Progress | null {
+  if (!shows('progress', invocation.machine) || plan.isTyped || plan.input.origin !== 'stream')
+    return null
+  // The records of CSV are larger than its rows, so the file's size isn't their total.
+  const hasTotal = bytes > 0 && opened.reading.format !== 'csv'
+  const progress = new Progress(invocation.machine, hasTotal ? { bytes } : null)
+  reader.onUtf16 = () => progress.forgetTotal()
+  return progress
+}

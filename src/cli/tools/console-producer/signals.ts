@@ -1,0 +1,84 @@
+/** What Ctrl-C and SIGTERM do to a producer. */
+
+import { ToolError } from '../../../compat/tool-error.ts'
+import type { Input } from '../../../host/stdio.ts'
+import { rejectTruncatedLines } from '../../../host/typed-input.ts'
+import { describeError } from '../../../protocol/describe-error.ts'
+import { shows } from '../../output/display.ts'
+import { InterruptibleInput } from '../../run/interruptible-input.ts'
+import type { Invocation } from '../../run/invocation.ts'
+import { exitCodeOf } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
+import type { Feed } from './feed.ts'
+import type { ProducePlan } from './plan.ts'
+
+/** Just longer than a pipe is drained. */
+const silenceMsMax = 6000
+const stillSending = 'Still waiting for the brokers. Press Ctrl-C again to give up.'
+const nothingSent = 'Stopped before the first record. Nothing was sent.'
+
+/** Unwinds the steps before the first record. */
+class Abandoned extends Error {}
+
+export class Signals {
+  readonly stdin: InterruptibleInput
+  /** The steps use this one: a signal ends its input, and answers its open question with no. */
+  readonly invocation: Invocation
+  /** Set once sending has begun. */
+  feed: Feed | undefined
+
+  constructor(plan: ProducePlan, invocation: Invocation) {
+    const { machine } = invocation
+    const stdin = new InterruptibleInput(guardTypedLines(invocation), machine.clock, plan)
+    const { readAnswer: read } = machine
+    const readAnswer = read && (() => Promise.race([read(), stdin.signalled.then(() => '')]))
+    this.stdin = stdin
+    this.invocation = {
+      ...invocation,
+      machine: { ...machine, stdin, ...(readAnswer && { readAnswer }) },
+    }
+  }
+
+  /** Runs the steps. After a signal, reports what wasn't sent and returns its exit code. */
+  async handle(runSteps: () => Promise<number>): Promise<number> {
+    const { stdin } = this
+    const { machine, presentation } = this.invocation
+    machine.onSignal((signal) => {
+      stdin.interrupt(signal)
+      if (!shows('progress', machine)) return
+      machine.clock.schedule(silenceMsMax, () => presentation.warn(stillSending))
+    }, this.#reportStop)
+    try {
+      const code = await runSteps()
+      return stdin.signal === null ? code : exitCodeOf[stdin.signal]
+    } catch (cause) {
+      const isAbandoned = cause instanceof Abandoned
+      if (stdin.signal === null || (presentation.isKafkaScript && !isAbandoned)) throw cause
+      if (this.feed === undefined) this.#reportStop()
+      if (isAbandoned) return exitCodeOf[stdin.signal]
+      throw new ToolError(describeError(cause), { cause, code: exitCodeOf[stdin.signal] })
+    }
+  }
+
+  /** Waits for a step that precedes the first record, unless a signal makes that pointless. */
+  async race<T>(step: Promise<T>): Promise<T> {
+    const result = await this.stdin.awaitSetup(step)
+    if (result === null) throw new Abandoned()
+    return result
+  }
+
+  readonly #reportStop = (): void => {
+    const { isKafkaScript, warn } = this.invocation.presentation
+    if (!isKafkaScript) warn(this.feed?.describeStop() ?? nothingSent)
+  }
+}
+
+function guardTypedLines({ machine, presentation }: Invocation): Input {
+  if (!applies('readTypedLines', machine)) return machine.stdin
+  return rejectTruncatedLines(machine.stdin, (reason) =>
+    presentation.warn(
+      `${reason}, so it may be truncated. It won't be sent, nor will any later line.`,
+      'Press Ctrl-D, then pipe long lines in or use --file.',
+    ),
+  )
+}

@@ -1,0 +1,62 @@
+/**
+ * Gives the cells of a CSV row the types of a schema. The schema's own encoder decides, so this
+ * works alike for every format: each cell takes the first of its forms that the encoder accepts.
+ */
+import { isJson } from '../../record-json/json-text.ts'
+import { DataError, type SchemaCodec } from '../../schemas/format.ts'
+
+/** Returns the JSON of a cell. Null leaves the member out, so that it gets its default. */
+type Form = (cell: string) => string | null
+
+const asString: Form = (cell) => JSON.stringify(cell)
+const asNumber: Form = (cell) => cell.trim().replace(/^\+?(-?)0*(?=\d)|^\+?(-?)(?=\.)/, toDigits)
+const toDigits = (_: string, sign?: string, signOfFraction?: string) => sign ?? `${signOfFraction}0`
+const asBoolean: Form = (cell) => String(/true|1/i.test(cell))
+
+/** A string comes first, so that `007` stays as it is wherever the schema allows that. */
+const formsByKind: readonly (readonly [test: (cell: string) => boolean, forms: Form[]])[] = [
+  [(cell) => cell === '', [asString, () => 'null', () => null]],
+  [(cell) => cell === '0' || cell === '1', [asString, asNumber, asBoolean]],
+  [(cell) => /^\s*[-+]?(\d+(\.\d+)?|\.\d+)(e[-+]?\d+)?\s*$/i.test(cell), [asString, asNumber]],
+  [(cell) => /^\s*(true|false)\s*$/i.test(cell), [asString, asBoolean]],
+  [(cell) => /^[[{]/.test(cell) && isJson(cell), [asString, (cell) => cell]],
+  [() => true, [asString]],
+]
+
+export function createTypedFormatter(
+  names: readonly string[],
+  codec: SchemaCodec,
+  message: string | undefined,
+): (cells: readonly string[]) => string {
+  const prefixes = names.map((name) => `${JSON.stringify(name)}:`)
+  /** For each column and each kind of cell, the form that the encoder has accepted. */
+  const accepted = names.map((): (number | undefined)[] => [])
+  return (cells) => {
+    const kinds = names.map((_, i) => formsByKind.findIndex(([test]) => test(cells[i]!)))
+    const listForms = (column: number) => formsByKind[kinds[column]!]![1]
+    const choices = kinds.map((kind, column) => accepted[column]![kind] ?? 0)
+    const format = () => {
+      const members = prefixes.flatMap((prefix, column) => {
+        const json = listForms(column)[choices[column]!]!(cells[column]!)
+        return json === null ? [] : prefix + json
+      })
+      return `{${members.join(',')}}`
+    }
+    if (kinds.every((kind, column) => accepted[column]![kind] !== undefined)) return format()
+    for (;;) {
+      const json = format()
+      try {
+        codec.encode(json, 'plain', message)
+      } catch (error) {
+        if (!(error instanceof DataError)) throw error
+        const column = names.indexOf(error.field ?? '')
+        if (column >= 0 && ++choices[column]! < listForms(column).length) continue
+        // The caller's encoder reports why the row doesn't fit.
+        if (column >= 0) choices[column] = Math.min(1, listForms(column).length - 1)
+        return format()
+      }
+      for (const [column, kind] of kinds.entries()) accepted[column]![kind] = choices[column]
+      return json
+    }
+  }
+}

@@ -1,0 +1,426 @@
+/** What `produce` says about its input, and what happens if you follow its advice. */
+import { describe, expect, test } from 'vitest'
+import { type Stored, useProducer } from './harness.ts'
+
+const { produce, read, writeFile, sh } = useProducer()
+
+const show = (records: Stored[]) =>
+  records.map(({ key, value }) => (key === null ? value : `${key} → ${value}`))
+const split = (line: string) => line.split(' ').filter(Boolean)
+/** `FILE` stands for a file with the input. */
+const run = (line: string, input: string | Buffer, options = {}) =>
+  produce(split(line.replace('FILE', writeFile('input.txt', input))), input, options)
+
+const objects = '{"id":1}\n{"id":2}\n'
+const array = '[\n  {"id":1},\n  {"id":2}\n]\n'
+const ids = ['{"id":1}', '{"id":2}']
+const csv = 'id,comment\nr1,"Late.\nOpen."\nr2,Fine\n'
+const rows = ['{"id":"r1","comment":"Late.\\nOpen."}', '{"id":"r2","comment":"Fine"}']
+const keyedRows = rows.map((row, i) => `r${i + 1} → ${row}`)
+const csvLines = csv.trim().split('\n')
+const broken = '{"id":1}\n{\n  "id": 2,,\n}\n'
+
+/** Each piece of advice: its words in the message, the command that follows it, and the result. */
+type Advice = [words: string, line: string, records: string[]]
+
+/** The message must name no format that the row doesn't try. */
+async function follow(said: string, input: string | Buffer, advice: Advice[]) {
+  for (const named of said.match(/--input \w+/g) ?? [])
+    expect(advice.map(([words]) => words).join()).toContain(named)
+  for (const [words, line, expected] of advice) {
+    expect(said).toContain(words)
+    const { code, records, said: again } = await run(line, input, { isWatched: true })
+    expect([code, show(records)], again).toEqual([0, expected])
+  }
+}
+
+describe.each<[string, string, string, string[], Advice[]]>([
+  [
+    'a line break in a quoted field',
+    '',
+    csv,
+    csvLines,
+    [
+      ['--input csv', '--input csv', rows],
+      ['--input plain', '--input plain', csvLines],
+    ],
+  ],
+  [
+    'CSV that is split at its delimiter',
+    '-K ,',
+    csv,
+    ['id → comment', 'r1 → "Late.', 'Open."', 'r2 → Fine'],
+    [
+      ['--input csv --key-field id instead', '--input csv --key-field id', keyedRows],
+      [
+        '--input plain',
+        '-K , --input plain',
+        ['id → comment', 'r1 → "Late.', 'Open."', 'r2 → Fine'],
+      ],
+    ],
+  ],
+  [
+    'a separator that is only inside JSON',
+    '-K :',
+    objects,
+    ids,
+    [
+      ['--key-field FIELD instead', '--key-field id', ['1 → {"id":1}', '2 → {"id":2}']],
+      ['add --input plain', '-K : --input plain', ids],
+    ],
+  ],
+  [
+    'a file of JSON lines',
+    '--file FILE',
+    objects,
+    [objects],
+    [
+      ['input.txt instead of --file', '', ids],
+      ['--input file', '--file FILE --input file', [objects]],
+    ],
+  ],
+  [
+    'a file of keyed lines',
+    '-K : --file FILE',
+    'a:1\nb:2\n',
+    ['a → 1\nb:2\n'],
+    [
+      ['input.txt instead of --file', '-K :', ['a → 1', 'b → 2']],
+      ['--input file', '-K : --file FILE --input file', ['a → 1\nb:2\n']],
+    ],
+  ],
+  [
+    'a file of CSV',
+    '--file FILE',
+    csv,
+    [csv],
+    [
+      ['--input csv <', '--input csv', rows],
+      ['--input file', '--file FILE --input file', [csv]],
+    ],
+  ],
+  [
+    'a redirected array with a key',
+    '-k a',
+    array,
+    [`a → ${array}`],
+    [
+      ['--input values', '-k a --input values', ids.map((id) => `a → ${id}`)],
+      ['--input file', '-k a --input file', [`a → ${array}`]],
+    ],
+  ],
+  [
+    'redirected lines with a key',
+    '-k a',
+    'x\ny\n',
+    ['a → x\ny\n'],
+    [
+      ['--input plain', '-k a --input plain', ['a → x', 'a → y']],
+      ['--input file', '-k a --input file', ['a → x\ny\n']],
+    ],
+  ],
+  [
+    'an indented object with a mistake',
+    '',
+    broken,
+    broken.trim().split('\n'),
+    [['--input plain', '--input plain', broken.trim().split('\n')]],
+  ],
+])('%s', (_, line, input, inScript, advice) => {
+  test('gets a warning in a script', async () => {
+    const { code, records, said } = await run(line, input)
+    expect([code, show(records)]).toEqual([0, inScript])
+    for (const [words] of advice) expect(said).toContain(words)
+  })
+
+  test('is refused at a terminal, with an option for each reading', async () => {
+    const { code, records, said } = await run(line, input, { isWatched: true })
+    expect([code, records]).toEqual([1, []])
+    await follow(said, input, advice)
+  })
+})
+
+const asValue = (json: string): Advice => ['--input values', '--input values', [json]]
+const reading = '{"timestamp":"2026-12-01T10:00:00Z","value":21.5}'
+const cloud = '{"key":"o1","value":7,"headers":[{"key":"trace","stringValue":"t-1"}]}'
+const kaf =
+  '{"topic":"t","partition":0,"offset":0,"timestamp":"2026-12-01T10:00:00Z","payload":"x"}'
+const kcatHeaders =
+  '{"topic":"t","partition":0,"offset":0,"payload":"x","headers":[{"a":1},{"b":2}]}'
+const keyless = '{"topic":"t","partition":0,"offset":0,"leader_epoch":0,"value":"x"}'
+const truncated = '[\n  {"id":1},\n  {"id":'
+
+test.each<[string, string, string | Buffer, string, Advice[]]>([
+  ['an array of own JSON', '', `[\n  ${reading}\n]`, '"timestamp"', [asValue(reading)]],
+  ['a header with another field', '', cloud, '"stringValue"', [asValue(cloud)]],
+  ["kaf's output", '', kaf, '"timestamp"', [asValue(kaf)]],
+  ["headers that aren't kcat's", '', kcatHeaders, '"headers"', [asValue(kcatHeaders)]],
+  ['a dump without keys', '', keyless, '"leader_epoch"', [asValue(keyless)]],
+  [
+    'a record among values',
+    '',
+    '{"id":1}\n{"value":2}',
+    'Line 2',
+    [['--input values', '--input values', ['{"id":1}', '{"value":2}']]],
+  ],
+  [
+    'a key for whole records',
+    '--key-field value',
+    '{"value":2}',
+    '--key-field',
+    [['--input values', '--key-field value --input values', ['2 → {"value":2}']]],
+  ],
+  ['a truncated array', '', truncated, 'line 3', [['--input file', '--input file', [truncated]]]],
+  [
+    'a Python dict',
+    '',
+    "{'key': 1}\n",
+    'not valid JSON',
+    [
+      ['--input plain', '--input plain', ["{'key': 1}"]],
+      ['--input file', '--input file', ["{'key': 1}\n"]],
+    ],
+  ],
+  [
+    'JSON after a comment',
+    '',
+    '// ids\n[\n1\n]',
+    'Line 2',
+    [['--input plain', '--input plain', ['// ids', '[', '1', ']']]],
+  ],
+  [
+    'a key field of CSV',
+    '--key-field id',
+    csv,
+    'looks like CSV',
+    [['--input csv', '--key-field id --input csv', keyedRows]],
+  ],
+  [
+    'a misspelt column',
+    '--input csv --key-field ID',
+    csv,
+    'no column "ID"',
+    [['--key-field id', '--input csv --key-field id', keyedRows]],
+  ],
+  [
+    'a misspelt field',
+    '--key-field user.nmae',
+    '{"user":{"name":"a\\u00e9"}}',
+    'Line 1 has no field',
+    [['--key-field user.name', '--key-field user.name', ['aé → {"user":{"name":"a\\u00e9"}}']]],
+  ],
+  [
+    'CSV from Excel',
+    '--input csv',
+    Buffer.from('city;n\r\nKiel;1\r\nK\xf6ln;2\r\n', 'latin1'),
+    'Line 3 is not UTF-8',
+    [
+      [
+        '--input-encoding windows-1252',
+        '--input csv --input-encoding windows-1252',
+        ['{"city":"Kiel","n":"1"}', '{"city":"Köln","n":"2"}'],
+      ],
+    ],
+  ],
+  ['a row with too many fields', '--input csv', `${csv}\nr3,a,b\n`, 'Line 6 has 3 fields', []],
+  ['a row with too few fields', '--input csv', `${csv}r3\n`, 'Line 5 has 1 field,', []],
+  ['a quote that is never closed', '--input csv', `${csv}r3,"a\nr4,b\n`, 'Line 5 opens', []],
+  ['text after a closing quote', '--input csv', 'a,b\n1,"x"y\n2,"z"\n', 'Line 2 has text', []],
+  ['two columns with one name', '--input csv', 'a,a\n1,2\n', 'named "a"', []],
+  ['a number that is too large', '-K : --key-format short', '1:a\n32768:b', 'Line 2', []],
+  ['a fraction as an integer', '--value-format long', '1.5', '"1.5"', []],
+  ['a float that overflows', '--value-format float', '1e39', '"1e39"', []],
+  ['half a byte', '--value-format hex', 'abc', '"abc"', []],
+])('produce rejects %s, and its advice works', async (_, line, input, cause, advice) => {
+  const { code, records, said } = await run(line, input)
+  expect([code, records, said]).toEqual([1, [], expect.stringContaining(cause)])
+  await follow(said, input, advice)
+})
+
+const setting = '{"key":"theme","value":"dark"}'
+
+test.each<[string, string, string, string[], Advice]>([
+  [
+    'an array on one line',
+    '',
+    '[1,2]\n',
+    ['1', '2'],
+    ['--input plain', '--input plain', ['[1,2]']],
+  ],
+  [
+    'two objects on a later line',
+    '',
+    '{"id":0}\n{"id":1}{"id":2}\n',
+    ['{"id":0}', ...ids],
+    ['--input plain', '--input plain', ['{"id":0}', ids.join('')]],
+  ],
+  ['a setting that looks like a record', '', setting, ['theme → dark'], asValue(setting)],
+  [
+    'a path as the key',
+    '-k $.id',
+    objects,
+    ids.map((id) => `$.id → ${id}`),
+    ["--key-field '$.id'", '--key-field $.id', ['1 → {"id":1}', '2 → {"id":2}']],
+  ],
+  [
+    'a serializer',
+    '-K : --command-property key.serializer=org.apache.kafka.common.serialization.ShortSerializer',
+    '1:a',
+    ['1 → a'],
+    ['--key-format short', '-K : --key-format short', ['\0\x01 → a']],
+  ],
+])('a script is told about %s', async (_, line, input, expected, advice) => {
+  const { code, records, said } = await run(line, input)
+  expect([code, show(records)]).toEqual([0, expected])
+  await follow(said, input, [advice])
+})
+
+const log = [
+  '12:00 INFO said "hello',
+  '[main] {unclosed',
+  'WARN 5" disk, 3" left',
+  '"GET /index.html',
+  'size 5", ok',
+  '  [',
+  'done }',
+]
+const jsonLog = ['{"level":"info"}', '{"level":"err', '\t[main] up', '{', '{"a":1} [200]', '{"a":']
+
+test.each<[string, string, string, string[]]>([
+  ['a log with stray quotes and brackets', '', log.join('\n'), log],
+  ['a JSON log with text and truncated lines', '', jsonLog.join('\n'), jsonLog],
+  [
+    'an indented object after one on a line',
+    '',
+    '{"id":1}\n{\n "id": 2\n}',
+    [ids[0]!, '{\n "id": 2\n}'],
+  ],
+  ['an array after an object', '', `{"id":0}\n${array}`, ['{"id":0}', ...ids]],
+  ['CSV as lines', '', 'id,n\n"a,b",1\n', ['id,n', '"a,b",1']],
+  [
+    'JSON keys',
+    '-K :',
+    '{"id":1}:{"n":7}\n"a:b":2\n[1]:3',
+    ['{"id":1} → {"n":7}', '"a:b" → 2', '[1] → 3'],
+  ],
+  ['keys with brackets', '-K :', '[12:00] up\n{x:1', ['[12 → 00] up', '{x → 1']],
+  [
+    'indented JSON after a key',
+    '-K :',
+    'a:{\n "n": 1\n}\nb:{\nc:2',
+    ['a → {\n "n": 1\n}', 'b → {', 'c → 2'],
+  ],
+  ['a JSON document as a file', '--file FILE', '{\n "a": [1]\n}\n', ['{\n "a": [1]\n}\n']],
+  ['a text document as a file', '--file FILE', '<a>\n <b/>\n</a>\n', ['<a>\n <b/>\n</a>\n']],
+  ['a dash as standard input', '-', 'a\nb\n', ['a', 'b']],
+  ['a dash as the file', '--file -', 'a\nb\n', ['a\nb\n']],
+  ['a dash as the value', '--value -', 'a\n', ['-']],
+  ['leading zeros and blank rows', '--input csv', 'a;b\n007;1,5\n;\n\n', ['{"a":"007","b":"1,5"}']],
+  ['delimiters at the ends of rows', '--input csv', 'a,b,\n1,,\n', ['{"a":"1","b":""}']],
+  [
+    'a single column',
+    '--input csv',
+    'name\n"Doe, J"\nAnn\n',
+    ['{"name":"Doe, J"}', '{"name":"Ann"}'],
+  ],
+  ["Excel's sep= line", '--input csv', 'sep=;\na,x;b\n1,2;3', ['{"a,x":"1,2","b":"3"}']],
+  ['carriage returns as line ends', '--input csv', 'a,b\r1,2\r', ['{"a":"1","b":"2"}']],
+  [
+    'TSV whose quotes are text',
+    '--input tsv',
+    'a\tb\n"Al" Y\t1\n"x\t2\n',
+    ['{"a":"\\"Al\\" Y","b":"1"}', '{"a":"\\"x","b":"2"}'],
+  ],
+])('a script gets no message about %s', async (_, line, input, expected) => {
+  const { code, records, said } = await run(line, input)
+  expect({ code, said, records: show(records) }).toEqual({ code: 0, said: '', records: expected })
+})
+
+test.each([
+  ['a title', 'Orders, May 2026\n\nid,n\na,1\n', 'The header is on line 3'],
+  ['a title with empty cells', 'Orders,\nid,n\na,1\n', 'The header is on line 2'],
+  ['a repeated header', 'id,n\na,1\n\ufeffid,n\n', 'line 3 repeats the header'],
+])('a script is told that %s was skipped', async (_, input, message) => {
+  const { records, said } = await run('--input csv', input)
+  expect([show(records), said]).toEqual([['{"id":"a","n":"1"}'], expect.stringContaining(message)])
+})
+
+test('a script is told if the header looks like data', async () => {
+  expect((await run('--input csv', 'a,1\nb,2\n')).said).toContain('line 1 is read as the header')
+})
+
+test.each([
+  ['--input csv --key-field id', csv, 'Wrote 2 records to T (CSV rows as JSON, keys from id).\n'],
+  ['-K :', 'a:1\n', 'Wrote 1 record to T (one per line, keys before ":").\n'],
+  ['hello', '', 'Wrote 1 record to T.\n'],
+  ['', '', 'Wrote 0 records to T (the input has none).\n'],
+  [
+    '',
+    'id,n\na,1\n',
+    'Wrote 2 records to T (one per line).\nThe input looks like CSV. To write each row as a JSON object, use --input csv.\n',
+  ],
+])('produce %s says at a terminal what it stored', async (line, input, summary) => {
+  expect((await run(line, input, { isWatched: true })).said).toBe(summary)
+})
+
+test('a terminal only warns once sending has begun', async () => {
+  const options = { chunkSizes: [11, 100], isWatched: true }
+  const { code, records, said } = await run('--sync', csv, options)
+  expect([code, show(records)]).toEqual([0, csvLines])
+  expect(said).toContain('line 2 ends inside a quoted CSV field')
+})
+
+// The bytes are those of Java's DataOutputStream, which Kafka's serializers follow.
+test.each([
+  ['long', '-9007199254740993', 'ffdfffffffffffff'],
+  ['int', ' +007 ', '00000007'],
+  ['short', '-32768', '8000'],
+  ['double', '21.5', '4035800000000000'],
+  ['float', '-0.1', 'bdcccccd'],
+  ['boolean', 'TRUE', '01'],
+  ['hex', '00ff', '00ff'],
+  [
+    'uuid',
+    '123E4567-e89b-12d3-a456-426614174000',
+    Buffer.from('123e4567-e89b-12d3-a456-426614174000').toString('hex'),
+  ],
+])('--key-format and --value-format write a %s', async (format, text, hex) => {
+  const line = `-K : -Z --key-format ${format} --value-format ${format}`
+  const { topic } = await run(line, `${text}:${text}\n${text}:`)
+  expect(show(await read(topic, 'hex'))).toEqual([`${hex} → ${hex}`, `${hex} → null`])
+})
+
+const typed = 'zip,count,paid,note\n007,007,TRUE,\n12,,0,5\n'
+const fields = { zip: 'string', count: ['null', 'int'], paid: 'boolean', note: 'string' }
+const jsonTypes = { ...fields, count: ['null', 'integer'] }
+const listFields = (types: object) => Object.entries(types).map(([name, type]) => ({ name, type }))
+
+test.each([
+  ['s.avsc', { type: 'record', name: 'R', fields: listFields(fields) }],
+  [
+    's.json',
+    {
+      type: 'object',
+      properties: Object.fromEntries(
+        listFields(jsonTypes).map(({ name, type }) => [name, { type }]),
+      ),
+    },
+  ],
+])('the schema %s gives the cells of CSV their types', async (name, schema) => {
+  const path = writeFile(name, JSON.stringify(schema))
+  const { topic, code, said } = await run(`--input csv --key-field zip --schema ${path}`, typed)
+  expect(code, said).toBe(0)
+  const { stdout } = await sh(`jackdaw consume ${topic} -e --output objects --schema ${path}`)
+  expect(
+    stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line)),
+  ).toMatchObject([
+    { key: '007', value: { zip: '007', count: 7, paid: true, note: '' } },
+    { key: '12', value: { zip: '12', count: null, paid: false, note: '5' } },
+  ])
+  const faulty = await run(`--input csv --schema ${path}`, `${typed}1,many,0,\n`)
+  expect([faulty.records, faulty.said]).toEqual([[], expect.stringMatching(/Line 4 .*count/)])
+  expect((await run(`--schema ${path}`, typed)).said).toContain('Add --input csv')
+})
