@@ -1,8 +1,15 @@
 import type { OutputBuffer } from '../../base/output-buffer.ts'
-import { readVarint } from '../../base/varint.ts'
 import { isJavaTrue } from '../../compat/java/text.ts'
 import type { KnownSettings } from '../../compat/setting-faults.ts'
-import { headerKeyText } from '../../protocol/batch/headers.ts'
+import {
+  Layout,
+  type Print,
+  printRecord,
+  queueRecord,
+  type Step,
+} from '../../protocol/batch/engine/printer.ts'
+import { decodeHeaders } from '../../protocol/batch/headers.ts'
+import { recordKey, recordValue } from '../../protocol/batch/reader.ts'
 import type { RecordView } from '../../record-json/record-view.ts'
 import type { Formatter } from './formatter.ts'
 
@@ -20,10 +27,8 @@ export type Deserializers = {
 
 export type Column = (record: RecordView, out: OutputBuffer) => void
 
-const colon = Buffer.from(':')
-const createTime = Buffer.from('CreateTime:')
-const logAppendTime = Buffer.from('LogAppendTime:')
-const offsetName = Buffer.from('Offset:')
+/** The engine prints steps, which may depend on the record's partition and kind of timestamp. */
+type Part = Column | { steps(record: RecordView): Step[] }
 
 /** The properties of Kafka's DefaultMessageFormatter. */
 export const formatterSettingNames: KnownSettings = {
@@ -49,12 +54,14 @@ export const formatterSettingNames: KnownSettings = {
  * fixed.
  */
 export class DefaultFormatter implements Formatter {
-  readonly #columns: readonly Column[]
-  readonly #separator: Uint8Array
-  readonly #lineEnd: Uint8Array
+  readonly #parts: readonly Part[]
   readonly #headersSeparator: Uint8Array
   readonly #nullLiteral: Uint8Array
-  readonly #deserializers: Deserializers
+  /** The parts, with adjacent steps joined, for records like the last one. */
+  #segments: readonly (Column | Layout)[] = []
+  #partition: number | null = null
+  #isAppendTime = false
+  #deliveryCount: number | undefined
 
   /** `columns` replaces what prints keys and values. */
   constructor(
@@ -63,110 +70,116 @@ export class DefaultFormatter implements Formatter {
     columns: { readonly key?: Column; readonly value?: Column } = {},
   ) {
     const text = (name: string, preset: string) => Buffer.from(properties.get(name) ?? preset)
-    this.#separator = text('key.separator', '\t')
-    this.#lineEnd = text('line.separator', '\n')
     this.#headersSeparator = text('headers.separator', ',')
     this.#nullLiteral = text('null.literal', 'null')
-    this.#deserializers = deserializers
-    this.#columns = this.#columnsFor(properties, columns)
+    const wanted = (name: string) => isJavaTrue(properties.get(`print.${name}`))
+    const isValueWanted = !properties.has('print.value') || wanted('value')
+    const all: [isWanted: boolean, part: Part][] = [
+      [
+        wanted('timestamp'),
+        { steps: (record) => [['text', nameTimestamp(record)], ['timestamp']] },
+      ],
+      [wanted('partition'), textOf(({ partition }) => `Partition:${partition}`)],
+      [wanted('offset'), { steps: () => [['text', 'Offset:'], ['offset']] }],
+      [wanted('delivery'), textOf((record) => `Delivery:${record.deliveryCount ?? 'NOT_PRESENT'}`)],
+      // Kafka's tools do not copy the epoch into the record that they format.
+      [wanted('epoch'), textOf(() => 'Epoch:NOT_PRESENT')],
+      [wanted('headers'), this.#describeHeaders(deserializers.headers)],
+      [wanted('key'), columns.key ?? this.#describePart('key', deserializers.key)],
+      [isValueWanted, columns.value ?? this.#describePart('value', deserializers.value)],
+    ]
+    const chosen = all.filter(([isWanted]) => isWanted)
+    const [separator, lineEnd] = [text('key.separator', '\t'), text('line.separator', '\n')]
+    this.#parts = chosen.flatMap(([, part], i) => [
+      part,
+      textOf(() => (i < chosen.length - 1 ? separator : lineEnd)),
+    ])
   }
 
   write(record: RecordView, out: OutputBuffer): void {
-    const columns = this.#columns
-    for (let i = 0; i < columns.length; i++) {
-      if (i > 0) out.all(this.#separator)
-      columns[i]!(record, out)
+    this.#print(record, out, printRecord)
+  }
+
+  queue(record: RecordView, out: OutputBuffer): void {
+    this.#print(record, out, queueRecord)
+  }
+
+  #print(record: RecordView, out: OutputBuffer, print: Print): void {
+    const { partition, deliveryCount, cursor } = record
+    const isAppendTime = cursor.appendTime !== null
+    const isAlike =
+      partition === this.#partition &&
+      isAppendTime === this.#isAppendTime &&
+      deliveryCount === this.#deliveryCount
+    if (!isAlike) {
+      this.#segments = joinSteps(this.#parts, record)
+      this.#partition = partition
+      this.#isAppendTime = isAppendTime
+      this.#deliveryCount = deliveryCount
     }
-    if (columns.length > 0) out.all(this.#lineEnd)
-  }
-
-  #columnsFor(
-    properties: ReadonlyMap<string, string>,
-    { key = this.#key, value = this.#value }: { readonly key?: Column; readonly value?: Column },
-  ): Column[] {
-    const wanted = (name: string) => isJavaTrue(properties.get(`print.${name}`))
-    const columns: [name: string, column: Column][] = [
-      ['timestamp', writeTimestamp],
-      ['partition', ({ partition }, out) => out.text(`Partition:${partition}`)],
-      ['offset', writeOffset],
-      ['delivery', (record, out) => out.text(`Delivery:${record.deliveryCount ?? 'NOT_PRESENT'}`)],
-      // Kafka's tools do not copy the epoch into the record that they format.
-      ['epoch', (_record, out) => out.text('Epoch:NOT_PRESENT')],
-      ['headers', this.#headers],
-      ['key', key],
-    ]
-    const isValueWanted = !properties.has('print.value') || wanted('value')
-    return [
-      ...columns.filter(([name]) => wanted(name)).map(([, column]) => column),
-      ...(isValueWanted ? [value] : []),
-    ]
-  }
-
-  readonly #key: Column = ({ topic, cursor }, out) =>
-    this.#part(out, this.#deserializers.key, topic, cursor.bytes, cursor.keyStart, cursor.keyEnd)
-
-  readonly #value: Column = ({ topic, cursor }, out) =>
-    this.#part(
-      out,
-      this.#deserializers.value,
-      topic,
-      cursor.bytes,
-      cursor.valueStart,
-      cursor.valueEnd,
-    )
-
-  readonly #headers: Column = ({ topic, cursor }, out) => {
-    if (cursor.headerCount === 0) return out.text('NO_HEADERS')
-    const { bytes, headersStart: position, headersEnd: end } = cursor
-    const place = { bytes, position, end }
-    for (let i = 0; i < cursor.headerCount; i++) {
-      if (i > 0) out.all(this.#headersSeparator)
-      const keyEnd = readVarint(place) + place.position
-      writeHeaderKey(out, bytes, place.position, keyEnd)
-      place.position = keyEnd
-      out.all(colon)
-      const size = readVarint(place)
-      const start = size < 0 ? -1 : place.position
-      this.#part(out, this.#deserializers.headers, topic, bytes, start, start + size)
-      if (size > 0) place.position += size
+    const segments = this.#segments
+    for (let i = 0; i < segments.length; i++) {
+      const segment = segments[i]!
+      if (typeof segment === 'function') segment(record, out)
+      // A column writes at once, so the text around it can't wait.
+      else if (segments.length > 1) printRecord(segment, cursor, out)
+      else print(segment, cursor, out)
     }
   }
 
-  #part(
-    out: OutputBuffer,
-    deserialize: Deserialize | undefined,
-    topic: string,
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-  ): void {
+  #describePart(side: 'key' | 'value', deserialize: Deserialize | undefined): Part {
+    if (deserialize === undefined) return { steps: () => [[side, this.#nullLiteral]] }
+    const read = side === 'key' ? recordKey : recordValue
+    return ({ topic, cursor }, out) => out.text(this.#deserialize(deserialize, read(cursor), topic))
+  }
+
+  #describeHeaders(deserialize: Deserialize | undefined): Part {
+    const separator = this.#headersSeparator
     if (deserialize === undefined) {
-      if (start < 0) out.all(this.#nullLiteral)
-      else out.slice(bytes, start, end)
-      return
+      return {
+        steps: () => [
+          ['headerSeparator', separator],
+          ['headers', this.#nullLiteral],
+        ],
+      }
     }
-    // Kafka's formatter replaces null by the bytes of the null literal before it calls the
-    // deserializer.
-    const isNull = start < 0
-    const source = isNull ? this.#nullLiteral : bytes.subarray(start, end)
-    out.text(deserialize(source, topic, isNull))
+    return ({ topic, cursor }, out) => {
+      const { bytes, headerCount, headersStart: position, headersEnd: end } = cursor
+      if (headerCount === 0) out.text('NO_HEADERS')
+      decodeHeaders({ bytes, position, end }, headerCount).forEach(({ key, value }, i) => {
+        if (i > 0) out.all(separator)
+        out.text(`${key}:`)
+        out.text(this.#deserialize(deserialize, value, topic))
+      })
+    }
+  }
+
+  /** Kafka's formatter replaces null by the bytes of the null literal before it deserializes. */
+  #deserialize(deserialize: Deserialize, bytes: Uint8Array | null, topic: string): string {
+    return deserialize(bytes ?? this.#nullLiteral, topic, bytes === null)
   }
 }
 
-function writeTimestamp({ cursor }: RecordView, out: OutputBuffer): void {
-  out.all(cursor.appendTime === null ? createTime : logAppendTime)
-  out.integer(cursor.timestamp())
-}
+const textOf = (describe: (record: RecordView) => string | Uint8Array): Part => ({
+  steps: (record) => [['text', describe(record)]],
+})
 
-function writeOffset({ cursor }: RecordView, out: OutputBuffer): void {
-  out.all(offsetName)
-  out.integer(cursor.offset())
-}
+const nameTimestamp = ({ cursor }: RecordView): string =>
+  cursor.appendTime === null ? 'CreateTime:' : 'LogAppendTime:'
 
-/** Header keys are text. As in Java, invalid UTF-8 is replaced. */
-function writeHeaderKey(out: OutputBuffer, bytes: Uint8Array, start: number, end: number): void {
-  for (let at = start; at < end; at++) {
-    if (bytes[at]! >= 0x80) return out.text(headerKeyText(bytes.subarray(start, end)))
+function joinSteps(parts: readonly Part[], record: RecordView): (Column | Layout)[] {
+  const groups: (Column | Step[])[] = []
+  for (const part of parts) {
+    const last = groups.at(-1)
+    if (typeof part === 'function') groups.push(part)
+    else if (Array.isArray(last)) last.push(...part.steps(record))
+    else groups.push(part.steps(record))
   }
-  out.slice(bytes, start, end)
+  return groups.map((group) => {
+    if (!Array.isArray(group)) return group
+    if (groups.length === 1 || group.some(([kind]) => kind !== 'text')) return new Layout(group)
+    // Between two columns, mere text isn't worth a call of the engine.
+    const text = Buffer.concat(group.map(([, piece]) => Buffer.from(piece!)))
+    return (_, out) => out.all(text)
+  })
 }

@@ -8,4 +8,6 @@ export interface Formatter {
   prepare?(record: RecordView): Promise<void> | undefined
   /** Appends the text of the record. If it throws, the text before the fault has been appended. */
   write(record: RecordView, out: OutputBuffer, isAborted?: boolean): void
+  /** Like `write`, but the text may wait until `flushRecords`, which is much faster. */
+  queue?(record: RecordView, out: OutputBuffer): void
 }

@@ -61,6 +61,8 @@ export class RecordCursor implements Place {
   baseTimestamp = 0n
   /** The time of all records if the batch has LogAppendTime, else null. */
   appendTime: bigint | null = null
+  /** A new object for each batch, even if it has the same memory. Null in the old formats. */
+  batch: object | null = null
 
   /** The fields from here on belong to the current record. */
   offsetDelta = 0
@@ -92,6 +94,7 @@ export class RecordCursor implements Place {
     this.#read = 0
     if (magicOf(bytes, at) < 2) return this.#openLegacy(bytes, at)
     this.#legacy = null
+    this.batch = {}
     this.count = countOf(bytes, at)
     if (this.count < 0) {
       throw invalid(`Found invalid record count ${this.count} in magic v2 batch`)
@@ -257,6 +260,7 @@ export class RecordCursor implements Place {
   #openLegacy(bytes: Uint8Array, at: number): this {
     const { messages, source, appendTime } = legacyMessages(bytes, at, this.#decompressedBytesMax)
     this.#legacy = messages
+    this.batch = null
     this.bytes = source
     this.position = this.#start = this.end = source.length
     this.count = messages.length
@@ -274,7 +278,7 @@ export class RecordCursor implements Place {
     this.valueStart = message.valueStart
     this.valueEnd = message.valueEnd
     this.headerCount = 0
-    this.headersStart = this.headersEnd = message.valueEnd
+    this.headersStart = this.headersEnd = Math.max(message.keyEnd, message.valueEnd, 0)
   }
 }
 

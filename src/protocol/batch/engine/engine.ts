@@ -27,6 +27,7 @@
 import { HeaderBytes } from '../header-bytes.ts'
 import { type Choice, type Slices, spanWidth, type Times } from '../spans.ts'
 import { engineBytes } from './engine-bytes.ts'
+import { instantiate } from './webassembly.ts'
 
 /** How many bytes of a source are handled together. They fit into the processor's caches. */
 export const windowSize = 256 * 1024
@@ -108,13 +109,6 @@ type Calls = {
   writeRecords(...places: number[]): number
 }
 
-// TypeScript declares it only for browsers.
-declare const WebAssembly: {
-  Memory: new (size: { initial: number }) => { buffer: ArrayBuffer }
-  Module: new (bytes: Uint8Array) => object
-  Instance: new (module: object, imports: object) => { exports: object }
-}
-
 class Engine {
   readonly #buffer: ArrayBuffer
   readonly #calls: Calls
@@ -138,9 +132,7 @@ class Engine {
   readonly #out: Uint8Array
 
   constructor() {
-    const memory = new WebAssembly.Memory({ initial: pages })
-    const module = new WebAssembly.Module(Buffer.from(engineBytes, 'base64'))
-    const { exports } = new WebAssembly.Instance(module, { env: { memory } })
+    const { memory, exports } = instantiate(engineBytes, pages)
     this.#calls = exports as Calls
     this.#buffer = memory.buffer
     this.#result = new DataView(this.#buffer, this.#place(24), 24)
@@ -253,6 +245,8 @@ class Engine {
       ...[source.byteOffset, bounds.byteOffset, from, count, this.#names.byteOffset],
       ...[this.#lineSpans.byteOffset, this.#lineTimes.byteOffset, this.#partitions.byteOffset],
       ...[headers.bytes.byteOffset, headers.length, windowSize, this.#result.byteOffset],
+      // The patterns are free to serve as the stack for nested JSON.
+      ...[this.#patterns[0]!.byteOffset, patternMax],
     )
     headers.length = this.#result.getInt32(0, true)
     return next

@@ -4,17 +4,23 @@
  * `readRecordJson`.
  */
 import { copy, spanBytes, varint, zigzag } from './bytes.as'
+import {
+  backslash,
+  closeBrace,
+  closeBracket,
+  colon,
+  comma,
+  hasLineBreak,
+  hexDigit,
+  isBase64Object,
+  nullWord,
+  openBrace,
+  openBracket,
+  quote,
+  skipBlanks,
+  skipValue,
+} from './syntax.as'
 
-const quote: u8 = 0x22
-const backslash: u8 = 0x5c
-const comma: u8 = 0x2c
-const colon: u8 = 0x3a
-const openBrace: u8 = 0x7b
-const closeBrace: u8 = 0x7d
-const openBracket: u8 = 0x5b
-const closeBracket: u8 = 0x5d
-/** The bytes of `null` as a little-endian integer. */
-const nullWord: u32 = 0x6c6c756e
 const nullSize: usize = 4
 /** Numbers of so many digits are exact in a double. */
 const digitsMax: usize = 15
@@ -53,6 +59,9 @@ let firstField: i32 = 0
 let headersAt: usize = 0
 let headersEnd: usize = 0
 let headerCount: i32 = 0
+/** Free memory for `skipValue`. */
+let stack: usize = 0
+let depthMax: usize = 0
 
 /**
  * Parses records from number `from` on, and returns the number of the first one that is unusual.
@@ -71,7 +80,11 @@ export function scanRecords(
   headersSize: i32,
   headersSizeMax: i32,
   result: usize,
+  stackStart: usize,
+  stackSize: usize,
 ): i32 {
+  stack = stackStart
+  depthMax = stackSize
   headersAt = headers + headersSize
   headersEnd = headers + headersSizeMax
   let index = from
@@ -133,6 +146,7 @@ function scanRecord(
     if (at === 0) return false
     const valueAt = blanks(at)
     const hasValue = !isNull(valueAt)
+    const quoteSize: usize = load<u8>(valueAt) === quote ? 1 : 0
     switch (field) {
       case Field.topic:
       case Field.timestampType:
@@ -152,15 +166,15 @@ function scanRecord(
         store<i32>(partition, hasValue ? <i32>number : -1)
         break
       case Field.key:
-        at = textOrNull(valueAt)
-        keyStart = hasValue ? valueAt + 1 : 0
-        keyEnd = at - 1
+        at = part(valueAt)
+        keyStart = hasValue ? valueAt + quoteSize : 0
+        keyEnd = at - quoteSize
         isKeyEscaped = isEscaped
         break
       case Field.value:
-        at = textOrNull(valueAt)
-        valueStart = hasValue ? valueAt + 1 : 0
-        valueEnd = at - 1
+        at = part(valueAt)
+        valueStart = hasValue ? valueAt + quoteSize : 0
+        valueEnd = at - quoteSize
         isValueEscaped = isEscaped
         break
       default:
@@ -270,6 +284,14 @@ function isName(at: usize, names: usize, field: i32): bool {
   return at + size <= end && (equal & wanted) === wanted
 }
 
+/** Reads a key or a value. JSON other than a string or null is stored as it is. */
+function part(at: usize): usize {
+  if (load<u8>(at) === quote || isNull(at)) return textOrNull(at)
+  isEscaped = false
+  const stop = skipValue(at, end, stack, depthMax)
+  return stop === 0 || isBase64Object(at, stop) || hasLineBreak(at, stop) ? 0 : stop
+}
+
 function textOrNull(at: usize): usize {
   if (!isNull(at)) return text(at)
   isEscaped = false
@@ -371,20 +393,7 @@ function byte(start: usize, wanted: u8): usize {
 }
 
 function blanks(start: usize): usize {
-  let at = start
-  while (at < end && isBlank(load<u8>(at))) at++
-  return at
-}
-
-function isBlank(byte: u8): bool {
-  return byte <= 0x20 && (byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09)
-}
-
-/** The value of a hexadecimal digit, or −1. */
-function hexDigit(byte: u8): i32 {
-  if (byte >= 0x30 && byte <= 0x39) return byte - 0x30
-  const lower = byte | 0x20
-  return lower >= 0x61 && lower <= 0x66 ? lower - 0x57 : -1
+  return skipBlanks(start, end)
 }
 
 /**

@@ -1,11 +1,8 @@
 /** Finds the lines that may be only a part of a JSON value or of a CSV row. */
+import { backslash, closeBrace, openBrace, quote } from './syntax.as'
 
-const quote: u8 = 0x22
-const backslash: u8 = 0x5c
 /** A bracket becomes a brace when this bit is set. */
 const braceBit: u8 = 0x20
-const openBrace: u8 = 0x7b
-const closeBrace: u8 = 0x7d
 
 /** A bit for each of the sixteen bytes that equals this one. */
 function mark(bytes: v128, byte: u8): u32 {
