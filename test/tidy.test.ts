@@ -264,15 +264,14 @@ const findInCli = (pattern: RegExp, directories: RegExp): string[] =>
     .map(({ path }) => path.slice('src/cli/'.length))
     .filter((name) => !directories.test(name))
 
-// In both tests, an exception that no longer matches fails too.
 test('only cli/run and cli/output ask about the terminal', () => {
   // Use `applies` for what a command does, and `shows` for how it reports.
-  const asks = /\.isTerminal\b|[{,] isTerminal[ ,]|\b(hasTerminal|isWatched|terminalConditions)\b/
+  const asks = /\.isTerminal\b|[{,] isTerminal[ ,]|\b(hasTerminal|terminalConditions)\b/
   expect(findInCli(asks, /^(run|output)\//)).toEqual([])
 })
 
 test('only the runner parses the command line of a tool', () => {
-  const parses = /options\/(parse|version)\.ts|\bparseCommand\b|\b(create|resolve)Invocation\b/
+  const parses = /options\/(parse|version)\.ts|\bparseCommand\b|\bcreateInvocation\b/
   expect(findInCli(parses, /^(run|options|program)\//)).toEqual([])
 })
 

@@ -68,5 +68,3 @@ export type ToolOption =
   | VerifiableConsumerOption
   | VerifiableProducerOption
   | VerifiableShareConsumerOption
-  // The console producer and consumer still read names from untyped lists.
-  | string

@@ -48,8 +48,6 @@ export interface Presentation {
   /** Whether messages are sentences instead of Java's exceptions and log events. */
   readonly isForPerson: boolean
   readonly isKafkaScript: boolean
-  /** Whether stderr is a terminal, which can show progress and say what a command waits for. */
-  readonly isWatched: boolean
   /** Prints a warning about data, with a hint on each further line. */
   warn(message: string, ...hints: string[]): void
   /** Prints a notice that Kafka's tool writes to stdout. Own commands keep stdout for data. */
@@ -74,9 +72,6 @@ export function createInvocation<Name extends ToolOption>(
   return { ...parts, command, resolve }
 }
 
-export const resolveInvocation = (tool: string, call: Call): Promise<Invocation> =>
-  createInvocation(tool, call).resolve()
-
 export function resolvePresentation(tool: string, call: Call): Presentation {
   const { machine } = call
   const name = commandName(tool, machine)
@@ -84,7 +79,6 @@ export function resolvePresentation(tool: string, call: Call): Presentation {
     name,
     isForPerson: isForPerson(machine),
     isKafkaScript: isKafkaScript(call),
-    isWatched: machine.stderr.isTerminal,
     warn: (...lines) => warnAboutData(machine, name, ...lines),
     notify: (text) => notify(machine, text),
   }

@@ -1,5 +1,6 @@
 import { OutputBuffer } from '../../../base/output-buffer.ts'
 import type { Output } from '../../../host/stdio.ts'
+import { flushRecords } from '../../../protocol/batch/engine/printer.ts'
 
 /** The size of one write. The next records are formatted while it is in progress. */
 const pieceBytes = 128 * 1024
@@ -26,6 +27,7 @@ export class RecordWriter {
    * write.
    */
   async pass(): Promise<void> {
+    flushRecords()
     await this.waitForWrite()
     if (this.buffer.length === 0) return
     const { bytes } = this.buffer

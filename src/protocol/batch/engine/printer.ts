@@ -118,6 +118,7 @@ class Printer {
       return this.print(layout, cursor, out)
     const isLoaded =
       cursor.batch === this.#batch &&
+      findStart(cursor) >= this.#windowStart &&
       cursor.headersEnd <= this.#windowEnd &&
       layout === this.#layout &&
       out === this.#out
