@@ -15,6 +15,8 @@ export class RecordJsonWriter {
   #hasPlainValue = false
   /** For records like the last one. */
   #layout: Layout | null = null
+  /** The last layout of each partition. */
+  readonly #known = new Map<string, { readonly kind: string; readonly layout: Layout }>()
   #topic = ''
   #partition = -1
   #leaderEpoch = -1
@@ -49,7 +51,7 @@ export class RecordJsonWriter {
       isAppendTime === this.#isAppendTime &&
       notes === this.#notes
     if (this.#layout === null || !isAlike) {
-      this.#layout = new Layout(listSteps(record, notes), { embedsJson: this.#embedsJson })
+      this.#layout = this.#findLayout(record, notes)
       this.#topic = topic
       this.#partition = partition
       this.#leaderEpoch = leaderEpoch
@@ -57,6 +59,16 @@ export class RecordJsonWriter {
       this.#notes = notes
     }
     print(this.#layout, cursor, out)
+  }
+
+  #findLayout(record: RecordView, notes: string): Layout {
+    const place = `${record.topic}-${record.partition}`
+    const kind = `${record.leaderEpoch} ${record.cursor.appendTime === null} ${notes}`
+    const known = this.#known.get(place)
+    if (known?.kind === kind) return known.layout
+    const layout = new Layout(listSteps(record, notes), { embedsJson: this.#embedsJson })
+    this.#known.set(place, { kind, layout })
+    return layout
   }
 
   /** The members that say how the key and the value were decoded. */

@@ -59,6 +59,7 @@ export class DefaultFormatter implements Formatter {
   readonly #nullLiteral: Uint8Array
   /** The parts, with adjacent steps joined, for records like the last one. */
   #segments: readonly (Column | Layout)[] = []
+  readonly #known = new Map<string, readonly (Column | Layout)[]>()
   #partition: number | null = null
   #isAppendTime = false
   #deliveryCount: number | undefined
@@ -112,7 +113,9 @@ export class DefaultFormatter implements Formatter {
       isAppendTime === this.#isAppendTime &&
       deliveryCount === this.#deliveryCount
     if (!isAlike) {
-      this.#segments = joinSteps(this.#parts, record)
+      const key = `${partition} ${isAppendTime} ${deliveryCount}`
+      this.#segments = this.#known.get(key) ?? joinSteps(this.#parts, record)
+      this.#known.set(key, this.#segments)
       this.#partition = partition
       this.#isAppendTime = isAppendTime
       this.#deliveryCount = deliveryCount
