@@ -1,227 +1,196 @@
 /**
- * `console-producer` and `console-consumer` as parts of a pipe, against kcat in each mode, and
- * against Apache Kafka's tools with plain lines. All use the same broker, one after another.
+ * `produce`, `consume` and Kafka's console tools as parts of a pipe, beside kcat, on three
+ * partitions. Then one option at a time, and `find`, `copy` and `redrive`, beside the plain command.
  *
- *   npm run bench -- pipes      ROUNDS=2 LINES=1000000 MODES=in-plain,out-json as the environment
+ *   npm run bench -- pipes      ROUNDS=3 LINES=1000000 JOBS=main|sweep|REGEX as the environment
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createTopics, deleteTopics } from '../src/client/admin/topics.ts'
 import { parseBootstrap } from '../src/client/bootstrap.ts'
 import { Cluster } from '../src/client/cluster.ts'
 import { orThrow } from '../src/client/result.ts'
-import { startJackdaw } from '../test/support/jackdaw-cluster.ts'
+import { startKafka } from '../src/library/kafka.ts'
+import { jackdawCommand } from '../test/support/jackdaw-cluster.ts'
 import type { Command } from '../test/support/processes.ts'
-import { ours, type Rival, rivals, theirs } from './support/contestants.ts'
+import { type Rival, rivals, theirs } from './support/contestants.ts'
 import {
-  cpuSecondsUsed,
   type Measured,
   measure,
+  median,
   peakMbOf,
   secondsOf,
   sideBySide,
 } from './support/measure.ts'
+import {
+  type Content,
+  contents,
+  type Job,
+  mainJobs,
+  schema,
+  sweptJobs,
+} from './support/pipe-jobs.ts'
 import { each, print, row } from './support/table.ts'
 
-const rounds = Number(process.env.ROUNDS ?? 2)
-const count = Number(process.env.LINES ?? 1_000_000)
+const rounds = Number(process.env.ROUNDS ?? 3)
+const lineCount = Number(process.env.LINES ?? 1_000_000)
+const wanted = process.env.JOBS ?? ''
+/** Without a queue for the whole topic, kcat pauses for a second whenever its queue is full. */
+const tunedKcat =
+  '-X queued.min.messages=10000000 -X queued.max.messages.kbytes=2097151 -X fetch.wait.max.ms=10'
 
-const lines = {
-  plain: value,
-  long: (i: number) => value(i).padEnd(100, '.'),
-  keyed: (i: number) => `key-${i % 1000}:${value(i)}`,
-  headers: (i: number) => `trace:${i % 10}\t${value(i)}`,
-  json: (i: number) => JSON.stringify({ key: `key-${i % 1000}`, value: value(i) }),
-}
-type Input = keyof typeof lines
-
-/** The arguments of the tools. Apache Kafka's tools take part where `apache` is set. */
-type Mode = {
-  readonly jackdaw: readonly string[]
-  readonly kcat: readonly string[]
-  readonly apache?: boolean
-  /** What the lines are, or for a consumer what the topic has. */
-  readonly input: Input
-  /** For kcat, if it cannot read those of Jackdaw. */
-  readonly kcatInput?: Input
-  /** Standard input is the file itself instead of a pipe. */
-  readonly isRedirected?: boolean
-  /** The text in the wanted lines, for which kcat needs grep. */
-  readonly filter?: string
-}
-
-const plain: Mode = { input: 'plain', jackdaw: [], kcat: [], apache: true }
-const compressed = (codec: string): Mode => ({
-  input: 'plain',
-  jackdaw: ['--compression-codec', codec],
-  kcat: ['-z', codec],
-})
-
-const into: Record<string, Mode> = {
-  plain,
-  file: { input: 'long', jackdaw: [], kcat: [], isRedirected: true },
-  keyed: {
-    input: 'keyed',
-    jackdaw: ['--reader-property', 'parse.key=true', '--reader-property', 'key.separator=:'],
-    kcat: ['-K', ':'],
-  },
-  // kcat gives the same headers to all lines: it cannot read them from its input.
-  headers: {
-    input: 'headers',
-    jackdaw: ['--reader-property', 'parse.headers=true'],
-    kcat: ['-H', 'trace=1'],
-  },
-  // kcat cannot read JSON, so it gets the same records as lines with keys.
-  json: { input: 'json', kcatInput: 'keyed', jackdaw: ['--input', 'jsonl'], kcat: ['-K', ':'] },
-  gzip: compressed('gzip'),
-  snappy: compressed('snappy'),
-  lz4: compressed('lz4'),
-  zstd: compressed('zstd'),
-}
-
-const outOf: Record<string, Mode> = {
-  plain,
-  keyed: {
-    input: 'keyed',
-    jackdaw: ['--formatter-property', 'print.key=true'],
-    kcat: ['-K', ':'],
-  },
-  headers: {
-    input: 'headers',
-    jackdaw: ['--formatter-property', 'print.headers=true'],
-    kcat: ['-f', '%h\\t%s\\n'],
-  },
-  json: { input: 'keyed', jackdaw: ['--output', 'jsonl'], kcat: ['-J'] },
-  grep: { input: 'plain', jackdaw: ['--grep', '77 the'], kcat: [], filter: '77 the' },
-}
-
-const modes = process.env.MODES?.split(',') ?? [
-  ...Object.keys(into).map((name) => `in-${name}`),
-  ...Object.keys(outOf).map((name) => `out-${name}`),
-]
+type ContentName = keyof typeof contents
 
 const folder = mkdtempSync(join(tmpdir(), 'bench-'))
-const files = new Map<Input, string>()
-/** The topics from which the consumers read, by what they have. */
-const topics = new Map<Input, string>()
-const jackdaw = await startJackdaw()
-const admin = new Cluster({ bootstrap: parseBootstrap(jackdaw.bootstrap) })
+const schemaFile = join(folder, 'request.avsc')
+writeFileSync(schemaFile, JSON.stringify(schema))
+const files = new Map<ContentName, string>()
+const filledTopics = new Map<ContentName, string>()
+let topicCount = 0
+const kafka = await startKafka()
+const admin = new Cluster({ bootstrap: parseBootstrap(kafka.bootstrapServers) })
 try {
-  for (const [name, mode] of Object.entries(into)) {
-    if (modes.includes(`in-${name}`)) await produce(name, mode)
-  }
-  for (const [name, mode] of Object.entries(outOf)) {
-    if (modes.includes(`out-${name}`)) await consume(name, mode)
-  }
+  const isWanted = (job: Job, part: string) =>
+    wanted === part || new RegExp(wanted).test(titleOf(job))
+  for (const job of mainJobs.filter((job) => isWanted(job, 'main'))) report(job, await compare(job))
+  print([`medians of ${rounds} rounds with ${lineCount} lines; a ratio above 1: ours is better`])
+  for (const job of sweptJobs.filter((job) => isWanted(job, 'sweep'))) await sweep(job)
+  print([
+    'the plain command is "produce" or "consume --to end" with lines, run in turn with each job',
+  ])
 } finally {
   admin.close()
-  await jackdaw.stop()
+  await kafka.stop()
   rmSync(folder, { recursive: true, force: true })
 }
-print([`medians of ${rounds} rounds; a ratio above 1: ours is better`])
 
-async function produce(name: string, mode: Mode): Promise<void> {
-  for (const input of [mode.input, mode.kcatInput ?? mode.input]) fileOf(input)
-  const results = await sideBySide(rivalsOf(mode), rounds, async (rival, round) => {
-    const topic = `in-${name}-${rival}-${round}`
-    await create(topic)
-    const command = producerOf(rival, topic, mode)
-    const input = rival === 'kcat' ? (mode.kcatInput ?? mode.input) : mode.input
-    const measured = mode.isRedirected
-      ? await measure(redirectInput(command, fileOf(input)))
-      : await measure(command, fileOf(input))
-    for (const result of (await deleteTopics(admin, [topic])).values()) orThrow(result)
-    return measured
-  })
-  report(`${count} lines in, ${name}`, results, mode)
+function titleOf([command, content = 'lines']: Job): string {
+  return `${command} (${content})`
 }
 
-function redirectInput({ command, args, ...rest }: Command, file: string): Command {
+function isWriting([command]: Job): boolean {
+  return /^(produce|console-producer)/.test(command)
+}
+
+function report(job: Job, results: Partial<Record<Rival, Measured[]>>): void {
+  const printed = new Set(Object.values(results).flatMap((runs) => runs.map(({ lines }) => lines)))
+  if (printed.size > 1)
+    throw new Error(`${titleOf(job)} printed ${[...printed].join(' and ')} lines`)
+  row(`${titleOf(job)}, s`, each(results, secondsOf), 2)
+  row('   peak memory, MB', each(results, peakMbOf), 0)
+}
+
+function listRivals([command, , kcat]: Job): Rival[] {
+  const isKafkas = /^console-\w+( --from-beginning.*)?$/.test(command)
+  return rivals.filter(
+    (rival) => ({ jackdaw: true, kcat: kcat !== undefined, apache: isKafkas })[rival],
+  )
+}
+
+function compare(job: Job): Promise<Partial<Record<Rival, Measured[]>>> {
+  return sideBySide(listRivals(job), rounds, (rival) => run(job, rival))
+}
+
+async function sweep(job: Job): Promise<void> {
+  const plainJob: Job = [isWriting(job) ? 'produce' : 'consume --to end']
+  const { plain, ...results } = await sideBySide([...listRivals(job), 'plain'], rounds, (rival) =>
+    rival === 'plain' ? run(plainJob, 'jackdaw') : run(job, rival),
+  )
+  const plainSeconds = median(plain!.map(secondsOf))
+  row(`${titleOf(job)}, s`, each(results, secondsOf), 2)
+  row('   peak memory, MB', each(results, peakMbOf), 0)
+  row(
+    '   times the plain command',
+    { jackdaw: median(results.jackdaw!.map(secondsOf)) / plainSeconds },
+    1,
+  )
+}
+
+async function run(job: Job, rival: Rival): Promise<Measured> {
+  const [line, content = 'lines'] = job
+  const target = await createTopic()
+  try {
+    const topic = isWriting(job) ? target : await fillTopic(content)
+    const command = commandOf(job, rival, topic, target)
+    if (!isWriting(job))
+      return await measure(line.startsWith('find') ? allowNoMatch(command) : command)
+    const file = writeContent(content)
+    return await (line.endsWith('< FILE')
+      ? measure(redirect(command, file))
+      : measure(command, file))
+  } finally {
+    for (const result of (await deleteTopics(admin, [target])).values()) orThrow(result)
+  }
+}
+
+function commandOf(job: Job, rival: Rival, topic: string, target: string): Command {
+  const [line, content = 'lines', kcat = ''] = job
+  const broker = kafka.bootstrapServers
+  const split = (text: string) => text.split(' ').filter((word) => word !== '')
+  if (rival === 'kcat') {
+    const mode = isWriting(job) ? '-P -X acks=all' : `-C -o beginning -e -q ${tunedKcat}`
+    return { command: 'kcat', args: split(`-b ${broker} -t ${topic} ${mode} ${kcat}`) }
+  }
+  const values: Record<string, string> = {
+    BROKER: broker,
+    COUNT: String(countLines(content)),
+    GROUP: target,
+    REGISTRY: kafka.schemaRegistryUrl,
+    SCHEMA: schemaFile,
+    TARGET: target,
+  }
+  const [name = '', ...options] = split(line.replace('< FILE', '')).map(
+    (word) => values[word] ?? word,
+  )
+  const words = [...(name.startsWith('console-') ? ['--topic'] : []), topic, ...options]
+  if (rival === 'apache') return theirs(`kafka-${name}`, broker, words)
+  // As in the README, Jackdaw finds the local cluster and reaches it over its unix socket.
+  return jackdawCommand('jackdaw', [name, ...words], { JACKDAW_HOME: kafka.home })!
+}
+
+function redirect({ command, args, ...rest }: Command, file: string): Command {
   return { ...rest, command: 'sh', args: ['-c', 'exec "$@" < "$0"', file, command, ...args] }
 }
 
-async function consume(name: string, mode: Mode): Promise<void> {
-  const topic = topics.get(mode.input) ?? (await filledTopic(mode.input))
-  const results = await sideBySide(rivalsOf(mode), rounds, (rival) =>
-    measure(consumerOf(rival, topic, mode)),
-  )
-  const found = new Set(Object.values(results).flatMap((all) => all.map(({ lines }) => lines)))
-  if (found.size > 1) throw new Error(`they do not agree on ${name}: ${[...found].join(', ')}`)
-  report(`${count} lines out, ${name}`, results, mode)
+/** `find` exits with 1 if nothing matches. The measured memory is then that of the shell. */
+function allowNoMatch({ command, args, ...rest }: Command): Command {
+  return { ...rest, command: 'sh', args: ['-c', '"$0" "$@" || [ $? = 1 ]', command, ...args] }
 }
 
-async function filledTopic(input: Input): Promise<string> {
-  const topic = `out-${input}`
-  topics.set(input, topic)
-  await create(topic)
-  await measure(producerOf('jackdaw', topic, into[input]!), fileOf(input))
+async function createTopic(): Promise<string> {
+  const name = `pipes-${++topicCount}`
+  for (const result of (await createTopics(admin, [{ name, partitions: 3 }])).values())
+    orThrow(result)
+  return name
+}
+
+async function fillTopic(content: ContentName): Promise<string> {
+  const known = filledTopics.get(content)
+  if (known !== undefined) return known
+  const topic = await createTopic()
+  const { options = '' }: Content = contents[content]
+  await measure(commandOf([`produce ${options}`], 'jackdaw', topic, topic), writeContent(content))
+  filledTopics.set(content, topic)
   return topic
 }
 
-function rivalsOf({ apache = false }: Mode): Rival[] {
-  return rivals.filter((rival) => rival !== 'apache' || apache)
+function countLines(content: ContentName): number {
+  const { share = 1 }: Content = contents[content]
+  return Math.ceil(lineCount * share)
 }
 
-function producerOf(rival: Rival, topic: string, mode: Mode): Command {
-  const { bootstrap } = jackdaw
-  switch (rival) {
-    case 'jackdaw':
-      return ours('console-producer', bootstrap, ['--topic', topic, ...mode.jackdaw])
-    case 'apache':
-      return theirs('kafka-console-producer', bootstrap, ['--topic', topic, ...mode.jackdaw])
-    case 'kcat':
-      return {
-        command: 'kcat',
-        args: ['-b', bootstrap, '-P', '-t', topic, '-X', 'acks=all', ...mode.kcat],
-      }
-  }
-}
-
-function consumerOf(rival: Rival, topic: string, { filter, ...mode }: Mode): Command {
-  const { bootstrap } = jackdaw
-  const end = filter === undefined ? ['--max-messages', String(count)] : ['--to', 'now']
-  const args = ['--topic', topic, ...(filter === undefined ? ['--from-beginning'] : []), ...end]
-  switch (rival) {
-    case 'jackdaw':
-      return ours('console-consumer', bootstrap, [...args, ...mode.jackdaw])
-    case 'apache':
-      return theirs('kafka-console-consumer', bootstrap, [...args, ...mode.jackdaw])
-    case 'kcat': {
-      const own = ['-b', bootstrap, '-C', '-t', topic, '-o', 'beginning', '-e', '-q', ...mode.kcat]
-      if (filter === undefined) return { command: 'kcat', args: own }
-      return { command: 'sh', args: ['-c', `kcat ${own.join(' ')} | grep '${filter}'`] }
-    }
-  }
-}
-
-function report(what: string, results: Partial<Record<Rival, Measured[]>>, { filter }: Mode): void {
-  row(`${what}, s`, each(results, secondsOf), 2)
-  // With grep, the measured process of kcat is only its shell.
-  const own = filter === undefined ? results : { ...results, kcat: [] }
-  row('   processor time, s', each(own, cpuSecondsUsed), 2)
-  row('   peak memory, MB', each(own, peakMbOf), 0)
-}
-
-async function create(name: string): Promise<void> {
-  const created = await createTopics(admin, [{ name, partitions: 1 }])
-  for (const result of created.values()) orThrow(result)
-}
-
-function value(i: number): string {
-  return `${i} the quick brown jackdaw jumps over the lazy dog and reads every line it finds`.slice(
-    0,
-    90,
-  )
-}
-
-function fileOf(input: Input): string {
-  const known = files.get(input)
+function writeContent(name: ContentName): string {
+  const known = files.get(name)
   if (known !== undefined) return known
-  const path = join(folder, `${input}.txt`)
-  let text = ''
-  for (let i = 0; i < count; i++) text += `${lines[input](i)}\n`
-  writeFileSync(path, text)
-  files.set(input, path)
+  const { line, header, encoding = 'utf8' }: Content = contents[name]
+  const path = join(folder, `${files.size}.txt`)
+  const count = countLines(name)
+  writeFileSync(path, header === undefined ? '' : `${header}\n`, encoding)
+  for (let from = 0; from < count; from += 500) {
+    const length = Math.min(500, count - from)
+    appendFileSync(path, Array.from({ length }, (_, i) => `${line(from + i)}\n`).join(''), encoding)
+  }
+  files.set(name, path)
   return path
 }
