@@ -104,7 +104,7 @@ export const sweptJobs: readonly Job[] = [
   ['produce --key-field id', 'JSON Lines'],
   ['produce --key-separator : --key-format long --value-format long', 'numbers'],
   ['produce --input-encoding latin1', 'Latin-1'],
-  ['produce --schema SCHEMA', 'JSON Lines'],
+  ['produce --schema SCHEMA --registry REGISTRY', 'JSON Lines'],
   ['produce --input csv --schema SCHEMA', 'CSV'],
   ...['gzip', 'snappy', 'lz4', 'zstd'].map(
     (codec): Job => [`produce --compression-codec ${codec}`, 'lines', `-z ${codec}`],

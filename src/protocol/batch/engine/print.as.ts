@@ -173,7 +173,9 @@ function readSize(start: usize): usize {
   return at
 }
 
-const writeStepText = (out: usize, step: usize): usize => copy(out, step + 8, load<i32>(step, 4))
+function writeStepText(out: usize, step: usize): usize {
+  return copy(out, step + 8, load<i32>(step, 4))
+}
 
 /** As Kafka's formatter does. `nullStep` has the text for null. */
 function writeHeaders(
