@@ -3,6 +3,7 @@
 import type { TopicMetadata } from '../../client/metadata-cache.ts'
 import { countOffsets } from '../lag/compute.ts'
 import type { PartitionView, TopicView } from '../types.ts'
+import type { ReplicaSizes } from './read-sizes.ts'
 import { Flow } from './series.ts'
 
 /**
@@ -60,6 +61,19 @@ export class TopicSamples {
 
   setStarts(starts: readonly OffsetOf[]): void {
     for (const { partition, offset } of starts) this.starts[partition] = offset
+  }
+
+  /** Records the sizes from all brokers that have answered. */
+  setSizes(brokers: readonly ReplicaSizes[]): void {
+    const replicas = brokers.flatMap((sizes) => [...(sizes.get(this.metadata.name) ?? [])])
+    const largest: (bigint | null)[] = []
+    let bytes: bigint | null = null
+    for (const [partition, size] of replicas) {
+      bytes = (bytes ?? 0n) + size
+      if (size >= (largest[partition] ?? 0n)) largest[partition] = size
+    }
+    this.sizes = largest
+    this.bytes = bytes
   }
 
   countUnreachable(isDown: (brokerId: number) => boolean): void {

@@ -9,7 +9,6 @@ import { rememberCoordinator } from '../../client/coordinators.ts'
 import { silenceMs } from '../../client/health.ts'
 import { within } from '../../client/within.ts'
 import type { Cancel, Clock } from '../../host/clock.ts'
-import { describeLogDirs } from '../../protocol/apis/describe-log-dirs.ts'
 import { describeQuorum } from '../../protocol/apis/describe-quorum.ts'
 import { code, KafkaError } from '../../protocol/errors.ts'
 import { debuggingConsumer } from '../../protocol/replica-ids.ts'
@@ -31,6 +30,7 @@ import { GroupSamples } from './group-samples.ts'
 import { readPast } from './past.ts'
 import { outageOf } from './problems.ts'
 import { earliest, latest, ledBy, readOffsetsOn, requestTimeoutMs } from './read-offsets.ts'
+import { readSizesOn } from './read-sizes.ts'
 import { TopicSamples } from './topic-samples.ts'
 
 export interface WatchOptions {
@@ -432,30 +432,10 @@ export class Watch {
     if (now < this.#due.sizes) return
     this.#due.sizes = now + slowMs
     await this.#brokers.each(ids, async (connection, id) => {
-      const { results } = await connection.call(describeLogDirs, { topics: null })
-      // A client without the permission to see sizes gets no directories.
-      if (results.length === 0) return
-      const sizes = new Map<string, Map<number, bigint>>()
-      for (const { name, partitions } of results.flatMap(({ topics }) => topics)) {
-        const ofTopic = sizes.get(name) ?? new Map<number, bigint>()
-        for (const { partitionIndex, partitionSize, isFutureKey } of partitions) {
-          if (!isFutureKey) ofTopic.set(partitionIndex, partitionSize)
-        }
-        sizes.set(name, ofTopic)
-      }
-      this.#sizes.set(id, sizes)
+      const sizes = await readSizesOn(connection)
+      if (sizes !== null) this.#sizes.set(id, sizes)
     })
-    for (const [name, topic] of this.#topics) {
-      const replicas = [...this.#sizes.values()].flatMap((sizes) => sizes.get(name) ?? [])
-      const largest: (bigint | null)[] = []
-      let bytes: bigint | null = null
-      for (const [partition, size] of replicas.flatMap((each) => [...each])) {
-        bytes = (bytes ?? 0n) + size
-        if (size >= (largest[partition] ?? 0n)) largest[partition] = size
-      }
-      topic.sizes = largest
-      topic.bytes = bytes
-    }
+    for (const topic of this.#topics.values()) topic.setSizes([...this.#sizes.values()])
   }
 
   #publish(): void {

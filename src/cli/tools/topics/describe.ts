@@ -4,12 +4,14 @@ import { illegalArgument } from '../../../compat/exceptions.ts'
 import { parseUuid } from '../../../compat/java/uuid.ts'
 import type { Options } from '../../options/options.ts'
 import { sheetOf } from '../../output/declared-columns.ts'
+import { shows } from '../../output/display.ts'
 import type { Form } from '../../output/form.ts'
 import type { Gaps } from '../../output/gaps.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
 import type { Machine } from '../../run/machine.ts'
 import type { TopicsOption } from './declaration.ts'
+import type { Figures } from './figures.ts'
 import { findTopicsOrFail, internalTopics } from './selection.ts'
 import { listTopicNames } from './shared.ts'
 import {
@@ -41,7 +43,13 @@ export async function describe({
   const live = report.unavailable ? await findLiveBrokers(cluster) : new Set<number>()
   const shown = reported(views, { report, liveBrokers: live })
   const isNamed = options.has('topic') || options.has('topic-id')
-  await showTopics(shown, { report, form, machine, isNamed })
+  const hasFigures =
+    form === 'table' && shows('layout', machine) && showsHeaders(report) && !report.overrides
+  const names = shown.map(({ name }) => name)
+  const figures = hasFigures
+    ? await (await import('./figures.ts')).readFigures(cluster, names)
+    : null
+  await showTopics(shown, { report, form, machine, isNamed, figures })
 }
 
 async function chooseTopics(
@@ -69,16 +77,16 @@ async function idsOf(cluster: Cluster): Promise<ReadonlySet<string>> {
 }
 
 /** `isNamed`: the command line names the topics. */
-type Showing = { report: Report; machine: Machine; isNamed: boolean }
+type Showing = { report: Report; machine: Machine; isNamed: boolean; figures: Figures | null }
 
 async function showTopics(
   topics: readonly TopicView[],
-  { report, form, machine, isNamed }: Showing & { form: Form },
+  { report, form, machine, isNamed, figures }: Showing & { form: Form },
 ): Promise<void> {
   const { stdout } = machine
   if (form === 'json') stdout.write(jsonLine(topics.map(jsonTopic)))
   else if (form === 'plain') stdout.write(plainTopics(topics, report))
-  else stdout.write(await topicsTable(topics, { report, machine, isNamed }))
+  else stdout.write(await topicsTable(topics, { report, machine, isNamed, figures }))
 }
 
 /** The JSON output that docs/reference/json-output.md documents. */
@@ -151,14 +159,14 @@ function partitionLine(topic: string, view: PartitionView): string {
  */
 async function topicsTable(
   topics: readonly TopicView[],
-  { report, machine, isNamed }: Showing,
+  { report, machine, isNamed, figures }: Showing,
 ): Promise<string> {
   const output = await import('../../output/table.ts')
   const colour = output.colours(machine)
   const isReport = !showsHeaders(report)
   const shown = isReport ? topics.filter(({ partitions }) => partitions.length > 0) : topics
   if (isReport && shown.length === 0) return 'No matching partitions.\n'
-  return shown
+  const text = shown
     .map((topic) => {
       const { name, partitions, replicationFactor, topicId } = topic
       const counts = `${partitions.length} ${partitions.length === 1 ? 'partition' : 'partitions'}, replication factor ${replicationFactor}, id ${topicId}`
@@ -172,19 +180,24 @@ async function topicsTable(
         ? ''
         : isFolded
           ? `All are in sync; --topic ${name} lists them.\n`
-          : partitionsTable(partitions, output, machine)
-      return `${colour.bold(name)}  ${colour.dim(counts)}\n${colour.dim(settings)}${rows}`
+          : partitionsTable(topic, output, { machine, figures })
+      const total =
+        figures === null
+          ? ''
+          : `Records: ${figures.records(name)}  Size of all replicas: ${figures.size(name)}\n`
+      return `${colour.bold(name)}  ${colour.dim(counts)}\n${colour.dim(settings)}${rows}${total}`
     })
     .join('\n')
+  return text + colour.dim(figures?.legend() ?? '')
 }
 
 const isHealthy = ({ leader, isr, replicas, reassignment }: PartitionView): boolean =>
   leader !== null && isr.length === replicas.length && reassignment === undefined
 
 function partitionsTable(
-  partitions: readonly PartitionView[],
+  { name, partitions }: TopicView,
   { colours, sheetText }: typeof import('../../output/table.ts'),
-  machine: Machine,
+  { machine, figures }: Pick<Showing, 'machine' | 'figures'>,
 ): string {
   const colour = colours(machine)
   const inSync = ({ isr, replicas, reassignment }: PartitionView) =>
@@ -198,6 +211,8 @@ function partitionsTable(
     ['LEADER', 'right', ({ leader }) => leader ?? colour.red('none')],
     ['REPLICAS', 'left', ({ replicas }) => replicas],
     ['IN SYNC', 'left', inSync],
+    figures !== null && ['RECORDS', 'right', ({ partition }) => figures.records(name, partition)],
+    figures !== null && ['SIZE', 'right', ({ partition }) => figures.size(name, partition)],
     // The eligible leader replicas (KIP-966).
     partitions.some(({ elr }) => elr?.length) && ['ELIGIBLE', 'left', ({ elr }) => elr ?? ''],
     partitions.some(({ reassignment }) => reassignment) && ['MOVING', 'left', move],

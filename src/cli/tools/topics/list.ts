@@ -1,3 +1,4 @@
+import { shows } from '../../output/display.ts'
 import type { Form } from '../../output/form.ts'
 import { jsonLine } from '../../output/json.ts'
 import type { Run } from '../../run/admin-tool.ts'
@@ -7,6 +8,10 @@ import { findTopics } from './selection.ts'
 
 export async function list({ options, cluster, machine, form }: Run<TopicsOption>): Promise<void> {
   const found = await findTopics(options, cluster)
+  if (form === 'table' && found.length > 0 && shows('layout', machine)) {
+    const { formatTopicList } = await import('./list-table.ts')
+    return machine.stdout.write(await formatTopicList(found, { cluster, machine }))
+  }
   const none = options.has('topic') ? 'No matching topics.' : 'There are no topics yet.'
   await showNames(found, { form, machine, none })
 }
