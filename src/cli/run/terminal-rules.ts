@@ -40,6 +40,7 @@ export const terminalRules = {
     'person',
     'Takes `--topic` of `topics --alter` and `--delete` literally, and needs confirmation for a pattern',
   ],
+  alterReplicas: ['person', '`topics --alter` accepts `--replication-factor`'],
   refuseStrays: ['person', 'Refuses arguments that belong to no option'],
   refuseEarly: [
     'person',

@@ -106,7 +106,8 @@ async function create(
 
 type TopicMetadata = Awaited<ReturnType<Cluster['metadata']>>['topics'][number]
 
-async function waitForTopics(
+/** Waits until every broker's metadata of these topics satisfies `isRight`. */
+export async function waitForTopics(
   cluster: Cluster,
   names: readonly string[],
   brokers: readonly number[],
@@ -141,6 +142,15 @@ async function changeReplicas(
       return isConcerned ? [[change.topic.name, change.topic.replicas.value]] : []
     }),
   )
+  await setReplicationFactors(cluster, wanted, brokers)
+}
+
+/** Reassigns the topics' partitions, and waits until every broker knows the new replicas. */
+export async function setReplicationFactors(
+  cluster: Cluster,
+  wanted: ReadonlyMap<string, number>,
+  brokers: readonly number[],
+): Promise<void> {
   if (wanted.size === 0) return
   const names = [...wanted.keys()]
   const described = [...(await describeTopics(cluster, names)).values()].map(orThrow)

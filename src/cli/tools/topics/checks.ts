@@ -3,6 +3,8 @@ import { formatCommand } from '../../../inspect/connect-options.ts'
 import { readTargetOptions } from '../../connect/target.ts'
 import { refuseMisplaced, refuseTogether, requireOptions } from '../../options/checks.ts'
 import type { Options } from '../../options/options.ts'
+import type { Machine } from '../../run/machine.ts'
+import { applies } from '../../run/terminal-rules.ts'
 import type { TopicsOption } from './declaration.ts'
 import { topicsDeclaration } from './declaration.ts'
 
@@ -18,7 +20,11 @@ export function onlyAction(options: Options<TopicsOption>): Action {
 }
 
 /** Checks the options before any request is sent. */
-export function validateOptions(options: Options<TopicsOption>, action: Action): void {
+export function validateOptions(
+  options: Options<TopicsOption>,
+  action: Action,
+  machine: Machine,
+): void {
   const hasTopic = options.has('topic')
   if (action === 'describe' && options.has('if-exists') && !hasTopic && !options.has('topic-id')) {
     throw usageError('--topic or --topic-id is required to describe a topic')
@@ -28,7 +34,12 @@ export function validateOptions(options: Options<TopicsOption>, action: Action):
     if (options.has('config')) {
       throw rejectConfigChange(options)
     }
-    requireOptions(options, 'partitions')
+    if (options.has('replication-factor') && applies('alterReplicas', machine)) {
+      refuseTogether(options, 'replica-assignment', ['replication-factor'])
+    } else {
+      requireOptions(options, 'partitions')
+      refuseTogether(options, 'replication-factor', ['alter'])
+    }
   }
   if (action === 'create') {
     refuseTogether(options, 'replica-assignment', ['partitions', 'replication-factor'])

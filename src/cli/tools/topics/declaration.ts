@@ -46,8 +46,9 @@ export const topicsDeclaration = {
     },
     {
       name: 'replication-factor',
-      description: 'Number of replicas per partition.',
-      actions: ['create'],
+      description:
+        'Number of replicas per partition. "jackdaw topics alter" moves replicas to reach it.',
+      actions: ['create', 'alter'],
       argument: { type: 'Integer', name: 'replication factor' },
     },
     {
