@@ -1,10 +1,12 @@
 /** Creates, lists and deletes topics, and adds partitions. */
+
 import { nearest } from '../../base/nearest.ts'
 import { zeroUuid } from '../../base/uuid.ts'
 import { createPartitions as createPartitionsApi } from '../../protocol/apis/create-partitions.ts'
 import { createTopics as createTopicsApi } from '../../protocol/apis/create-topics.ts'
 import { deleteTopics as deleteTopicsApi } from '../../protocol/apis/delete-topics.ts'
 import { KafkaError } from '../../protocol/errors.ts'
+import { topicNameFault } from '../../protocol/names.ts'
 import type { Cluster } from '../cluster.ts'
 import { type Result, resultOf } from '../result.ts'
 import { controllerErrors, requestEach } from './request-each.ts'
@@ -29,7 +31,8 @@ export async function listTopics(
     async (attempt) => {
       const on = await cluster.any()
       attempt.begin()
-      return cluster.metadata(only, { on })
+      // A broker takes a request for an illegal name, such as a pattern, for a client's mistake.
+      return cluster.metadata(only?.filter((name) => topicNameFault(name) === null) ?? null, { on })
     },
   )
   return response.topics.flatMap(({ name, topicId, isInternal, errorCode }) =>

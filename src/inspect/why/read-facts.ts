@@ -14,6 +14,7 @@ import { listTopics } from '../../client/admin/topics.ts'
 import type { Cluster } from '../../client/cluster.ts'
 import { toGap } from '../../client/unavailable.ts'
 import { everyAcl } from '../../protocol/acls.ts'
+import { topicNameFault } from '../../protocol/names.ts'
 import { readExpiry } from '../expiry.ts'
 import { readDeadLetterTopic } from '../groups/dead-letters.ts'
 import { checkBrokers, checkListeners } from './check-listeners.ts'
@@ -246,7 +247,8 @@ async function readRestrictions(
 /** A list leaves out what the user may not describe. Only a request by name is denied. */
 async function askByName(cluster: Cluster, name: string, gaps: Gaps): Promise<GroupListing[]> {
   const [topics, groups] = await Promise.all([
-    describeTopics(cluster, [name]),
+    // A group may have a name that a broker would reject for a topic.
+    describeTopics(cluster, topicNameFault(name) === null ? [name] : []),
     describeAnyGroups(cluster, [name]),
   ])
   const group = groups.get(name)!
@@ -254,7 +256,7 @@ async function askByName(cluster: Cluster, name: string, gaps: Gaps): Promise<Gr
     const { protocolType, state, type } = group.value
     return [{ groupId: name, protocolType, state, type }]
   }
-  for (const result of [topics.get(name)!, group]) {
+  for (const result of [...topics.values(), group]) {
     if (!result.ok && result.error.error.endsWith('AUTHORIZATION_FAILED'))
       gaps.add({ subject: 'name', name }, result.error)
   }

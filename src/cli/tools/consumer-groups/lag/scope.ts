@@ -1,4 +1,5 @@
 /** Chooses the groups and partitions that a lag report covers. */
+
 import { UserError } from '../../../../base/user-error.ts'
 import { describeAnyGroups } from '../../../../client/admin/any-groups.ts'
 import { type GroupListing, listGroups, readsTopics } from '../../../../client/admin/list-groups.ts'
@@ -6,6 +7,7 @@ import { knowTopics } from '../../../../client/know-topics.ts'
 import type { TopicPartition } from '../../../../client/topic-partition.ts'
 import { type LagSample, LagSampler } from '../../../../inspect/lag/sampler.ts'
 import { isToolGroup } from '../../../../inspect/tool-groups.ts'
+import { topicNameFault } from '../../../../protocol/names.ts'
 import { isOfAnyType } from '../../../groups/checks.ts'
 import { type Admin, isConsumerGroup, type Run, selectGroups } from '../../../groups/requests.ts'
 import { parseTopicArguments } from '../../../groups/reset/topic-arguments.ts'
@@ -103,6 +105,7 @@ async function isMissingGroup(admin: Admin, name: string): Promise<boolean> {
 }
 
 async function isTopic(admin: Admin, name: string): Promise<boolean> {
+  if (topicNameFault(name) !== null) return false
   await knowTopics(admin, [{ topic: name, partition: 0 }])
   return admin.cluster.cache.topics.get(name)?.error === 'NONE'
 }
