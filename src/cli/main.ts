@@ -4,13 +4,23 @@
  */
 
 import { commandNames } from '../compat/command-names.ts'
-import { findShortForm, type ShortForm, translateWords } from './program/short-forms.ts'
+import type { ToolDeclaration } from './options/declare.ts'
+import {
+  findShortForm,
+  formatShortForms,
+  listActions,
+  resolveToolAlias,
+  type ShortForm,
+  translateWords,
+} from './program/short-forms.ts'
 import { findShorthand, translateShorthand } from './program/shorthands.ts'
+import { isForPerson } from './run/machine.ts'
 import { runTool, systemMachine } from './run/run-tool.ts'
 import { findTool } from './tools.ts'
 
 const machine = systemMachine('jackdaw')
-const [name = '', ...words] = machine.argv
+const [typedName = '', ...words] = machine.argv
+const name = resolveToolAlias(typedName, words)
 
 if (findShorthand(name) === undefined ? findTool(name) === undefined : asksForHelp()) {
   void runOwnCommand(machine.argv)
@@ -33,7 +43,11 @@ async function run(command: string, form: ShortForm): Promise<never> {
   const given = { ...machine, argv: form.words, commands }
   const own = { ...given, verb: name }
   if (shorthand !== undefined)
-    return runTool(tool, own, () => translateShorthand(shorthand, declaration, given))
+    return runTool(tool, own, {
+      translate: () => translateShorthand(shorthand, declaration, given),
+      advise,
+    })
+  const translate = () => translateWords(declaration, form)
   if (form.flag !== undefined) {
     const title = `${called} ${form.action ?? 'list'}`
     if (form.words.some(isHelp)) {
@@ -42,13 +56,30 @@ async function run(command: string, form: ShortForm): Promise<never> {
       process.exit(0)
     }
     const named = { ...own, commands: { ...commands, own: title } }
-    return runTool(tool, named, () => translateWords(declaration, form))
+    return runTool(tool, named, { translate, advise })
   }
   if (/^(jackdaw )?kafka-/.test(called)) return runTool(tool, given)
   const short = findShortForm(declaration, given)
   if (short?.nested !== undefined) return runOwnCommand([name, short.nested, ...short.words])
   if (short !== null) return run(short.command ?? command, short)
-  return runTool(tool, given, () => translateWords(declaration, form))
+  if (words.length === 1 && isHelp(words[0]) && listActions(name).length > 0) {
+    // In a script, the tool prints its help to stderr.
+    const output = isForPerson(machine) ? machine.stdout : machine.stderr
+    output.write(['Everyday tasks:', ...formatShortForms(name), '', ''].join('\n'))
+  }
+  return runTool(tool, given, mayBeKafkaScript(declaration) ? { translate } : { translate, advise })
+}
+
+/** `isKafkaScript` for a command line that may not parse. Such a script keeps Kafka's errors. */
+function mayBeKafkaScript({ options, commands = [] }: ToolDeclaration): boolean {
+  const all = [...options, ...commands.flatMap((command) => command.options)]
+  const hasAddress = all.some(({ name }) => name === 'bootstrap-server')
+  return !isForPerson(machine) && (!hasAddress || words.some((word) => /^--?bootstrap/.test(word)))
+}
+
+async function advise(error: unknown): Promise<string | null> {
+  if (words.some(isHelp)) return null
+  return (await import('./program/advise.ts')).advise([name, ...words], error)
 }
 
 function isHelp(word: string | undefined): boolean {

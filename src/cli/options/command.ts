@@ -123,8 +123,6 @@ export interface Shorthand extends Described {
   readonly inapplicable?: readonly string[]
   /** Other names of the tool's options. A replacement such as `--to=end` includes the value. */
   readonly aliases?: { readonly [alias: string]: string }
-  /** Options of other Kafka CLIs that this command lacks, and what to use instead. */
-  readonly foreign?: { readonly [flag: string]: string }
 }
 
 export const isShorthand = (command: Command | Shorthand): command is Shorthand => 'tool' in command

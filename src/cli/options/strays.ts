@@ -85,7 +85,11 @@ function strayHint(
   const naming = declarations.find(
     ({ argument, name }) => /^(topic|group)$/.test(argument?.completes ?? '') && !isGiven(name),
   )
-  return naming === undefined ? null : `Did you mean --${naming.name} ${plainWord(word)}?`
+  // With several such words, the first is more likely a verb than a name.
+  const isAlone = normalize(argv, declarations).operands.length === 1
+  return naming === undefined || !isAlone
+    ? null
+    : `Did you mean --${naming.name} ${plainWord(word)}?`
 }
 
 /** The words up to the next option. */

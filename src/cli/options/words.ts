@@ -41,18 +41,6 @@ export function expandAliases(
   return { words: expanded, spellings }
 }
 
-/** The words that are options, rather than their values or arguments. */
-export function listOptionWords(words: readonly string[], declarations: Declarations): string[] {
-  const end = words.includes('--') ? words.indexOf('--') : words.length
-  const takesValue = (word = '') =>
-    looksLikeOption(word) &&
-    !word.includes('=') &&
-    declarations.some(({ name, argument }) => name === splitOption(word).name && argument)
-  return words
-    .slice(0, end)
-    .filter((word, index) => looksLikeOption(word) && !takesValue(words[index - 1]))
-}
-
 /** As in kcat, a value may follow a single letter directly: `-K:`, `-p0`, `-o-5`. */
 export function splitAlias(word: string): (string | undefined)[] {
   const [, alias, value] =

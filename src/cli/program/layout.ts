@@ -20,12 +20,12 @@ export function wrap(text: string, indent = 0): string[] {
   return lines
 }
 
-export function formatRows(rows: readonly Row[]): string[] {
-  const widths = rows.map(([term]) => term.length).filter((length) => length <= termWidthMax)
+export function formatRows(rows: readonly Row[], widthMax = termWidthMax): string[] {
+  const widths = rows.map(([term]) => term.length).filter((length) => length <= widthMax)
   const indent = 2 + Math.max(10, ...widths) + 2
   return rows.flatMap(([term, description]) => {
     const [first = '', ...rest] = wrap(description, indent).map(outdentIfWide)
-    if (term.length > termWidthMax) return [`  ${term}`, first, ...rest]
+    if (term.length > widthMax) return [`  ${term}`, first, ...rest]
     return [`  ${term}`.padEnd(indent) + first.trimStart(), ...rest]
   })
 }

@@ -11,6 +11,7 @@ import { findTool } from '../tools.ts'
 import { commands, findToolCommands } from './commands.ts'
 import { parseCommand, selectSubcommand } from './parse-command.ts'
 import { reportError } from './report-error.ts'
+import { resolveToolAlias } from './short-forms.ts'
 
 const findCommand = (name = '') =>
   commands.find((command) => command.name === name) ?? findToolCommands(name)
@@ -22,7 +23,14 @@ export async function runProgram(machine: Machine): Promise<number> {
   const errorCode = (command && !isShorthand(command) && command.errorExitCode) || (() => 1)
   const report = (error: unknown, given: Machine) =>
     reportError(error, given, command?.name) && errorCode(error)
-  const run = (given: Machine) => dispatch(given).catch((error) => report(error, given))
+  const run = (given: Machine) =>
+    dispatch(given).catch(async (error) => {
+      const typed = name === 'help' ? [...words, '--help'] : machine.argv
+      const advice = await (await import('./advise.ts')).advise(typed, error)
+      if (advice === null) return report(error, given)
+      given.stderr.write(advice)
+      return errorCode(error)
+    })
   if (command && !isShorthand(command) && selectSubcommand(command, words).command.endsWithReader)
     return run(machine)
   const { code, failure } = await runToEnd(machine, run)
@@ -44,13 +52,13 @@ async function dispatch(machine: Machine): Promise<number> {
     stderr.write(formatOverview())
     return 1
   }
+  const tool = resolveToolAlias(words[0] ?? '', [])
   if (name === '--version' || name === '-v') stdout.write(`${versions}\n`)
-  else if (name !== undefined && !['help', '--help', '-h'].includes(name))
-    throw await rejectUnknown(name)
+  else if (name !== undefined && !['help', '--help', '-h'].includes(name)) throw rejectUnknown(name)
   else if (words.includes('--all')) stdout.write(formatAllCommands())
   else if (words.length === 0 || ['help', '--help', '-h'].includes(words[0]!))
     stdout.write(formatOverview())
-  else if (asksForToolHelp(words)) await printToolHelp(words[0]!, stdout)
+  else if (asksForToolHelp([tool, ...words.slice(1)])) await printToolHelp(tool, stdout)
   else return dispatch({ ...machine, argv: [...words, '--help'] })
   return 0
 }
@@ -100,16 +108,13 @@ async function printToolHelp(tool: string, output: Machine['stdout']): Promise<v
   output.write(formatCommandHelp(describeTool(await loadDeclaration(tool))))
 }
 
-async function rejectUnknown(name: string): Promise<UserError> {
+function rejectUnknown(name: string): UserError {
   if (name.startsWith('-')) {
     return new UserError(`unknown option ${name}`, {
       hint: 'Options go after the command: jackdaw <command> [options]',
     })
   }
-  const meant = (await import('./suggest.ts')).suggestCommand(name)
-  const hint =
-    meant === null
-      ? 'Run "jackdaw help --all" to list the commands.'
-      : `Did you mean "jackdaw ${meant}"?`
-  return new UserError(`unknown command "${name}"`, { hint })
+  return new UserError(`unknown command "${name}"`, {
+    hint: 'Run "jackdaw help --all" to list the commands.',
+  })
 }

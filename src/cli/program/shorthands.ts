@@ -7,14 +7,7 @@ import { produceCommand } from '../commands/produce/declaration.ts'
 import type { Shorthand } from '../options/command.ts'
 import type { ToolDeclaration } from '../options/declare.ts'
 import { normalize } from '../options/normalize.ts'
-import {
-  beginsWithName,
-  expandAliases,
-  hasOption,
-  listOptionWords,
-  type Spellings,
-  splitAlias,
-} from '../options/words.ts'
+import { beginsWithName, expandAliases, hasOption, type Spellings } from '../options/words.ts'
 import type { Machine } from '../run/machine.ts'
 
 const shorthands = [produceCommand, consumeCommand, lagCommand]
@@ -35,13 +28,8 @@ export function translateShorthand(
   { options }: ToolDeclaration,
   machine: Machine,
 ): { argv: string[]; spellings: Spellings } {
-  const { subject, presets, inapplicable = [], foreign = {}, tool } = shorthand
+  const { subject, presets, inapplicable = [], tool } = shorthand
   const { words, spellings } = expandAliases(machine.argv, listAliases(shorthand), options)
-  const flag = listOptionWords(words, options)
-    .map((word) => splitAlias(word)[0]!)
-    .find((name) => Object.hasOwn(foreign, name))
-  if (flag !== undefined)
-    throw new ToolError(`there is no option ${flag}`, { hint: foreign[flag]! })
   const { words: given, ignored } = normalize(words, options)
   const rejected = inapplicable.find((name) => hasOption(given, name))
   if (rejected !== undefined) {

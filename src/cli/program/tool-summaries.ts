@@ -6,7 +6,7 @@ export const toolGroups: { readonly [heading: string]: { readonly [tool: string]
     'console-consumer': 'Print the records of a topic',
     'console-share-consumer': 'Consume records as a member of a share group',
     'get-offsets': 'Print the start or end offsets of partitions',
-    'delete-records': 'Delete the oldest records of partitions',
+    'delete-records': 'Empty a topic, or delete its oldest records',
     transactions: 'List transactions, and abort hanging ones',
   },
   Schemas: {
@@ -22,7 +22,7 @@ export const toolGroups: { readonly [heading: string]: { readonly [tool: string]
     'share-groups': 'Describe share groups, and manage offsets',
     'streams-groups': 'Describe streams groups, and manage offsets',
     'streams-application-reset': 'Reset a Kafka Streams application',
-    groups: 'List groups of all types',
+    groups: 'List, describe, reset and delete groups',
   },
   'Brokers and configs': {
     configs: 'Describe and alter configs and quotas',

@@ -13,19 +13,23 @@ import {
 import { refuseAllowWritesValue, refuseStrays } from '../options/strays.ts'
 import { expandDurations } from '../options/words.ts'
 import { guardTerminal } from '../output/terminal-guard.ts'
-import { exitCodeOf, type Machine, type Signal } from './machine.ts'
+import { exitCodeOf, type Machine, type Signal, silent } from './machine.ts'
 import { reportError } from './report-error.ts'
 import { applies } from './terminal-rules.ts'
 import type { Tool } from './tool.ts'
 
-/**
- * Runs a tool and exits with its exit code, even if sockets are open. `translate` rewrites the
- * command line first; its errors are reported like the tool's own.
- */
+export interface Preparation {
+  /** Rewrites the command line first. Its errors are reported like the tool's own. */
+  readonly translate?: () => Partial<Machine>
+  /** Returns a text that replaces what an error prints to stderr, or null. */
+  readonly advise?: (error: unknown) => Promise<string | null>
+}
+
+/** Runs a tool and exits with its exit code, even if sockets are open. */
 export async function runTool(
   tool: Tool,
   machine: Machine = systemMachine(tool.declaration.name),
-  translate: () => Partial<Machine> = () => ({}),
+  { translate = () => ({}), advise }: Preparation = {},
 ): Promise<never> {
   const run = async (given: Machine) => {
     let translated = given
@@ -42,7 +46,11 @@ export async function runTool(
       }
       return await tool.run(translated)
     } catch (error) {
-      return reportError(error, { tool, machine: translated })
+      const advice = (await advise?.(error)) ?? null
+      if (advice === null) return reportError(error, { tool, machine: translated })
+      given.stderr.write(advice)
+      // The exit code and stdout stay those of the error.
+      return reportError(error, { tool, machine: silent(translated) })
     }
   }
   if (tool.endsWithReader) process.exit(await run(machine))

@@ -56,6 +56,10 @@ export const terminalRules = {
     'person',
     'Accepts durations such as `7d`, local times, more forms of `--offset` and `--partition`, and a live metadata log',
   ],
+  printPretty: [
+    'stdout',
+    '`consume` defaults to `--output pretty`, which without a group also shows aborted records',
+  ],
   readTypedLines: ['stdin', '`produce` sends each typed line at once, as plain text by default'],
   giveUpEarly: ['stderr', 'Waits five seconds for the first broker and for the last commit'],
   listByDefault: [

@@ -17,7 +17,6 @@ import {
 import { listOptions, parseCommand } from '../../../src/cli/program/parse-command.ts'
 import { runProgram } from '../../../src/cli/program/program.ts'
 import { translateShorthand } from '../../../src/cli/program/shorthands.ts'
-import { destructiveCommands, suggestCommand } from '../../../src/cli/program/suggest.ts'
 import { toolNames } from '../../../src/cli/tools.ts'
 import { projectRoot } from '../../support/project.ts'
 import { scriptedMachine } from '../machine.ts'
@@ -240,33 +239,4 @@ test('an error names an option the way the user typed it', async () => {
   const { err } = await run('find orders --since never')
   expect(err).toContain('--since')
   expect(err).not.toContain('--from')
-})
-
-test.each([
-  ['create', 'topics create'],
-  ['test', 'run'],
-  ['tail', 'consume'],
-  ['send', 'produce'],
-  ['up', 'start'],
-  ['stauts', 'status'],
-  ['consumer-group', 'consumer-groups'],
-  ['client-confg', 'user config'],
-  ['xyzzy', null],
-])('jackdaw %s suggests %s', (typed, meant) => {
-  expect(suggestCommand(typed)).toBe(meant)
-})
-
-test('no typo leads to a destructive command', () => {
-  const typos = destructiveCommands.flatMap((name) =>
-    [...name].flatMap((_, at) => [
-      name.slice(0, at) + name.slice(at + 1),
-      `${name.slice(0, at)}x${name.slice(at)}`,
-    ]),
-  )
-  expect(listed.map(({ name }) => name).concat(toolNames)).toEqual(
-    expect.arrayContaining(destructiveCommands),
-  )
-  expect(typos.filter((typo) => destructiveCommands.includes(suggestCommand(typo) ?? ''))).toEqual(
-    [],
-  )
 })

@@ -101,7 +101,7 @@ test.each([
   ['jackdaw produce t v --header h', /--header must be NAME=VALUE/],
   ['jackdaw produce', /topic/],
   ['jackdaw consume objcts --tail 3', /there is no topic objcts; did you mean objects\?/],
-  ['jackdaw consume t --outptu jsonl', /Did you mean --output\?/],
+  ['jackdaw consume t --outptu jsonl', /Try: jackdaw consume t --output jsonl/],
   ['jackdaw consume t --output yaml', /jsonl, objects or pretty/],
   ['jackdaw consume t --timeout-ms 1 --command-property fetch.min.bytes=x', /fetch\.min\.bytes/],
   ['echo x | jackdaw produce t --bootstrap-server nowhere', /jackdaw produce: /],

@@ -79,7 +79,7 @@ test.each([
   ['jackdaw topics create t -r 3', '"jackdaw broker add"'],
   [
     'jackdaw topics alter t -c retention.ms=1000',
-    'Run: jackdaw configs --alter --topic t --add-config retention.ms=1000',
+    'Try: jackdaw configs --alter --topic t --add-config retention.ms=1000',
   ],
   ['jackdaw kafka-topics create t', 'Command must include exactly one action'],
   [

@@ -1,0 +1,131 @@
+/** Puts the user's arguments into a command of `phrases.ts`. */
+import { expandConfigDuration } from '../../../base/duration.ts'
+import { plainWord } from '../../../base/shell-word.ts'
+import { topicConfigs } from '../../../protocol/configs/topic.ts'
+import { fill, listPlaceholders, matchForm } from './placeholders.ts'
+import type { GivenOption, Respelled } from './respell-flags.ts'
+
+export interface Built {
+  readonly command: string
+  /** How many placeholders the user still has to fill in. */
+  readonly blanks: number
+}
+
+/** An option with its value, an argument or a plain word. */
+const part = /(\[)?(?:(--[\w-]+) (?!--))?([^\s\]]+)\]?/g
+
+const clusterOptions = ['--cluster', '--bootstrap-server', '--command-config', '--home']
+
+/** Null if the template has no room for one of the arguments. */
+export function buildCommand(template: string, given: Respelled): Built | null {
+  const operands = joinConfigs(given.operands)
+  const bindings = { ...given.bindings }
+  const options = [...given.options]
+  const words: string[] = []
+  let blanks = 0
+
+  /** Binds a placeholder, and returns all of its values. */
+  const bind = (name: keyof typeof bindings, isList: boolean, mayUseOption: boolean): string[] => {
+    if (bindings[name] !== undefined) return [bindings[name]]
+    const index = options.findIndex((option) => option.name === `--${name.toLowerCase()}`)
+    if (mayUseOption && index >= 0) return [options.splice(index, 1)[0]!.value ?? name]
+    const fitting = operands.filter((word) => matchForm(name, word) !== null)
+    const taken = isList ? fitting : fitting.slice(0, 1)
+    for (const word of taken) operands.splice(operands.indexOf(word), 1)
+    return taken
+  }
+
+  const [line = '', operator, piped = ''] = template.split(/ (<<|<|\|) /)
+  for (const [, isOptional, flag, token = ''] of line.matchAll(part)) {
+    const [, form = '', dots, preset] = /^(.+?)(,?\.\.\.)?(?:=(\d+))?$/.exec(token)!
+    if (options.some(({ name }) => name === (flag ?? token) || replaces(name, flag ?? token)))
+      continue
+    const [name] = listPlaceholders(form)
+    const found = name && bind(name, dots !== undefined || name === 'CONFIG', flag === undefined)
+    if (found?.length === 0 && isOptional) continue
+    if (found?.length === 0 && preset === undefined) blanks++
+    const values = found?.length
+      ? found.map((value) => fill(form, { [name!]: value }))
+      : [preset ?? form]
+    if (flag === undefined) words.push(...(dots === ',...' ? [values.join(',')] : values))
+    else words.push(...values.flatMap((value) => [flag, value]))
+  }
+  for (const name of listPlaceholders(piped)) {
+    const [value] = bind(name, false, true)
+    if (value === undefined) blanks++
+    else bindings[name] = value
+  }
+  if (operands.length > 0) return null
+  const command = formatLine(words, { options, tail: given.tail })
+  const other = fill(piped, bindings)
+  if (operator === '<<') return { command: `echo ${plainWord(other)} | ${command}`, blanks }
+  if (operator === '<') return { command: `${command} < ${plainWord(other)}`, blanks }
+  if (operator === undefined) return { command, blanks }
+  const sameCluster = options.filter(({ name }) => clusterOptions.includes(name))
+  const next = formatLine(other.split(' '), { options: sameCluster, tail: [] })
+  return { command: `${command} | ${next}`, blanks }
+}
+
+/** Whether the user's option makes one of the template's unnecessary. */
+const replaces = (given: string, flag: string): boolean =>
+  (given === '--delete-config' && flag === '--add-config') ||
+  (/^--(to-|by-|shift-|from-file)/.test(given) && /^--to-/.test(flag))
+
+/** kaf takes a config as two arguments, as in `retention.ms 1000`. */
+function joinConfigs(operands: readonly string[]): string[] {
+  const index = operands.findIndex((word) => Object.hasOwn(topicConfigs, word))
+  if (index < 1 || index !== operands.length - 2) return [...operands]
+  return [...operands.slice(0, index), operands.slice(index).join('=')]
+}
+
+/** `words` are the command and its arguments. */
+export function formatLine(
+  words: readonly string[],
+  { options, tail }: { options: readonly GivenOption[]; tail: readonly string[] },
+): string {
+  const distinct = new Map(options.map((option) => [option.words.join('\0'), option.words]))
+  const end = words.includes('--') ? words.indexOf('--') : words.length
+  const all = mergeRepeats(
+    attachPartition(words.toSpliced(end, 0, ...[...distinct.values()].flat())),
+  )
+  const [operator, ...others] = tail
+  const redirect = operator === undefined ? [] : [operator, ...others.map(plainWord)]
+  return ['jackdaw', ...all.map(plainWord), ...redirect].join(' ')
+}
+
+/** `configs` takes one list instead of a repeated option, and `produce` takes one separator. */
+function mergeRepeats(words: readonly string[]): string[] {
+  const merged: string[] = []
+  for (let index = 0; index < words.length; index++) {
+    const word = words[index]!
+    if (
+      !['--add-config', '--delete-config', '--key-separator'].includes(word) ||
+      index + 1 === words.length
+    ) {
+      merged.push(word)
+      continue
+    }
+    const given = words[++index]!
+    const value = word === '--add-config' ? formatConfig(given) : given
+    const at = merged.indexOf(word) + 1
+    if (at === 0) merged.push(word, value)
+    else if (word !== '--key-separator') merged[at] += `,${value}`
+    else if (value !== ':') merged[at] = value
+  }
+  return merged
+}
+
+/** A partition goes with its topic: `--topic a --topic :1` becomes `--topic a:1`. */
+function attachPartition(words: readonly string[]): readonly string[] {
+  const index = words.findIndex((word, at) => words[at - 1] === '--topic' && /^:\d+$/.test(word))
+  if (index < 0) return words
+  const others = words.toSpliced(index - 1, 2)
+  if (!others.includes('--topic')) return words.with(index, `TOPIC${words[index]}`)
+  return others.map((word, at) => (others[at - 1] === '--topic' ? word + words[index] : word))
+}
+
+/** `configs` needs brackets around a value with commas, and in a script it takes no durations. */
+const formatConfig = (pair: string): string =>
+  pair
+    .replace(/^([^=]+)=([^=[]*,[^=]*)$/, '$1=[$2]')
+    .replace(/^([^=]+)=(\w+)$/, (_, name, text) => `${name}=${expandConfigDuration(name, text)}`)

@@ -1,0 +1,169 @@
+/**
+ * Turns a command line that has failed into the one that the user meant. It only ever prints the
+ * result, so a wrong guess can't change anything.
+ */
+import { nearest } from '../../../base/nearest.ts'
+import { terminalText } from '../../../base/terminal-text.ts'
+import { toolNames } from '../../tools.ts'
+import { commands, findNestedName } from '../commands.ts'
+import { formatShortForms, listActions } from '../short-forms.ts'
+import { buildCommand, formatLine } from './build-command.ts'
+import { isInTable, type Match, matchPhrases } from './match-phrase.ts'
+import { fill } from './placeholders.ts'
+import { type Respelled, respellFlags } from './respell-flags.ts'
+import { findSyntax, type Syntax } from './syntax.ts'
+
+export interface Correction {
+  /** The command that reports the problem, such as `jackdaw topics`. */
+  readonly title: string
+  readonly problem: string
+  /** The command to run instead. Null if the table has none. */
+  readonly command: string | null
+  readonly notes: readonly string[]
+}
+
+type Suggestion = Pick<Correction, 'command' | 'notes'>
+
+/** These can delete data or break a running cluster, so a typo never leads to one. */
+export const destructiveCommands = [
+  ...['reset', 'revert', 'rollback', 'remove-broker', 'kill', 'pause', 'fail', 'graduate'],
+  ...['delete-records', 'streams-application-reset'],
+]
+
+/** `typed` follows `jackdaw`. Null if the line is valid, or if its own error says more. */
+export async function correct(typed: readonly string[]): Promise<Correction | null> {
+  const words = moveLeadingOptions(typed)
+  const syntax = await findSyntax(words)
+  if (syntax === null) return correctCommand(words, typed[0] ?? '')
+  // Options must stay in front of the other program's words.
+  if (syntax.passesThrough) return null
+  const { path } = syntax
+  const title = `jackdaw ${path.join(' ')}`
+  const own = respellFlags(words.slice(path.length), { template: nameRows(path), syntax })
+  const stray = findStray(own, syntax)
+  const hasActions = path.length === 1 && listActions(path[0]!).length > 0
+  if (hasActions && stray !== undefined && stray === words[1]) {
+    const found = await suggestForWord(
+      words,
+      1,
+      listActions(path[0]!).map(({ name }) => name),
+    )
+    const notes = [...(found?.notes ?? []), '', ...formatShortForms(path[0]!)]
+    return {
+      title,
+      problem: `unknown command "${stray}"`,
+
+      command: found?.command ?? null,
+      notes,
+    }
+  }
+  const moved = words === typed ? null : `${typed[0]} goes after the command`
+  const problem = own.problem ?? moved ?? (stray && `unexpected argument "${stray}"`)
+  if (!problem) return null
+  // Without a stray word, the arguments are names even if the table knows them.
+  const matches = matchPhrases(words).filter(({ hasFlag }) => hasFlag || stray !== undefined)
+  const isRespelled = own.isComplete && stray === undefined
+  const found =
+    (await suggestFromTable(matches)) ??
+    (isRespelled
+      ? { command: formatLine([...path, ...own.operands], own), notes: own.notes }
+      : null)
+  if (found?.command == null) return null
+  return { title, problem, ...found }
+}
+
+export const formatCorrection = ({ title, problem, command, notes }: Correction): string =>
+  [`${title}: ${problem}`, ...(command === null ? [] : [`Try: ${command}`]), ...notes]
+    .map((line) => `${terminalText(line)}\n`)
+    .join('')
+
+async function correctCommand(words: readonly string[], first: string): Promise<Correction | null> {
+  const names = commands.flatMap(({ name, group }) => (group === undefined ? [] : [name]))
+  const found = await suggestForWord(words, 0, [...names, ...toolNames, 'help'])
+  const problem = first.startsWith('-') ? `unknown option ${first}` : `unknown command "${first}"`
+  return found && { title: 'jackdaw', problem, ...found }
+}
+
+/** Looks up the unknown word at `index` in the table, or else takes it for a typo of a name. */
+async function suggestForWord(
+  words: readonly string[],
+  index: number,
+  names: readonly string[],
+): Promise<Suggestion | null> {
+  const word = words[index]?.toLowerCase() ?? ''
+  const matches = matchPhrases(words)
+  const isKnown = word.split('-').every(isInTable)
+  const meant = isKnown ? null : nearest(word, names)
+  if (meant === null) return suggestFromTable(matches)
+  if ([...destructiveCommands, 'delete'].includes(meant)) return null
+  const command = index === 0 ? commands.find(({ name }) => name === meant) : undefined
+  const fixed = words.toSpliced(
+    index,
+    1,
+    ...((command && findNestedName(command)) ?? meant).split(' '),
+  )
+  const further = meant === 'help' ? null : await correct(fixed)
+  return further ?? { command: formatLine(fixed, { options: [], tail: [] }), notes: [] }
+}
+
+/** Among the most specific rows that have room for the arguments, takes the most complete one. */
+async function suggestFromTable(matches: readonly Match[]): Promise<Suggestion | null> {
+  let best: (Suggestion & { blanks: number; match: Match }) | null = null
+  for (const [index, match] of matches.entries()) {
+    const [, template, note] = match.phrase
+    if (best?.blanks === 0) break
+    // A shorter pattern takes a word of the longer one for a name, as in `topic delete messages`.
+    const lacksName = /\b(TOPIC|GROUP)\b/.test(best?.command ?? '')
+    const mayShorten = lacksName && (match.size > 1 || match.phrase === best?.match.phrase)
+    if (match.size < matches[0]!.size && !mayShorten) continue
+    const syntax = await findSyntax(template.split(' '))
+    if (syntax === null || template.endsWith(' --help'))
+      return best ?? { command: `jackdaw ${template}`, notes: note === undefined ? [] : [note] }
+    const given = respellFlags(match.rest, { template, syntax })
+    if (!given.isComplete) {
+      const help = `For the options of that task, run "jackdaw ${syntax.path.join(' ')} --help".`
+      if (matches[index + 1]?.size === match.size) continue
+      return best ?? { command: null, notes: [help] }
+    }
+    const built = buildCommand(template, given)
+    if (built === null || (best !== null && built.blanks >= best.blanks)) continue
+    const isApplied = given.options.some(({ name }) => name === '--execute')
+    const notes = [
+      ...(note === undefined || isApplied ? [] : [fill(note, given.bindings)]),
+      ...given.notes,
+    ]
+    best = { ...built, notes: [...new Set(notes)], match }
+  }
+  return best && { command: best.command, notes: best.notes }
+}
+
+/** The rows of `flags.ts` go by one name for each command. */
+function nameRows(path: readonly string[]): string {
+  const name = path.join(' ').replace(/^consumer-groups (?=\w)/, 'groups ')
+  return name === 'groups describe' ? 'lag' : name
+}
+
+const takesIds = ['start', 'stop', 'restart', 'kill', 'pause', 'resume', 'logs']
+
+/** The first argument that the command has no use for. */
+function findStray(
+  { operands, options }: Respelled,
+  { path, operandsMax }: Syntax,
+): string | undefined {
+  const isNamed = path[0] === 'topics' && options.some(({ name }) => name === '--topic')
+  // No topic in a list is a number or a config.
+  const odd = operands.slice(1).find((word) => path[0] === 'topics' && /^\d+$|=/.test(word))
+  // `stop broker 2`
+  const noun = operands.find((word) => takesIds.includes(path[0]!) && /^\D/.test(word))
+  return odd ?? noun ?? operands.filter((word) => word !== '--')[isNamed ? 0 : operandsMax]
+}
+
+const leadingOptions =
+  /^(-[bBXF]|--(brokers?|bootstrap(-servers?)?|cluster|profile|context|home|command-config))(=|$)/
+
+/** Other CLIs take the cluster before the command, as in `kaf -b HOST topics`. */
+function moveLeadingOptions(words: readonly string[]): readonly string[] {
+  let end = 0
+  while (leadingOptions.test(words[end] ?? '')) end += words[end]!.includes('=') ? 1 : 2
+  return end === 0 ? words : [...words.slice(end), ...words.slice(0, end)]
+}

@@ -1,0 +1,277 @@
+/** The options that people type, and Jackdaw's spelling. `phrases.ts` has the commands. */
+import { configFlags } from './phrases.ts'
+
+/**
+ * `typed` is an option's names and, if it has a value, the forms of that value. Words in capitals
+ * carry the user's text over to `ours`, which is empty if the option isn't needed. The first row
+ * that matches counts.
+ *
+ * A row that begins with `!` also applies to an option that the command has, so it must only match
+ * values that the command rejects. Any other row does so only if that option lacks its value.
+ */
+export type Flag = readonly [typed: string, ours: string, note?: string]
+
+const print = (property: string) => `--formatter-property print.${property}=true`
+
+const consume: readonly Flag[] = [
+  ['!-b LONE_TOPIC', 'LONE_TOPIC --from-beginning'],
+  [
+    '-b|--begin|--beginning|--earliest|--oldest|--from-start|--from-earliest|--all',
+    '--from-beginning',
+  ],
+  ['--latest|--newest|--from-end|--from-latest', '--offset latest'],
+  ['--exit|--exit-on-eof|--eof|--no-follow|--no-wait|--until-end|--to-end|--once', '--to end'],
+  ['!-o|--offset json|yaml', '--json'],
+  ['!-o|--offset|--output|--format raw|text|value', '--output plain'],
+  ['!-o|--offset stored', '', 'With --group, that starts at the committed offsets.'],
+  ['!-o|--offset @TIME:end', '--from TIME --to end'],
+  ['!-o|--offset s@TIME|@TIME', '--from TIME'],
+  ['!-o|--offset e@TIME|@:TIME', '--to TIME'],
+  ['!-o|--offset @TIME:UNTIL', '--from TIME --to UNTIL'],
+  ['!-o|--offset N:M', '--offset N --to end --where offset<M'],
+  ['--to-offset|--end-offset|--until-offset N', '--to end --where offset<=N'],
+  ['--no-commit', '--command-property enable.auto.commit=false'],
+  ['!-o|--offset PARTITION=N', '--partition PARTITION --offset N'],
+  ['--start|--from-offset earliest|beginning|oldest', '--from-beginning'],
+  ['--from-offset|--start-offset N', '--offset N'],
+  [
+    '--timestamp|--from-timestamp|--from-time|--from-datetime|--start|--start-time|--after TIME',
+    '--from TIME',
+  ],
+  ['--to-timestamp|--to-time|--to-datetime|--end|--end-time|--before TIME', '--to TIME'],
+  ['!--last|--tail DURATION', '--from DURATION'],
+  [
+    '--num|--count|--limit-messages|-l|--max|--messages|--max-records|--max-count N',
+    '--max-messages N',
+  ],
+  ['--head|--first N', '--to end --max-messages N'],
+  ['--commit', '', 'With --group, offsets are committed.'],
+  ['-f|--format json', '--json'],
+  ['-f|--format %s\\n|%v\\n', '--output plain'],
+  ['-f|--format FORMAT', '--json | jq -j JQ_FORMAT'],
+  ['-f|--watch|-w', '--follow'],
+  ['-J|--print-all', '--json'],
+  ['--raw|--value-only|--values-only|--plain', '--output plain'],
+  ['--pretty', '--output pretty'],
+  ['--key-only|--keys-only', '--json | jq -r .key'],
+  ['--jq TEXT', '--output objects | jq TEXT'],
+  ['!--value-format|--decode json', '--output objects'],
+  ['--meta-only', '--json | jq -c del(.value)'],
+  ['-k|--print-key|--print-keys|--keys|--show-key|--show-keys|--with-key', print('key')],
+  ['-t|--print-timestamp|--print-timestamps|--timestamp|--timestamps', print('timestamp')],
+  ['--print-headers|--print-header|--headers|--show-headers|--full-header', print('headers')],
+  ['-O|--print-offset|--print-offsets', print('offset')],
+  ['--print-partition|--print-partitions', print('partition')],
+  ['-s key=KIND', '--key-format KIND'],
+  ['-s value=KIND|KIND', '--value-format KIND'],
+  ['-s avro|value=avro|key=avro', '', 'Records with a schema are decoded with the registry.'],
+  ['!--value-format avro|protobuf|jsonschema', '', 'In a pipe, add --registry URL to decode them.'],
+  ['--use-schema-registry|--avro', '', 'In a pipe, add --registry URL to decode them.'],
+  [
+    '-K|--delimiter|--separator|--key-separator|-s TEXT',
+    `${print('key')} --formatter-property key.separator=TEXT`,
+  ],
+  ['-D TEXT', '--formatter-property line.separator=TEXT'],
+  ['--key-encoding hex', '--key-format hex'],
+  ['--value-encoding hex', '--value-format hex'],
+  ['--hex', '--value-format hex'],
+  ['--proto-file FILE', '--value-format FILE'],
+  ['--proto-type|--value-proto-type|--proto-message NAME', '--message NAME'],
+  ['--key-proto-type NAME', '--key-message NAME'],
+  ['-r URL', '--registry URL'],
+  ['-r|--regex TEXT', '--include TEXT'],
+  ['--filter-key TEXT', '--key TEXT'],
+  ['--filter-value|--filter|--search|--match|--contains TEXT', '--grep TEXT'],
+  ['--filter-header|--header|-H NAME=TEXT|NAME:TEXT', '--where header.NAME=TEXT'],
+  ['--read-committed', '--isolation-level read_committed'],
+  ['--read-uncommitted', '--isolation-level read_uncommitted'],
+  ['!-i|--isolation-level ReadCommitted', '--isolation-level read_committed'],
+  ['!-i|--isolation-level ReadUncommitted', '--isolation-level read_uncommitted'],
+  ['--timeout|--idle-timeout TEXT', '--timeout-ms TEXT'],
+  ['--config CONFIG', '--command-property CONFIG'],
+  ['-C|-u|-Z|--print-value|--print-values|--pretty-print', ''],
+]
+
+const produce: readonly Flag[] = [
+  ['-l|--lines|--from-file|--input-file|-f PATH', '< PATH'],
+  ['-l|--lines', '< PATH'],
+  ['--stdin|--allow-auto-topic-creation', ''],
+  ['-f|--format %kSEPARATOR%v\\n|%kSEPARATOR%v', '--key-separator SEPARATOR'],
+  ['-f|--format %v\\n', '--input plain'],
+  ['-v|-m|--msg|--data|--body|--payload TEXT', '--value TEXT'],
+  ['-S|--separator|--delimiter|--key-delimiter TEXT', '--key-separator TEXT'],
+  ['--partition-key TEXT', '--key TEXT'],
+  ['--parse-key', '--key-separator :'],
+  ['--null-value|--null|--tombstone', '--no-value'],
+  ['!-H|--header|--headers NAME:TEXT', '--header NAME=TEXT'],
+  ['--headers PAIR', '--header PAIR'],
+  ['--compression|--codec TEXT', '--compression-codec TEXT'],
+  ['--acks|--required-acks N', '--request-required-acks N'],
+  ['--acks|--required-acks all|WaitForAll', '--request-required-acks all'],
+  ['--retries N', '--message-send-max-retries N'],
+  ['--max-message-bytes N', '--command-property max.request.size=N'],
+  ['--input-format|--format json|jsonl', '--input jsonl'],
+  ['--input-format|--format csv', '--input csv'],
+  ['--csv', '--input csv'],
+  ['--key-column|--key-from|--key-path NAME', '--key-field NAME'],
+  ['--key-encoding hex', '--key-format hex'],
+  ['--value-encoding hex', '--value-format hex'],
+  [
+    '!--value-format avro|protobuf|jsonschema',
+    '',
+    'The schema decides the format: pass it with --schema.',
+  ],
+  ['--json|--jsonl|-J', '', 'JSON input is detected.'],
+  ['--input-mode full', '--input file'],
+  ['--input-mode line', '--input plain'],
+  ['--proto-file|--value-schema|--avro-schema|--schema-file FILE', '--schema FILE'],
+  ['--schema-id topic', '--schema latest'],
+  ['--proto-type|--value-proto-type|--schema-type NAME', '--message NAME'],
+  ['--key-proto-type NAME', '--key-message NAME'],
+  ['--config CONFIG', '--command-property CONFIG'],
+]
+
+const reset: readonly Flag[] = [
+  ['--to|--offset|-o start|beginning|earliest|oldest', '--to-earliest'],
+  ['--to|--offset|-o end|latest|newest', '--to-latest'],
+  [
+    '--oldest|--earliest|--beginning|--from-beginning|--to-start|--to-beginning|--to-oldest',
+    '--to-earliest',
+  ],
+  ['--newest|--latest|--to-end|--to-newest', '--to-latest'],
+  ['--to|--since|--by|--to-duration -DURATION|@-DURATION|DURATION', '--by-duration DURATION'],
+  [
+    '--to|--offset|-o|--to-timestamp|--timestamp|--to-time|--since TIME|@TIME',
+    '--to-datetime TIME',
+  ],
+  ['--to SHIFT', '--shift-by SHIFT'],
+  ['--to|--offset|-o N', '--to-offset N'],
+  ['--shift|--by TEXT', '--shift-by TEXT'],
+  ['--topics TOPIC,NAME', '--topic TOPIC --topic NAME'],
+  ['-p|--partition|--partitions PARTITION', '--topic :PARTITION'],
+  ['-e|--noconfirm|--no-confirm|--force', '--execute'],
+  ['--all-partitions|--allow-new-topics', ''],
+]
+
+const topics: readonly Flag[] = [
+  ['-p|--num-partitions|--partition|--partition-count N', '--partitions N'],
+  ['-r|--replicas|--rf|--replication N', '--replication-factor N'],
+  ['--partition-assignments TEXT', '--replica-assignment TEXT'],
+  ['-c|-k|--kv|--topic-config|--set CONFIG', '--config CONFIG'],
+  ...configFlags.map(([typed, config]): Flag => [typed, `--config ${config}`]),
+  ['--name TOPIC', '--topic TOPIC'],
+  ['-r|--regex', '', 'A name may be a regular expression.'],
+]
+
+const describeTopics: readonly Flag[] = [
+  ['--under-replicated', '--under-replicated-partitions'],
+  ['--unavailable', '--unavailable-partitions'],
+  ['--under-min-isr', '--under-min-isr-partitions'],
+  ['--at-min-isr', '--at-min-isr-partitions'],
+  ['--with-overrides', '--topics-with-overrides'],
+  [
+    '-a|--all|--print-all|-p|--print-partitions|--partitions|-s|--print-summary|-d|--detailed|--offsets',
+    '',
+  ],
+  [
+    '-c|--print-configs|--configs|--config',
+    '',
+    'For defaults too, use "jackdaw configs --describe --all".',
+  ],
+]
+
+const lag: readonly Flag[] = [
+  ['--wait|--until-zero|--until-caught-up', '--until-lag 0'],
+  ['-w|-f|--follow', '--watch'],
+  ['-m|--print-members', '--members'],
+  ['-s|--print-summary|--summary', '--state'],
+  ['--max|--threshold N', '--max-lag N'],
+  [
+    '--all|-a|--lag|-l|--only-with-lag|-c|--print-commits|--print-topics|--no-members|--committed',
+    '',
+  ],
+]
+
+/** By how the command begins. The rows of `*` apply to every command that lacks the option. */
+export const flags: { readonly [command: string]: readonly Flag[] } = {
+  'consume TOPIC --tail': [['!-n|--lines N', '--tail N']],
+  consume,
+  produce,
+  find: [
+    ['--grep|--value|--text|--contains TEXT', 'TEXT'],
+    ['--header|-H NAME=TEXT|NAME:TEXT', '--where header.NAME=TEXT'],
+  ],
+  lag,
+  'groups reset': reset,
+  'consumer-groups --delete-offsets': [
+    ['-p|--partition|--partitions PARTITION', '--topic :PARTITION'],
+  ],
+  'groups delete': [['-y|--yes|-f|--force', '']],
+  'topics alter TOPIC --partitions TOTAL': [['--num|-n|--count N', '']],
+  'topics list': [
+    ['-i|--internal|-a|--all|-d|--detailed|-l|--long|--size', ''],
+    ['--no-internal|--hide-internal', '--exclude-internal'],
+    ['--regex|--filter|--grep TEXT', '--topic TEXT'],
+  ],
+  'topics describe': describeTopics,
+  topics,
+  'configs --alter': [
+    ['--set|-s|--config|-c|--kv|--topic-config CONFIG', '--add-config CONFIG'],
+    ...configFlags.map(([typed, config]): Flag => [typed, `--add-config ${config}`]),
+    ['--delete|-d|--unset NAME', '--delete-config NAME'],
+    ['--no-confirm', ''],
+  ],
+  'configs --describe': [['--all-configs|-a', '--all']],
+  'delete-records --offset-json-file /dev/stdin': [
+    ['--offset|-o|--before|--before-offset PARTITION=N|N', ''],
+    ['-p|--partition|--partitions PARTITION', ''],
+    ['--no-confirm|-y|--yes', ''],
+  ],
+  'delete-records': [['--all', '']],
+  'get-offsets': [
+    ['-t TOPIC:PARTITION:TEXT', '--topic TOPIC --partitions PARTITION --time TEXT'],
+    ['--earliest|--oldest', '--time earliest'],
+    ['--latest|--newest', '--time latest'],
+    ['-p|--partition PARTITION', '--partitions PARTITION'],
+  ],
+  'clusters add': [['-b|--brokers|--broker|--bootstrap-server|--bootstrap ADDRESS', 'ADDRESS']],
+  'schemas register': [['--schema SCHEMA', 'SCHEMA']],
+  start: [
+    ['-n|--nodes|--replicas|--size N', '--brokers N'],
+    ['-p|--kafka-port|--plaintext-ports N', '--port N'],
+    ['--set|--config|-c CONFIG', '--override CONFIG'],
+    ['--partitions N', '--override num.partitions=N'],
+    ['--data-dir|--dir TEXT', '--home TEXT'],
+    ['-d|--detach|--daemon|--background', ''],
+  ],
+  stop: [['-a|--all', '']],
+  'user add': [['-p TEXT', '--password TEXT']],
+  'producer-perf-test': [
+    ['-n|--count|--repeat|--num|--messages N', '--num-records N'],
+    ['--size N', '--record-size N'],
+    ['--rate N', '--throughput N'],
+  ],
+  status: [['-w', '--watch']],
+  '*': [
+    ['!-b|--brokers|--broker|--bootstrap-server HOST', '--bootstrap-server HOST:9092'],
+    [
+      '-b|--brokers|--broker|--bootstrap|--bootstrap-servers|--broker-list|-B|--server ADDRESS',
+      '--bootstrap-server ADDRESS',
+    ],
+    [
+      '-X brokers=ADDRESS|bootstrap.servers=ADDRESS|seed_brokers=ADDRESS',
+      '--bootstrap-server ADDRESS',
+    ],
+    ['-X CONFIG', '--command-property CONFIG'],
+    ['-F|--config-file FILE', '--command-config FILE'],
+    ['--profile|--context NAME', '--cluster NAME'],
+    ['--schema-registry|--schema-registry-url|--schema-registry-endpoint URL', '--registry URL'],
+    ['-t|--topics TOPIC', '--topic TOPIC'],
+    ['-g|-G|--group-id|--consumer-group GROUP', '--group GROUP'],
+    ['-o|--format|--output json', '--json'],
+    ['-o|--format wide|table|text|human', ''],
+    ['-J', '--json'],
+    ['-y|-f|--force|--no-confirm|--noconfirm|--confirm', '--yes'],
+    ['-q|--quiet|--silent|-v|--verbose', ''],
+  ],
+}

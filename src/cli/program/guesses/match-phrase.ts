@@ -1,0 +1,100 @@
+/** Finds the rows of `phrases.ts` that fit a command line. */
+import { fillers, type Phrase, phrases, synonyms } from './phrases.ts'
+
+export interface Match {
+  readonly phrase: Phrase
+  /** The words that the pattern has left over. */
+  readonly rest: readonly string[]
+  /** How many words the pattern has. */
+  readonly size: number
+  readonly hasFlag: boolean
+}
+
+const isFlagSlot = (slot: string): boolean => /^\+?-/.test(slot)
+
+/** Every word that fills a slot of a pattern. */
+export const listWords = (slot: string): readonly string[] =>
+  slot
+    .replace(/^\+/, '')
+    .split('|')
+    .flatMap((word) => synonyms.get(word) ?? word)
+
+export const listPatterns = ([typed]: Phrase): string[][] =>
+  typed.split(', ').map((pattern) => pattern.split(' '))
+
+export const isInTable = (word: string): boolean =>
+  phrases.some((phrase) => listPatterns(phrase).flat().flatMap(listWords).includes(word))
+
+/** The most specific match is first. Among equals, the one that fits the first words is. */
+export function matchPhrases(words: readonly string[]): Match[] {
+  const end = words.findIndex((word) => word.startsWith('-'))
+  const lead = words
+    .slice(0, end < 0 ? words.length : end)
+    .filter((word, index) => !(word === 'consumer' && /^groups?$/.test(words[index + 1] ?? '')))
+  const options = end < 0 ? [] : words.slice(end)
+  return phrases
+    .flatMap((phrase) =>
+      listPatterns(phrase).flatMap((slots) => {
+        const spoken = matchWords(
+          slots.filter((slot) => !isFlagSlot(slot)),
+          lead,
+        )
+        const kept = matchFlags(slots.filter(isFlagSlot), options)
+        if (spoken === null || kept === null) return []
+        const rest = [...spoken.rest, ...kept]
+        return {
+          phrase,
+          rest,
+          size: slots.length,
+          hasFlag: slots.some(isFlagSlot),
+          last: spoken.last,
+        }
+      }),
+    )
+    .sort((a, b) => b.size - a.size || a.last - b.last)
+}
+
+/** `last` is the index of the last word that fills a slot. */
+function matchWords(
+  slots: readonly string[],
+  words: readonly string[],
+): { rest: string[]; last: number } | null {
+  let free = slots
+  let last = -1
+  const rest: string[] = []
+  for (const [index, word] of words.entries()) {
+    const parts = word.toLowerCase().replace('consumer-group', 'group').split('-')
+    const left = fillSlots(free, parts)
+    if (left !== null && left.length < free.length) [free, last] = [left, index]
+    else if (fillers.includes(word)) continue
+    // An unknown first word could mean anything.
+    else if (last < 0) return null
+    else rest.push(word)
+  }
+  return free.length === 0 ? { rest, last } : null
+}
+
+/** The slots that stay free. Null if one of the parts fits none. */
+function fillSlots(slots: readonly string[], parts: readonly string[]): readonly string[] | null {
+  let free = slots
+  for (const part of parts) {
+    const index = free.findIndex((slot) => listWords(slot).includes(part))
+    if (index >= 0) free = free.toSpliced(index, 1)
+    else if (!fillers.includes(part)) return null
+  }
+  return free
+}
+
+/** The options that stay on the command line. Null if a slot has none. */
+function matchFlags(slots: readonly string[], words: readonly string[]): readonly string[] | null {
+  let kept = words
+  for (const slot of slots) {
+    const index = kept.findIndex((word) => listWords(slot).includes(word.split('=')[0]!))
+    if (index < 0) return null
+    if (slot.startsWith('+')) continue
+    // `--count 5` is not `--count`.
+    if (/^\d+$/.test(kept[index + 1] ?? '') || /=\d+$/.test(kept[index]!)) return null
+    kept = kept.toSpliced(index, 1)
+  }
+  return kept
+}

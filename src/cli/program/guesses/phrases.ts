@@ -1,0 +1,276 @@
+/**
+ * What people type for a task, and Jackdaw's command for it. The words come from kcat, rpk,
+ * kafkactl, kaf, kcl, Confluent's CLI and plain English. `flags.ts` has their options.
+ */
+
+/** Words that mean the same. A pattern refers to them by the first one. */
+const synonymLists = [
+  'topic topics',
+  'group groups cg consumers consumergroup consumergroups',
+  'record records message messages msgs',
+  'offset offsets cgo watermarks',
+  'partition partitions',
+  'replica replicas replication rf',
+  'config configs configuration setting settings properties',
+  'broker brokers node nodes',
+  'cluster clusters server container',
+  'schema schemas subject subjects sr',
+  'acl acls',
+  'user users',
+  'profile profiles context contexts ctx',
+  'list ls get show',
+  'describe show get info inspect view details status desc stats',
+  'create new add make mk',
+  'delete remove rm del drop destroy',
+  'alter update edit modify change set configure',
+  'grow add increase resize scale expand alter update set',
+  'purge truncate empty clear wipe trim flush clean',
+  'count size sizes du usage length',
+  'consume read cat sub subscribe listen dump print receive fetch consumer',
+  'produce send write publish pub put push post emit producer',
+  'seek reset commit move set',
+]
+
+export const synonyms: ReadonlyMap<string, readonly string[]> = new Map(
+  synonymLists.map((list) => [list.split(' ')[0]!, list.split(' ')]),
+)
+
+/** Words that add nothing to a phrase, unless its pattern has them. */
+export const fillers: readonly string[] =
+  'kafka kcat kafkacat rpk local admin prefix factor all from to in of for on the'.split(' ')
+
+/**
+ * `typed` has patterns separated by commas. A pattern's words may be typed in any order, or joined
+ * by hyphens. `a|b` is either word, and `+--flag` is an option that stays on the command line.
+ *
+ * In `ours`, words in capitals take the user's arguments, and parts in brackets are optional. What
+ * follows `<<` is piped into the command, and `<` and `|` are the shell's.
+ * No row adds `--yes` or `--execute`.
+ */
+export type Phrase = readonly [typed: string, ours: string, note?: string]
+
+/** Options that stand for a topic config, and that config. */
+export const configFlags: readonly (readonly [flags: string, config: string])[] = [
+  ['--compact|--compacted', 'cleanup.policy=compact'],
+  ['--cleanup-policy|--cleanup.policy TEXT', 'cleanup.policy=TEXT'],
+  ['--retention|--retention-ms|--retention.ms|--ttl TEXT', 'retention.ms=TEXT'],
+  ['--retention-bytes|--retention.bytes N', 'retention.bytes=N'],
+  ['--min-isr|--min-insync-replicas N', 'min.insync.replicas=N'],
+  ['--max-message-bytes N', 'max.message.bytes=N'],
+]
+
+const setsConfig = [
+  '+--config|-c|--set|-s|--kv|--add-config|--topic-config',
+  ...configFlags.map(([flags]) => flags.split(' ')[0]),
+].join('|')
+const removesConfig = '+--delete|-d|--delete-config|--unset'
+const preview = 'That previews the reset. Add --execute to apply it.'
+const figures = 'In a terminal, that shows the records and the size.'
+const copyRecords = 'consume TOPIC --to end | produce NAME'
+const remote = '+--cluster|-b|--bootstrap-server|--brokers'
+const before = '+--offset|-o|--before|--before-offset'
+
+const topics: readonly Phrase[] = [
+  ['topic, topic list, list, metadata, -L, topic --list|--ls', 'topics list'],
+  [
+    'topic, topic describe, describe, topic exists, metadata, -L +-t, topic --describe|--info, ' +
+      'partition, partition list, topic partition, topic partition list, partition describe, isr|leaders',
+    'topics describe TOPIC',
+  ],
+  ['topic describe', 'topics describe TOPIC,...'],
+  ['topic list', 'topics list TOPIC'],
+  ['count, topic count, count record', 'topics list', figures],
+  [
+    'count, topic count, count record, topic count record, record count, topic describe storage, ' +
+      'consume --count, topic --count|--size, topic describe --count|--size',
+    'topics describe TOPIC',
+    figures,
+  ],
+  [
+    'topic create, create, topic --create',
+    'topics create TOPIC... [--partitions N] [--replication-factor M] [--config CONFIG]',
+  ],
+  ['topic delete, topic --delete', 'topics delete TOPIC...'],
+  ['delete', 'topics delete TOPIC'],
+  ['topic delete --dry-run', 'topics list TOPIC', 'That lists the topics that the name matches.'],
+  ['delete all topic, topic delete --all', 'topics delete .*'],
+  [
+    'grow partition, topic grow partition, topic grow, repartition, topic repartition, ' +
+      'topic alter, alter, topic --alter, create partition, topic partition',
+    'topics alter TOPIC --partitions N',
+    'The number is the new total of partitions.',
+  ],
+  [
+    'grow partition +--num|-n|--count, topic grow partition +--num|-n|--count',
+    'topics alter TOPIC --partitions TOTAL',
+    'TOTAL is the current number of partitions plus N.',
+  ],
+  [
+    'grow replica, topic grow replica, topic replicate, replicate, ' +
+      'topic alter +--replication-factor|-r|--replicas|--rf, alter +--replication-factor|-r|--replicas|--rf',
+    'topics alter TOPIC --replication-factor N',
+  ],
+  [
+    'purge, topic purge, purge record, topic purge record, delete record, topic delete record, ' +
+      'topic --purge|--truncate|--empty|--clear, topic reset, reset topic',
+    'delete-records --topic TOPIC',
+  ],
+  [
+    `purge ${before}, topic purge ${before}, delete record ${before}, topic delete record ${before}`,
+    'delete-records --offset-json-file /dev/stdin << {"partitions":[{"topic":"TOPIC","partition":PARTITION,"offset":N}]}',
+  ],
+  [
+    'config, topic config, config describe, topic config describe, config list, topic config list, ' +
+      'retention, topic retention, topic describe +--all-configs',
+    'configs --describe --topic TOPIC',
+    'Add --all to include the defaults.',
+  ],
+  [
+    `config alter, topic config alter, config create, topic config create, topic config, config, topic alter, alter, ` +
+      `topic alter ${setsConfig}, alter ${setsConfig}, topic --alter ${setsConfig}, topic config ${setsConfig}`,
+    'configs --alter --topic TOPIC --add-config CONFIG',
+  ],
+  [
+    'alter retention, topic alter retention, topic retention, retention',
+    'configs --alter --topic TOPIC --add-config retention.ms=DURATION',
+  ],
+  [
+    'config delete, topic config delete, config unset, topic config unset, ' +
+      `topic config alter ${removesConfig}, topic alter ${removesConfig}`,
+    'configs --alter --topic TOPIC --delete-config NAME',
+  ],
+  ['offset, offset list, topic offset, topic offset list, -Q', 'get-offsets --topic TOPIC'],
+  [
+    'cp|clone|mirror|migrate|sync|duplicate, topic copy|cp|clone|mirror|duplicate, copy',
+    copyRecords,
+  ],
+  ['topic rename|mv, rename|mv', copyRecords, "Kafka can't rename a topic, so copy it."],
+  ['import, topic import|apply', 'apply FILE'],
+  ['topic export', 'export'],
+]
+
+const records: readonly Phrase[] = [
+  ['topic consume, -C, +-G, +-t, consume', 'consume TOPIC...'],
+  [
+    'record, record list, consume record, topic record, topic record list, get',
+    'consume TOPIC --to end',
+  ],
+  ['tail|last|latest, topic tail, tail|last record', 'consume TOPIC --tail N=10'],
+  ['tail +-f|--follow, topic tail +-f|--follow', 'consume TOPIC --tail N=10 --follow'],
+  ['head|peek|first, topic head|peek', 'consume TOPIC --to end --max-messages N=10'],
+  ['follow|watch, topic follow|watch', 'consume TOPIC'],
+  [
+    'backup|export, topic backup|export',
+    'consume TOPIC --to end --output jsonl',
+    'Redirect that to a file.',
+  ],
+  ['produce, topic produce, produce record', 'produce TOPIC [TEXT]'],
+  ['-P', 'produce TOPIC [--file FILE]'],
+  ['console consume', 'console-consumer --topic TOPIC'],
+  ['console produce', 'console-producer --topic TOPIC'],
+  ['restore|import|load, topic restore|import|load', 'produce TOPIC < FILE'],
+  ['tombstone', 'produce TOPIC --key TEXT --no-value'],
+  [
+    'search|grep|query|filter, topic search|grep|query|find, search|find record',
+    'find TOPIC [TEXT]',
+    'The topic comes first, then the text.',
+  ],
+  ['dlq|replay|reprocess', 'redrive TOPIC'],
+]
+
+const groups: readonly Phrase[] = [
+  ['group, group list', 'groups list'],
+  [
+    'group, group describe, group lag, group lag list|summarize, lag list|describe, group --describe, ' +
+      'group offset, group offset list, consumer lag, behind, offset +--group|-g',
+    'lag [GROUP]',
+  ],
+  ['lag', 'lag GROUP --topic TOPIC'],
+  ['topic lag, topic group, group list +--topic|-t', 'lag TOPIC'],
+  ['members, group members, consumer list', 'lag GROUP --members'],
+  ['group watch, watch lag', 'lag [GROUP] --watch'],
+  ['wait, group wait', 'lag GROUP --until-lag 0'],
+  [
+    'group seek, seek offset, group seek offset, seek, group --reset-offsets|--reset, ' +
+      'lag --reset-offsets|--reset, group create',
+    'groups reset GROUP [--topic TOPIC] --to-earliest',
+    preview,
+  ],
+  ['rewind, group rewind|replay', 'groups reset GROUP --to-earliest', preview],
+  ['skip, group skip', 'groups reset GROUP --to-latest', preview],
+  ['group delete, group --delete, lag --delete', 'groups delete GROUP'],
+  ['group delete', 'consumer-groups --delete --group GROUP...'],
+  [
+    'offset delete, group offset delete, group --delete-offsets',
+    'consumer-groups --delete-offsets --group GROUP --topic TOPIC',
+  ],
+]
+
+const cluster: readonly Phrase[] = [
+  ['up|serve|server|init|launch|dev, cluster start|up|create, start all', 'start'],
+  ['broker start', 'start [N]'],
+  ['down|shutdown|quit|exit, cluster stop|down, stop all', 'stop'],
+  ['broker stop', 'stop [N]'],
+  ['broker kill', 'kill N'],
+  ['broker restart, cluster restart', 'restart'],
+  ['broker restart, restart', 'stop N', 'Then run "jackdaw start".'],
+  ['broker pause', 'pause N'],
+  ['broker resume', 'resume N'],
+  [
+    'cluster purge|delete|reset, nuke|wipe|clean|destroy, reset all',
+    'reset',
+    'That deletes the local cluster and its data.',
+  ],
+  [
+    'ps|health|info|brokers|nodes|address, cluster describe, cluster health|metadata|broker, broker list, broker describe',
+    'status',
+  ],
+  [
+    `status ${remote}, brokers|nodes ${remote}, broker list ${remote}, cluster describe ${remote}`,
+    'cluster list-endpoints',
+  ],
+  ['cluster id', 'cluster cluster-id'],
+  ['broker create', 'broker add'],
+  [
+    'broker config, broker config describe, broker describe',
+    'configs --describe --broker N=1 --all',
+  ],
+  ['broker config alter, broker alter', 'configs --alter --broker N=1 --add-config CONFIG'],
+  ['cluster config, cluster config describe', 'configs --describe --broker N=1 --all'],
+  ['cluster config alter', 'configs --alter --broker-defaults --add-config CONFIG'],
+  ['log, broker|cluster logs|log, list logs', 'logs [N]'],
+  [
+    'docker|container|containers|listeners|compose, ' +
+      'start --docker|--advertised-host|--advertised-listeners|--advertise-kafka-addr|--host|--listen|--bind',
+    'start --help',
+    'Its last example lets a container connect.',
+  ],
+  ['profile, profile list, cluster list, config list profile', 'clusters'],
+  ['profile create, connect|login, config create cluster', 'clusters add NAME ADDRESS'],
+  ['profile delete', 'clusters remove NAME'],
+  [
+    'profile use, config use profile',
+    'topics list --cluster NAME',
+    'Each command names its profile.',
+  ],
+  ['schema, schema list, registry schema list', 'schemas'],
+  ['schema describe, registry schema describe', 'schemas show NAME'],
+  ['schema create|register, registry schema create', 'schemas register SCHEMA --subject NAME'],
+  ['acl, acl list', 'acls --list'],
+  ['acl create', 'acls --add --allow-principal User:NAME --operation All --topic TOPIC'],
+  ['user, user list, acl|security user list', 'user list'],
+  ['user create, acl|security user create', 'user add NAME'],
+  ['test|exec', 'run --help'],
+  ['watch|monitor|tui', 'top'],
+  ['web|console|dashboard|gui|open|browse', 'ui'],
+  ['debug|diagnose|explain|troubleshoot', 'why [NAME]'],
+  ['check|ping', 'doctor [ADDRESS]'],
+  ['snapshot|save', 'checkpoint'],
+  [
+    'perf|bench|benchmark|generate|gen|datagen, produce +-n|--count|--repeat|--num-records',
+    'producer-perf-test --topic TOPIC --num-records N=100000 --record-size 100 --throughput -1',
+  ],
+  ['version, -V', '--version'],
+]
+
+export const phrases: readonly Phrase[] = [...topics, ...records, ...groups, ...cluster]

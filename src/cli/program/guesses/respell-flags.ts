@@ -1,0 +1,149 @@
+/** Rewrites the options of a command line with the rows of `flags.ts`. */
+import { nearest } from '../../../base/nearest.ts'
+import { splitAlias } from '../../options/words.ts'
+import { type Flag, flags } from './flags.ts'
+import { type Bindings, fill, matchForm } from './placeholders.ts'
+import type { Syntax } from './syntax.ts'
+
+export interface GivenOption {
+  /** The long name, with its dashes. */
+  readonly name: string
+  readonly value: string | undefined
+  readonly words: readonly string[]
+}
+
+export interface Respelled {
+  readonly options: GivenOption[]
+  readonly operands: string[]
+  /** A redirection or a pipe, beginning with its operator. */
+  readonly tail: string[]
+  readonly notes: string[]
+  readonly bindings: Bindings
+  /** What was wrong with the first option that the command doesn't accept as it was typed. */
+  problem: string | null
+  /** False if an option has no equivalent. Leaving it out could change what the command does. */
+  isComplete: boolean
+}
+
+const isFlag = (word: string): boolean => /^--?[A-Za-z]/.test(word)
+
+/** `template` is the command that the words are for, and selects the rows. */
+export function respellFlags(
+  words: readonly string[],
+  { template, syntax }: { template: string; syntax: Syntax },
+): Respelled {
+  const result: Respelled = {
+    options: [],
+    operands: [],
+    tail: [],
+    notes: [],
+    bindings: {},
+    problem: null,
+    isComplete: true,
+  }
+  const scoped = Object.keys(flags)
+    .filter((start) => `${template} `.startsWith(`${start} `))
+    .flatMap((start) => flags[start]!)
+  const rows = [...scoped, ...flags['*']!]
+  const rest = [...words]
+  while (rest.length > 0) {
+    if (!isFlag(rest[0]!)) {
+      result.operands.push(...(rest[0] === '--' ? rest.splice(0) : rest.splice(0, 1)))
+      continue
+    }
+    if (!applyRow(rows, rest, syntax, result) && !takeOption(rest, syntax, result))
+      respellTypo(rest, syntax, result)
+  }
+  if (result.tail.at(-1) === 'PATH') redirectFile(result)
+  return result
+}
+
+/** kcat's `-l` may stand apart from its file, which is then the last argument. */
+function redirectFile({ options, operands, tail }: Respelled): void {
+  const file = options.findIndex(({ name }) => name === '--file')
+  const topics = options.some(({ name }) => name === '--topic') ? 0 : 1
+  if (file >= 0) tail[1] = options.splice(file, 1)[0]!.value ?? 'PATH'
+  else if (operands.length > topics) tail[1] = operands.pop()!
+  else tail.length = 0
+}
+
+/** Moves one of the command's own options from `rest` to the result. */
+function takeOption(rest: string[], syntax: Syntax, result: Respelled): boolean {
+  const [flag = '', joined] = splitAlias(rest[0]!)
+  const option = syntax.options.get(flag)
+  if (option === undefined) return false
+  const hasNext =
+    option.value === 'required' || (option.value === 'optional' && !isFlag(rest[1] ?? '-x'))
+  const words = rest.splice(0, joined === undefined && hasNext ? 2 : 1)
+  result.options.push({ name: option.name, value: joined ?? words[1], words })
+  return true
+}
+
+function applyRow(
+  rows: readonly Flag[],
+  rest: string[],
+  syntax: Syntax,
+  result: Respelled,
+): boolean {
+  const [flag = '', joined] = splitAlias(rest[0]!)
+  const own = syntax.options.get(flag)
+  const value = joined ?? rest[1]
+  for (const [typed, ours, note] of rows) {
+    const [names = '', forms] = typed.replace(/^!/, '').split(' ')
+    if (!names.split('|').includes(flag)) continue
+    const lacksValue = own?.value === 'required' && isFlag(value ?? '-x')
+    if (own !== undefined && !lacksValue && !typed.startsWith('!')) continue
+    const bindings = forms === undefined ? {} : matchValue(forms, value)
+    if (bindings === null || (bindings.LONE_TOPIC && namesTopic(rest, result))) continue
+    const tokens = ours.split(' ').filter((token) => token !== '')
+    const end = tokens.findIndex((token) => token === '|' || token === '<')
+    const head = end < 0 ? tokens : tokens.slice(0, end)
+    if (head.some((token) => isFlag(token) && !syntax.options.has(token))) continue
+
+    const taken = rest.splice(0, forms !== undefined && joined === undefined ? 2 : 1)
+    result.problem ??=
+      own === undefined ? `unknown option ${flag}` : `"${taken.join(' ')}" isn't valid here`
+    const filled = head.map((token) => (isFlag(token) ? token : fill(token, bindings)))
+    while (filled.length > 0)
+      if (!takeOption(filled, syntax, result)) result.operands.push(filled.shift()!)
+    if (end >= 0) result.tail.push(...tokens.slice(end).map((token) => fill(token, bindings)))
+    // A row without a replacement hands its value to the command's template.
+    if (ours === '') Object.assign(result.bindings, bindings)
+    if (note !== undefined) result.notes.push(note)
+    return true
+  }
+  return false
+}
+
+function matchValue(forms: string, value: string | undefined): Bindings | null {
+  if (value === undefined) return null
+  for (const form of forms.split('|')) {
+    const bindings = matchForm(form, value)
+    if (bindings !== null) return bindings
+  }
+  return null
+}
+
+const namesTopic = (rest: readonly string[], { operands, options }: Respelled): boolean =>
+  operands.length > 0 ||
+  options.some(({ name }) => name === '--topic') ||
+  rest.some((word) => word === '-t' || word === '--topic')
+
+function respellTypo(rest: string[], syntax: Syntax, result: Respelled): void {
+  const [flag = '', joined] = splitAlias(rest[0]!)
+  result.problem ??= `unknown option ${flag}`
+  const names = [...syntax.options.keys()].flatMap((name) => /^--(.+)/.exec(name)?.[1] ?? [])
+  const typed = flag.replace(/^--?/, '')
+  const longer = names.filter((name) => typed.length * 2 >= name.length && name.startsWith(typed))
+  const meant = longer.length === 1 ? longer[0]! : nearest(typed, names)
+  if (
+    meant === null ||
+    /^(delete|execute|yes|force|all|hard|prune|recreate|permanent)/.test(meant)
+  ) {
+    result.isComplete = false
+    rest.shift()
+    return
+  }
+  rest[0] = joined === undefined ? `--${meant}` : `--${meant}=${joined}`
+  takeOption(rest, syntax, result)
+}

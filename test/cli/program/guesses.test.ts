@@ -1,0 +1,125 @@
+import { expect, test } from 'vitest'
+import {
+  correct,
+  destructiveCommands,
+  formatCorrection,
+} from '../../../src/cli/program/guesses/correct.ts'
+import { phrases } from '../../../src/cli/program/guesses/phrases.ts'
+import { findSyntax } from '../../../src/cli/program/guesses/syntax.ts'
+
+const suggest = async (line: string) => (await correct(line.split(' ')))?.command ?? null
+
+test.each([
+  // rpk and kcl
+  ['topic add-partitions orders 6', 'topics alter orders --partitions 6'],
+  ['topic add-partitions orders --num 3', 'topics alter orders --partitions TOTAL'],
+  [
+    'topic alter-config t --set a.ms=1s --set b=c,d',
+    "configs --alter --topic t --add-config 'a.ms=1000,b=[c,d]'",
+  ],
+  ['topic consume orders -o @-1h -n 5', 'consume orders --from -1h -n 5'],
+  ['groups seek billing --to -1h', 'groups reset billing --by-duration 1h'],
+  [
+    'group seek billing --to end --topics a,b',
+    'groups reset billing --to-latest --topic a --topic b',
+  ],
+  ['cluster info', 'status'],
+  // kafkactl
+  ['get consumer-groups', 'groups list'],
+  ['describe consumer-group billing', 'lag billing'],
+  ['alter topic orders -r 3', 'topics alter orders -r 3'],
+  [
+    'reset offset billing -t orders -p 1 --oldest -e',
+    'groups reset billing --topic orders:1 --to-earliest --execute',
+  ],
+  ['clone topic a b --cluster x', 'consume a --to end --cluster x | jackdaw produce b --cluster x'],
+  [
+    'consume orders -k -t',
+    'consume orders --formatter-property print.key=true --formatter-property print.timestamp=true',
+  ],
+  // kaf
+  [
+    'topic add-config orders retention.ms 5',
+    'configs --alter --topic orders --add-config retention.ms=5',
+  ],
+  ['-b h:1 topics', 'topics -b h:1'],
+  // Confluent
+  ['kafka consumer group lag list billing', 'lag billing'],
+  ['consume -b orders', 'consume orders --from-beginning'],
+  ['kafka topic produce t --parse-key --delimiter ,', 'produce t --key-separator ,'],
+  // kcat
+  ['-b h:1 -L -t orders', 'topics describe orders -b h:1'],
+  ['-P -t users -l -K: users.txt', 'produce users -K: < users.txt'],
+  ['-C -t t -f %k:%s\\n', `consume t --json | jq -j '"\\(.key):\\(.value)\\n"'`],
+  ['-G billing orders', 'consume orders --group billing'],
+  // English
+  ['topics purge orders', 'delete-records --topic orders'],
+  ['purge orders --cluster staging', 'delete-records --topic orders --cluster staging'],
+  ['count orders', 'topics describe orders'],
+  ['consume orders --count', 'topics describe orders'],
+  ['consume orders --count 5', 'consume orders --max-messages 5'],
+  ['lag billing --wait', 'lag billing --until-lag 0'],
+  ['topics create orders 3', 'topics create orders --partitions 3'],
+  ['tail -n 5 orders', 'consume orders --tail 5'],
+  ['produce t --file a.txt --lines', 'produce t < a.txt'],
+  ['stop broker 2', 'stop 2'],
+  ['topics show orders', 'topics describe orders'],
+  ['start --docker', 'start --help'],
+  ["send orders it's", `produce orders 'it'\\''s'`],
+  // Names that are also words of the table
+  ['create topic users', 'topics create users'],
+  ['delete topic messages', 'topics delete messages'],
+  ['topics count messages', 'topics describe messages'],
+  ['create topic new-topic', 'topics create new-topic'],
+  // Typos
+  ['stauts --jsno', 'status --json'],
+  ['topics lsit', 'topics list'],
+  ['client-confg', 'user config'],
+])('jackdaw %s leads to jackdaw %s', async (typed, meant) => {
+  expect(await suggest(typed)).toBe(`jackdaw ${meant}`)
+})
+
+test.each([
+  ['xyzzy', 'nothing is close'],
+  ['topics alter orders -r 9', 'the line is valid, so its own error stands'],
+  ['consume messages -p 1 -o -5', 'the line is valid'],
+  ['produce t two words', 'its own error explains the quotes'],
+  ['run npm test --force', "the option is the other program's"],
+  ['topics purge orders --partition 1', 'without the option, all partitions would be emptied'],
+  ['topics purge orders --older-than 1d', 'without the option, all records would be deleted'],
+  ['topics delete records a b -x', 'an option has no equivalent'],
+  ['topic delete records a b', '"records" is not a name here'],
+  ['topics delte orders', 'a typo never leads to a deletion'],
+  ['groups reset g --to-latest --exectue', 'a typo never confirms a change'],
+])('jackdaw %s leads to no command: %s', async (typed) => {
+  expect(await suggest(typed)).toBeNull()
+})
+
+test('an unknown action lists the short forms', async () => {
+  expect(formatCorrection((await correct(['groups', 'frob', 'a', 'b']))!)).toMatch(
+    /^jackdaw groups: unknown command "frob"\n\n {2}jackdaw groups list[\s\S]*groups reset billing/,
+  )
+})
+
+test("the user's words can't control the terminal", async () => {
+  expect(formatCorrection((await correct(['purge', 'a\x1b[2J']))!)).not.toContain('\x1b')
+})
+
+test('no phrase confirms a change', () => {
+  expect(phrases.filter(([, ours]) => /--(yes|execute|force)/.test(ours))).toEqual([])
+})
+
+test('no typo leads to a destructive command', async () => {
+  for (const name of destructiveCommands) {
+    expect(await findSyntax([name]), name).not.toBeNull()
+    for (let at = 0; at < name.length; at++) {
+      // The table knows `delete-record` as a phrase.
+      for (const typo of [
+        name.slice(0, at) + name.slice(at + 1),
+        `${name.slice(0, at)}x${name.slice(at)}`,
+      ])
+        if (typo !== 'delete-record')
+          expect(destructiveCommands, typo).not.toContain((await suggest(typo))?.split(' ')[1])
+    }
+  }
+})

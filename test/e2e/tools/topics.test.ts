@@ -1,0 +1,131 @@
+/** What `jackdaw topics` does beyond Kafka's tool. The tests share one cluster, in order. */
+import { readdirSync } from 'node:fs'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { atTerminal, hasTerminals } from '../../support/terminal.ts'
+import { newSession, type Session } from '../session.ts'
+
+let session: Session
+beforeAll(async () => {
+  session = newSession()
+  const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+  await succeed(`jackdaw start --brokers 2 --override authorizer.class.name=${authorizer} \\
+      --override allow.everyone.if.no.acl.found=true --override broker.session.timeout.ms=120000 &&
+    jackdaw topics create orders --replica-assignment 1,2 &&
+    jackdaw topics create users --replica-assignment 1 -c cleanup.policy=compact &&
+    jackdaw topics create __own --replica-assignment 1 &&
+    seq 1200 | jackdaw produce orders -p 0 && jackdaw produce orders -p 1 x &&
+    jackdaw produce users -k a b`)
+})
+afterAll(() => session.end())
+
+async function succeed(line: string): Promise<string> {
+  const { code, stdout, stderr } = await session.sh(line)
+  expect(code, `${line}\n${stderr}`).toBe(0)
+  return stdout
+}
+
+/** A busy machine may miss the one second, so this looks until the screen matches. */
+async function expectScreen(line: string, pattern: RegExp): Promise<void> {
+  const look = async () => {
+    const { text, code } = await atTerminal(session, line)
+    expect(code).toBe(0)
+    return text.replace(/ +/g, ' ')
+  }
+  await expect.poll(look, { timeout: 60_000 }).toMatch(pattern)
+}
+
+test.skipIf(!hasTerminals)(
+  'a terminal gets records and sizes, with internal topics last',
+  async () => {
+    await expectScreen(
+      'jackdaw topics list',
+      /\norders 2 1 1,201 [\d.]+ KiB\nusers 1 1 ≤1 \d+ B\n__own 1 1 0 0 B\n≤ counts offsets/,
+    )
+    await expectScreen(
+      'jackdaw topics describe orders',
+      /\n 0 1 1 1 1,200 [\d.]+ KiB\n 1 2 2 2 1 \d+ B\nRecords: 1,201 /,
+    )
+    expect(await succeed('jackdaw topics list --output table')).toBe('__own\norders\nusers\n')
+  },
+)
+
+test('a pattern that a command looks up is no finding for why', async () => {
+  await succeed("jackdaw topics create test-1 && jackdaw topics delete 'test-.*' --yes")
+  await session.sh("jackdaw lag 'a*'; jackdaw why 'a*'")
+  expect(await succeed('jackdaw why')).not.toMatch(/rejecting|__transaction_state/)
+})
+
+test.skipIf(!hasTerminals)('the figures of a broker that hangs are question marks', async () => {
+  await succeed('jackdaw pause 2')
+  const { brokers } = await session.status()
+  try {
+    await expectScreen(
+      `jackdaw topics list -b ${brokers[0]!.address}`,
+      /\norders 2 1 \? [\d.]+ KiB\+\n/,
+    )
+  } finally {
+    await succeed('jackdaw resume 2')
+  }
+})
+
+test('alter changes the replication factor, and keeps the records', async () => {
+  const listReplicas = async () =>
+    JSON.parse(await succeed('jackdaw topics describe orders --json'))[0].partitions.map(
+      ({ isr }: { isr: number[] }) => isr.length,
+    )
+  const tooMany = await session.sh('jackdaw topics alter orders -r 3 -p 9')
+  expect([tooMany.code, tooMany.stderr]).toEqual([1, expect.stringContaining('needs 3 brokers')])
+  expect(await listReplicas()).toEqual([1, 1])
+  await succeed('jackdaw topics alter orders --replication-factor 2 -p 3')
+  expect(await listReplicas()).toEqual([2, 2, 2])
+  await succeed('jackdaw topics alter orders -r 1')
+  expect(await listReplicas()).toEqual([1, 1, 1])
+  expect((await succeed('jackdaw consume orders --to end | wc -l')).trim()).toBe('1201')
+
+  const kafkas = await session.sh('jackdaw topics --alter --topic orders --replication-factor 2')
+  expect([kafkas.code, kafkas.stderr]).toEqual([
+    1,
+    expect.stringMatching(/^Missing required argument "\[partitions\]"/),
+  ])
+})
+
+test.skipIf(!hasTerminals)('after a transaction, every count is an upper bound', async () => {
+  await succeed(
+    'producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1 --transactional-id t',
+  )
+  await expectScreen('jackdaw topics list', /\norders 3 1 ≤1,203 /)
+})
+
+test.skipIf(!hasTerminals)('sizes that are denied are question marks', async () => {
+  await succeed(`acls --add --allow-principal 'User:*' --operation ClusterAction --cluster`)
+  // The local socket is exempt from ACLs.
+  const { brokers } = await session.status()
+  await expectScreen(
+    `jackdaw topics describe users -b ${brokers[0]!.address}`,
+    /\n 0 1 1 1 ≤1 \?\n/,
+  )
+})
+
+test('--help begins with the short forms', async () => {
+  for (const tool of ['topics', 'groups']) {
+    const { stdout, stderr } = await session.sh(`jackdaw ${tool} --help`)
+    expect([stdout, stderr]).toEqual([
+      '',
+      expect.stringMatching(`^Everyday tasks:\n  jackdaw ${tool} `),
+    ])
+  }
+})
+
+test("reset removes its cluster's files from the state directory, and no others", async () => {
+  const listFiles = () =>
+    readdirSync(session.env.XDG_STATE_HOME!, { recursive: true, withFileTypes: true }).filter(
+      (entry) => entry.isFile(),
+    )
+  const own = listFiles().length
+  await succeed('jackdaw start --home other && jackdaw stop --home other')
+  const others = listFiles().length - own
+  await succeed('jackdaw reset --yes')
+  expect([own > 0, listFiles().length]).toEqual([true, others])
+  await succeed('jackdaw reset --yes --home other')
+  expect(listFiles()).toEqual([])
+})
