@@ -6,6 +6,7 @@ const heldBytesMax = 64 * 1024 * 1024
 /** A stream such as `tail -f` never ends, so it's held only until it pauses, and not for long. */
 const quietMs = 500
 const holdMsMax = 3000
+const slabBytesMax = 32 * 1024 * 1024
 
 export type Head = {
   readonly chunks: readonly Uint8Array[]
@@ -26,6 +27,11 @@ export class LookAhead implements Input {
   #ending: { cause: Error | undefined } | null = null
   #isStarted = false
   #isPaused = false
+  #isRepeating = false
+  /** Set once the held chunks have been delivered. */
+  #isLive = false
+  /** The unused memory for chunks. */
+  #free = Buffer.alloc(0)
   #take: Parameters<Input['start']>[0] | null = null
   #onChange = () => {}
 
@@ -66,24 +72,50 @@ export class LookAhead implements Input {
     this.#isStarted = true
     this.#input.start({
       chunk: (bytes) => {
-        if (this.#take !== null) return this.#take.chunk(bytes)
-        this.#chunks.push(Buffer.from(bytes))
+        if (this.#isLive) return this.#take!.chunk(bytes)
+        this.#chunks.push(this.#copy(bytes))
         this.#heldBytes += bytes.length
         this.#onChange()
       },
       end: (cause) => {
         this.#ending = { cause }
-        this.#take?.end(cause)
+        if (this.#isLive) this.#take!.end(cause)
         this.#onChange()
       },
     })
   }
 
+  /** An allocation for each chunk would set off the garbage collector again and again. */
+  #copy(bytes: Uint8Array): Uint8Array {
+    if (bytes.length > this.#free.length)
+      this.#free = Buffer.allocUnsafeSlow(
+        Math.max(bytes.length, Math.min(4 * this.#heldBytes, slabBytesMax)),
+      )
+    const copy = this.#free.subarray(0, bytes.length)
+    this.#free = this.#free.subarray(bytes.length)
+    copy.set(bytes)
+    return copy
+  }
+
   start(take: Parameters<Input['start']>[0]): void {
     this.#take = take
-    for (const chunk of this.#chunks.splice(0)) take.chunk(chunk)
-    if (this.#ending !== null) take.end(this.#ending.cause)
-    else if (!this.#isPaused) this.#read()
+    this.#repeat()
+  }
+
+  /** Delivers one held chunk for each turn of the event loop, so that sockets are served too. */
+  #repeat(): void {
+    if (this.#isPaused || this.#isRepeating) return
+    const chunk = this.#chunks.shift()
+    if (chunk === undefined) {
+      this.#isLive = true
+      return this.#ending === null ? this.#read() : this.#take!.end(this.#ending.cause)
+    }
+    this.#isRepeating = true
+    this.#take!.chunk(chunk)
+    setImmediate(() => {
+      this.#isRepeating = false
+      this.#repeat()
+    })
   }
 
   pause(): void {
@@ -93,7 +125,8 @@ export class LookAhead implements Input {
 
   resume(): void {
     this.#isPaused = false
-    if (this.#ending === null) this.#read()
+    if (!this.#isLive) this.#repeat()
+    else if (this.#ending === null) this.#read()
   }
 }
 

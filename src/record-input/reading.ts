@@ -168,7 +168,7 @@ export function adviseCsv(key: KeySource, table: Table | null): string {
 const singleColumnLinesMin = 20
 
 function readCsv({ format, key }: Request, sample: Sample): Reading | null {
-  const table = findTable(readLines(sample), format === 'tsv' ? '\t' : undefined)
+  const table = findTable(readLines(sample), format === 'tsv' ? { delimiter: '\t' } : {})
   const rowsMin = (table?.header.length ?? 0) > 1 ? 1 : singleColumnLinesMin
   const isCertain = sample.isComplete || sample.bytes.length >= tableBytesMax
   if (table === null ? !sample.isComplete : !isCertain && table.rows.length < rowsMin) return null
@@ -193,6 +193,7 @@ function readCsv({ format, key }: Request, sample: Sample): Reading | null {
 const tableBytesMax = 1024 * 1024
 /** Most text is no table, so less of it is examined. */
 const guessBytesMax = 16 * 1024
+const guessRowsMax = 20
 
 /** The whole lines at the beginning of the sample. */
 function readLines({ bytes, isComplete }: Sample, bytesMax = bytes.length): string {
@@ -202,7 +203,7 @@ function readLines({ bytes, isComplete }: Sample, bytesMax = bytes.length): stri
 }
 
 function findClearTable(sample: Sample): Table | null {
-  const table = findTable(readLines(sample, guessBytesMax))
+  const table = findTable(readLines(sample, guessBytesMax), { rowsMax: guessRowsMax })
   return table !== null && isClearTable(table) ? table : null
 }
 

@@ -16,7 +16,6 @@ export interface Table {
 
 /** A comma is the most likely to be text, so it loses a tie. */
 export const delimiters = ['\t', ';', '|', ','] as const
-const rowsMax = 100
 
 interface Row {
   readonly line: number
@@ -27,13 +26,17 @@ interface Row {
 }
 
 /** `text` must not end within a line. Null if it has no row. */
-export function findTable(text: string, delimiter?: string): Table | null {
+export function findTable(
+  text: string,
+  { delimiter, rowsMax = 100 }: { delimiter?: string; rowsMax?: number } = {},
+): Table | null {
   const declared = /^"?sep=(.)"?(?=[\r\n])/.exec(text)
   const candidates = delimiter === undefined ? (declared?.slice(1) ?? delimiters) : [delimiter]
   const newline = !text.includes('\n') && text.includes('\r') ? '\r' : '\n'
   let best: { table: Table; score: number } | null = null
   for (const candidate of candidates) {
-    const rows = splitRows(text, candidate, newline).slice(declared === null ? 0 : 1)
+    if (candidate !== ',' && candidates.length > 1 && !text.includes(candidate)) continue
+    const rows = splitRows(text, candidate, newline, rowsMax).slice(declared === null ? 0 : 1)
     const filled = rows.filter(({ width }) => width > 0)
     if (filled.length === 0) return null
     const header = findHeader(rows, filled)
@@ -59,7 +62,7 @@ export function findTable(text: string, delimiter?: string): Table | null {
 }
 
 /** Only serves to find the layout. The parser reports what is wrong with a row. */
-function splitRows(text: string, delimiter: string, newline: string): Row[] {
+function splitRows(text: string, delimiter: string, newline: string, rowsMax: number): Row[] {
   const rows: Row[] = []
   const other = `\\u{${delimiter.codePointAt(0)!.toString(16)}}`
   const end = newline === '\n' ? '\\r*\\n' : '\\r'

@@ -29,7 +29,7 @@ const encodings =
 /** More than any broker accepts. */
 const documentBytesMax = 256 * 1024 * 1024
 /** The first sample. It grows until the reading is clear. */
-const sampleBytesMin = 2 * 1024 * 1024
+const sampleBytesMin = 1024 * 1024
 const noSample = { bytes: Buffer.alloc(0), isComplete: false, isFile: false }
 
 /** `create` checks the options. `open` may wait for input. */
