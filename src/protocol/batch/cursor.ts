@@ -80,6 +80,8 @@ export class RecordCursor implements Place {
   #read = 0
   #start = 0
   #timestampAt = 0
+  #limit: bigint | null = null
+  #limitDelta = 0
   #legacy: readonly LegacyMessage[] | null = null
 
   constructor(limits: { decompressedBytesMax?: number } = {}) {
@@ -92,6 +94,7 @@ export class RecordCursor implements Place {
    */
   open(bytes: Uint8Array, at = 0): this {
     this.#read = 0
+    this.#limit = null
     if (magicOf(bytes, at) < 2) return this.#openLegacy(bytes, at)
     this.#legacy = null
     this.batch = {}
@@ -141,6 +144,15 @@ export class RecordCursor implements Place {
       throw invalid('Incorrect declared batch size, records still remaining in file')
     }
     return true
+  }
+
+  /** Whether `offset() >= limit`, without a bigint for each record. */
+  hasReached(limit: bigint): boolean {
+    if (limit !== this.#limit) {
+      this.#limit = limit
+      this.#limitDelta = Number(limit - this.baseOffset)
+    }
+    return this.offsetDelta >= this.#limitDelta
   }
 
   offset(): bigint {
