@@ -53,17 +53,16 @@ export function withFormats(
       const key = decodeOrReport('key', record)
       const value = decodeOrReport('value', record)
       if (key === undefined && value === undefined) return fallback?.decode(record) ?? record
-      const merge = (rest: RecordView): RecordView => ({
-        ...withParts(rest, {
+      const merge = (rest: RecordView): RecordView =>
+        withParts(rest, {
           key: key ?? recordKey(rest.cursor),
           value: value ?? recordValue(rest.cursor),
           schema: rest.schema,
           keySchema: rest.keySchema,
           origins: rest.origins,
-        }),
-        keyFormat: nameFormat('key', key) ?? rest.keyFormat,
-        valueFormat: nameFormat('value', value) ?? rest.valueFormat,
-      })
+          keyFormat: nameFormat('key', key) ?? rest.keyFormat,
+          valueFormat: nameFormat('value', value) ?? rest.valueFormat,
+        })
       if (fallback === null || !fallback.mayHaveSchema(record.cursor)) return merge(record)
       // Hide the decoded parts: a number often starts like a schema ID.
       const rest = fallback.decode(

@@ -1,9 +1,8 @@
 /** Parses a line of `kcat -J`, whose fields are those of `fmt_msg_output_json` in kcat's json.c. */
 import { isUtf8 } from 'node:buffer'
-import type { Header } from '../protocol/batch/headers.ts'
 import { AdvisedError, valuesAdvice } from './advised-error.ts'
-import { elementsOf, membersOf } from './json-text.ts'
-import { classifyObject, listMemberNames } from './object-kind.ts'
+import { membersOf } from './json-text.ts'
+import { isKcatObject, parseObject } from './object-kind.ts'
 import { readPartJson, readPlace, type WrittenRecord } from './record-json.ts'
 
 const fields = new Set([
@@ -15,29 +14,37 @@ export function readKcatJson(line: Buffer): WrittenRecord {
   // kcat copies bytes that aren't UTF-8 into its strings. Latin-1 keeps each as one character.
   const encoding = isUtf8(line) ? 'utf8' : 'latin1'
   const text = line.toString(encoding)
-  const names = listMemberNames(text) ?? []
-  if (classifyObject(names) !== 'kcat') {
+  const object = parseObject(text) ?? {}
+  const names = Object.keys(object)
+  if (!isKcatObject(names)) {
     throw new AdvisedError('expected a record as "kcat -J" prints it; --input sets the format')
   }
   const unknown = names.find((name) => !fields.has(name))
   if (unknown !== undefined) throw rejectField(unknown)
-  const members = new Map(membersOf(text).map((member) => [member.name, member.text]))
 
-  const readBytes = (name: string, json = 'null'): Uint8Array | null =>
-    encoding === 'utf8' || json === 'null'
-      ? readPartJson(json, name)
-      : Buffer.from(json.startsWith('"') ? (JSON.parse(json) as string) : json, encoding)
-  const headers = listHeaders(members.get('headers') ?? '[]').map(
-    ([name, value]): Header => ({
-      key: Buffer.from(readBytes('headers', name)!).toString(),
-      value: readBytes('headers', value),
-    }),
-  )
+  const encode = (name: string, part: string): Buffer => {
+    if (!/\p{Surrogate}/u.test(part)) return Buffer.from(part, encoding)
+    throw new Error(`"${name}" has half of a surrogate pair, which UTF-8 can't store`)
+  }
+  // Only the text has all digits of a number, and all members of an object with repeated names.
+  const findText = (name: string) =>
+    membersOf(text).findLast((member) => member.name === name)!.text
+  const readPart = (name: string): Uint8Array | null => {
+    const part = object[name] ?? null
+    if (part === null || typeof part === 'string') return part === null ? null : encode(name, part)
+    const json = findText(name)
+    return encoding === 'utf8' ? readPartJson(json, name) : Buffer.from(json, encoding)
+  }
+  const { headers = [], partition, ts } = object
+  const flat = Array.isArray(headers) ? headers : flattenHeaders(findText('headers'))
   return {
-    key: readBytes('key', members.get('key')),
-    value: readBytes('payload', members.get('payload')),
-    headers,
-    ...readPlace(members.get('partition'), members.get('ts')),
+    key: readPart('key'),
+    value: readPart('payload'),
+    headers: pairHeaders(flat).map(([name, value]) => ({
+      key: encode('headers', name).toString(),
+      value: value === null ? null : encode('headers', value),
+    })),
+    ...readPlace(JSON.stringify(partition), JSON.stringify(ts)),
   }
 }
 
@@ -54,18 +61,22 @@ function rejectField(name: string): Error {
 }
 
 /** kcat 1.7 prints names and values in one flat list. Later versions print an object. */
-function listHeaders(json: string): (readonly [name: string, value: string])[] {
-  const flat = json.startsWith('{')
-    ? membersOf(json).flatMap(({ name, text }) => [JSON.stringify(name), text])
-    : json.startsWith('[')
-      ? elementsOf(json)
-      : ['null']
-  const isValid = (text: string, i: number) => text[0] === '"' || (i % 2 === 1 && text === 'null')
-  if (flat.length % 2 === 1 || !flat.every(isValid)) {
-    throw new AdvisedError(
-      'its "headers" aren\'t names and values, as "kcat -J" prints them. Convert it to records',
-      valuesAdvice,
-    )
+const flattenHeaders = (json: string): unknown[] =>
+  json.startsWith('{')
+    ? membersOf(json).flatMap(({ name, text }) => [name, JSON.parse(text) as unknown])
+    : [null]
+
+function pairHeaders(flat: readonly unknown[]): (readonly [name: string, value: string | null])[] {
+  const pairs: [string, string | null][] = []
+  for (let i = 0; i < flat.length; i += 2) {
+    const [name, value] = [flat[i], flat[i + 1]]
+    if (typeof name !== 'string' || (typeof value !== 'string' && value !== null)) {
+      throw new AdvisedError(
+        'its "headers" aren\'t names and values, as "kcat -J" prints them. Convert it to records',
+        valuesAdvice,
+      )
+    }
+    pairs.push([name, value])
   }
-  return flat.flatMap((name, i) => (i % 2 === 0 ? [[name, flat[i + 1]!] as const] : []))
+  return pairs
 }

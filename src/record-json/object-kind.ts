@@ -18,8 +18,7 @@ export function findField(name: string): string | undefined {
 /** `names` are the members of a JSON object. */
 export function classifyObject(names: readonly string[]): ObjectKind {
   if (names.every((name) => recordFields.has(name))) return 'record'
-  if (['topic', 'partition', 'offset', 'payload'].every((name) => names.includes(name)))
-    return 'kcat'
+  if (isKcatObject(names)) return 'kcat'
   const fields = names.map(findField)
   const isPlaced = fields.includes('partition') && fields.includes('offset')
   if ((fields.includes('key') || isPlaced) && fields.includes('value')) return 'doubtful'
@@ -27,11 +26,19 @@ export function classifyObject(names: readonly string[]): ObjectKind {
   return isMisspelt ? 'doubtful' : 'value'
 }
 
+export const isKcatObject = (names: readonly string[]): boolean =>
+  ['topic', 'partition', 'offset', 'payload'].every((name) => names.includes(name))
+
 /** Null unless the text is a JSON object. */
-export function listMemberNames(text: string): string[] | null {
+export function parseObject(text: string): Record<string, unknown> | null {
   try {
-    return /^\s*\{/.test(text) ? Object.keys(JSON.parse(text)) : null
+    return /^\s*\{/.test(text) ? (JSON.parse(text) as Record<string, unknown>) : null
   } catch {
     return null
   }
+}
+
+export function listMemberNames(text: string): string[] | null {
+  const object = parseObject(text)
+  return object && Object.keys(object)
 }

@@ -80,13 +80,12 @@ type Parts = {
   readonly value: Part
   readonly schema: SchemaName | undefined
   readonly keySchema: SchemaName | undefined
-  readonly origins?: Origins | undefined
-}
+} & Pick<RecordView, 'origins' | 'keyFormat' | 'valueFormat'>
 
 /** The same record with another key and value. */
 export function withParts(
   { topic, partition, leaderEpoch, cursor }: RecordView,
-  { key, value, schema, keySchema, origins }: Parts,
+  { key, value, schema, keySchema, origins, keyFormat, valueFormat }: Parts,
 ): RecordView {
   const keySize = sizeOf(key)
   const headersStart = keySize + sizeOf(value)
@@ -102,6 +101,8 @@ export function withParts(
     schema,
     keySchema,
     origins,
+    keyFormat,
+    valueFormat,
     cursor: new OwnRecord(cursor, bytes, {
       keyEnd: key === null ? -1 : keySize,
       valueStart: value === null ? -1 : keySize,

@@ -119,9 +119,11 @@ async function makePretty(
     import('../output/table.ts'),
   ])
   const { stdout, clock } = machine
+  const width = stdout.columns()
   return new PrettyFormatter({
     colour: colours(machine),
-    columns: () => stdout.columns(),
+    // Only a terminal can change its width.
+    columns: shows('layout', machine) ? () => stdout.columns() : () => width,
     now: clock.now(),
     isOfSeveral,
   })

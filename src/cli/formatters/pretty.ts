@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type { ChalkInstance } from 'chalk'
+import { memoizeLast } from '../../base/memoize-last.ts'
 import type { OutputBuffer } from '../../base/output-buffer.ts'
 import { terminalText } from '../../base/terminal-text.ts'
 import { recordHeaders, recordKey, recordValue } from '../../protocol/batch/reader.ts'
@@ -47,15 +48,17 @@ const binaryBytesMax = 32
 export class PrettyFormatter implements Formatter {
   readonly marksAborted = true
   readonly #options: PrettyOptions
+  readonly #formatTime: (timestamp: bigint) => string
   /** Columns grow with their content and never shrink, so that records stay aligned. */
   readonly #widths = { time: 0, place: 0, state: 0, key: 0, schema: 0 }
 
   constructor(options: PrettyOptions) {
     this.#options = options
+    this.#formatTime = memoizeLast((timestamp) => timeText(timestamp, options.now))
   }
 
   write(record: RecordView, out: OutputBuffer, isAborted = false): void {
-    const { colour, now, isOfSeveral } = this.#options
+    const { colour, isOfSeveral } = this.#options
     const { cursor, topic, partition } = record
     const width = this.#options.columns()
     const place = `${partition}:${cursor.offset()}`
@@ -63,7 +66,7 @@ export class PrettyFormatter implements Formatter {
     const keyWidthMax = Math.max(Math.floor(width * keyShareMax), 1)
     const keyLines = key === null ? [] : folded(plainText(key) || '""', keyWidthMax)
     const cells = {
-      time: [timeText(cursor.timestamp(), now)],
+      time: [this.#formatTime(cursor.timestamp())],
       place: [isOfSeveral ? `${terminalText(topic)}:${place}` : place],
       state: isAborted ? ['aborted'] : [],
       key: keyLines,
