@@ -1,7 +1,14 @@
 /** Evidence that the input is being read in another way than its author meant. */
 export interface Doubt {
   /** A run reports each kind once. */
-  readonly kind: 'whole file' | 'quoted field' | 'separator' | 'broken JSON' | 'header'
+  readonly kind:
+    | 'whole file'
+    | 'quoted field'
+    | 'separator'
+    | 'broken JSON'
+    | 'header'
+    | 'repeated header'
+    | 'total'
   /** What happens to the input, as a clause. */
   readonly problem: string
   /** A sentence that names the option for each reading. */

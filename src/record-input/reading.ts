@@ -2,7 +2,7 @@
 import { plainWord } from '../base/shell-word.ts'
 import { refused } from '../compat/tool-error.ts'
 import { findJsonEnd, openBracket, skipBlanks } from '../record-json/json-syntax.ts'
-import { findTable, isClearTable, lacksHeader, type Table } from './csv/table.ts'
+import { findTable, hasSecondHeader, isClearTable, lacksHeader, type Table } from './csv/table.ts'
 import { type Detected, detectFormat } from './detect.ts'
 import type { Doubt } from './doubt.ts'
 import { rejectWithAdvice } from './input-error.ts'
@@ -176,17 +176,28 @@ function readCsv({ format, key }: Request, sample: Sample): Reading | null {
   if (table === null) return reading
   if (/^\s*(\[\s*)?\{\s*"/.test(sample.bytes.toString('latin1', 0, 1024)))
     throw rejectWithAdvice(`The input is JSON, not ${format.toUpperCase()}`, 'Use --input values.')
-  const doubt: Doubt = {
-    kind: 'header',
-    problem: `line ${table.headerLine} is read as the header, but looks like data`,
-    advice: 'If it is data, add a first line with the names of the columns.',
-    isOnlyWarning: true,
-  }
   const skipped = `The header is on line ${table.headerLine}, and the lines above it were skipped.`
   return {
     ...reading,
-    doubt: lacksHeader(table) ? doubt : undefined,
+    doubt: doubtHeader(table),
     surprise: table.titleCount > 0 ? skipped : undefined,
+  }
+}
+
+function doubtHeader(table: Table): Doubt | undefined {
+  const warning = { kind: 'header', isOnlyWarning: true } as const
+  if (lacksHeader(table)) {
+    return {
+      ...warning,
+      problem: `line ${table.headerLine} is read as the header, but looks like data`,
+      advice: 'If it is data, add a first line with the names of the columns.',
+    }
+  }
+  if (!hasSecondHeader(table)) return undefined
+  return {
+    ...warning,
+    problem: 'the row below the header becomes a record, but looks like units or a second header',
+    advice: 'If it is not data, remove it.',
   }
 }
 

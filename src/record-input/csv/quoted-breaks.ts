@@ -5,12 +5,14 @@ import { delimiters } from './table.ts'
 
 /** A quote that stays open for more lines is taken for a stray one. */
 const fieldLinesMax = 1000
-const previousBytesMax = 64 * 1024
+/** How many lines before a row must have its width. The first lines may be a title instead. */
+const contextLines = 6
+const contextBytesMax = 64 * 1024
 
 interface OpenRow {
   readonly line: number
   readonly delimiter: string
-  /** The number of fields of the line before. Null if there is none. */
+  /** The number of fields in the lines before it. Null if there are none. */
   readonly expected: number | null
   fieldCount: number
 }
@@ -23,8 +25,8 @@ export class QuotedBreakWatch implements Cutter {
   readonly #cutter: Cutter
   #onBreak: ((line: number) => void) | null
   #open: OpenRow[] = []
-  /** The last line before the current ones. */
-  #previous = ''
+  /** The last lines before the current ones. */
+  #context: string[] = []
   #lineCount = 0
 
   constructor(cutter: Cutter, onBreak: (line: number) => void) {
@@ -47,7 +49,7 @@ export class QuotedBreakWatch implements Cutter {
       if (this.#open.length === 0) i = findOddQuotes(lines, i)
       if (i < count) this.#examine(lines, i)
     }
-    this.#previous = readLine(lines, count - 1, previousBytesMax)
+    this.#context = this.#listContext(lines, count)
     this.#lineCount += count
     return lines
   }
@@ -60,10 +62,21 @@ export class QuotedBreakWatch implements Cutter {
     for (const delimiter of delimiters) {
       const read = countFields(text, delimiter)
       if (read === null || !read.isOpen) continue
-      const previous = index === 0 ? this.#previous : readLine(lines, index - 1)
-      const expected = previous === '' ? null : (countFields(previous, delimiter)?.count ?? 0)
-      this.#open.push({ line, delimiter, expected, fieldCount: read.count })
+      const counts = this.#listContext(lines, index)
+        .filter((before) => before !== '')
+        .map((before) => countFields(before, delimiter)?.count ?? 0)
+      const expected = counts.at(-1) ?? null
+      const isTable = line <= contextLines || counts.every((count) => count === expected)
+      if (isTable) this.#open.push({ line, delimiter, expected, fieldCount: read.count })
     }
+  }
+
+  #listContext(lines: CutLines, index: number): string[] {
+    const length = Math.min(index, contextLines)
+    const own = Array.from({ length }, (_, i) =>
+      readLine(lines, index - length + i, contextBytesMax),
+    )
+    return [...this.#context, ...own].slice(-contextLines)
   }
 
   /** Returns whether the row is still open after this line. */
@@ -72,7 +85,7 @@ export class QuotedBreakWatch implements Cutter {
     if (read === null || line - row.line > fieldLinesMax) return false
     row.fieldCount += read.count - 1
     if (read.isOpen) return true
-    if (row.fieldCount > 2 || (row.fieldCount === 2 && (row.expected ?? 2) === 2)) {
+    if (row.fieldCount > 1 && row.fieldCount === (row.expected ?? row.fieldCount)) {
       this.#onBreak?.(row.line)
       this.#onBreak = null
     }

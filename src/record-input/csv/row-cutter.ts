@@ -8,7 +8,7 @@ import { listFieldPaths, suggestField } from '../key-field.ts'
 import { limitJsonBytes, rejectLongInput } from '../limits.ts'
 import { RecordPacker } from '../packed-records.ts'
 import type { CutLines, Cutter } from '../parts.ts'
-import type { Table } from './table.ts'
+import { isSpaced, type Table } from './table.ts'
 
 /** Given the names of the columns, returns what turns a row into JSON. */
 export type CreateFormatter = (names: readonly string[]) => (cells: readonly string[]) => string
@@ -42,6 +42,7 @@ interface Columns {
 
 export class RowCutter implements Cutter {
   readonly #options: RowOptions
+  readonly #skipsSpaces: boolean
   readonly #packer = new RecordPacker()
   /** The bytes of a line that hasn't ended. */
   #rest: Uint8Array[] = []
@@ -51,9 +52,18 @@ export class RowCutter implements Cutter {
   /** The line on which the next row starts. */
   #line = 1
   #columns: Columns | null = null
+  #lastRow = { line: 0, firstCell: '' }
 
   constructor(options: RowOptions) {
-    this.#options = options
+    const { table } = options
+    const hasSpaces = isSpaced(table)
+    // The parser only recognizes a quote at the very start of a field.
+    const isQuoted =
+      hasSpaces && table.rows.some((cells) => cells.some((text) => text.startsWith(' "')))
+    this.#options = isQuoted
+      ? { ...options, table: { ...table, delimiter: `${table.delimiter} ` } }
+      : options
+    this.#skipsSpaces = hasSpaces && !isQuoted
   }
 
   *push(chunk: Uint8Array): Generator<CutLines> {
@@ -81,6 +91,14 @@ export class RowCutter implements Cutter {
       const text = this.#openRow
       this.#openRow = ''
       this.#parseRows(this.#takeUnquoted(text, 'opens a quote that is never closed'))
+    }
+    if (/^(grand )?totals?:?$|^sum$/i.test(this.#lastRow.firstCell.trim())) {
+      this.#options.onDoubt({
+        kind: 'total',
+        problem: `line ${this.#lastRow.line} becomes a record, but looks like a row of totals`,
+        advice: 'If it is not data, remove it.',
+        isOnlyWarning: true,
+      })
     }
     return this.#packer.count > 0 ? this.#packer.take() : null
   }
@@ -175,6 +193,7 @@ export class RowCutter implements Cutter {
     const last = cells.at(-1)!
     if (last.endsWith('\r') && `${delimiter}${raw}`.endsWith(`${delimiter}${last}\n`))
       cells[cells.length - 1] = last.replace(/\r{1,2}$/, '')
+    for (let i = 1; this.#skipsSpaces && i < cells.length; i++) cells[i] = cells[i]!.trimStart()
     const width = cells.findLastIndex((text) => text.trim() !== '') + 1
     if (width === 0) return
     if (this.#columns === null) {
@@ -190,6 +209,7 @@ export class RowCutter implements Cutter {
       )
     }
     if (this.#repeatsHeader(cells, names, line)) return
+    this.#lastRow = { line, firstCell: cells[0]! }
     this.#packer.add({ key: cells[keyColumn] ?? null, value: format(cells) }, line)
   }
 
@@ -216,7 +236,7 @@ export class RowCutter implements Cutter {
     const first = cells[0]!.replace(/^\ufeff"(.*)"$|^\ufeff/, '$1')
     if (!names.every((name, i) => name === (i === 0 ? first : cells[i]))) return false
     this.#options.onDoubt({
-      kind: 'header',
+      kind: 'repeated header',
       problem: `line ${line} repeats the header`,
       advice: 'Such lines are skipped.',
       isOnlyWarning: true,

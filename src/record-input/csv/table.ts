@@ -110,6 +110,17 @@ function findCommonest(numbers: readonly number[]): number {
 
 const isNumber = (text: string): boolean => /^[-+]?\d[\d.,]*$/.test(text.trim())
 
+/** Whether a space follows each delimiter, as in a table that was typed by hand. */
+export const isSpaced = ({ header }: Table): boolean =>
+  header.length > 1 && header.slice(1).every((name) => name.startsWith(' '))
+
+/** Whether the first row has text, but no number, above columns of numbers. */
+export function hasSecondHeader({ rows: [first = [], ...others] }: Table): boolean {
+  const isAboveNumbers = (text: string, column: number) =>
+    text !== '' && others.every((cells) => isNumber(cells[column] ?? ''))
+  return others.length > 1 && !first.some(isNumber) && first.some(isAboveNumbers)
+}
+
 /** Whether the header looks like a row of data. Years are common names for columns. */
 export function lacksHeader({ header, rows: [first = header] }: Table): boolean {
   const isData = (text: string, column: number) =>

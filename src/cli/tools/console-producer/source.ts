@@ -113,8 +113,8 @@ async function prepareParts(
     const stages = [
       summary.makeStage(),
       makeKeyStage?.(),
-      isEmptyNull && nullEmptyParts,
       fixedKey !== undefined && addKey(Buffer.from(fixedKey)),
+      isEmptyNull && nullEmptyParts,
       headers.length > 0 && addHeaders(headers),
       format !== 'records' && schema?.makeStage(),
       ...(['key', 'value'] as const).map((side) => {

@@ -303,6 +303,7 @@ test.each<[string, string, string, string[]]>([
     '{"id":1}:{"n":7}\n"a:b":2\n[1]:3',
     ['{"id":1} → {"n":7}', '"a:b" → 2', '[1] → 3'],
   ],
+  ['an empty key beside a default one', '-K : -Z -k d', ':1\n2', ['1', 'd → 2']],
   ['keys with brackets', '-K :', '[12:00] up\n{x:1', ['[12 → 00] up', '{x → 1']],
   [
     'indented JSON after a key',
@@ -324,6 +325,8 @@ test.each<[string, string, string, string[]]>([
     ['{"name":"Doe, J"}', '{"name":"Ann"}'],
   ],
   ["Excel's sep= line", '--input csv', 'sep=;\na,x;b\n1,2;3', ['{"a,x":"1,2","b":"3"}']],
+  ['spaces after commas', '--input csv', 'a, b\n1, 2\n', ['{"a":"1","b":"2"}']],
+  ['spaces before quotes', '--input csv', 'a, b\n1, "2, 3"\n', ['{"a":"1","b":"2, 3"}']],
   ['carriage returns as line ends', '--input csv', 'a,b\r1,2\r', ['{"a":"1","b":"2"}']],
   [
     'TSV whose quotes are text',
@@ -345,8 +348,13 @@ test.each([
   expect([show(records), said]).toEqual([['{"id":"a","n":"1"}'], expect.stringContaining(message)])
 })
 
-test('a script is told if the header looks like data', async () => {
-  expect((await run('--input csv', 'a,1\nb,2\n')).said).toContain('line 1 is read as the header')
+test.each([
+  ['the header looks like data', 'a,1\nb,2\n', 'line 1 is read as the header'],
+  ['a row has units', 'id,n\n,kg\na,1\nb,2\n', 'looks like units'],
+  ['a row has totals', 'id,n\na,1\nTotal,1\n', 'line 3 becomes a record'],
+])('even a terminal only warns if %s', async (_, input, warning) => {
+  const { code, said } = await run('--input csv', input, { isWatched: true })
+  expect([code, said]).toEqual([0, expect.stringContaining(warning)])
 })
 
 test.each([

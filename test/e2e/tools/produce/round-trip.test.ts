@@ -159,6 +159,7 @@ test.each(Object.keys(formats))('produce stores the records of %s', async (name)
       for (const chunks of [undefined, sizes]) {
         const result = await produce(given.words, encode(given.text), { chunkSizes: chunks })
         expect(result.code, result.said).toBe(0)
+        if (name === 'a log') expect(result.said).not.toContain('CSV')
         expect(normalize(result.records, given)).toEqual(given.expected)
       }
     },
