@@ -1,13 +1,13 @@
 // npm run demo: runs the README's example, then sends a large text file through the broker and
 // checks what comes back. It uses a temporary cluster directory, which is removed at the end.
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import './ts.mjs'
 
-const { readmeSession } = await import('./readme-session.ts')
+const { readmeSession, sessionFile } = await import('./readme-session.ts')
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..')
 const folder = mkdtempSync(join(tmpdir(), 'jackdaw-demo-'))
@@ -21,6 +21,7 @@ const env = {
   [pathName]: `${isWindows ? folder : join(root, 'bin')}${delimiter}${process.env.PATH}`,
 }
 if (isWindows) writeBatchFiles()
+cpSync(join(root, sessionFile), join(folder, sessionFile))
 
 let failed = 0
 try {
@@ -34,14 +35,13 @@ try {
 }
 process.exitCode = failed === 0 ? 0 : 1
 
-/** Provides the README's `jackdaw`, `seq` and `nl` for cmd.exe. */
+/** Provides the README's `jackdaw` and `cat` for cmd.exe. */
 function writeBatchFiles() {
   spawnSync(process.execPath, [join(root, 'bin', 'jackdaw'), 'shims', '--short', folder], { env })
-  const seq = 'for (let n = 1; n <= process.argv[1]; n++) console.log(String(n))'
-  writeFileSync(join(folder, 'seq.cmd'), `@node -e "${seq}" %1\r\n`)
-  const nl =
-    "fs.readFileSync(0, 'utf8').trim().split(/\\s+/).forEach((s, i) => console.log(i + 1 + ':' + s))"
-  writeFileSync(join(folder, 'nl.cmd'), `@node -e "${nl}"\r\n`)
+  writeFileSync(
+    join(folder, 'cat.cmd'),
+    '@node -e "process.stdout.write(fs.readFileSync(process.argv[1]))" %1\r\n',
+  )
 }
 
 function play(command) {

@@ -83,7 +83,7 @@ const ownApis: readonly (readonly [AnyApi, string])[] = [
   [forgetGivenUp, deliveries],
   [adoptGivenUp, deliveries],
   [describeTimeline, '[The client timeline](why.md#the-client-timeline)'],
-  [describeExpiry, '[Expiry after a break](../guides/local-cluster.md#after-a-break)'],
+  [describeExpiry, '[Expiry after a break](../concepts/stopped-clusters.md#after-a-break)'],
 ]
 
 function range({ versions: [lowest, highest], stable }: AnyApi): string {

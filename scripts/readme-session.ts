@@ -4,6 +4,9 @@ export interface Step {
   readonly output: string
 }
 
+/** The file that the session reads, relative to the project. */
+export const sessionFile = 'examples/orders.csv'
+
 export function readmeSession(readme: string): Step[] {
   const session = /^```console\n(.*?)^```$/ms.exec(readme)?.[1]
   if (session === undefined) throw new Error('README.md has no session (```console)')

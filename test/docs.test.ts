@@ -75,11 +75,11 @@ test('the benchmarks in the README match docs/reference/benchmarks.md', () => {
   expect(durations.filter((duration) => !rows.includes(` ${duration}`))).toEqual([])
 })
 
-test("the README links to every page, except those that the CLI reference's index lists", () => {
-  const [, table = ''] = readPage('README.md').split('\n## Documentation\n')
+test("docs/README.md links to every page, except those that the CLI reference's index lists", () => {
+  const table = readPage('docs/README.md')
   const expected = docPages.filter((page) => !isCommandPage(page) && page !== 'docs/README.md')
   expect(expected.length).toBeGreaterThan(30)
-  expect(expected.filter((page) => !table.includes(`(${page})`))).toEqual([])
+  expect(expected.filter((page) => !table.includes(`(${page.replace('docs/', '')})`))).toEqual([])
 })
 
 test('docs/reference/environment-variables.md lists every JACKDAW_* variable that Jackdaw uses', () => {

@@ -1,8 +1,8 @@
 /** Runs the session in the README at a terminal. */
-import { readFileSync } from 'node:fs'
+import { cpSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { readmeSession } from '../scripts/readme-session.ts'
+import { readmeSession, sessionFile } from '../scripts/readme-session.ts'
 import { newSession } from './e2e/session.ts'
 import { projectRoot } from './support/project.ts'
 import { atTerminal, hasTerminals } from './support/terminal.ts'
@@ -13,6 +13,7 @@ test('the session in the README gives the output that it shows', async (ctx) => 
   if (!hasTerminals) return ctx.skip('no script on the PATH (util-linux)')
   const session = newSession()
   try {
+    cpSync(join(projectRoot, sessionFile), join(session.folder, sessionFile))
     for (const { command, output } of readmeSession(readme)) {
       const { code, text } = await atTerminal(session, command)
       expect({ command, code, output: normalize(text) }).toEqual({

@@ -47,7 +47,7 @@ function listHints({ npm }: OwnedNames): [path: string, hint: RegExp, replacemen
       /^(With Node\.js .*), in a clone of this repository:$/m,
       `$1:\n\n\`\`\`sh\n${install}\n\`\`\`\n\nOr, in a clone of this repository:`,
     ],
-    ['README.md', /Run `npm install --global \.`[^.]*, and\spoint/, 'Point'],
+    ['README.md', /^npm install --global \. .*$/m, install],
     ['go/process.go', /"npm ci [^"]*" in a clone of Jackdaw/, `"${install}"`],
     ['scripts/package/launcher.sh', /and the npm package\./g, `and the npm package: ${install}`],
   ]
