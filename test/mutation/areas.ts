@@ -11,7 +11,10 @@ export const areas: readonly Area[] = [
     tests: ['test/log/', 'test/sim/logs/', 'test/sim/world/', 'test/e2e/cluster/damage'],
   },
   { sources: ['src/raft/'], tests: ['test/sim/raft', 'test/sim/world/'] },
-  { sources: ['src/partition/', 'src/broker/replication/'], tests: ['test/sim/world/'] },
+  {
+    sources: ['src/partition/', 'src/broker/replication/', 'src/broker/recovery/'],
+    tests: ['test/sim/world/'],
+  },
   {
     sources: ['src/broker/authorization/', 'src/metadata/authorizer.ts'],
     tests: ['test/e2e/security/acls'],

@@ -3,10 +3,11 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { projectRoot, scratchFolder } from '../support/project.ts'
-import { findArea } from './areas.ts'
-import { judgeMutant, selectTests, traceTests } from './judge.ts'
+import { areas, findArea } from './areas.ts'
+import { judgeMutant, selectTests, type Trace, traceTests } from './judge.ts'
 import { drawMutants, listMutants, type Mutant } from './mutants.ts'
 import { createCopy } from './scratch-copy.ts'
+import { describeUntaken } from './untaken.ts'
 
 const usage = `npm run mutate -- [options] [test files]
 
@@ -16,6 +17,7 @@ const usage = `npm run mutate -- [options] [test files]
   --budget S    seconds of quick tests for each mutant, and as many of thorough ones (60)
   --jobs N      how many mutants run at once (2)
   --list        print the mutants without running tests
+  --untaken     list the conditions that are never true, or never false, in any test
 
 This command requires Linux.`
 
@@ -28,6 +30,7 @@ const { values, positionals } = parseArgs({
     budget: { type: 'string', default: '60' },
     jobs: { type: 'string', default: '2' },
     list: { type: 'boolean', default: false },
+    untaken: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 })
@@ -40,11 +43,15 @@ function readNumber(name: 'count' | 'budget' | 'jobs'): number {
   return Number(values[name])
 }
 
-function chooseMutants(): Mutant[] {
-  const all = readdirSync(join(projectRoot, 'src'), { recursive: true })
+function listAllMutants(): Mutant[] {
+  return readdirSync(join(projectRoot, 'src'), { recursive: true })
     .map((name) => `src/${name}`)
     .filter((file) => file.endsWith('.ts') && findArea(file) !== undefined)
     .flatMap((file) => listMutants(file, readFileSync(join(projectRoot, file), 'utf8')))
+}
+
+function chooseMutants(): Mutant[] {
+  const all = listAllMutants()
   console.log(`${all.length} possible mutants`)
   if (values.only === undefined) return drawMutants(all, values.seed, readNumber('count'))
   return values.only.split(',').map((id) => {
@@ -94,6 +101,31 @@ async function findSurvivors(mutants: readonly Mutant[]): Promise<Mutant[]> {
   return runRound(root, rest, ['--project=thorough', ...related])
 }
 
+async function reportScore(): Promise<void> {
+  const mutants = chooseMutants()
+  const survivors = await findSurvivors(mutants)
+  for (const mutant of survivors) console.log(`SURVIVED ${formatMutant(mutant)}`)
+  console.log(`${mutants.length - survivors.length} of ${mutants.length} caught`)
+  process.exitCode = survivors.length === 0 ? 0 : 1
+}
+
+/** Traces all conditions at once, in the quick tests and in the thorough ones of every area. */
+async function reportUntaken(): Promise<void> {
+  const mutants = listAllMutants()
+  const root = join(scratchFolder(), 'project')
+  createCopy(root, mutants)
+  const thorough = ['--project=thorough', ...new Set(areas.flatMap(({ tests }) => tests))]
+  const traces: Trace[] = []
+  for (const args of positionals.length > 0 ? [positionals] : [['--project=quick'], thorough]) {
+    console.log(`tracing ${args.join(' ')}`)
+    traces.push(await traceTests(root, args))
+  }
+  for (const { path, hasFailed } of traces.flatMap(({ files }) => files)) {
+    if (hasFailed) console.log(`${path} has failed, so it may not have reached all its conditions`)
+  }
+  for (const line of describeUntaken(mutants, traces)) console.log(line)
+}
+
 if (values.help || process.platform !== 'linux') {
   console.log(usage)
   process.exitCode = values.help ? 0 : 1
@@ -102,9 +134,5 @@ if (values.help || process.platform !== 'linux') {
 } else {
   // The handlers of `exit` remove the copy and end its processes.
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
-  const mutants = chooseMutants()
-  const survivors = await findSurvivors(mutants)
-  for (const mutant of survivors) console.log(`SURVIVED ${formatMutant(mutant)}`)
-  console.log(`${mutants.length - survivors.length} of ${mutants.length} caught`)
-  process.exitCode = survivors.length === 0 ? 0 : 1
+  await (values.untaken ? reportUntaken() : reportScore())
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { drawMutants, instrument, listMutants } from './mutants.ts'
+import { describeUntaken } from './untaken.ts'
 
 test.each([
   ['if (a) b()', ['a true', 'a false']],
@@ -28,6 +29,16 @@ test('instrumented code behaves like the source with only the active mutant in i
     const mutated = source.slice(0, start) + value + source.slice(end)
     expect(evaluate(instrumented, id), mutated).toEqual(evaluate(mutated, ''))
   }
+})
+
+test('a guard that has only been false is listed as never true, and counted for its area', () => {
+  const mutants = listMutants('src/raft/a.ts', 'if (isStale) return')
+  const [forcedTrue, forcedFalse] = mutants
+  const lines = describeUntaken(mutants, [{ hits: new Set([`${forcedTrue!.id} test-1`]) }])
+  expect(lines.filter((line) => !line.startsWith('0 of 0'))).toEqual([
+    `${forcedFalse!.id} src/raft/a.ts:1: never true: isStale`,
+    '1 of 2 untaken in src/raft/',
+  ])
 })
 
 test('a draw depends on its seed, but not on the order of the files', () => {
