@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { level } from './test/support/level.ts'
 
 /**
  * Recorded sessions and downloads wait more than they work: begun last, they would run alone for
@@ -14,7 +15,7 @@ class WaitingFirst extends BaseSequencer {
   }
 }
 
-/** Tests that run dist/, simulate failures or take several seconds: `npm run test:all` adds them. */
+/** Tests that run dist/, simulate failures or take several seconds: the quick level omits them. */
 const thorough = [
   'test/broker/tls.test.ts',
   'test/chaos/**/*.test.ts',
@@ -54,7 +55,7 @@ export default defineConfig({
   test: {
     projects: [
       {
-        extends: true,
+        extends: true as const,
         test: {
           name: 'quick',
           include: process.platform === 'win32' ? portable : ['test/**/*.test.ts'],
@@ -62,15 +63,15 @@ export default defineConfig({
         },
       },
       {
-        extends: true,
+        extends: true as const,
         test: {
           name: 'thorough',
           include: thorough,
           globalSetup: ['test/support/current-build.ts'],
-          setupFiles: process.env.JACKDAW_SAMPLE === '1' ? ['.ci/sample.ts'] : [],
+          setupFiles: level === 'ci' ? ['.ci/sample.ts'] : [],
         },
       },
-    ],
+    ].slice(0, level === 'quick' ? 1 : 2),
     globalSetup: ['test/support/global-setup.ts'],
     // Only for a test that hangs: a busy laptop may need ten times as long as a quiet one.
     testTimeout: 300_000,

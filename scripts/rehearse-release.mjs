@@ -351,7 +351,7 @@ async function useEarlierNames() {
   })
   await check('the tests of the names and the docs pass under the new names', async () => {
     const tests = ['docs', 'cli/tools', 'package/', 'e2e/cluster/fixtures']
-    await npmRun(clone, 'test:all', '--', ...tests.map((name) => `test/${name}`))
+    await npmRun(clone, 'test:ci', '--', ...tests.map((name) => `test/${name}`))
     for (const module of ['go', 'examples/go'])
       await run(join(clone, module), 'go', ['vet', './...'])
   })

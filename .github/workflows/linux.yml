@@ -26,7 +26,7 @@ jobs:
           node-version: ${{ matrix.node-version }}
       - run: npm ci && npm run build && npm run demo
       - run: npm run typecheck && npm run lint
-      - run: npm run test:all
+      - run: npm run test:ci
 
   packages:
     runs-on: ubuntu-24.04

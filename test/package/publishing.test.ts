@@ -140,7 +140,7 @@ test('the workflow publishes after the tests, and without an npm token', () => {
   const { jobs } = parse(workflow)
   expect(jobs.publish.needs).toContain('test')
   expect(workflow).not.toMatch(/NPM_TOKEN|NODE_AUTH_TOKEN/)
-  for (const check of ['test:all', 'java/check.sh', 'go/check.sh', 'python/try.sh']) {
+  for (const check of ['test:ci', 'java/check.sh', 'go/check.sh', 'python/try.sh']) {
     expect(read(jobs.test.uses)).toContain(check)
   }
 })

@@ -1,0 +1,10 @@
+/**
+ * How much the tests run. `quick` only has the tests that need no build. `ci` adds the others, but
+ * only a sample of the slow ones, and `all` runs every case.
+ */
+const levels = ['quick', 'ci', 'all']
+
+export const level = process.env.JACKDAW_TESTS ?? 'ci'
+if (!levels.includes(level)) throw new Error(`JACKDAW_TESTS must be one of ${levels.join(', ')}`)
+
+export const runsAll = level === 'all'
