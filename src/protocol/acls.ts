@@ -78,7 +78,7 @@ export const supportedOperations: { readonly [T in AclResourceType]: readonly Ac
   USER: ['CREATE_TOKENS', 'DESCRIBE_TOKENS'],
 }
 
-/** Kafka's name for a number of one of the tables above. */
+/** The name of an ACL enum code. */
 export function aclNameOf(table: { readonly [name: string]: number }, code: number): string {
   return Object.keys(table).find((name) => table[name] === code) ?? 'UNKNOWN'
 }

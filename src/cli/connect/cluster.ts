@@ -93,7 +93,7 @@ export function connect(profile: NamedCluster, machine: Machine): Promise<Cluste
   return openAdmin(noOptions, { tool: 'jackdaw', server, machine })
 }
 
-/** Asks a cluster who it is, once. The error's message says why there is no answer. */
+/** Describes the cluster, without retries. The error's message says why it didn't respond. */
 export async function tryCluster(
   cluster: NamedCluster,
   { machine, limitMs }: { machine: Machine; limitMs: number },

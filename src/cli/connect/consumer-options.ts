@@ -39,7 +39,7 @@ const foreign = {
   consumer: ['partition.assignment.strategy', 'heartbeat.interval.ms', 'session.timeout.ms'],
 } as const
 
-/** Refuses configurations of the other group protocol. */
+/** Throws for a setting that only applies to the group protocol that isn't selected. */
 function ensureOfProtocol(configs: ConsumerConfigs): void {
   const protocol = configs.get('group.protocol').toLowerCase() as keyof typeof foreign
   const given = foreign[protocol].filter((name) => configs.properties.get(name)?.trim())

@@ -1,4 +1,4 @@
-/** The checks of the way to a cluster that `doctor` and `clusters add` share. */
+/** The connectivity checks that `doctor` and `clusters add` share. */
 
 import type { Node } from '../../client/admin/cluster.ts'
 import { describeConfigs } from '../../client/admin/configs.ts'

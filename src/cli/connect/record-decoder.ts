@@ -16,7 +16,7 @@ export async function openDecoder(
     async findRegistry(limits) {
       return (await loadFinder()).findRegistryOfRecords(options, machine, limits)
     },
-    // A malformed address counts: that error is the one to report.
+    // A malformed address counts as a named registry, so that its error is reported.
     isRegistryNamed: () =>
       loadFinder()
         .then(({ isRegistryNamed }) => isRegistryNamed(options, machine))

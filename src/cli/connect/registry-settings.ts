@@ -42,7 +42,9 @@ function decodePercents(text: string): string {
   }
 }
 
-/** Adds the credentials and certificates of the settings. `warn` hears of disabled checks. */
+/**
+ * Adds the credentials and certificates of the settings. Calls `warn` if they disable a TLS check.
+ */
 export async function secureServers(
   servers: readonly RegistryServer[],
   settings: Settings,

@@ -21,7 +21,7 @@ import {
 import { clusterOptions } from './settings/cluster-options.ts'
 import { warnOfIgnoredConfigs } from './settings/ignored-configs.ts'
 
-/** The configurations of consumers that a share consumer refuses, each with the group's own. */
+/** Consumer settings that a share consumer rejects, each with the group config that replaces it. */
 const refusedConfigs: { readonly [name: string]: string | null } = {
   'auto.offset.reset': 'share.auto.offset.reset',
   'enable.auto.commit': null,

@@ -16,7 +16,7 @@ import type { Tool } from './tool.ts'
 export type Run<Name extends ToolOption = ToolOption> = Invocation<Name> & {
   readonly cluster: Cluster
   readonly form: Form
-  /** Whatever the action adds is reported after it, with exit code 1. */
+  /** Collects what the action couldn't find out. It's reported afterwards, with exit code 1. */
   readonly gaps: Gaps
 }
 
@@ -25,7 +25,7 @@ export type Act<Name extends ToolOption, Wanted = unknown> = (
   run: Run<Name> & { readonly wanted: Wanted },
 ) => Promise<unknown>
 
-/** Without a server, `needsServer` is true: the command line must name one. */
+/** Validates the options. `needsServer` is true if there is no cluster to fall back on. */
 export type Check<Name extends ToolOption, Wanted> = (
   options: Options<Name>,
   at: { needsServer: boolean; server: Server; machine: Machine },
@@ -51,7 +51,9 @@ export function adminTool<Declaration extends ToolDeclaration, Wanted = void>(
     failure: NonNullable<Tool['failure']>
     /** Replaces `failure` once the command line is parsed, if the exit code depends on it. */
     callFailure?: (error: unknown, call: Call) => unknown
-    /** The output for an error of the option parser, if it is not that of other errors. */
+    /**
+     * Formats the option parser's errors, if the tool prints them differently from other errors.
+     */
     parserFailure?: (error: ToolError) => ToolError
     /** How many brokers the command needs, in case it creates the local cluster. */
     countBrokers?: (options: Options<Declared<Declaration>>, wanted: Wanted) => number

@@ -16,7 +16,7 @@ import type { Tool } from './tool.ts'
 export type Command<Name extends ToolOption> = (
   at: LazyInvocation<Name> & {
     form: Form
-    /** Whatever the command adds is reported after it, with exit code 1. */
+    /** Collects what the command couldn't find out. It's reported afterwards, with exit code 1. */
     gaps: Gaps
     /** Connects to the cluster and runs `work`. */
     withCluster: <T>(work: (cluster: Cluster, machine: Machine) => Promise<T>) => Promise<T>

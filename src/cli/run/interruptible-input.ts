@@ -12,7 +12,7 @@ const drainBytesMax = 64 * 1024 * 1024
 /** How long drained input waits for a cluster that hasn't responded yet. */
 const setupMsMax = 10_000
 
-/** The cause with which a signal cuts the input off. */
+/** The error with which the input ends after a signal. */
 export class Interrupted extends Error {
   /** Whether some of the input can't be sent: a rest that was never read, or half a record. */
   readonly hasRest: boolean
@@ -22,7 +22,7 @@ export class Interrupted extends Error {
     this.hasRest = hasRest
   }
 
-  /** Adds the unfinished record that the cutter still holds, if there is one. */
+  /** Returns a copy whose `hasRest` also counts an unfinished record in the cutter. */
   after(cutter: Cutter): Interrupted {
     try {
       return new Interrupted({ hasRest: this.hasRest || cutter.finish() !== null })

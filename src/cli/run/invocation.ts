@@ -88,7 +88,9 @@ export function notify({ verb, stdout, stderr }: Machine, text: string): void {
   ;(verb === undefined ? stdout : stderr).write(text)
 }
 
-/** Beside an address, these options of ours change neither the job nor the cluster. */
+/**
+ * Jackdaw's options that still leave a command line a Kafka script, because they change no result.
+ */
 const neutralOptions = ['debug', 'home', 'no-start', 'allow-writes']
 
 /**

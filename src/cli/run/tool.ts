@@ -13,8 +13,8 @@ export interface Tool {
   checkWords?(machine: Machine): Promise<void>
   run(machine: Machine): Promise<number>
   /**
-   * Gives an exception the output of Kafka's tool. Without it, Java's own output for an exception
-   * is printed.
+   * Formats an error as Kafka's tool prints it. By default, it's printed like an uncaught Java
+   * exception.
    */
   readonly failure?: (error: unknown, machine: Machine) => unknown
 }

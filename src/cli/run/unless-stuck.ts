@@ -1,4 +1,4 @@
-/** Ends the orderly stop after a signal if it only waits for a cluster that can't be reached. */
+/** Cuts a graceful shutdown short if it's only waiting for an unreachable cluster. */
 import { deferred } from '../../base/deferred.ts'
 import { type Within, within } from '../../client/within.ts'
 import type { Clock } from '../../host/clock.ts'

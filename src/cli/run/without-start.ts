@@ -1,6 +1,8 @@
 import type { Machine } from './machine.ts'
 
-/** For a console that runs: it must not start a cluster that somebody has stopped. */
+/**
+ * Disables auto-start, so that a long-running UI doesn't restart a cluster that the user stopped.
+ */
 export const withoutStart = (machine: Machine): Machine => ({
   ...machine,
   env: { ...machine.env, JACKDAW_NO_START: '1' },

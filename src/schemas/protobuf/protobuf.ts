@@ -43,7 +43,7 @@ export class ProtobufSchema implements Schema {
     this.codec = new ProtobufCodec(this.#names)
     if (!isNew) return
     checkFile(this.#names)
-    // Finds options that have no such value.
+    // Throws if an option's value is invalid.
     this.#serialized()
   }
 

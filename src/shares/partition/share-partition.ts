@@ -146,7 +146,7 @@ export function openSharePartition(
   return partition
 }
 
-/** Extends the ranges up to an offset that does not follow the last one. */
+/** Fills the gap before `upTo` with one range. */
 export function addMissing(partition: SharePartition, upTo: number, state: RecordState): void {
   if (upTo <= partition.end) return
   partition.ranges.push(newRange(partition.end, upTo - 1, state))

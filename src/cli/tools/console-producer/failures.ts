@@ -44,7 +44,10 @@ export class Failures {
   count = 0
   /** The number of records that the brokers have acknowledged. */
   deliveredCount = 0
-  /** The number of lines that never reached the producer, whose own numbers start after them. */
+  /**
+   * The number of lines that failed before the producer got any. Its record numbers start after
+   * them.
+   */
   linesBefore = 0
   /** The first error, for `--sync`. */
   first: KafkaError | ToolError | null = null
@@ -106,7 +109,7 @@ export class Failures {
     this.#last = run
   }
 
-  /** Reports the lines that `take` has put together. */
+  /** Reports the consecutive failures that `take` has held back. */
   reportRest(): void {
     if (this.#more !== null) this.#reportLines(this.#more)
     this.#more = null

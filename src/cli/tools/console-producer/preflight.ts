@@ -20,7 +20,7 @@ import { ownJsonHint } from '../../../record-input/reading.ts'
 import { isMissing } from '../../connect/missing-topics.ts'
 import type { TopicRules } from './topic-rules.ts'
 
-/** A higher partition number is more likely a mistake than a wish for that many. */
+/** The most partitions to create for an input. A higher number is probably a mistake. */
 const createdPartitionsMax = 1000
 
 type SizeLimits = Parameters<typeof sizeError>[1]

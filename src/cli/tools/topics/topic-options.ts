@@ -35,7 +35,7 @@ export function topicRequest(options: Options<TopicsOption>): TopicRequest {
     name,
     partitions,
     replicationFactor,
-    // A value of commas alone assigns no brokers.
+    // An assignment that consists only of commas counts as none.
     assignment: assignment.length > 0 ? assignment : undefined,
     configs,
   }

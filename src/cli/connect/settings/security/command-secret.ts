@@ -14,7 +14,7 @@ type Flag = '--password-command' | '--token-command'
 interface Secret {
   readonly text: Promise<string>
   renewAt: number
-  /** Whether a login has ended in a session. The refusal of such a secret means it has expired. */
+  /** Whether a login with this secret has succeeded. If it's refused later, it has expired. */
   hasWorked: boolean
 }
 

@@ -37,7 +37,7 @@ export type ProtectionOptions = {
   readonly isSasl: boolean
   readonly flags?: LoginFlags | undefined
   readonly route?: Route | undefined
-  /** Hears of permissions that the cluster has denied. */
+  /** Called when the cluster denies a permission. */
   readonly warn?: (text: string) => void
 }
 

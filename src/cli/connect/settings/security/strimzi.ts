@@ -21,7 +21,7 @@ const withoutEffect =
 const ofBrokers =
   /^oauth\.(valid\.(issuer\.uri|token\.type)|jwks\..*|(introspection|userinfo)\.endpoint\.uri|check\.(issuer|audience|access\.token\.type)|custom\.claim\.check|groups\.claim(\.delimiter)?|server\.bearer\.token(\.location)?|fail\.fast)$/
 
-/** Under the names of Kafka's own options. */
+/** Returns Strimzi's SASL extensions, under the names of Kafka's own options. */
 export function takeStrimziExtensions(options: GivenOptions): [string, string][] {
   const prefix = /^oauth\.sasl\.extension\./
   return [...options.takeAll(prefix)].map(([name, value]) => [
@@ -57,7 +57,7 @@ export function createStrimziTokens(settings: GivenSettings, warnings: string[])
   })
 }
 
-/** In Strimzi's order of precedence. */
+/** Chooses the OAuth grant, in Strimzi's order of precedence. */
 function selectGrant(
   options: GivenOptions,
   hasSecret: boolean,

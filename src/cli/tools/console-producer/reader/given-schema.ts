@@ -35,7 +35,7 @@ export async function findSchema(side: Side, settings: SchemaSettings): Promise<
   return { schema, content, subject: await findSubject(side, schema, settings) }
 }
 
-/** The id wins, then the text, then the file. */
+/** The schema's ID takes precedence over its text, and the text over a file. */
 async function findContent(
   side: Side,
   { type, topic, properties, registry, machine }: SchemaSettings,

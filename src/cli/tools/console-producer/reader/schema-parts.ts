@@ -42,7 +42,7 @@ class SchemaParts implements LateParts {
 
   async take(lines: CutLines): Promise<Taken> {
     const { slices, fault } = this.#lines.take(lines)
-    // Copied, because the memory of the slices serves others while this waits for the registry.
+    // Copy the text, because the memory of the slices is reused while this waits for the registry.
     const texts = textsOf(slices)
     const records = new Records(texts.length)
     for (const { key, value, headers } of texts) {

@@ -19,7 +19,7 @@ import { findSchema, type GivenSchema, type SchemaSettings, type Side } from './
 
 export interface WrittenPart {
   readonly data: Uint8Array
-  /** Names the schema, if the data does not. */
+  /** The header with the schema's ID, if the data has no prefix with it. */
   readonly header?: Header
 }
 
@@ -130,7 +130,10 @@ class SchemaWriter {
   }
 }
 
-/** The plain reason is clearer, unless only the notation is wrong. */
+/**
+ * Prefers the error for plain JSON, which is clearer, unless the text only fails as Confluent's
+ * JSON.
+ */
 function reasonFor(error: DataError, encodePlain: () => unknown): string {
   try {
     encodePlain()
