@@ -3,6 +3,7 @@
  * each server of a list, and repeats the requests that are safe to repeat.
  */
 import http, { type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http'
+import { jackdawVersion } from '../base/version.ts'
 import { pause, systemClock } from './clock.ts'
 import { readBody } from './http.ts'
 import {
@@ -90,6 +91,8 @@ const backoffMs = 100
 /** The total for one request. A server that asks for more is reported instead. */
 const waitMsMax = 60_000
 const redirectsMax = 5
+/** Common firewall rules refuse a request without one (RFC 9110, section 10.1.5). */
+const userAgent = `jackdaw/${jackdawVersion}`
 
 type Outcome = HttpResponse | HttpFailure
 
@@ -232,7 +235,12 @@ class Server {
       agent,
       method,
       path: target.pathname + target.search,
-      headers: { ...headers, host: target.host, 'content-length': Buffer.byteLength(body) },
+      headers: {
+        'user-agent': userAgent,
+        ...headers,
+        host: target.host,
+        'content-length': Buffer.byteLength(body),
+      },
     })
     let timer: NodeJS.Timeout | undefined
     let proxy: string | undefined

@@ -47,6 +47,13 @@ test.each<[string, string, Reply, status: number, requests: number]>([
   expect([response.status, seen.requests]).toEqual([status, requests])
 })
 
+test('a request names its client, as firewalls require', async () => {
+  const server = http.createServer(({ headers }, response) => response.end(headers['user-agent']))
+  const { port, close } = await listenOnLoopback(server)
+  onTestFinished(close)
+  expect((await connect(`http://127.0.0.1:${port}`).send(get)).text).toMatch(/^jackdaw\/\d/)
+})
+
 test('a redirect to another origin is not followed', async () => {
   const other = await serve([200])
   const { url } = await serve([307, { location: other.url }])
