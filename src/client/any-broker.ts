@@ -1,5 +1,6 @@
 /** Chooses a broker for the requests that any can answer, and makes a client's first contact. */
 import type { Address } from '../host/net.ts'
+import { RouteFailed } from '../host/routes/dial.ts'
 import { KafkaError } from '../protocol/errors.ts'
 import type { Connection } from '../wire/connection.ts'
 import type { Connections } from './connections.ts'
@@ -36,8 +37,12 @@ export class AnyBroker {
     )
     const usable = candidates.filter((address) => !connections.isAvoided(address))
     // A stalled broker completes the handshake, so only a response is evidence.
-    const rank = ({ address, answerCount }: Connection) =>
-      connections.findHealth(address).isQuiet ? 2 : answerCount === 0 ? 1 : 0
+    const rank = ({ address, answerCount, throttledUntil }: Connection) =>
+      connections.findHealth(address).isQuiet || throttledUntil > host.clock.monotonic()
+        ? 2
+        : answerCount === 0
+          ? 1
+          : 0
     const [open] = usable
       .flatMap((address) => connections.ifOpen(address, 'general') ?? [])
       .sort((a, b) => rank(a) - rank(b))
@@ -61,7 +66,13 @@ export class AnyBroker {
       .map((address) => () => this.#connections.get(address, 'general'))
     const isFinal = (error: unknown) =>
       !(error instanceof KafkaError) || !noResponse.includes(error.error)
-    const opening = firstSuccess(attempts, { clock, staggerMs, isFinal })
+    const opening = firstSuccess(attempts, {
+      clock,
+      staggerMs,
+      isFinal: (error) => isFinal(error) && !isForbidden(error),
+      // While an allowed address may come back, the call goes on.
+      choose: (errors) => errors.findLast((error) => !isForbidden(error)) ?? errors[0],
+    })
     try {
       if (!this.#hasConnected && Number.isFinite(firstContactTimeoutMs)) {
         await this.#awaitFirstContact(opening, since + firstContactTimeoutMs)
@@ -110,6 +121,11 @@ export class AnyBroker {
     throw new KafkaError('BROKER_NOT_AVAILABLE', text)
   }
 }
+
+const isForbidden = (error: unknown): boolean =>
+  error instanceof KafkaError &&
+  error.cause instanceof RouteFailed &&
+  error.cause.fault === 'forbidden'
 
 function shuffled<T>(items: Iterable<T>, chance: () => number): T[] {
   const list = [...items]

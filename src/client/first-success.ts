@@ -2,8 +2,8 @@ import type { Clock } from '../host/clock.ts'
 
 /**
  * Starts one attempt after the other, each when the last has failed or has run for `staggerMs`
- * (RFC 8305), and resolves with the first that succeeds. Rejects with the last error, or at once
- * with one that `isFinal`.
+ * (RFC 8305), and resolves with the first that succeeds. Rejects with the error that `choose`
+ * picks from all, or at once with one that `isFinal`.
  */
 export function firstSuccess<T>(
   attempts: readonly (() => Promise<T>)[],
@@ -11,9 +11,16 @@ export function firstSuccess<T>(
     clock,
     staggerMs,
     isFinal,
-  }: { clock: Clock; staggerMs: number; isFinal: (error: unknown) => boolean },
+    choose,
+  }: {
+    clock: Clock
+    staggerMs: number
+    isFinal: (error: unknown) => boolean
+    choose: (errors: readonly unknown[]) => unknown
+  },
 ): Promise<T> {
-  let [started, failed, isSettled] = [0, 0, false]
+  const errors: unknown[] = []
+  let [started, isSettled] = [0, false]
   let cancel = () => {}
   return new Promise<T>((resolve, reject) => {
     const startNext = () => {
@@ -21,7 +28,8 @@ export function firstSuccess<T>(
       if (isSettled || started === attempts.length) return
       cancel = clock.schedule(staggerMs, startNext)
       attempts[started++]!().then(resolve, (error) => {
-        if (++failed === attempts.length || isFinal(error)) reject(error)
+        if (isFinal(error)) reject(error)
+        else if (errors.push(error) === attempts.length) reject(choose(errors))
         else startNext()
       })
     }

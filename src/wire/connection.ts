@@ -72,6 +72,11 @@ export type CallOptions = Usable & {
   /** By default the highest version that both sides support. */
   version?: number
   timeoutMs?: number
+  /**
+   * How long the request allows the broker to wait, as a fetch or a join does. It's a part of
+   * `timeoutMs`, and extends the deadlines of the requests behind it.
+   */
+  waitMs?: number
 }
 
 const responseBytesMaxDefault = 2 ** 31 - 1
@@ -94,6 +99,8 @@ export class Connection {
   onResponse: ((api: AnyApi, response: unknown) => void) | null = null
   /** Whether the connection ended because a response was late. */
   hasTimedOut = false
+  /** Whether the broker or the network ended the connection. */
+  isLost = false
   receivedBytes = 0
   /** The responses so far, without those of the version negotiation and the login. */
   answerCount = 0
@@ -154,9 +161,10 @@ export class Connection {
     return this.#pending.size
   }
 
-  /** Whether it's the broker's turn: to accept the connection, or to respond. */
+  /** Whether the broker is due to accept the connection or to respond. */
   get isWaiting(): boolean {
-    return this.isOpen && (this.#socket === null || this.#pending.size > 0)
+    if (!this.isOpen || this.#isThrottled || this.#pending.isWaitAnnounced) return false
+    return this.#socket === null || this.#pending.size > 0
   }
 
   get isIdle(): boolean {
@@ -207,7 +215,7 @@ export class Connection {
           const correlationId = this.#write(api, version, request)
           const isRead = isReadRequest(api, version, request)
           const sent = { api, version, correlationId, isRaw: false, isRead, timeoutMs }
-          this.#pending.add({ ...sent, resolve, reject })
+          this.#pending.add({ ...sent, waitMs: options.waitMs, resolve, reject })
         } catch (error) {
           reject(error)
         }
@@ -370,6 +378,8 @@ export class Connection {
     if (throttleTimeMs <= 0) return
     const { clock } = this.#options
     this.#throttledUntil = clock.monotonic() + throttleTimeMs
+    // The broker doesn't read the requests that are already on their way either.
+    this.#pending.postpone(throttleTimeMs)
     this.#held ??= []
     this.#isThrottled = true
     this.#cancelThrottle()
@@ -390,7 +400,9 @@ export class Connection {
   }
 
   #lost(cause: Error | undefined): void {
-    if (this.#closed === null) this.isRefused = !this.#hasAnswered && this.#pending.size > 0
+    if (this.#closed !== null) return
+    this.isLost = true
+    this.isRefused = !this.#hasAnswered && this.#pending.size > 0
     const text = `the connection to ${this.#text} was lost`
     if (cause === undefined) this.#end(new HungUp('NETWORK_EXCEPTION', text))
     else this.#end(unreachable(`${text}: ${cause.message}`, cause))
@@ -416,7 +428,7 @@ function unreachable(message: string, cause?: unknown): KafkaError {
     const text = `SSL handshake failed: ${cause.message}`
     return new KafkaError('SASL_AUTHENTICATION_FAILED', text, { cause })
   }
-  if (cause instanceof RouteFailed && cause.fault === 'refused') {
+  if (cause instanceof RouteFailed && (cause.fault === 'refused' || cause.fault === 'forbidden')) {
     return new KafkaError('SASL_AUTHENTICATION_FAILED', cause.message, { cause })
   }
   return new KafkaError('NETWORK_EXCEPTION', message, cause === undefined ? undefined : { cause })

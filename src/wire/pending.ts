@@ -16,6 +16,8 @@ export type PendingRequest = {
   /** Whether the request changes nothing, so that it can be abandoned and sent elsewhere. */
   readonly isRead: boolean
   readonly timeoutMs: number
+  /** How long the broker may hold it back on purpose. `timeoutMs` includes this. */
+  readonly waitMs?: number | undefined
   resolve(answer: unknown): void
   reject(error: KafkaError): void
 }
@@ -23,8 +25,12 @@ export type PendingRequest = {
 type Waiting = {
   readonly request: PendingRequest
   readonly sentAt: number
-  readonly cancelTimer: Cancel
+  /** Its timeout counts from here: from `sentAt`, plus the announced waits before it. */
+  startAt: number
+  cancelTimer: Cancel
 }
+
+const findWaitEnd = ({ startAt, request }: Waiting): number => startAt + (request.waitMs ?? 0)
 
 export class Pending {
   readonly #clock: Clock
@@ -52,11 +58,37 @@ export class Pending {
     return this.#waiting[0]?.request.api
   }
 
+  /** Whether the next response is one that the broker may still hold back. */
+  get isWaitAnnounced(): boolean {
+    const first = this.#waiting[0]
+    return first !== undefined && this.#clock.monotonic() < findWaitEnd(first)
+  }
+
   add(request: PendingRequest): void {
-    const cancelTimer = this.#clock.schedule(request.timeoutMs, () => this.#late(request), {
+    const sentAt = this.#clock.monotonic()
+    const last = this.#waiting.at(-1)
+    const startAt = last === undefined ? sentAt : Math.max(sentAt, findWaitEnd(last))
+    const waiting = { request, sentAt, startAt, cancelTimer: () => {} }
+    this.#arm(waiting, sentAt)
+    this.#waiting.push(waiting)
+  }
+
+  /** Moves all deadlines, as for a time in which the broker doesn't read the connection. */
+  postpone(delayMs: number): void {
+    const now = this.#clock.monotonic()
+    for (const waiting of this.#waiting) {
+      waiting.startAt = Math.max(waiting.sentAt, waiting.startAt + delayMs)
+      this.#arm(waiting, now)
+    }
+  }
+
+  #arm(waiting: Waiting, now: number): void {
+    const { request, startAt } = waiting
+    const leftMs = Math.max(0, request.timeoutMs + (startAt - now))
+    waiting.cancelTimer()
+    waiting.cancelTimer = this.#clock.schedule(leftMs, () => this.#late(request), {
       keepAlive: true,
     })
-    this.#waiting.push({ request, sentAt: this.#clock.monotonic(), cancelTimer })
   }
 
   /**
@@ -76,7 +108,10 @@ export class Pending {
       : decodeFrom(reader, api.response, version)
     this.#waiting.shift()
     first.cancelTimer()
-    this.roundTripMs = Math.min(this.roundTripMs, this.#clock.monotonic() - first.sentAt)
+    const now = this.#clock.monotonic()
+    this.roundTripMs = Math.min(this.roundTripMs, now - first.sentAt)
+    // The requests behind it don't keep the part of its wait that the broker hasn't used.
+    if (findWaitEnd(first) > now) this.postpone(now - findWaitEnd(first))
     resolve(answer)
     return answer
   }

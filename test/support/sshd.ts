@@ -58,8 +58,8 @@ export async function startSshd(folder: string, settings = '') {
 }
 
 /**
- * Writes `bin/ssh`, which records its process IDs in `ssh.pids`. ssh ignores HOME, so only a
- * wrapper keeps it away from the user's own files.
+ * Writes `bin/ssh`, which records its process IDs in `ssh.pids` and its arguments in `ssh.args`.
+ * ssh ignores HOME, so only a wrapper keeps it away from the user's own files.
  */
 export function wrapSsh(folder: string, settings: string, key: 'open' | 'locked' = 'open'): void {
   mkdirSync(join(folder, 'bin'), { recursive: true })
@@ -67,6 +67,6 @@ export function wrapSsh(folder: string, settings: string, key: 'open' | 'locked'
     join(folder, 'ssh.config'),
     `UserKnownHostsFile ${folder}/.hosts\nGlobalKnownHostsFile /dev/null\nIdentityFile ${folder}/${key}\nIdentityAgent none\n${settings}\n`,
   )
-  const script = `#!/bin/sh\necho $$ >> ${folder}/ssh.pids\nexec ${ssh} -F ${folder}/ssh.config "$@"\n`
+  const script = `#!/bin/sh\necho $$ >> ${folder}/ssh.pids\necho "$@" >> ${folder}/ssh.args\nexec ${ssh} -F ${folder}/ssh.config "$@"\n`
   writeFileSync(join(folder, 'bin/ssh'), script, { mode: 0o700 })
 }

@@ -88,7 +88,7 @@ async function sendJoinGroup(connection: Connection, joining: Joining): Promise<
         })),
         reason: joining.reason,
       },
-      { timeoutMs: joining.rebalanceTimeoutMs + marginMs },
+      { timeoutMs: joining.rebalanceTimeoutMs + marginMs, waitMs: joining.rebalanceTimeoutMs },
     )
     // The response to the first request only gives a member id (KIP-394).
     if (response.errorCode !== code('MEMBER_ID_REQUIRED')) {
@@ -172,7 +172,7 @@ async function sync(
       protocolName,
       assignments,
     },
-    { timeoutMs: joining.rebalanceTimeoutMs + marginMs },
+    { timeoutMs: joining.rebalanceTimeoutMs + marginMs, waitMs: joining.rebalanceTimeoutMs },
   )
   ensureNone(response.errorCode)
   return flat(decodeAssignment(response.assignment).assignedPartitions)

@@ -165,7 +165,10 @@ export class ShareSession {
         })),
       }
       const timeoutMs = this.#cluster.settings.requestTimeoutMs + fetchMaxWaitMs
-      const response = await connection.call(shareFetch, request, { timeoutMs })
+      const response = await connection.call(shareFetch, request, {
+        timeoutMs,
+        waitMs: fetchMaxWaitMs,
+      })
       ensureNone(response.errorCode, response.errorMessage)
       this.#connection = connection
       this.#partitions = wanted

@@ -11,9 +11,10 @@ export class RouteFailed extends Error {
   override name = 'RouteFailed'
   /**
    * `target`: the hop works, but can't reach the address. `hop`: the hop can't be reached.
+   * `forbidden`: the hop doesn't allow this address, but may allow others.
    * `refused`: the hop rejects us, and a retry could only get the account locked.
    */
-  readonly fault: 'target' | 'hop' | 'refused'
+  readonly fault: 'target' | 'hop' | 'forbidden' | 'refused'
 
   constructor(message: string, fault: RouteFailed['fault']) {
     super(message)

@@ -5,7 +5,7 @@ import { type Dial, formatTcpAddress, type TcpAddress } from './dial.ts'
 import { dialOverProxy } from './proxy.ts'
 import type { ProxyServer } from './proxy-settings.ts'
 import { dialOverSsh } from './ssh.ts'
-import { waitForLogin } from './ssh-login.ts'
+import { findSupervisor } from './ssh-login.ts'
 
 export interface RoutePlan {
   readonly ssh: string | null
@@ -23,9 +23,19 @@ export interface Route {
   redirect(address: TcpAddress): TcpAddress
 }
 
-/** Logs in to an SSH server now, so that no timeout includes a prompt. `dial` reports a failure. */
-export async function createRoute({ ssh, proxy, redirects }: RoutePlan): Promise<Route> {
-  if (ssh) await waitForLogin(ssh)
+/**
+ * Logs in to an SSH server now, so that no timeout includes a prompt. `dial` reports a failure, and
+ * `warn` a login that takes long or is lost.
+ */
+export async function createRoute(
+  { ssh, proxy, redirects }: RoutePlan,
+  warn?: (text: string) => void,
+): Promise<Route> {
+  if (ssh) {
+    const supervisor = findSupervisor(ssh)
+    if (warn) supervisor.warn = warn
+    await supervisor.waitForLogin()
+  }
   const open = ssh ? dialOverSsh(ssh) : proxy ? dialOverProxy(proxy) : dialDirectly
   const redirect = (address: TcpAddress) =>
     redirects.get(formatTcpAddress(address).toLowerCase()) ?? address

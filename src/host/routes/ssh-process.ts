@@ -16,6 +16,8 @@ export interface SshProcess {
   readLog(): string
   /** Lets this process end while ssh is still running. */
   unref(): void
+  /** Ends ssh and its proxy commands. */
+  stop(): void
 }
 
 export interface SshOptions {
@@ -24,6 +26,9 @@ export interface SshOptions {
   /** Ctrl-C reaches all processes of a terminal, but a consumer still has offsets to commit. */
   readonly survivesInterrupt?: boolean
 }
+
+/** A socket's path has at most 103 bytes on macOS, and ssh appends 17 while it creates it. */
+export const socketDirectoryBytesMax = 80
 
 const cleanUps = new Set<() => void>()
 const logCharactersMax = 4096
@@ -48,8 +53,13 @@ export function startSsh(
     : spawn('ssh', args, { windowsHide: true })
   const cleanUp = () => {
     cleanUps.delete(cleanUp)
-    child.kill()
-    watcher?.kill('SIGKILL')
+    // Only the watcher ends the children too. It must not act on the ID of a process that is gone.
+    if (watcher !== null && child.exitCode === null && child.signalCode === null) {
+      watcher.stdin!.destroy()
+    } else {
+      child.kill()
+      watcher?.kill('SIGKILL')
+    }
     if (directory !== undefined) rmSync(directory, { recursive: true, force: true })
   }
   cleanUps.add(cleanUp)
@@ -76,6 +86,7 @@ export function startSsh(
     ended: new Promise((resolve) => child.on('close', () => resolve())),
     explainExit: () => startFailure ?? explainLog(log, destination),
     readLog: () => log,
+    stop: cleanUp,
     unref() {
       child.unref()
       for (const pipe of [child.stdin, child.stdout, child.stderr]) (pipe as Socket).unref()
@@ -83,14 +94,22 @@ export function startSsh(
   }
 }
 
+export async function succeeds({ child, ended }: SshProcess): Promise<boolean> {
+  child.stdout.resume()
+  await ended
+  return child.exitCode === 0
+}
+
 /**
  * A signal without a handler ends this process without an `exit` event, and an ssh that is still
  * connecting doesn't notice that its input has closed. So a shell waits for that on its behalf.
- * Handling the signals here instead would postpone Ctrl-C during a prompt, which blocks.
+ * Handling the signals here instead would postpone Ctrl-C during a prompt, which blocks. The ssh of
+ * a ProxyJump would outlive its parent for the same reason.
  */
 function startWatcher(directory = ''): ChildProcess {
-  const script =
-    'trap "" HUP INT QUIT TERM; read -r pid; read -r line; kill "$pid"; [ -z "$1" ] || rm -rf "$1"'
+  const script = `trap "" HUP INT QUIT TERM
+tree() { echo "$1"; for c in $(cat "/proc/$1/task/$1/children" || pgrep -P "$1"); do tree "$c"; done; }
+read -r pid; read -r line; [ -z "$pid" ] || kill $(tree "$pid"); [ -z "$1" ] || rm -rf "$1"`
   const watcher = spawn('/bin/sh', ['-c', script, 'sh', directory], {
     stdio: ['pipe', 'ignore', 'ignore'],
   })

@@ -2,21 +2,24 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
+import { createServer as createTcpServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { SchemaRegistry } from '../../../src/registry/client/schema-registry.ts'
 import { issue } from '../../support/certificates.ts'
 import { freePorts } from '../../support/ports.ts'
-import { listenOnLoopback } from '../../support/private-network.ts'
+import { listenOnLoopback, relay } from '../../support/private-network.ts'
 import { which } from '../../support/project.ts'
 import { hasSshd, passphrase, startSshd, wrapSsh } from '../../support/sshd.ts'
 import { atTerminal, hasTerminals } from '../../support/terminal.ts'
+import { until } from '../../support/until.ts'
 import { newSession } from '../session.ts'
 
 const session = newSession()
 const { folder } = session
 const withSsh = 'export PATH="$PWD/bin:$PATH" TMPDIR="$PWD/tmp";'
 const write = (name: string, text: string) => writeFileSync(join(folder, name), text)
+const persistent = `ControlMaster auto\nControlPath ${folder}/mux\nControlPersist 60`
 let address: string
 let registryUrl: string
 
@@ -65,7 +68,7 @@ describe.skipIf(!hasSshd)('a bastion', () => {
 
   test("the user's persistent master serves one command after another", async () => {
     const sshd = await addBastion()
-    wrapSsh(folder, `ControlMaster auto\nControlPath ${folder}/mux\nControlPersist 60`)
+    wrapSsh(folder, persistent)
     await run('jackdaw topics --list --cluster far && jackdaw topics --list --cluster far')
     await run(`ssh -O exit ${sshd.destination}`)
     expect(sshd.countLogins()).toBe(1)
@@ -78,12 +81,98 @@ describe.skipIf(!hasSshd)('a bastion', () => {
     expect(JSON.parse(await run('jackdaw schemas --json --cluster far'))).toHaveLength(200)
   })
 
-  test('a forbidden forward ends the command after one login', async () => {
+  test.each([
+    ['our', ''],
+    ["the user's", persistent],
+  ])('a forbidden forward ends the command after one login with %s master', async (_, config) => {
     const sshd = await addBastion('AllowTcpForwarding no')
-    wrapSsh(folder, '')
+    wrapSsh(folder, config)
     const { code, stderr } = await session.sh(`${withSsh} jackdaw lag --cluster far`)
+    await session.sh(`${withSsh} ssh -O exit ${sshd.destination}`)
     expect([code, stderr]).toEqual([1, expect.stringContaining('AllowTcpForwarding')])
     expect(sshd.countLogins()).toBe(1)
+  })
+
+  test('the second bootstrap address is used if the bastion forbids the first', async () => {
+    const [closed] = await freePorts(1)
+    const sshd = await addBastion(`PermitOpen ${address}`)
+    wrapSsh(folder, '')
+    await run(
+      `jackdaw clusters add two 127.0.0.1:${closed},${address} --replace --ssh ${sshd.destination}`,
+    )
+    expect(await run('jackdaw topics --list --cluster two')).toContain('orders')
+  })
+
+  test("commands that start the user's master at once leave no ssh that never expires", async () => {
+    const sshd = await addBastion()
+    wrapSsh(folder, persistent)
+    const list = 'jackdaw topics --list --cluster far'
+    expect((await run(`${list} & ${list} & ${list}; wait`)).match(/orders/g)).toHaveLength(3)
+    await run(`ssh -O exit ${sshd.destination}`)
+    await until(async () => expect(await run('ps -A -o args')).not.toContain(sshd.destination))
+  })
+
+  test.each([
+    ['', 'ServerAliveInterval=5'],
+    ['ServerAliveInterval 60', undefined],
+    ['ServerAliveInterval 0', undefined],
+  ])('with "%s" in the config, the login gets the option %s', async (config, option) => {
+    await addBastion()
+    wrapSsh(folder, config)
+    write('ssh.args', '')
+    await run('jackdaw topics --list --cluster far')
+    expect(/ServerAliveInterval=\d+/.exec(await run('cat ssh.args'))?.[0]).toBe(option)
+  })
+
+  test('a producer logs in again after the connection to the bastion has vanished', async () => {
+    const { destination, countLogins } = await addBastion()
+    const clients: Socket[] = []
+    const link = await listenOnLoopback(
+      createTcpServer((client) => {
+        clients.push(client)
+        relay(
+          Number(new URL(destination).port),
+          () => client,
+          () => client.destroy(),
+        )
+      }),
+    )
+    onTestFinished(link.close)
+    const alias = `HostKeyAlias [127.0.0.1]:${new URL(destination).port}`
+    wrapSsh(folder, `${alias}\nServerAliveCountMax 1`)
+    await run(
+      `jackdaw clusters add far ${address} --replace --ssh ssh://ann@127.0.0.1:${link.port}`,
+    )
+    const producer = session.start(`${withSsh} exec jackdaw produce roaming --cluster far`, {
+      keepStdinOpen: true,
+    })
+    const read = async () =>
+      (await session.sh('jackdaw consume roaming --to end --output plain')).stdout
+    producer.child.stdin!.write('a\n')
+    await until(async () => expect(await read()).toBe('a\n'))
+    for (const client of clients) client.unpipe()
+    producer.child.stdin!.end('b\n')
+    const { code, stderr } = await producer.finished
+    expect([code, await read(), countLogins()], String(stderr)).toEqual([0, 'a\nb\n', 2])
+    expect(String(stderr)).toContain('has lost its connection')
+  })
+
+  test('a command says that it is waiting for a jump host, and leaves no ssh behind', async () => {
+    const jump = await listenOnLoopback(createTcpServer())
+    onTestFinished(jump.close)
+    wrapSsh(folder, `Host far\nHostName 127.0.0.1\nProxyJump 127.0.0.1:${jump.port}`)
+    await run(`jackdaw clusters add far ${address} --replace --ssh far`)
+    const command = session.start(`${withSsh} exec jackdaw topics list --cluster far`)
+    await until(() =>
+      expect(String(command.stderr())).toContain(
+        `waiting for ssh far to log in through [127.0.0.1]:${jump.port}`,
+      ),
+    )
+    command.child.kill()
+    await command.finished
+    await until(async () =>
+      expect(await run('ps -A -o args')).not.toContain(`${folder}/ssh.config`),
+    )
   })
 })
 

@@ -45,7 +45,7 @@ export async function checkProfile(profile: NamedCluster, machine: Machine): Pro
 
 async function* examineProfile(profile: NamedCluster, machine: Machine): AsyncGenerator<Finding> {
   const bootstrap = parseAddresses(profile.addresses)
-  const route = await openRoute(profile.route)
+  const route = await openRoute(profile.route, machine)
   const settings = withClientLogin(resolveVariables(profile.settings, machine), machine)
   const configs = new ClientConfigs(adminConfigs, settings)
   const protocol = configs.get('security.protocol').toUpperCase()

@@ -56,7 +56,7 @@ export async function listClusters(
 ): Promise<void> {
   const clusters = [...readClusters(machine).values()]
   // One at a time and before the time limits, because ssh may prompt.
-  for (const { route } of clusters) await openRoute(route).catch(() => {})
+  for (const { route } of clusters) await openRoute(route, machine).catch(() => {})
   const all = await Promise.all(clusters.map((each) => tryToReach(each, machine)))
   if (json) return machine.stdout.write(`${JSON.stringify(all)}\n`)
   if (shows('layout', machine)) machine.stdout.write(localClusters({ host, home }))

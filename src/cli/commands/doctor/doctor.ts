@@ -34,7 +34,7 @@ export async function doctor(
 ): Promise<number> {
   const profile = cluster === undefined ? null : clusterNamed(cluster, machine)
   const routeFlags = overrideRoute(profile?.route, selectRouteFlags(flags))
-  const route = await openRoute(routeFlags)
+  const route = await openRoute(routeFlags, machine)
   if (profile !== null && commandConfig !== undefined) {
     const options = new Options(new Map([['command-config', [commandConfig]]]), [])
     rejectOtherCredentials(['command-config'], profile, { options, machine })

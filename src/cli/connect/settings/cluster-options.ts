@@ -27,7 +27,7 @@ export async function clusterOptions(
   ensureReporters(configs.get('metric.reporters'))
   const given = context.server?.kind === 'given' ? context.server : undefined
   const routes = given?.route && (await import('./route-flags.ts'))
-  const route = await routes?.openRoute(given?.route)
+  const route = await routes?.openRoute(given?.route, context.machine)
   const { machine } = context
   // With TLS, one address can serve all brokers and tell them apart by name.
   const needsOwnPorts = !/ssl$/i.test(configs.get('security.protocol'))

@@ -3,6 +3,7 @@ import { refused } from '../../../compat/tool-error.ts'
 import { formatTcpAddress, type TcpAddress } from '../../../host/routes/dial.ts'
 import { type ProxyServer, parseProxyUrl } from '../../../host/routes/proxy-settings.ts'
 import type { Route, RoutePlan } from '../../../host/routes/route.ts'
+import type { Machine } from '../../run/machine.ts'
 
 export interface RouteFlags {
   readonly ssh?: string | undefined
@@ -18,10 +19,14 @@ export function selectRouteFlags({ ssh, proxy, connectTo }: RouteFlags): RouteFl
   return flags
 }
 
-export async function openRoute(flags: RouteFlags | undefined): Promise<Route | undefined> {
+export async function openRoute(
+  flags: RouteFlags | undefined,
+  machine?: Pick<Machine, 'stderr'>,
+): Promise<Route | undefined> {
   if (flags === undefined) return undefined
   const plan = parseRoute(flags)
-  return (await import('../../../host/routes/route.ts')).createRoute(plan)
+  const warn = machine && ((text: string) => void machine.stderr.write(`jackdaw: ${text}\n`))
+  return (await import('../../../host/routes/route.ts')).createRoute(plan, warn)
 }
 
 function parseRoute({ ssh, proxy, connectTo = [] }: RouteFlags): RoutePlan {
