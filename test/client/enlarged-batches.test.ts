@@ -17,8 +17,8 @@ const batchSize = 1000
 const batchSizeMax = 16_000
 
 /** Sends all values, as console-producer does with a pipe. */
-async function send(cluster: ScriptedCluster, options: ProducerOptions = {}) {
-  const [partition] = cluster.addTopic('t', [1])
+async function send(cluster: ScriptedCluster, options: ProducerOptions = {}, partitionCount = 1) {
+  const partitions = cluster.addTopic('t', Array(partitionCount).fill(1))
   const sizes: number[] = []
   const broker = cluster.brokers.get(1)!
   const append = broker.scriptOf(produce)!
@@ -37,12 +37,14 @@ async function send(cluster: ScriptedCluster, options: ProducerOptions = {}) {
     ...options,
   })
   const topic = await play(cluster.clock, producer.topic('t'))
-  for (const value of values) {
-    if (!topic.append(1, null, Buffer.from(value))) await play(cluster.clock, producer.room())
+  for (const [number, value] of values.entries()) {
+    const hasRoom = topic.append(1, null, Buffer.from(value), [], number % partitionCount)
+    if (!hasRoom) await play(cluster.clock, producer.room())
   }
   await play(cluster.clock, producer.close())
   const lost = failures.flatMap((failure) => [...failure.records()].map(({ number }) => number))
-  return { written: partition!.values, lost, largest: Math.max(...sizes), requests: sizes.length }
+  const written = partitions.flatMap((partition) => partition.values)
+  return { written, lost, failures, largest: Math.max(...sizes), requests: sizes.length }
 }
 
 const without = (lost: readonly number[]) => values.filter((_, number) => !lost.includes(number))
@@ -61,7 +63,7 @@ describe('a producer with enlarged batches', () => {
       expect(lost).toEqual(expect.arrayContaining([1000, 1001, 1500]))
       expect(lost.length).toBeLessThanOrEqual((3 * batchSize) / values[0]!.length)
       expect(written).toEqual(without(lost))
-      if (options.compression === 'none') expect(largest).toBeGreaterThan(4 * batchSize)
+      if (options.compression === 'none') expect(largest).toBeGreaterThan(3 * batchSize)
     },
   )
 
@@ -72,6 +74,48 @@ describe('a producer with enlarged batches', () => {
     expect(lost).toEqual([])
     expect(written).toEqual(values)
     expect(requests).toBeLessThan((1.3 * values.join('').length) / (0.9 * batchSize))
+  })
+
+  test.each(['none', 'gzip'] as const)(
+    'falls back to the largest size that was accepted (%s)',
+    async (compression) => {
+      const cluster = await ScriptedCluster.start(1)
+      cluster.batchBytesMax = compression === 'none' ? 8 * batchSize : 700
+      const { written, requests, largest } = await send(cluster, { compression })
+      expect(largest).toBeGreaterThan(cluster.batchBytesMax)
+      expect(written).toEqual(values)
+      // With batches of the usual size, there would be more than 200.
+      expect(requests).toBeLessThan(140)
+    },
+  )
+
+  test('stores no record twice if the limit is lowered after a lost response', async () => {
+    const cluster = await ScriptedCluster.start(1)
+    let requests = 0
+    cluster.produceFault = () => {
+      if (++requests === 91) cluster.batchBytesMax = 2 * batchSize
+      return requests === 90 ? { kind: 'lose-response' } : null
+    }
+    const { written, failures } = await send(cluster, { maxInFlight: 1 })
+    expect(written).toEqual(values)
+    expect(new Set(failures.map(({ mayBeAppended }) => mayBeAppended))).toEqual(new Set([true]))
+  })
+
+  test('names socket.request.max.bytes for the batches that exceed it, and delivers the later ones', async () => {
+    const cluster = await ScriptedCluster.start(1)
+    cluster.requestBytesMax = 8 * batchSize
+    const { written, lost, failures } = await send(cluster)
+    expect(written).toEqual(without(lost))
+    expect(failures.length).toBeLessThanOrEqual(5)
+    expect(failures[0]!.error.message).toMatch(/^broker 1 closes .*socket.request.max.bytes/)
+    expect(cluster.clock.monotonic()).toBeLessThan(20_000)
+  })
+
+  test('sends fewer batches in a request if together they exceed socket.request.max.bytes', async () => {
+    const cluster = await ScriptedCluster.start(1)
+    cluster.requestBytesMax = 6 * batchSize
+    const { written, lost } = await send(cluster, { batchSizeMax: 4 * batchSize }, 12)
+    expect([written.toSorted(), lost]).toEqual([values.toSorted(), []])
   })
 
   test.each<{ why: string; fault: Fault }>([

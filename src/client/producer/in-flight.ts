@@ -60,7 +60,8 @@ export class InFlight {
       leader.isWatched = false
       if (!leader.connection.isOpen || leader.requests.size === 0) return
       // At least 1 ms, or a difference that is rounded down would fire this timer without end.
-      const leftMs = silentMs - (this.#now() - leader.heardAt)
+      const quietSince = Math.max(leader.heardAt, leader.connection.throttledUntil)
+      const leftMs = silentMs - (this.#now() - quietSince)
       if (leftMs > 0) return this.#watch(leaderId, leader, Math.max(leftMs, 1))
       leader.isWatched = true
       this.#checkLeader(leaderId, leader).then(

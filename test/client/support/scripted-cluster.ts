@@ -53,6 +53,12 @@ export class ScriptedCluster {
   aborted: { producerId: bigint; firstOffset: bigint }[] = []
   /** Leaders refuse larger batches with MESSAGE_TOO_LARGE. */
   batchBytesMax = Number.POSITIVE_INFINITY
+  /** Brokers close the connection at a Produce request with more bytes of records. */
+  requestBytesMax = Number.POSITIVE_INFINITY
+  /** The metadata leaves these brokers out. */
+  readonly fenced = new Set<number>()
+  /** Whether every partition has a replica on each broker, or only on its leader. */
+  isReplicated = true
   /** Leaders refuse a batch with one of these values, and name the record. */
   readonly refusedValues = new Set<string>()
   coordinator = 1
@@ -70,7 +76,7 @@ export class ScriptedCluster {
   }
 
   addTopic(name: string, leaders: readonly number[]): ScriptedPartition[] {
-    const id = Buffer.from(name.padEnd(16, '.')).toString('base64url')
+    const id = Buffer.from(name.padEnd(16, '.').slice(0, 16)).toString('base64url')
     const partitions = leaders.map((leader) => ({
       leader,
       leaderEpoch: 0,
@@ -132,11 +138,9 @@ export class ScriptedCluster {
   #metadata(wanted: string[] | null) {
     const names = wanted ?? [...this.topics.keys()]
     return {
-      brokers: [...this.brokers.keys()].map((nodeId) => ({
-        nodeId,
-        host: `b${nodeId}`,
-        port: 9092,
-      })),
+      brokers: [...this.brokers.keys()]
+        .filter((id) => !this.fenced.has(id))
+        .map((nodeId) => ({ nodeId, host: `b${nodeId}`, port: 9092 })),
       clusterId: 'scripted',
       controllerId: 1,
       topics: names.map((name) => {
@@ -151,7 +155,7 @@ export class ScriptedCluster {
             leaderId: leader,
             leaderEpoch,
             replicaNodes: [...this.brokers.keys()],
-            isrNodes: [...this.brokers.keys()],
+            isrNodes: this.isReplicated ? [...this.brokers.keys()] : [leader],
           })),
         }
       }),
@@ -173,7 +177,9 @@ export class ScriptedCluster {
     call: Call,
   ) {
     const fault = this.produceFault(id)
-    if (fault?.kind === 'drop') {
+    const batches = topicData.flatMap(({ partitionData }) => partitionData)
+    const bytes = batches.reduce((sum, { records }) => sum + records!.length, 0)
+    if (fault?.kind === 'drop' || bytes > this.requestBytesMax) {
       call.drop()
       return null
     }
