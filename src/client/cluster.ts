@@ -34,6 +34,7 @@ export class Cluster {
   #refreshedTopics: ReadonlySet<string> | null = new Set()
   #refreshedAt = Number.NEGATIVE_INFINITY
   #isStale = true
+  #isCheckingBrokers = false
   /** The running requests of `locateLeaders`, by topic. */
   readonly #locating = new Map<string, Promise<unknown>>()
   /** When the list of brokers was last updated. */
@@ -41,7 +42,7 @@ export class Cluster {
 
   constructor(options: ClientOptions) {
     this.settings = clientSettings(options)
-    this.#connections = new Connections(this.settings, this.cache)
+    this.#connections = new Connections(this.settings, this.cache, () => void this.#checkBrokers())
     this.#anyBroker = new AnyBroker(this.settings, this.cache, this.#connections)
     this.outages = new Outages(this.settings, this.cache, this.#connections)
   }
@@ -73,6 +74,20 @@ export class Cluster {
       if (isRetriable && wasOut && this.outages.isOut(id, mayFailOver))
         throw this.outages.explain(id)
       throw cause
+    }
+  }
+
+  /** Asks another broker whether a silent one has been fenced, which ends the wait for it. */
+  async #checkBrokers(): Promise<void> {
+    const id = [...this.cache.brokers.keys()].find((other) => this.outages.isResponsive(other))
+    if (id === undefined || this.#isCheckingBrokers) return
+    this.#isCheckingBrokers = true
+    try {
+      await this.metadata([], { on: await this.broker(id) })
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+    } finally {
+      this.#isCheckingBrokers = false
     }
   }
 

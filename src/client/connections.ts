@@ -41,11 +41,14 @@ export class Connections {
   readonly #health = new Map<string, BrokerHealth>()
   /** The connections of probes, which stay open to notice a recovery. */
   readonly #probes = new WeakSet<Connection>()
+  readonly #onSilence: () => void
   #cancelCheck: Cancel | null = null
   #refusals = 0
   #isClosed = false
 
-  constructor(settings: ClientSettings, cache: MetadataCache) {
+  /** `onSilence` is called repeatedly while requests are waiting for a silent broker. */
+  constructor(settings: ClientSettings, cache: MetadataCache, onSilence: () => void) {
+    this.#onSilence = onSilence
     this.#settings = settings
     this.#cache = cache
   }
@@ -62,9 +65,10 @@ export class Connections {
    * if nothing responds, the network or this machine may just be slow.
    */
   isAvoided(address: Address): boolean {
-    const { silentMs } = this.findHealth(address)
-    if (silentMs === null || silenceMs + silentMs < this.#settings.patienceMs) return false
-    return this.hasWorkingAddress
+    const { silentMs, wasListed } = this.findHealth(address)
+    if (silentMs === null) return false
+    const isFenced = wasListed && this.#findId(address) === undefined
+    return (isFenced || silenceMs + silentMs >= this.#settings.patienceMs) && this.hasWorkingAddress
   }
 
   get hasWorkingAddress(): boolean {
@@ -254,9 +258,11 @@ export class Connections {
     const farthestMs = Math.max(0, ...all.map(({ roundTripMs }) => roundTripMs ?? 0))
     for (const health of all) {
       const { address } = health
+      health.wasListed ||= this.#findId(address) !== undefined
       if (health.check(health.roundTripMs ?? farthestMs)) void this.#probe(health)
       this.#warnIfOut(health)
       if (this.isAvoided(address)) this.#abandonReads(health)
+      else if (health.silentMs !== null && health.wasListed) this.#onSilence()
     }
   }
 
@@ -279,7 +285,7 @@ export class Connections {
       probe = await this.#open(health, timeoutMs, (created) => this.#probes.add(created))
       if (this.#settings.viaControllers) await controllersOf(probe)
       else await probe.call(metadata, { topics: [], allowAutoTopicCreation: false })
-      health.silentMs = null
+      health.noteProbeAnswer()
       for (const other of health.connections) if (this.#probes.has(other)) other.close()
       const forgotten = health.findForgotten().filter(({ hasPendingWrite }) => !hasPendingWrite)
       for (const connection of forgotten) connection.close()

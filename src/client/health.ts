@@ -3,7 +3,8 @@
  *
  * A late response doesn't tell a slow request from a dead broker. So when a broker has been quiet
  * for a while, the client probes it with a trivial request on a new connection. The broker is
- * silent if the probe gets no bytes either, and responsive again with its next response.
+ * silent if the probe gets no bytes either, and responsive again with its next response. A throttle
+ * time or a wait that a request has asked for doesn't count as quiet.
  */
 import type { Address } from '../host/net.ts'
 import type { KafkaError } from '../protocol/errors.ts'
@@ -11,6 +12,10 @@ import type { Connection } from '../wire/connection.ts'
 
 export const checkIntervalMs = 500
 const probeAfterMs = 1000
+/** Each probe that succeeds doubles the quiet time before the next, up to this. */
+const probeAfterMsMax = 16_000
+/** That back-off ends after this long without a probe. */
+const backoffKeptMs = 30_000
 const probeTimeoutMs = 2500
 const probeIntervalMs = 3000
 /** How long it takes to find a broker silent, apart from round trips. */
@@ -39,11 +44,15 @@ export class BrokerHealth {
   failedAt = Number.NEGATIVE_INFINITY
   /** What the user was last told about this outage. */
   warning: string | null = null
+  /** Whether the metadata has ever had a broker at this address. */
+  wasListed = false
   /** The number of probes that are running. */
   probes = 0
   readonly #connections = new Map<Connection, Watched>()
   #closedRoundTripMs = Number.POSITIVE_INFINITY
   #quietMs = 0
+  #probeAfterMs = probeAfterMs
+  #sinceProbeMs = 0
 
   constructor(address: Address) {
     this.address = address
@@ -93,6 +102,8 @@ export class BrokerHealth {
   check(roundTripMs: number): boolean {
     const { isWaiting, hasProgress, hasAnswer } = this.#readConnections()
     if (hasAnswer) this.silentMs = null
+    this.#sinceProbeMs += checkIntervalMs
+    if (this.#sinceProbeMs > backoffKeptMs) this.#probeAfterMs = probeAfterMs
     if (this.silentMs !== null) {
       this.silentMs += checkIntervalMs
       // A broker that is back may never respond to an earlier probe.
@@ -100,13 +111,21 @@ export class BrokerHealth {
     }
     this.#quietMs = isWaiting && !hasProgress ? this.#quietMs + checkIntervalMs : 0
     const limitMs = Math.max(
-      this.probes > 0 ? probeTimeoutMs : probeAfterMs,
+      this.probes > 0 ? probeTimeoutMs : this.#probeAfterMs,
       roundTripsAllowed * roundTripMs,
     )
     if (this.#quietMs < limitMs) return false
     this.#quietMs = 0
     if (this.probes > 0) this.silentMs = 0
     return this.probes === 0
+  }
+
+  /** The broker has answered a probe. If it wasn't silent, the probe was a false alarm. */
+  noteProbeAnswer(): void {
+    const doubledMs = Math.min(probeAfterMsMax, 2 * this.#probeAfterMs)
+    this.#probeAfterMs = this.silentMs === null ? doubledMs : probeAfterMs
+    this.#sinceProbeMs = 0
+    this.silentMs = null
   }
 
   /** The connections that are waiting after an idle period, although a new one gets a response. */

@@ -1,16 +1,11 @@
 /** Decides when a call stops waiting for a broker or a leader, and says why. */
+import { coordinatorPartition } from '../protocol/names.ts'
 import type { Connections } from './connections.ts'
 import { silenceMs } from './health.ts'
 import type { MetadataCache } from './metadata-cache.ts'
 import type { ClientSettings } from './settings.ts'
 import { keyOf, type TopicPartition } from './topic-partition.ts'
 import { explainLeaderless, Unavailable } from './unavailable.ts'
-
-/**
- * How long a broker that refuses connections is waited for if another could take over. Kafka
- * notices a dead broker after 9 s with KRaft and after 18 s with ZooKeeper.
- */
-const failoverMs = 20_000
 
 export class Outages {
   readonly #settings: ClientSettings
@@ -43,6 +38,18 @@ export class Outages {
     return address !== null && !this.#connections.findHealth(address).isTroubled
   }
 
+  /** Whether a live in-sync replica could take over from the partition's leader. */
+  hasSuccessor({ topic, partition }: TopicPartition): boolean {
+    const found = this.#cache.findPartition(topic, partition)
+    return found?.isr.some((id) => id !== found.leaderId && this.isResponsive(id)) ?? false
+  }
+
+  /** The same for a coordinator. Without the metadata of its topic, assumes that there is one. */
+  hasCoordinatorSuccessor(topic: string, key: string): boolean {
+    const count = this.#cache.topics.get(topic)?.partitions.length ?? 0
+    return count === 0 || this.hasSuccessor({ topic, partition: coordinatorPartition(key, count) })
+  }
+
   /** Whether the broker has been out for so long that a call should do without it. */
   isOut(id: number, mayFailOver: boolean): boolean {
     const address = this.#cache.addressOf(id)
@@ -51,12 +58,24 @@ export class Outages {
       return this.#hasWaitedSince(this.#unlistedSince.get(id)!)
     }
     this.#unlistedSince.delete(id)
+    if (mayFailOver && this.#findLongestOutageMs() < this.#settings.failoverMs) return false
     if (this.#connections.isAvoided(address)) return this.#jobs === 0
     const { failure } = this.#connections.findHealth(address)
     if (failure === null || !this.#hasWaitedSince(failure.since)) return false
     // The whole cluster may be restarting, and then there is nothing to report yet.
-    if (!this.#connections.hasWorkingAddress) return false
-    return !mayFailOver || this.#now() - failure.since >= failoverMs
+    return this.#connections.hasWorkingAddress
+  }
+
+  /** The waits for several brokers overlap, so that they don't add up within a command. */
+  #findLongestOutageMs(): number {
+    const durations = [...this.#cache.brokers.keys()].map((id) => {
+      const { silentMs, failure, failedAt } = this.#connections.findHealth(
+        this.#cache.addressOf(id)!,
+      )
+      const failingMs = failure === null ? 0 : failedAt - failure.since
+      return Math.max(failingMs, silentMs === null ? 0 : silenceMs + silentMs)
+    })
+    return Math.max(0, ...durations)
   }
 
   /** Says what is wrong with a broker that hasn't responded. */

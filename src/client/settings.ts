@@ -42,6 +42,11 @@ export type ClientSettings = {
    * default as long as each call lasts, and then the client doesn't probe brokers either.
    */
   patienceMs: number
+  /**
+   * How long a broker that is out is waited for if another could take over. Kafka notices a dead
+   * broker after 9 s with KRaft and after 18 s with ZooKeeper.
+   */
+  failoverMs: number
   /** Whether a timeout has the message of Kafka's admin client instead of a sentence. */
   hasJavaTimeouts: boolean
   /** Called with problems that the client retries, such as a broker that cannot be reached. */
@@ -69,6 +74,7 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     firstContactTimeoutMs: Number.POSITIVE_INFINITY,
     missingTimeoutMs: Number.POSITIVE_INFINITY,
     patienceMs: Number.POSITIVE_INFINITY,
+    failoverMs: 20_000,
     hasJavaTimeouts: false,
     warn: () => {},
     ...options,

@@ -137,12 +137,14 @@ export class TopicReader {
       bytesMax,
     }))
     const { request, highest } = fetchRequest(this.#cluster, partitions, this.#settings)
+    const mayFailOver = partitions.some((at) => this.#cluster.outages.hasSuccessor(at))
     // A reader that follows the topic keeps trying.
     const connection = await (this.#purpose === 'fetch'
       ? this.#cluster.broker(leaderId, 'fetch')
-      : this.#cluster.requireBroker(leaderId, { mayFailOver: true }))
-    const timeoutMs = this.#cluster.settings.requestTimeoutMs + this.#settings.fetchMaxWaitMs
-    const response = await connection.call(fetch, request, { highest, timeoutMs })
+      : this.#cluster.requireBroker(leaderId, { mayFailOver }))
+    const waitMs = this.#settings.fetchMaxWaitMs
+    const timeoutMs = this.#cluster.settings.requestTimeoutMs + waitMs
+    const response = await connection.call(fetch, request, { highest, timeoutMs, waitMs })
     if (response.errorCode !== 0) throw errorOf(response.errorCode)
     const responses = responsesByPartition(this.#cluster, response)
     return wanted.flatMap(({ partition }, index) => {

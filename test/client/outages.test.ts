@@ -1,5 +1,6 @@
 /** A client with a finite `patienceMs` tells slow brokers from dead ones. Time is simulated. */
 import { expect, onTestFinished, test } from 'vitest'
+import { listGroups } from '../../src/client/admin/list-groups.ts'
 import { listOffsets } from '../../src/client/admin/offsets.ts'
 import { listTopics } from '../../src/client/admin/topics.ts'
 import { Cluster } from '../../src/client/cluster.ts'
@@ -11,21 +12,24 @@ import { toGap } from '../../src/client/unavailable.ts'
 import { pause } from '../../src/host/clock.ts'
 import { apiVersions } from '../../src/protocol/apis/api-versions.ts'
 import { initProducerId } from '../../src/protocol/apis/init-producer-id.ts'
+import { listGroups as listGroupsApi } from '../../src/protocol/apis/list-groups.ts'
 import { listOffsets as listOffsetsApi } from '../../src/protocol/apis/list-offsets.ts'
 import { metadata } from '../../src/protocol/apis/metadata.ts'
 import { produce } from '../../src/protocol/apis/produce.ts'
 import { encodeBatch } from '../../src/protocol/batch/encode.ts'
 import { records } from '../../src/protocol/batch/reader.ts'
 import { code } from '../../src/protocol/errors.ts'
+import { offsetsTopic } from '../../src/protocol/names.ts'
 import type { AnyApi } from '../../src/protocol/schema.ts'
 import { ScriptedCluster } from './support/scripted-cluster.ts'
 import { pass, play } from './support/time.ts'
 
 const all = [0, 1, 2].map((partition) => ({ topic: 't', partition, spec: 'latest' as const }))
 
-/** Partition n of `t` is on broker n + 1, and has one record. */
+/** Partition n of `t` is on broker n + 1, and has one record and no other replica. */
 async function begin(settings: Partial<ClientSettings> = {}) {
   const scripted = await ScriptedCluster.start(3)
+  scripted.isReplicated = false
   for (const { batches } of scripted.addTopic('t', [1, 2, 3])) {
     batches.push(encodeBatch({ baseTimestamp: 1n }, [{ key: null, value: Buffer.from('a') }]))
   }
@@ -65,6 +69,16 @@ const stall = ({ delay }: World) => delay(2, [metadata, listOffsetsApi], never)
 const dropPackets = ({ scripted }: World) => scripted.net.silent.add('b2:9092')
 const kill = ({ scripted }: World) => scripted.net.unreachable.add('b2:9092')
 const takeOffline = ({ scripted }: World) => scripted.move('t', 1, -1)
+const replicated = (harm: (world: World) => unknown) => (world: World) => {
+  world.scripted.isReplicated = true
+  harm(world)
+}
+/** Kafka fences broker 2 after its session timeout, and broker 3 takes over. */
+const failOver = ({ scripted, clock }: World, afterMs = 9000) =>
+  clock.schedule(afterMs, () => {
+    scripted.fenced.add(2)
+    for (const topic of scripted.topics.keys()) scripted.move(topic, 1, 3)
+  })
 const silent = {
   reason: 'unreachable',
   brokers: [2],
@@ -76,7 +90,9 @@ test.each([
   ['a stalled leader', stall, silent, 5000],
   ['a leader behind a firewall', dropPackets, silent, 5000],
   ['no leader', takeOffline, { reason: 'leaderless' }, 5500],
-  ['a dead leader that nothing replaces', kill, { reason: 'unreachable', brokers: [2] }, 23_000],
+  ['a dead leader', kill, { reason: 'unreachable', brokers: [2] }, 7000],
+  ['a dead leader that no replica replaces', replicated(kill), { brokers: [2] }, 24_000],
+  ['a silent leader that no replica replaces', replicated(silence), silent, 22_000],
 ])('a partition with %s is missing, and the others are not', async (_, harm, gap, limitMs) => {
   const world = await begin()
   harm(world)
@@ -101,12 +117,102 @@ test('a client succeeds if every response of every broker takes six seconds', as
   expect(await readEnds()).toEqual([1n, 1n, 1n])
 })
 
-test('a client rides out a failover that takes twelve seconds', async () => {
-  const world = await begin()
-  kill(world)
-  world.clock.schedule(12_000, () => world.scripted.move('t', 1, 3))
+test.each([
+  ['dead', kill, silenceMs],
+  ['silent', silence, silenceMs],
+  ['stalled, with a long timeout,', stall, 60_000],
+])('a client follows a %s leader to its successor', async (_, harm, patienceMs) => {
+  const world = await begin({ patienceMs })
+  replicated(harm)(world)
+  failOver(world, 12_000)
   expect(await world.readEnds()).toEqual([1n, 1n, 1n])
+  expect(world.clock.monotonic()).toBeLessThan(15_000)
 })
+
+/** Group `gn` belongs to partition n of the offsets topic, which broker n + 1 leads at first. */
+function addGroups({ scripted }: World, leaders: number[]) {
+  const partitions = leaders.length > 0 ? scripted.addTopic(offsetsTopic, leaders) : []
+  for (const [id, broker] of scripted.brokers) {
+    broker.on(listGroupsApi, () => ({
+      errorCode: 0,
+      groups: partitions.flatMap(({ leader }, n) =>
+        leader === id ? [{ groupId: `g${n}`, protocolType: 'consumer' }] : [],
+      ),
+    }))
+  }
+}
+
+test.each([
+  ['is dead until a failover', replicated(kill), [1, 2, 3], ['g0', 'g1', 'g2'], 0, 11_000],
+  ['is silent until a failover', replicated(silence), [1, 2, 3], ['g0', 'g1', 'g2'], 0, 11_000],
+  ['is silent and has no successor', silence, [1, 2, 3], ['g0', 'g2'], 1, 5000],
+  ['is dead and coordinates nothing', kill, [1, 3], ['g0', 'g1'], 0, 1000],
+  ['is dead before any group exists', kill, [], [], 0, 1000],
+])('groups are listed while a broker %s', async (_, harm, leaders, names, errorCount, limitMs) => {
+  const world = await begin()
+  addGroups(world, leaders)
+  harm(world)
+  failOver(world)
+  const { groups, errors } = await play(world.clock, listGroups(world.cluster))
+  expect(groups.map(({ groupId }) => groupId).sort()).toEqual(names)
+  expect(errors).toHaveLength(errorCount)
+  expect(world.clock.monotonic()).toBeLessThan(limitMs)
+})
+
+test('probes become rarer while a slow broker answers them', async () => {
+  const { delay, readEnds, count } = await begin()
+  delay(2, [listOffsetsApi], 25_000)
+  await readEnds()
+  expect(count('ApiVersions')).toBeLessThanOrEqual(3 + 4)
+})
+
+test("a consumer doesn't probe during the wait that its fetch asks for", async () => {
+  const { cluster, clock, count } = await begin()
+  const consumer = new Consumer(cluster, { fetchMaxWaitMs: 5000 })
+  consumer.assign(all)
+  await play(clock, consumer.poll(500))
+  const opened = count('ApiVersions')
+  await play(clock, consumer.poll(12_000))
+  expect(count('ApiVersions')).toBe(opened)
+})
+
+test('a producer stores everything on one connection while a quota keeps the broker from reading it', async () => {
+  const { scripted, cluster, clock, count } = await begin()
+  const [partition] = scripted.addTopic('u', [1])
+  const broker = scripted.brokers.get(1)!
+  const append = broker.scriptOf(produce)!
+  let mutedUntil = 0
+  broker.on(produce, async (...given) => {
+    await pause(clock, Math.max(0, mutedUntil - clock.monotonic()))
+    mutedUntil = clock.monotonic() + 3000
+    return { ...(append(...given) as object), throttleTimeMs: 3000 } as never
+  })
+  const producer = new Producer(cluster, { batchSize: 200, requestTimeoutMs: 1500, retries: 1 })
+  const topic = await play(clock, producer.topic('u'))
+  for (let i = 0; i < 7; i++) topic.append(1, null, Buffer.alloc(100))
+  await play(clock, producer.close())
+  expect([partition!.values.length, count('ApiVersions')]).toEqual([7, 1])
+})
+
+test.each([
+  ['waits', 5000, 0, 'answered'],
+  ['answers early', 100, 3000, 'REQUEST_TIMED_OUT'],
+])(
+  'the request behind a waiting one only gets more time while the wait lasts (the broker %s)',
+  async (_, usedMs, slowMs, outcome) => {
+    const { cluster, clock, delay } = await begin({ requestTimeoutMs: 1500 })
+    const connection = await play(clock, cluster.any())
+    delay(1, [listOffsetsApi], usedMs)
+    delay(1, [metadata], slowMs)
+    const request = { replicaId: -1, topics: [] }
+    void connection.call(listOffsetsApi, request, { timeoutMs: 6500, waitMs: 5000 })
+    const behind = connection.call(metadata, { topics: [] }).then(
+      () => 'answered',
+      ({ error }) => error,
+    )
+    expect(await play(clock, behind)).toBe(outcome)
+  },
+)
 
 test("a client names a silent broker early, but waits as long as the user's timeout", async () => {
   const world = await begin({ patienceMs: 20_000 })

@@ -48,7 +48,7 @@ export function requestAtCoordinators<V>(
       for (const [id, broker] of cluster.cache.brokers) brokers.set(id, broker)
       return found
     },
-    mayFailOver: () => true,
+    mayFailOver: (groupId) => cluster.outages.hasCoordinatorSuccessor(offsetsTopic, groupId),
   }
   return requestAtOwners(cluster, call, groupIds, owners, (connection, some, attempt, id) =>
     request({ connection, coordinator: brokers.get(id)!, groupIds: some, attempt }),
@@ -73,8 +73,10 @@ async function locateCoordinators(
   const connection = await cluster.any()
   attempt.begin()
   const found = await findCoordinators(cluster, connection, 'group', unknown)
-  const isUnavailable = (result: Result<unknown>) =>
-    !result.ok && result.error.error === 'COORDINATOR_NOT_AVAILABLE'
+  const isUnavailable = (result: Result<BrokerMetadata>) =>
+    result.ok
+      ? !cluster.outages.isResponsive(result.value.id)
+      : result.error.error === 'COORDINATOR_NOT_AVAILABLE'
   if ([...found.values()].some(isUnavailable)) await readOffsetsTopic(cluster, connection)
   for (const [groupId, result] of found) {
     if (result.ok) results.set(groupId, done(result.value.id))
@@ -85,7 +87,7 @@ async function locateCoordinators(
   return results
 }
 
-/** Its partitions show whether a group without a coordinator is offline or about to get one. */
+/** Its partitions show whether a group without a working coordinator is about to get one. */
 async function readOffsetsTopic(cluster: Cluster, on: Connection): Promise<void> {
   if (Number.isFinite(cluster.settings.patienceMs)) await cluster.metadata([offsetsTopic], { on })
 }

@@ -66,8 +66,7 @@ export function requestAtLeaders<P extends TopicPartition, V>(
       )
       return new Map(some.map((at) => [at, findLeader(at)]))
     },
-    mayFailOver: ({ topic, partition }) =>
-      (cache.findPartition(topic, partition)?.isr.length ?? 0) > 1,
+    mayFailOver: (at) => cluster.outages.hasSuccessor(at),
     isFinal: (error) => abandoned.has(error),
     explain: (at, options) => explainLeaderless(cluster.cache, at, options),
   }

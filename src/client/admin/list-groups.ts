@@ -7,6 +7,7 @@ import type { Cluster } from '../cluster.ts'
 import { rememberCoordinator } from '../coordinators.ts'
 import { ensureNone } from '../result.ts'
 import { explainLeaderless, Unavailable } from '../unavailable.ts'
+import { requestAtAllCoordinators } from './at-all-coordinators.ts'
 import type { Node } from './cluster.ts'
 import type { TimeoutOption } from './topics.ts'
 
@@ -36,34 +37,22 @@ export async function listGroups(
   { timeoutMs, states = [], types = [] }: TimeoutOption & GroupFilter = {},
 ): Promise<{ groups: GroupListing[]; errors: KafkaError[] }> {
   const call = { callName: 'listConsumerGroups', timeoutMs }
-  await cluster.retrying(call, async (attempt) => {
-    const on = await cluster.any()
-    attempt.begin()
-    // A broker that is down isn't listed, so only this topic reveals groups without a coordinator.
-    await cluster.metadata(cluster.settings.hasJavaTimeouts ? [] : [offsetsTopic], { on })
-    if (cluster.cache.brokers.size > 0) return
-    throw new KafkaError('COORDINATOR_NOT_AVAILABLE', 'the metadata lists no brokers')
-  })
+  const results = await requestAtAllCoordinators(cluster, call, offsetsTopic, (connection) =>
+    sendListGroups(connection, { states, types }),
+  )
   const groups = new Map<string, GroupListing>()
   const errors: KafkaError[] = []
-  await Promise.all(
-    [...cluster.cache.brokers.values()].map(async (broker) => {
-      try {
-        const found = await cluster.retrying(call, async (attempt) => {
-          const connection = await cluster.requireBroker(broker.id)
-          attempt.begin()
-          return sendListGroups(connection, { states, types })
-        })
-        for (const listing of found) {
-          groups.set(listing.groupId, listing)
-          rememberCoordinator(cluster, listing.groupId, broker.id)
-        }
-      } catch (error) {
-        if (!(error instanceof KafkaError)) throw error
-        errors.push(error instanceof Unavailable ? error : errorOf(broker, error))
-      }
-    }),
-  )
+  for (const [broker, result] of results) {
+    if (!result.ok) {
+      errors.push(
+        result.error instanceof Unavailable ? result.error : errorOf(broker, result.error),
+      )
+    }
+    for (const listing of result.ok ? result.value : []) {
+      groups.set(listing.groupId, listing)
+      rememberCoordinator(cluster, listing.groupId, broker.id)
+    }
+  }
   const offline = findOfflineGroups(cluster)
   return { groups: [...groups.values()], errors: offline === null ? errors : [...errors, offline] }
 }

@@ -11,6 +11,7 @@ import type { Cluster } from '../cluster.ts'
 import { coordinatorOf } from '../coordinators.ts'
 import { ensureNone, errorOf } from '../result.ts'
 import { partitionKey, type TopicPartition } from '../topic-partition.ts'
+import { requestAtAllCoordinators } from './at-all-coordinators.ts'
 import { missingPartition, topicError } from './at-leaders.ts'
 
 export interface TransactionListing {
@@ -42,6 +43,8 @@ export interface HangingTransaction extends TopicPartition {
   readonly coordinatorEpoch: number
 }
 
+const transactionsTopic = '__transaction_state'
+
 /** Asks every broker, since each knows only the transactions that it coordinates. */
 export async function listTransactions(
   cluster: Cluster,
@@ -56,44 +59,30 @@ export async function listTransactions(
     onError?: (brokerId: number, error: unknown) => void
   } = {},
 ): Promise<TransactionListing[]> {
-  await cluster.withConnection(
-    { callName: 'listTransactions' },
-    () => cluster.any(),
-    (on) => cluster.metadata([], { on }),
-  )
   const request = {
     stateFilters: [],
     producerIdFilters: [],
     ...(durationMs >= 0n && { durationFilter: durationMs }),
     ...(pattern !== null && { transactionalIdPattern: pattern }),
   }
-  const found = await Promise.all(
-    [...cluster.cache.brokers.keys()].map((id) =>
-      cluster
-        .withConnection(
-          { callName: 'listTransactions' },
-          () => cluster.requireBroker(id),
-          async (connection) => {
-            const response = await connection.call(listTransactionsApi, request)
-            ensureNone(response.errorCode)
-            return response.transactionStates.map(
-              ({ transactionalId, producerId, transactionState }) => ({
-                transactionalId,
-                coordinator: id,
-                producerId,
-                state: transactionState,
-              }),
-            )
-          },
-        )
-        .catch((error) => {
-          if (onError === undefined) throw error
-          onError(id, error)
-          return []
-        }),
-    ),
-  )
-  return found.flat()
+  const list = async (connection: Connection, coordinator: number) => {
+    const response = await connection.call(listTransactionsApi, request)
+    ensureNone(response.errorCode)
+    return response.transactionStates.map(({ transactionalId, producerId, transactionState }) => ({
+      transactionalId,
+      coordinator,
+      producerId,
+      state: transactionState,
+    }))
+  }
+  const call = { callName: 'listTransactions' }
+  const results = await requestAtAllCoordinators(cluster, call, transactionsTopic, list)
+  return [...results].flatMap(([{ id }, result]) => {
+    if (result.ok) return result.value
+    if (onError === undefined) throw result.error
+    onError(id, result.error)
+    return []
+  })
 }
 
 export async function describeTransaction(
@@ -103,7 +92,11 @@ export async function describeTransaction(
   let coordinatorId = -1
   const find = async () => {
     coordinatorId = (await coordinatorOf(cluster, 'transaction', transactionalId)).id
-    return cluster.requireBroker(coordinatorId, { mayFailOver: true })
+    if (!cluster.outages.isResponsive(coordinatorId) && !cluster.settings.hasJavaTimeouts) {
+      await cluster.metadata([transactionsTopic], { on: await cluster.any() })
+    }
+    const mayFailOver = cluster.outages.hasCoordinatorSuccessor(transactionsTopic, transactionalId)
+    return cluster.requireBroker(coordinatorId, { mayFailOver })
   }
   return cluster.withConnection({ callName: 'describeTransactions' }, find, async (connection) => {
     const request = { transactionalIds: [transactionalId] }
@@ -222,8 +215,10 @@ async function brokerOf(
   at: TopicPartition,
   brokerId: number | null,
 ): Promise<Connection> {
-  if (brokerId === null)
-    return cluster.requireBroker(await leaderId(cluster, at), { mayFailOver: true })
+  if (brokerId === null) {
+    const id = await leaderId(cluster, at)
+    return cluster.requireBroker(id, { mayFailOver: cluster.outages.hasSuccessor(at) })
+  }
   await cluster.metadata([at.topic], { on: await cluster.any() })
   return cluster.requireBroker(brokerId)
 }

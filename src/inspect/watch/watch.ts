@@ -98,6 +98,8 @@ export class Watch {
     this.#cluster = new Cluster({
       ...settings,
       patienceMs,
+      // A live view shows the outage, and the next round finds the new leaders.
+      failoverMs: 0,
       requestTimeoutMs: Math.max(requestTimeoutMs, patienceMs),
       warn: () => {},
     })
